@@ -11,12 +11,12 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
 import { bundle, putInPlace, root } from './bundling.mjs';
-import { toolchainOf } from './packages/architectures.ts';
+import { findToolchain } from './packages/architectures.ts';
 
 const run = promisify(execFile);
 const output = resolve(process.argv[2] ?? `${root}dist/muster`);
 const architecture = process.argv[3] ?? process.arch;
-const { node, emulator, strip } = toolchainOf(architecture);
+const { node, emulator, strip } = findToolchain(architecture);
 const keyFile = join(dirname(output), `.${basename(output)}.made-from`);
 
 /** Switches off what V8 does for the sake of other programs. */

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { buildDeb } from './packages/deb.ts';
 import { readDescription, root, type Format } from './packages/description.ts';
-import { tooNewVersions } from './packages/libraries.ts';
-import { makeFiles } from './packages/made.ts';
+import { findTooNewSymbolVersions } from './packages/libraries.ts';
+import { writeGeneratedFiles } from './packages/made.ts';
 import { currentRelease, type Release } from './packages/release.ts';
 import { buildRpm } from './packages/rpm.ts';
 import type { Work } from './packages/work.ts';
@@ -20,7 +20,7 @@ export async function buildPackages(
   formats: readonly Format[],
   compression: Work['compression'] = 'small',
 ): Promise<string[]> {
-  const tooNew = tooNewVersions(readFileSync(release.executable));
+  const tooNew = findTooNewSymbolVersions(readFileSync(release.executable));
   if (tooNew.length > 0) throw new Error(`${release.executable} needs ${tooNew.join(', ')}, which RHEL 8 lacks`);
 
   // What is made is made for everybody to read.
@@ -29,7 +29,7 @@ export async function buildPackages(
   try {
     const [description, made] = [readDescription(), join(work, 'made')];
     mkdirSync(out, { recursive: true });
-    await makeFiles(made, description, release);
+    await writeGeneratedFiles(made, description, release);
     return formats.map(format => builders[format](description, release, { made, work, out, compression }));
   } finally {
     rmSync(work, { recursive: true });

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { buildPackages } from './build-packages.ts';
-import { buildableArchitectures, executableOf, type Architecture } from './packages/architectures.ts';
+import { buildableArchitectures, getExecutablePath, type Architecture } from './packages/architectures.ts';
 import { root, type Format } from './packages/description.ts';
 import { currentRelease } from './packages/release.ts';
 
@@ -26,7 +26,7 @@ if (formats.length === 0) {
 
 async function buildFor(architecture: Architecture): Promise<string[]> {
   const release = currentRelease(architecture);
-  const built = executableOf(architecture);
+  const built = getExecutablePath(architecture);
   execFileSync(process.execPath, [`${root}scripts/build-exe.mjs`, built, architecture], { stdio: 'inherit' });
 
   const executable = `${out}/muster-${release.version}-linux-${architecture}`;

@@ -7,9 +7,9 @@ const page = new URL('../docs/commands.md', import.meta.url);
 const table = /(?<=<!-- exit statuses: written by scripts\/command-tables\.ts -->\n).*?(?=<!-- end -->)/s;
 
 /** The page with the exit statuses as `--help` has them now. */
-export function withExitStatuses(text: string): string {
+export function updateExitStatusTable(text: string): string {
   const rows = exitStatusMeanings.map(([status, meaning]) => `| ${status} | ${meaning.replaceAll('|', '\\|')} |`);
   return text.replace(table, () => ['', '| status | meaning |', '|---|---|', ...rows, '', ''].join('\n'));
 }
 
-if (process.argv[1] === import.meta.filename) writeFileSync(page, withExitStatuses(readFileSync(page, 'utf8')));
+if (process.argv[1] === import.meta.filename) writeFileSync(page, updateExitStatusTable(readFileSync(page, 'utf8')));

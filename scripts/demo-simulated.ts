@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { config, lateSeconds, story, title } from './demo-story.ts';
+import { config, lateSeconds, printTitle, story } from './demo-story.ts';
 
 const [obstacle = ''] = process.argv.slice(2);
 const delays = ['mystore.service', 'tcp-127.0.0.1-7000'].flatMap(name => ['--delay', `${name}=${lateSeconds}s`]);
@@ -11,15 +11,15 @@ const folder = mkdtempSync(join(tmpdir(), 'muster-demo-'));
 const file = join(folder, 'muster.yaml');
 writeFileSync(file, config, { mode: 0o644 });
 
-title('A simulated node with corosync, pacemaker and pcsd: muster.yaml');
+printTitle('A simulated node with corosync, pacemaker and pcsd: muster.yaml');
 console.log(config.trimEnd());
 
-title(`${story}: muster rehearse`);
+printTitle(`${story}: muster rehearse`);
 const argv = ['dist/muster.mjs', 'rehearse', '--config', file, '--plain', ...delays, '--fail', 'corosync:1'];
 const { status } = spawnSync(process.execPath, argv, { stdio: ['ignore', process.stdout, process.stdout] });
 rmSync(folder, { recursive: true });
 
-title('This start was simulated');
+printTitle('This start was simulated');
 console.log('muster itself ran, but against a simulated systemd and in virtual time.');
 console.log(`No real node can run here: ${obstacle}.`);
 console.log('To see one, run `npm run demo` as root on Debian or Ubuntu, such as in a virtual machine.');

@@ -7,6 +7,6 @@ prerequisites:
 export const lateSeconds = 8;
 export const story = `mystore.service is ${lateSeconds} s late, and the first start of corosync fails`;
 
-export function title(text: string): void {
+export function printTitle(text: string): void {
   console.log(`\n== ${text}\n`);
 }

@@ -4,7 +4,7 @@ import { buildDebianTree, defaultSuite } from '../test/harnesses/lab/debian-tree
 import { Lab } from '../test/harnesses/lab/lab.ts';
 import type { LabNode } from '../test/harnesses/lab/lab-node.ts';
 import { awaitBootRun, dropIn, killPcsdSoon } from '../test/tiers/lab/support/site.ts';
-import { config, lateSeconds, story, title } from './demo-story.ts';
+import { config, lateSeconds, printTitle, story } from './demo-story.ts';
 
 const files: Readonly<Record<string, string>> = {
   '/etc/muster/muster.yaml': config,
@@ -28,26 +28,26 @@ const began = performance.now();
 await using lab = await Lab.create({ suite: defaultSuite, ring: 'late' });
 const node = lab.node('n1');
 
-title(`A node with ${await systemOf(node)}, corosync, pacemaker and pcsd: /etc/muster/muster.yaml`);
+printTitle(`A node with ${await systemOf(node)}, corosync, pacemaker and pcsd: /etc/muster/muster.yaml`);
 console.log(config.trimEnd());
 await setUpCluster(node);
 
-title('muster install');
+printTitle('muster install');
 await show(node, ['/opt/muster-src/bin/node', '/opt/muster-src/dist/muster.mjs', 'install']);
 
-title(`The node reboots. ${story}: journalctl -u muster`);
+printTitle(`The node reboots. ${story}: journalctl -u muster`);
 await node.poweroff();
 await dropIn(node, 'corosync.service', failsOnce);
 await node.boot();
 const state = await followBootRun(node);
 
-title('muster report');
+printTitle('muster report');
 await show(node, ['muster', 'report']);
-title('pcs status');
+printTitle('pcs status');
 await show(node, ['pcs', 'status']);
-title('Start times that systemd recorded (ms after the first)');
+printTitle('Start times that systemd recorded (ms after the first)');
 await showOrder(node);
-title(
+printTitle(
   `${state === 'active' ? 'The node has started and was removed (to keep one: scripts/lab up)' : `muster.service is ${state}`}; ${Math.round((performance.now() - began) / 1000)} s`,
 );
 process.exitCode = state === 'active' ? 0 : 1;

@@ -4,6 +4,6 @@ import { readFileSync } from 'node:fs';
 const partsFolder = new URL('../units/muster-fallback/', import.meta.url);
 const readPart = (name: string): string => readFileSync(new URL(name, partsFolder), 'utf8');
 
-export function fallbackScript(): string {
+export function assembleFallbackScript(): string {
   return readPart('main.sh').replace(/^\. \.\/(\S+)\n+/gm, (_, name: string) => `${readPart(name)}\n`);
 }

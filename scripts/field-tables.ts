@@ -1,18 +1,18 @@
 // Writes the tables of fields into docs/file.md and docs/prerequisites.md: node scripts/field-tables.ts
 // A test fails if you forget to run it.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { commonFields, pollingFields } from '../src/config/fields.ts';
-import { fileSchema, isFlag, type JsonSchema } from './json-schema.ts';
-import { kinds } from '../src/kinds/spec.ts';
+import { commonPrerequisiteSchema, pollingSchema } from '../src/config/fields.ts';
+import { buildConfigJsonSchema, isBooleanSchemaField, type JsonSchema } from './json-schema.ts';
+import { prerequisiteKinds } from '../src/kinds/spec.ts';
 
-export const pages = ['docs/file.md', 'docs/prerequisites.md'] as const;
+export const pagesWithFieldTables = ['docs/file.md', 'docs/prerequisites.md'] as const;
 const table = /<!-- ([\w ]+): written by scripts\/field-tables\.ts -->\n.*?<!-- end -->/gs;
 
 type Fields = Readonly<Record<string, JsonSchema>>;
 type Row = readonly [field: string, meaning: string, standard: string];
 
 /** The page with each table as the schema has it now. The schema is made from what validates the file. */
-export function withTables(text: string): string {
+export function updateFieldTables(text: string): string {
   return text.replaceAll(table, (_, title: string) => {
     const rows = rowsOf(title).map(cells => `| ${cells.join(' | ')} |`.replaceAll('|  |', '| |'));
     const heads = [`| ${title === 'kinds' ? 'kind or field' : 'field'} | meaning | default |`, '|---|---|---|'];
@@ -23,7 +23,7 @@ export function withTables(text: string): string {
 }
 
 function rowsOf(title: string): readonly Row[] {
-  const schema = fileSchema();
+  const schema = buildConfigJsonSchema();
   const { kinds: described, service, ...definitions } = schema['definitions'] as Fields;
   const top = fieldsOf(schema);
   const named = (names: readonly string[]): Fields =>
@@ -35,13 +35,15 @@ function rowsOf(title: string): readonly Row[] {
     case 'rejoin':
       return fieldRows(fieldsOf(top[title]));
     case 'every prerequisite':
-      return fieldRows(named(Object.keys(commonFields._zod.def.shape)));
+      return fieldRows(named(Object.keys(commonPrerequisiteSchema._zod.def.shape)));
     case 'polling':
-      return fieldRows(named(Object.keys(pollingFields._zod.def.shape)));
+      return fieldRows(named(Object.keys(pollingSchema._zod.def.shape)));
     case 'services':
       return fieldRows(fieldsOf(service));
     case 'kinds':
-      return Object.values(kinds).flatMap(({ key, polled }) => kindRows(key, polled === true, described as Fields));
+      return Object.values(prerequisiteKinds).flatMap(({ key, polled }) =>
+        kindRows(key, polled === true, described as Fields),
+      );
     default:
       throw new Error(`there is no table "${title}"`);
   }
@@ -74,7 +76,7 @@ function fieldsOf(schema: JsonSchema | undefined): Fields {
 
 /** The values that are allowed, or an example. */
 function valuesOf(field: JsonSchema): string {
-  if (isFlag(field)) return '';
+  if (isBooleanSchemaField(field)) return '';
   const example = field['const'] ?? (field['examples'] as unknown[] | undefined)?.[0];
   return ((field['enum'] ?? [example]) as unknown[])
     .filter(value => value !== undefined)
@@ -103,8 +105,8 @@ function cell(words: string): string {
 }
 
 if (process.argv[1] === import.meta.filename) {
-  for (const page of pages) {
+  for (const page of pagesWithFieldTables) {
     const file = new URL(`../${page}`, import.meta.url);
-    writeFileSync(file, withTables(readFileSync(file, 'utf8')));
+    writeFileSync(file, updateFieldTables(readFileSync(file, 'utf8')));
   }
 }

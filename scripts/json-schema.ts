@@ -3,26 +3,26 @@
  * takes (but a drop-in without `version`); what only muster can know, such as names in `after`, it lets pass. Pure.
  */
 import * as z from 'zod/mini';
-import { flagPattern, wordPattern } from '../src/config/habits.ts';
-import type { Kind } from '../src/kinds/condition.ts';
-import { unitPattern } from '../src/kinds/fields.ts';
-import { kinds as allKinds } from '../src/kinds/spec.ts';
-import { durationPattern, writeDuration } from '../src/lib/duration.ts';
-import { schemaNoteOf } from '../src/lib/schema.ts';
+import { booleanWordPattern, singleWordPattern } from '../src/config/habits.ts';
+import type { PrerequisiteKind } from '../src/kinds/condition.ts';
+import { unitNameSchemaPattern } from '../src/kinds/fields.ts';
+import { prerequisiteKinds } from '../src/kinds/spec.ts';
+import { durationPattern, formatExactDuration } from '../src/lib/duration.ts';
+import { getSchemaAnnotation } from '../src/lib/schema.ts';
 import {
-  commonFields,
-  mostPrerequisites,
-  pollingFields,
-  prerequisiteName,
-  serviceFields,
-  serviceName,
-  topFields,
+  commonPrerequisiteSchema,
+  maxPrerequisites,
+  pollingSchema,
+  prerequisiteNamePattern,
+  serviceNameSchema,
+  serviceSchema,
+  topLevelSchema,
 } from '../src/config/fields.ts';
-import { scenarioFields } from '../src/rehearsal/scenario-fields.ts';
+import { scenarioFileSchema } from '../src/rehearsal/scenario-fields.ts';
 import { unitTypes } from '../src/systemd/unit-name.ts';
 
 /** What the schema says of a kind. */
-type SchemaKind = Pick<Kind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts'>;
+type SchemaKind = Pick<PrerequisiteKind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts'>;
 
 export type JsonSchema = { [keyword: string]: unknown };
 type Properties = Record<string, JsonSchema>;
@@ -37,7 +37,7 @@ const draftAddress = 'http://json-schema.org/draft-07/schema#';
 
 const unitWithSuffix = {
   type: 'string',
-  pattern: `^(?=.*\\.(${unitTypes.join('|')})$)${unitPattern.slice(1)}`,
+  pattern: `^(?=.*\\.(${unitTypes.join('|')})$)${unitNameSchemaPattern.slice(1)}`,
   patternErrorMessage:
     'must be a unit with its suffix, such as iscsid.service, or a mapping such as { mount: /srv/data }',
 };
@@ -54,22 +54,22 @@ function listItem(all: readonly SchemaKind[]): JsonSchema {
     type: 'object',
     minProperties: 1,
     propertyNames: {
-      pattern: prerequisiteName.source,
+      pattern: prerequisiteNamePattern.source,
       not: { enum: all.flatMap(({ key, parts }) => (parts ? key : [])) },
     },
     additionalProperties: namedValue,
   };
   return {
     if: { type: 'string' },
-    then: { type: 'string', pattern: unitPattern },
+    then: { type: 'string', pattern: unitNameSchemaPattern },
     else: { anyOf: [reference('prerequisite'), named] },
   };
 }
 
-export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKinds): JsonSchema {
+export function buildConfigJsonSchema(kinds: Readonly<Record<string, SchemaKind>> = prerequisiteKinds): JsonSchema {
   const all = Object.values(kinds);
-  const top = objectSchema(topFields);
-  const service = objectSchema(serviceFields);
+  const top = objectSchema(topLevelSchema);
+  const service = objectSchema(serviceSchema);
   const { prerequisites, services } = top.properties;
   return {
     $schema: draftAddress,
@@ -83,31 +83,31 @@ export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKind
         type: ['object', 'array', 'string', 'null'],
         pattern: unitWithSuffix.pattern,
         items: listItem(all),
-        propertyNames: { pattern: prerequisiteName.source },
-        maxProperties: mostPrerequisites,
+        propertyNames: { pattern: prerequisiteNamePattern.source },
+        maxProperties: maxPrerequisites,
         additionalProperties: namedValue,
       },
       services: {
         ...services,
         type: ['array', 'string'],
-        pattern: jsonSchema(serviceName)['pattern'],
+        pattern: jsonSchema(serviceNameSchema)['pattern'],
         minItems: 1,
         uniqueItems: true,
-        items: { anyOf: [jsonSchema(serviceName), reference('service')] },
+        items: { anyOf: [jsonSchema(serviceNameSchema), reference('service')] },
       },
     },
     definitions: {
       prerequisite: {
         description: 'one kind, and the fields that every kind has',
-        ...oneKind(all, 'prerequisites', Object.keys(commonFields._zod.def.shape)),
+        ...oneKind(all, 'prerequisites', Object.keys(commonPrerequisiteSchema._zod.def.shape)),
       },
       part: { description: 'one kind with its own fields', ...oneKind(all, 'kinds', []) },
       service: {
         ...service,
         properties: { ...service.properties, ready: { ...service.properties['ready'], allOf: [reference('part')] } },
       },
-      ...objectSchema(commonFields).properties,
-      ...objectSchema(pollingFields).properties,
+      ...objectSchema(commonPrerequisiteSchema).properties,
+      ...objectSchema(pollingSchema).properties,
       kinds: Object.fromEntries(all.map(kind => [kind.key, kindSchema(kind)])),
       prerequisites: Object.fromEntries(all.map(kind => [kind.key, prerequisiteSchema(kind)])),
     },
@@ -115,12 +115,12 @@ export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKind
 }
 
 /** The JSON Schema of a scenario file, for editors. What only muster can know, such as the names of a file, it lets pass. */
-export function scenarioSchema(): JsonSchema {
-  return { $schema: draftAddress, title: 'muster: a scenario to rehearse', ...jsonSchema(scenarioFields) };
+export function buildScenarioJsonSchema(): JsonSchema {
+  return { $schema: draftAddress, title: 'muster: a scenario to rehearse', ...jsonSchema(scenarioFileSchema) };
 }
 
 /**
- * Case by case rather than `oneOf`: an editor then suggests kinds where there is none yet, and the fields of that kind where
+ * Case by case rather than `defineEnumField`: an editor then suggests kinds where there is none yet, and the fields of that kind where
  * there is one, and says of a wrong key what that kind takes.
  */
 function oneKind(all: readonly SchemaKind[], where: 'kinds' | 'prerequisites', common: readonly string[]): JsonSchema {
@@ -165,8 +165,8 @@ function withParts(schema: JsonSchema, [step, ...rest]: readonly string[], form:
 function prerequisiteSchema(kind: SchemaKind): ObjectSchema {
   const { properties, ...own } = kindSchema(kind);
   const common = [
-    ...Object.keys(commonFields._zod.def.shape),
-    ...(kind.polled === false ? [] : Object.keys(pollingFields._zod.def.shape)),
+    ...Object.keys(commonPrerequisiteSchema._zod.def.shape),
+    ...(kind.polled === false ? [] : Object.keys(pollingSchema._zod.def.shape)),
   ];
   return {
     ...own,
@@ -201,7 +201,7 @@ function jsonSchema(schema: z.core.$ZodType): JsonSchema {
     io: 'input',
     unrepresentable: 'any',
     override: ({ zodSchema, jsonSchema: json }) => {
-      const { values, ...note } = schemaNoteOf(zodSchema) ?? {};
+      const { values, ...note } = getSchemaAnnotation(zodSchema) ?? {};
       Object.assign(
         json,
         note,
@@ -218,7 +218,7 @@ function jsonSchema(schema: z.core.$ZodType): JsonSchema {
       if (def.type === 'default')
         json.default =
           json.type === 'string' && typeof def.defaultValue === 'number'
-            ? writeDuration(def.defaultValue)
+            ? formatExactDuration(def.defaultValue)
             : def.defaultValue;
     },
   });
@@ -232,14 +232,14 @@ function addOtherSpellings(schema: JsonSchema): void {
   for (const field of Object.values((schema['properties'] ?? {}) as Properties)) {
     addOtherSpellings(field);
     const { type, pattern, items } = field as { type?: string; pattern?: string; items?: JsonSchema };
-    if (type === 'boolean') Object.assign(field, { type: ['boolean', 'string'], pattern: flagPattern });
+    if (type === 'boolean') Object.assign(field, { type: ['boolean', 'string'], pattern: booleanWordPattern });
     if (pattern === durationPattern.source) Object.assign(field, { type: ['string', 'number'], minimum: 0 });
     if (type === 'array' && items?.['type'] === 'string')
-      Object.assign(field, { type: ['array', 'string'], pattern: items['pattern'] ?? wordPattern });
+      Object.assign(field, { type: ['array', 'string'], pattern: items['pattern'] ?? singleWordPattern });
   }
 }
 
 /** True if the field takes `true` and `false`, and the other words for them. */
-export function isFlag(field: JsonSchema): boolean {
-  return field['pattern'] === flagPattern;
+export function isBooleanSchemaField(field: JsonSchema): boolean {
+  return field['pattern'] === booleanWordPattern;
 }

@@ -1,14 +1,14 @@
 // Writes the man pages, from the definitions of the program: node scripts/man-pages.ts [FOLDER] (default: dist/man)
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { filePage, musterPage } from './man.ts';
+import { renderConfigManPage, renderMusterManPage } from './man.ts';
 
 const root = new URL('../', import.meta.url);
 const folder = process.argv[2] ?? new URL('dist/man', root).pathname;
 const { version } = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as { version: string };
 
 mkdirSync(folder, { recursive: true });
-writeFileSync(`${folder}/muster.8`, musterPage(version, dateOf(version)));
-writeFileSync(`${folder}/muster.yaml.5`, filePage(version, dateOf(version)));
+writeFileSync(`${folder}/muster.8`, renderMusterManPage(version, dateOf(version)));
+writeFileSync(`${folder}/muster.yaml.5`, renderConfigManPage(version, dateOf(version)));
 
 /** Returns the date of SOURCE_DATE_EPOCH, or else that of the release. An unreleased version gets today's date. */
 function dateOf(release: string): string {

@@ -1,10 +1,16 @@
 /** Makes the man pages. The program carries only the finished texts (src/setup/embedded.ts). */
 import { readFileSync } from 'node:fs';
-import { commonOptions, flagParts, verbs, type OptionDefinition, type VerbDefinition } from '../src/cli/verbs.ts';
-import { kinds } from '../src/kinds/spec.ts';
+import {
+  listCommonOptions,
+  parseOptionFlags,
+  verbDefinitions,
+  type CliOptionDefinition,
+  type VerbDefinition,
+} from '../src/cli/verbs.ts';
+import { prerequisiteKinds } from '../src/kinds/spec.ts';
 import { durationPattern } from '../src/lib/duration.ts';
 import { exitStatusMeanings } from '../src/messages/exit-status.ts';
-import { fileSchema, isFlag, type JsonSchema } from './json-schema.ts';
+import { buildConfigJsonSchema, isBooleanSchemaField, type JsonSchema } from './json-schema.ts';
 
 // Makes muster(8) from the definitions of the verbs.
 
@@ -51,20 +57,20 @@ const seeAlso = ['muster.yaml(5)', 'systemd(1)', 'systemctl(1)', 'corosync(8)', 
   .concat('crm_mon(8)', 'crm(8)', 'pcs(8)')
   .toSorted();
 
-export function musterPage(version: string, date: string): string {
-  const [first] = verbs;
-  const all: readonly VerbDefinition[] = verbs;
+export function renderMusterManPage(version: string, date: string): string {
+  const [first] = verbDefinitions;
+  const all: readonly VerbDefinition[] = verbDefinitions;
   const groups = [...Map.groupBy(all, ({ group }) => group)];
   return page(
     { name: 'muster', section: 8, version, date },
     ...section('NAME', String.raw`muster \- start a Linux HA cluster node in order`),
     ...section(
       'SYNOPSIS',
-      `${bold('muster')} ${italic('VERB')} [${italic('options')}]`,
+      `${formatRoffBold('muster')} ${italic('VERB')} [${italic('options')}]`,
       '.br',
-      `${bold('muster')} [${italic('VERB')}] ${bold('--help')}`,
+      `${formatRoffBold('muster')} [${italic('VERB')}] ${formatRoffBold('--help')}`,
       '.br',
-      bold('muster --version'),
+      formatRoffBold('muster --version'),
     ),
     ...section('DESCRIPTION', ...paragraphs(description)),
     ...section(
@@ -73,20 +79,23 @@ export function musterPage(version: string, date: string): string {
     ),
     ...section(
       'OPTIONS',
-      prose(
+      formatRoffProse(
         'Every verb takes these options. `explain`, `install`, `uninstall`, `schema` and `completion` need no prerequisites file and ignore or refuse `--config` and `--user`. A verb with more formats than `text` and `json` lists them above.',
       ),
-      ...optionLines(commonOptions(first)),
-      item(`${bold('-h')}, ${bold('--help')}`, prose('show the help of the verb')),
+      ...optionLines(listCommonOptions(first)),
+      item(`${formatRoffBold('-h')}, ${formatRoffBold('--help')}`, formatRoffProse('show the help of the verb')),
     ),
-    ...section('EXIT STATUS', ...exitStatusMeanings.map(([status, meaning]) => item(bold(status), prose(meaning)))),
-    ...section('ENVIRONMENT', ...environment.map(([name, what]) => item(bold(name), prose(what)))),
-    ...section('FILES', ...files.map(([path, what]) => item(italic(path), prose(what)))),
+    ...section(
+      'EXIT STATUS',
+      ...exitStatusMeanings.map(([status, meaning]) => item(formatRoffBold(status), formatRoffProse(meaning))),
+    ),
+    ...section('ENVIRONMENT', ...environment.map(([name, what]) => item(formatRoffBold(name), formatRoffProse(what)))),
+    ...section('FILES', ...files.map(([path, what]) => item(italic(path), formatRoffProse(what)))),
     ...section(
       'EXAMPLES',
       ...all
         .flatMap(({ examples }) => Object.entries(examples))
-        .flatMap(([command, what]) => (what === '' ? [] : [item(bold(command), prose(what))])),
+        .flatMap(([command, what]) => (what === '' ? [] : [item(formatRoffBold(command), formatRoffProse(what))])),
     ),
     ...section('SEE ALSO', seeAlso.map(reference).join(',\n')),
   );
@@ -94,32 +103,35 @@ export function musterPage(version: string, date: string): string {
 
 function reference(name: string): string {
   const [title = '', number = ''] = name.split(/[()]/);
-  return `${bold(title)}(${number})`;
+  return `${formatRoffBold(title)}(${number})`;
 }
 
 function paragraphs(texts: readonly string[]): string[] {
-  return texts.flatMap(text => ['.PP', prose(text)]).slice(1);
+  return texts.flatMap(text => ['.PP', formatRoffProse(text)]).slice(1);
 }
 
 function verbLines(verb: VerbDefinition): string[] {
   const { name, description: what, argument, options, formats } = verb;
-  const ownFormat = formats ? commonOptions(verb).filter(({ choices }) => choices === formats) : [];
+  const ownFormat = formats ? listCommonOptions(verb).filter(({ choices }) => choices === formats) : [];
   const words = argument ? ` ${argument.form.replaceAll(/[\w]+/g, word => italic(word))}` : '';
   return [
-    item(`${bold(`muster ${name}`)} [${italic('options')}]${words}`, prose(what)),
+    item(`${formatRoffBold(`muster ${name}`)} [${italic('options')}]${words}`, formatRoffProse(what)),
     ...indent(...optionLines([...options, ...ownFormat])),
   ];
 }
 
-function optionLines(options: readonly OptionDefinition[]): string[] {
+function optionLines(options: readonly CliOptionDefinition[]): string[] {
   return options
     .filter(({ hidden }) => hidden !== true)
     .map(({ flags, description: what, choices, default: usual }) => {
-      const { short, long, placeholder, several } = flagParts(flags);
-      const names = [short, long].flatMap(flag => (flag === undefined ? [] : [bold(flag)])).join(', ');
+      const { short, long, placeholder, several } = parseOptionFlags(flags);
+      const names = [short, long].flatMap(flag => (flag === undefined ? [] : [formatRoffBold(flag)])).join(', ');
       const value = placeholder === undefined ? '' : ` ${italic(`${placeholder}${several ? '...' : ''}`)}`;
       const words = choices ? `: ${choices.map(word => `\`${word}\``).join(', ')}` : '';
-      return item(`${names}${value}`, prose(`${what}${words}${usual === undefined ? '' : ` (default: \`${usual}\`)`}`));
+      return item(
+        `${names}${value}`,
+        formatRoffProse(`${what}${words}${usual === undefined ? '' : ` (default: \`${usual}\`)`}`),
+      );
     });
 }
 
@@ -131,8 +143,8 @@ const fileDescription = [
   'Write a duration as for systemd: `500ms`, `30s`, `5m`, `1min 30s`. `muster schema` prints the JSON Schema of the file, for your editor.',
 ];
 
-export function filePage(version: string, date: string): string {
-  const schema = fileSchema();
+export function renderConfigManPage(version: string, date: string): string {
+  const schema = buildConfigJsonSchema();
   const { prerequisites, services, ...top } = getProperties(schema);
   const { kinds: described, service, ...common } = schema['definitions'] as Record<string, JsonSchema>;
   const fields = (of: JsonSchema | undefined) => Object.entries(getProperties(of)).flatMap(fieldLines);
@@ -151,25 +163,30 @@ export function filePage(version: string, date: string): string {
     ),
     ...section(
       'PREREQUISITES',
-      prose('Each prerequisite has a name of your choice and exactly one kind. It may also have:'),
+      formatRoffProse('Each prerequisite has a name of your choice and exactly one kind. It may also have:'),
       ...named('timeout', 'required', 'after', 'stable', 'description'),
       '.PP',
-      prose('If muster has to poll, because there is no event to wait for, it may have:'),
+      formatRoffProse('If muster has to poll, because there is no event to wait for, it may have:'),
       ...named('every', 'backoff'),
     ),
-    ...section('KINDS', ...Object.values(kinds).flatMap(({ key, polled }) => kindLines(key, byKey[key] ?? {}, polled))),
+    ...section(
+      'KINDS',
+      ...Object.values(prerequisiteKinds).flatMap(({ key, polled }) => kindLines(key, byKey[key] ?? {}, polled)),
+    ),
     ...section(
       'SERVICES',
-      prose(
+      formatRoffProse(
         'A service is a name, or a mapping with the fields below. muster knows when corosync, corosync-qdevice, pacemaker, pacemaker_remote and pcsd are ready.',
       ),
       ...fields(service),
     ),
     ...section(
       'EXAMPLES',
-      prose('This is the file that `muster install` writes if there is none:'),
+      formatRoffProse('This is the file that `muster install` writes if there is none:'),
       // Its first lines name the schema, whose place depends on the way of installation.
-      ...verbatim(readFileSync(new URL('../examples/muster.yaml', import.meta.url), 'utf8').replace(/^.*\n#\n/, '')),
+      ...formatRoffVerbatim(
+        readFileSync(new URL('../examples/muster.yaml', import.meta.url), 'utf8').replace(/^.*\n#\n/, ''),
+      ),
     ),
     ...section('SEE ALSO', ['muster(8)', 'corosync.conf(5)', 'systemd.unit(5)'].toSorted().map(reference).join(',\n')),
   );
@@ -181,7 +198,7 @@ function kindLines(key: string, schema: JsonSchema, polled: boolean | 'as-parts'
   const how = polled === 'as-parts' ? 'watched like its parts' : ownWay;
   return subsection(
     `${key}: ${describeValues(main)}`.trimEnd(),
-    prose(`${sentence(main['description'])} (${how}).`),
+    formatRoffProse(`${sentence(main['description'])} (${how}).`),
     ...Object.entries({ ...own, ...getProperties(main) }).flatMap(fieldLines),
   );
 }
@@ -192,11 +209,11 @@ function fieldLines([name, field]: readonly [string, JsonSchema]): string[] {
   const usual = 'default' in field ? ` (default: \`${plain(field['default'])}\`)` : '';
   return [
     item(
-      `${bold(`${name}:`)} ${escaped(describeValues(field))}`.trimEnd(),
-      prose(`${sentence(field['description'])}${usual}`),
+      `${formatRoffBold(`${name}:`)} ${escapeRoff(describeValues(field))}`.trimEnd(),
+      formatRoffProse(`${sentence(field['description'])}${usual}`),
     ),
     ...indent(
-      ...meanings.map((meaning, i) => item(bold(plain(choices[i])), prose(meaning))),
+      ...meanings.map((meaning, i) => item(formatRoffBold(plain(choices[i])), formatRoffProse(meaning))),
       ...Object.entries(getProperties(field)).flatMap(fieldLines),
     ),
   ];
@@ -204,7 +221,7 @@ function fieldLines([name, field]: readonly [string, JsonSchema]): string[] {
 
 /** The allowed values, or an example. */
 function describeValues(field: JsonSchema): string {
-  if (isFlag(field)) return 'true|false';
+  if (isBooleanSchemaField(field)) return 'true|false';
   if (field['pattern'] === durationPattern.source) return 'DURATION';
   if (field['type'] === 'integer' || (field['type'] === 'number' && !('const' in field))) return 'NUMBER';
   const words = (field['enum'] ?? [field['const'] ?? (field['examples'] as unknown[] | undefined)?.[0]]) as unknown[];
@@ -236,7 +253,7 @@ const special: Readonly<Record<string, string>> = {
 };
 
 /** Escapes one line, so that troff finds no requests in it. */
-export function escaped(text: string): string {
+export function escapeRoff(text: string): string {
   return text
     .replaceAll(/\s+/g, ' ')
     .replaceAll(/[\\'"`^~-]/g, character => special[character] ?? character)
@@ -248,20 +265,20 @@ function formatCodePoint(character: string): string {
   return (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
 }
 
-export function bold(text: string): string {
-  return String.raw`\fB${escaped(text)}\fR`;
+export function formatRoffBold(text: string): string {
+  return String.raw`\fB${escapeRoff(text)}\fR`;
 }
 
 function italic(text: string): string {
-  return String.raw`\fI${escaped(text)}\fR`;
+  return String.raw`\fI${escapeRoff(text)}\fR`;
 }
 
 /** Makes words in backticks bold. */
-export function prose(text: string): string {
+export function formatRoffProse(text: string): string {
   return foldSource(
     text
       .split('`')
-      .map((part, i) => (i % 2 === 1 ? bold(part) : escaped(part)))
+      .map((part, i) => (i % 2 === 1 ? formatRoffBold(part) : escapeRoff(part)))
       .join(''),
   );
 }
@@ -294,11 +311,11 @@ function section(title: string, ...lines: readonly string[]): string[] {
 }
 
 function subsection(title: string, ...lines: readonly string[]): string[] {
-  return [`.SS "${escaped(title)}"`, ...lines];
+  return [`.SS "${escapeRoff(title)}"`, ...lines];
 }
 
 /** Keeps lines unchanged. */
-export function verbatim(text: string): string[] {
+export function formatRoffVerbatim(text: string): string[] {
   const lines = text
     .replace(/\n$/, '')
     .split('\n')
@@ -309,7 +326,7 @@ export function verbatim(text: string): string[] {
 function escapedAsIs(line: string): string {
   const [blanks = ''] = /^ */.exec(line) ?? [];
   // Keep every blank.
-  return blanks + line.slice(blanks.length).split(' ').map(escaped).join(' ');
+  return blanks + line.slice(blanks.length).split(' ').map(escapeRoff).join(' ');
 }
 
 function page(
@@ -317,7 +334,7 @@ function page(
   ...lines: readonly string[]
 ): string {
   const { name, section: number, version, date } = title;
-  const heading = `.TH ${escaped(name.toUpperCase())} ${number} "${date}" "muster ${escaped(version)}" "muster"`;
+  const heading = `.TH ${escapeRoff(name.toUpperCase())} ${number} "${date}" "muster ${escapeRoff(version)}" "muster"`;
   // Switch off hyphenation and justification, because readers copy these words.
   return [
     String.raw`.\" Made from the definitions of the program: scripts/man-pages.ts`,

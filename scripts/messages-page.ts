@@ -1,16 +1,16 @@
 // Writes docs/messages.md from the catalogues in src: node scripts/messages-page.ts
 // A test fails when this was forgotten.
 import { writeFileSync } from 'node:fs';
-import { codeGroups, type CodeEntry } from '../src/cli/explain.ts';
+import { listMessageCodeGroups, type ExplainedMessageCode } from '../src/cli/explain.ts';
 
-export function messagesPage(): string {
-  const all = codeGroups();
+export function renderMessagesPage(): string {
+  const all = listMessageCodeGroups();
   const byCode = Map.groupBy(
     all.flatMap(({ entries }) => entries),
     ({ code }) => code,
   );
   // A link reaches only one heading, so a code of several kinds has all its entries under the first.
-  const sectionOf = (entry: CodeEntry): string[] => {
+  const sectionOf = (entry: ExplainedMessageCode): string[] => {
     const same = byCode.get(entry.code) ?? [];
     if (same[0] !== entry) return [];
     return [`### ${entry.code}`, ...same.flatMap(variant => paragraphsOf(variant, same.length > 1))];
@@ -28,7 +28,7 @@ const head = `# Messages
 Every code that muster prints, with its cause and what to do. Codes never change their meaning. \`muster explain CODE\` prints the same on
 the node. Words in capitals stand for facts, such as the name of a unit.`;
 
-function paragraphsOf({ kind, words, says, cause, remedy }: CodeEntry, namesKind: boolean): string[] {
+function paragraphsOf({ kind, words, says, cause, remedy }: ExplainedMessageCode, namesKind: boolean): string[] {
   const note = namesKind ? kind : kind.replace(/^[^,]*(?:, )?/, '');
   const first = [note && `*${note}*`, words && escaped(words)].filter(Boolean).join(': ');
   return [first, `${says}: ${escaped(cause)}`, `To do: ${escaped(remedy)}`].filter(Boolean);
@@ -40,4 +40,4 @@ function escaped(text: string): string {
 }
 
 if (process.argv[1] === import.meta.filename)
-  writeFileSync(new URL('../docs/messages.md', import.meta.url), messagesPage());
+  writeFileSync(new URL('../docs/messages.md', import.meta.url), renderMessagesPage());

@@ -5,9 +5,9 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { isInShell, readFaults, seed, type Fault } from '../test/mutation/faults.ts';
+import { isInShell, readFaults, seedFault, type Fault } from '../test/mutation/faults.ts';
 import { OneProcess, type Result } from '../test/mutation/one-process.ts';
-import { switched } from '../test/mutation/switched.ts';
+import { insertFaultSwitches } from '../test/mutation/switched.ts';
 
 const root = join(import.meta.dirname, '..');
 /** What tests need of a checkout. */
@@ -80,7 +80,7 @@ function makeCopy(): string {
 function putSwitches(copy: string, faults: readonly Fault[]): readonly Fault[] {
   return [...Map.groupBy(faults, ({ file }) => file)].flatMap(([file, ofFile]) => {
     if (ofFile.some(isInShell)) return ofFile;
-    const { text, apart } = switched(readFileSync(join(root, file), 'utf8'), ofFile);
+    const { text, apart } = insertFaultSwitches(readFileSync(join(root, file), 'utf8'), ofFile);
     writeFileSync(join(copy, file), text);
     return apart;
   });
@@ -102,7 +102,7 @@ async function runAlone(tests: OneProcess, copy: string, fault: Fault): Promise<
     writeFileSync(path, text);
     tests.forget(path);
   };
-  write(seed(fault, readFileSync(join(root, fault.file), 'utf8')));
+  write(seedFault(fault, readFileSync(join(root, fault.file), 'utf8')));
   const { noticed, milliseconds = 0 } = (await tests.run([fault.test])).get(fault.test) ?? {};
   write(before);
   return { noticed: noticed ?? (tests.hasErrors ? '(outside of any test)' : undefined), milliseconds };

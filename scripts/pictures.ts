@@ -4,11 +4,11 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { argv, exit, stdout } from 'node:process';
-import { readConfig } from '../src/config/read-config.ts';
-import { renderSvg } from '../src/pictures/svg.ts';
-import { rehearse } from '../src/rehearsal/rehearse.ts';
-import { readScenario } from '../src/rehearsal/scenario-file.ts';
-import { forged } from '../test/harnesses/simulation/forged.ts';
+import { parseConfig } from '../src/config/read-config.ts';
+import { renderSvgReport } from '../src/pictures/svg.ts';
+import { simulateRun } from '../src/rehearsal/rehearse.ts';
+import { parseScenario } from '../src/rehearsal/scenario-file.ts';
+import { createFakePorts } from '../test/harnesses/simulation/forged.ts';
 
 const file = `version: 1
 implicit: false
@@ -33,19 +33,19 @@ services:
 `,
 };
 
-const config = readConfig([{ file: 'muster.yaml', text: file }]).config;
+const config = parseConfig([{ file: 'muster.yaml', text: file }]).config;
 if (!config) throw new Error('the file is not valid');
 let stale = 0;
 for (const [name, text] of Object.entries(scenarios)) {
-  const { scenario } = readScenario({ file: `${name}.yaml`, text }, config);
+  const { scenario } = parseScenario({ file: `${name}.yaml`, text }, config);
   if (!scenario) throw new Error(`the scenario of ${name} is not valid`);
-  const { report } = await rehearse(config, scenario, {
+  const { report } = await simulateRun(config, scenario, {
     // The pictures show the reasons of real kinds.
-    createFakes: forged,
+    createFakes: createFakePorts,
     ...{ host: 'n1', version: '0.1.0', startedAt: new Date('2026-03-01T02:12:09Z') },
   });
   const path = new URL(`../docs/${name}.svg`, import.meta.url);
-  const drawn = renderSvg(report);
+  const drawn = renderSvgReport(report);
   if (drawn === (await readFile(path, 'utf8').catch(() => ''))) continue;
   stale += 1;
   stdout.write(`${name}.svg ${argv.includes('--check') ? 'is not as it would be drawn' : 'drawn'}\n`);

@@ -1,7 +1,7 @@
 // A rule of ESLint: a value that muster fills into an advised command has to go through shellQuote, because an
 // administrator pastes that command into a root shell.
 import ts from 'typescript';
-import { stepsOf } from '../src/lib/advice.ts';
+import { parseRemedySteps } from '../src/lib/advice.ts';
 
 const fixed = ts.TypeFlags.StringLiteral | ts.TypeFlags.NumberLike | ts.TypeFlags.Undefined;
 /** These sentences begin with the name of a program. */
@@ -11,7 +11,7 @@ const markOf = index => `VALUE${index}X`;
 /** Returns the values of a template that the parser of advice finds inside a command. */
 function valuesInCommands({ quasis, expressions }) {
   const text = quasis.map(({ value, tail }, index) => value.cooked + (tail ? '' : markOf(index))).join('');
-  const commands = stepsOf(text)
+  const commands = parseRemedySteps(text)
     .flatMap(step => step.commands)
     .filter(command => !looksLikeCommand.test(command));
   return expressions.filter((_, index) => commands.some(command => command.includes(markOf(index))));

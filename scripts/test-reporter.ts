@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Reporter, SerializedError, TestCase, TestModule, TestSpecification, TestSuite } from 'vitest/node';
-import { digestOf, firstLine, readResults, writeResult, type FileResult } from './test-results.ts';
+import { firstLine, hashTestFile, readResults, writeResult, type FileResult } from './test-results.ts';
 
 const { MUSTER_RESULTS: folder = '.', MUSTER_PART: part = 'tests' } = process.env;
 
@@ -27,7 +27,7 @@ export default class ResultReporter implements Reporter {
       const earlierFailure = before?.earlierFailure ?? before?.failures[0];
       this.#results.set(moduleId, {
         file,
-        digest: digestOf(file),
+        digest: hashTestFile(file),
         passed: 0,
         skipped: 0,
         failures: [],

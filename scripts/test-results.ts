@@ -17,7 +17,7 @@ export interface FileResult {
 }
 
 /** Covers the test file and the support files of the real nodes that it names, also through other support files. */
-export function digestOf(file: string): string {
+export function hashTestFile(file: string): string {
   if (!existsSync(file)) return '';
   const hash = createHash('sha256');
   const paths = new Set([resolve(file)]);
@@ -40,7 +40,7 @@ export function readResults(folder: string): FileResult[] {
   const files = join(folder, 'files');
   const names = existsSync(files) ? readdirSync(files).filter(name => name.endsWith('.json')) : [];
   const results = names.map(name => JSON.parse(readFileSync(join(files, name), 'utf8')) as FileResult);
-  return results.filter(({ file, digest }) => digest === digestOf(file));
+  return results.filter(({ file, digest }) => digest === hashTestFile(file));
 }
 
 export function writeResult(folder: string, result: FileResult): void {

@@ -1,14 +1,15 @@
-// Writes the units and their scripts as they are on a node: node scripts/write-units.ts byHand|packaged FOLDER
+// Writes the units and their scripts as they are on a node: node scripts/write-units.ts manualInstallPaths|packaged FOLDER
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { units, unitScripts } from '../src/setup/embedded.ts';
-import { byHand, filled, packaged } from '../src/setup/layout.ts';
+import { unitFileTemplates, unitShellScripts } from '../src/setup/embedded.ts';
+import { fillUnitTemplate, manualInstallPaths, packageInstallPaths } from '../src/setup/layout.ts';
 
-const layouts = { byHand, packaged };
+const layouts = { byHand: manualInstallPaths, packaged: packageInstallPaths };
 
 export function writeUnits(way: keyof typeof layouts, folder: string): void {
   mkdirSync(folder, { recursive: true });
-  for (const [name, text] of Object.entries(units)) writeFileSync(`${folder}/${name}`, filled(text, layouts[way]));
-  for (const [name, text] of Object.entries(unitScripts)) writeFileSync(`${folder}/${name}`, text);
+  for (const [name, text] of Object.entries(unitFileTemplates))
+    writeFileSync(`${folder}/${name}`, fillUnitTemplate(text, layouts[way]));
+  for (const [name, text] of Object.entries(unitShellScripts)) writeFileSync(`${folder}/${name}`, text);
 }
 
 if (process.argv[1] === import.meta.filename) {

@@ -3,13 +3,13 @@
  * snapshot, from which each start of the executable resumes.
  */
 import { startupSnapshot } from 'node:v8';
-import { loadVerbs } from './cli/program.ts';
-import { warmUp } from './rehearsal/warm-up.ts';
-import { runProcess } from './run-process.ts';
+import { preloadVerbModules } from './cli/program.ts';
+import { warmUpWithSimulatedRun } from './rehearsal/warm-up.ts';
+import { runCliAndExit } from './run-process.ts';
 
 async function load(): Promise<void> {
-  await Promise.all([loadVerbs(), import('./systemd/dbus-systemd.ts'), import('execa')]);
-  await withSignalsKept(warmUp);
+  await Promise.all([preloadVerbModules(), import('./systemd/dbus-systemd.ts'), import('execa')]);
+  await withSignalsKept(warmUpWithSimulatedRun);
 }
 
 const keptSignals: AbortSignal[] = [];
@@ -29,5 +29,5 @@ async function withSignalsKept(work: () => Promise<unknown>): Promise<void> {
 void load();
 startupSnapshot.setDeserializeMainFunction(() => {
   keptSignals.length = 0;
-  void runProcess();
+  void runCliAndExit();
 });

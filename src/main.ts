@@ -1,3 +1,3 @@
-import { runProcess } from './run-process.ts';
+import { runCliAndExit } from './run-process.ts';
 
-void runProcess();
+void runCliAndExit();

@@ -6,9 +6,9 @@ import type { Systemd } from './systemd/systemd.ts';
 export interface Ports {
   readonly clock: Clock;
   readonly systemd: Systemd;
-  readonly commands: Commands;
-  readonly files: Files;
-  readonly network: Network;
+  readonly commands: CommandRunner;
+  readonly files: FileSystemPort;
+  readonly network: NetworkPort;
   /** Returns a random number in [0, 1). muster uses it only to vary the pauses between retries. */
   readonly random: () => number;
 }
@@ -48,7 +48,7 @@ export interface CommandOptions {
   readonly outside?: boolean;
 }
 
-export interface Commands {
+export interface CommandRunner {
   /**
    * Runs argv without a shell, in its own process group. The whole group is killed at the timeout or on abort. Throws
    * only on abort.
@@ -81,7 +81,7 @@ export interface FileEntry {
 }
 
 /** The space of a file system in bytes. As in df, it leaves out what is reserved for root. */
-export interface Space {
+export interface FileSystemSpace {
   readonly free: number;
   readonly size: number;
   /** False if no further file can be created, however much is free. */
@@ -92,7 +92,7 @@ export interface Space {
  * Access to the file system. Paths are absolute. A missing path gives undefined, and any other system error is thrown.
  * A mount that hangs holds up only the calls that lead to it, and a read throws ETIMEDOUT after 20 silent seconds.
  */
-export interface Files {
+export interface FileSystemPort {
   /** Reads at most `limit` bytes, by default 1 MiB. It decodes them as UTF-8 unless `decode` is given. */
   read(path: string, limit?: number, decode?: (bytes: Buffer) => string): Promise<string | undefined>;
   /** Returns the type of the file, following links. */
@@ -102,7 +102,7 @@ export interface Files {
   /** Describes the entry at `path` itself, without following a link. */
   entry(path: string): Promise<FileEntry | undefined>;
   /** Returns the space of the file system that holds `path`. */
-  space(path: string): Promise<Space | undefined>;
+  space(path: string): Promise<FileSystemSpace | undefined>;
   /** Returns the SHA-256 of a plain file in hex, and its permission bits. Throws for any other type. */
   digest(path: string): Promise<{ readonly sha256: string; readonly mode: number } | undefined>;
   /** Returns the path with all symbolic links resolved. */
@@ -141,11 +141,11 @@ export interface NetworkFailure {
   readonly reasonCode?: NetworkReasonCode | undefined;
 }
 
-export type Connection =
+export type ConnectResult =
   | { readonly open: true; readonly address: string }
   | ({ readonly open: false } & NetworkFailure);
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -171,7 +171,7 @@ export interface HttpFailure extends NetworkFailure {
 
 type DnsRecordType = 'A' | 'AAAA' | 'CNAME' | 'MX' | 'NS' | 'PTR' | 'SRV' | 'TXT';
 
-export interface NameQuery {
+export interface DnsQuery {
   readonly name: string;
   /** The type of record. Without it, the query asks for addresses of both families. */
   readonly type: DnsRecordType | undefined;
@@ -186,15 +186,15 @@ export interface NameQuery {
  * The records that were found, or the reason why there are none. A record that is not an address comes as free-form
  * text.
  */
-export type NameAnswer = { readonly answers: readonly string[] } | NetworkFailure;
+export type DnsResult = { readonly answers: readonly string[] } | NetworkFailure;
 
-export interface Network {
+export interface NetworkPort {
   /** Opens a TCP or unix connection and closes it again. All addresses of a name are tried. Throws only on abort. */
   connect(
     target: { readonly host: string; readonly port: number } | { readonly path: string },
     timeout: Milliseconds,
     signal: AbortSignal,
-  ): Promise<Connection>;
+  ): Promise<ConnectResult>;
   /**
    * Probes a UDP port with an empty datagram. The result is `refused` if the host reports that nobody listens, and
    * `silent` if nothing comes back. With `every`, it repeats the datagram at that interval until the timeout. With
@@ -214,18 +214,18 @@ export interface Network {
     path: string,
     timeout: Milliseconds,
     signal: AbortSignal,
-  ): Promise<Pick<HttpAnswer, 'status'> | Pick<NetworkFailure, 'reason'>>;
+  ): Promise<Pick<HttpResponse, 'status'> | Pick<NetworkFailure, 'reason'>>;
   /**
    * Sends one request and reads at most 1 MiB of the body. It verifies certificates and follows no redirects. Throws
    * only on abort.
    */
-  get(request: HttpRequest, timeout: Milliseconds, signal: AbortSignal): Promise<HttpAnswer | HttpFailure>;
+  get(request: HttpRequest, timeout: Milliseconds, signal: AbortSignal): Promise<HttpResponse | HttpFailure>;
   /** Looks up a name. Throws only on abort. */
-  resolve(query: NameQuery, timeout: Milliseconds, signal: AbortSignal): Promise<NameAnswer>;
+  resolve(query: DnsQuery, timeout: Milliseconds, signal: AbortSignal): Promise<DnsResult>;
 }
 
 /** The files that this process runs from, which are also the files that an installation copies. */
-export type Program =
+export type RunningProgramFiles =
   /** muster runs as one executable file that needs nothing else. */
   | { readonly form: 'executable'; readonly executable: string }
   /** muster runs as one bundled file, on a separate Node binary. */
@@ -234,4 +234,4 @@ export type Program =
   | { readonly form: 'source' };
 
 /** The folders in which muster looks for a program, in this order. */
-export const searchPath = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
+export const programSearchPath = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];

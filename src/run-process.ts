@@ -3,14 +3,14 @@ import { fstatSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
 import { runCli } from './cli/program.ts';
-import type { CliContext, Console } from './cli/context.ts';
-import { restartStatus } from './engine/ending.ts';
-import { endChildren } from './host/commands.ts';
-import { isChildMuster, serveParent } from './host/child-muster.ts';
-import { createSystem } from './host/system.ts';
-import { unblockedOutput, type Output } from './host/unblocked-output.ts';
+import type { CliContext, ProcessConsole } from './cli/context.ts';
+import { exitCodeForSystemdRestart } from './engine/ending.ts';
+import { killChildrenBeforeExit } from './host/commands.ts';
+import { isChildMuster, serveParentProcess } from './host/child-muster.ts';
+import { createHostSystem } from './host/system.ts';
+import { openNonBlockingOutput, type NonBlockingOutput } from './host/unblocked-output.ts';
 import { logError, setDebugOutput } from './lib/debug-log.ts';
-import { labelled } from './messages/catalogue.ts';
+import { formatCodeAndMessage } from './messages/catalogue.ts';
 
 /**
  * The bundler replaces MUSTER_VERSION with muster's version at build time. It is undefined when muster runs from
@@ -23,7 +23,7 @@ const version = typeof MUSTER_VERSION === 'string' ? MUSTER_VERSION : '0.0.0-sou
 const threadPoolSize = '16';
 
 /** Runs the command line that this process was started with, and ends the process. */
-export async function runProcess(): Promise<void> {
+export async function runCliAndExit(): Promise<void> {
   process.env['UV_THREADPOOL_SIZE'] ??= threadPoolSize;
   // Remove Node's limit on listeners, because hundreds of prerequisite checks may listen to one abort signal. Node
   // before version 24 would print a leak warning for that.
@@ -36,29 +36,29 @@ export async function runProcess(): Promise<void> {
   process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
     if (code === 'EPIPE') return;
     isStdoutWritten = false;
-    process.stderr.write(`muster: ${labelled('result-unwritten', { reason: message })}\n`);
+    process.stderr.write(`muster: ${formatCodeAndMessage('result-unwritten', { reason: message })}\n`);
   });
 
-  const progress = unblockedOutput(2);
-  const context: CliContext = { console: createConsole(progress), system: createSystem(version) };
+  const progress = openNonBlockingOutput(2);
+  const context: CliContext = { console: createConsole(progress), system: createHostSystem(version) };
   startDebugLog(context.console);
   if (isChildMuster()) {
-    const { answerChecks } = await import('./cli/child-checks.ts');
-    return serveParent((request, reply) => answerChecks(context.system, request, reply));
+    const { runChecksForParentProcess } = await import('./cli/child-checks.ts');
+    return serveParentProcess((request, reply) => runChecksForParentProcess(context.system, request, reply));
   }
 
   const ends = [rejectOnCrash(), runCli(process.argv.slice(2), context, version)];
   const exitCode = await Promise.race(ends).catch((error: unknown) => {
     const trace = error instanceof Error ? error.stack : String(error);
-    process.stderr.write(`muster: ${labelled('bug', { trace: trace ?? '' })}\n`);
-    // After an unexpected exception at boot, exit with `restartStatus`, which makes systemd restart muster. The next
+    process.stderr.write(`muster: ${formatCodeAndMessage('bug', { trace: trace ?? '' })}\n`);
+    // After an unexpected exception at boot, exit with `exitCodeForSystemdRestart`, which makes systemd restart muster. The next
     // invocation may not hit the bug.
-    return context.system.identity().trigger === 'boot' ? restartStatus : 1;
+    return context.system.identity().trigger === 'boot' ? exitCodeForSystemdRestart : 1;
   });
 
   // Node would report success if its event loop ran empty during the next steps.
   process.exitCode = exitCode;
-  await endChildren().catch(logError);
+  await killChildrenBeforeExit().catch(logError);
   // muster flushes its output and then exits explicitly, because a handle that was left open must not hold up a boot.
   await progress?.drained();
   const end = () => process.stderr.write('', () => exit(isStdoutWritten ? exitCode : exitCode || 1));
@@ -79,7 +79,7 @@ function rejectOnCrash(): Promise<never> {
   });
 }
 
-function startDebugLog({ environment, err, errIsJournal }: Console): void {
+function startDebugLog({ environment, err, errIsJournal }: ProcessConsole): void {
   if (!/^(1|true|yes|on)$/i.test(environment['MUSTER_DEBUG'] ?? '')) return;
   // <7> is the journal's priority `debug`.
   const priority = errIsJournal ? '<7>' : '';
@@ -106,7 +106,7 @@ function exit(code: number): void {
  * Connects muster's commands to stdin, stdout and stderr. If given, `progress` is a non-blocking writer that replaces
  * stderr, so that a slow reader cannot delay the cluster start.
  */
-function createConsole(progress: Output | undefined): Console {
+function createConsole(progress: NonBlockingOutput | undefined): ProcessConsole {
   const result = (text: string) => void process.stdout.write(text);
   return {
     // Write to stdout only after all queued progress messages have reached stderr. Both streams may go to the same

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { searchPath } from '../src/ports.ts';
+import { programSearchPath } from '../src/ports.ts';
 
 test('programs are searched only in system folders, never relative to the working directory', () => {
-  expect(searchPath.filter(folder => !/^\/(usr\/|s?bin$)/.test(folder))).toEqual([]);
+  expect(programSearchPath.filter(folder => !/^\/(usr\/|s?bin$)/.test(folder))).toEqual([]);
 });

@@ -18,7 +18,7 @@ export function ownArchitecture(): Architecture {
 }
 
 /** The executable for this machine has the short name, because tests and the lab run it. */
-export function executableOf(architecture: Architecture): string {
+export function getExecutablePath(architecture: Architecture): string {
   return architecture === process.arch ? `${root}dist/muster` : `${root}dist/${architecture}/muster`;
 }
 
@@ -40,7 +40,7 @@ export function buildableArchitectures(): Architecture[] {
   return [...new Set<Architecture>([ownArchitecture(), hasArmTools ? 'arm64' : ownArchitecture()])];
 }
 
-export function toolchainOf(architecture: string): Toolchain {
+export function findToolchain(architecture: string): Toolchain {
   if (architecture === process.arch) return { node: process.execPath, emulator: [], strip: 'strip' };
   if (architecture !== 'arm64') throw new Error(`muster cannot be built for ${architecture} on ${process.arch}`);
   // The oldest processor, so that the snapshot assumes nothing newer.

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import type { Description } from './description.ts';
 import type { Release } from './release.ts';
 import { debScripts } from './scripts.ts';
-import { setTimes, stage, type StagedFile } from './stage.ts';
+import { setTimes, stageFiles, type StagedFile } from './stage.ts';
 import type { Work } from './work.ts';
 
 /** Resolves with the path of the package. */
 export function buildDeb(description: Description, release: Release, { made, work, out, compression }: Work): string {
   const tree = join(work, 'deb');
-  const staged = stage(description.files, 'deb', tree, made);
+  const staged = stageFiles(description.files, 'deb', tree, made);
   const files = staged.filter(({ kind }) => kind !== 'folder');
   const control = join(tree, 'DEBIAN');
   mkdirSync(control, { recursive: true });

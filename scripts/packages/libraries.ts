@@ -4,7 +4,7 @@
 const newest: Readonly<Record<string, string>> = { GLIBC: '2.28', GLIBCXX: '3.4.25', CXXABI: '1.3.11' };
 
 /** Returns the symbol versions that an executable names and RHEL 8 lacks, such as `GLIBC_2.34`. */
-export function tooNewVersions(executable: Buffer): string[] {
+export function findTooNewSymbolVersions(executable: Buffer): string[] {
   const found = Object.entries(newest).flatMap(([library, limit]) =>
     versionsOf(library, executable)
       .filter(version => isNewer(version, limit))

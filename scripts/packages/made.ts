@@ -1,15 +1,19 @@
 /** The files of the packages that are no files of the project: what the executable and its sources print. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { example } from '../../src/setup/embedded.ts';
-import { packaged, starterFile } from '../../src/setup/layout.ts';
+import { exampleConfigText } from '../../src/setup/embedded.ts';
+import { packageInstallPaths, renderExampleConfig } from '../../src/setup/layout.ts';
 import { writeUnits } from '../write-units.ts';
 import { root, type Description } from './description.ts';
 import { copyrightFile } from './licences.ts';
 import type { Release } from './release.ts';
 
 /** Writes them into `folder`, as deploy/packages/packages.yaml names them. */
-export async function makeFiles(folder: string, { name, maintainer }: Description, release: Release): Promise<void> {
+export async function writeGeneratedFiles(
+  folder: string,
+  { name, maintainer }: Description,
+  release: Release,
+): Promise<void> {
   mkdirSync(folder, { recursive: true });
   const muster = (...argv: string[]) => execFileSync(`${root}dist/muster`, argv, { encoding: 'utf8' });
   writeUnits('packaged', `${folder}/units`);
@@ -19,7 +23,7 @@ export async function makeFiles(folder: string, { name, maintainer }: Descriptio
     'completion.zsh': muster('completion', 'zsh'),
     'completion.fish': muster('completion', 'fish'),
     'schema.json': muster('schema'),
-    'muster.yaml': starterFile(example, packaged),
+    'muster.yaml': renderExampleConfig(exampleConfigText, packageInstallPaths),
     'muster.cdx.json': billOfMaterials(release),
     copyright: await copyrightFile(),
     changelog: [

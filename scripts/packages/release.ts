@@ -1,7 +1,7 @@
 /** Which version is packaged, for which machine, and of when it is. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
-import { architectures, executableOf, ownArchitecture, type Architecture } from './architectures.ts';
+import { architectures, getExecutablePath, ownArchitecture, type Architecture } from './architectures.ts';
 import { root } from './description.ts';
 
 export interface Release {
@@ -19,10 +19,10 @@ export interface Release {
 
 export function currentRelease(machine?: Architecture): Release {
   const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as { version: string };
-  return releaseOf(version, machine);
+  return createRelease(version, machine);
 }
 
-export function releaseOf(version: string, machine: Architecture = ownArchitecture()): Release {
+export function createRelease(version: string, machine: Architecture = ownArchitecture()): Release {
   const architecture = { node: machine, ...architectures[machine] };
   const sorted = version.replace('-', '~');
   return {
@@ -30,7 +30,7 @@ export function releaseOf(version: string, machine: Architecture = ownArchitectu
     deb: sorted,
     rpm: sorted.replaceAll('-', '.'),
     architecture,
-    executable: executableOf(machine),
+    executable: getExecutablePath(machine),
     date: sourceDate(),
   };
 }

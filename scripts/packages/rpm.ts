@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Description } from './description.ts';
 import type { Release } from './release.ts';
 import { rpmScripts } from './scripts.ts';
-import { setTimes, stage, type StagedFile } from './stage.ts';
+import { setTimes, stageFiles, type StagedFile } from './stage.ts';
 import type { Work } from './work.ts';
 
 const attributes = { file: '', folder: '%dir ', config: '%config(noreplace) ', doc: '%doc ', licence: '%license ' };
@@ -16,7 +16,7 @@ const payloads: Readonly<Record<Work['compression'], string>> = { small: 'w0.xzd
 /** Resolves with the path of the package. */
 export function buildRpm(description: Description, release: Release, { made, work, out, compression }: Work): string {
   const tree = join(work, 'rpm');
-  const files = stage(description.files, 'rpm', tree, made);
+  const files = stageFiles(description.files, 'rpm', tree, made);
   setTimes(tree, release.date);
   const top = join(work, 'rpmbuild');
   mkdirSync(top, { recursive: true });

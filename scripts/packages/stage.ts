@@ -23,7 +23,7 @@ export interface StagedFile {
 const smallText = 4096;
 
 /** Fills `tree`, and says what is in it, the folders that are muster's own included. */
-export function stage(entries: readonly Entry[], format: Format, tree: string, made: string): StagedFile[] {
+export function stageFiles(entries: readonly Entry[], format: Format, tree: string, made: string): StagedFile[] {
   const staged = entries
     .filter(({ only }) => only === undefined || only === format)
     .flatMap(entry => place(entry, sourceOf(entry, made), format, tree));

@@ -1,6 +1,6 @@
 /** Where a package is made, and how. */
 export interface Work {
-  /** Has what `makeFiles` made. */
+  /** Has what `writeGeneratedFiles` made. */
   readonly made: string;
   /** For whatever else is needed on the way. */
   readonly work: string;

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../../test/harnesses/lab/lab.ts';
 import type { LabNode } from '../../test/harnesses/lab/lab-node.ts';
 import { poll } from '../../test/harnesses/lab/poll.ts';
-import { entries, monotonic } from '../../test/tiers/lab/support/story.ts';
+import { monotonic, readJournalEntries } from '../../test/tiers/lab/support/story.ts';
 import { readMembershipLog } from './membership-log.ts';
 import type { Way } from './ways.ts';
 
@@ -137,7 +137,7 @@ async function readyAt(node: LabNode): Promise<number> {
 
 async function readLog(node: LabNode, nodes: number) {
   const names = ['corosync', 'pacemaker-controld'].map(name => `SYSLOG_IDENTIFIER=${name}`);
-  return readMembershipLog(await entries(node, ...names), nodes);
+  return readMembershipLog(await readJournalEntries(node, ...names), nodes);
 }
 
 /** What all processes of the lab have used so far. */

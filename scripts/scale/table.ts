@@ -1,5 +1,5 @@
 /** Cold starts as one table: a row for each number of nodes and way. Pure. */
-import { quartilesOf } from '../../src/report/quartiles.ts';
+import { computeQuartiles } from '../../src/report/quartiles.ts';
 import type { ColdStart } from './cold-start.ts';
 
 const heads = [
@@ -60,7 +60,7 @@ function spread(values: readonly number[], unit: string): string {
 }
 
 function median(values: readonly number[]): string {
-  return written(quartilesOf(values)?.median ?? NaN);
+  return written(computeQuartiles(values)?.median ?? NaN);
 }
 
 function written(value: number): string {

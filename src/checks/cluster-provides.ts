@@ -1,12 +1,12 @@
 /** Lists the paths, addresses, links and units that resources provide. A prerequisite must not wait for them. */
-import { unitsOfResource, type Cib, type Resource } from '../cluster/cib.ts';
+import { listResourceSystemdUnits, type Cib, type CibResource } from '../cluster/cib.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
+import { canonicalizeIpAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
 
-export interface Provided {
-  readonly by: Resource;
+export interface ProvidedByResource {
+  readonly by: CibResource;
   /**
    * The paths that the cluster resource provides, each with everything under it. A regular expression covers names that
    * are not known in advance, such as partitions.
@@ -22,7 +22,10 @@ export interface Provided {
  * Lists the paths, addresses, links and units that each cluster resource provides. `drbdConfigs` holds the texts of DRBD's
  * configuration files, which name the devices of DRBD resources.
  */
-export function clusterProvides(cib: Cib | undefined, drbdConfigs: readonly string[] = []): Provided[] {
+export function listProvidedByResources(
+  cib: Cib | undefined,
+  drbdConfigs: readonly string[] = [],
+): ProvidedByResource[] {
   return (cib?.resources ?? []).map(by => {
     const type = by.agent.split(':').at(-1) ?? '';
     const value = (name: string) => by.parameters.get(name) ?? '';
@@ -32,7 +35,7 @@ export function clusterProvides(cib: Cib | undefined, drbdConfigs: readonly stri
       paths,
       addresses: listProvidedAddresses(by),
       links: listProvidedLinks(type, value),
-      units: unitsOfResource(by),
+      units: listResourceSystemdUnits(by),
     };
   });
 }
@@ -41,7 +44,7 @@ function listProvidedPaths(
   type: string,
   value: (name: string) => string,
   drbdConfigs: readonly string[],
-): Provided['paths'] {
+): ProvidedByResource['paths'] {
   switch (type) {
     case 'Filesystem':
       return [value('directory')].flatMap(path => simplifyPath(path) ?? []);
@@ -75,17 +78,17 @@ function listProvidedPaths(
  * Returns the device paths that a software RAID resource provides. The device `auto` covers all md devices, because the
  * resource agent then assembles every array in its mdadm.conf.
  */
-function raidPaths(device: string): Provided['paths'] {
+function raidPaths(device: string): ProvidedByResource['paths'] {
   if (device === 'auto') return [/^\/dev\/md[\d/_]/];
   const path = simplifyPath(device);
   return path === undefined ? [] : withPartitions(path);
 }
 
-function withPartitions(path: string): Provided['paths'] {
+function withPartitions(path: string): ProvidedByResource['paths'] {
   return [path, new RegExp(`^${escapeExpression(path)}(p|-part)\\d+$`)];
 }
 
-function mappedPaths(name: string): Provided['paths'] {
+function mappedPaths(name: string): ProvidedByResource['paths'] {
   return name === '' ? [] : [`/dev/mapper/${name}`, `/dev/disk/by-id/dm-name-${name}`];
 }
 
@@ -93,7 +96,7 @@ function mappedPaths(name: string): Provided['paths'] {
  * Returns the device paths of an LVM volume or a whole volume group. Under /dev/mapper, volume `data` of group `my-vg`
  * is `my--vg-data`.
  */
-function volumePaths(group: string, volume: string): Provided['paths'] {
+function volumePaths(group: string, volume: string): ProvidedByResource['paths'] {
   if (group === '') return [];
   const mapped = (name: string) => name.replaceAll('-', '--');
   if (volume !== '') return [`/dev/${group}/${volume}`, ...mappedPaths(`${mapped(group)}-${mapped(volume)}`)];
@@ -104,9 +107,9 @@ function volumePaths(group: string, volume: string): Provided['paths'] {
  * Returns the device paths of a DRBD resource. If DRBD's configuration names none, every /dev/drbd device counts,
  * because any may belong to it.
  */
-function drbdPaths(resource: string, texts: readonly string[]): Provided['paths'] {
+function drbdPaths(resource: string, texts: readonly string[]): ProvidedByResource['paths'] {
   // The configuration writes `device /dev/drbd0;`, `device minor 0;` or `device drbd_r0 minor 0;`.
-  const devices = [...drbdSection(texts, 'resource', resource).matchAll(/\bdevice\s+([^;{}]+);/g)]
+  const devices = [...findDrbdSection(texts, 'resource', resource).matchAll(/\bdevice\s+([^;{}]+);/g)]
     .flatMap(([, words = '']) => [/^"?(?:\/dev\/)?drbd(\w*)/.exec(words)?.[1], /\bminor\s+(\d+)/.exec(words)?.[1]])
     .flatMap(suffix => (suffix === undefined ? [] : `/dev/drbd${suffix}`));
   return [`/dev/drbd/by-res/${resource}`, ...(devices.length > 0 ? devices : [/^\/dev\/drbd\w+$/])];
@@ -125,10 +128,10 @@ const addressParameters: Readonly<Record<string, string>> = {
   'openstack-virtual-ip': 'ip',
 };
 
-function listProvidedAddresses({ agent, parameters }: Resource): string[] {
+function listProvidedAddresses({ agent, parameters }: CibResource): string[] {
   const [standard, , type = ''] = agent.split(':');
   const text = standard === 'ocf' ? (parameters.get(addressParameters[type] ?? '') ?? '') : '';
-  const address = canonicalAddress(text.split('/')[0] ?? '');
+  const address = canonicalizeIpAddress(text.split('/')[0] ?? '');
   return address === undefined ? [] : [address];
 }
 
@@ -138,25 +141,27 @@ function listProvidedLinks(type: string, value: (name: string) => string): strin
 }
 
 /** True if the resource provides `path` or a folder above it. */
-export function isBelow(path: string, { paths }: Provided): boolean {
+export function isPathProvidedBy(path: string, { paths }: ProvidedByResource): boolean {
   const isIn = (folder: string) => path === folder || path.startsWith(folder === '/' ? '/' : `${folder}/`);
   return paths.some(provided => (typeof provided === 'string' ? isIn(provided) : provided.test(path)));
 }
 
-export const drbdFolder = '/etc/drbd.d';
+export const drbdConfigFolder = '/etc/drbd.d';
 
-export async function drbdFiles(files: Pick<Ports['files'], 'list'>): Promise<string[]> {
-  return ((await files.list(drbdFolder)) ?? []).flatMap(name => (name.endsWith('.res') ? `${drbdFolder}/${name}` : []));
+export async function listDrbdConfigFiles(files: Pick<Ports['files'], 'list'>): Promise<string[]> {
+  return ((await files.list(drbdConfigFolder)) ?? []).flatMap(name =>
+    name.endsWith('.res') ? `${drbdConfigFolder}/${name}` : [],
+  );
 }
 
 /** Returns the texts of DRBD's resource files, or an empty list if they cannot be read. */
-export async function readDrbd(files: Ports['files']): Promise<readonly string[]> {
-  const paths = await drbdFiles(files).catch(logErrorAndUse([]));
+export async function readDrbdConfigs(files: Ports['files']): Promise<readonly string[]> {
+  const paths = await listDrbdConfigFiles(files).catch(logErrorAndUse([]));
   return Promise.all(paths.map(async path => (await files.read(path)) ?? '')).catch(logErrorAndUse([]));
 }
 
 /** Returns the DRBD settings of a resource or of one host, or an empty string if there are none. */
-export function drbdSection(texts: readonly string[], keyword: 'resource' | 'on', name: string): string {
+export function findDrbdSection(texts: readonly string[], keyword: 'resource' | 'on', name: string): string {
   return texts.map(text => extractSection(text, `${keyword}\\s+"?${escapeExpression(name)}"?`)).find(Boolean) ?? '';
 }
 

@@ -1,27 +1,45 @@
 /** Runs the checks that decide about the next boot. Every verb gets its verdict here, from the same rows. */
-import { scope, timedOut, within } from '../lib/async.ts';
+import { createAbortScope, timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
+import { getErrorMessage } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
-import type { NextBoot } from '../outlook/next-boot.ts';
-import { bootNodeOf, patienceOf, type BootNode, type BootQuestion } from './boot/boot-node.ts';
-import { checks, type Row } from './list.ts';
-import { openMemo, runWithMemo } from './memo.ts';
-import { look } from './node-facts.ts';
-import { unfinished } from './outcome.ts';
-import { isFinding, isReason, isUnfinished, type Checked, type Doubt } from './result.ts';
-import { ask, describeFailures, findingsByHand, listFindings, resultsOf, settle } from './run.ts';
-import { withStandingAlarms } from './standing-alarms.ts';
-import { verdictOf, withoutConsequences } from './verdict.ts';
+import type { NextBootVerdict } from '../outlook/next-boot.ts';
+import {
+  createNextBootContext,
+  getCheckTimeoutMs,
+  type NextBootContext,
+  type NextBootInputs,
+} from './boot/boot-node.ts';
+import { allNodeChecks, type CheckDefinition } from './list.ts';
+import { loadCheckCache, runChecksWithCache } from './memo.ts';
+import { createNodeFacts } from './node-facts.ts';
+import { unfinishedOutcome } from './outcome.ts';
+import {
+  isCheckUnfinished,
+  isFinding,
+  predictsBootFailure,
+  type CheckReport,
+  type ForecastUncertainty,
+} from './result.ts';
+import {
+  awaitCheckReport,
+  describeFailedChecks,
+  listFindingsBySeverity,
+  outcomeToResultItems,
+  runNodeCheck,
+  runUnprivilegedChecks,
+} from './run.ts';
+import { storeAndCarryOverAlarms } from './standing-alarms.ts';
+import { deriveNextBootVerdict, dropResultsCausedByCycles } from './verdict.ts';
 
-export interface ForecastQuestion extends BootQuestion {
+export interface ForecastRequest extends NextBootInputs {
   /** True for a file that the boot does not read. It neither leaves nor clears an alarm of the node. */
   readonly isOtherFile?: boolean;
 }
 
-export interface Forecast {
-  readonly nextBoot: NextBoot;
+export interface NextBootForecast {
+  readonly nextBoot: NextBootVerdict;
   /** All findings, with the reasons of the verdict. */
   readonly findings: readonly Finding[];
 }
@@ -29,19 +47,22 @@ export interface Forecast {
 /** A check gets this much beyond its timeout, so that it can report itself which of its parts hangs. */
 const graceMs: Milliseconds = 3000;
 
-const decidingChecks = checks.filter(row => 'decides' in row || 'predicts' in row);
+const decidingChecks = allNodeChecks.filter(row => 'decides' in row || 'predicts' in row);
 
 /** An error or a timeout leaves its checks unfinished, so this rejects only on abort. */
-export async function forecast(request: ForecastQuestion, wanted: 'verdict' | 'everything'): Promise<Forecast> {
+export async function forecastNextBoot(
+  request: ForecastRequest,
+  wanted: 'verdict' | 'everything',
+): Promise<NextBootForecast> {
   const { config, ports, signal } = request;
-  using pending = scope(signal);
+  using pending = createAbortScope(signal);
   try {
     const node = await awaitWithTimeout(
-      bootNodeOf({ ...request, signal: pending.signal }),
-      patienceOf(request),
+      createNextBootContext({ ...request, signal: pending.signal }),
+      getCheckTimeoutMs(request),
       request,
     );
-    const advising = checks.filter(row => wanted === 'everything' && 'advises' in row);
+    const advising = allNodeChecks.filter(row => wanted === 'everything' && 'advises' in row);
     const [decided, advised] = await Promise.all([runDecidingChecks(node), runRows(advising, node)]);
     signal.throwIfAborted();
     return await buildForecast(decided, advised, request);
@@ -49,72 +70,79 @@ export async function forecast(request: ForecastQuestion, wanted: 'verdict' | 'e
     signal.throwIfAborted();
     const { nextBoot } = await buildForecast(markAllUnfinished(decidingChecks, error), [], request);
     const findings =
-      wanted === 'verdict' ? [] : await findingsByHand(look(config, ports, { signal }), { ...ports, signal });
+      wanted === 'verdict'
+        ? []
+        : await runUnprivilegedChecks(createNodeFacts(config, ports, { signal }), { ...ports, signal });
     return { nextBoot, findings };
   }
 }
 
-async function runDecidingChecks(node: BootNode): Promise<Checked[]> {
+async function runDecidingChecks(node: NextBootContext): Promise<CheckReport[]> {
   const { live = [], cheap = [], expensive = [] } = Object.groupBy(decidingChecks, ({ cost }) => cost);
   return (await Promise.all([runRows(live, node), runUnlessCached([...cheap, ...expensive], node)])).flat();
 }
 
-async function runUnlessCached(rows: readonly Row[], node: BootNode): Promise<Checked[]> {
+async function runUnlessCached(rows: readonly CheckDefinition[], node: NextBootContext): Promise<CheckReport[]> {
   try {
-    return await runWithMemo(await awaitWithTimeout(openMemo(node), node.patience, node), rows, node, runRows);
+    return await runChecksWithCache(
+      await awaitWithTimeout(loadCheckCache(node), node.timeoutMs, node),
+      rows,
+      node,
+      runRows,
+    );
   } catch (error) {
     return markAllUnfinished(rows, error);
   }
 }
 
-function markAllUnfinished(rows: readonly Row[], error: unknown): Checked[] {
+function markAllUnfinished(rows: readonly CheckDefinition[], error: unknown): CheckReport[] {
   logError(error);
-  const { results } = unfinished(`not checked: the next boot (${messageOf(error)})`);
+  const { results } = unfinishedOutcome(`not checked: the next boot (${getErrorMessage(error)})`);
   return rows.map(({ subject }) => ({ subject, results }));
 }
 
-function runRows(rows: readonly Row[], node: BootNode): Promise<Checked[]> {
-  const runRow = async (row: Row) =>
+function runRows(rows: readonly CheckDefinition[], node: NextBootContext): Promise<CheckReport[]> {
+  const runRow = async (row: CheckDefinition) =>
     'predicts' in row
-      ? resultsOf(await row.predicts(node), row)
-      : ask(row, node, { ...node.ports, signal: node.signal });
-  return Promise.all(rows.map(row => settle(row, awaitWithTimeout(runRow(row), node.patience, node), node)));
+      ? outcomeToResultItems(await row.predicts(node), row)
+      : runNodeCheck(row, node, { ...node.ports, signal: node.signal });
+  return Promise.all(rows.map(row => awaitCheckReport(row, awaitWithTimeout(runRow(row), node.timeoutMs, node), node)));
 }
 
 async function awaitWithTimeout<Answer>(
   pending: Promise<Answer>,
   timeoutMs: Milliseconds,
-  { ports, signal }: BootQuestion,
+  { ports, signal }: NextBootInputs,
 ): Promise<Answer> {
   const limit = timeoutMs + graceMs;
-  const answer = await within(pending, limit, ports.clock, signal);
+  const answer = await withTimeout(pending, limit, ports.clock, signal);
   if (answer === timedOut) throw new Error(`no answer within ${formatDuration(limit)}`);
   return answer;
 }
 
-function failuresToDoubts(decided: readonly Checked[]): Doubt[] {
-  const interrupted = describeFailures(decided.filter(isUnfinished));
-  const lasting = describeFailures(decided.filter(({ cannotKnow }) => cannotKnow));
+function failuresToDoubts(decided: readonly CheckReport[]): ForecastUncertainty[] {
+  const interrupted = describeFailedChecks(decided.filter(isCheckUnfinished));
+  const lasting = describeFailedChecks(decided.filter(({ cannotKnow }) => cannotKnow));
   return [
-    ...interrupted.map((doubt): Doubt => ({ doubt, interruption: 'unfinished' })),
+    ...interrupted.map((doubt): ForecastUncertainty => ({ doubt, interruption: 'unfinished' })),
     ...lasting.map(doubt => ({ doubt })),
   ];
 }
 
 async function buildForecast(
-  decided: readonly Checked[],
-  advised: readonly Checked[],
-  { config, ports, isOtherFile }: ForecastQuestion,
-): Promise<Forecast> {
-  const all = [...(isOtherFile ? decided : await withStandingAlarms(decided, ports.files)), ...advised];
-  const results = checks.flatMap(row => all.find(({ subject }) => subject === row.subject)?.results ?? []);
+  decided: readonly CheckReport[],
+  advised: readonly CheckReport[],
+  { config, ports, isOtherFile }: ForecastRequest,
+): Promise<NextBootForecast> {
+  const all = [...(isOtherFile ? decided : await storeAndCarryOverAlarms(decided, ports.files)), ...advised];
+  const results = allNodeChecks.flatMap(row => all.find(({ subject }) => subject === row.subject)?.results ?? []);
   const implicit = config.prerequisites.filter(prerequisite => prerequisite.implicit).map(({ name }) => name);
-  const nextBoot = verdictOf([...results, ...failuresToDoubts(decided)], implicit);
+  const nextBoot = deriveNextBootVerdict([...results, ...failuresToDoubts(decided)], implicit);
 
   // A masked unit is both an error of the file and a reason against the boot. The list has it once.
   const advisedCodes = new Set(advised.flatMap(check => check.results.filter(isFinding).map(({ code }) => code)));
-  const listed = withoutConsequences(results)
+  const listed = dropResultsCausedByCycles(results)
     .filter(isFinding)
-    .filter(found => !isReason(found) || found.severity === 'error' || !advisedCodes.has(found.code));
-  return { nextBoot, findings: listFindings(listed, advised) };
+    .filter(found => !predictsBootFailure(found) || found.severity === 'error' || !advisedCodes.has(found.code));
+  return { nextBoot, findings: listFindingsBySeverity(listed, advised) };
 }

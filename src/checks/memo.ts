@@ -3,17 +3,17 @@
  * as an input of all, because the programs that other checks run may read it too.
  */
 import { hash } from 'node:crypto';
-import { linksNow } from '../outlook/network/current-links.ts';
+import { readCachedNetworkLinks } from '../outlook/network/current-links.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { changeTimeOf } from '../outlook/daily-cache.ts';
-import type { Files, Ports } from '../ports.ts';
-import { bootNodeOf, type BootNode } from './boot/boot-node.ts';
-import { runningSettings } from './boot/running-corosync.ts';
-import { isReason, isUnfinished, type Checked } from './result.ts';
+import { readFileChangeTime } from '../outlook/daily-cache.ts';
+import type { FileSystemPort, Ports } from '../ports.ts';
+import { createNextBootContext, type NextBootContext } from './boot/boot-node.ts';
+import { readRunningCorosyncSettings } from './boot/running-corosync.ts';
+import { isCheckUnfinished, predictsBootFailure, type CheckReport } from './result.ts';
 
 /** The findings quote files that only root can read, so this file is for root too. */
-export const memoPath = '/run/muster/checked.json';
+export const checkCachePath = '/run/muster/checked.json';
 
 /** No file shows a change in the name service or in the running firewall. */
 const lifetimeMs: Milliseconds = 3_600_000;
@@ -30,7 +30,7 @@ const generatorFolder = '/run/systemd/generator';
 type Stamp = Milliseconds | 'directory' | 'stale';
 
 interface CacheEntry {
-  readonly checked: Checked;
+  readonly checked: CheckReport;
   readonly expiresAt: Milliseconds;
   /** How often in a row the check has not come to its end. */
   readonly attempts: number;
@@ -47,7 +47,7 @@ interface CheckResultCache {
 }
 
 /** Returns an empty cache if an input has changed. A thorough forecast also starts empty, and so refreshes the cache. */
-export async function openMemo(node: BootNode): Promise<CheckResultCache> {
+export async function loadCheckCache(node: NextBootContext): Promise<CheckResultCache> {
   const { clock } = node.ports;
   const reading = node.isThorough ? undefined : readIfCurrent(node.ports).catch(logError);
   const [situation, stored] = await Promise.all([hashNonFileInputs(node), reading]);
@@ -57,12 +57,12 @@ export async function openMemo(node: BootNode): Promise<CheckResultCache> {
 }
 
 /** Runs the checks that have no cached result, so that a busy node gets further with each call. */
-export async function runWithMemo<Check extends Pick<Checked, 'subject'>>(
+export async function runChecksWithCache<Check extends Pick<CheckReport, 'subject'>>(
   cache: CheckResultCache,
   checks: readonly Check[],
-  node: BootNode,
-  run: (checks: readonly Check[], node: BootNode) => Promise<Checked[]>,
-): Promise<Checked[]> {
+  node: NextBootContext,
+  run: (checks: readonly Check[], node: NextBootContext) => Promise<CheckReport[]>,
+): Promise<CheckReport[]> {
   const { files, clock } = node.ports;
   const now = clock.now();
   const reused = cache.entries.filter(({ expiresAt }) => now < expiresAt);
@@ -72,13 +72,13 @@ export async function runWithMemo<Check extends Pick<Checked, 'subject'>>(
   const stamps = { ...cache.stamps };
   stamps[generatorFolder] ??= await readChangeTime(generatorFolder, files);
   const ports = { ...node.ports, files: trackFileReads(stamps, cache.createdAt, node.ports) };
-  const timeoutMs = due.some(({ subject }) => countUnfinished(subject, cache) > 0) ? retryTimeoutMs : node.patience;
-  const fresh = await run(due, { ...(await bootNodeOf({ ...node, ports })), patience: timeoutMs });
+  const timeoutMs = due.some(({ subject }) => countUnfinished(subject, cache) > 0) ? retryTimeoutMs : node.timeoutMs;
+  const fresh = await run(due, { ...(await createNextBootContext({ ...node, ports })), timeoutMs });
   node.signal.throwIfAborted();
 
   const entries = [...reused, ...fresh.map(checked => createEntry(checked, cache, now))];
   const text = JSON.stringify({ ...cache, stamps, entries } satisfies CheckResultCache);
-  if (node.isClusterUp) await files.write(memoPath, text, 0o600).catch(logError);
+  if (node.isClusterUp) await files.write(checkCachePath, text, 0o600).catch(logError);
   return entries.map(({ checked }) => checked);
 }
 
@@ -86,15 +86,15 @@ function countUnfinished(subject: string, { entries }: CheckResultCache): number
   return entries.find(({ checked }) => checked.subject === subject)?.attempts ?? 0;
 }
 
-function createEntry(checked: Checked, cache: CheckResultCache, now: Milliseconds): CacheEntry {
-  const isInterrupted = isUnfinished(checked) || checked.results.some(result => 'interruption' in result);
+function createEntry(checked: CheckReport, cache: CheckResultCache, now: Milliseconds): CacheEntry {
+  const isInterrupted = isCheckUnfinished(checked) || checked.results.some(result => 'interruption' in result);
   const attempts = isInterrupted ? countUnfinished(checked.subject, cache) + 1 : 0;
   return { checked, attempts, expiresAt: now + chooseLifetime(checked, attempts) };
 }
 
-function chooseLifetime({ results, failure }: Checked, attempts: number): Milliseconds {
+function chooseLifetime({ results, failure }: CheckReport, attempts: number): Milliseconds {
   // A check that has raised an alarm runs each time, so that any repair ends the alarm.
-  if (results.some(isReason)) return 0;
+  if (results.some(predictsBootFailure)) return 0;
   if (attempts > 0 && attempts < maxUnfinished) return 0;
   const isUncertain = failure !== undefined || results.some(result => 'doubt' in result);
   return isUncertain ? uncertainLifetimeMs : lifetimeMs;
@@ -102,7 +102,7 @@ function chooseLifetime({ results, failure }: Checked, attempts: number): Millis
 
 async function readIfCurrent({ files, clock }: Ports): Promise<CheckResultCache | undefined> {
   // Version 0.4.0 has stored other fields here.
-  const cache = JSON.parse((await files.read(memoPath, Infinity)) ?? '{}') as
+  const cache = JSON.parse((await files.read(checkCachePath, Infinity)) ?? '{}') as
     | CheckResultCache
     | { readonly entries?: never };
   if (cache.entries === undefined || clock.now() >= cache.expiresAt) return undefined;
@@ -110,16 +110,16 @@ async function readIfCurrent({ files, clock }: Ports): Promise<CheckResultCache 
   return (await Promise.all(comparisons)).includes(false) ? undefined : cache;
 }
 
-async function isUnchanged(path: string, stamp: Stamp, files: Files): Promise<boolean> {
+async function isUnchanged(path: string, stamp: Stamp, files: FileSystemPort): Promise<boolean> {
   if (stamp === 'directory') return (await files.type(path)) === 'directory';
   return (await readChangeTime(path, files)) === stamp;
 }
 
-async function hashNonFileInputs(node: BootNode): Promise<string> {
+async function hashNonFileInputs(node: NextBootContext): Promise<string> {
   const [daemon, links, settings] = await Promise.all([
     node.unit(node.lastDaemon),
-    linksNow(node).catch(logErrorAndUse([])),
-    runningSettings(node).catch(logError),
+    readCachedNetworkLinks(node).catch(logErrorAndUse([])),
+    readRunningCorosyncSettings(node).catch(logError),
   ]);
   const addresses = links.map(link => link.addresses.map(({ local }) => local));
   return hash(
@@ -128,12 +128,16 @@ async function hashNonFileInputs(node: BootNode): Promise<string> {
   );
 }
 
-function readChangeTime(path: string, files: Files): Promise<Milliseconds> {
-  return changeTimeOf(path, files).catch(logErrorAndUse(-1));
+function readChangeTime(path: string, files: FileSystemPort): Promise<Milliseconds> {
+  return readFileChangeTime(path, files).catch(logErrorAndUse(-1));
 }
 
 /** Wraps the file port, so that it records the change time of each path in `stamps` before reading it. */
-function trackFileReads(stamps: Record<string, Stamp>, createdAt: Milliseconds, { files, clock }: Ports): Files {
+function trackFileReads(
+  stamps: Record<string, Stamp>,
+  createdAt: Milliseconds,
+  { files, clock }: Ports,
+): FileSystemPort {
   // The times in these file systems say nothing about the next boot.
   const needsStamp = (path: string) =>
     !/^\/(proc|sys|run)\//.test(path) && (stamps[path] ?? 'directory') === 'directory';

@@ -1,9 +1,9 @@
 /** Reads and caches what muster's checks need to know about this node's units and files. */
 import { readCib, type Cib } from '../cluster/cib.ts';
-import { quorumOptions, readCorosyncConf, type QuorumOptions } from '../cluster/corosync-conf.ts';
-import { knownAddresses, resolvedAddresses } from '../cluster/host-names.ts';
+import { parseQuorumOptions, readCorosyncConf, type QuorumOptions } from '../cluster/corosync-conf.ts';
+import { resolveHostWithDnsFallback, resolveHostWithoutDns } from '../cluster/host-names.ts';
 import type { Config } from '../config/config.ts';
-import { asMeant } from '../lib/saved-text.ts';
+import { repairEncodingFaults } from '../lib/saved-text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { ServiceSettings, Systemd, UnitFacts, UnitState } from '../systemd/systemd.ts';
@@ -20,7 +20,7 @@ export interface NodeFacts {
   /** Reads files exactly as they were saved. */
   readonly saved: Pick<Ports['files'], 'read' | 'list'>;
   /** Caches the result of `compute` under `key`, so that all checks share one lookup. */
-  readonly once: <Answer>(key: string, compute: () => Promise<Answer>) => Promise<Answer>;
+  readonly cached: <Answer>(key: string, compute: () => Promise<Answer>) => Promise<Answer>;
   cib(): Promise<Cib | undefined>;
   quorum(): Promise<QuorumOptions>;
   /**
@@ -62,7 +62,7 @@ interface NodeFactsOptions {
   readonly known?: ReadonlyMap<string, UnitFacts> | undefined;
 }
 
-export function look(
+export function createNodeFacts(
   config: Config,
   { systemd, files }: NodeFactsPorts,
   { signal, known, network }: NodeFactsOptions = {},
@@ -75,19 +75,21 @@ export function look(
     if (!cache.has(key)) cache.set(key, compute());
     return cache.get(key) as Promise<Answer>;
   };
-  const read = async (path: string, limit?: number) => asMeant(path, await files.read(path, limit));
+  const read = async (path: string, limit?: number) => repairEncodingFaults(path, await files.read(path, limit));
 
   return {
     config,
     services: config.services.map(({ unit }) => unit),
     files: { ...files, read },
     saved: files,
-    once: cached,
+    cached,
     cib: () => cached('CIB', () => readCib({ read })),
-    quorum: async () => quorumOptions((await readCorosyncConf({ read })) ?? ''),
+    quorum: async () => parseQuorumOptions((await readCorosyncConf({ read })) ?? ''),
     async addressesOf(host) {
       const hosts = (await cached('hosts', () => read('/etc/hosts'))) ?? '';
-      return network && signal ? resolvedAddresses(host, hosts, network, signal) : knownAddresses(host, hosts);
+      return network && signal
+        ? resolveHostWithDnsFallback(host, hosts, network, signal)
+        : resolveHostWithoutDns(host, hosts);
     },
     unit: async unit => cached(`unit ${unit}`, () => systemd.unit(unit)),
     settings: async unit => cached(`settings ${unit}`, () => systemd.settings(unit)),
@@ -110,7 +112,10 @@ export function look(
  * Reads the full systemd properties of only those `units` that are not active, which cuts 2,029 requests to 30 for
  * 1,000 prerequisites. The start order of an active unit already shows in the Before= and After= of other units.
  */
-export async function factsOfThoseDown(units: readonly string[], node: NodeFacts): Promise<Map<string, UnitFacts>> {
+export async function readFactsOfInactiveUnits(
+  units: readonly string[],
+  node: NodeFacts,
+): Promise<Map<string, UnitFacts>> {
   const states = await node.states(units);
   const down = [...states.values()].filter(state => state.activeState !== 'active' || state.loadState !== 'loaded');
   return new Map(await Promise.all(down.map(async ({ name }) => [name, await node.unit(name)] as const)));
@@ -120,7 +125,7 @@ export async function factsOfThoseDown(units: readonly string[], node: NodeFacts
  * Loads all enabled units, so that other units know what pulls them in. Do not use this at boot: systemd does nothing
  * else while it lists its unit files, which can take 0.6 s.
  */
-export async function loadEnabled(systemd: Pick<Systemd, 'list' | 'unitFiles'>): Promise<void> {
+export async function loadEnabledUnits(systemd: Pick<Systemd, 'list' | 'unitFiles'>): Promise<void> {
   const enabled = (await systemd.unitFiles()).filter(({ state }) => state === 'enabled').map(({ name }) => name);
   // Leave out template units such as `getty@.service`, because one of them makes systemd refuse the whole request.
   await systemd.list(enabled.filter(name => !/@\.[a-z]+$/.test(name)));

@@ -1,7 +1,7 @@
 /** What a check returns: findings, each with its effect on the next boot, and doubts. */
 import type { Finding, WarningCode } from '../messages/findings.ts';
 
-export type Effect =
+export type NextBootEffect =
   | { readonly is: 'unknown' }
   /** `summary` replaces the usual words if something that muster cannot see may start the cluster. */
   | { readonly is: 'disabled'; readonly summary?: string }
@@ -13,10 +13,10 @@ export type Effect =
   | { readonly is: 'waits'; readonly names: readonly string[]; readonly waiter: 'muster' | 'corosync' | 'quorum' };
 
 /** These two fields appear in no output. A finding without `nextBoot` does nothing to the next boot. */
-export type Judged = Finding & { readonly nextBoot?: Effect; readonly part?: string };
+export type FindingWithBootEffect = Finding & { readonly nextBoot?: NextBootEffect; readonly part?: string };
 
 /** Something that muster cannot predict. It raises no alarm. */
-export interface Doubt {
+export interface ForecastUncertainty {
   readonly doubt: string;
   /** Replaces the usual words of the verdict. */
   readonly summary?: string;
@@ -32,13 +32,17 @@ interface ForecastLimitation {
 }
 
 /** The result if the boot starts the cluster although muster is not enabled. */
-export const withoutMuster = { startedBy: 'systemd' } as const;
+export const startsWithoutMusterResult = { startedBy: 'systemd' } as const;
 
-export type Result = Judged | Doubt | ForecastLimitation | typeof withoutMuster;
+export type CheckResultItem =
+  | FindingWithBootEffect
+  | ForecastUncertainty
+  | ForecastLimitation
+  | typeof startsWithoutMusterResult;
 
-export interface Checked {
+export interface CheckReport {
   readonly subject: string;
-  readonly results: readonly Result[];
+  readonly results: readonly CheckResultItem[];
   /** Why the check has given no answer. */
   readonly failure?: string;
   /** True if asking again would end in the same failure. */
@@ -46,49 +50,54 @@ export interface Checked {
 }
 
 /** A check that gave no answer, as `muster status` lists it. */
-export interface Unchecked {
+export interface UnfinishedCheck {
   readonly subject: string;
   readonly reason: string;
 }
 
 /** True if the check as a whole has timed out or crashed. */
-export function isUnfinished({ failure, cannotKnow }: Checked): boolean {
+export function isCheckUnfinished({ failure, cannotKnow }: CheckReport): boolean {
   return failure !== undefined && !cannotKnow;
 }
 
-export const down: Effect = { is: 'stays-down' };
+export const staysDownEffect: NextBootEffect = { is: 'stays-down' };
 
-export function alarm(code: WarningCode, message: string, remedy: string, nextBoot: Effect = down): Judged {
+export function createNextBootWarning(
+  code: WarningCode,
+  message: string,
+  remedy: string,
+  nextBoot: NextBootEffect = staysDownEffect,
+): FindingWithBootEffect {
   return { code, severity: 'warning', message, remedy, nextBoot };
 }
 
-export function waitsForPeers(names: readonly string[]): Effect {
+export function createPeerWaitEffect(names: readonly string[]): NextBootEffect {
   return { is: 'waits', names, waiter: 'quorum' };
 }
 
-export function waitsForPrerequisite(name: string): Effect {
+export function createPrerequisiteWaitEffect(name: string): NextBootEffect {
   return { is: 'waits', names: [name], waiter: 'muster' };
 }
 
-export function withoutResource(id: string): Effect {
+export function createCannotRunResourceEffect(id: string): NextBootEffect {
   return { is: 'stays-down', summary: `this node could not run ${id}` };
 }
 
 /** `summary` follows the words "after a reboot". */
-export function harmsPeers(summary: string): Effect {
+export function createHarmsPeersEffect(summary: string): NextBootEffect {
   return { is: 'harms-peers', summary };
 }
 
-export function isFinding(result: Result): result is Judged {
+export function isFinding(result: CheckResultItem): result is FindingWithBootEffect {
   return 'code' in result;
 }
 
 /** True if the finding is a reason why the next boot would fail. */
-export function isReason(result: Result): boolean {
+export function predictsBootFailure(result: CheckResultItem): boolean {
   return isFinding(result) && result.nextBoot !== undefined && result.nextBoot.is !== 'unknown';
 }
 
-export function withoutEffect(finding: Judged): Finding {
+export function stripBootEffect(finding: FindingWithBootEffect): Finding {
   const copy = { ...finding };
   delete copy.nextBoot;
   delete copy.part;

@@ -1,63 +1,76 @@
 /** Selects the checks that a verb can afford, and runs them. */
-import type { Running } from '../cluster/evidence.ts';
-import { forThisNode } from '../cluster/remedies.ts';
-import { timedOut, within } from '../lib/async.ts';
+import type { RunningNodeInfo } from '../cluster/evidence.ts';
+import { adaptCommandsToNode } from '../cluster/remedies.ts';
+import { timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
-import type { Finding, Obstacle } from '../messages/findings.ts';
-import { notChecked } from '../messages/not-checked.ts';
-import { CannotKnowError } from '../outlook/owners.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import type { ClusterObstacle, Finding } from '../messages/findings.ts';
+import { createNotCheckedFinding } from '../messages/not-checked.ts';
+import { InconclusiveCheckError } from '../outlook/owners.ts';
 import type { Ports } from '../ports.ts';
-import { unchecked } from './cluster/obstacles.ts';
-import type { Examined } from './cluster/resources/examine.ts';
-import { checks, type Row, type Tools } from './list.ts';
+import { createNotCheckedResult } from './cluster/obstacles.ts';
+import type { ClusterCheckResult } from './cluster/resources/examine.ts';
+import { allNodeChecks, type CheckDefinition, type CheckTools } from './list.ts';
 import type { NodeFacts } from './node-facts.ts';
-import type { Outcome } from './outcome.ts';
-import { isFinding, withoutEffect, type Checked, type Result } from './result.ts';
-import type { FoundObstacles } from './standing-alarms.ts';
+import type { CheckOutcome } from './outcome.ts';
+import { isFinding, stripBootEffect, type CheckReport, type CheckResultItem } from './result.ts';
+import type { ObstacleCheckResult } from './standing-alarms.ts';
 
 /** Runs all checks that need neither root nor a running cluster. */
-export function findingsByHand(node: NodeFacts, tools: Tools): Promise<Finding[]> {
-  return collectFindings(checks, node, tools);
+export function runUnprivilegedChecks(node: NodeFacts, tools: CheckTools): Promise<Finding[]> {
+  return collectFindings(allNodeChecks, node, tools);
 }
 
 /** Runs the checks that explain why the named prerequisites cannot be met at boot. */
-export async function prerequisiteFindings(
+export async function findPrerequisiteProblems(
   names: readonly string[],
   node: NodeFacts,
-  tools: Tools,
+  tools: CheckTools,
 ): Promise<Finding[]> {
-  const explaining = checks.filter(({ explains }) => explains);
+  const explaining = allNodeChecks.filter(({ explains }) => explains);
   const found = await collectFindings(explaining, node, tools);
   return found.filter(({ prerequisite }) => prerequisite === undefined || names.includes(prerequisite));
 }
 
-async function collectFindings(selected: readonly Row[], node: NodeFacts, tools: Tools): Promise<Finding[]> {
-  const reports = await Promise.all(selected.map(check => settle(check, ask(check, node, tools), node)));
+async function collectFindings(
+  selected: readonly CheckDefinition[],
+  node: NodeFacts,
+  tools: CheckTools,
+): Promise<Finding[]> {
+  const reports = await Promise.all(
+    selected.map(check => awaitCheckReport(check, runNodeCheck(check, node, tools), node)),
+  );
   const results = reports.flatMap(report => report.results);
-  return listFindings(results, reports);
+  return listFindingsBySeverity(results, reports);
 }
 
-export async function ask(check: Row, node: NodeFacts, tools?: Tools): Promise<readonly Result[]> {
+export async function runNodeCheck(
+  check: CheckDefinition,
+  node: NodeFacts,
+  tools?: CheckTools,
+): Promise<readonly CheckResultItem[]> {
   if ('advises' in check) return check.advises(node, tools);
-  return 'decides' in check ? resultsOf(await check.decides(node, tools), check) : [];
+  return 'decides' in check ? outcomeToResultItems(await check.decides(node, tools), check) : [];
 }
 
 /** The verdict reads only results, so a check that has not passed must leave one that rules out "starts". */
-export function resultsOf({ status, results }: Outcome, { subject }: Pick<Row, 'subject'>): readonly Result[] {
+export function outcomeToResultItems(
+  { status, results }: CheckOutcome,
+  { subject }: Pick<CheckDefinition, 'subject'>,
+): readonly CheckResultItem[] {
   const isExplained = results.some(result => 'doubt' in result || 'nextBoot' in result);
   return status === 'passed' || isExplained ? results : [...results, { doubt: `not checked: ${subject}` }];
 }
 
 /** Turns an error of the check into its `failure`, and rewrites the remedies for pcs or crmsh. It never rejects. */
-export async function settle(
-  { subject }: Row,
-  pending: Promise<readonly Result[]>,
+export async function awaitCheckReport(
+  { subject }: CheckDefinition,
+  pending: Promise<readonly CheckResultItem[]>,
   { files }: NodeFacts,
-): Promise<Checked> {
-  const translate = async (result: Result) =>
-    isFinding(result) ? { ...result, remedy: await forThisNode(result.remedy, files) } : result;
+): Promise<CheckReport> {
+  const translate = async (result: CheckResultItem) =>
+    isFinding(result) ? { ...result, remedy: await adaptCommandsToNode(result.remedy, files) } : result;
   try {
     return { subject, results: await Promise.all((await pending).map(translate)) };
   } catch (error) {
@@ -65,14 +78,14 @@ export async function settle(
     return {
       subject,
       results: [],
-      failure: messageOf(error),
-      ...(error instanceof CannotKnowError && { cannotKnow: true }),
+      failure: getErrorMessage(error),
+      ...(error instanceof InconclusiveCheckError && { cannotKnow: true }),
     };
   }
 }
 
 /** Returns one sentence for all checks that have failed for the same reason. */
-export function describeFailures(reports: readonly Checked[]): string[] {
+export function describeFailedChecks(reports: readonly CheckReport[]): string[] {
   const alike = Map.groupBy(reports, ({ failure }) => failure);
   alike.delete(undefined);
   return [...alike].map(
@@ -83,22 +96,25 @@ export function describeFailures(reports: readonly Checked[]): string[] {
 const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
 
 /** Returns the findings, the worst first, and a note for the checks that have failed. */
-export function listFindings(results: readonly Result[], reports: readonly Checked[]): Finding[] {
-  const notes = describeFailures(reports).map(notChecked);
-  const all = [...results.filter(isFinding).map(withoutEffect), ...notes];
+export function listFindingsBySeverity(
+  results: readonly CheckResultItem[],
+  reports: readonly CheckReport[],
+): Finding[] {
+  const notes = describeFailedChecks(reports).map(createNotCheckedFinding);
+  const all = [...results.filter(isFinding).map(stripBootEffect), ...notes];
   return all.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
 }
 
 /** `onNote` gets a note for the checks that gave no answer. */
-export async function findObstacles(
-  running: Running,
+export async function findClusterObstacles(
+  running: RunningNodeInfo,
   ports: Ports,
   signal: AbortSignal,
   onNote?: (note: Finding) => void,
-): Promise<Obstacle[]> {
-  const { obstacles, failures = [] } = await examineRunningNode(running, ports, signal);
+): Promise<ClusterObstacle[]> {
+  const { obstacles, failures = [] } = await checkRunningNode(running, ports, signal);
   if (signal.aborted) return obstacles;
-  for (const note of listFindings([], failures)) onNote?.(note);
+  for (const note of listFindingsBySeverity([], failures)) onNote?.(note);
   return obstacles;
 }
 
@@ -106,21 +122,21 @@ export async function findObstacles(
 const clusterCheckTimeoutMs: Milliseconds = 60_000;
 
 /** Runs the checks of a node whose daemons run. It never rejects. */
-export async function examineRunningNode(
-  running: Running,
+export async function checkRunningNode(
+  running: RunningNodeInfo,
   ports: Ports,
   signal: AbortSignal,
-): Promise<Examined & { readonly byCheck: readonly FoundObstacles[] }> {
-  const selected = checks.filter(check => 'examines' in check);
+): Promise<ClusterCheckResult & { readonly byCheck: readonly ObstacleCheckResult[] }> {
+  const selected = allNodeChecks.filter(check => 'examines' in check);
   const all = await Promise.all(
     selected.map(async ({ examines, subject }) => {
       try {
-        const result = await within(examines(running, ports, signal), clusterCheckTimeoutMs, ports.clock, signal);
+        const result = await withTimeout(examines(running, ports, signal), clusterCheckTimeoutMs, ports.clock, signal);
         if (result === timedOut) throw new Error(`no answer within ${formatDuration(clusterCheckTimeoutMs)}`);
         const obstacles = await Promise.all(result.obstacles.map(obstacle => translateRemedy(obstacle, ports)));
         return { ...result, obstacles, subject };
       } catch (error) {
-        return { ...unchecked(subject, error), subject };
+        return { ...createNotCheckedResult(subject, error), subject };
       }
     }),
   );
@@ -138,11 +154,11 @@ export async function examineRunningNode(
   };
 }
 
-async function translateRemedy(obstacle: Obstacle, { files }: Ports): Promise<Obstacle> {
+async function translateRemedy(obstacle: ClusterObstacle, { files }: Ports): Promise<ClusterObstacle> {
   const { remedy, command } = obstacle;
   return {
     ...obstacle,
-    remedy: await forThisNode(remedy, files),
-    ...(command !== undefined && { command: await forThisNode(command, files) }),
+    remedy: await adaptCommandsToNode(remedy, files),
+    ...(command !== undefined && { command: await adaptCommandsToNode(command, files) }),
   };
 }

@@ -1,8 +1,8 @@
 /** Keeps each alarm until its check has finished and cleared it, so that a busy node does not look repaired. */
 import { logError } from '../lib/debug-log.ts';
-import type { Obstacle } from '../messages/findings.ts';
-import type { Files } from '../ports.ts';
-import { isFinding, isReason, isUnfinished, type Checked, type Result } from './result.ts';
+import type { ClusterObstacle } from '../messages/findings.ts';
+import type { FileSystemPort } from '../ports.ts';
+import { isCheckUnfinished, isFinding, predictsBootFailure, type CheckReport, type CheckResultItem } from './result.ts';
 
 type Topic = 'boot' | 'cluster' | 'needs';
 type BySubject<Alarm> = Partial<Record<string, readonly Alarm[]>>;
@@ -13,22 +13,25 @@ interface Update<Alarm> {
   readonly stands: (earlier: Alarm) => boolean;
 }
 
-export interface FoundObstacles {
+export interface ObstacleCheckResult {
   readonly subject: string;
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly ClusterObstacle[];
   readonly isFinished: boolean;
 }
 
-export function alarmsPath(topic: Topic): string {
+export function getStoredAlarmsPath(topic: Topic): string {
   return `/run/muster/alarms-${topic}.json`;
 }
 
 /** Adds to each check of the next boot the earlier alarms that it has not cleared. */
-export async function withStandingAlarms(checked: readonly Checked[], files: Files): Promise<Checked[]> {
-  const updates = checked.map((check): Update<Result> => ({
+export async function storeAndCarryOverAlarms(
+  checked: readonly CheckReport[],
+  files: FileSystemPort,
+): Promise<CheckReport[]> {
+  const updates = checked.map((check): Update<CheckResultItem> => ({
     subject: check.subject,
     // Who starts the cluster decides which reasons are alarms, so a time-out must not change that either.
-    raised: check.results.filter(result => isReason(result) || 'startedBy' in result),
+    raised: check.results.filter(result => predictsBootFailure(result) || 'startedBy' in result),
     stands: earlier => isLeftOpen(earlier, check) && !check.results.some(result => replaces(result, earlier)),
   }));
   const standing = await updateAlarms('boot', updates, files);
@@ -39,12 +42,12 @@ export async function withStandingAlarms(checked: readonly Checked[], files: Fil
 }
 
 /** Returns the earlier obstacles of those checks of the running node that have not finished. */
-export async function standingObstacles(
+export async function storeAndCarryOverObstacles(
   topic: Topic,
-  found: readonly FoundObstacles[],
-  files: Files,
-): Promise<Obstacle[]> {
-  const updates = found.map(({ subject, obstacles, isFinished }): Update<Obstacle> => ({
+  found: readonly ObstacleCheckResult[],
+  files: FileSystemPort,
+): Promise<ClusterObstacle[]> {
+  const updates = found.map(({ subject, obstacles, isFinished }): Update<ClusterObstacle> => ({
     subject,
     raised: obstacles,
     stands: earlier => !isFinished && !obstacles.some(({ code }) => code === earlier.code),
@@ -53,19 +56,19 @@ export async function standingObstacles(
   return found.flatMap(({ subject }) => standing[subject] ?? []).map(markAsEarlier);
 }
 
-function isLeftOpen(earlier: Result, check: Checked): boolean {
-  if (isUnfinished(check)) return true;
+function isLeftOpen(earlier: CheckResultItem, check: CheckReport): boolean {
+  if (isCheckUnfinished(check)) return true;
   const openParts = check.results.filter(result => 'interruption' in result).map(getPartName);
   return openParts.includes(undefined) || openParts.includes(getPartName(earlier));
 }
 
-function replaces(result: Result, earlier: Result): boolean {
+function replaces(result: CheckResultItem, earlier: CheckResultItem): boolean {
   if (!isFinding(result) || !isFinding(earlier)) return 'startedBy' in result && 'startedBy' in earlier;
   if (getPartName(result) === undefined) return result.message === earlier.message;
   return getPartName(result) === getPartName(earlier) && result.code === earlier.code;
 }
 
-function getPartName(result: Result): string | undefined {
+function getPartName(result: CheckResultItem): string | undefined {
   if ('part' in result) return result.part;
   return 'prerequisite' in result ? result.prerequisite : undefined;
 }
@@ -78,7 +81,7 @@ function markAsEarlier<Alarm extends { readonly message: string }>(alarm: Alarm)
 async function updateAlarms<Alarm>(
   topic: Topic,
   updates: readonly Update<Alarm>[],
-  files: Files,
+  files: FileSystemPort,
 ): Promise<BySubject<Alarm>> {
   const stored = (await readAlarms<Alarm>(topic, files).catch(logError)) ?? {};
   const standing: BySubject<Alarm> = {};
@@ -91,11 +94,11 @@ async function updateAlarms<Alarm>(
 
   const text = JSON.stringify(current);
   // Alarms quote files that only root can read.
-  if (text !== JSON.stringify(stored)) await files.write(alarmsPath(topic), text, 0o600).catch(logError);
+  if (text !== JSON.stringify(stored)) await files.write(getStoredAlarmsPath(topic), text, 0o600).catch(logError);
   return standing;
 }
 
-async function readAlarms<Alarm>(topic: Topic, files: Files): Promise<BySubject<Alarm>> {
-  const stored = JSON.parse((await files.read(alarmsPath(topic), Infinity)) ?? '{}') as BySubject<Alarm>;
+async function readAlarms<Alarm>(topic: Topic, files: FileSystemPort): Promise<BySubject<Alarm>> {
+  const stored = JSON.parse((await files.read(getStoredAlarmsPath(topic), Infinity)) ?? '{}') as BySubject<Alarm>;
   return Object.values(stored).every(Array.isArray) ? stored : {};
 }

@@ -1,4 +1,4 @@
-import { timedOut, within } from '../lib/async.ts';
+import { timedOut, withTimeout } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 
@@ -17,7 +17,7 @@ export async function runCheckWithTimeout<Context extends TimedContext, Answer>(
   const controller = new AbortController();
   try {
     const bounded = { ...context, signal: AbortSignal.any([signal, controller.signal]) };
-    const answer = await within(check(bounded), timeoutMs, ports.clock, signal);
+    const answer = await withTimeout(check(bounded), timeoutMs, ports.clock, signal);
     return answer === timedOut ? undefined : answer;
   } finally {
     controller.abort();

@@ -1,6 +1,6 @@
 /** Works out which units systemd starts or stops after which. */
-import { walk, type Ways } from '../lib/graph.ts';
-import { factsOfThoseDown, type NodeFacts } from './node-facts.ts';
+import { walkBreadthFirst, type DependencyPathsByUnit } from '../lib/graph.ts';
+import { readFactsOfInactiveUnits, type NodeFacts } from './node-facts.ts';
 
 /**
  * Matches the shutdown targets. The search for the start order skips them, because nearly every unit has a Before= on
@@ -12,19 +12,21 @@ const shutdownTarget = /^(shutdown|umount|final|reboot|poweroff|halt|kexec|exit|
  * Finds the `units` that systemd starts after one of the units in `earlierUnits`, directly or through others. Maps each to
  * the shortest chain of Before= dependencies that leads to it.
  */
-export async function waysFrom(
+export async function findUnitsOrderedAfter(
   earlierUnits: readonly string[],
   units: readonly string[],
   node: NodeFacts,
-): Promise<Ways> {
-  const found: Ways = new Map();
+): Promise<DependencyPathsByUnit> {
+  const found: DependencyPathsByUnit = new Map();
   if (units.length === 0) return found;
 
   // Search forwards along Before=, which reaches few units. Searching backwards along After= would visit nearly every
   // unit of the boot.
   const next = async (name: string) => (await node.order(name, 'before')).filter(other => !shutdownTarget.test(other));
-  const orders = await Promise.all(earlierUnits.map(first => walk([first], level => Promise.all(level.map(next)))));
-  const down = await factsOfThoseDown(units, node);
+  const orders = await Promise.all(
+    earlierUnits.map(first => walkBreadthFirst([first], level => Promise.all(level.map(next)))),
+  );
+  const down = await readFactsOfInactiveUnits(units, node);
 
   for (const unit of units) {
     for (const order of orders) {
@@ -43,7 +45,7 @@ export async function waysFrom(
  * targets. A target counts only if it is active or a unit pulls it in, because inactive units do not affect the
  * shutdown order.
  */
-export async function stopsAfter(
+export async function findUnitsThatStopAfter(
   unit: string,
   units: readonly string[],
   node: NodeFacts,
@@ -66,11 +68,11 @@ export async function stopsAfter(
     });
     return Promise.all(beyond);
   };
-  const chains = await walk([unit], next, found => units.every(name => found.has(name)));
+  const chains = await walkBreadthFirst([unit], next, found => units.every(name => found.has(name)));
 
   // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' After=. Check its own
   // Before= too.
   const others = units.filter(name => !chains.has(name));
-  const down = await factsOfThoseDown(others, node);
+  const down = await readFactsOfInactiveUnits(others, node);
   return new Set(units.filter(name => chains.has(name) || down.get(name)?.before.some(other => passed.has(other))));
 }

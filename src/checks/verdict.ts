@@ -1,14 +1,25 @@
 /** Derives from the results of the checks whether this node would start its cluster after an orderly reboot. */
-import { joinNames, mostNamed } from '../lib/text.ts';
-import type { NextBoot } from '../outlook/next-boot.ts';
-import { isFinding, isReason, withoutEffect, type Doubt, type Effect, type Judged, type Result } from './result.ts';
+import { joinNames, maxListedNames } from '../lib/text.ts';
+import type { NextBootVerdict } from '../outlook/next-boot.ts';
+import {
+  isFinding,
+  predictsBootFailure,
+  stripBootEffect,
+  type CheckResultItem,
+  type FindingWithBootEffect,
+  type ForecastUncertainty,
+  type NextBootEffect,
+} from './result.ts';
 
-type Verdict = Pick<NextBoot, 'outcome' | 'summary'>;
+type Verdict = Pick<NextBootVerdict, 'outcome' | 'summary'>;
 
 /** `implicitPrerequisites` names the prerequisites that the daemons need even without muster. */
-export function verdictOf(all: readonly Result[], implicitPrerequisites: readonly string[] = []): NextBoot {
-  const results = withoutConsequences(all);
-  const reasons = results.filter(isFinding).filter(isReason);
+export function deriveNextBootVerdict(
+  all: readonly CheckResultItem[],
+  implicitPrerequisites: readonly string[] = [],
+): NextBootVerdict {
+  const results = dropResultsCausedByCycles(all);
+  const reasons = results.filter(isFinding).filter(predictsBootFailure);
   const doubts = results.flatMap(extractDoubts);
   const hasMuster = !results.some(result => 'startedBy' in result);
   const effects = reasons.flatMap(({ nextBoot }) => nextBoot ?? []);
@@ -16,38 +27,38 @@ export function verdictOf(all: readonly Result[], implicitPrerequisites: readonl
   const limits = new Set(results.flatMap(result => ('limit' in result ? result.limit : [])));
   return {
     ...(findFailureVerdict(effects, hasMuster) ?? deriveStartVerdict(doubts, hasMuster, implicitPrerequisites)),
-    reasons: reasons.map(withoutEffect),
+    reasons: reasons.map(stripBootEffect),
     unknown: describeDoubts(doubts),
     ...(unfinished.length > 0 && { unfinished: describeDoubts(unfinished) }),
     ...(limits.size > 0 && { limits: [...limits] }),
   };
 }
 
-function describeDoubts(doubts: readonly Doubt[]): string[] {
+function describeDoubts(doubts: readonly ForecastUncertainty[]): string[] {
   return [...new Set(doubts.map(({ doubt, prerequisite }) => (prerequisite ? `${prerequisite}: ${doubt}` : doubt)))];
 }
 
-export function cannotTell(doubt: string): NextBoot {
-  return verdictOf([{ doubt }]);
+export function createUnknownVerdict(doubt: string): NextBootVerdict {
+  return deriveNextBootVerdict([{ doubt }]);
 }
 
 /**
  * A prerequisite that only the cluster provides also looks as if the boot did not set it up. The advice for that would
  * be wrong for a resource, so only the cycle counts.
  */
-export function withoutConsequences(results: readonly Result[]): Result[] {
-  const isCycle = (result: Result): result is Judged =>
+export function dropResultsCausedByCycles(results: readonly CheckResultItem[]): CheckResultItem[] {
+  const isCycle = (result: CheckResultItem): result is FindingWithBootEffect =>
     isFinding(result) && ['circular', 'deadlock'].includes(result.code);
   const inCycles = new Set(results.filter(isCycle).map(({ prerequisite }) => prerequisite));
   return results.filter(result => isCycle(result) || !('prerequisite' in result && inCycles.has(result.prerequisite)));
 }
 
-function extractDoubts(result: Result): Doubt[] {
+function extractDoubts(result: CheckResultItem): ForecastUncertainty[] {
   if ('doubt' in result) return [result];
   return isFinding(result) && result.nextBoot?.is === 'unknown' ? [{ doubt: result.message }] : [];
 }
 
-function findFailureVerdict(effects: readonly Effect[], hasMuster: boolean): Verdict | undefined {
+function findFailureVerdict(effects: readonly NextBootEffect[], hasMuster: boolean): Verdict | undefined {
   const harm = effects.find(effect => effect.is === 'harms-peers');
   if (harm) return { outcome: 'stays-down', summary: harm.summary };
 
@@ -65,13 +76,13 @@ function findFailureVerdict(effects: readonly Effect[], hasMuster: boolean): Ver
 
   const awaited = [...new Set(waits.flatMap(({ names }) => names))];
   if (awaited.length > 0)
-    return { outcome: 'waits', summary: `this node would wait for ${joinNames(awaited, mostNamed)}` };
+    return { outcome: 'waits', summary: `this node would wait for ${joinNames(awaited, maxListedNames)}` };
   const [summary] = summaries;
   return summary === undefined ? undefined : { outcome: 'stays-down', summary };
 }
 
 function deriveStartVerdict(
-  doubts: readonly Doubt[],
+  doubts: readonly ForecastUncertainty[],
   hasMuster: boolean,
   implicitPrerequisites: readonly string[],
 ): Verdict {
@@ -84,6 +95,6 @@ function deriveStartVerdict(
   if (!hasMuster && !isOpen) return { outcome: 'starts', summary: 'systemd starts the cluster without muster' };
   if (names.length === 0) return { outcome: 'starts', summary: 'this node starts' };
 
-  const condition = `${joinNames(names, mostNamed)} ${names.length === 1 ? 'is' : 'are'} met`;
+  const condition = `${joinNames(names, maxListedNames)} ${names.length === 1 ? 'is' : 'are'} met`;
   return { outcome: 'unknown', summary: `this node starts if ${condition}, which muster cannot tell` };
 }

@@ -1,18 +1,18 @@
 /** Gives each verb its options, and its access to the console and the machine. */
-import { Stop, Stopped } from '../engine/stop-signal.ts';
-import { exitCodeOf } from '../engine/ending.ts';
-import { withSteps } from '../lib/advice.ts';
-import { untilAborted, within, type timedOut } from '../lib/async.ts';
+import { RunStopController, RunStoppedError } from '../engine/stop-signal.ts';
+import { getExitCodeForOutcome } from '../engine/ending.ts';
+import { addRemedyStepsToJson } from '../lib/advice.ts';
+import { untilAborted, withTimeout, type timedOut } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { labelled, type Message } from '../messages/catalogue.ts';
+import { formatCodeAndMessage, type MessageCodeAndValues } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import type { History } from '../report/history.ts';
-import type { Patience } from '../systemd/systemd.ts';
-import type { Observer } from '../status/observer.ts';
-import { withConsole, type CliContext, type Console, type System } from './context.ts';
-import { fitted, printErrorText } from './stderr.ts';
-import type { CommonOptions } from './verbs.ts';
+import type { RunHistoryStore } from '../report/history.ts';
+import type { BusCallTimeouts } from '../systemd/systemd.ts';
+import type { ReadOnlyCommandContext } from '../status/observer.ts';
+import { overrideConsole, type CliContext, type HostSystemAccess, type ProcessConsole } from './context.ts';
+import { printErrorText, wrapStderrLines } from './stderr.ts';
+import type { CommonCliOptions } from './verbs.ts';
 
 /**
  * How long muster waits for systemd to answer over D-Bus during a run. It is long enough to outlast a restart of the
@@ -22,25 +22,25 @@ const runBusTimeoutMs: Milliseconds = 25_000;
 
 const manualBusTimeoutMs: Milliseconds = 5_000;
 
-export type CallStyle = Call['style'];
+export type TerminalTextStyle = CommandContext['style'];
 
 /** Formats the result of a command for one `--format`. It returns a text, or an object to print as JSON. */
-type Renderer<Result> = (result: Result, style: CallStyle) => string | object;
+type Renderer<Result> = (result: Result, style: TerminalTextStyle) => string | object;
 
 /**
  * The context of one command, such as `muster status`. It holds the parsed options, prints output as they request,
  * and connects to systemd. A function below a verb takes only the members that it needs.
  */
-export class Call<Options = object> implements CliContext, Observer {
-  readonly console: Console;
-  readonly system: System;
-  readonly host: System['host'];
-  readonly options: CommonOptions & Options;
+export class CommandContext<Options = object> implements CliContext, ReadOnlyCommandContext {
+  readonly console: ProcessConsole;
+  readonly system: HostSystemAccess;
+  readonly host: HostSystemAccess['host'];
+  readonly options: CommonCliOptions & Options;
   readonly bus: 'system' | 'user';
   readonly isPrivileged: boolean;
   readonly usesBootFile: boolean;
 
-  constructor({ console, system }: CliContext, options: CommonOptions & Options) {
+  constructor({ console, system }: CliContext, options: CommonCliOptions & Options) {
     this.console = console;
     this.system = system;
     this.host = system.host;
@@ -51,8 +51,8 @@ export class Call<Options = object> implements CliContext, Observer {
   }
 
   /** Returns a copy that passes its text for stderr to `write`. */
-  withStderr(write: Console['err']): Call<Options> {
-    return new Call<Options>(withConsole(this, { err: write }), this.options);
+  withStderr(write: ProcessConsole['err']): CommandContext<Options> {
+    return new CommandContext<Options>(overrideConsole(this, { err: write }), this.options);
   }
 
   /** True if this process is muster.service. */
@@ -64,7 +64,7 @@ export class Call<Options = object> implements CliContext, Observer {
     return this.system.folders(this.bus).runtime;
   }
 
-  get history(): History {
+  get history(): RunHistoryStore {
     return { files: this.host.files, folder: this.system.folders(this.bus).boots, notice: this.notice };
   }
 
@@ -107,7 +107,7 @@ export class Call<Options = object> implements CliContext, Observer {
     const { format, quiet } = this.options;
     if (format === 'text' && (quiet || !renderers[format])) return;
     const shown = renderers[format]?.(result, this.style) ?? result;
-    this.console.out(typeof shown === 'string' ? shown : `${JSON.stringify(withSteps(shown), null, 2)}\n`);
+    this.console.out(typeof shown === 'string' ? shown : `${JSON.stringify(addRemedyStepsToJson(shown), null, 2)}\n`);
   }
 
   /** Prints a line of progress on stderr. */
@@ -115,16 +115,16 @@ export class Call<Options = object> implements CliContext, Observer {
     if (!this.options.quiet) this.#printLines(line);
   };
 
-  readonly notice = (...message: Message): void =>
-    this.#printLines((this.console.errIsJournal ? '<4>' : 'muster: ') + labelled(...message));
+  readonly notice = (...message: MessageCodeAndValues): void =>
+    this.#printLines((this.console.errIsJournal ? '<4>' : 'muster: ') + formatCodeAndMessage(...message));
 
   #printLines(text: string): void {
-    this.console.err(`${fitted(text, this.console).join('\n')}\n`);
+    this.console.err(`${wrapStderrLines(text, this.console).join('\n')}\n`);
   }
 
   /** Prints a message with its code on stderr. In the journal it gets the priority `err`. */
-  error(...message: Message): void {
-    printErrorText(this.console, `muster: ${labelled(...message)}`);
+  error(...message: MessageCodeAndValues): void {
+    printErrorText(this.console, `muster: ${formatCodeAndMessage(...message)}`);
   }
 
   /** Works like `error`, for a text without a code. */
@@ -152,7 +152,11 @@ export class Call<Options = object> implements CliContext, Observer {
     return this.#withConnection({ first: manualBusTimeoutMs, later: manualBusTimeoutMs }, work, loading);
   }
 
-  async #withConnection<T>(busTimeouts: Patience, work: (ports: Ports) => Promise<T>, loading?: Promise<unknown>) {
+  async #withConnection<T>(
+    busTimeouts: BusCallTimeouts,
+    work: (ports: Ports) => Promise<T>,
+    loading?: Promise<unknown>,
+  ) {
     const connecting = this.system.connect(this.bus, busTimeouts);
     // This promise serves only to close the connection to systemd, so it ignores a failure to connect. `await
     // connecting` throws that error later, but only if muster.yaml is valid.
@@ -179,19 +183,19 @@ export class Call<Options = object> implements CliContext, Observer {
    * have their own process groups and would outlive it.
    */
   async interruptible(work: (signal: AbortSignal) => Promise<number>): Promise<number> {
-    const stop = new Stop();
+    const stop = new RunStopController();
     this.system.stopOnSignals(stop);
 
     try {
       return await untilAborted(work(stop.signal), stop.signal);
     } catch (error) {
-      if (error instanceof Stopped) return exitCodeOf('interrupted', error.cause);
+      if (error instanceof RunStoppedError) return getExitCodeForOutcome('interrupted', error.cause);
       throw error;
     }
   }
 
   /** Returns `timedOut` if `work` takes longer than `limit`. Ctrl-C and SIGTERM do not end this wait. */
   within<T>(limit: Milliseconds, work: Promise<T>): Promise<T | typeof timedOut> {
-    return within(work, limit, this.host.clock, new AbortController().signal);
+    return withTimeout(work, limit, this.host.clock, new AbortController().signal);
   }
 }

@@ -1,23 +1,23 @@
 /** What the verbs that change the installation share: the lock, the output and the errors. */
-import { tryLock } from '../control/take-lock.ts';
+import { tryLockFile } from '../control/take-lock.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { isAlarming, type NextBoot } from '../outlook/next-boot.ts';
-import { Page } from '../report/text/layout.ts';
-import { renderNextBoot, warningAfterInstall } from '../report/text/next-boot.ts';
-import { addFindings } from '../report/text/report.ts';
-import { manPages } from '../setup/embedded.ts';
+import { isNextBootAlarming, type NextBootVerdict } from '../outlook/next-boot.ts';
+import { TerminalPage } from '../report/text/layout.ts';
+import { formatPostInstallWarning, renderNextBoot } from '../report/text/next-boot.ts';
+import { addFindingsSection } from '../report/text/report.ts';
+import { manPageTemplates } from '../setup/embedded.ts';
 import { configPath } from '../setup/layout.ts';
 import type { InstallContext } from '../setup/steps.ts';
-import { ChangeLog } from './change-log.ts';
-import type { System } from './context.ts';
-import { misplaced, createNeedsRootError } from './usage-errors.ts';
-import type { Call } from './call.ts';
+import { InstallChangePrinter } from './change-log.ts';
+import type { HostSystemAccess } from './context.ts';
+import { createMisplacedOptionError, createNeedsRootError } from './usage-errors.ts';
+import type { CommandContext } from './call.ts';
 
 interface InstallOutcome {
   readonly exitCode: number;
-  readonly nextBoot?: NextBoot | undefined;
+  readonly nextBoot?: NextBootVerdict | undefined;
   readonly findings?: readonly Finding[];
   /** True if the cluster is disabled, so that any start at boot is not muster's. */
   readonly isDisabled?: boolean;
@@ -29,9 +29,9 @@ type InstallAction = (installing: InstallContext, ports: Ports) => Promise<Insta
  * Runs the `work` of `muster install` or `muster uninstall`. It first checks for root and takes the lock that keeps two
  * of these commands from running at once.
  */
-export async function changeInstallation(
+export async function runInstallOrUninstall(
   context: Pick<
-    Call<{ dryRun?: true }>,
+    CommandContext<{ dryRun?: true }>,
     'options' | 'system' | 'console' | 'usesBootFile' | 'errStyle' | 'print' | 'printProgress' | 'withPorts'
   >,
   verb: 'install' | 'uninstall',
@@ -40,18 +40,21 @@ export async function changeInstallation(
   const { dryRun = false } = context.options;
   const command = `muster ${verb}`;
   if (!context.usesBootFile)
-    throw misplaced('--user and --config', `${command} is about the boot of this machine, which reads ${configPath}`);
+    throw createMisplacedOptionError(
+      '--user and --config',
+      `${command} is about the boot of this machine, which reads ${configPath}`,
+    );
   if (!dryRun && context.system.userId !== 0)
     throw createNeedsRootError(`${command} changes what systemd starts at boot`, `${command} --dry-run`);
 
   const lock = dryRun ? undefined : await takeInstallLock(context.system);
-  const log = new ChangeLog(context.console, context.options, dryRun);
+  const log = new InstallChangePrinter(context.console, context.options, dryRun);
   let changed: InstallOutcome | undefined;
 
   try {
     changed = await context
-      .withPorts(ports => work(installContext(context.system, ports, log.printProgress, dryRun), ports))
-      .catch(throwInWords);
+      .withPorts(ports => work(createInstallContext(context.system, ports, log.printProgress, dryRun), ports))
+      .catch(rethrowAsInstallFailure);
     return changed.exitCode;
   } finally {
     lock?.release();
@@ -71,45 +74,45 @@ export async function changeInstallation(
 }
 
 export function printFindings(
-  context: Pick<Call, 'options' | 'console' | 'errStyle'>,
+  context: Pick<CommandContext, 'options' | 'console' | 'errStyle'>,
   findings: readonly Finding[] = [],
 ): void {
   const shown = findings.filter(({ severity }) => !context.options.quiet || severity !== 'note');
   if (shown.length === 0) return;
-  const page = new Page(context.errStyle);
-  addFindings(page, shown);
+  const page = new TerminalPage(context.errStyle);
+  addFindingsSection(page, shown);
   context.console.err(`\n${String(page)}`);
 }
 
 function printNextBoot(
-  context: Pick<Call, 'options' | 'console' | 'errStyle' | 'printProgress'>,
+  context: Pick<CommandContext, 'options' | 'console' | 'errStyle' | 'printProgress'>,
   { nextBoot, isDisabled }: InstallOutcome,
 ): void {
-  if (!nextBoot || (context.options.quiet && !isAlarming(nextBoot))) return;
+  if (!nextBoot || (context.options.quiet && !isNextBootAlarming(nextBoot))) return;
   if (!isDisabled && ['starts', 'unknown'].includes(nextBoot.outcome))
     context.printProgress('from the next boot on, muster starts the cluster; after that boot, see: muster report');
   context.console.err(renderNextBoot(nextBoot, context.errStyle));
-  context.console.err(warningAfterInstall(nextBoot));
+  context.console.err(formatPostInstallWarning(nextBoot));
 }
 
 /**
  * Rethrows a system error, such as a failed write, as the message `install-failed`. A bug in muster keeps its stack
  * trace.
  */
-export function throwInWords(error: unknown): never {
+export function rethrowAsInstallFailure(error: unknown): never {
   const isBug = error instanceof TypeError || error instanceof RangeError || error instanceof ReferenceError;
   if (!(error instanceof Error) || error instanceof UserError || isBug) throw error;
   throw new UserError('install-failed', { reason: error.message });
 }
 
-export function installContext(
-  system: System,
+export function createInstallContext(
+  system: HostSystemAccess,
   ports: Ports,
   printProgress: InstallContext['printProgress'],
   dryRun = false,
 ): InstallContext {
   const fill = (page: string) => page.replace('@version@', system.identity().version.replaceAll('-', '\\-'));
-  const pages = () => Promise.resolve({ command: fill(manPages.command), file: fill(manPages.file) });
+  const pages = () => Promise.resolve({ command: fill(manPageTemplates.command), file: fill(manPageTemplates.file) });
   return { ...ports, program: system.program(), manPages: pages, dryRun, printProgress };
 }
 
@@ -117,8 +120,8 @@ export function installContext(
  * Takes a lock, because two simultaneous runs of `muster install` or `uninstall` could overwrite each other's record of
  * changes.
  */
-export async function takeInstallLock(system: System): Promise<{ release(): void }> {
-  const lock = await tryLock(system, `${system.folders('system').runtime}/install.lock`, '');
+export async function takeInstallLock(system: HostSystemAccess): Promise<{ release(): void }> {
+  const lock = await tryLockFile(system, `${system.folders('system').runtime}/install.lock`, '');
   if (!lock.acquired) throw new UserError('install-in-progress');
   return lock;
 }

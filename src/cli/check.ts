@@ -1,18 +1,18 @@
 import type { Prerequisite } from '../config/config.ts';
-import { loadOrExplain } from '../control/load.ts';
-import { look } from '../checks/node-facts.ts';
-import { prerequisiteFindings } from '../checks/run.ts';
-import { withHint } from '../kinds/condition.ts';
-import { conditionOf, describeSpec } from '../kinds/spec.ts';
+import { loadConfigOrThrow } from '../control/load.ts';
+import { createNodeFacts } from '../checks/node-facts.ts';
+import { findPrerequisiteProblems } from '../checks/run.ts';
+import { toOptionalHintField } from '../kinds/condition.ts';
+import { createCondition, describeConditionSpec } from '../kinds/spec.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
-import { renderCheck, type Checked } from '../report/text/check.ts';
-import type { Call } from './call.ts';
-import { resolveNames } from './prerequisite-names.ts';
+import { renderCheckResults, type PrerequisiteCheckResult } from '../report/text/check.ts';
+import type { CommandContext } from './call.ts';
+import { resolvePrerequisiteNames } from './prerequisite-names.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */
-export function runCheckCommand(context: Call, typedNames: readonly string[]): Promise<number> {
-  const reading = loadOrExplain(context, { revealing: isOnTerminal(context) }).then(config => ({
+export function runCheckCommand(context: CommandContext, typedNames: readonly string[]): Promise<number> {
+  const reading = loadConfigOrThrow(context, { revealing: isOnTerminal(context) }).then(config => ({
     config,
     chosen: selectPrerequisites(config.prerequisites, typedNames),
   }));
@@ -22,11 +22,14 @@ export function runCheckCommand(context: Call, typedNames: readonly string[]): P
       const { config, chosen } = await reading;
       const names = chosen.map(({ name }) => name);
       const checks = Promise.all(chosen.map(prerequisite => checkOnce(prerequisite, ports, signal)));
-      return Promise.all([checks, prerequisiteFindings(names, look(config, ports, { signal }), { ...ports, signal })]);
+      return Promise.all([
+        checks,
+        findPrerequisiteProblems(names, createNodeFacts(config, ports, { signal }), { ...ports, signal }),
+      ]);
     }, reading);
 
     const met = prerequisites.every(({ required, status }) => !required || status === 'met');
-    const text = () => renderCheck(prerequisites, context.style, findings);
+    const text = () => renderCheckResults(prerequisites, context.style, findings);
     context.print({ schema: 'muster.check/1', met, prerequisites, findings }, { text });
     return met && !findings.some(({ code }) => code === 'not-a-pattern') ? exitStatus.success : exitStatus.failure;
   });
@@ -36,19 +39,32 @@ export function runCheckCommand(context: Call, typedNames: readonly string[]): P
  * True if only a person's terminal gets the output. Error messages may then quote lines of a muster.yaml that other
  * users cannot read. A pipe, a file or the console at boot may have other readers.
  */
-function isOnTerminal({ console, atBoot }: Pick<Call, 'console' | 'atBoot'>): boolean {
+function isOnTerminal({ console, atBoot }: Pick<CommandContext, 'console' | 'atBoot'>): boolean {
   return console.outIsTerminal && console.errIsTerminal && !atBoot;
 }
 
 function selectPrerequisites(all: readonly Prerequisite[], names: readonly string[]): readonly Prerequisite[] {
   return names.length === 0
     ? all
-    : resolveNames(names, all).flatMap(name => all.find(entry => entry.name === name) ?? []);
+    : resolvePrerequisiteNames(names, all).flatMap(name => all.find(entry => entry.name === name) ?? []);
 }
 
-async function checkOnce(prerequisite: Prerequisite, ports: Ports, signal: AbortSignal): Promise<Checked> {
+async function checkOnce(
+  prerequisite: Prerequisite,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<PrerequisiteCheckResult> {
   const { name, implicit, spec, polling, required } = prerequisite;
   const description = implicit ? '' : (prerequisite.description ?? '');
-  const { status, reason, hint } = await conditionOf(spec, polling, ports).look(signal);
-  return { name, kind: spec.kind, description, text: describeSpec(spec), required, status, reason, ...withHint(hint) };
+  const { status, reason, hint } = await createCondition(spec, polling, ports).check(signal);
+  return {
+    name,
+    kind: spec.kind,
+    description,
+    text: describeConditionSpec(spec),
+    required,
+    status,
+    reason,
+    ...toOptionalHintField(hint),
+  };
 }

@@ -1,5 +1,11 @@
 /** The completion scripts of bash, zsh and fish, made from the definitions of the verbs. */
-import { verbs, visibleOptions, type ValueDefinition, type VerbDefinition, type VisibleOption } from './verbs.ts';
+import {
+  listVisibleOptions,
+  verbDefinitions,
+  type CliValueDefinition,
+  type VerbDefinition,
+  type VisibleCliOption,
+} from './verbs.ts';
 
 /**
  * Says which names the shell offers for a placeholder of the help: for `<unit>`, it offers the output of `muster
@@ -22,24 +28,24 @@ function findCompletions({ choices, form, placeholder }: Value) {
   return { choices: choices?.join(' '), names: namesFor[word], isFile: word === 'file', then };
 }
 
-type Value = ValueDefinition & { readonly form?: string; readonly placeholder?: string | undefined };
+type Value = CliValueDefinition & { readonly form?: string; readonly placeholder?: string | undefined };
 
-const listFlags = ({ short, long }: VisibleOption): string[] => (short ? [short, long] : [long]);
-const verbNames = verbs.map(({ name }) => name).join(' ');
-const verbsWithHelp = [...verbs, { name: 'help', description: 'Show the help of a verb.' }];
+const listFlags = ({ short, long }: VisibleCliOption): string[] => (short ? [short, long] : [long]);
+const verbNames = verbDefinitions.map(({ name }) => name).join(' ');
+const verbsWithHelp = [...verbDefinitions, { name: 'help', description: 'Show the help of a verb.' }];
 const renderHeader = (
   shell: string,
 ): string => `# ${shell} completion of muster, as printed by: muster completion ${shell}
 # The names in the prerequisites file come from: muster completion --names prerequisites|services [--config FILE]`;
 
 /** Returns a script that needs only bash 4.4. It never evaluates the command line or a name. */
-export function bashCompletion(): string {
+export function renderBashCompletion(): string {
   return `${renderHeader('bash')}
 # What can stand somewhere: of CHOICE..., names KIND, file, anything; = after it: = follows; ...: more may follow.
 
 _muster_expects() { # VERB options|argument|OPTION
   case $1:$2 in
-${verbs.flatMap(bashCases).join('\n')}
+${verbDefinitions.flatMap(bashCases).join('\n')}
     :argument) REPLY='of ${verbNames} help' ;;
     :options) REPLY='of --help --version' ;;
     help:argument) REPLY='of ${verbNames}' ;;
@@ -106,7 +112,7 @@ complete -F _muster muster
 
 function bashCases(verb: VerbDefinition): string[] {
   const line = (place: string, what: string) => `    ${verb.name}:${place}) REPLY='${what}' ;;`;
-  const options = visibleOptions(verb);
+  const options = listVisibleOptions(verb);
   const values = options
     .filter(({ placeholder }) => placeholder)
     .flatMap(option => listFlags(option).map(flag => line(flag, bashValue(option) + (option.several ? '...' : ''))));
@@ -122,7 +128,7 @@ function bashValue(value: Value): string {
 }
 
 /** Returns a script that can be sourced, or saved as `_muster` in a folder of `fpath`. */
-export function zshCompletion(): string {
+export function renderZshCompletion(): string {
   return `#compdef muster
 ${renderHeader('zsh')}
 
@@ -152,7 +158,7 @@ _muster() {
     '1: :_muster_verbs' '*:: :->rest' && ret=0
   [[ $state == rest ]] || return ret
   case $words[1] in
-${verbs.map(zshCase).join('\n')}
+${verbDefinitions.map(zshCase).join('\n')}
     help) _arguments '1: :_muster_verbs' && ret=0 ;;
   esac
   return ret
@@ -164,13 +170,13 @@ if [[ $funcstack[1] == _muster ]]; then _muster "$@"; else compdef _muster muste
 
 function zshCase(verb: VerbDefinition): string {
   const { name, argument } = verb;
-  const specs = visibleOptions(verb).flatMap(zshOption);
+  const specs = listVisibleOptions(verb).flatMap(zshOption);
   if (argument)
     specs.push(`${argument.form.includes('...') ? '*' : '1'}:${argument.description}:${zshValue(argument)}`);
   return [`    ${name}) _arguments`, ...specs.map(quoteForZsh), '&& ret=0 ;;'].join(' \\\n      ');
 }
 
-function zshOption(option: VisibleOption): string[] {
+function zshOption(option: VisibleCliOption): string[] {
   const { long, description, placeholder, optional, several } = option;
   const before = zshRepetition(option);
   const what = `[${description.replaceAll(/[[\]\\]/g, '\\$&')}]`;
@@ -185,7 +191,7 @@ function zshOption(option: VisibleOption): string[] {
  * Returns the prefix of an option in zsh's `_arguments`: `*` if it may be repeated. Otherwise a prefix like `(-c
  * --config)` makes zsh offer it only once.
  */
-function zshRepetition({ short, long, repeatable, several }: VisibleOption): string {
+function zshRepetition({ short, long, repeatable, several }: VisibleCliOption): string {
   if (repeatable || several) return '*';
   return short ? `(${short} ${long})` : '';
 }
@@ -201,7 +207,7 @@ function quoteForZsh(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-export function fishCompletion(): string {
+export function renderFishCompletion(): string {
   return `${renderHeader('fish')}
 
 function __muster_names # KIND
@@ -238,14 +244,14 @@ complete -c muster -n "__muster_verb ''" -s h -l help -d 'show this help'
 complete -c muster -n "__muster_verb ''" -s V -l version -d 'print the version'
 ${verbsWithHelp.map(({ name, description }) => `complete -c muster -n "__muster_verb ''" -a ${name} -d ${quoteForFish(description)}`).join('\n')}
 complete -c muster -n '__muster_verb help' -a '${verbNames}'
-${verbs.flatMap(fishLines).join('\n')}
+${verbDefinitions.flatMap(fishLines).join('\n')}
 `;
 }
 
 function fishLines(verb: VerbDefinition): string[] {
   const { name, argument } = verb;
   const when = (more = '') => `complete -c muster -n '__muster_verb ${name}${more}'`;
-  const lines = visibleOptions(verb).flatMap(option => {
+  const lines = listVisibleOptions(verb).flatMap(option => {
     const { short, long, description, placeholder, optional, several } = option;
     const flag = `${when()}${short ? ` -s ${short.slice(1)}` : ''} -l ${long.slice(2)} -d ${quoteForFish(description)}`;
     const valueIf = (test: string) => when(`; and ${test} ${listFlags(option).join(' ')}`) + fishValue(option);

@@ -5,11 +5,11 @@
 import { timedOut } from '../lib/async.ts';
 import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import { readBoots } from '../report/history.ts';
-import { numberBoots } from '../report/kept-runs.ts';
-import { load } from '../status/node-files.ts';
-import { bashCompletion, fishCompletion, zshCompletion } from './completion-scripts.ts';
-import type { Call } from './call.ts';
+import { readStoredBoots } from '../report/history.ts';
+import { assignBootOffsets } from '../report/kept-runs.ts';
+import { loadCallerConfig } from '../status/node-files.ts';
+import { renderBashCompletion, renderFishCompletion, renderZshCompletion } from './completion-scripts.ts';
+import type { CommandContext } from './call.ts';
 import type { VerbOptions } from './verbs.ts';
 
 /**
@@ -19,11 +19,11 @@ import type { VerbOptions } from './verbs.ts';
 const readTimeoutMs = 2000;
 
 export async function runCompletionCommand(
-  context: Call<VerbOptions<'completion'>>,
+  context: CommandContext<VerbOptions<'completion'>>,
   [shell = '']: readonly string[],
 ): Promise<number> {
   const { names } = context.options;
-  const script = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion }[shell];
+  const script = { bash: renderBashCompletion, zsh: renderZshCompletion, fish: renderFishCompletion }[shell];
   if (names) context.console.out((await listNames(names, context)).map(name => `${name}\n`).join(''));
   else if (script) context.console.out(script());
   else throw new UserError('no-shell');
@@ -36,23 +36,23 @@ export async function runCompletionCommand(
  */
 async function listNames(
   kind: string,
-  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'history' | 'within'>,
+  context: Pick<CommandContext, 'system' | 'host' | 'givenFile' | 'history' | 'within'>,
 ): Promise<readonly string[]> {
   if (kind === 'codes') {
     // Import the large lists of message codes only when codes are completed, because completion must be quick.
-    const { codeGroups } = await import('./explain.ts');
-    return [...new Set(codeGroups().flatMap(({ entries }) => entries.map(({ code }) => code)))];
+    const { listMessageCodeGroups } = await import('./explain.ts');
+    return [...new Set(listMessageCodeGroups().flatMap(({ entries }) => entries.map(({ code }) => code)))];
   }
 
   if (kind === 'comparisons') return ['all', ...(await listNames('boots', context))];
   if (kind === 'boots') {
-    const kept = await context.within(readTimeoutMs, readBoots({ ...context.history, notice: () => undefined }));
+    const kept = await context.within(readTimeoutMs, readStoredBoots({ ...context.history, notice: () => undefined }));
     return kept === timedOut
       ? []
-      : numberBoots(kept, context.system.identity().bootId).map(boot => String(boot.offset));
+      : assignBootOffsets(kept, context.system.identity().bootId).map(boot => String(boot.offset));
   }
 
-  const loaded = await context.within(readTimeoutMs, load(context, { trusting: true }));
+  const loaded = await context.within(readTimeoutMs, loadCallerConfig(context, { trusting: true }));
   if (loaded === timedOut || !loaded.config) return [];
   if (kind === 'services') return loaded.config.services.map(({ unit }) => unit.replace(/\.service$/, ''));
   return loaded.config.prerequisites.map(({ name }) => name);

@@ -1,21 +1,21 @@
 /** The interfaces through which a command reaches its console and the machine. */
-import type { RunInChild } from '../checks/start-checks.ts';
-import type { Stop } from '../engine/stop-signal.ts';
-import type { Identity } from '../engine/event.ts';
-import type { Ports, Program } from '../ports.ts';
-import type { Patience, Systemd } from '../systemd/systemd.ts';
-import type { Sign } from '../gate/heartbeat-file.ts';
+import type { ChildCheckRunner } from '../checks/start-checks.ts';
+import type { RunStopController } from '../engine/stop-signal.ts';
+import type { RunIdentity } from '../engine/event.ts';
+import type { Ports, RunningProgramFiles } from '../ports.ts';
+import type { BusCallTimeouts, Systemd } from '../systemd/systemd.ts';
+import type { HeartbeatStatus } from '../gate/heartbeat-file.ts';
 
 /**
  * A command's access to the outside: `console` for its input and output, and `system` for the machine. Tests replace
  * both with simulated ones.
  */
 export interface CliContext {
-  readonly console: Console;
-  readonly system: System;
+  readonly console: ProcessConsole;
+  readonly system: HostSystemAccess;
 }
 
-export interface Console {
+export interface ProcessConsole {
   /** Writes to stderr. All output except a command's result goes there. */
   readonly err: (text: string) => void;
   /** Asks a question that is answered with yes or no. It is missing if there is no terminal to ask on. */
@@ -36,14 +36,14 @@ export interface Console {
   rows(): number;
 }
 
-export interface System {
+export interface HostSystemAccess {
   readonly host: Omit<Ports, 'systemd'>;
   /**
    * Connects to systemd over D-Bus in the background; each request then waits for the connection. Rejects with
    * SystemdError if muster cannot find out the address of the bus.
    */
-  connect(bus: 'system' | 'user', patience: Patience): Promise<Systemd>;
-  identity(): Identity;
+  connect(bus: 'system' | 'user', patience: BusCallTimeouts): Promise<Systemd>;
+  identity(): RunIdentity;
   readonly userId: number;
   /** Makes a path of the command line absolute. */
   absolute(path: string): string;
@@ -52,9 +52,9 @@ export interface System {
    * (/var/lib/muster/boots) holds the saved reports.
    */
   folders(bus: 'system' | 'user'): { readonly runtime: string; readonly boots: string };
-  program(): Program;
-  readonly runChecksInChild: RunInChild;
-  lock(path: string, holder: string): Promise<Lock>;
+  program(): RunningProgramFiles;
+  readonly runChecksInChild: ChildCheckRunner;
+  lock(path: string, holder: string): Promise<LockResult>;
   /** Writes one line on the machine's console. It never fails and never waits, even if the line is lost. */
   writeToSystemConsole(line: string): Promise<void>;
   /** Calls sd_notify(3), and never rejects. It exists only in a service that systemd listens to. */
@@ -63,23 +63,25 @@ export interface System {
    * Writes muster's status, such as `ended`, for muster-fallback.service, which starts the cluster if muster cannot.
    * `invocationId` is systemd's id of the muster.service run concerned, by default this process. Never waits or throws.
    */
-  readonly writeHeartbeat: (sign: Sign, invocationId?: string) => void;
+  readonly writeHeartbeat: (sign: HeartbeatStatus, invocationId?: string) => void;
   /**
    * From now on, SIGINT and SIGTERM abort the command through `stop`. So does SIGHUP, unless `onHangup` is given to
    * handle it.
    */
-  stopOnSignals(stop: Stop, onHangup?: () => void): void;
+  stopOnSignals(stop: RunStopController, onHangup?: () => void): void;
   /** Makes SIGTSTP (Ctrl-Z) do nothing but call `refused`. Returns the function that ends this. */
   refuseSuspend(refused: () => void): () => void;
 }
 
-export type Lock = { readonly acquired: true; release(): void } | { readonly acquired: false; readonly holder: string };
+export type LockResult =
+  | { readonly acquired: true; release(): void }
+  | { readonly acquired: false; readonly holder: string };
 
 /**
  * Returns a copy of a command's context with some console functions replaced, for example to intercept stderr. The copy
  * reads `system` from the original only when it is used.
  */
-export function withConsole(context: CliContext, changes: Partial<Console>): CliContext {
+export function overrideConsole(context: CliContext, changes: Partial<ProcessConsole>): CliContext {
   return {
     console: { ...context.console, ...changes },
     get system() {

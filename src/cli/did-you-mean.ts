@@ -3,13 +3,13 @@
  * meant.
  */
 import type { Command, CommanderError } from 'commander';
-import { nearest } from '../lib/nearest.ts';
+import { findClosestMatch } from '../lib/nearest.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { printable } from '../lib/terminal-text.ts';
-import { count } from '../lib/text.ts';
-import { UserError, type Message } from '../messages/catalogue.ts';
-import { flagParts, helpOption, verbs, visibleOptions, type VerbDefinition } from './verbs.ts';
-import { withGuess } from './usage-errors.ts';
+import { replaceControlCharacters } from '../lib/terminal-text.ts';
+import { formatCount } from '../lib/text.ts';
+import { UserError, type MessageCodeAndValues } from '../messages/catalogue.ts';
+import { helpOption, listVisibleOptions, parseOptionFlags, verbDefinitions, type VerbDefinition } from './verbs.ts';
+import { appendSuggestion } from './usage-errors.ts';
 
 /** A command line that cannot be parsed. Its message says all, so muster does not point to `muster explain`. */
 export class CommandLineError extends UserError {}
@@ -59,26 +59,30 @@ function translate(word: string, others: Readonly<Record<string, readonly string
 }
 
 /** Throws for `-config`. commander would read it as `-c onfig`, and report a missing file. */
-export function expectTwoDashes([name, ...words]: readonly string[]): void {
-  const verb = verbs.find(candidate => candidate.name === name);
-  const known = verb ? visibleOptions(verb).map(({ long }) => long) : [];
+export function rejectSingleDashLongOption([name, ...words]: readonly string[]): void {
+  const verb = verbDefinitions.find(candidate => candidate.name === name);
+  const known = verb ? listVisibleOptions(verb).map(({ long }) => long) : [];
   const mistyped = words.map(word => word.split('=')[0] ?? '').find(word => known.includes(`-${word}`));
   if (mistyped)
     throw new UserError('unknown-name', {
       what: `option of muster ${name}`,
-      names: withGuess(mistyped, `-${mistyped}`),
+      names: appendSuggestion(mistyped, `-${mistyped}`),
     });
 }
 
 /** Turns an error of commander into a message of muster. `command` is the program or verb that was being parsed. */
-export function explainUsage(error: CommanderError, command: Command, argv: readonly string[]): Message {
-  const verb = verbs.find(({ name }) => name === command.name());
+export function translateCommanderError(
+  error: CommanderError,
+  command: Command,
+  argv: readonly string[],
+): MessageCodeAndValues {
+  const verb = verbDefinitions.find(({ name }) => name === command.name());
   const commandName = verb ? `muster ${verb.name}` : 'muster';
   const { word, guess } = extractDetails(error);
 
   switch (error.code) {
     case 'commander.unknownCommand':
-      return ['unknown-name', { what: 'verb', names: withGuess(word, translate(word, verbSynonyms) ?? guess) }];
+      return ['unknown-name', { what: 'verb', names: appendSuggestion(word, translate(word, verbSynonyms) ?? guess) }];
     case 'commander.unknownOption': {
       const what = verb ? `option of ${commandName}` : 'option before the verb';
       return [
@@ -89,13 +93,13 @@ export function explainUsage(error: CommanderError, command: Command, argv: read
     case 'commander.missingArgument':
       return ['argument-missing', { verb: commandName, what: word }];
     case 'commander.optionMissingArgument': {
-      const { long, placeholder = 'value' } = flagParts(word);
+      const { long, placeholder = 'value' } = parseOptionFlags(word);
       return ['value-missing', { option: long, what: placeholder }];
     }
     case 'commander.excessArguments':
       return explainExcessArguments(command, commandName);
     default:
-      return ['wrong-usage', { reason: printable(error.message.replace(/^error: /, '').trim()) }];
+      return ['wrong-usage', { reason: replaceControlCharacters(error.message.replace(/^error: /, '').trim()) }];
   }
 }
 
@@ -117,43 +121,46 @@ function suggestLongOption(
 ): string | undefined {
   const written = argv.find(candidate => /^-[^-]/.test(candidate) && candidate.endsWith(word.slice(1)));
   if (word.startsWith('--') || written === undefined) return undefined;
-  const guess = nearest(`-${written}`, verb ? visibleOptions(verb).map(({ long }) => long) : ['--help', '--version']);
-  return guess && withGuess(written, guess);
+  const guess = findClosestMatch(
+    `-${written}`,
+    verb ? listVisibleOptions(verb).map(({ long }) => long) : ['--help', '--version'],
+  );
+  return guess && appendSuggestion(written, guess);
 }
 
 function describeUnknownOption(word: string, guess: string | undefined, verb: VerbDefinition | undefined): string {
   const takes = (candidate: VerbDefinition, flag = '') =>
-    visibleOptions(candidate).some(
+    listVisibleOptions(candidate).some(
       ({ flags, short, long }) => flags !== helpOption.flags && [short, long].includes(flag),
     );
-  const takers = verbs.filter(candidate => takes(candidate, word)).map(({ name }) => name);
-  if (!verb) return takers.length > 0 ? `${word} (options come after the verb)` : withGuess(word, guess);
+  const takers = verbDefinitions.filter(candidate => takes(candidate, word)).map(({ name }) => name);
+  if (!verb) return takers.length > 0 ? `${word} (options come after the verb)` : appendSuggestion(word, guess);
 
   const advice = Object.hasOwn(adviceByForeignOption, word) ? adviceByForeignOption[word] : undefined;
-  if (advice !== undefined) return withGuess(word, undefined, advice);
+  if (advice !== undefined) return appendSuggestion(word, undefined, advice);
 
   const own = translate(word, optionSynonyms);
-  if (takes(verb, own?.split(' ')[0])) return withGuess(word, own);
+  if (takes(verb, own?.split(' ')[0])) return appendSuggestion(word, own);
   if (takers.length > 0) return `${word} (it is one of: ${takers.join(', ')})`;
-  return withGuess(word, guess, `see: muster ${verb.name} --help`);
+  return appendSuggestion(word, guess, `see: muster ${verb.name} --help`);
 }
 
 /** Returns a parser for commander that accepts only `choices`, and suggests the nearest one for another value. */
 export function createChoiceParser(optionName: string, choices: readonly string[]): (value: string) => string {
   return value => {
     if (choices.includes(value)) return value;
-    const guess = nearest(value, choices);
+    const guess = findClosestMatch(value, choices);
     throw new CommandLineError('option-value', {
       option: optionName,
       what: choices.join(', ').replace(/, (\S+)$/, ' or $1'),
-      given: guess ? withGuess(value, guess) : printable(value),
+      given: guess ? appendSuggestion(value, guess) : replaceControlCharacters(value),
     });
   };
 }
 
-function explainExcessArguments({ args, registeredArguments }: Command, verb: string): Message {
+function explainExcessArguments({ args, registeredArguments }: Command, verb: string): MessageCodeAndValues {
   const most = registeredArguments.length;
-  const extra = args.slice(most).map(printable).join(' ');
+  const extra = args.slice(most).map(replaceControlCharacters).join(' ');
   if (/^\S+\.ya?ml$/i.test(extra)) return ['file-as-argument', { verb, file: shellQuote(extra) }];
-  return ['arguments-left', { verb, most: most === 0 ? 'no argument' : count(most, 'argument'), extra }];
+  return ['arguments-left', { verb, most: most === 0 ? 'no argument' : formatCount(most, 'argument'), extra }];
 }

@@ -1,35 +1,35 @@
 /** Implements `muster explain`, and collects the explanations of all codes, which docs/messages.md shows too. */
-import { inBothTools } from '../cluster/remedies.ts';
-import { catalogue } from '../diagnose/diagnosis.ts';
-import type { Outcome } from '../engine/event.ts';
-import { messages } from '../messages/catalogue.ts';
-import type { Explanation } from '../messages/entry.ts';
+import { addCrmshAlternatives } from '../cluster/remedies.ts';
+import { knownFailureCauses } from '../diagnose/diagnosis.ts';
+import type { RunOutcome } from '../engine/event.ts';
+import { messageCatalogue } from '../messages/catalogue.ts';
+import type { CodeExplanation } from '../messages/entry.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import { codesOfSystemdResults, headings, rerunSteps } from '../messages/explain.ts';
-import { findings } from '../messages/findings.ts';
-import { objections } from '../messages/objections.ts';
-import { nodeStates, outcomes, type OutcomeEntry } from '../messages/outcomes.ts';
-import { problems } from '../messages/problems.ts';
-import { clean } from '../report/text/layout.ts';
-import { wrapSteps } from '../report/text/steps.ts';
-import { cut, wrap } from '../report/text/wrap.ts';
-import { outcomeMeaning } from '../report/phrases/outcome.ts';
+import { codeGroupHeadings, codesBySystemdResult, rerunInstructions } from '../messages/explain.ts';
+import { findingCatalogue } from '../messages/findings.ts';
+import { stopObjectionCatalogue } from '../messages/objections.ts';
+import { nodeStateCatalogue, runOutcomeCatalogue, type OutcomeExplanation } from '../messages/outcomes.ts';
+import { configProblemCatalogue } from '../messages/problems.ts';
+import { sanitizeLineForCharset } from '../report/text/layout.ts';
+import { wrapAdviceSteps } from '../report/text/steps.ts';
+import { truncateToWidth, wrapText } from '../report/text/wrap.ts';
+import { outcomeDescriptions } from '../report/phrases/outcome.ts';
 import type { NodeState } from '../status/node-state.ts';
-import type { Call, CallStyle } from './call.ts';
-import { unknownNames } from './usage-errors.ts';
+import type { CommandContext, TerminalTextStyle } from './call.ts';
+import { createUnknownNamesError } from './usage-errors.ts';
 
 /** Prints the cause and the remedy of codes, or a list of all codes. */
-export function runExplainCommand(context: Call, typedCodes: readonly string[]): number {
-  const groups = codeGroups();
+export function runExplainCommand(context: CommandContext, typedCodes: readonly string[]): number {
+  const groups = listMessageCodeGroups();
   const all = groups.flatMap(group => group.entries);
 
   // Accept codes in any case, because users copy words such as READY or NO RUN.
   const asState = typedCodes.join('-').toLowerCase().replaceAll(' ', '-');
-  const words = Object.hasOwn(nodeStates, asState) ? [asState] : typedCodes;
-  const codes = words.map(code => code.toLowerCase()).map(code => codesOfSystemdResults.get(code) ?? code);
+  const words = Object.hasOwn(nodeStateCatalogue, asState) ? [asState] : typedCodes;
+  const codes = words.map(code => code.toLowerCase()).map(code => codesBySystemdResult.get(code) ?? code);
   const known = all.map(({ code }) => code);
   const unknown = codes.filter(code => !known.includes(code));
-  if (unknown.length > 0) throw unknownNames('code', unknown, known, 'muster explain lists all');
+  if (unknown.length > 0) throw createUnknownNamesError('code', unknown, known, 'muster explain lists all');
 
   const chosen = codes.length > 0 ? [...new Set(codes)].flatMap(code => all.filter(entry => entry.code === code)) : all;
   // `page` is the page of the documentation that explains the code.
@@ -43,30 +43,30 @@ export function runExplainCommand(context: Call, typedCodes: readonly string[]):
   return exitStatus.success;
 }
 
-function listParagraphs({ words, says, cause, remedy }: CodeEntry): string[] {
+function listParagraphs({ words, says, cause, remedy }: ExplainedMessageCode): string[] {
   return [...(words === undefined ? [] : [words]), `${says}: ${cause}`, `To do: ${remedy}`];
 }
 
-function renderEntries(entries: readonly CodeEntry[], style: CallStyle): string {
+function renderEntries(entries: readonly ExplainedMessageCode[], style: TerminalTextStyle): string {
   const blocks = entries.flatMap(entry => [
-    wrap('', `${entry.code} (${entry.kind})`, style.columns),
+    wrapText('', `${entry.code} (${entry.kind})`, style.columns),
     ...listParagraphs(entry)
       .slice(0, -1)
-      .map(text => wrap('  ', clean(text, style), style.columns)),
-    wrapSteps('  To do: ', clean(entry.remedy, style), style.columns),
+      .map(text => wrapText('  ', sanitizeLineForCharset(text, style), style.columns)),
+    wrapAdviceSteps('  To do: ', sanitizeLineForCharset(entry.remedy, style), style.columns),
   ]);
   return blocks.map(lines => `${lines.join('\n')}\n`).join('\n');
 }
 
 /** Renders one line for each code. */
-function renderList(groups: readonly MessageCodeGroup[], style: CallStyle): string {
+function renderList(groups: readonly MessageCodeGroup[], style: TerminalTextStyle): string {
   const width = Math.max(...groups.flatMap(({ entries }) => entries.map(({ code }) => code.length)));
-  const line = ({ code, words, cause }: CodeEntry) =>
-    cut(clean(`  ${code.padEnd(width)}  ${words ?? cause}`, style), style.columns, style);
+  const line = ({ code, words, cause }: ExplainedMessageCode) =>
+    truncateToWidth(sanitizeLineForCharset(`  ${code.padEnd(width)}  ${words ?? cause}`, style), style.columns, style);
   return groups.map(({ title, entries }) => `${[title, ...entries.map(line)].join('\n')}\n`).join('\n');
 }
 
-export interface CodeEntry extends Explanation {
+export interface ExplainedMessageCode extends CodeExplanation {
   readonly code: string;
   /** The kind of the code, with its exit status or severity: `message, exit status 2`. */
   readonly kind: string;
@@ -82,68 +82,68 @@ export interface CodeEntry extends Explanation {
 interface MessageCodeGroup {
   readonly title: string;
   readonly intro: string;
-  readonly entries: readonly CodeEntry[];
+  readonly entries: readonly ExplainedMessageCode[];
 }
 
 /** Returns the entries of all codes, grouped by kind and sorted by code. */
-export function codeGroups(): readonly MessageCodeGroup[] {
+export function listMessageCodeGroups(): readonly MessageCodeGroup[] {
   return [
     {
-      ...headings.messages,
-      entries: buildEntries(messages, ({ exit }) => `message, ${describeExitStatus(exit)}`),
+      ...codeGroupHeadings.messages,
+      entries: buildEntries(messageCatalogue, ({ exit }) => `message, ${describeExitStatus(exit)}`),
     },
     {
-      ...headings.outcomes,
+      ...codeGroupHeadings.outcomes,
       entries: buildEntries(
-        outcomes satisfies Record<Outcome, OutcomeEntry>,
+        runOutcomeCatalogue satisfies Record<RunOutcome, OutcomeExplanation>,
         ({ exit }) => `outcome, ${describeExitStatus(exit)}`,
-        outcomeMeaning,
+        outcomeDescriptions,
       ),
     },
     {
-      ...headings.nodeStates,
+      ...codeGroupHeadings.nodeStates,
       entries: buildEntries(
-        nodeStates satisfies Record<Exclude<NodeState, Outcome>, Explanation>,
+        nodeStateCatalogue satisfies Record<Exclude<NodeState, RunOutcome>, CodeExplanation>,
         () => 'state of a node',
       ),
     },
     {
-      ...headings.findings,
-      entries: buildEntries(findings, ({ severity }) => `finding, ${severity}`),
+      ...codeGroupHeadings.findings,
+      entries: buildEntries(findingCatalogue, ({ severity }) => `finding, ${severity}`),
     },
     {
-      ...headings.causes,
-      entries: catalogue.toSorted(byCode).map(({ code, message, effect, remedy, rerun }) => ({
+      ...codeGroupHeadings.causes,
+      entries: knownFailureCauses.toSorted(byCode).map(({ code, message, effect, remedy, rerun }) => ({
         code,
         kind: 'cause of a failure',
         words: capitalisePlaceholders(message),
         says: 'Effect' as const,
         cause: capitalisePlaceholders(effect),
-        remedy: `${inBothTools(capitalisePlaceholders(remedy))}; ${rerunSteps[rerun]}`,
+        remedy: `${addCrmshAlternatives(capitalisePlaceholders(remedy))}; ${rerunInstructions[rerun]}`,
       })),
     },
     {
-      ...headings.objections,
-      entries: buildEntries(objections, () => 'reason not to stop'),
+      ...codeGroupHeadings.objections,
+      entries: buildEntries(stopObjectionCatalogue, () => 'reason not to stop'),
     },
     {
-      ...headings.problems,
-      entries: buildEntries(problems, () => 'problem of the file'),
+      ...codeGroupHeadings.problems,
+      entries: buildEntries(configProblemCatalogue, () => 'problem of the file'),
     },
   ];
 }
 
-function buildEntries<Value extends Explanation & { readonly words?: string }>(
+function buildEntries<Value extends CodeExplanation & { readonly words?: string }>(
   all: Readonly<Record<string, Value>>,
   kindOf: (value: Value) => string,
   wordsByCode: Readonly<Record<string, string>> = {},
-): CodeEntry[] {
-  const entries = Object.entries(all).map(([code, value]): CodeEntry => {
+): ExplainedMessageCode[] {
+  const entries = Object.entries(all).map(([code, value]): ExplainedMessageCode => {
     const { words = wordsByCode[code] ?? '', cause, remedy } = value;
     // Omit a message text that consists only of placeholders such as `{reason}`, because it says nothing without their
     // values.
     const shown = words.replaceAll(/\{\w+\}/g, '') === '' ? {} : { words: capitalisePlaceholders(words) };
-    return { code, kind: kindOf(value), says: 'Cause', cause, remedy: inBothTools(remedy), ...shown };
+    return { code, kind: kindOf(value), says: 'Cause', cause, remedy: addCrmshAlternatives(remedy), ...shown };
   });
   return entries.toSorted(byCode);
 }

@@ -1,27 +1,27 @@
 import type { Config } from '../config/config.ts';
-import { printDiagnostics } from '../config/print-diagnostic.ts';
-import { readConfig } from '../config/read-config.ts';
+import { formatConfigDiagnostics } from '../config/print-diagnostic.ts';
+import { parseConfig } from '../config/read-config.ts';
 import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { example } from '../setup/embedded.ts';
-import { gather } from '../setup/init/evidence.ts';
-import { propose } from '../setup/init/propose.ts';
-import { configPath, isStarterFile, layoutOf } from '../setup/layout.ts';
-import { look } from '../checks/node-facts.ts';
-import { checkOtherStarters } from '../checks/starters/findings.ts';
+import { exampleConfigText } from '../setup/embedded.ts';
+import { collectNodeInventory } from '../setup/init/evidence.ts';
+import { proposeConfigFile } from '../setup/init/propose.ts';
+import { configPath, detectInstallPaths, isUneditedExampleConfig } from '../setup/layout.ts';
+import { createNodeFacts } from '../checks/node-facts.ts';
+import { checkOtherClusterStarters } from '../checks/starters/findings.ts';
 import { SystemdError } from '../systemd/systemd.ts';
 import { createNeedsRootError } from './usage-errors.ts';
-import type { Call } from './call.ts';
+import type { CommandContext } from './call.ts';
 import type { VerbOptions } from './verbs.ts';
-import { printFindings, throwInWords } from './change-installation.ts';
+import { printFindings, rethrowAsInstallFailure } from './change-installation.ts';
 
 /**
  * Writes a first muster.yaml from this node's configuration. It starts nothing, and replaces an edited file only with
  * `--force`.
  */
-export async function runInitCommand(context: Call<VerbOptions<'init'>>): Promise<number> {
+export async function runInitCommand(context: CommandContext<VerbOptions<'init'>>): Promise<number> {
   const { stdout, force, format, requireStorage = false } = context.options;
   const file = context.givenFile ?? configPath;
   if (!stdout && !context.givenFile && context.system.userId !== 0)
@@ -30,18 +30,20 @@ export async function runInitCommand(context: Call<VerbOptions<'init'>>): Promis
 
   return context.interruptible(signal =>
     context.withReadOnlyPorts(async ports => {
-      const layout = await layoutOf(ports.files, context.system.program());
-      const { text, taken, choice } = propose(await gather(ports, signal), layout.schema, { requireStorage });
+      const layout = await detectInstallPaths(ports.files, context.system.program());
+      const { text, taken, choice } = proposeConfigFile(await collectNodeInventory(ports, signal), layout.schema, {
+        requireStorage,
+      });
       const sources = [{ file, text }];
-      const { config, diagnostics } = readConfig(sources);
-      if (diagnostics) throw new UserError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
+      const { config, diagnostics } = parseConfig(sources);
+      if (diagnostics) throw new UserError('init-invalid', { problems: formatConfigDiagnostics(diagnostics, sources) });
 
       const findings = await checkStartersForInit(config, ports, signal);
       taken.forEach(context.printProgress);
       signal.throwIfAborted();
       context.print({ schema: 'muster.init/1', file, taken, text, findings });
       if (!stdout) {
-        await ports.files.write(file, text, 0o644).catch(throwInWords);
+        await ports.files.write(file, text, 0o644).catch(rethrowAsInstallFailure);
         context.printProgress(`wrote ${file}; add what only you know; then: muster plan`);
       } else if (format === 'text') context.console.out(text);
       choice.forEach(context.printProgress);
@@ -54,7 +56,7 @@ export async function runInitCommand(context: Call<VerbOptions<'init'>>): Promis
 /** `muster init` also works if systemd does not answer, and has said so already. */
 async function checkStartersForInit(config: Config, ports: Ports, signal: AbortSignal): Promise<Finding[]> {
   try {
-    return await checkOtherStarters(look(config, ports, { signal }), { ...ports, signal });
+    return await checkOtherClusterStarters(createNodeFacts(config, ports, { signal }), { ...ports, signal });
   } catch (error) {
     if (error instanceof SystemdError) return [];
     throw error;
@@ -64,5 +66,5 @@ async function checkStartersForInit(config: Config, ports: Ports, signal: AbortS
 /** True if muster.yaml exists and differs from the default file that the package or `muster install` puts there. */
 async function isEdited(files: Ports['files'], file: string): Promise<boolean> {
   if ((await files.entry(file)) === undefined) return false;
-  return file !== configPath || !isStarterFile((await files.read(file)) ?? '', example);
+  return file !== configPath || !isUneditedExampleConfig((await files.read(file)) ?? '', exampleConfigText);
 }

@@ -1,17 +1,17 @@
 import { planRun } from '../config/plan.ts';
-import { loadOrExplain } from '../control/load.ts';
-import { unitTimeouts } from '../checks/file/delays.ts';
-import { look } from '../checks/node-facts.ts';
+import { loadConfigOrThrow } from '../control/load.ts';
+import { readUnitTimeouts } from '../checks/file/delays.ts';
+import { createNodeFacts } from '../checks/node-facts.ts';
 import { logError } from '../lib/debug-log.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import { planDot } from '../report/plan-dot.ts';
-import { planDocument, renderPlan } from '../report/plan.ts';
-import { fixStopOrder } from '../setup/install.ts';
-import { checkEverything } from '../status/next-boot.ts';
-import { inPastTense } from './change-log.ts';
-import type { Call } from './call.ts';
+import { renderPlanAsGraphviz } from '../report/plan-dot.ts';
+import { buildPlanJson, renderPlan } from '../report/plan.ts';
+import { installStopOrderDropIns } from '../setup/install.ts';
+import { runAllPermittedChecks } from '../status/next-boot.ts';
+import { createPastTenseChangePrinter } from './change-log.ts';
+import type { CommandContext } from './call.ts';
 import { createNeedsRootError } from './usage-errors.ts';
-import { installContext, throwInWords } from './change-installation.ts';
+import { createInstallContext, rethrowAsInstallFailure } from './change-installation.ts';
 import type { VerbOptions } from './verbs.ts';
 
 /**
@@ -19,21 +19,22 @@ import type { VerbOptions } from './verbs.ts';
  * for an error, and with `--strict` for a warning too. Only `--fix` changes anything: it rewrites the systemd drop-ins
  * that muster generates from muster.yaml.
  */
-export async function runPlanCommand(context: Call<VerbOptions<'plan'>>): Promise<number> {
+export async function runPlanCommand(context: CommandContext<VerbOptions<'plan'>>): Promise<number> {
   const { fix, strict } = context.options;
   if (fix && context.system.userId !== 0)
     throw createNeedsRootError('muster plan --fix writes below /etc/systemd/system', 'muster plan');
-  const config = await loadOrExplain(context);
+  const config = await loadConfigOrThrow(context);
 
   return context.withReadOnlyPorts(async ports => {
     if (fix)
-      await fixStopOrder(config, installContext(context.system, ports, inPastTense(context.printProgress))).catch(
-        throwInWords,
-      );
+      await installStopOrderDropIns(
+        config,
+        createInstallContext(context.system, ports, createPastTenseChangePrinter(context.printProgress)),
+      ).catch(rethrowAsInstallFailure);
     return context.interruptible(async signal => {
       const [{ findings: all, nextBoot }, timeouts] = await Promise.all([
-        checkEverything(context, config, { ports, signal }),
-        unitTimeouts(look(config, ports, { signal })).catch(logError),
+        runAllPermittedChecks(context, config, { ports, signal }),
+        readUnitTimeouts(createNodeFacts(config, ports, { signal })).catch(logError),
       ]);
       signal.throwIfAborted();
 
@@ -45,8 +46,8 @@ export async function runPlanCommand(context: Call<VerbOptions<'plan'>>): Promis
       const ok = all.every(({ severity }) => severity === 'note' || (severity === 'warning' && !strict));
       context.print(planRun(config, timeouts), {
         text: (planned, style) => renderPlan(planned, found, style, nextBoot),
-        json: planned => planDocument(planned, all, ok, nextBoot),
-        dot: planned => planDot(planned, all),
+        json: planned => buildPlanJson(planned, all, ok, nextBoot),
+        dot: planned => renderPlanAsGraphviz(planned, all),
       });
       return ok ? exitStatus.success : exitStatus.failure;
     });

@@ -1,17 +1,17 @@
 /** Turns the names and units of a command line into names of prerequisites. */
 import type { Prerequisite } from '../config/config.ts';
-import { asNamed, createNameResolver, type Named } from '../config/names.ts';
+import { createPrerequisiteNameResolver, pickNameAndUnit, type PrerequisiteNameAndUnit } from '../config/names.ts';
 import type { ReportedPrerequisite } from '../report/report.ts';
-import { unknownNames } from './usage-errors.ts';
+import { createUnknownNamesError } from './usage-errors.ts';
 
 /** Returns each name once, in the order of `namesOrUnits`. Throws if a word stands for no prerequisite. */
-export function resolveNames(
+export function resolvePrerequisiteNames(
   namesOrUnits: readonly string[],
   prerequisites: readonly (Prerequisite | ReportedPrerequisite)[],
   sourceLabel?: string,
 ): string[] {
-  const resolve = createNameResolver(
-    prerequisites.map(entry => ('spec' in entry ? asNamed(entry) : fromReport(entry))),
+  const resolve = createPrerequisiteNameResolver(
+    prerequisites.map(entry => ('spec' in entry ? pickNameAndUnit(entry) : fromReport(entry))),
   );
   const unresolved = namesOrUnits.filter(word => resolve(word).length === 0);
   expectNames(unresolved, prerequisites, sourceLabel);
@@ -19,7 +19,7 @@ export function resolveNames(
 }
 
 /** The run may use another file than the saved one, or be of an earlier version. So only its report tells the unit. */
-function fromReport({ name, text }: ReportedPrerequisite): Named {
+function fromReport({ name, text }: ReportedPrerequisite): PrerequisiteNameAndUnit {
   return { name, unit: /^unit ([^\s,]+)/.exec(text)?.[1] };
 }
 
@@ -35,5 +35,5 @@ function expectNames(
 
   const isFile = unknown.some(name => /\.ya?ml$/i.test(name));
   const otherwise = isFile ? 'a file follows --config' : `${sourceLabel} has: ${known.join(', ') || 'none'}`;
-  throw unknownNames('prerequisite', unknown, known, otherwise);
+  throw createUnknownNamesError('prerequisite', unknown, known, otherwise);
 }

@@ -1,20 +1,25 @@
 /** Parses the command line, runs its verb and returns the exit status. */
 import { Argument, Command, CommanderError, Option } from 'commander';
 import { shellLine } from '../lib/shell.ts';
-import { messageOf } from '../lib/text.ts';
-import { messages, UserError } from '../messages/catalogue.ts';
-import { checkStatus, exitStatus, exitStatusMeanings } from '../messages/exit-status.ts';
-import { problems } from '../messages/problems.ts';
-import { wrap } from '../report/text/wrap.ts';
-import { withConsole, type CliContext } from './context.ts';
-import { Call } from './call.ts';
-import { CommandLineError, createChoiceParser, expectTwoDashes, explainUsage } from './did-you-mean.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import { messageCatalogue, UserError } from '../messages/catalogue.ts';
+import { exitStatus, exitStatusMeanings, nagiosExitStatus } from '../messages/exit-status.ts';
+import { configProblemCatalogue } from '../messages/problems.ts';
+import { wrapText } from '../report/text/wrap.ts';
+import { overrideConsole, type CliContext } from './context.ts';
+import { CommandContext } from './call.ts';
+import {
+  CommandLineError,
+  createChoiceParser,
+  rejectSingleDashLongOption,
+  translateCommanderError,
+} from './did-you-mean.ts';
 import { printErrorText } from './stderr.ts';
-import type { CommonOptions, OptionDefinition, VerbDefinition, VerbName } from './verbs.ts';
-import { commonOptions, forTools, helpOption, verbs } from './verbs.ts';
+import type { CliOptionDefinition, CommonCliOptions, VerbDefinition, VerbName } from './verbs.ts';
+import { helpOption, listCommonOptions, toolsHelpHeading, verbDefinitions } from './verbs.ts';
 
 /** A function that implements one subcommand, such as `muster status`, and returns the exit status. */
-type Verb = (context: Call<CommonOptions>, args: readonly string[]) => number | Promise<number>;
+type Verb = (context: CommandContext<CommonCliOptions>, args: readonly string[]) => number | Promise<number>;
 
 /** A verb's module loads on first use, so that `--help` is quick. */
 const verbLoaders: Readonly<Record<VerbName, () => Promise<Verb>>> = {
@@ -36,8 +41,8 @@ const verbLoaders: Readonly<Record<VerbName, () => Promise<Verb>>> = {
 };
 
 /** Imports the modules of all verbs, so that the V8 startup snapshot in the built executable contains them. */
-export async function loadVerbs(): Promise<void> {
-  await Promise.all(verbs.map(({ name }) => verbLoaders[name]()));
+export async function preloadVerbModules(): Promise<void> {
+  await Promise.all(verbDefinitions.map(({ name }) => verbLoaders[name]()));
 }
 
 /** Runs `argv` (without node and script) and returns the exit status. A user's mistake never makes it throw. */
@@ -47,20 +52,20 @@ export async function runCli(argv: readonly string[], processContext: CliContext
   // `status --check` is a Nagios plugin, so report any error on stdout as UNKNOWN. Monitoring ignores stderr, and would
   // read the usage status 2 as CRITICAL.
   let problem = '';
-  const context = withConsole(processContext, {
+  const context = overrideConsole(processContext, {
     errIsJournal: false,
     errIsTerminal: false,
     err: text => (problem += text),
   });
   const exitCode = await runVerb(argv, context, version, Infinity).catch((error: unknown) => {
-    problem = messageOf(error);
+    problem = getErrorMessage(error);
     return Infinity;
   });
-  if (exitCode <= checkStatus.UNKNOWN) return exitCode;
+  if (exitCode <= nagiosExitStatus.UNKNOWN) return exitCode;
 
-  const { checkLine } = await import('../status/health.ts');
-  processContext.console.out(checkLine({ level: 'UNKNOWN', text: problem.trim() || 'interrupted' }));
-  return checkStatus.UNKNOWN;
+  const { formatNagiosLine } = await import('../status/health.ts');
+  processContext.console.out(formatNagiosLine({ level: 'UNKNOWN', text: problem.trim() || 'interrupted' }));
+  return nagiosExitStatus.UNKNOWN;
 }
 
 /**
@@ -79,20 +84,21 @@ async function runVerb(
   const codes = new Set<string>();
   const err = (text: string) => {
     for (const [, code = ''] of text.matchAll(/^(?:muster|.+:\d+:\d+): ([a-z-]+): /gm))
-      if (code in messages || code in problems) codes.add(code);
+      if (code in messageCatalogue || code in configProblemCatalogue) codes.add(code);
     console.err(text);
   };
-  const context = withConsole(processContext, { err });
+  const context = overrideConsole(processContext, { err });
 
   // `help chek` becomes `chek`, so that muster suggests `check`. commander would only show the general help.
   const [first, topic = '-'] = argv;
-  const isHelpForUnknownVerb = first === 'help' && !topic.startsWith('-') && !verbs.some(({ name }) => name === topic);
+  const isHelpForUnknownVerb =
+    first === 'help' && !topic.startsWith('-') && !verbDefinitions.some(({ name }) => name === topic);
   const words = isHelpForUnknownVerb ? argv.slice(1) : argv;
 
   let exitCode = 0;
-  const program = createProgram(context, version, code => (exitCode = code), words);
+  const program = createCommanderProgram(context, version, code => (exitCode = code), words);
   try {
-    expectTwoDashes(words);
+    rejectSingleDashLongOption(words);
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
     // commander throws after it has shown the help or the version.
@@ -103,7 +109,7 @@ async function runVerb(
     exitCode = userErrorStatus ?? error.exitCode;
   }
 
-  const quiet = program.commands.some(verb => verb.opts<CommonOptions>().quiet);
+  const quiet = program.commands.some(verb => verb.opts<CommonCliOptions>().quiet);
   if (!quiet && console.errIsTerminal && codes.size > 0) console.err(`more: muster explain ${shellLine([...codes])}\n`);
   return exitCode;
 }
@@ -112,7 +118,7 @@ async function runVerb(
  * Builds the commander parser. For speed, it defines options only for the verbs that appear in `argv`, or for all verbs
  * if `argv` is missing.
  */
-export function createProgram(
+export function createCommanderProgram(
   context: CliContext,
   version: string,
   onExit: (exitCode: number) => void,
@@ -131,12 +137,12 @@ export function createProgram(
     .addHelpText('after', () => renderHelpFooter(columns()))
     .configureOutput({ writeOut: console.out, writeErr: console.err, outputError: () => undefined })
     .configureOutput({ getOutHelpWidth: columns, getErrHelpWidth: columns })
-    .commandsGroup(forTools)
+    .commandsGroup(toolsHelpHeading)
     .helpCommand('help [verb]', 'Show this help or the help of a verb.')
     .configureHelp({ subcommandTerm: verb => `${verb.name()} ${verb.usage()}`.replace(' [options]', '') });
   throwOnExit(program, argv);
 
-  for (const verb of verbs) {
+  for (const verb of verbDefinitions) {
     const command = program.command(verb.name).description(verb.description).helpGroup(verb.group);
     if ('argument' in verb) command.addArgument(createArgument(verb.name, verb.argument));
     if (argv && !argv.includes(verb.name)) continue;
@@ -144,13 +150,15 @@ export function createProgram(
     throwOnExit(command, argv);
     const ofAllVerbs = 'Options of all verbs:';
     for (const option of verb.options) command.addOption(createOption(option));
-    for (const option of commonOptions(verb)) command.addOption(createOption(option).helpGroup(ofAllVerbs));
+    for (const option of listCommonOptions(verb)) command.addOption(createOption(option).helpGroup(ofAllVerbs));
     command
       .addHelpOption(createOption(helpOption).helpGroup(ofAllVerbs))
       .addHelpText('after', `\nExamples:\n${renderExamples(verb.examples)}`)
       .action(async () => {
         const run = await verbLoaders[verb.name]();
-        onExit(await run(new Call<CommonOptions>(context, command.opts<CommonOptions>()), command.args));
+        onExit(
+          await run(new CommandContext<CommonCliOptions>(context, command.opts<CommonCliOptions>()), command.args),
+        );
       });
   }
   return program;
@@ -160,7 +168,7 @@ export function createProgram(
 function throwOnExit(command: Command, argv: readonly string[] = []): void {
   command.exitOverride(error => {
     if (error.exitCode === 0 || error.code === 'commander.help') throw error;
-    throw new CommandLineError(...explainUsage(error, command, argv));
+    throw new CommandLineError(...translateCommanderError(error, command, argv));
   });
 }
 
@@ -179,7 +187,7 @@ function createOption({
   default: defaultValue,
   repeatable,
   hidden = false,
-}: OptionDefinition): Option {
+}: CliOptionDefinition): Option {
   const option = new Option(flags, description).hideHelp(hidden).default(defaultValue);
   if (repeatable) option.argParser((value: string, before?: readonly string[]) => [...(before ?? []), value]);
   return choices ? option.choices(choices).argParser(createChoiceParser(`--${option.name()}`, choices)) : option;
@@ -194,7 +202,9 @@ function renderHelpFooter(columns: number): string {
     'muster install': 'let muster start the cluster from the next boot on',
     'muster up': 'start the node now; running services are left alone',
   });
-  const statuses = exitStatusMeanings.flatMap(([status, meaning]) => wrap(`  ${status.padEnd(8)}  `, meaning, columns));
+  const statuses = exitStatusMeanings.flatMap(([status, meaning]) =>
+    wrapText(`  ${status.padEnd(8)}  `, meaning, columns),
+  );
   return `\nFirst steps:\n${firstSteps}\n\nExit status:\n${statuses.join('\n')}`;
 }
 

@@ -1,18 +1,18 @@
 /** Keeps the generated drop-ins in step with muster.yaml. */
-import { readLastValid } from '../config/last-valid.ts';
-import { diskLimit } from '../control/load.ts';
+import { readLastValidConfig } from '../config/last-valid.ts';
+import { diskAccessTimeoutMs } from '../control/load.ts';
 import { timedOut } from '../lib/async.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
+import { getErrorMessage } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { hasDropIns, refreshDropIns } from '../setup/drop-ins.ts';
-import { load } from '../status/node-files.ts';
-import { inPastTense } from './change-log.ts';
-import type { Call } from './call.ts';
-import { installContext } from './change-installation.ts';
+import { areDropInsManaged, refreshDropIns } from '../setup/drop-ins.ts';
+import { loadCallerConfig } from '../status/node-files.ts';
+import { createPastTenseChangePrinter } from './change-log.ts';
+import type { CommandContext } from './call.ts';
+import { createInstallContext } from './change-installation.ts';
 
 type RefreshContext = Pick<
-  Call,
+  CommandContext,
   'system' | 'host' | 'usesBootFile' | 'givenFile' | 'notice' | 'printProgress' | 'within'
 >;
 
@@ -21,19 +21,23 @@ type RefreshContext = Pick<
  * InstallError.
  */
 export async function refreshInstalledDropIns(context: RefreshContext, ports: Ports): Promise<void> {
-  if (!context.usesBootFile || !(await hasDropIns(ports.files))) return;
-  const config = (await load(context)).config ?? (await readLastValid(ports.files));
-  if (config) await refreshDropIns(config, installContext(context.system, ports, inPastTense(context.printProgress)));
+  if (!context.usesBootFile || !(await areDropInsManaged(ports.files))) return;
+  const config = (await loadCallerConfig(context)).config ?? (await readLastValidConfig(ports.files));
+  if (config)
+    await refreshDropIns(
+      config,
+      createInstallContext(context.system, ports, createPastTenseChangePrinter(context.printProgress)),
+    );
 }
 
 /**
  * Regenerates muster's systemd drop-ins, because muster.yaml may have changed while the run waited. A failure only
  * prints a notice.
  */
-export async function refreshAfterRun(context: RefreshContext, ports: Ports): Promise<void> {
-  const refreshing = refreshInstalledDropIns(context, ports).then(() => undefined, messageOf);
-  const failure = await context.within(diskLimit, refreshing);
+export async function refreshDropInsAfterRun(context: RefreshContext, ports: Ports): Promise<void> {
+  const refreshing = refreshInstalledDropIns(context, ports).then(() => undefined, getErrorMessage);
+  const failure = await context.within(diskAccessTimeoutMs, refreshing);
   if (failure === undefined) return;
-  const reason = failure === timedOut ? `that did not end within ${formatDuration(diskLimit)}` : failure;
+  const reason = failure === timedOut ? `that did not end within ${formatDuration(diskAccessTimeoutMs)}` : failure;
   context.notice('drop-ins-unwritten', { reason });
 }

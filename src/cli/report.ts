@@ -1,59 +1,59 @@
 /** `muster report`: shows the report of a boot or of one run, lists all saved runs, or compares runs. */
 import { logError } from '../lib/debug-log.ts';
-import { formatMoment } from '../lib/iso-time.ts';
-import { messageOf } from '../lib/text.ts';
-import { UserError, wordsOf, type Message } from '../messages/catalogue.ts';
+import { formatTimestamp } from '../lib/iso-time.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import { formatMessageText, UserError, type MessageCodeAndValues } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import { renderHtml } from '../pictures/html.ts';
-import { renderSvg } from '../pictures/svg.ts';
+import { renderHtmlReport } from '../pictures/html.ts';
+import { renderSvgReport } from '../pictures/svg.ts';
 import {
-  addIfNotKept,
-  asWhole,
-  chooseBoot,
-  chooseRun,
-  comparisonOf,
-  realStart,
-  startedByToday,
-  type Boots,
+  compareWithOtherBoots,
+  correctStartTimeAfterClockJump,
+  findRunThatStartedCluster,
+  includeUnstoredRun,
+  rebaseRunsToBootStart,
+  selectStoredBoot,
+  selectStoredRun,
+  type StoredBoots,
 } from '../report/choose-run.ts';
-import { readBoots } from '../report/history.ts';
-import { renderJunit } from '../report/junit.ts';
-import { numberBoots, runsOf, type KeptBoot } from '../report/kept-runs.ts';
-import { renderPrometheus } from '../report/prometheus.ts';
-import { comparisonDocument, renderComparison } from '../report/render-comparison.ts';
-import { renderJson, type Report } from '../report/report.ts';
-import { renderRuns, runsDocument } from '../report/runs.ts';
-import { renderText } from '../report/text/report.ts';
-import { foldLine } from '../report/text/steps.ts';
-import { advanced } from '../report/to-report.ts';
-import { wholeBoot } from '../report/whole-boot.ts';
-import { readLiveRun, type LiveRun } from '../status/live-run.ts';
-import { misplaced, wrongValue } from './usage-errors.ts';
-import type { Call } from './call.ts';
+import { readStoredBoots } from '../report/history.ts';
+import { renderJunitReport } from '../report/junit.ts';
+import { assignBootOffsets, listNumberedRuns, type StoredBoot } from '../report/kept-runs.ts';
+import { renderPrometheusReport } from '../report/prometheus.ts';
+import { buildComparisonJson, renderComparison } from '../report/render-comparison.ts';
+import { renderJsonReport, type Report } from '../report/report.ts';
+import { buildRunListJson, renderRunList } from '../report/runs.ts';
+import { renderTextReport } from '../report/text/report.ts';
+import { wrapMessageLine } from '../report/text/steps.ts';
+import { addElapsedTime } from '../report/to-report.ts';
+import { buildWholeBootReport } from '../report/whole-boot.ts';
+import { readLatestRunOfBoot, type LatestRunOfBoot } from '../status/live-run.ts';
+import { createMisplacedOptionError, createOptionValueError } from './usage-errors.ts';
+import type { CommandContext } from './call.ts';
 import type { VerbOptions } from './verbs.ts';
 
 type ReportContext = Pick<
-  Call<VerbOptions<'report'>>,
+  CommandContext<VerbOptions<'report'>>,
   'options' | 'host' | 'console' | 'history' | 'style' | 'notice' | 'print'
 >;
 
 /** Shows one run, lists all kept runs, or compares one with others. */
-export async function runReportCommand(context: Call<VerbOptions<'report'>>): Promise<number> {
+export async function runReportCommand(context: CommandContext<VerbOptions<'report'>>): Promise<number> {
   expectCompatibleOptions(context.options);
 
-  const live = await readLiveRun(context);
+  const live = await readLatestRunOfBoot(context);
   if (live?.running && wantsRunInProgress(context.options))
-    showReport(context, advanced(live.report, live.running.sinceWritten));
+    showReport(context, addElapsedTime(live.report, live.running.sinceWritten));
   else showSavedRuns(context, await readSavedRuns(context, live));
   return exitStatus.success;
 }
 
 function expectCompatibleOptions(options: VerbOptions<'report'>): void {
   const { run, list, compare: against, format } = options;
-  if (list && run !== undefined) throw misplaced('--run', '--list shows every run');
-  if (list && against !== undefined) throw misplaced('--compare', '--list shows every run');
+  if (list && run !== undefined) throw createMisplacedOptionError('--run', '--list shows every run');
+  if (list && against !== undefined) throw createMisplacedOptionError('--compare', '--list shows every run');
   if ((list || against !== undefined) && format !== 'text' && format !== 'json')
-    throw wrongValue('--format', `text or json with ${list ? '--list' : '--compare'}`, format);
+    throw createOptionValueError('--format', `text or json with ${list ? '--list' : '--compare'}`, format);
 }
 
 /**
@@ -65,14 +65,14 @@ function wantsRunInProgress(options: VerbOptions<'report'>): boolean {
   return boot === undefined && run === undefined && !list && against === undefined && isForPeople(options);
 }
 
-function showSavedRuns(context: ReportContext, boots: Boots): void {
+function showSavedRuns(context: ReportContext, boots: StoredBoots): void {
   const { boot: which, list, compare: against } = context.options;
   if (!boots[0]) throw new UserError('no-report', { folder: context.history.folder });
-  const boot = which === undefined ? boots[0] : chooseBoot(boots, which);
+  const boot = which === undefined ? boots[0] : selectStoredBoot(boots, which);
 
   if (list) {
-    const runs = (which === undefined ? boots : [boot]).flatMap(listed => runsOf(listed).reverse());
-    context.print(runs, { text: renderRuns, json: runsDocument });
+    const runs = (which === undefined ? boots : [boot]).flatMap(listed => listNumberedRuns(listed).reverse());
+    context.print(runs, { text: renderRunList, json: buildRunListJson });
   } else if (against === undefined) {
     showRun(context, boot);
   } else {
@@ -84,19 +84,21 @@ function showSavedRuns(context: ReportContext, boots: Boots): void {
  * People compare whole boots, unless they name a run. The JSON compares runs, and has the whole boots beside that.
  * `against` is a boot, `all`, or true for the previous boot.
  */
-function showComparison(context: ReportContext, boots: Boots, boot: KeptBoot, against: string | true): void {
+function showComparison(context: ReportContext, boots: StoredBoots, boot: StoredBoot, against: string | true): void {
   const { run } = context.options;
-  const ofRuns = () => comparisonOf(boots, boot, run, against);
-  const whole = boots.map(asWhole);
-  const shown = run === undefined ? comparisonOf(whole, whole[boots.indexOf(boot)] ?? boot, run, against) : ofRuns();
-  const json = () => comparisonDocument(ofRuns(), run === undefined ? shown : undefined);
+  const ofRuns = () => compareWithOtherBoots(boots, boot, run, against);
+  const whole = boots.map(rebaseRunsToBootStart);
+  const shown =
+    run === undefined ? compareWithOtherBoots(whole, whole[boots.indexOf(boot)] ?? boot, run, against) : ofRuns();
+  const json = () => buildComparisonJson(ofRuns(), run === undefined ? shown : undefined);
   context.print(shown, { text: renderComparison, json });
 }
 
-function showRun(context: ReportContext, boot: KeptBoot): void {
+function showRun(context: ReportContext, boot: StoredBoot): void {
   const { options } = context;
-  const asked = chooseRun(boot, options.run);
-  const { report, number } = options.run === undefined && isForPeople(context.options) ? realStart(boot, asked) : asked;
+  const asked = selectStoredRun(boot, options.run);
+  const { report, number } =
+    options.run === undefined && isForPeople(context.options) ? findRunThatStartedCluster(boot, asked) : asked;
 
   if (options.boot === undefined && boot.offset !== 0)
     printNoteAbove(context, 'report-earlier-boot', { boot: `boot ${boot.offset}` });
@@ -117,20 +119,33 @@ function isForPeople(options: VerbOptions<'report'>): boolean {
  * Prints a note above the report, to warn that it shows an earlier boot or run than the reader expects. For formats
  * other than text, the note goes to stderr.
  */
-function printNoteAbove(context: Pick<Call, 'options' | 'console' | 'notice' | 'style'>, ...message: Message): void {
+function printNoteAbove(
+  context: Pick<CommandContext, 'options' | 'console' | 'notice' | 'style'>,
+  ...message: MessageCodeAndValues
+): void {
   const { format, quiet } = context.options;
   if (format !== 'text') context.notice(...message);
   else if (!quiet)
-    context.console.out(`${foldLine(`NOTE: ${wordsOf(...message)}`, context.style.columns).join('\n')}\n\n`);
+    context.console.out(
+      `${wrapMessageLine(`NOTE: ${formatMessageText(...message)}`, context.style.columns).join('\n')}\n\n`,
+    );
 }
 
 function showReport(context: ReportContext, report: Report, isOfThisBoot = true): void {
   // The system clock may have been set since the run began, so the Prometheus metrics get a corrected start time. An
   // alert in docs/report.md compares that time with the kernel's boot time, which moves with the clock.
-  const prometheus = () => renderPrometheus(isOfThisBoot ? startedByToday(report, context.host.clock) : report);
-  const shown = isForPeople(context.options) && context.options.run === undefined ? wholeBoot(report) : report;
-  const pictures = { svg: renderSvg, html: renderHtml };
-  context.print(shown, { text: renderText, json: renderJson, junit: renderJunit, prometheus, ...pictures });
+  const prometheus = () =>
+    renderPrometheusReport(isOfThisBoot ? correctStartTimeAfterClockJump(report, context.host.clock) : report);
+  const shown =
+    isForPeople(context.options) && context.options.run === undefined ? buildWholeBootReport(report) : report;
+  const pictures = { svg: renderSvgReport, html: renderHtmlReport };
+  context.print(shown, {
+    text: renderTextReport,
+    json: renderJsonReport,
+    junit: renderJunitReport,
+    prometheus,
+    ...pictures,
+  });
 }
 
 /**
@@ -138,21 +153,21 @@ function showReport(context: ReportContext, report: Report, isOfThisBoot = true)
  * run has not finished.
  */
 async function readSavedRuns(
-  context: Pick<Call, 'system' | 'host' | 'history' | 'notice'>,
-  live: LiveRun | undefined,
-): Promise<Boots> {
+  context: Pick<CommandContext, 'system' | 'host' | 'history' | 'notice'>,
+  live: LatestRunOfBoot | undefined,
+): Promise<StoredBoots> {
   const { history, system } = context;
   const isFile = (await context.host.files.type(history.folder).catch(logError)) === 'file';
   const unreadable = isFile
     ? 'it is not a folder'
-    : await context.host.files.list(history.folder).then(() => undefined, messageOf);
+    : await context.host.files.list(history.folder).then(() => undefined, getErrorMessage);
 
-  const records = unreadable === undefined ? await readBoots(history) : [];
-  const withLive = live?.report.outcome ? addIfNotKept(records, live.report) : records;
+  const records = unreadable === undefined ? await readStoredBoots(history) : [];
+  const withLive = live?.report.outcome ? includeUnstoredRun(records, live.report) : records;
 
   if (live?.report.outcome === null) {
     const what = live.running ? 'is still in progress' : 'was killed before it ended';
-    context.notice('report-older', { begun: formatMoment(live.report.startedAt), what });
+    context.notice('report-older', { begun: formatTimestamp(live.report.startedAt), what });
   }
 
   if (unreadable !== undefined) {
@@ -160,5 +175,5 @@ async function readSavedRuns(
     if (withLive.length === 0) throw new UserError('reports-unreadable', facts);
     context.notice('reports-unreadable', facts);
   }
-  return numberBoots(withLive, system.identity().bootId);
+  return assignBootOffsets(withLive, system.identity().bootId);
 }

@@ -1,40 +1,40 @@
-import { unitTimeouts } from '../checks/file/delays.ts';
+import { readUnitTimeouts } from '../checks/file/delays.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
 import type { Config } from '../config/config.ts';
-import { noneKnown, planRun } from '../config/plan.ts';
-import { unitsOf } from '../engine/context.ts';
-import type { EventSink } from '../engine/event.ts';
-import { apply, initialState, type RunState } from '../engine/state.ts';
+import { emptyUnitTimeouts, planRun } from '../config/plan.ts';
+import { listServiceUnits } from '../engine/context.ts';
+import type { RunEventListener } from '../engine/event.ts';
+import { applyRunEvent, initialRunState, type RunState } from '../engine/state.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { followAbsence } from '../report/live/absence.ts';
-import { createStatusNotifier } from '../report/live/service-status.ts';
-import { createStateFile } from '../report/state-file.ts';
-import type { Call } from './call.ts';
-import type { ProgressOutput } from './progress.ts';
+import { startLoginMessageUpdater } from '../report/live/absence.ts';
+import { createSystemdStatusNotifier } from '../report/live/service-status.ts';
+import { createStateFileWriter } from '../report/state-file.ts';
+import type { CommandContext } from './call.ts';
+import type { ProgressDisplay } from './progress.ts';
 
 /**
  * Passes the events of a run to the progress display, the status line in `systemctl status`, and the state file that
  * `muster status` reads.
  */
-export class RunOutputs {
+export class RunEventOutputs {
   /** The current state of the run, computed from its events so far. */
-  state: RunState = initialState;
+  state: RunState = initialRunState;
   /**
    * systemd's timeouts for the cluster's units. muster computes from them how long the run can last, and so how long to
    * extend the start timeout of muster.service.
    */
-  #unitTimeouts = noneKnown;
+  #unitTimeouts = emptyUnitTimeouts;
   readonly hasStatusLine: boolean;
-  readonly sinks: readonly EventSink[];
-  readonly #outputs: readonly { readonly sink: EventSink; close(): Promise<void> }[];
+  readonly sinks: readonly RunEventListener[];
+  readonly #outputs: readonly { readonly sink: RunEventListener; close(): Promise<void> }[];
 
   constructor(
-    context: Pick<Call<{ dryRun?: true }>, 'system' | 'options' | 'notice' | 'runtime' | 'atBoot'>,
+    context: Pick<CommandContext<{ dryRun?: true }>, 'system' | 'options' | 'notice' | 'runtime' | 'atBoot'>,
     config: Config,
     ports: Ports,
-    progress: ProgressOutput,
+    progress: ProgressDisplay,
   ) {
     const { system, options, notice } = context;
     // Computes how long the run can last at most. The deadline is a parameter, because a reload of muster.yaml can
@@ -43,22 +43,26 @@ export class RunOutputs {
       planRun({ ...config, deadline }, this.#unitTimeouts).longest.total;
     // The notifier updates the status line of `systemctl status`, and tells systemd that muster is alive.
     const notifier =
-      system.notify && createStatusNotifier({ notify: system.notify, clock: ports.clock, longest: computeLongestRun });
+      system.notify &&
+      createSystemdStatusNotifier({ notify: system.notify, clock: ports.clock, longest: computeLongestRun });
 
     const { pid } = system.identity();
     // The state file shows this run to `muster status`. A failure to write it, or the saved report, does not fail the
     // run.
-    const stateFile = options.dryRun ? undefined : createStateFile({ ...ports, folder: context.runtime, pid, notice });
-    const absence = context.atBoot && !options.dryRun ? followAbsence(unitsOf(config), ports) : undefined;
+    const stateFile = options.dryRun
+      ? undefined
+      : createStateFileWriter({ ...ports, folder: context.runtime, pid, notice });
+    const absence =
+      context.atBoot && !options.dryRun ? startLoginMessageUpdater(listServiceUnits(config), ports) : undefined;
 
-    const updateState: EventSink = event => (this.state = apply(this.state, event));
+    const updateState: RunEventListener = event => (this.state = applyRunEvent(this.state, event));
     this.hasStatusLine = notifier !== undefined;
     this.#outputs = [progress, notifier, stateFile, absence].filter(output => output !== undefined);
     this.sinks = [updateState, ...this.#outputs.map(({ sink }) => sink)];
   }
 
   async loadUnitTimeouts(node: NodeFacts): Promise<void> {
-    this.#unitTimeouts = await unitTimeouts(node).catch(logErrorAndUse(noneKnown));
+    this.#unitTimeouts = await readUnitTimeouts(node).catch(logErrorAndUse(emptyUnitTimeouts));
   }
 
   close(): Promise<unknown> {

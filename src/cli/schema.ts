@@ -1,12 +1,12 @@
 import { exitStatus } from '../messages/exit-status.ts';
-import { schemas } from '../setup/embedded.ts';
-import type { Call } from './call.ts';
+import { jsonSchemaTexts } from '../setup/embedded.ts';
+import type { CommandContext } from './call.ts';
 
 /**
  * Prints the JSON Schema of muster.yaml, or of a scenario file for `muster rehearse`, so that editors can validate
  * them.
  */
-export function runSchemaCommand({ console }: Call, [subject = 'file']: readonly string[]): number {
-  console.out(subject === 'file' ? schemas.file : schemas.scenario);
+export function runSchemaCommand({ console }: CommandContext, [subject = 'file']: readonly string[]): number {
+  console.out(subject === 'file' ? jsonSchemaTexts.file : jsonSchemaTexts.scenario);
   return exitStatus.success;
 }

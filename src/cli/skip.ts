@@ -1,28 +1,35 @@
-import { chooseSkips, describeRun, findCurrentRun, requestSkips } from '../control/skip.ts';
-import { isIndispensable } from '../engine/ending.ts';
-import { printableLines } from '../lib/terminal-text.ts';
+import {
+  describeRunProgress,
+  findCurrentRun,
+  selectSkippablePrerequisites,
+  sendSkipRequests,
+} from '../control/skip.ts';
+import { isNeededByDaemon } from '../engine/ending.ts';
+import { replaceControlCharactersPerLine } from '../lib/terminal-text.ts';
 import { joinNames } from '../lib/text.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import type { Call } from './call.ts';
-import { resolveNames } from './prerequisite-names.ts';
+import type { CommandContext } from './call.ts';
+import { resolvePrerequisiteNames } from './prerequisite-names.ts';
 import { createNeedsRootError } from './usage-errors.ts';
 
 /** Makes the current run stop waiting for these prerequisites, and waits until it has done so. */
-export async function runSkipCommand(context: Call, namesOrUnits: readonly string[]): Promise<number> {
+export async function runSkipCommand(context: CommandContext, namesOrUnits: readonly string[]): Promise<number> {
   const what = 'muster skip changes what the current run waits for';
   if (!context.isPrivileged) throw createNeedsRootError(what, 'muster status');
 
   const { report: before, key } = await findCurrentRun(context);
-  const names = resolveNames(namesOrUnits, before.prerequisites, 'the current run');
-  const asked = chooseSkips(context, before, names);
+  const names = resolvePrerequisiteNames(namesOrUnits, before.prerequisites, 'the current run');
+  const asked = selectSkippablePrerequisites(context, before, names);
 
   return context.interruptible(async signal => {
-    const after = asked.length > 0 ? await requestSkips(context, asked, key, signal) : before;
+    const after = asked.length > 0 ? await sendSkipRequests(context, asked, key, signal) : before;
     const skipped = after.prerequisites.filter(({ name, state }) => asked.includes(name) && state === 'skipped');
-    const now = describeRun(after);
+    const now = describeRunProgress(after);
     const text = () =>
-      printableLines([...skipped.map(prerequisite => describeSkipped(prerequisite, after)), now, ''].join('\n'));
+      replaceControlCharactersPerLine(
+        [...skipped.map(prerequisite => describeSkipped(prerequisite, after)), now, ''].join('\n'),
+      );
     context.print({ schema: 'muster.skip/1', skipped: skipped.map(({ name }) => name), now }, { text });
     return exitStatus.success;
   });
@@ -30,7 +37,7 @@ export async function runSkipCommand(context: Call, namesOrUnits: readonly strin
 
 function describeSkipped(skipped: ReportedPrerequisite, { findings }: Report): string {
   const { name, required, requiredBy } = skipped;
-  if (isIndispensable(skipped, findings))
+  if (isNeededByDaemon(skipped, findings))
     return `skipped ${name}, but the daemons need it themselves, so expect their start to fail or hang`;
   if (!required) return `skipped ${name}, which is optional`;
   const whoStarts = requiredBy.length > 0 ? joinNames(requiredBy) : 'corosync and pacemaker';

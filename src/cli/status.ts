@@ -1,22 +1,23 @@
 /** `muster status`: once, continuously, for monitoring, or for the whole cluster. */
-import { unseenCluster } from '../cluster/overview.ts';
-import { checkStatus, exitStatus } from '../messages/exit-status.ts';
-import { renderCluster } from '../status/cluster-table.ts';
-import { renderStatusMetrics, statusDocument } from '../status/for-programs.ts';
-import { checkLine, healthOf } from '../status/health.ts';
+import { createUnavailableOverview } from '../cluster/overview.ts';
+import { exitStatus, nagiosExitStatus } from '../messages/exit-status.ts';
+import { renderClusterTable } from '../status/cluster-table.ts';
+import { buildStatusDocument, renderStatusMetrics } from '../status/for-programs.ts';
+import { assessNodeHealth, formatNagiosLine } from '../status/health.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
-import { inspectNode } from '../status/inspect.ts';
-import { renderStatus } from '../status/text.ts';
-import { misplaced } from './usage-errors.ts';
-import type { Call } from './call.ts';
+import { gatherNodeStatus } from '../status/inspect.ts';
+import { renderStatusText } from '../status/text.ts';
+import { createMisplacedOptionError } from './usage-errors.ts';
+import type { CommandContext } from './call.ts';
 import { watchStatus } from './watch-status.ts';
 import type { VerbOptions } from './verbs.ts';
-import type { Observer } from '../status/observer.ts';
+import type { ReadOnlyCommandContext } from '../status/observer.ts';
 
-type StatusContext = Observer & Pick<Call<VerbOptions<'status'>>, 'options' | 'print' | 'error'>;
+type StatusContext = ReadOnlyCommandContext &
+  Pick<CommandContext<VerbOptions<'status'>>, 'options' | 'print' | 'error'>;
 
 /** Shows the current or last run and the services, or all nodes of the cluster. Without root it may see less. */
-export async function runStatusCommand(context: Call<VerbOptions<'status'>>): Promise<number> {
+export async function runStatusCommand(context: CommandContext<VerbOptions<'status'>>): Promise<number> {
   const { cluster, watch } = context.options;
   expectCompatibleOptions(context.options);
 
@@ -38,19 +39,22 @@ function expectCompatibleOptions(options: VerbOptions<'status'>): void {
   const onlyOnce = '--check and --format prometheus show only this node, and only once';
   const onlyHere = 'muster status --watch shows this node; of the cluster: watch -n 2 muster status --cluster';
 
-  if (isForMonitoring(options) && (watch || cluster)) throw misplaced(watch ? '--watch' : '--cluster', onlyOnce);
-  if (watch && cluster) throw misplaced('--cluster', onlyHere);
-  if (watch && quiet) throw misplaced('--quiet', 'muster status --watch only shows something');
+  if (isForMonitoring(options) && (watch || cluster))
+    throw createMisplacedOptionError(watch ? '--watch' : '--cluster', onlyOnce);
+  if (watch && cluster) throw createMisplacedOptionError('--cluster', onlyHere);
+  if (watch && quiet) throw createMisplacedOptionError('--quiet', 'muster status --watch only shows something');
 }
 
 async function showNode(context: StatusContext, signal: AbortSignal): Promise<number> {
   const { check, format } = context.options;
-  const view = await inspectNode(context, signal, { isBrief: isForMonitoring(context.options) && format !== 'json' });
+  const view = await gatherNodeStatus(context, signal, {
+    isBrief: isForMonitoring(context.options) && format !== 'json',
+  });
 
-  const text = check ? () => checkLine(healthOf(view)) : renderStatus;
-  context.print(view, { text, json: statusDocument, prometheus: renderStatusMetrics });
+  const text = check ? () => formatNagiosLine(assessNodeHealth(view)) : renderStatusText;
+  context.print(view, { text, json: buildStatusDocument, prometheus: renderStatusMetrics });
 
-  if (check) return checkStatus[healthOf(view).level];
+  if (check) return nagiosExitStatus[assessNodeHealth(view).level];
   // `--format prometheus` exits with 0 even if systemd does not answer, so that metrics with the state "unknown"
   // replace the outdated ones.
   return view.sawSystemd || format === 'prometheus' ? exitStatus.success : exitStatus.failure;
@@ -58,15 +62,15 @@ async function showNode(context: StatusContext, signal: AbortSignal): Promise<nu
 
 /** Shows all nodes of the cluster as pacemaker on this node knows them. Fails if pacemaker does not answer here. */
 async function showCluster(context: StatusContext, signal: AbortSignal): Promise<number> {
-  if (context.options.user) throw misplaced('--user', '--cluster is about the cluster of the system');
+  if (context.options.user) throw createMisplacedOptionError('--user', '--cluster is about the cluster of the system');
 
   const cluster = await inspectCluster(context, signal);
   if (cluster.is === 'unseen') {
-    context.print(unseenCluster(cluster.reason));
+    context.print(createUnavailableOverview(cluster.reason));
     context.error('cluster-unseen', { reason: cluster.reason });
     return exitStatus.failure;
   }
 
-  context.print(cluster.overview, { text: renderCluster });
+  context.print(cluster.overview, { text: renderClusterTable });
   return exitStatus.success;
 }

@@ -1,22 +1,22 @@
 /** Fits messages on stderr to a terminal, a pipe or the journal. */
-import { printableLines } from '../lib/terminal-text.ts';
-import { foldLine } from '../report/text/steps.ts';
-import type { Console } from './context.ts';
+import { replaceControlCharactersPerLine } from '../lib/terminal-text.ts';
+import { wrapMessageLine } from '../report/text/steps.ts';
+import type { ProcessConsole } from './context.ts';
 
 /**
  * Splits a message for stderr into lines. On a terminal it wraps them at blanks, because the terminal would break
  * inside a word. In a pipe or file they stay whole, for grep.
  */
-export function fitted(text: string, console: Console): string[] {
-  const lines = printableLines(text).split('\n');
+export function wrapStderrLines(text: string, console: ProcessConsole): string[] {
+  const lines = replaceControlCharactersPerLine(text).split('\n');
   if (!console.errIsTerminal) return lines;
   const isQuotedSource = (line: string) => /^ *\d* \| /.test(line);
-  return lines.flatMap(line => (isQuotedSource(line) ? line : foldLine(line, console.columns())));
+  return lines.flatMap(line => (isQuotedSource(line) ? line : wrapMessageLine(line, console.columns())));
 }
 
 /** Prints an error text on stderr. If stderr goes to the journal, each line gets the priority `err`. */
-export function printErrorText(console: Console, text: string): void {
-  const lines = fitted(text, console);
+export function printErrorText(console: ProcessConsole, text: string): void {
+  const lines = wrapStderrLines(text, console);
   const shown = console.errIsJournal ? lines.filter(line => line !== '').map(line => `<3>${line}`) : lines;
   console.err(`${shown.join('\n')}\n`);
 }

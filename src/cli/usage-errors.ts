@@ -1,28 +1,35 @@
 /** The errors for a command line that parses, but that its verb cannot accept. */
-import { nearest } from '../lib/nearest.ts';
-import { printable } from '../lib/terminal-text.ts';
+import { findClosestMatch } from '../lib/nearest.ts';
+import { replaceControlCharacters } from '../lib/terminal-text.ts';
 import { UserError } from '../messages/catalogue.ts';
 
 /** Makes the error for options that do not fit the rest of the command. `what` gives the reason. */
-export function misplaced(options: string, what: string): UserError {
+export function createMisplacedOptionError(options: string, what: string): UserError {
   return new UserError('option-misplaced', { what, options });
 }
 
 /** Makes the error for a wrong value of an option. `what` says which values the option takes. */
-export function wrongValue(option: string, what: string, value: string): UserError {
+export function createOptionValueError(option: string, what: string, value: string): UserError {
   return new UserError('option-value', { option, what, given: value });
 }
 
-export function withGuess(word: string, guess: string | undefined, fallbackHint = 'see: muster --help'): string {
-  return `${printable(word)} (${guess === undefined ? fallbackHint : `did you mean ${guess}?`})`;
+export function appendSuggestion(word: string, guess: string | undefined, fallbackHint = 'see: muster --help'): string {
+  return `${replaceControlCharacters(word)} (${guess === undefined ? fallbackHint : `did you mean ${guess}?`})`;
 }
 
 /**
  * Makes one error for mistyped names. It suggests the closest known name for each, or shows the hint `fallbackHint` if
  * none is close.
  */
-export function unknownNames(what: string, names: readonly string[], known: string[], fallbackHint: string): UserError {
-  const described = [...new Set(names)].map(name => withGuess(name, nearest(name, known), fallbackHint));
+export function createUnknownNamesError(
+  what: string,
+  names: readonly string[],
+  known: string[],
+  fallbackHint: string,
+): UserError {
+  const described = [...new Set(names)].map(name =>
+    appendSuggestion(name, findClosestMatch(name, known), fallbackHint),
+  );
   return new UserError('unknown-name', { what, names: described.join(', ') });
 }
 

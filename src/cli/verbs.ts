@@ -4,13 +4,13 @@
 import type { InferOptions } from '@commander-js/extra-typings';
 
 /** The fields that an argument and an option have in common. */
-export interface ValueDefinition {
+export interface CliValueDefinition {
   readonly description: string;
   readonly choices?: readonly string[];
   readonly default?: string;
 }
 
-export interface OptionDefinition<Flags extends string = string> extends ValueDefinition {
+export interface CliOptionDefinition<Flags extends string = string> extends CliValueDefinition {
   /** The flags in commander's form: `-c, --config <file>`, `--without <name...>`. */
   readonly flags: Flags;
   /** True if the option may be given several times. */
@@ -28,8 +28,8 @@ export interface VerbDefinition {
    * The subcommand's positional argument. `form` is its notation in the help: `<name...>` for one or more names, or
    * square brackets if it is optional.
    */
-  readonly argument?: ValueDefinition & { readonly form: string };
-  readonly options: readonly OptionDefinition[];
+  readonly argument?: CliValueDefinition & { readonly form: string };
+  readonly options: readonly CliOptionDefinition[];
   /** The formats of `--format`; text and json by default. */
   readonly formats?: readonly string[];
   /** True if the help hides `--config` and `--user`, because this verb cannot use them. */
@@ -42,8 +42,8 @@ export interface VerbDefinition {
 function option<Flags extends string>(
   flags: Flags,
   description: string,
-  more?: Pick<OptionDefinition, 'choices' | 'default' | 'hidden'>,
-): OptionDefinition<Flags> {
+  more?: Pick<CliOptionDefinition, 'choices' | 'default' | 'hidden'>,
+): CliOptionDefinition<Flags> {
   return { flags, description, ...more };
 }
 
@@ -54,13 +54,13 @@ function repeatable<Flags extends string>(flags: Flags, description: string) {
 const dailyWork = 'Daily work:';
 const lookAhead = 'Test and plan, start nothing:';
 const setUp = 'Set up:';
-export const forTools = 'Help, editors and shells:';
+export const toolsHelpHeading = 'Help, editors and shells:';
 
 export const helpOption = option('-h, --help', 'show this help');
 const dryRun = option('--dry-run', 'show what would be done and change nothing; needs no root');
 
 /** All subcommands of muster. Within each heading, `muster --help` lists them in this order. */
-export const verbs = [
+export const verbDefinitions = [
   {
     name: 'up',
     group: dailyWork,
@@ -240,7 +240,7 @@ export const verbs = [
   },
   {
     name: 'schema',
-    group: forTools,
+    group: toolsHelpHeading,
     description: 'Print the JSON Schema of the prerequisites file, for your editor.',
     argument: {
       form: '[of]',
@@ -254,7 +254,7 @@ export const verbs = [
   },
   {
     name: 'completion',
-    group: forTools,
+    group: toolsHelpHeading,
     description: 'Print a shell completion script.',
     argument: { form: '[shell]', description: 'your shell', choices: ['bash', 'zsh', 'fish'] },
     options: [
@@ -273,10 +273,10 @@ export const verbs = [
   },
 ] as const satisfies readonly VerbDefinition[];
 
-export type VerbName = (typeof verbs)[number]['name'];
+export type VerbName = (typeof verbDefinitions)[number]['name'];
 
 /** The values that commander parses from these options. `--may-stop <resource...>` gives `mayStop?: string[]`. */
-type ParsedOptions<Definitions> = Definitions extends readonly [infer First extends OptionDefinition, ...infer Rest]
+type ParsedOptions<Definitions> = Definitions extends readonly [infer First extends CliOptionDefinition, ...infer Rest]
   ? InferOptions<
       ParsedOptions<Rest>,
       First['flags'],
@@ -287,16 +287,16 @@ type ParsedOptions<Definitions> = Definitions extends readonly [infer First exte
   : unknown;
 
 /** The parsed options that every verb takes. `--format` has a default, so it is always set. */
-export type CommonOptions = Readonly<ParsedOptions<ReturnType<typeof defineCommonOptions>> & { format: string }>;
+export type CommonCliOptions = Readonly<ParsedOptions<ReturnType<typeof defineCommonOptions>> & { format: string }>;
 
 /** All parsed options of one verb. */
-export type VerbOptions<Name extends VerbName> = CommonOptions &
-  Readonly<ParsedOptions<Extract<(typeof verbs)[number], { name: Name }>['options']>>;
+export type VerbOptions<Name extends VerbName> = CommonCliOptions &
+  Readonly<ParsedOptions<Extract<(typeof verbDefinitions)[number], { name: Name }>['options']>>;
 
-export function commonOptions({
+export function listCommonOptions({
   formats = ['text', 'json'],
   hidesFile = false,
-}: VerbDefinition): readonly OptionDefinition[] {
+}: VerbDefinition): readonly CliOptionDefinition[] {
   return defineCommonOptions(formats, hidesFile);
 }
 
@@ -330,17 +330,17 @@ interface FlagParts {
   readonly several: boolean;
 }
 
-export function flagParts(flags: string): FlagParts {
+export function parseOptionFlags(flags: string): FlagParts {
   const [, short, long = '', bracket, placeholder, dots] =
     /^(?:(-\w), )?(--[\w-]+)(?: ([<[])(.*?)(\.\.\.)?[>\]])?$/.exec(flags) ?? [];
   return { short, long, placeholder, optional: bracket === '[', several: dots !== undefined };
 }
 
-export type VisibleOption = OptionDefinition & FlagParts;
+export type VisibleCliOption = CliOptionDefinition & FlagParts;
 
 /** Returns all options that the help of a verb shows, including `--help`. */
-export function visibleOptions(verb: VerbDefinition): VisibleOption[] {
-  return [...verb.options, ...commonOptions(verb), helpOption]
+export function listVisibleOptions(verb: VerbDefinition): VisibleCliOption[] {
+  return [...verb.options, ...listCommonOptions(verb), helpOption]
     .filter(({ hidden }) => !hidden)
-    .map(option => ({ ...option, ...flagParts(option.flags) }));
+    .map(option => ({ ...option, ...parseOptionFlags(option.flags) }));
 }

@@ -1,16 +1,16 @@
 /** `muster status --watch`. */
-import { withSteps } from '../lib/advice.ts';
+import { addRemedyStepsToJson } from '../lib/advice.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import type { NextBoot } from '../outlook/next-boot.ts';
-import { openScreen } from '../report/live/screen.ts';
-import { statusDocument, withoutTime } from '../status/for-programs.ts';
-import { inspectNode } from '../status/inspect.ts';
-import { statePath } from '../status/live-run.ts';
-import { renderStatus } from '../status/text.ts';
+import type { NextBootVerdict } from '../outlook/next-boot.ts';
+import { openRedrawableScreen } from '../report/live/screen.ts';
+import { buildStatusDocument, serializeStatusWithoutDurations } from '../status/for-programs.ts';
+import { gatherNodeStatus } from '../status/inspect.ts';
+import { getStateFilePath } from '../status/live-run.ts';
+import { renderStatusText } from '../status/text.ts';
 import type { StatusView } from '../status/view.ts';
-import type { Call } from './call.ts';
+import type { CommandContext } from './call.ts';
 
 /**
  * The usual time between two refreshes. muster must poll, because the elapsed time on screen advances and the services
@@ -32,19 +32,19 @@ const forecastCacheMs: Milliseconds = 60_000;
  * Refreshes the status every two seconds and whenever a run writes its state file, until `signal` aborts or stdout
  * closes. A terminal is redrawn in place. Elsewhere it prints again only if more than the elapsed time has changed.
  */
-export async function watchStatus(context: Call, signal: AbortSignal): Promise<number> {
+export async function watchStatus(context: CommandContext, signal: AbortSignal): Promise<number> {
   const { clock, files } = context.host;
   const show = await createStatusPrinter(context);
   let changed = new AbortController();
-  files.watch(statePath(context), () => changed.abort(), signal);
+  files.watch(getStateFilePath(context), () => changed.abort(), signal);
 
-  let forecast: { readonly at: Milliseconds; readonly nextBoot: NextBoot | undefined } | undefined;
+  let forecast: { readonly at: Milliseconds; readonly nextBoot: NextBootVerdict | undefined } | undefined;
   while (context.console.outIsOpen()) {
     changed = new AbortController();
     let notices = '';
     const capturingContext = context.withStderr(text => (notices += text));
     const known = forecast && clock.now() - forecast.at < forecastCacheMs ? forecast.nextBoot : undefined;
-    const view = await inspectNode(capturingContext, signal, {}, known);
+    const view = await gatherNodeStatus(capturingContext, signal, {}, known);
     if (known === undefined) forecast = { at: clock.now(), nextBoot: view.nextBoot };
 
     signal.throwIfAborted();
@@ -63,14 +63,14 @@ export async function watchStatus(context: Call, signal: AbortSignal): Promise<n
  * it.
  */
 async function createStatusPrinter(
-  context: Pick<Call, 'options' | 'console' | 'canRedraw' | 'style'>,
+  context: Pick<CommandContext, 'options' | 'console' | 'canRedraw' | 'style'>,
 ): Promise<(view: StatusView, notices: string) => void> {
   const { console, options, style } = context;
   if (options.format === 'text' && context.canRedraw(console.outIsTerminal)) {
-    const screen = await openScreen(console.out);
+    const screen = await openRedrawableScreen(console.out);
     return (view, notices) => {
       const columns = console.columns() - 1;
-      const lines = (renderStatus(view, { ...style, columns }) + notices).trimEnd().split('\n');
+      const lines = (renderStatusText(view, { ...style, columns }) + notices).trimEnd().split('\n');
       const rows = Math.max(1, console.rows() - 1);
       screen.draw([], lines.slice(0, rows), console.columns());
     };
@@ -82,10 +82,10 @@ async function createStatusPrinter(
     if (notices !== shownNotices) console.err(notices);
     shownNotices = notices;
 
-    const now = withoutTime(view);
+    const now = serializeStatusWithoutDurations(view);
     if (now === shown) return;
-    if (options.format === 'json') console.out(`${JSON.stringify(withSteps(statusDocument(view)))}\n`);
-    else console.out((shown === undefined ? '' : '\n') + renderStatus(view, style));
+    if (options.format === 'json') console.out(`${JSON.stringify(addRemedyStepsToJson(buildStatusDocument(view)))}\n`);
+    else console.out((shown === undefined ? '' : '\n') + renderStatusText(view, style));
     shown = now;
   };
 }

@@ -1,10 +1,10 @@
 /** Reads from the journal what an agent printed when it failed without giving Pacemaker a reason. */
-import { withoutNumber, type CrmView, type Failure } from './crm-mon.ts';
-import { fromOwnUsers } from './log-users.ts';
-import { linesOf, logLeads, type LogPorts } from './logs.ts';
+import { stripCloneInstanceNumber, type CrmMonStatus, type FailedResourceOperation } from './crm-mon.ts';
+import { buildJournalMatchesForUnitUsers } from './log-users.ts';
+import { logQuotePrefixes, splitNonBlankLines, type LogPorts } from './logs.ts';
 import { pacemaker } from './units.ts';
 
-export const agentLogCommand = [
+export const agentOutputJournalCommand = [
   ...['journalctl', '--boot', '--quiet', '--no-pager', '--output=cat', '--lines=5000', `_SYSTEMD_UNIT=${pacemaker}`],
   ...['SYSLOG_IDENTIFIER=pacemaker-controld', 'SYSLOG_IDENTIFIER=pacemaker-fenced'],
 ];
@@ -18,29 +18,31 @@ const outputPatterns = [
 ];
 
 interface LocalNodeStatus {
-  readonly view: CrmView;
+  readonly view: CrmMonStatus;
   /** The name of this node. Its journal has nothing of the agents on its peers. */
   readonly node: string;
 }
 
 /** Returns the failures, with the last line that their agent printed added to a bare reason. */
-export async function askAgentOutput(
-  failures: readonly Failure[],
+export async function addAgentOutputToFailures(
+  failures: readonly FailedResourceOperation[],
   { view, node }: LocalNodeStatus,
   { commands, files }: LogPorts,
   signal: AbortSignal,
-): Promise<readonly Failure[]> {
-  const isWanted = (failure: Failure) => failure.isBare && failure.node === node;
+): Promise<readonly FailedResourceOperation[]> {
+  const isWanted = (failure: FailedResourceOperation) => failure.isBare && failure.node === node;
   if (!failures.some(isWanted)) return failures;
 
-  const argv = [...agentLogCommand, ...(await fromOwnUsers(pacemaker, files))];
+  const argv = [...agentOutputJournalCommand, ...(await buildJournalMatchesForUnitUsers(pacemaker, files))];
   const { stdout } = await commands.run(argv, { timeout: 2000, signal, maxOutput: 4 * 1024 * 1024 });
-  const outputs = linesOf(stdout).flatMap(parseOutputLine);
+  const outputs = splitNonBlankLines(stdout).flatMap(parseOutputLine);
   return failures.map(failure => {
     const lastLine = isWanted(failure)
       ? findLastLine(outputs.filter(output => belongsTo(failure, output, view)))
       : undefined;
-    return lastLine === undefined ? failure : { ...failure, reason: `${failure.reason}; ${logLeads.agent}${lastLine}` };
+    return lastLine === undefined
+      ? failure
+      : { ...failure, reason: `${failure.reason}; ${logQuotePrefixes.agent}${lastLine}` };
   });
 }
 
@@ -51,11 +53,15 @@ function parseOutputLine(line: string): Output[] {
   return outputPatterns.map(pattern => pattern.exec(line)?.groups).filter(groups => groups !== undefined);
 }
 
-function belongsTo({ operation, node, resource }: Failure, output: Output, { resources }: CrmView): boolean {
+function belongsTo(
+  { operation, node, resource }: FailedResourceOperation,
+  output: Output,
+  { resources }: CrmMonStatus,
+): boolean {
   if (output['operation'] !== undefined) return output['operation'] === operation && output['node'] === node;
   if (output['fenceAgent'] === undefined) return output['nodeAndOperation'] === `${node}-${operation}`;
   return resources.some(
-    ({ id, agent }) => withoutNumber(id) === resource && agent === `stonith:${output['fenceAgent']}`,
+    ({ id, agent }) => stripCloneInstanceNumber(id) === resource && agent === `stonith:${output['fenceAgent']}`,
   );
 }
 

@@ -1,20 +1,20 @@
 /** Reads the resources and options of the cluster from the CIB on this node's disk. */
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Files } from '../ports.ts';
-import { completeUnitName } from '../systemd/unit-name.ts';
+import type { FileSystemPort } from '../ports.ts';
+import { addDefaultUnitSuffix } from '../systemd/unit-name.ts';
 import {
-  cibElements,
-  named,
-  optionsOf,
-  pairs,
-  resourceElements,
-  elementsWithin,
-  type Element,
+  collectNameValuePairs,
+  extractClusterOptions,
+  filterElementsByName,
+  flattenElementTree,
+  parseCibElements,
+  resourceElementNames,
+  type CibElement,
 } from './cib-elements.ts';
 
 export const cibPath = '/var/lib/pacemaker/cib/cib.xml';
 
-export interface Resource {
+export interface CibResource {
   readonly id: string;
   /** The full name of the agent, such as `ocf:heartbeat:IPaddr2` or `systemd:nginx`. */
   readonly agent: string;
@@ -29,7 +29,7 @@ export interface Resource {
 
 export interface Cib {
   readonly options: ReadonlyMap<string, string>;
-  readonly resources: readonly Resource[];
+  readonly resources: readonly CibResource[];
   /** Maps each resource to those that start directly after it, because of a group or an order constraint. */
   readonly startsBefore: ReadonlyMap<string, readonly string[]>;
   /** The names of the members that the cluster has seen, without remote nodes. */
@@ -42,28 +42,30 @@ const maxCibBytes = 64 * 1024 * 1024;
  * Returns the CIB, or undefined if this node has none yet. Throws if the file is not XML or cannot be read, which needs
  * root or hacluster.
  */
-export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefined> {
+export async function readCib(files: Pick<FileSystemPort, 'read'>): Promise<Cib | undefined> {
   const text = await files.read(cibPath, maxCibBytes);
   if (text === undefined) return undefined;
   if (text.length >= maxCibBytes) throw new Error(`${cibPath} is larger than 64 MiB`);
-  const elements = cibElements(text);
+  const elements = parseCibElements(text);
   if (elements === undefined) throw new Error(`${cibPath} holds no CIB`);
 
-  const templates = new Map(named(elements, 'template').map(element => [element.get('id'), element]));
-  const inClones = named(elements, 'clone', 'master', 'bundle').flatMap(elementsWithin);
+  const templates = new Map(filterElementsByName(elements, 'template').map(element => [element.get('id'), element]));
+  const inClones = filterElementsByName(elements, 'clone', 'master', 'bundle').flatMap(flattenElementTree);
   const cloned = new Set(inClones.map(element => element.get('id')));
-  const bundled = new Set(named(elements, 'bundle').flatMap(listPrimitiveIds));
-  const isOffByDefault = isStopped(named(elements, 'rsc_defaults')[0]) ?? false;
-  const tops = named(elements, 'resources').flatMap(({ children }) => children);
+  const bundled = new Set(filterElementsByName(elements, 'bundle').flatMap(listPrimitiveIds));
+  const isOffByDefault = isStopped(filterElementsByName(elements, 'rsc_defaults')[0]) ?? false;
+  const tops = filterElementsByName(elements, 'resources').flatMap(({ children }) => children);
   const disabled = new Set(tops.flatMap(top => listDisabledIds(top, isOffByDefault)));
 
-  const primitives = named(elements, 'primitive').map((primitive): Resource => {
+  const primitives = filterElementsByName(elements, 'primitive').map((primitive): CibResource => {
     // A resource may refer to a `<template>` in the CIB, which supplies the agent and parameters that the resource
     // leaves out.
     const template = templates.get(primitive.get('template')) ?? primitive;
     const get = (name: string) => primitive.get(name) || template.get(name);
     const agent = ['class', 'provider', 'type'].map(get).filter(Boolean).join(':');
-    const parameters = pairs(named([...template.children, ...primitive.children], 'instance_attributes'));
+    const parameters = collectNameValuePairs(
+      filterElementsByName([...template.children, ...primitive.children], 'instance_attributes'),
+    );
     return {
       id: get('id'),
       agent,
@@ -75,10 +77,12 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
   });
 
   return {
-    options: optionsOf(elements),
-    resources: [...primitives, ...named(elements, 'bundle').flatMap(listBundleContainers)],
+    options: extractClusterOptions(elements),
+    resources: [...primitives, ...filterElementsByName(elements, 'bundle').flatMap(listBundleContainers)],
     startsBefore: extractStartOrder(elements),
-    nodes: named(elements, 'node').flatMap(node => (node.get('type') === 'remote' ? [] : node.get('uname'))),
+    nodes: filterElementsByName(elements, 'node').flatMap(node =>
+      node.get('type') === 'remote' ? [] : node.get('uname'),
+    ),
   };
 }
 
@@ -86,10 +90,10 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
  * A bundle is Pacemaker's way to run a service in containers. This represents the bundle as an ordinary resource with
  * the agent `ocf:heartbeat:docker` or `ocf:heartbeat:podman`. Its parameters are the folders that it takes from the host.
  */
-function listBundleContainers(bundle: Element): Resource[] {
-  const agents = named(bundle.children, 'docker', 'podman').map(({ name }) => `ocf:heartbeat:${name}`);
+function listBundleContainers(bundle: CibElement): CibResource[] {
+  const agents = filterElementsByName(bundle.children, 'docker', 'podman').map(({ name }) => `ocf:heartbeat:${name}`);
   const isDisabled = isStopped(bundle) ?? false;
-  const mappings = named(elementsWithin(bundle), 'storage-mapping');
+  const mappings = filterElementsByName(flattenElementTree(bundle), 'storage-mapping');
   const parameters = new Map(
     mappings.map(element => [element.get('id'), element.get('source-dir') || element.get('source-dir-root')]),
   );
@@ -104,17 +108,19 @@ function listBundleContainers(bundle: Element): Resource[] {
 }
 
 /** True if the element's `target-role` is `Stopped`. Returns undefined if it sets no `target-role` itself. */
-function isStopped(element: Element | undefined): boolean | undefined {
-  const role = pairs(named(element?.children ?? [], 'meta_attributes')).get('target-role');
+function isStopped(element: CibElement | undefined): boolean | undefined {
+  const role = collectNameValuePairs(filterElementsByName(element?.children ?? [], 'meta_attributes')).get(
+    'target-role',
+  );
   return role ? role.toLowerCase() === 'stopped' : undefined;
 }
 
 /** Returns the ids of the disabled primitives in a resource. `isInherited` is true if its parent is disabled. */
-function listDisabledIds(resource: Element, isInherited: boolean): string[] {
+function listDisabledIds(resource: CibElement, isInherited: boolean): string[] {
   const isOff = isStopped(resource) ?? isInherited;
   if (resource.name === 'primitive') return isOff ? [resource.get('id')] : [];
 
-  const members = named(resource.children, ...resourceElements);
+  const members = filterElementsByName(resource.children, ...resourceElementNames);
   const first = members.findIndex(member => listDisabledIds(member, isOff).length > 0);
   if (first < 0) return [];
   // The members of a group that follow a stopped one cannot run either.
@@ -123,13 +129,16 @@ function listDisabledIds(resource: Element, isInherited: boolean): string[] {
     : members.flatMap(member => listDisabledIds(member, isOff));
 }
 
-function listPrimitiveIds(resource: Element): string[] {
-  return named(elementsWithin(resource), 'primitive').map(element => element.get('id'));
+function listPrimitiveIds(resource: CibElement): string[] {
+  return filterElementsByName(flattenElementTree(resource), 'primitive').map(element => element.get('id'));
 }
 
-function extractStartOrder(elements: readonly Element[]): Cib['startsBefore'] {
+function extractStartOrder(elements: readonly CibElement[]): Cib['startsBefore'] {
   const byId = new Map(
-    named(elements, ...resourceElements).map(element => [element.get('id'), listPrimitiveIds(element)]),
+    filterElementsByName(elements, ...resourceElementNames).map(element => [
+      element.get('id'),
+      listPrimitiveIds(element),
+    ]),
   );
   const order = new Map<string, string[]>();
   const add = (first: string, then: string) => {
@@ -140,13 +149,13 @@ function extractStartOrder(elements: readonly Element[]): Cib['startsBefore'] {
   };
   const addSequence = (ids: readonly string[]) => ids.slice(1).forEach((id, place) => add(ids[place] ?? '', id));
 
-  for (const group of named(elements, 'group')) addSequence(listPrimitiveIds(group));
-  for (const constraint of named(elements, 'rsc_order')) {
+  for (const group of filterElementsByName(elements, 'group')) addSequence(listPrimitiveIds(group));
+  for (const constraint of filterElementsByName(elements, 'rsc_order')) {
     add(constraint.get('first'), constraint.get('then'));
     let earlier: readonly string[] = [];
-    for (const set of named(constraint.children, 'resource_set')) {
+    for (const set of filterElementsByName(constraint.children, 'resource_set')) {
       const ids = set.children.map(reference => reference.get('id'));
-      if (pacemakerFlag(set.get('sequential')) !== false) addSequence(ids);
+      if (parsePacemakerBoolean(set.get('sequential')) !== false) addSequence(ids);
       for (const first of earlier) for (const then of ids) add(first, then);
       earlier = ids;
     }
@@ -170,7 +179,7 @@ const iso8601 = /^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/;
  * Parses a duration as Pacemaker does: a whole number, of seconds if it has no unit, or ISO 8601 without months.
  * Returns undefined for other text.
  */
-export function pacemakerTime(text: string): Milliseconds | undefined {
+export function parsePacemakerDuration(text: string): Milliseconds | undefined {
   const parts = iso8601.exec(text);
   if (parts) {
     const [, days = 0, hours = 0, minutes = 0, seconds = 0] = parts.map(part => Number(part) || 0);
@@ -182,19 +191,19 @@ export function pacemakerTime(text: string): Milliseconds | undefined {
 }
 
 /** Parses a boolean as Pacemaker does. Returns undefined for other text. */
-export function pacemakerFlag(text: string): boolean | undefined {
+export function parsePacemakerBoolean(text: string): boolean | undefined {
   if (/^(true|on|yes|y|1)$/i.test(text)) return true;
   return /^(false|off|no|n|0)$/i.test(text) ? false : undefined;
 }
 
 /** Returns `dc-deadtime`. After this time, quorate nodes fence every node that they have not seen. */
-export function deadTimeOf(cib: Cib | undefined): Milliseconds {
-  return pacemakerTime(cib?.options.get('dc-deadtime') ?? '') ?? 20_000;
+export function getDcDeadtime(cib: Cib | undefined): Milliseconds {
+  return parsePacemakerDuration(cib?.options.get('dc-deadtime') ?? '') ?? 20_000;
 }
 
 /** True unless fencing is switched off. Pacemaker 3.0.2 calls the option `fencing-enabled`. */
 export function isFencingOn({ options }: Pick<Cib, 'options'>): boolean {
-  return ['stonith-enabled', 'fencing-enabled'].every(name => pacemakerFlag(options.get(name) ?? '') !== false);
+  return ['stonith-enabled', 'fencing-enabled'].every(name => parsePacemakerBoolean(options.get(name) ?? '') !== false);
 }
 
 /**
@@ -202,13 +211,13 @@ export function isFencingOn({ options }: Pick<Cib, 'options'>): boolean {
  * `have-watchdog`.
  */
 export function lacksFenceDevice({ options }: Pick<Cib, 'options'>, resources: readonly { agent: string }[]): boolean {
-  if (!isFencingOn({ options }) || pacemakerFlag(options.get('have-watchdog') ?? '') === true) return false;
+  if (!isFencingOn({ options }) || parsePacemakerBoolean(options.get('have-watchdog') ?? '') === true) return false;
   return !resources.some(({ agent }) => agent.startsWith('stonith:'));
 }
 
 /** Returns the systemd units that Pacemaker starts for the resource. */
-export function unitsOfResource({ agent }: Resource): string[] {
+export function listResourceSystemdUnits({ agent }: CibResource): string[] {
   const [kind, ...name] = agent.split(':');
   if (agent === 'ocf:heartbeat:nfsserver') return ['nfs-server.service'];
-  return (kind === 'systemd' || kind === 'service') && name.length > 0 ? [completeUnitName(name.join(':'))] : [];
+  return (kind === 'systemd' || kind === 'service') && name.length > 0 ? [addDefaultUnitSuffix(name.join(':'))] : [];
 }

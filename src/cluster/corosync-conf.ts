@@ -1,24 +1,27 @@
 /** Finds corosync.conf, and reads its sections, its nodes and its quorum options. */
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
-import type { Files } from '../ports.ts';
-import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
+import { canonicalizeIpAddress } from '../lib/ip-address.ts';
+import type { FileSystemPort } from '../ports.ts';
+import { emptyDaemonEnvironment, readDaemonEnvironmentFile } from '../systemd/environment-file.ts';
 
-export const usualConf = '/etc/corosync/corosync.conf';
+export const defaultCorosyncConfPath = '/etc/corosync/corosync.conf';
 
 /**
  * Returns the path of corosync.conf. Since corosync 3, `-c` in COROSYNC_OPTIONS can name a file other than
  * /etc/corosync/corosync.conf.
  */
-export async function corosyncConfPath(files: Pick<Files, 'read'>): Promise<string> {
-  const { values } = await daemonSettings('corosync', files).catch(logErrorAndUse(noSettings));
-  return /(?:^|\s)-c\s*(\/\S+)/.exec(values.get('COROSYNC_OPTIONS') ?? '')?.[1] ?? usualConf;
+export async function findCorosyncConfPath(files: Pick<FileSystemPort, 'read'>): Promise<string> {
+  const { values } = await readDaemonEnvironmentFile('corosync', files).catch(logErrorAndUse(emptyDaemonEnvironment));
+  return /(?:^|\s)-c\s*(\/\S+)/.exec(values.get('COROSYNC_OPTIONS') ?? '')?.[1] ?? defaultCorosyncConfPath;
 }
 
 /** Returns the text of corosync.conf, or undefined if there is none. Throws if the file cannot be read. */
-export async function readCorosyncConf(files: Pick<Files, 'read'>, limit?: number): Promise<string | undefined> {
-  return files.read(await corosyncConfPath(files), limit);
+export async function readCorosyncConf(
+  files: Pick<FileSystemPort, 'read'>,
+  limit?: number,
+): Promise<string | undefined> {
+  return files.read(await findCorosyncConfPath(files), limit);
 }
 
 interface ConfSection {
@@ -34,7 +37,7 @@ interface ConfSection {
 const maxPathLength = 255;
 
 /** Returns the sections in the order of the file. Skips comments and malformed lines, which `corosync -t` checks. */
-export function confSections(conf: string): readonly ConfSection[] {
+export function parseCorosyncConfSections(conf: string): readonly ConfSection[] {
   const all: { readonly path: string; readonly values: Map<string, string> }[] = [];
   const open: typeof all = [];
 
@@ -53,10 +56,10 @@ export function confSections(conf: string): readonly ConfSection[] {
 }
 
 /**
- * True if the braces of corosync.conf balance and every line has a known form. Otherwise `confSections` may put
+ * True if the braces of corosync.conf balance and every line has a known form. Otherwise `parseCorosyncConfSections` may put
  * settings into the wrong sections.
  */
-export function isWellFormed(conf: string): boolean {
+export function isCorosyncConfWellFormed(conf: string): boolean {
   let depth = 0;
   for (const line of conf.split('\n').map(text => text.trim())) {
     if (line === '' || line.startsWith('#')) continue;
@@ -72,9 +75,9 @@ export function isWellFormed(conf: string): boolean {
  * Returns the `bindnetaddr` of each ring in a corosync 2 file, which is a network address or an address in that
  * network. Host names are skipped.
  */
-export function bindNetworks(conf: string): readonly string[] {
-  const rings = confSections(conf).filter(({ path }) => path === 'totem.interface');
-  return rings.flatMap(({ values }) => canonicalAddress(values.get('bindnetaddr') ?? '') ?? []);
+export function parseBindNetAddresses(conf: string): readonly string[] {
+  const rings = parseCorosyncConfSections(conf).filter(({ path }) => path === 'totem.interface');
+  return rings.flatMap(({ values }) => canonicalizeIpAddress(values.get('bindnetaddr') ?? '') ?? []);
 }
 
 /**
@@ -87,7 +90,7 @@ const nodeSpecificKeys = ['totem.interface.bindnetaddr', 'totem.nodeid'];
  * Returns the sorted names of the settings in which two copies of corosync.conf differ, such as `quorum.two_node`. It
  * omits the values, which may be secret, and `logging`, which concerns no other node.
  */
-export function differingKeys(conf: string, otherConf: string): readonly string[] {
+export function diffCorosyncConfKeys(conf: string, otherConf: string): readonly string[] {
   const [here, there] = [indexSettings(conf), indexSettings(otherConf)];
   const differing = [...here, ...there].filter(([line]) => here.has(line) !== there.has(line));
   return [...new Set(differing.map(([, name]) => name))].sort();
@@ -98,7 +101,7 @@ export function differingKeys(conf: string, otherConf: string): readonly string[
  * string maps to the setting's name, and includes `nodeid` or the like to distinguish repeated sections.
  */
 function indexSettings(conf: string): ReadonlyMap<string, string> {
-  const sections = confSections(conf).filter(({ path }) => !path.startsWith('logging'));
+  const sections = parseCorosyncConfSections(conf).filter(({ path }) => !path.startsWith('logging'));
   return new Map(
     sections.flatMap(({ path, values }) => {
       const which = ['nodeid', 'linknumber', 'ringnumber', 'name'].map(key => values.get(key)).find(Boolean) ?? '';
@@ -108,7 +111,7 @@ function indexSettings(conf: string): ReadonlyMap<string, string> {
   );
 }
 
-export interface ClusterNode {
+export interface CorosyncNode {
   /** The node's `name`, or else its first address. */
   readonly name: string;
   /** The node's `nodeid`, which corosync 2 does not need. */
@@ -120,7 +123,7 @@ export interface ClusterNode {
 }
 
 /** The host and port on which the corosync of a node listens on one ring. */
-export interface RingEnd {
+export interface RingEndpoint {
   readonly ring: number;
   /** An address or a host name, as the file writes it. */
   readonly host: string;
@@ -133,8 +136,8 @@ const defaultPort = 5405;
  * Returns the host and UDP port of a node on each ring. Without `mcastport`, corosync 3 uses 5405 plus the link number,
  * and corosync 2 (`rrp_mode`) uses 5405 for all.
  */
-export function ringEndsOf(node: ClusterNode, conf: string): RingEnd[] {
-  const sections = confSections(conf);
+export function listRingEndpoints(node: CorosyncNode, conf: string): RingEndpoint[] {
+  const sections = parseCorosyncConfSections(conf);
   const getSections = (wanted: string) => sections.filter(({ path }) => path === wanted).map(({ values }) => values);
   const sharesPort = getSections('totem').some(values => values.has('rrp_mode'));
   const portOf = (ring: number) => {
@@ -152,8 +155,8 @@ export function ringEndsOf(node: ClusterNode, conf: string): RingEnd[] {
   });
 }
 
-export function clusterNodes(conf: string): readonly ClusterNode[] {
-  const sections = confSections(conf);
+export function parseCorosyncNodes(conf: string): readonly CorosyncNode[] {
+  const sections = parseCorosyncConfSections(conf);
   const nodes = sections.filter(({ path }) => path === 'nodelist.node');
   if (nodes.length === 0) return parseMemberNodes(sections);
 
@@ -170,7 +173,7 @@ export function clusterNodes(conf: string): readonly ClusterNode[] {
  * Reads the nodes from the `memberaddr` lines that corosync 2 allows instead of a nodelist. Every ring lists all nodes,
  * so it reads only the first ring.
  */
-function parseMemberNodes(sections: readonly ConfSection[]): readonly ClusterNode[] {
+function parseMemberNodes(sections: readonly ConfSection[]): readonly CorosyncNode[] {
   const listed = sections.slice(sections.findIndex(({ path }) => path === 'totem.interface') + 1);
   const end = listed.findIndex(({ path }) => path !== 'totem.interface.member');
   return listed
@@ -183,7 +186,7 @@ function parseMemberNodes(sections: readonly ConfSection[]): readonly ClusterNod
  * Finds this host among the nodes of corosync.conf, as corosync does. For `a.b.c` it tries `a.b.c`, `a.b` and `a`, and
  * then any node name that begins with `a.`.
  */
-export function nodeNamed(hostname: string, nodes: readonly ClusterNode[]): ClusterNode | undefined {
+export function matchNodeToHostname(hostname: string, nodes: readonly CorosyncNode[]): CorosyncNode | undefined {
   if (hostname === '') return undefined;
   const parts = hostname.split('.');
   for (let count = parts.length; count > 0; count -= 1) {
@@ -210,8 +213,8 @@ export interface QuorumOptions {
   readonly deviceTimeout: Milliseconds | undefined;
 }
 
-export function quorumOptions(conf: string): QuorumOptions {
-  const sections = confSections(conf);
+export function parseQuorumOptions(conf: string): QuorumOptions {
+  const sections = parseCorosyncConfSections(conf);
   const quorum = new Map(sections.filter(({ path }) => path === 'quorum').flatMap(({ values }) => [...values]));
   const device = sections.find(({ path }) => path === 'quorum.device')?.values;
   // A corosync 2 file for multicast lists no nodes, so muster counts them as `expected_votes` minus the votes of the
@@ -220,7 +223,7 @@ export function quorumOptions(conf: string): QuorumOptions {
   const hasDevice = (device?.get('model') ?? '') !== '';
 
   return {
-    nodes: clusterNodes(conf).length || votes,
+    nodes: parseCorosyncNodes(conf).length || votes,
     provider: quorum.get('provider'),
     waitForAll: (quorum.get('wait_for_all') ?? quorum.get('two_node')) === '1',
     hasTwoNode: quorum.get('two_node') === '1',

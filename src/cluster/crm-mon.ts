@@ -2,10 +2,10 @@
 import { XMLParser } from 'fast-xml-parser';
 import * as z from 'zod/mini';
 import { logError } from '../lib/debug-log.ts';
-import { millisecondsOf } from '../lib/iso-time.ts';
+import { isoTimeToEpochMs } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { infinity, scoreOf } from './cib-elements.ts';
-import { installHints } from './remedies.ts';
+import { pacemakerInfinityScore, parsePacemakerScore } from './cib-elements.ts';
+import { packageInstallHints } from './remedies.ts';
 
 // The XML parser turns both attributes and child elements into object keys. The zod schemas below convert that raw
 // object into typed cluster state.
@@ -132,10 +132,10 @@ const crmNode = z.object({
   /** The node's health, since pacemaker 2.1.3. It is `red` or `yellow` only if node-health-strategy uses it. */
   health: optional,
 });
-export type CrmNode = z.infer<typeof crmNode>;
+export type CrmMonNode = z.infer<typeof crmNode>;
 
 /** An operation of a resource that has failed. */
-export interface Failure {
+export interface FailedResourceOperation {
   /**
    * The key of the failed operation, such as `vip_start_0`. If crm_mon gives no key, as with an old configuration, this
    * is the operation's id.
@@ -154,7 +154,7 @@ export interface Failure {
 }
 
 /** The exit statuses of an agent after which Pacemaker no longer runs the resource on that node, with their meaning. */
-export const hardErrors: Readonly<Partial<Record<string, string>>> = {
+export const hardAgentErrorsByExitCode: Readonly<Partial<Record<string, string>>> = {
   2: 'invalid parameter',
   3: 'unimplemented feature',
   4: 'insufficient privileges',
@@ -162,7 +162,7 @@ export const hardErrors: Readonly<Partial<Record<string, string>>> = {
 };
 
 /** Removes the instance number from the id of a cloned resource: `web:1` becomes `web`. */
-export const withoutNumber = (id: string): string => id.replace(/:\d+$/, '');
+export const stripCloneInstanceNumber = (id: string): string => id.replace(/:\d+$/, '');
 
 const failure = mapped(
   z.object({
@@ -174,26 +174,26 @@ const failure = mapped(
     exitstatus: text,
     exitreason: text,
   }),
-  ({ op_key, id, node, status, exitcode, exitstatus, exitreason }): Failure => {
+  ({ op_key, id, node, status, exitcode, exitstatus, exitreason }): FailedResourceOperation => {
     const operation = op_key ?? id;
     const [, resource = operation, action = 'operation', interval] =
       /^(.+?)_(migrate_to|migrate_from|last_failure|[a-z-]+)_(\d+)$/.exec(operation) ?? [];
     const agentReason = exitreason.replace(/^none$/, '');
     return {
       operation,
-      resource: withoutNumber(resource),
+      resource: stripCloneInstanceNumber(resource),
       action: action === 'monitor' && interval === '0' ? 'probe' : action,
       node,
       // Before Pacemaker 2.1.3, a timed-out operation has no `exitreason`, so muster recognises it by the `status`
       // attribute.
       reason: agentReason || (status === 'Timed Out' ? 'it timed out' : exitstatus),
       isBare: agentReason === '',
-      isHard: exitcode in hardErrors || /^not installed$/i.test(status),
+      isHard: exitcode in hardAgentErrorsByExitCode || /^not installed$/i.test(status),
     };
   },
 );
 
-export interface FailCount {
+export interface ResourceFailCount {
   readonly resource: string;
   readonly node: string;
   /** Pacemaker counts a failed start or stop as 1000000. */
@@ -204,23 +204,23 @@ export interface FailCount {
 
 const resourceHistory = z.object({
   id: text,
-  'fail-count': mapped(text, scoreOf),
-  'migration-threshold': mapped(text, scoreOf),
+  'fail-count': mapped(text, parsePacemakerScore),
+  'migration-threshold': mapped(text, parsePacemakerScore),
   operation_history: list(z.object({ task: text, rc: text })),
 });
 const nodeHistory = z.object({ name: text, resource_history: list(resourceHistory) });
 type NodeHistory = z.infer<typeof nodeHistory>;
 
-function listFailCounts({ name: node, resource_history }: NodeHistory): FailCount[] {
+function listFailCounts({ name: node, resource_history }: NodeHistory): ResourceFailCount[] {
   return resource_history.flatMap(({ id, 'fail-count': count, 'migration-threshold': threshold }) => {
     if (count <= 0) return [];
-    return { resource: withoutNumber(id), node, count, isAtThreshold: threshold > 0 && count >= threshold };
+    return { resource: stripCloneInstanceNumber(id), node, count, isAtThreshold: threshold > 0 && count >= threshold };
   });
 }
 
 function hasFailedProbe({ resource_history }: NodeHistory): boolean {
   const operations = resource_history.flatMap(({ operation_history }) => operation_history);
-  return operations.some(({ task, rc }) => task === 'probe' && rc in hardErrors);
+  return operations.some(({ task, rc }) => task === 'probe' && rc in hardAgentErrorsByExitCode);
 }
 
 /**
@@ -234,7 +234,7 @@ const ban = mapped(
     resource,
     node,
     /** False for a negative score that other scores can outweigh. */
-    isMandatory: weight === undefined || scoreOf(weight) <= -infinity,
+    isMandatory: weight === undefined || parsePacemakerScore(weight) <= -pacemakerInfinityScore,
     isOfPromotion: role.master_only || role['promoted-only'],
   }),
 );
@@ -307,13 +307,13 @@ const crmMon = mapped(document, whole => {
      * those that an administrator confirmed by hand.
      */
     fenced: fencing('success').map(({ target: node = '', action, completed, delegate }) => {
-      return { node, action, at: millisecondsOf(completed), isByHand: delegate === 'a human' };
+      return { node, action, at: isoTimeToEpochMs(completed), isByHand: delegate === 'a human' };
     }),
     /** The cluster's `no-quorum-policy`: `stop`, `freeze`, `suicide`, `demote` or `ignore`. */
     noQuorumPolicy: options['no-quorum-policy'],
   };
 });
-export type CrmView = Readonly<Exclude<z.infer<typeof crmMon>, CrmProblem>>;
+export type CrmMonStatus = Readonly<Exclude<z.infer<typeof crmMon>, CrmProblem>>;
 
 /**
  * Explains why crm_mon reports an error and no nodes. That happens briefly after pacemaker starts, and permanently if
@@ -340,21 +340,29 @@ function unmet(reason: string): CrmProblem {
   return { status: 'unmet', reason };
 }
 
-export type Tools = Pick<Ports, 'commands'>;
+export type CommandRunnerPorts = Pick<Ports, 'commands'>;
 export const crmMonCommand = ['crm_mon', '--one-shot', '--inactive', '--output-as=xml'] as const;
 
 /** Calls crm_mon once. Rejects only on abort. */
-export async function askCrmMon(ports: Tools, signal: AbortSignal, timeout = 10_000): Promise<CrmView | CrmProblem> {
+export async function queryCrmMon(
+  ports: CommandRunnerPorts,
+  signal: AbortSignal,
+  timeout = 10_000,
+): Promise<CrmMonStatus | CrmProblem> {
   // The output limit is high, because crm_mon prints about 700 bytes per resource instance: 1.4 MB for 300 nodes with
   // five each.
-  return readCrmMon(await ports.commands.run(crmMonCommand, { timeout, signal, maxOutput: 64 * 1024 * 1024 }));
+  return parseCrmMonOutput(await ports.commands.run(crmMonCommand, { timeout, signal, maxOutput: 64 * 1024 * 1024 }));
 }
 
 /**
  * Returns the name of this node in the cluster, which may not be the host name. Returns undefined while the controller
  * does not answer.
  */
-export async function askNodeName(ports: Tools, signal: AbortSignal, timeout = 10_000): Promise<string | undefined> {
+export async function queryLocalNodeName(
+  ports: CommandRunnerPorts,
+  signal: AbortSignal,
+  timeout = 10_000,
+): Promise<string | undefined> {
   const { exitCode, stdout } = await ports.commands.run(['crm_node', '--name'], { timeout, signal });
   return exitCode === 0 ? stdout.trim() : undefined;
 }
@@ -369,9 +377,14 @@ const refusals: Readonly<Partial<Record<number, { readonly reason: string; reado
  * Turns the output of crm_mon into the cluster state, or a reason why there is none. Exit status 0 is not enough,
  * because crm_mon also returns it when the cluster is gone.
  */
-export function readCrmMon({ spawnError, timedOut, exitCode, stdout }: CommandResult): CrmView | CrmProblem {
+export function parseCrmMonOutput({
+  spawnError,
+  timedOut,
+  exitCode,
+  stdout,
+}: CommandResult): CrmMonStatus | CrmProblem {
   if (spawnError !== undefined)
-    return { status: 'unknown', reason: `crm_mon cannot be run (${spawnError})`, hint: installHints.crmTools };
+    return { status: 'unknown', reason: `crm_mon cannot be run (${spawnError})`, hint: packageInstallHints.crmTools };
   if (timedOut) return unmet('crm_mon did not answer within 10s, so pacemaker hangs');
 
   const refusal = refusals[exitCode ?? 0];
@@ -413,6 +426,6 @@ function parseXml(xml: string): unknown {
   }
 }
 
-export function activeOn(node: string, { resources }: CrmView): ClusterResource[] {
+export function listResourcesActiveOnNode(node: string, { resources }: CrmMonStatus): ClusterResource[] {
   return resources.filter(({ nodes }) => nodes.includes(node));
 }

@@ -3,10 +3,10 @@
  * node.
  */
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
-import { shortList } from '../lib/text.ts';
-import type { Obstacle } from '../messages/findings.ts';
-import type { Files } from '../ports.ts';
-import type { Resource } from './cib.ts';
+import { formatShortList } from '../lib/text.ts';
+import type { ClusterObstacle } from '../messages/findings.ts';
+import type { FileSystemPort } from '../ports.ts';
+import type { CibResource } from './cib.ts';
 
 const lockspaceFolder = '/sys/kernel/dlm';
 
@@ -15,7 +15,7 @@ const lockspaceFolder = '/sys/kernel/dlm';
  * removes them, and dlm's resource agent resets a node on which it finds one. Returns undefined if there are none, or
  * if muster cannot check.
  */
-export async function abandonedLockspace(files: Files): Promise<Obstacle | undefined> {
+export async function findAbandonedDlmLockspace(files: FileSystemPort): Promise<ClusterObstacle | undefined> {
   try {
     const lockspaces = (await files.list(lockspaceFolder)) ?? [];
     if (lockspaces.length === 0 || (await mayControldRun(files))) return undefined;
@@ -25,7 +25,7 @@ export async function abandonedLockspace(files: Files): Promise<Obstacle | undef
       severity: 'error',
       effect: 'this node needs a reboot',
       blocks: true,
-      message: `dlm_controld has ended and left lockspaces in the kernel (${shortList(lockspaces.toSorted())}), so a start of the cluster would reset this node`,
+      message: `dlm_controld has ended and left lockspaces in the kernel (${formatShortList(lockspaces.toSorted())}), so a start of the cluster would reset this node`,
       remedy:
         'reboot this node without a shutdown, which would hang at its cluster file systems: systemctl reboot --force --force',
     };
@@ -35,7 +35,7 @@ export async function abandonedLockspace(files: Files): Promise<Obstacle | undef
   }
 }
 
-async function mayControldRun(files: Files): Promise<boolean> {
+async function mayControldRun(files: FileSystemPort): Promise<boolean> {
   const pidFileText = await files.read('/run/dlm_controld/dlm_controld.pid').catch(logError);
   if (pidFileText !== undefined && (await mayBeControld(pidFileText.trim(), files))) return true;
 
@@ -50,7 +50,7 @@ async function mayControldRun(files: Files): Promise<boolean> {
  * Any user can give a process this name, so its real user has to be root. An unknown user counts as root, because a
  * doubt must not keep the node down.
  */
-async function mayBeControld(pid: string, files: Files): Promise<boolean> {
+async function mayBeControld(pid: string, files: FileSystemPort): Promise<boolean> {
   const read = async (name: string): Promise<string> =>
     (await files.read(`/proc/${pid}/${name}`).catch(logErrorAndUse(''))) ?? '';
   if ((await read('comm')).trim() !== 'dlm_controld') return false;
@@ -61,7 +61,10 @@ async function mayBeControld(pid: string, files: Files): Promise<boolean> {
  * Lists the mounts and volumes that would still hold dlm locks after pacemaker has stopped the active `resources`.
  * Throws if muster cannot read this node's lockspaces or mounts.
  */
-export async function lockUsersBeside(resources: readonly Resource[], files: Files): Promise<string[]> {
+export async function findDlmLockUsersOutsideResources(
+  resources: readonly CibResource[],
+  files: FileSystemPort,
+): Promise<string[]> {
   const lockspaces = (await files.list(lockspaceFolder)) ?? [];
   if (lockspaces.length === 0) return [];
 
@@ -100,7 +103,7 @@ interface ClusterMount {
 }
 
 /** Reads the GFS2 and OCFS2 mounts from the table that proc_pid_mountinfo(5) describes. */
-async function readClusterMounts(files: Files): Promise<ClusterMount[]> {
+async function readClusterMounts(files: FileSystemPort): Promise<ClusterMount[]> {
   const table = (await files.read('/proc/self/mountinfo', 16 * 1024 * 1024)) ?? '';
   const lines = table.matchAll(/^\d+ \d+ (\S+) \S+ (\S+) .* - (gfs2|ocfs2) /gm);
   return Array.from(lines, ([, device = '', path = '', type = '']) => ({
@@ -114,7 +117,7 @@ async function readClusterMounts(files: Files): Promise<ClusterMount[]> {
  * Returns the lockspace names of the GFS2 file systems in `mounts`. /sys/fs/gfs2 may list more, such as one that was
  * lazily unmounted or that a container still uses.
  */
-async function readGfs2Lockspaces(mounts: readonly ClusterMount[], files: Files): Promise<string[]> {
+async function readGfs2Lockspaces(mounts: readonly ClusterMount[], files: FileSystemPort): Promise<string[]> {
   const names: string[] = [];
   for (const table of (await files.list('/sys/fs/gfs2')) ?? []) {
     const id = (await files.read(`/sys/fs/gfs2/${table}/id`))?.trim();
@@ -127,7 +130,11 @@ async function readGfs2Lockspaces(mounts: readonly ClusterMount[], files: Files)
  * Lists the active logical volumes of a volume group that no LVM-activate resource manages. They keep lvmlockd's agent
  * from stopping the group's lockspace.
  */
-async function listUnmanagedVolumes(activators: readonly Resource[], group: string, files: Files): Promise<string[]> {
+async function listUnmanagedVolumes(
+  activators: readonly CibResource[],
+  group: string,
+  files: FileSystemPort,
+): Promise<string[]> {
   const ofGroup = activators.filter(({ parameters }) => parameters.get('vgname') === group);
   const isOfResource = (volume: string) =>
     ofGroup.some(({ parameters }) => (parameters.get('lvname') || volume) === volume);

@@ -4,9 +4,9 @@
  */
 import type { ReasonCode } from '../lib/reason-code.ts';
 import type { FailedCommand } from '../systemd/systemd.ts';
-import type { CrmView } from './crm-mon.ts';
+import type { CrmMonStatus } from './crm-mon.ts';
 
-export interface Evidence {
+export interface StartFailureEvidence {
   /**
    * The message that says why `muster up` failed. `culprit` is the unit or prerequisite at fault, or empty if there is
    * none.
@@ -17,14 +17,14 @@ export interface Evidence {
    * The state and log of each service that muster starts, and of sbd, corosync-qdevice and dlm if the node has them.
    */
   readonly units: readonly UnitEvidence[];
-  readonly outputs: readonly OutputEvidence[];
+  readonly outputs: readonly CommandOutputEvidence[];
 }
 
 /**
  * The input from which muster recognises the cause of a failed start: logs, unit states and tool output. It adds
  * `reasonCode`, so that recognition does not depend on the wording of muster's own errors.
  */
-export interface Case extends Evidence {
+export interface DiagnosisInput extends StartFailureEvidence {
   /** The stable code for why `muster up` failed, such as `not-quorate`. */
   readonly reasonCode?: ReasonCode | undefined;
   /** The commands that did not answer in time. */
@@ -52,7 +52,7 @@ export interface UnitEvidence {
 }
 
 /** The output of a tool, both streams, without secrets. */
-export interface OutputEvidence {
+export interface CommandOutputEvidence {
   readonly command: string;
   /** The exit status of the tool, or null if it did not exit by itself. */
   readonly exitCode: number | null;
@@ -63,19 +63,19 @@ export interface OutputEvidence {
   readonly cut: number;
 }
 
-export interface Question extends Pick<Case, 'reason' | 'reasonCode' | 'culprit'> {
+export interface DiagnosisRequest extends Pick<DiagnosisInput, 'reason' | 'reasonCode' | 'culprit'> {
   readonly services: readonly string[];
   /** The time at which the run began. Earlier lines in log files and in the kernel log belong to another run. */
   readonly since: Date;
 }
 
 /** The evidence and the cause of a failed start. The remedy is not here, but in the `advice` field of the report. */
-export interface Diagnosis extends Evidence {
+export interface StartFailureDiagnosis extends StartFailureEvidence {
   /** The first of muster's known causes of failure that fits the evidence, or null if none does. */
-  readonly cause: FoundCause | null;
+  readonly cause: RecognizedFailureCause | null;
 }
 
-export interface FoundCause {
+export interface RecognizedFailureCause {
   /** The stable code of the cause, in kebab-case. */
   readonly code: string;
   readonly message: string;
@@ -88,7 +88,7 @@ export interface FoundCause {
   readonly seen: string;
 }
 
-export interface Repair {
+export interface RepairAdvice {
   readonly remedy: string;
   readonly rerun: Rerun;
 }
@@ -104,10 +104,10 @@ type Rerun = 'up' | 'restart' | 'none';
  * Describes a node whose services have all started. muster uses it to look for remaining problems, such as missing
  * peers or stopped resources.
  */
-export interface Running {
+export interface RunningNodeInfo {
   readonly units: readonly string[];
   /** The cluster state that crm_mon reported at the last check, if any. */
-  readonly view: CrmView | undefined;
+  readonly view: CrmMonStatus | undefined;
   /** The name of this node in the cluster, if it is known. */
   readonly node?: string | undefined;
   /** True if messages may quote the journal. Those of a run must not, because every user can read its report. */

@@ -1,11 +1,11 @@
 /** Reads the failed starts of resources on this node from the journal, which keeps them after a cleanup. */
 import type { Milliseconds } from '../lib/duration.ts';
-import { withoutNumber } from './crm-mon.ts';
-import { fromOwnUsers } from './log-users.ts';
+import { stripCloneInstanceNumber } from './crm-mon.ts';
+import { buildJournalMatchesForUnitUsers } from './log-users.ts';
 import type { LogPorts } from './logs.ts';
 import { pacemaker } from './units.ts';
 
-export interface FailedStart {
+export interface FailedResourceStart {
   readonly resource: string;
   readonly node: string;
   /** The time on the monotonic clock. */
@@ -21,15 +21,19 @@ const startLogCommand = [
 const failedStart = /^\[ *([\d.]+)\] \S+ \S+ +\w+: Result of start operation for (\S+) on (\S+): (?!ok|0 |cancel)/gim;
 
 /** `until` is a time on the wall clock. It spares reading the journal of a long uptime. */
-export async function askFailedStarts(
+export async function readFailedResourceStarts(
   until: Milliseconds,
   { commands, files }: LogPorts,
   signal: AbortSignal,
-): Promise<FailedStart[]> {
-  const argv = [...startLogCommand, ...(await fromOwnUsers(pacemaker, files)), `--until=@${Math.ceil(until / 1000)}`];
+): Promise<FailedResourceStart[]> {
+  const argv = [
+    ...startLogCommand,
+    ...(await buildJournalMatchesForUnitUsers(pacemaker, files)),
+    `--until=@${Math.ceil(until / 1000)}`,
+  ];
   const { stdout } = await commands.run(argv, { timeout: 10_000, signal, maxOutput: 4 * 1024 * 1024 });
   return Array.from(stdout.matchAll(failedStart), ([, seconds, id = '', node = '']) => ({
-    resource: withoutNumber(id),
+    resource: stripCloneInstanceNumber(id),
     node,
     at: 1000 * Number(seconds),
   }));

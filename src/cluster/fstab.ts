@@ -4,7 +4,7 @@ import { mountUnitName, simplifyPath } from '../systemd/unit-name.ts';
 
 export const fstabPath = '/etc/fstab';
 
-export interface Mount {
+export interface FstabEntry {
   readonly source: string;
   readonly path: string;
   readonly type: string;
@@ -12,7 +12,7 @@ export interface Mount {
   readonly unit: string | undefined;
 }
 
-export function readFstab(text: string): Mount[] {
+export function parseFstab(text: string): FstabEntry[] {
   return text.split('\n').flatMap(line => {
     const [first = '', target = '', type = '', options = 'defaults'] = line.trim().split(/\s+/);
     const path = simplifyPath(unescapeOctal(target));
@@ -24,30 +24,30 @@ export function readFstab(text: string): Mount[] {
 /**
  * True if systemd mounts the file system on first access. systemd also accepts the older `comment=systemd.automount`.
  */
-export function isAutomount({ options }: Mount): boolean {
+export function isAutomount({ options }: FstabEntry): boolean {
   return options.some(option => /^(x-|comment=)systemd\.automount$/.test(option));
 }
 
 /** True if the boot skips the mount. If the options have both `auto` and `noauto`, the last one counts. */
-export function isNoauto({ options }: Mount): boolean {
+export function isNoauto({ options }: FstabEntry): boolean {
   return options.findLast(option => option === 'auto' || option === 'noauto') === 'noauto';
 }
 
 /** Returns the block device that the source of a mount names, or undefined for any other source. */
-export function deviceOf(source: string): string | undefined {
+export function getMountSourceDevice(source: string): string | undefined {
   const [, tag, flag, label] = /^(?:((?:PART)?(?:UUID|LABEL))=|-([UL]) ?)"?(.+?)"?$/.exec(source) ?? [];
   if (label === undefined) return source.startsWith('/dev/') && source !== '/dev/null' ? source : undefined;
   const folder = tag?.toLowerCase() ?? (flag === 'U' ? 'uuid' : 'label');
-  return `/dev/disk/by-${folder}/${nameByUdev(label)}`;
+  return `/dev/disk/by-${folder}/${escapeLabelLikeUdev(label)}`;
 }
 
 /** Escapes a file system label as udev does for its links under /dev/disk: `my data` becomes `my\x20data`. */
-export function nameByUdev(label: string): string {
+export function escapeLabelLikeUdev(label: string): string {
   const escape = (character: string) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
   return label.replaceAll(/[^\w#+\-.:=@\u0080-\u{10FFFF}]/gu, escape);
 }
 
-export interface Server {
+export interface FileServerAddress {
   /** The file server's host name or IP address. An IPv6 address has no brackets. */
   readonly host: string;
   /**
@@ -58,10 +58,10 @@ export interface Server {
 }
 
 /** Returns the servers of a network file system. A file system on a disk has none. */
-export function serversOf({ source, type }: Pick<Mount, 'source' | 'type'>): Server[] {
+export function parseMountServers({ source, type }: Pick<FstabEntry, 'source' | 'type'>): FileServerAddress[] {
   const share = /^\/\/([\w.-]+)\//.exec(source)?.[1];
   if (/^(cifs|smb3)$/.test(type)) return share === undefined ? [] : [{ host: share, port: '445' }];
-  if (source.startsWith('/') || deviceOf(source) !== undefined) return [];
+  if (source.startsWith('/') || getMountSourceDevice(source) !== undefined) return [];
 
   // The servers stand before `:/` in the source, as in `10.0.0.1@tcp:10.0.0.2@tcp:/fs` (Lustre) or `mon1:6789,mon2:/`
   // (Ceph). Gluster also allows `host:volume`.

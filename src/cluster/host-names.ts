@@ -1,10 +1,10 @@
 /** Resolves a host name to its addresses. */
 import type { Milliseconds } from '../lib/duration.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
-import type { Network } from '../ports.ts';
+import { canonicalizeIpAddress } from '../lib/ip-address.ts';
+import type { NetworkPort } from '../ports.ts';
 
 /** Returns the addresses that `hostsFileText`, the text of /etc/hosts, lists for a name. Letter case does not matter. */
-export function addressesInHosts(name: string, hostsFileText: string): string[] {
+export function findAddressesInHostsFile(name: string, hostsFileText: string): string[] {
   const wanted = name.toLowerCase();
   // For speed with a long /etc/hosts, only the lines that contain the name are split into fields.
   const lines = hostsFileText
@@ -16,27 +16,27 @@ export function addressesInHosts(name: string, hostsFileText: string): string[] 
 }
 
 /** Returns `host` itself if it is an address, or else its addresses in /etc/hosts, in canonical form. */
-export function knownAddresses(host: string, hostsFileText: string): string[] {
+export function resolveHostWithoutDns(host: string, hostsFileText: string): string[] {
   // Drop the interface suffix of an IPv6 address, such as the `%2` in `fe80::1%2`, because interface numbers may change
   // with the next boot.
-  const literal = canonicalAddress(host.replace(/%.*/, ''));
+  const literal = canonicalizeIpAddress(host.replace(/%.*/, ''));
   if (literal !== undefined) return [literal];
-  return addressesInHosts(host, hostsFileText).flatMap(address => canonicalAddress(address) ?? []);
+  return findAddressesInHostsFile(host, hostsFileText).flatMap(address => canonicalizeIpAddress(address) ?? []);
 }
 
 const resolveTimeout: Milliseconds = 5000;
 
 /**
- * Works like `knownAddresses`, but asks the name server for other names. A name that does not resolve has no addresses.
+ * Works like `resolveHostWithoutDns`, but asks the name server for other names. A name that does not resolve has no addresses.
  */
-export async function resolvedAddresses(
+export async function resolveHostWithDnsFallback(
   host: string,
   hostsFileText: string,
-  network: Pick<Network, 'resolve'>,
+  network: Pick<NetworkPort, 'resolve'>,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const known = knownAddresses(host, hostsFileText);
+  const known = resolveHostWithoutDns(host, hostsFileText);
   if (known.length > 0) return known;
   const answer = await network.resolve({ name: host, type: undefined, server: undefined }, resolveTimeout, signal);
-  return 'answers' in answer ? answer.answers.flatMap(address => canonicalAddress(address) ?? []) : [];
+  return 'answers' in answer ? answer.answers.flatMap(address => canonicalizeIpAddress(address) ?? []) : [];
 }

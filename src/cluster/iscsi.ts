@@ -1,14 +1,14 @@
 /** Reads the iSCSI sessions of this node from the kernel, and its targets from the records of open-iscsi. */
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
-import type { Files } from '../ports.ts';
+import type { FileSystemPort } from '../ports.ts';
 
 /** The units that log in to iSCSI targets: open-iscsi.service on Debian and Ubuntu, and iscsi.service elsewhere. */
-export const loginUnits = ['open-iscsi.service', 'iscsi.service'];
+export const iscsiLoginUnits = ['open-iscsi.service', 'iscsi.service'];
 /**
  * The units that, if enabled, log in to iSCSI targets at boot. RHEL enables iscsi-starter.service, which starts
  * iscsi.service.
  */
-export const loginStarters = [...loginUnits, 'iscsi-starter.service'];
+export const unitsTriggeringIscsiLogin = [...iscsiLoginUnits, 'iscsi-starter.service'];
 
 export interface IscsiSession {
   /** The id of the session, as `iscsiadm --sid` takes it. */
@@ -22,7 +22,7 @@ export interface IscsiSession {
 const sessionFolder = '/sys/class/iscsi_session';
 
 /** Lists the iSCSI sessions of the kernel. Throws if the list cannot be read. */
-export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promise<IscsiSession[]> {
+export async function readIscsiSessions(files: Pick<FileSystemPort, 'list' | 'read'>): Promise<IscsiSession[]> {
   const readSession = async (name: string): Promise<IscsiSession> => {
     // A sysfs file of a session that cannot be read counts as empty. The session may not have logged in yet, or may
     // just have ended.
@@ -44,7 +44,7 @@ export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promis
  * True if sysfs shows a disk for the iSCSI session, such as `device/target2:0:0/2:0:0:1/block`. An array's controller,
  * often LUN 0, has no `block` folder and does not count.
  */
-async function showsDisk(session: string, files: Pick<Files, 'list'>): Promise<boolean> {
+async function showsDisk(session: string, files: Pick<FileSystemPort, 'list'>): Promise<boolean> {
   const listMatching = async (folder: string, form: RegExp): Promise<string[]> => {
     const names = (await files.list(folder).catch(logError)) ?? [];
     return names.filter(name => form.test(name)).map(name => `${folder}/${name}`);
@@ -66,19 +66,23 @@ export interface IscsiTarget {
   readonly hasOnboot: boolean;
 }
 
-export const recordFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
+export const iscsiNodeRecordFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
 
 /**
  * Returns the iSCSI targets that open-iscsi logs in to at boot. Throws if its records cannot be read, which needs root.
  */
-export async function automaticTargets(files: Pick<Files, 'list' | 'read' | 'type'>): Promise<IscsiTarget[]> {
-  return (await iscsiRecords(files)).filter(({ hosts }) => hosts.length > 0);
+export async function readAutoLoginIscsiTargets(
+  files: Pick<FileSystemPort, 'list' | 'read' | 'type'>,
+): Promise<IscsiTarget[]> {
+  return (await readConfiguredIscsiTargets(files)).filter(({ hosts }) => hosts.length > 0);
 }
 
 /** Returns all targets that open-iscsi has a record of. */
-export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>): Promise<IscsiTarget[]> {
+export async function readConfiguredIscsiTargets(
+  files: Pick<FileSystemPort, 'list' | 'read' | 'type'>,
+): Promise<IscsiTarget[]> {
   const targets: IscsiTarget[] = [];
-  for (const folder of recordFolders) {
+  for (const folder of iscsiNodeRecordFolders) {
     for (const name of ((await files.list(folder)) ?? []).toSorted()) {
       targets.push({ name, ...(await readAutomaticPortals(`${folder}/${name}`, files)) });
     }
@@ -92,7 +96,7 @@ export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>)
  */
 async function readAutomaticPortals(
   target: string,
-  files: Pick<Files, 'list' | 'read' | 'type'>,
+  files: Pick<FileSystemPort, 'list' | 'read' | 'type'>,
 ): Promise<Omit<IscsiTarget, 'name'>> {
   const hosts: string[] = [];
   let hasOnboot = false;

@@ -3,20 +3,25 @@
  * node (DC) has actions pending.
  */
 import type { Milliseconds } from '../lib/duration.ts';
-import { pacemakerFlag } from './cib.ts';
+import { parsePacemakerBoolean } from './cib.ts';
 import {
-  cibElements,
-  named,
-  optionsOf,
-  pairs,
-  resourceElements,
-  elementsWithin,
-  type Element,
+  collectNameValuePairs,
+  extractClusterOptions,
+  filterElementsByName,
+  flattenElementTree,
+  parseCibElements,
+  resourceElementNames,
+  type CibElement,
 } from './cib-elements.ts';
-import { constraintsOf, type Constraints } from './constraints.ts';
-import { hardErrors, withoutNumber, type Failure, type Tools } from './crm-mon.ts';
+import { extractResourceConstraints, type ResourceConstraints } from './constraints.ts';
+import {
+  hardAgentErrorsByExitCode,
+  stripCloneInstanceNumber,
+  type CommandRunnerPorts,
+  type FailedResourceOperation,
+} from './crm-mon.ts';
 
-export interface LiveCib extends Constraints {
+export interface LiveCib extends ResourceConstraints {
   readonly options: ReadonlyMap<string, string>;
   /** The meta attributes that each resource sets itself. */
   readonly meta: ReadonlyMap<string, ReadonlyMap<string, string>>;
@@ -40,7 +45,7 @@ export interface LiveCib extends Constraints {
    * The failed probes that keep a resource off a node. A probe is Pacemaker's first check of whether a resource already
    * runs there. Since Pacemaker 2.1.3, crm_mon omits these failures, so they come from the CIB.
    */
-  readonly failedProbes: readonly Failure[];
+  readonly failedProbes: readonly FailedResourceOperation[];
   /**
    * Maps a resource to the shut-down node for which the option `shutdown-lock` reserves it. It comes from the CIB,
    * because crm_mon of Pacemaker 2.0 does not show it.
@@ -57,35 +62,43 @@ export interface LiveCib extends Constraints {
 const timeout: Milliseconds = 4000;
 
 /** Returns the CIB of the running cluster, or undefined if cibadmin fails. It rejects only on abort. */
-export async function askLiveCib(tools: Tools, signal: AbortSignal): Promise<LiveCib | undefined> {
-  const text = await askCibText(tools, signal);
-  return text === undefined ? undefined : readLiveCib(text);
+export async function queryLiveCib(tools: CommandRunnerPorts, signal: AbortSignal): Promise<LiveCib | undefined> {
+  const text = await queryCibXml(tools, signal);
+  return text === undefined ? undefined : parseLiveCib(text);
 }
 
 /** Returns the XML of the running cluster's CIB, which may hold passwords. */
-export async function askCibText({ commands }: Tools, signal: AbortSignal): Promise<string | undefined> {
+export async function queryCibXml({ commands }: CommandRunnerPorts, signal: AbortSignal): Promise<string | undefined> {
   const options = { timeout, signal, maxOutput: 64 * 1024 * 1024 };
   const { exitCode, stdout } = await commands.run(['cibadmin', '--query'], options);
   return exitCode === 0 ? stdout : undefined;
 }
 
-export function readLiveCib(text: string): LiveCib | undefined {
-  const all = cibElements(text);
+export function parseLiveCib(text: string): LiveCib | undefined {
+  const all = parseCibElements(text);
   if (all === undefined) return undefined;
 
-  const resources = named(all, ...resourceElements);
-  const nodes = named(all, 'node_state');
+  const resources = filterElementsByName(all, ...resourceElementNames);
+  const nodes = filterElementsByName(all, 'node_state');
   const operations = nodes.flatMap(listOperations);
   const starts = operations.filter(({ result }) => result.get('operation') === 'start');
   const times = starts.map(({ resource, result }) => [resource, 1000 * Number(result.get('last-rc-change'))] as const);
 
   return {
-    ...constraintsOf(all),
-    options: optionsOf(all),
-    meta: new Map(resources.map(element => [element.get('id'), pairs(named(element.children, 'meta_attributes'))])),
+    ...extractResourceConstraints(all),
+    options: extractClusterOptions(all),
+    meta: new Map(
+      resources.map(element => [
+        element.get('id'),
+        collectNameValuePairs(filterElementsByName(element.children, 'meta_attributes')),
+      ]),
+    ),
     withUtilization: collectAttribute('id', resources.filter(hasUtilization)),
-    heldTickets: collectAttribute('id', named(all, 'ticket_state').filter(isHeld)),
-    permanentAttributes: collectAttribute('name', named(named(all, 'nodes').flatMap(elementsWithin), 'nvpair')),
+    heldTickets: collectAttribute('id', filterElementsByName(all, 'ticket_state').filter(isHeld)),
+    permanentAttributes: collectAttribute(
+      'name',
+      filterElementsByName(filterElementsByName(all, 'nodes').flatMap(flattenElementTree), 'nvpair'),
+    ),
     measuredAttributes: new Map(resources.flatMap(attributeMeasuredBy)),
     inStandbyUntilReboot: collectAttribute('uname', nodes.filter(hasTransientStandby)),
     failedProbes: operations.flatMap(asFailedProbe),
@@ -100,42 +113,42 @@ export function readLiveCib(text: string): LiveCib | undefined {
  * True if the cluster's coordinating node (DC) has no actions pending. A resource that is stopped then is not about to
  * start.
  */
-export async function isDcIdle(dc: string, { commands }: Tools, signal: AbortSignal): Promise<boolean> {
+export async function isDcIdle(dc: string, { commands }: CommandRunnerPorts, signal: AbortSignal): Promise<boolean> {
   const { stdout } = await commands.run(['crmadmin', '--status', dc], { timeout: timeout / 2, signal });
   return /\bS_IDLE\b/.test(stdout);
 }
 
-function collectAttribute(attribute: string, elements: readonly Element[]): Set<string> {
+function collectAttribute(attribute: string, elements: readonly CibElement[]): Set<string> {
   return new Set(elements.map(element => element.get(attribute)));
 }
 
-function attributeMeasuredBy(resource: Element): [attribute: string, resource: string][] {
+function attributeMeasuredBy(resource: CibElement): [attribute: string, resource: string][] {
   const type = resource.get('type');
   if (!['ping', 'pingd', 'ethmonitor'].includes(type)) return [];
-  const parameters = pairs(named(resource.children, 'instance_attributes'));
+  const parameters = collectNameValuePairs(filterElementsByName(resource.children, 'instance_attributes'));
   const byDefault = type === 'ethmonitor' ? `ethmonitor-${parameters.get('interface') ?? ''}` : 'pingd';
   return [[parameters.get('name') ?? byDefault, resource.get('id')]];
 }
 
-function hasUtilization({ children }: Element): boolean {
-  return pairs(named(children, 'utilization')).size > 0;
+function hasUtilization({ children }: CibElement): boolean {
+  return collectNameValuePairs(filterElementsByName(children, 'utilization')).size > 0;
 }
 
-function hasHistory({ children }: Element): boolean {
-  return named(children, 'lrm').length > 0;
+function hasHistory({ children }: CibElement): boolean {
+  return filterElementsByName(children, 'lrm').length > 0;
 }
 
-function isHeld(ticket: Element): boolean {
-  return pacemakerFlag(ticket.get('granted')) === true && pacemakerFlag(ticket.get('standby')) !== true;
+function isHeld(ticket: CibElement): boolean {
+  return parsePacemakerBoolean(ticket.get('granted')) === true && parsePacemakerBoolean(ticket.get('standby')) !== true;
 }
 
-function hasTransientStandby({ children }: Element): boolean {
-  const sets = named(children, 'transient_attributes').flatMap(element => element.children);
-  return pacemakerFlag(pairs(sets).get('standby') ?? '') === true;
+function hasTransientStandby({ children }: CibElement): boolean {
+  const sets = filterElementsByName(children, 'transient_attributes').flatMap(element => element.children);
+  return parsePacemakerBoolean(collectNameValuePairs(sets).get('standby') ?? '') === true;
 }
 
-function listShutdownLocks(state: Element): [resource: string, node: string][] {
-  const locked = named(elementsWithin(state), 'lrm_resource').filter(
+function listShutdownLocks(state: CibElement): [resource: string, node: string][] {
+  const locked = filterElementsByName(flattenElementTree(state), 'lrm_resource').filter(
     history => Number(history.get('shutdown-lock')) > 0,
   );
   return locked.map(history => [history.get('id'), state.get('uname')]);
@@ -144,12 +157,16 @@ function listShutdownLocks(state: Element): [resource: string, node: string][] {
 interface Operation {
   readonly node: string;
   readonly resource: string;
-  readonly result: Element;
+  readonly result: CibElement;
 }
 
-function listOperations(state: Element): Operation[] {
-  return named(elementsWithin(state), 'lrm_resource').flatMap(history =>
-    history.children.map(result => ({ node: state.get('uname'), resource: withoutNumber(history.get('id')), result })),
+function listOperations(state: CibElement): Operation[] {
+  return filterElementsByName(flattenElementTree(state), 'lrm_resource').flatMap(history =>
+    history.children.map(result => ({
+      node: state.get('uname'),
+      resource: stripCloneInstanceNumber(history.get('id')),
+      result,
+    })),
   );
 }
 
@@ -161,8 +178,8 @@ function asFailedStart(operation: Operation): LiveCib['failedStarts'] {
   return [{ resource, node, at: 1000 * Number(result.get('last-rc-change')) }];
 }
 
-function asFailedProbe({ node, resource, result }: Operation): Failure[] {
-  const error = hardErrors[result.get('rc-code')];
+function asFailedProbe({ node, resource, result }: Operation): FailedResourceOperation[] {
+  const error = hardAgentErrorsByExitCode[result.get('rc-code')];
   if (error === undefined || result.get('operation') !== 'monitor' || result.get('interval') !== '0') return [];
   const agentReason = result.get('exit-reason');
   const failure = { operation: `${resource}_monitor_0`, resource, action: 'probe', node };

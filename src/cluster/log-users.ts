@@ -3,10 +3,10 @@
  * start programs of other users inside pacemaker's unit. Only the field _UID cannot be forged.
  */
 import { logErrorAndUse } from '../lib/debug-log.ts';
-import type { Files } from '../ports.ts';
+import type { FileSystemPort } from '../ports.ts';
 import { pacemaker, pacemakerRemote } from './units.ts';
 
-export const fromRoot = '_UID=0';
+export const journalMatchForRoot = '_UID=0';
 
 /** The users to which a daemon's processes change by themselves. */
 const ownUsers: Readonly<Record<string, string>> = {
@@ -15,10 +15,14 @@ const ownUsers: Readonly<Record<string, string>> = {
 };
 
 /** Returns matches of journalctl, of which a line has to fit one. `user` is the User= of the unit. Never rejects. */
-export async function fromOwnUsers(unit: string, files: Pick<Files, 'read'>, user = ''): Promise<string[]> {
+export async function buildJournalMatchesForUnitUsers(
+  unit: string,
+  files: Pick<FileSystemPort, 'read'>,
+  user = '',
+): Promise<string[]> {
   const names = [ownUsers[unit] ?? '', user].filter(name => name !== '');
   const passwd = names.length === 0 ? '' : await files.read('/etc/passwd').catch(logErrorAndUse(''));
   const accounts = (passwd ?? '').split('\n').map(line => line.split(':'));
   const ids = names.map(name => accounts.find(([known]) => known === name)?.[2] ?? name);
-  return [fromRoot, ...ids.filter(id => /^[1-9]\d*$/.test(id)).map(id => `_UID=${id}`)];
+  return [journalMatchForRoot, ...ids.filter(id => /^[1-9]\d*$/.test(id)).map(id => `_UID=${id}`)];
 }

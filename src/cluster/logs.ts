@@ -1,17 +1,17 @@
 /** Reads what the daemons have logged, in the journal and in their own files. */
-import { scope, timedOut, within } from '../lib/async.ts';
+import { createAbortScope, timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
-import { redactFileText } from '../lib/redact.ts';
-import type { CommandOptions, Files, Ports } from '../ports.ts';
+import { redactConfigText } from '../lib/redact.ts';
+import type { CommandOptions, FileSystemPort, Ports } from '../ports.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
-import { confSections, readCorosyncConf } from './corosync-conf.ts';
-import { fromOwnUsers, fromRoot } from './log-users.ts';
-import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from './units.ts';
+import { parseCorosyncConfSections, readCorosyncConf } from './corosync-conf.ts';
+import { buildJournalMatchesForUnitUsers, journalMatchForRoot } from './log-users.ts';
+import { corosync, pacemaker, pacemakerRemote, qdevice, sbdUnits } from './units.ts';
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 /** True if a log line such as `Dec 21 09:14:03…` is not older than `since`. It has local time without a year. */
-export function isSince(line: string, since: Date): boolean {
+export function isLogLineSince(line: string, since: Date): boolean {
   const [, month = '', day = '', time = ''] = /^(\w{3}) +(\d+) ([\d:]{8})/.exec(line) ?? [];
   if (!months.includes(month)) return false;
   // The log line has no year. So a month up to five months after that of the start time `since` counts as later, even
@@ -22,16 +22,16 @@ export function isSince(line: string, since: Date): boolean {
 }
 
 export interface LogPorts extends Pick<Ports, 'commands'> {
-  readonly files: Pick<Files, 'read'>;
+  readonly files: Pick<FileSystemPort, 'read'>;
 }
 
 /**
  * Returns corosync's log file, or undefined if it logs to the journal. With `to_syslog: no`, only that file has the
  * reason for an exit.
  */
-async function corosyncLogFile(files: Pick<Files, 'read'>): Promise<string | undefined> {
+async function corosyncLogFile(files: Pick<FileSystemPort, 'read'>): Promise<string | undefined> {
   const text = await readCorosyncConf(files).catch(logError);
-  const logging = confSections(text ?? '').findLast(({ path }) => path === 'logging')?.values;
+  const logging = parseCorosyncConfSections(text ?? '').findLast(({ path }) => path === 'logging')?.values;
   const path = logging?.get('logfile');
   return logging?.get('to_syslog') === 'no' && path?.startsWith('/') ? path : undefined;
 }
@@ -43,7 +43,7 @@ interface DaemonLogFile {
    * it.
    */
   readonly form: RegExp;
-  readonly isSince: typeof isSince;
+  readonly isSince: typeof isLogLineSince;
 }
 
 /**
@@ -53,12 +53,16 @@ interface DaemonLogFile {
 const daemonLogFiles: Readonly<Record<string, DaemonLogFile>> = {
   // A line of corosync's log file reads `Dec 21 09:14:03 [412] n1 corosync error [MAIN ] parse error`. corosync 3 adds
   // fractions of a second to the time.
-  [corosync]: { path: corosyncLogFile, form: /^\w{3} +\d+ [\d:]{8}\S* \[\d+\] \S+ corosync *\w+ +(\[.*)$/, isSince },
+  [corosync]: {
+    path: corosyncLogFile,
+    form: /^\w{3} +\d+ [\d:]{8}\S* \[\d+\] \S+ corosync *\w+ +(\[.*)$/,
+    isSince: isLogLineSince,
+  },
   // Since Pacemaker 2.1.6, pacemaker-remoted logs nothing to the journal.
   [pacemakerRemote]: {
     path: '/var/log/pacemaker/pacemaker.log',
     form: /\bpacemaker-remoted *\[\d+\] .*?\t((?:warning|error|crit): .*)/,
-    isSince,
+    isSince: isLogLineSince,
   },
   'pcsd.service': {
     path: '/var/log/pcsd/pcsd.log',
@@ -96,7 +100,7 @@ interface UnitInvocation {
  * Picks from a unit's systemd properties what muster needs to find the log of its last run, such as invocation id and
  * PID.
  */
-export function invocationOf(
+export function getUnitInvocation(
   { name, invocationId, activeState, service }: UnitDetails,
   bootId?: string,
 ): UnitInvocation {
@@ -117,7 +121,7 @@ const maxReads = 10;
  * Reads the log of a unit that has just ended, and retries because the last lines may reach the journal late. It avoids
  * `journalctl --sync`, which can stop all logging in systemd 257 if a disk hangs.
  */
-export async function lastLog(
+export async function readFinalUnitLog(
   ports: LogPorts & Pick<Ports, 'clock'>,
   invocation: UnitInvocation,
   signal: AbortSignal,
@@ -125,12 +129,14 @@ export async function lastLog(
   let log: string[] = [];
   for (let reading = 1; reading <= maxReads; reading++) {
     const began = ports.clock.now();
-    const { lines, isWhole } = await readLog(ports, invocation, signal);
+    const { lines, isWhole } = await readInvocationLog(ports, invocation, signal);
     log = lines;
 
     const isBehind = !log.some(line => systemdEndLine.test(line));
     const mayGrow =
-      invocation.unit in exitReasonParsers ? mayYetSpeak(invocation.unit, log) : invocation.hasFailed && isBehind;
+      invocation.unit in exitReasonParsers
+        ? mayStillLogExitReason(invocation.unit, log)
+        : invocation.hasFailed && isBehind;
     // If the journal cannot be read, waiting does not help.
     if (!isWhole || !mayGrow) break;
 
@@ -147,7 +153,7 @@ export async function lastLog(
  * is true if the journal could be read, even if it is empty. Time and size are limited, and an unreadable log gives no
  * lines.
  */
-export async function readLog(
+export async function readInvocationLog(
   ports: LogPorts,
   { unit, id, bootId, pid, user, since }: UnitInvocation,
   signal: AbortSignal,
@@ -159,29 +165,36 @@ export async function readLog(
   // Pass the boot id if it is known. In a container where muster's unit has its own /proc, a plain `journalctl --boot`
   // picks the wrong boot.
   const thisBoot = boot === undefined ? '--boot' : `--boot=${boot}`;
-  const during = since ? `--since=@${secondsOf(since)}` : thisBoot;
+  const during = since ? `--since=@${toUnixSeconds(since)}` : thisBoot;
   // Match by process id too. On a busy node, journald cannot tell the unit of a process that exits right after its last
   // line.
-  const users = await fromOwnUsers(unit, ports.files, user);
+  const users = await buildJournalMatchesForUnitUsers(unit, ports.files, user);
   const ofProcess = boot === undefined || !pid ? [] : ['+', `_PID=${pid}`, `_BOOT_ID=${boot}`, ...users];
   // All processes of another service count, because muster does not know to which users they change.
   const inUnit = unit in identifiers ? users : [];
-  const ofRun = [`_SYSTEMD_INVOCATION_ID=${id}`, ...inUnit, '+', `INVOCATION_ID=${id}`, fromRoot, ...ofProcess];
+  const ofRun = [
+    `_SYSTEMD_INVOCATION_ID=${id}`,
+    ...inUnit,
+    '+',
+    `INVOCATION_ID=${id}`,
+    journalMatchForRoot,
+    ...ofProcess,
+  ];
   const match = id === '' ? ['--unit', unit, during, ...inUnit] : ofRun;
 
   const [inJournal, inFile] = await Promise.all([
     ports.commands.run(journalctl(lines, ...match), options),
-    since ? linesInOwnFile(unit, ports, since, options) : [],
+    since ? readDaemonLogFile(unit, ports, since, options) : [],
   ]);
 
   const isWhole = inJournal.exitCode === 0;
-  const journal = isWhole ? linesOf(inJournal.stdout) : [];
+  const journal = isWhole ? splitNonBlankLines(inJournal.stdout) : [];
   const more = inFile.filter(line => !journal.some(entry => entry.trim() === line));
   return { lines: [...journal, ...more], isWhole };
 }
 
 /** Returns the lines that the daemon has written to its own file after `since`. It reads only the last 50 lines. */
-export async function linesInOwnFile(
+export async function readDaemonLogFile(
   unit: string,
   { commands, files }: LogPorts,
   since: Date,
@@ -190,7 +203,7 @@ export async function linesInOwnFile(
   const file = daemonLogFiles[unit];
   const path = typeof file?.path === 'function' ? await file.path(files) : file?.path;
   if (file === undefined || path === undefined) return [];
-  const lines = linesOf(await readTail(path, commands, options)).slice(-50);
+  const lines = splitNonBlankLines(await readTail(path, commands, options)).slice(-50);
   return lines.filter(line => file.isSince(line, since)).flatMap(line => file.form.exec(line)?.[1] ?? []);
 }
 
@@ -217,15 +230,15 @@ const identifiers: Readonly<Record<string, readonly string[]>> = {
   [qdevice]: ['corosync-qdevice'],
   [pacemaker]: ['pacemakerd', 'pacemaker-based', 'pacemaker-controld'],
   [pacemakerRemote]: ['pacemaker-remoted'],
-  ...Object.fromEntries(sbds.map(unit => [unit, ['sbd']])),
+  ...Object.fromEntries(sbdUnits.map(unit => [unit, ['sbd']])),
 };
 
 /**
- * Builds the journalctl command for lines that `readLog` misses, because their process exited before journald could add
+ * Builds the journalctl command for lines that `readInvocationLog` misses, because their process exited before journald could add
  * the invocation id. It matches them by unit or by syslog identifier. `sinceSeconds` is a Unix time, and may have a
  * fraction.
  */
-export async function strayLinesCommand(
+export async function buildJournalCommandForUntaggedLines(
   unit: UnitDetails,
   sinceSeconds: number,
   { clock, files }: Pick<LogPorts, 'files'> & Pick<Ports, 'clock'>,
@@ -238,7 +251,7 @@ export async function strayLinesCommand(
   // If corosync's main process has not exited, do not search by the syslog name `corosync`, because the check `corosync
   // -t` logs under it too.
   const names = id === corosync && service?.mainExitCode === 0 ? [] : (identifiers[id] ?? []);
-  const users = await fromOwnUsers(id, files, service?.user);
+  const users = await buildJournalMatchesForUnitUsers(id, files, service?.user);
   const ofUnit = [`_SYSTEMD_UNIT=${id}`, ...(id in identifiers ? users : [])];
   const match = [...ofUnit, ...names.flatMap(name => ['+', `SYSLOG_IDENTIFIER=${name}`, ...users])];
   return journalctl(200, `--since=@${Math.max(sinceSeconds, Math.floor(started / 1000))}`, ...match);
@@ -248,11 +261,11 @@ function journalctl(lines: number, ...match: readonly string[]): string[] {
   return ['journalctl', '--quiet', '--no-pager', '--output=cat', `--lines=${lines}`, ...match];
 }
 
-export function secondsOf(time: Date): number {
+export function toUnixSeconds(time: Date): number {
   return Math.floor(time.getTime() / 1000);
 }
 
-export function linesOf(text: string): string[] {
+export function splitNonBlankLines(text: string): string[] {
   return text.split('\n').filter(line => line.trim() !== '');
 }
 
@@ -260,18 +273,18 @@ export function linesOf(text: string): string[] {
  * Extracts from a daemon's last log lines why it exited, or returns undefined if they do not say. This spares the
  * administrator a search through the logs.
  */
-export function ownWords(unit: string, log: readonly string[]): string | undefined {
+export function extractExitReason(unit: string, log: readonly string[]): string | undefined {
   const parse = exitReasonParsers[unit];
   return parse ? parse(log) : findLastProgramLine(log);
 }
 
-/** Returns all that `ownWords` may take from a log, whichever unit has written it. */
-export function quotableWords(log: readonly string[]): string[] {
+/** Returns all that `extractExitReason` may take from a log, whichever unit has written it. */
+export function extractPossibleExitReasons(log: readonly string[]): string[] {
   return [...Object.values(exitReasonParsers), findLastProgramLine].flatMap(read => read(log) ?? []);
 }
 
 /** A quotation from a log begins with one of these, so that muster can keep it from other users. */
-export const logLeads = {
+export const logQuotePrefixes = {
   unit: 'its last log line: ',
   agent: 'its agent printed: ',
   corosync: 'corosync logged: ',
@@ -283,35 +296,35 @@ const maxLineLength = 160;
 function findLastProgramLine(log: readonly string[]): string | undefined {
   if (!log.some(line => systemdFailureLine.test(line))) return undefined;
   const line = log.findLast(entry => !systemdLine.test(entry));
-  return line && redactFileText(line.trim()).slice(0, maxLineLength);
+  return line && redactConfigText(line.trim()).slice(0, maxLineLength);
 }
 
 /**
  * Reads the log of a failed unit, and returns the reason in it. Waits for the journal only briefly, and never rejects.
  */
-export async function askLastWords(
+export async function readExitReasonFromLog(
   ports: LogPorts & Pick<Ports, 'clock'>,
   unit: UnitDetails,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  using reading = scope(signal);
+  using reading = createAbortScope(signal);
 
   const read = async () => {
     const bootId = (await ports.files.read('/proc/sys/kernel/random/boot_id'))?.trim();
-    const log = await lastLog(ports, { ...invocationOf(unit, bootId), hasFailed: true }, reading.signal);
-    return ownWords(unit.id, log) ?? findLastProgramLine(log);
+    const log = await readFinalUnitLog(ports, { ...getUnitInvocation(unit, bootId), hasFailed: true }, reading.signal);
+    return extractExitReason(unit.id, log) ?? findLastProgramLine(log);
   };
 
-  const reason = await within(read(), 1000, ports.clock, signal).catch(logError);
-  return reason === timedOut || reason === undefined ? undefined : redactFileText(reason);
+  const reason = await withTimeout(read(), 1000, ports.clock, signal).catch(logError);
+  return reason === timedOut || reason === undefined ? undefined : redactConfigText(reason);
 }
 
 /**
  * True if a daemon's reason for exiting may still reach the journal, so muster should read it again. A killed daemon
  * gives no reason. pacemaker gives one only with exit status 100, for which systemd logs no `Main process exited` line.
  */
-export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
-  if (exitReasonParsers[unit] === undefined || ownWords(unit, log) !== undefined) return false;
+export function mayStillLogExitReason(unit: string, log: readonly string[]): boolean {
+  if (exitReasonParsers[unit] === undefined || extractExitReason(unit, log) !== undefined) return false;
   const hasNone = unit === pacemaker ? /: Main process exited/ : /: Main process exited, code=(?:killed|dumped)/;
   return !log.some(line => hasNone.test(line));
 }

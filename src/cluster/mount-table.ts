@@ -1,9 +1,9 @@
 /** Reads the kernel's table of current mounts, which proc_pid_mountinfo(5) describes. */
 import { logError } from '../lib/debug-log.ts';
 import { unescapeOctal } from '../lib/octal-escapes.ts';
-import type { Files } from '../ports.ts';
+import type { FileSystemPort } from '../ports.ts';
 
-export interface Mounted {
+export interface MountTableEntry {
   readonly path: string;
   readonly type: string;
   readonly source: string;
@@ -18,7 +18,7 @@ export interface Mounted {
 const maxBytes = 16 * 1024 * 1024;
 
 /** Lists the current mounts. If several are at the same place, the last one hides the others. */
-export async function readMountTable(files: Pick<Files, 'read'>): Promise<Mounted[]> {
+export async function readMountTable(files: Pick<FileSystemPort, 'read'>): Promise<MountTableEntry[]> {
   // Prefer /proc/1/mountinfo, because systemd's mounts are what counts and muster may be in another mount namespace.
   // Only root can read it, so other users get /proc/self/mountinfo.
   const ofSystemd = await files.read('/proc/1/mountinfo', maxBytes).catch(logError);

@@ -2,8 +2,8 @@
  * Builds an overview of all cluster nodes from crm_mon: each node's state, and the outcome of `muster up` that it
  * stored in node attributes. It does no I/O.
  */
-import { shortList } from '../lib/text.ts';
-import type { CrmNode, CrmView } from './crm-mon.ts';
+import { formatShortList } from '../lib/text.ts';
+import type { CrmMonNode, CrmMonStatus } from './crm-mon.ts';
 
 /**
  * The JSON overview of all cluster nodes. Other programs rely on this format, so keys may be added, but never renamed
@@ -35,7 +35,7 @@ export interface NodeOverview {
   readonly waited: string | null;
 }
 
-export function overviewOf(view: CrmView): ClusterOverview {
+export function buildClusterOverview(view: CrmMonStatus): ClusterOverview {
   const nodes = view.nodes.map(node => describeNode(node, view));
 
   // A missing outcome of `muster up` is normal for remote nodes and bundle containers, which never publish one, so the
@@ -49,28 +49,29 @@ export function overviewOf(view: CrmView): ClusterOverview {
 
   const unseen = [
     view.dc === undefined && 'this node has not found a DC, so the states may still change',
-    offline.length > 0 && `${shortList(offline)}: not in the cluster, so its result is gone; run there: muster status`,
+    offline.length > 0 &&
+      `${formatShortList(offline)}: not in the cluster, so its result is gone; run there: muster status`,
     unpublished.length > 0 &&
-      `there is no result of ${shortList(unpublished)}, because the file there lacks publish: true, or pacemaker was started without muster`,
+      `there is no result of ${formatShortList(unpublished)}, because the file there lacks publish: true, or pacemaker was started without muster`,
   ].filter(line => line !== false);
   return { schema: 'muster.cluster/1', dc: view.dc ?? null, nodes, unseen };
 }
 
-export function unseenCluster(reason: string): ClusterOverview {
+export function createUnavailableOverview(reason: string): ClusterOverview {
   return { schema: 'muster.cluster/1', dc: null, nodes: [], unseen: [reason] };
 }
 
-function describeNode(node: CrmNode, view: CrmView): NodeOverview {
+function describeNode(node: CrmMonNode, view: CrmMonStatus): NodeOverview {
   const read = (name: string) => view.attributes.get(node.name)?.get(name) ?? null;
-  const degraded = read(attributes.degraded);
+  const degraded = read(publishedNodeAttributeNames.degraded);
   return {
     node: node.name,
     state: getNodeState(node, view),
-    outcome: read(attributes.outcome),
+    outcome: read(publishedNodeAttributeNames.outcome),
     degraded: degraded === null ? null : degraded === '1',
-    unmet: (read(attributes.unmet) ?? '').split(',').filter(name => name !== ''),
-    publishedAt: read(attributes.time),
-    waited: read(attributes.waited),
+    unmet: (read(publishedNodeAttributeNames.unmet) ?? '').split(',').filter(name => name !== ''),
+    publishedAt: read(publishedNodeAttributeNames.time),
+    waited: read(publishedNodeAttributeNames.waited),
   };
 }
 
@@ -78,7 +79,7 @@ function describeNode(node: CrmNode, view: CrmView): NodeOverview {
  * Returns the one word that describes a node in the overview. `unclean` counts only after a coordinator (DC) is
  * elected, because crm_mon calls every node unclean until then.
  */
-function getNodeState(node: CrmNode, { dc, maintenanceMode }: CrmView): NodeOverview['state'] {
+function getNodeState(node: CrmMonNode, { dc, maintenanceMode }: CrmMonStatus): NodeOverview['state'] {
   if (node.unclean && dc !== undefined) return 'UNCLEAN';
   if (node.pending) return 'pending';
   if (!node.online) return 'OFFLINE';
@@ -90,7 +91,7 @@ function getNodeState(node: CrmNode, { dc, maintenanceMode }: CrmView): NodeOver
  * With `publish: true`, muster reports its last run to the cluster in these node attributes. They are transient, so
  * they vanish when pacemaker stops.
  */
-export const attributes = {
+export const publishedNodeAttributeNames = {
   /**
    * The node attribute that is `1` if a prerequisite is unmet or `muster up` ended with the outcome `degraded`, and
    * else `0`. Pacemaker's location rules can test it.

@@ -1,6 +1,6 @@
 /** Lets Pacemaker's own scheduler say how the cluster would end up, on a copy of the CIB. The cluster notices nothing. */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { crmMonCommand, readCrmMon, type CrmView, type Tools } from './crm-mon.ts';
+import { crmMonCommand, parseCrmMonOutput, type CommandRunnerPorts, type CrmMonStatus } from './crm-mon.ts';
 
 interface Simulation {
   /** The XML of the CIB. */
@@ -25,7 +25,7 @@ node=$1 transitions=$2; shift 2
 for _ in $(seq "$transitions"); do crm_simulate --xml-file "$CIB_file" --in-place --quiet "$@" >/dev/null; done
 exec ${crmMonCommand.join(' ')}`;
 
-export function simulationCommand({
+export function buildCrmSimulateCommand({
   leaving = '',
   losesQuorum,
   transitions,
@@ -34,20 +34,20 @@ export function simulationCommand({
 }
 
 /** Returns what crm_mon would show afterwards, or why that is unknown. Rejects only on abort. */
-export async function simulate(
+export async function simulateClusterTransitions(
   simulation: Simulation,
-  { commands }: Tools,
+  { commands }: CommandRunnerPorts,
   signal: AbortSignal,
-): Promise<CrmView | { readonly reason: string }> {
+): Promise<CrmMonStatus | { readonly reason: string }> {
   const { cib: input, timeout } = simulation;
-  const result = await commands.run(simulationCommand(simulation), {
+  const result = await commands.run(buildCrmSimulateCommand(simulation), {
     input,
     timeout,
     signal,
     maxOutput: 64 * 1024 * 1024,
   });
   if (result.timedOut) return { reason: `crm_simulate did not answer within ${formatDuration(timeout)}` };
-  if (result.exitCode === 0) return readCrmMon(result);
+  if (result.exitCode === 0) return parseCrmMonOutput(result);
   const message = result.spawnError ?? result.stderr.trim().split('\n').at(-1);
   return { reason: `crm_simulate has failed${message ? `: ${message}` : ''}` };
 }

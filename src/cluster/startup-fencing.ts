@@ -1,6 +1,6 @@
 /** Works out whether the peers fence a node that starts its cluster later than they do, and how late it may be. */
 import type { Milliseconds } from '../lib/duration.ts';
-import { deadTimeOf, isFencingOn, pacemakerFlag, type Cib } from './cib.ts';
+import { getDcDeadtime, isFencingOn, parsePacemakerBoolean, type Cib } from './cib.ts';
 import type { QuorumOptions } from './corosync-conf.ts';
 
 /**
@@ -10,7 +10,7 @@ import type { QuorumOptions } from './corosync-conf.ts';
 export function fencesLateNodes({ nodes, waitForAll }: QuorumOptions, cib: Cib | undefined): boolean {
   if (nodes < 2) return false;
   if (cib === undefined) return !waitForAll;
-  if (!isFencingOn(cib) || pacemakerFlag(cib.options.get('startup-fencing') ?? '') === false) return false;
+  if (!isFencingOn(cib) || parsePacemakerBoolean(cib.options.get('startup-fencing') ?? '') === false) return false;
   return !waitForAll || cib.options.get('no-quorum-policy') === 'ignore';
 }
 
@@ -18,7 +18,7 @@ export function fencesLateNodes({ nodes, waitForAll }: QuorumOptions, cib: Cib |
  * Returns how much later than its peers a node may start without being fenced: half of `dc-deadtime`, but between 1 and
  * 10 seconds.
  */
-export function safeDelay(cib: Cib | undefined): Milliseconds {
-  const seconds = Math.floor(deadTimeOf(cib) / 2000);
+export function getMaxStartDelayWithoutFencing(cib: Cib | undefined): Milliseconds {
+  const seconds = Math.floor(getDcDeadtime(cib) / 2000);
   return 1000 * Math.min(10, Math.max(1, seconds));
 }

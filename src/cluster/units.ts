@@ -22,15 +22,15 @@ export const qdevice = 'corosync-qdevice.service';
  * The units of sbd, the daemon that fences its own node by a watchdog. Full cluster nodes run sbd.service, and
  * pacemaker_remote nodes run sbd_remote.service.
  */
-export const sbds = ['sbd.service', 'sbd_remote.service'];
+export const sbdUnits = ['sbd.service', 'sbd_remote.service'];
 
 /** Starting any of these units makes the node part of its cluster. */
-export const clusterDaemons = [corosync, pacemaker, pacemakerRemote];
+export const clusterDaemonUnits = [corosync, pacemaker, pacemakerRemote];
 
 /** The services of the cluster software, which start with its daemons or are started by them. */
-export const clusterSoftware = [
-  ...clusterDaemons,
-  ...sbds,
+export const clusterSoftwareUnits = [
+  ...clusterDaemonUnits,
+  ...sbdUnits,
   qdevice,
   pcsd,
   pcsdRuby,
@@ -39,13 +39,13 @@ export const clusterSoftware = [
   'lvmlockd.service',
 ];
 
-export type Services = readonly { readonly unit: string }[];
+export type ServiceUnitList = readonly { readonly unit: string }[];
 
 /**
  * Returns the unit that runs cluster resources on this node: pacemaker_remote.service if it is among the services, or
  * else pacemaker.service.
  */
-export function managerOf({ services }: { readonly services: Services }): string {
+export function getResourceManagerUnit({ services }: { readonly services: ServiceUnitList }): string {
   return services.some(({ unit }) => unit === pacemakerRemote) ? pacemakerRemote : pacemaker;
 }
 
@@ -53,14 +53,16 @@ export function managerOf({ services }: { readonly services: Services }): string
  * Returns the unit that must be enabled for the cluster to start at boot: pacemaker, or else pacemaker_remote or
  * corosync. `crm cluster disable` disables only that unit.
  */
-export function lastOfTheCluster(units: readonly string[]): string | undefined {
+export function findLastClusterDaemon(units: readonly string[]): string | undefined {
   return [pacemaker, pacemakerRemote, corosync].find(unit => units.includes(unit));
 }
 
 /** Returns the services that start after pacemaker or pacemaker_remote, or after corosync if the list has neither. */
-export function behindTheCluster<Service extends Services[number]>(services: readonly Service[]): Service[] {
+export function listServicesAfterDaemons<Service extends ServiceUnitList[number]>(
+  services: readonly Service[],
+): Service[] {
   const units = services.map(({ unit }) => unit);
-  const last = lastOfTheCluster(units);
+  const last = findLastClusterDaemon(units);
   return last === undefined ? [] : services.slice(units.indexOf(last) + 1);
 }
 
@@ -68,8 +70,8 @@ export function behindTheCluster<Service extends Services[number]>(services: rea
  * The systemd target that pacemaker.service wants and starts after. Administrators and resource agents order it after
  * the units that cluster resources need, such as storage.
  */
-export const agentDepsTarget = 'resource-agents-deps.target';
+export const resourceAgentsDepsTarget = 'resource-agents-deps.target';
 
-export const timeDaemons = 'chrony chronyd ntpsec ntpd ntp openntpd timemaster phc2sys systemd-timesyncd'
+export const timeSyncDaemonUnits = 'chrony chronyd ntpsec ntpd ntp openntpd timemaster phc2sys systemd-timesyncd'
   .split(' ')
   .map(name => `${name}.service`);

@@ -3,25 +3,25 @@
  * up, and for all others before corosync. It never waits between corosync and pacemaker, because a node that votes but
  * runs no pacemaker may be fenced.
  */
-import { behindTheCluster } from '../cluster/units.ts';
+import { listServicesAfterDaemons } from '../cluster/units.ts';
 import type { Config, Service } from './config.ts';
 
 /**
  * Returns the services that are listed after pacemaker, such as pcsd. Only these can wait for prerequisites of their
  * own without delaying corosync.
  */
-export function servicesBehindTheCluster({ services }: Pick<Config, 'services'>): readonly Service[] {
-  return behindTheCluster(services);
+export function listServicesAfterPacemaker({ services }: Pick<Config, 'services'>): readonly Service[] {
+  return listServicesAfterDaemons(services);
 }
 
 /**
  * Returns the prerequisites that need not delay corosync, each with the services after pacemaker that require it. A
  * prerequisite does delay corosync if another one that does names it in `after`.
  */
-export function behindTheGate(
+export function findDeferredPrerequisites(
   config: Pick<Config, 'services' | 'prerequisites'>,
 ): ReadonlyMap<string, readonly string[]> {
-  const laterServices = servicesBehindTheCluster(config);
+  const laterServices = listServicesAfterPacemaker(config);
   if (laterServices.every(({ requires }) => requires.length === 0)) return new Map();
 
   const listServicesRequiring = (name: string) =>

@@ -2,21 +2,21 @@
  * Checks the rules that span several entries of muster.yaml, such as cycles in `after`. It runs after the fragments
  * have been merged in.
  */
-import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
-import { needsCluster } from '../kinds/spec.ts';
-import { writeDuration } from '../lib/duration.ts';
+import { corosync, listServicesAfterDaemons, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
+import { needsRunningPacemaker } from '../kinds/spec.ts';
+import { formatExactDuration } from '../lib/duration.ts';
 import { findCycles } from '../lib/graph.ts';
-import { printable, quote } from '../lib/terminal-text.ts';
-import { behindTheGate } from './behind-the-gate.ts';
+import { quoteForMessage, replaceControlCharacters } from '../lib/terminal-text.ts';
+import { findDeferredPrerequisites } from './behind-the-gate.ts';
 import type { Service } from './config.ts';
-import type { DiagnosticCode } from './diagnostic.ts';
-import { defaults, type TopFields } from './fields.ts';
-import { general } from './hints.ts';
-import type { DeclaredPrerequisite, DeclaredService, Mention } from './read-entries.ts';
+import type { ConfigDiagnosticCode } from './diagnostic.ts';
+import { configDefaults, type TopLevelSettings } from './fields.ts';
+import { createGenericHint } from './hints.ts';
+import type { DeclaredPrerequisite, DeclaredService, NameWithLocation } from './read-entries.ts';
 
 /** The settings of the file and its fragments, merged into one. */
-export interface Merged {
-  readonly top: TopFields;
+export interface MergedConfigFiles {
+  readonly top: TopLevelSettings;
   readonly prerequisites: readonly DeclaredPrerequisite[];
   /** The valid services, in start order. */
   readonly services: readonly Service[];
@@ -36,7 +36,7 @@ const memberOnlyUnits = [corosync, qdevice, pacemaker];
  */
 const clusterUnits = [...memberOnlyUnits, pacemakerRemote, 'corosync-notifyd.service', 'dlm.service', 'sbd.service'];
 
-export function checkAll(merged: Merged): void {
+export function validateCrossEntryRules(merged: MergedConfigFiles): void {
   checkCycles(merged);
   checkServiceOrder(merged);
   checkSbdIsNotListed(merged);
@@ -52,24 +52,29 @@ export function checkAll(merged: Merged): void {
  * Reports a problem at the line and column where muster.yaml names a prerequisite or unit (`mention`). Does nothing if
  * `mention` is undefined. The hint must repeat nothing of the file.
  */
-function reportAt(mention: Mention | undefined, code: DiagnosticCode, message: string, hint: string): void {
-  mention?.source.report(mention.at, code, message, general(hint));
+function reportAt(
+  mention: NameWithLocation | undefined,
+  code: ConfigDiagnosticCode,
+  message: string,
+  hint: string,
+): void {
+  mention?.source.report(mention.at, code, message, createGenericHint(hint));
 }
 
-function checkCycles({ prerequisites }: Merged): void {
+function checkCycles({ prerequisites }: MergedConfigFiles): void {
   const edges = new Map(prerequisites.map(entry => [entry.name, entry.after.map(({ name }) => name)]));
   for (const cycle of findCycles(edges, maxReportedCycles)) {
     const [first = '', second = first] = cycle;
     const mention = prerequisites.find(({ name }) => name === first)?.after.find(({ name }) => name === second);
     const shown = cycle.length <= maxShownCycleLength ? cycle : [...cycle.slice(0, maxShownCycleLength - 1), '…'];
-    const route = [...shown, first].map(name => printable(name.slice(0, 64))).join(' -> ');
+    const route = [...shown, first].map(name => replaceControlCharacters(name.slice(0, 64))).join(' -> ');
     const result = cycle.length === 1 ? 'it would wait for itself' : 'they would wait for each other forever';
     reportAt(mention, 'after-cycle', `${route}: ${result}`, 'remove one name from its `after`');
   }
 }
 
 /** Checks that the services can start in the order in which they are listed. */
-function checkServiceOrder({ units }: Merged): void {
+function checkServiceOrder({ units }: MergedConfigFiles): void {
   const [first, second] = units.filter(({ name }) => name === corosync || name === pacemaker);
   if (first?.name === pacemaker) {
     const hint = 'list corosync before pacemaker';
@@ -78,7 +83,7 @@ function checkServiceOrder({ units }: Merged): void {
 }
 
 /** Only systemd may start sbd, together with corosync, because its unit has RefuseManualStart=. */
-function checkSbdIsNotListed({ units }: Merged): void {
+function checkSbdIsNotListed({ units }: MergedConfigFiles): void {
   for (const sbd of units.filter(({ name }) => name === 'sbd.service')) {
     const hint = 'remove it from `services`; it stays enabled';
     reportAt(sbd, 'bad-value', 'only systemd starts `sbd`, together with corosync', hint);
@@ -86,7 +91,7 @@ function checkSbdIsNotListed({ units }: Merged): void {
 }
 
 /** Only a service after pacemaker may use `ready: { resource: … }`, because only pacemaker knows the resources. */
-function checkReadyResources({ services, units }: Merged): void {
+function checkReadyResources({ services, units }: MergedConfigFiles): void {
   const pacemakerIndex = services.findIndex(({ unit }) => unit === pacemaker);
   const earlyServices = pacemakerIndex === -1 ? services : services.slice(0, pacemakerIndex);
   const unitsBeforePacemaker = new Set(earlyServices.map(({ unit }) => unit));
@@ -94,22 +99,22 @@ function checkReadyResources({ services, units }: Merged): void {
   for (const unit of units) {
     if (!unit.service || !unitsBeforePacemaker.has(unit.name)) continue;
     const { ready } = unit.service;
-    if (!ready || !needsCluster(ready)) continue;
+    if (!ready || !needsRunningPacemaker(ready)) continue;
     const hint = '`ready: { resource: … }` is for services after pacemaker';
-    reportAt(unit, 'service-order', `${quote(unit.name)} waits for a cluster resource, and ${reason}`, hint);
+    reportAt(unit, 'service-order', `${quoteForMessage(unit.name)} waits for a cluster resource, and ${reason}`, hint);
   }
 }
 
 /** Refuses a `resource` that corosync would wait for, because the cluster would wait for itself. */
-function checkResources({ prerequisites, services, units }: Merged): void {
+function checkResources({ prerequisites, services, units }: MergedConfigFiles): void {
   // A service with a mistake of its own may be the one that requires the resource.
   if (units.some(({ service }) => !service)) return;
   const valid = prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []);
-  const awaitedLater = behindTheGate({ prerequisites: valid, services });
+  const awaitedLater = findDeferredPrerequisites({ prerequisites: valid, services });
   const hasPacemaker = services.some(({ unit }) => unit === pacemaker);
 
   for (const entry of prerequisites) {
-    if (!entry.prerequisite || !needsCluster(entry.prerequisite.spec)) continue;
+    if (!entry.prerequisite || !needsRunningPacemaker(entry.prerequisite.spec)) continue;
     if (hasPacemaker && awaitedLater.has(entry.name)) continue;
     const hint =
       'name the entry only in `requires` of a service after pacemaker: `services: [corosync, pacemaker, pcsd, { unit: my-app, requires: [NAME] }]`';
@@ -118,7 +123,7 @@ function checkResources({ prerequisites, services, units }: Merged): void {
 }
 
 /** A node is a member of the cluster (corosync and pacemaker) or a remote node (pacemaker_remote), never both. */
-function checkNodeRole({ services, units, top }: Merged): void {
+function checkNodeRole({ services, units, top }: MergedConfigFiles): void {
   for (const alias of units.filter(({ name }) => name === 'pacemaker-remote.service')) {
     const hint = 'write `pacemaker_remote`';
     reportAt(alias, 'bad-name', '`pacemaker-remote` is an alias, which exists only while it is enabled', hint);
@@ -137,8 +142,13 @@ function checkNodeRole({ services, units, top }: Merged): void {
   }
 
   const refuseKey = (key: string, daemon: string) => {
-    const hint = `remove ${quote(key)}, because the cluster nodes decide about a remote node`;
-    reportAt(remote, 'service-role', `${quote(key)} is about ${daemon}, which a remote node does not have`, hint);
+    const hint = `remove ${quoteForMessage(key)}, because the cluster nodes decide about a remote node`;
+    reportAt(
+      remote,
+      'service-role',
+      `${quoteForMessage(key)} is about ${daemon}, which a remote node does not have`,
+      hint,
+    );
   };
   if (top.rejoin !== undefined) refuseKey('rejoin', 'corosync');
   if (top.stack?.requireQuorum !== undefined) refuseKey('requireQuorum', 'corosync');
@@ -152,9 +162,9 @@ function checkNodeRole({ services, units, top }: Merged): void {
  * Refuses `required: false` for corosync, pacemaker and pacemaker_remote, because without them the node runs no cluster
  * at all.
  */
-function checkDaemonsAreRequired({ units }: Merged): void {
+function checkDaemonsAreRequired({ units }: MergedConfigFiles): void {
   for (const unit of units.filter(({ name }) => [corosync, pacemaker, pacemakerRemote].includes(name))) {
-    const message = `${quote(unit.name)} is the cluster itself, so it cannot be optional`;
+    const message = `${quoteForMessage(unit.name)} is the cluster itself, so it cannot be optional`;
     if (unit.service?.required === false) reportAt(unit, 'bad-value', message, 'remove `required: false`');
   }
 }
@@ -163,13 +173,13 @@ function checkDaemonsAreRequired({ units }: Merged): void {
  * Refuses a required prerequisite whose `stable` time is at least as long as the `deadline`, because it could never be
  * met in time.
  */
-function checkStableFitsDeadline({ top, prerequisites, services }: Merged): void {
-  const { deadline = defaults.deadline } = top;
+function checkStableFitsDeadline({ top, prerequisites, services }: MergedConfigFiles): void {
+  const { deadline = configDefaults.deadline } = top;
 
   // `stable` (how long a prerequisite must stay met) may exceed the deadline if only services after pacemaker require
   // the prerequisite. muster watches such a prerequisite from the beginning, but waits for it only once the cluster is
   // up.
-  const laterServices = behindTheCluster(services);
+  const laterServices = listServicesAfterDaemons(services);
   const collectRequired = (group: readonly Service[]) => new Set(group.flatMap(({ requires }) => requires));
   const requiredEarly = collectRequired(services.slice(0, services.length - laterServices.length));
   const requiredLater = collectRequired(laterServices);
@@ -179,7 +189,7 @@ function checkStableFitsDeadline({ top, prerequisites, services }: Merged): void
     const isAwaitedLater = requiredLater.has(entry.name) && !requiredEarly.has(entry.name);
     if (stable < deadline || !required || isAwaitedLater) continue;
 
-    const message = `it must be \`stable\` for ${writeDuration(stable)}, but the \`deadline\` is ${writeDuration(deadline)}, so it cannot be met in time`;
+    const message = `it must be \`stable\` for ${formatExactDuration(stable)}, but the \`deadline\` is ${formatExactDuration(deadline)}, so it cannot be met in time`;
     reportAt(entry, 'bad-value', message, 'use a shorter `stable` or a longer `deadline`');
   }
 }
@@ -188,14 +198,14 @@ function checkStableFitsDeadline({ top, prerequisites, services }: Merged): void
  * Refuses `start: true` for a unit under `not:`, because that condition must stay unmet. Also refuses it for the
  * cluster's units, which start only after all prerequisites.
  */
-function checkStartedUnits({ prerequisites, services }: Merged): void {
+function checkStartedUnits({ prerequisites, services }: MergedConfigFiles): void {
   const startedWithCluster = new Set([...clusterUnits, ...services.map(({ unit }) => unit)]);
   for (const unit of prerequisites.flatMap(({ starts }) => starts)) {
     if (unit.negated) {
       const message = 'muster does not start a unit in a `not`, because it must not be met';
       reportAt(unit, 'bad-value', message, 'remove `start`');
     } else if (startedWithCluster.has(unit.name)) {
-      const message = `${quote(unit.name)} belongs to the cluster, which starts only after all prerequisites`;
+      const message = `${quoteForMessage(unit.name)} belongs to the cluster, which starts only after all prerequisites`;
       reportAt(unit, 'bad-value', message, 'remove the prerequisite; `services` says what is started');
     }
   }

@@ -1,5 +1,5 @@
 /** The types of muster.yaml after muster has read it. A Config is frozen and valid, and has every default filled in. */
-import type { Polling } from '../kinds/condition.ts';
+import type { PollingSchedule } from '../kinds/condition.ts';
 import type { ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
@@ -26,8 +26,8 @@ export interface Config {
    * resources may still use them.
    */
   readonly stopAfterPacemaker: readonly string[];
-  readonly stack: Stack;
-  readonly rejoin: Rejoin;
+  readonly stack: StackSettings;
+  readonly rejoin: RejoinSettings;
   /**
    * What happens at boot if muster itself cannot run. With `start`, systemd starts the enabled cluster without waiting,
    * and with `hold` the cluster stays down on this node.
@@ -48,7 +48,7 @@ export interface Prerequisite {
   readonly after: readonly string[];
   /** How long the prerequisite must stay met without a break before muster stops waiting for it. */
   readonly stable: Milliseconds;
-  readonly polling: Polling;
+  readonly polling: PollingSchedule;
   /** True if muster has added the prerequisite by itself, as it does with corosync-config. */
   readonly implicit: boolean;
 }
@@ -57,7 +57,7 @@ export interface Service {
   /** The name of the unit with its suffix, such as `corosync.service`. */
   readonly unit: string;
   readonly attempts: number;
-  readonly backoff: Backoff;
+  readonly backoff: BackoffSettings;
   /**
    * The time that the unit may take to become active, not counting time in systemd's job queue. Without it, the unit's
    * own TimeoutStartSec= applies.
@@ -71,7 +71,7 @@ export interface Service {
   readonly readyTimeout: Milliseconds;
   /**
    * The names of the prerequisites that the service requires. If the service is listed after pacemaker, muster can wait
-   * for them just before this service, otherwise it waits before corosync (see `behindTheGate`).
+   * for them just before this service, otherwise it waits before corosync (see `findDeferredPrerequisites`).
    */
   readonly requires: readonly string[];
   /**
@@ -86,14 +86,14 @@ export interface Service {
   readonly evenIfHeld: boolean;
 }
 
-export interface Backoff {
+export interface BackoffSettings {
   readonly initial: Milliseconds;
   readonly max: Milliseconds;
   readonly factor: number;
   readonly jitter: boolean;
 }
 
-export interface Stack {
+export interface StackSettings {
   /**
    * True if muster stops the corosync that it has just started when pacemaker never becomes active. A node without
    * pacemaker should not vote for quorum.
@@ -131,7 +131,7 @@ export interface Stack {
 }
 
 /** The rules that decide whether a node joins again by itself after an unclean shutdown. */
-export interface Rejoin {
+export interface RejoinSettings {
   readonly afterUncleanShutdown: 'start' | 'hold';
   /**
    * How many boots in a row may start the cluster after a crash, fencing or power cut. At the next such boot, muster

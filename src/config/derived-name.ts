@@ -1,28 +1,28 @@
 /** Derives the name of a prerequisite that the file gives without one. */
-import { longestName } from './fields.ts';
+import { maxPrerequisiteNameLength } from './fields.ts';
 
 /** Turns any text into a valid name, or into an empty text. It leaves room for a number after a duplicate. */
-export function asName(text: string): string {
+export function sanitizePrerequisiteName(text: string): string {
   const name = text.replaceAll(/[^\w.-]+/g, '-').replace(/^[^A-Za-z0-9]+/, '');
-  return name.slice(0, longestName - 5);
+  return name.slice(0, maxPrerequisiteNameLength - 5);
 }
 
 /** Names a prerequisite after its unit, so `drbd@r0.service` becomes `drbd-r0`. */
-export function nameOfUnit(unit: string): string {
-  return asName(unit.replace(/\.service$/, '')) || 'unit';
+export function deriveNameFromUnit(unit: string): string {
+  return sanitizePrerequisiteName(unit.replace(/\.service$/, '')) || 'unit';
 }
 
 /** Names a prerequisite after its kind and subject, so `mount: /srv/data` becomes `mount-srv-data`. */
-export function nameOfCondition(kind: string, value: unknown): string {
-  if (kind === 'unit' && typeof value === 'string') return nameOfUnit(value);
-  const subject = asName(getPublicSubject(kind, value));
-  return asName(`${kind}-${subject}`).replace(/-+$/, '');
+export function deriveNameFromCondition(kind: string, value: unknown): string {
+  if (kind === 'unit' && typeof value === 'string') return deriveNameFromUnit(value);
+  const subject = sanitizePrerequisiteName(getPublicSubject(kind, value));
+  return sanitizePrerequisiteName(`${kind}-${subject}`).replace(/-+$/, '');
 }
 
 /** Names a prerequisite after its first field, which must be the kind. */
-export function nameOfFields(fields: Readonly<Record<string, unknown>>): string {
+export function deriveNameFromFields(fields: Readonly<Record<string, unknown>>): string {
   const [kind = 'unit', value] = Object.entries(fields)[0] ?? [];
-  return nameOfCondition(kind, value);
+  return deriveNameFromCondition(kind, value);
 }
 
 /** Every user can read names. So a name omits a command's arguments, and all of a URL except its host. */
@@ -36,7 +36,7 @@ function getPublicSubject(kind: string, value: unknown): string {
 }
 
 /** Returns a function that hands out each name once. A name that is in use gets a number. */
-export function uniqueNames(inUse: Iterable<string>): (name: string) => string {
+export function createUniqueNameGenerator(inUse: Iterable<string>): (name: string) => string {
   const taken = new Set(inUse);
   const lastNumbers = new Map<string, number>();
   return name => {

@@ -1,22 +1,22 @@
 /**
- * Describes a mistake in muster.yaml, with its line and column, as plain data. `printDiagnostics` turns it into text.
+ * Describes a mistake in muster.yaml, with its line and column, as plain data. `formatConfigDiagnostics` turns it into text.
  */
-import { printable } from '../lib/terminal-text.ts';
-import type { problems } from '../messages/problems.ts';
+import { replaceControlCharacters } from '../lib/terminal-text.ts';
+import type { configProblemCatalogue } from '../messages/problems.ts';
 
-export type DiagnosticCode = keyof typeof problems;
+export type ConfigDiagnosticCode = keyof typeof configProblemCatalogue;
 
 /**
  * One problem in a configuration file. `line` and `column` count from 1, and `column` and `length` count Unicode code
  * points. The marked text never extends beyond its line.
  */
-export interface Diagnostic {
+export interface ConfigDiagnostic {
   readonly file: string;
   readonly line: number;
   readonly column: number;
   readonly length: number;
   readonly severity: 'error' | 'warning';
-  readonly code: DiagnosticCode;
+  readonly code: ConfigDiagnosticCode;
   /** The problem in one line without a full stop, safe to print. */
   readonly message: string;
   /** The keys or values that muster.yaml allows at the position of the mistake, if they can be listed. */
@@ -30,7 +30,7 @@ export interface Diagnostic {
   readonly isConcealed?: true;
 }
 
-export interface Advice extends Pick<Diagnostic, 'allowed' | 'hint'> {
+export interface ConfigHint extends Pick<ConfigDiagnostic, 'allowed' | 'hint'> {
   /** The hint for a private file. It has muster's own words only, and `…` for those of the file. */
   readonly privateHint?: string | undefined;
   /** True if `hint` has muster's own words only, so that it serves for a private file too. */
@@ -41,29 +41,29 @@ export interface Advice extends Pick<Diagnostic, 'allowed' | 'hint'> {
  * The code, message and optional hint of a mistake in muster.yaml. A hint that is slow to compute comes as a function,
  * which runs only if the mistake is shown.
  */
-export type Problem = [code: DiagnosticCode, message: string, advice?: Advice | (() => Advice)];
+export type ConfigProblem = [code: ConfigDiagnosticCode, message: string, advice?: ConfigHint | (() => ConfigHint)];
 
 /** Returns one line with the number of problems, and with the first problem and its place. */
-export function summarise(diagnostics: readonly Diagnostic[]): string {
+export function summarizeConfigDiagnostics(diagnostics: readonly ConfigDiagnostic[]): string {
   const [first] = diagnostics;
   if (!first) return 'no problem';
   const countText = diagnostics.length === 1 ? '1 problem' : `${diagnostics.length} problems, the first`;
-  return `${countText}: ${oneLine(first)}`;
+  return `${countText}: ${formatDiagnosticLine(first)}`;
 }
 
 /**
  * Formats a problem as `file:line:column: message`. If the message is only a general one, to keep the file's text
  * private, the line also names the problem's code.
  */
-export function oneLine({ file, line, column, code, message, isConcealed }: Diagnostic): string {
-  return `${printable(file)}:${line}:${column}: ${isConcealed ? `${code}: ` : ''}${message}`;
+export function formatDiagnosticLine({ file, line, column, code, message, isConcealed }: ConfigDiagnostic): string {
+  return `${replaceControlCharacters(file)}:${line}:${column}: ${isConcealed ? `${code}: ` : ''}${message}`;
 }
 
 /**
  * Mistakes in saving or copying muster.yaml that each cause many errors, such as pasted Markdown fences. `find` returns
  * the offset of the mistake in the text, or -1.
  */
-const copyPasteMistakes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & {
+const copyPasteMistakes: readonly (Pick<ConfigDiagnostic, 'code' | 'message' | 'hint'> & {
   find: (text: string) => number;
 })[] = [
   {
@@ -107,7 +107,7 @@ function findSpaceLookalike(text: string): number {
  * Returns one mistake in saving or copying the file, such as Mac line ends, that may explain all its errors. The caller
  * then reports only that mistake.
  */
-export function commonCause(file: string, text: string): Diagnostic | undefined {
+export function findCopyPasteMistake(file: string, text: string): ConfigDiagnostic | undefined {
   for (const { find, ...problem } of copyPasteMistakes) {
     const index = find(text);
     if (index === -1) continue;

@@ -4,30 +4,30 @@
  */
 import { qdevice } from '../cluster/units.ts';
 import * as z from 'zod/mini';
-import type { Polling } from '../kinds/condition.ts';
-import { servicePattern } from '../kinds/fields.ts';
-import { unitName } from '../kinds/unit.ts';
-import { writeDuration, type Milliseconds } from '../lib/duration.ts';
-import { duration, noted } from '../lib/schema.ts';
-import type { Backoff, Rejoin, Service, Stack } from './config.ts';
+import type { PollingSchedule } from '../kinds/condition.ts';
+import { serviceNameSchemaPattern } from '../kinds/fields.ts';
+import { unitNameSchema } from '../kinds/unit.ts';
+import { formatExactDuration, type Milliseconds } from '../lib/duration.ts';
+import { annotateSchema, durationSchema } from '../lib/schema.ts';
+import type { BackoffSettings, RejoinSettings, Service, StackSettings } from './config.ts';
 
 const minute: Milliseconds = 60_000;
 
-export const defaults = {
+export const configDefaults = {
   deadline: 10 * minute,
   /** systemd gives a disk as long to appear. */
   bootWait: 90_000,
   onUnmet: 'first' as const,
   services: ['corosync.service', 'pacemaker.service', 'pcsd.service'],
   attempts: 3,
-  backoff: { initial: 2000, max: 30_000, factor: 2, jitter: true } satisfies Backoff,
+  backoff: { initial: 2000, max: 30_000, factor: 2, jitter: true } satisfies BackoffSettings,
   readyTimeout: 3 * minute,
   /**
    * corosync-qdevice gets one attempt and short time limits, because pacemaker starts after it and must not be delayed.
    * If it fails, systemd restarts it (Restart=on-failure).
    */
   qdevice: { attempts: 1, startTimeout: 10_000, readyTimeout: 30_000 },
-  polling: { initial: 250, factor: 1.5, every: 2000, jitter: true } satisfies Polling,
+  polling: { initial: 250, factor: 1.5, every: 2000, jitter: true } satisfies PollingSchedule,
   stack: {
     stopLoneCorosync: true,
     requireQuorum: false,
@@ -37,16 +37,21 @@ export const defaults = {
     followPeers: false,
     settle: 0,
     standby: 'keep',
-  } satisfies Stack,
+  } satisfies StackSettings,
   publish: false,
   fallback: 'start' as const,
-  rejoin: { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined, pause: 0 } satisfies Rejoin,
+  rejoin: {
+    afterUncleanShutdown: 'start',
+    maxUncleanBoots: undefined,
+    within: undefined,
+    pause: 0,
+  } satisfies RejoinSettings,
 };
 
-export const longestName = 64;
+export const maxPrerequisiteNameLength = 64;
 /** The pattern that the name of a prerequisite must match. */
-export const prerequisiteName = new RegExp(`^[A-Za-z0-9][A-Za-z0-9_.-]{0,${longestName - 1}}$`);
-export const mostPrerequisites = 5000;
+export const prerequisiteNamePattern = new RegExp(`^[A-Za-z0-9][A-Za-z0-9_.-]{0,${maxPrerequisiteNameLength - 1}}$`);
+export const maxPrerequisites = 5000;
 
 type Field<Value> = (description: string, defaultValue?: Value) => z.ZodMiniOptional<z.ZodMiniType<Value>>;
 
@@ -56,20 +61,23 @@ type Field<Value> = (description: string, defaultValue?: Value) => z.ZodMiniOpti
  */
 function field<Value>(schema: z.ZodMiniType<Value>, write: (value: Value) => unknown = value => value): Field<Value> {
   return (description, defaultValue) =>
-    noted(z.optional(schema), { description, ...(defaultValue !== undefined && { default: write(defaultValue) }) });
+    annotateSchema(z.optional(schema), {
+      description,
+      ...(defaultValue !== undefined && { default: write(defaultValue) }),
+    });
 }
 
 const flag = field(z.boolean());
 const count = field(z.int().check(z.gte(1), z.lte(100)));
 const factor = field(z.number().check(z.gte(1), z.lte(10)));
 const names = field(z.array(z.string()));
-const time = field(duration(), writeDuration);
-const timeOrZero = field(duration(0), writeDuration);
+const time = field(durationSchema(), formatExactDuration);
+const timeOrZero = field(durationSchema(0), formatExactDuration);
 /**
  * Declares a field for the pause between two checks or attempts. The minimum is 10 ms, because less would be a busy
  * loop.
  */
-const interval = field(duration(10), writeDuration);
+const interval = field(durationSchema(10), formatExactDuration);
 /**
  * Declares a field that accepts any value, for `prerequisites` and `services`. Their entries are validated
  * one by one.
@@ -79,43 +87,43 @@ const validatedSeparately = field(z.unknown());
 const stack = z.strictObject({
   stopLoneCorosync: flag(
     'if pacemaker does not start, stop the corosync that this run started, because a node without pacemaker should not vote',
-    defaults.stack.stopLoneCorosync,
+    configDefaults.stack.stopLoneCorosync,
   ),
   requireQuorum: flag(
     'corosync is ready only if this node has quorum; not for clusters with `two_node` or `wait_for_all`',
-    defaults.stack.requireQuorum,
+    configDefaults.stack.requireQuorum,
   ),
   attempts: count(
     'how often to start the stack as a whole; between two starts muster stops it, if that is safe',
-    defaults.stack.attempts,
+    configDefaults.stack.attempts,
   ),
   onFailure: field(z.enum(['leave', 'stop']))(
     'after the last start of the stack has failed, `leave` the services as they are, or `stop` those that this run started, if that is safe',
-    defaults.stack.onFailure,
+    configDefaults.stack.onFailure,
   ),
   stagger: timeOrZero(
     'before each start of the stack, wait for a random part of this time, so that nodes do not start together',
-    defaults.stack.stagger,
+    configDefaults.stack.stagger,
   ),
   followPeers: flag(
     'once corosync runs on a peer that may fence a late node, wait at most 10 s more for optional prerequisites',
-    defaults.stack.followPeers,
+    configDefaults.stack.followPeers,
   ),
-  settle: timeOrZero('the run succeeds only if all services stay ready for this long', defaults.stack.settle),
+  settle: timeOrZero('the run succeeds only if all services stay ready for this long', configDefaults.stack.settle),
   standby: field(z.enum(['keep', 'clear', 'leave']))(
     '`clear`: after muster has started pacemaker, take this node out of standby; `keep`: do not change standby; avoid `leave`, an old name for `clear`',
-    defaults.stack.standby,
+    configDefaults.stack.standby,
   ),
 });
 
 const rejoin = z.strictObject({
   afterUncleanShutdown: field(z.enum(['start', 'hold']))(
     'after a crash, fencing or power cut while the cluster was running: `start` it again, or `hold` the node until `muster release`',
-    defaults.rejoin.afterUncleanShutdown,
+    configDefaults.rejoin.afterUncleanShutdown,
   ),
   pause: timeOrZero(
     'after a crash or fencing, start the cluster no sooner than this after the boot; `deadline` begins then',
-    defaults.rejoin.pause,
+    configDefaults.rejoin.pause,
   ),
   maxUncleanBoots: count(
     'how many times in a row the cluster may start after an unclean shutdown; the next boot is held, which ends a fence loop',
@@ -131,19 +139,19 @@ const withinNeedsCount = z.refine<z.infer<typeof rejoin>>(
 
 const version = z.literal([1, '1'], { error: 'must be `1`: this muster knows no other version of the file' });
 
-export const topFields = z.strictObject({
+export const topLevelSchema = z.strictObject({
   version: field(version)('the version of the file format: `1`'),
   deadline: time(
     'how long one run waits for all prerequisites; at boot, further runs wait for the required ones without a limit',
-    defaults.deadline,
+    configDefaults.deadline,
   ),
   bootWait: time(
     'how long the rest of the boot waits for the cluster; then systemd continues, and muster keeps waiting',
-    defaults.bootWait,
+    configDefaults.bootWait,
   ),
-  onUnmet: noted(z.optional(z.enum(['first', 'all'])), {
+  onUnmet: annotateSchema(z.optional(z.enum(['first', 'all'])), {
     description: 'what to do if a required prerequisite is broken or late',
-    default: defaults.onUnmet,
+    default: configDefaults.onUnmet,
     values: {
       first: 'end the run at once',
       all: 'wait for the others too, so that the report lists everything that is missing',
@@ -153,31 +161,31 @@ export const topFields = z.strictObject({
   stack: field(stack)('how to start corosync and pacemaker together'),
   publish: flag(
     '`true`: publish the result of the run to all nodes, in the transient node attributes `muster-degraded`, `muster-unmet`, `muster-outcome` and `muster-time`',
-    defaults.publish,
+    configDefaults.publish,
   ),
   rejoin: field(rejoin.check(withinNeedsCount))('whether this node rejoins the cluster after an unclean shutdown'),
-  fallback: noted(z.optional(z.enum(['start', 'hold'])), {
+  fallback: annotateSchema(z.optional(z.enum(['start', 'hold'])), {
     description: 'what a boot does if muster itself cannot run',
-    default: defaults.fallback,
+    default: configDefaults.fallback,
     values: {
       start: 'systemd starts the enabled cluster, without waiting for any prerequisite',
       hold: 'the cluster stays down on this node',
     },
   }),
-  stopAfterPacemaker: noted(z.optional(z.array(unitName)), {
+  stopAfterPacemaker: annotateSchema(z.optional(z.array(unitNameSchema)), {
     description: 'units that systemd must stop only after pacemaker; muster does not wait for their state',
     examples: [['SAPNW1_00.service']],
   }),
   prerequisites: validatedSeparately('what must be there before corosync starts, as a list or by name'),
   services: validatedSeparately(
     'what to start, in this order; each service starts as soon as the one before it is active',
-    defaults.services.map(unit => unit.replace('.service', '')),
+    configDefaults.services.map(unit => unit.replace('.service', '')),
   ),
 });
-export type TopFields = z.infer<typeof topFields>;
+export type TopLevelSettings = z.infer<typeof topLevelSchema>;
 
 /** The fields that every kind of prerequisite has. */
-export const commonFields = z.strictObject({
+export const commonPrerequisiteSchema = z.strictObject({
   description: field(z.string().check(z.maxLength(200)))('one line of text for reports'),
   timeout: time(
     'when to give up an optional prerequisite. For a required one it ends the run; at boot, the next run keeps waiting',
@@ -188,31 +196,37 @@ export const commonFields = z.strictObject({
 });
 
 const pollingBackoff = z.strictObject({
-  initial: interval('the first pause', defaults.polling.initial),
+  initial: interval('the first pause', configDefaults.polling.initial),
   max: interval('the longest pause; the same as `every`'),
-  factor: factor('each pause is longer than the one before by this', defaults.polling.factor),
-  jitter: flag('shorten pauses at random, so that nodes do not check at the same moment', defaults.polling.jitter),
+  factor: factor('each pause is longer than the one before by this', configDefaults.polling.factor),
+  jitter: flag(
+    'shorten pauses at random, so that nodes do not check at the same moment',
+    configDefaults.polling.jitter,
+  ),
 });
 const serviceBackoff = z.strictObject({
-  initial: timeOrZero('the first pause', defaults.backoff.initial),
-  max: interval('the longest pause', defaults.backoff.max),
-  factor: factor('each pause is longer than the one before by this', defaults.backoff.factor),
-  jitter: flag('shorten pauses at random', defaults.backoff.jitter),
+  initial: timeOrZero('the first pause', configDefaults.backoff.initial),
+  max: interval('the longest pause', configDefaults.backoff.max),
+  factor: factor('each pause is longer than the one before by this', configDefaults.backoff.factor),
+  jitter: flag('shorten pauses at random', configDefaults.backoff.jitter),
 });
-const initialNotAboveMax = z.refine<PartialSettings<Backoff>>(({ initial = 0, max = Infinity }) => initial <= max, {
-  error: 'must not start with more than its `max`',
-  path: ['initial'],
-});
+const initialNotAboveMax = z.refine<PartialSettings<BackoffSettings>>(
+  ({ initial = 0, max = Infinity }) => initial <= max,
+  {
+    error: 'must not start with more than its `max`',
+    path: ['initial'],
+  },
+);
 
 /**
  * The fields `every` and `backoff`, which set the pauses between the checks of a polled prerequisite. The longest pause
  * is `every`, or its synonym `backoff.max`, which services use too.
  */
-export const pollingFields = z
+export const pollingSchema = z
   .strictObject({
     every: interval(
       'the longest pause between two checks; muster repeats an older check before it starts corosync',
-      defaults.polling.every,
+      configDefaults.polling.every,
     ),
     backoff: field(pollingBackoff.check(initialNotAboveMax))('the pauses between checks until it is met'),
   })
@@ -231,30 +245,30 @@ export const pollingFields = z
  * The schema of a unit name under `services`. muster adds a missing `.service`, and refuses a template without an
  * instance, such as `drbd@`.
  */
-export const serviceName = noted(z.string(), {
+export const serviceNameSchema = annotateSchema(z.string(), {
   description: 'the service',
-  pattern: servicePattern,
+  pattern: serviceNameSchemaPattern,
   examples: ['corosync', 'corosync-qdevice', 'pacemaker', 'pcsd'],
 });
 
-export const serviceFields = z.strictObject({
-  unit: serviceName,
+export const serviceSchema = z.strictObject({
+  unit: serviceNameSchema,
   attempts: count(
     'how often to start it, unless another attempt cannot help; for corosync-qdevice `1`',
-    defaults.attempts,
+    configDefaults.attempts,
   ),
   backoff: field(serviceBackoff.check(initialNotAboveMax))('the pauses between attempts'),
   startTimeout: time(
     'how long the unit may take to become active; without it, its own `TimeoutStartSec=`, for corosync-qdevice `10s`',
   ),
-  // `ready` holds a condition such as `{ tcp: … }`. The schema accepts any value, because `readServices` validates it.
-  ready: noted(z.optional(z.unknown()), {
+  // `ready` holds a condition such as `{ tcp: … }`. The schema accepts any value, because `parseServices` validates it.
+  ready: annotateSchema(z.optional(z.unknown()), {
     description: 'a kind with its fields, such as `{ tcp: "127.0.0.1:2224" }`, that decides when the service is ready',
     examples: [{ tcp: '127.0.0.1:2224' }],
   }),
   readyTimeout: time(
     'how long an active service may take to become ready; for corosync-qdevice `30s`',
-    defaults.readyTimeout,
+    configDefaults.readyTimeout,
   ),
   requires: names(
     'prerequisites that only this service needs; corosync waits for them too, unless the service comes after pacemaker',
@@ -267,7 +281,7 @@ export const serviceFields = z.strictObject({
     '`true`: start it even if the run ends held, late, failed or broken, once its `requires` are met. Without it `false`, for pcsd `true`',
   ),
 });
-type ServiceFields = z.infer<typeof serviceFields>;
+type ServiceFields = z.infer<typeof serviceSchema>;
 
 /** The type `Settings` with every field optional, because muster.yaml may omit any of them. */
 type PartialSettings<Settings> = { readonly [Key in keyof Settings]?: Settings[Key] | undefined };
@@ -285,9 +299,9 @@ export function withDefaults<Settings>(defaultValues: Settings, overrides: Parti
  * other default is adjusted so that `initial` never exceeds `max`.
  */
 function applyBackoffDefaults(
-  settings: PartialSettings<Backoff> = {},
-  defaultValues: Backoff = defaults.backoff,
-): Backoff {
+  settings: PartialSettings<BackoffSettings> = {},
+  defaultValues: BackoffSettings = configDefaults.backoff,
+): BackoffSettings {
   const initial = settings.initial ?? Math.min(defaultValues.initial, settings.max ?? Infinity);
   const {
     max = Math.max(defaultValues.max, initial),
@@ -297,22 +311,26 @@ function applyBackoffDefaults(
   return { initial, max, factor, jitter };
 }
 
-export function pollingFrom({ every, backoff }: z.infer<typeof pollingFields>): Polling {
-  const defaultValues = { ...defaults.polling, max: defaults.polling.every };
+export function applyPollingDefaults({ every, backoff }: z.infer<typeof pollingSchema>): PollingSchedule {
+  const defaultValues = { ...configDefaults.polling, max: configDefaults.polling.every };
   const { initial, factor, max, jitter } = applyBackoffDefaults({ max: every, ...backoff }, defaultValues);
   return { initial, factor, every: max, jitter };
 }
 
 /** Builds a service from the fields that the file gives and the defaults. `unit` is the name with its suffix. */
-export function serviceFrom(unit: string, settings: PartialSettings<ServiceFields>, ready?: Service['ready']): Service {
-  const unitDefaults = unit === qdevice ? defaults.qdevice : undefined;
+export function applyServiceDefaults(
+  unit: string,
+  settings: PartialSettings<ServiceFields>,
+  ready?: Service['ready'],
+): Service {
+  const unitDefaults = unit === qdevice ? configDefaults.qdevice : undefined;
   return {
     unit,
-    attempts: settings.attempts ?? unitDefaults?.attempts ?? defaults.attempts,
+    attempts: settings.attempts ?? unitDefaults?.attempts ?? configDefaults.attempts,
     backoff: applyBackoffDefaults(settings.backoff),
     startTimeout: settings.startTimeout ?? unitDefaults?.startTimeout,
     ready,
-    readyTimeout: settings.readyTimeout ?? unitDefaults?.readyTimeout ?? defaults.readyTimeout,
+    readyTimeout: settings.readyTimeout ?? unitDefaults?.readyTimeout ?? configDefaults.readyTimeout,
     requires: settings.requires ?? [],
     // corosync-qdevice is optional by default, so that pacemaker starts even if it fails. A node without the quorum
     // device's vote is better than no node.

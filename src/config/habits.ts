@@ -5,11 +5,11 @@
 import { isSeq, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
 import type * as z from 'zod/mini';
 import { durationPattern } from '../lib/duration.ts';
-import { schemaNoteOf } from '../lib/schema.ts';
-import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
-import { commonFields, topFields } from './fields.ts';
+import { getSchemaAnnotation } from '../lib/schema.ts';
+import { addDefaultUnitSuffix, isUnitName } from '../systemd/unit-name.ts';
+import { commonPrerequisiteSchema, topLevelSchema } from './fields.ts';
 import type { SourceSpan } from './source-text.ts';
-import { entriesOf, textOf, type Entry, type MapNode, type Node } from './yaml.ts';
+import { getScalarText, listYamlEntries, type YamlEntry, type YamlMapNode, type YamlNode } from './yaml.ts';
 
 /**
  * The words that muster accepts as true. `yes` and `on` are included, because people know them from systemd and from
@@ -17,13 +17,13 @@ import { entriesOf, textOf, type Entry, type MapNode, type Node } from './yaml.t
  */
 const trueWords = 'true|True|TRUE|yes|Yes|YES|on|On|ON';
 const falseWords = 'false|False|FALSE|no|No|NO|off|Off|OFF';
-export const flagPattern = `^(${trueWords}|${falseWords})$`;
+export const booleanWordPattern = `^(${trueWords}|${falseWords})$`;
 
 /**
  * Matches a single word, which muster accepts in place of a list with one item. Several words would be ambiguous,
  * because they may be a list or a shell command.
  */
-export const wordPattern = String.raw`^[\w@%+=:./\\-]+$`;
+export const singleWordPattern = String.raw`^[\w@%+=:./\\-]+$`;
 
 /**
  * The internal properties of a zod schema that lead to its nested schemas. muster follows them to learn which type a
@@ -50,28 +50,28 @@ function unwrapSchema(schema: z.core.$ZodType): z.core.$ZodType {
  * Rewrites the values of a YAML mapping in place to what `schema` expects, such as `yes` to `true`. Each new value
  * keeps the old one's position, so that error messages point at the right text.
  */
-export function respell(map: Node, schema: z.core.$ZodType): void {
+export function coerceValuesToSchema(map: YamlNode, schema: z.core.$ZodType): void {
   const { shape = {} } = getDefinition(unwrapSchema(schema));
-  for (const entry of entriesOf(map)) {
+  for (const entry of listYamlEntries(map)) {
     const field = Object.hasOwn(shape, entry.key.source) ? shape[entry.key.source] : undefined;
     if (field) entry.value = coerceValue(entry.value, unwrapSchema(field));
   }
 }
 
-function coerceValue(node: Node, field: z.core.$ZodType): Node {
-  respell(node, field);
-  const text = textOf(node);
+function coerceValue(node: YamlNode, field: z.core.$ZodType): YamlNode {
+  coerceValuesToSchema(node, field);
+  const text = getScalarText(node);
   if (text === '') return node;
 
   const { type, element } = getDefinition(field);
-  if (type === 'boolean' && new RegExp(flagPattern).test(text)) {
+  if (type === 'boolean' && new RegExp(booleanWordPattern).test(text)) {
     const isTrue = trueWords.split('|').includes(text);
     return createScalar(node, isTrue, text);
   }
 
   const expectsStringList = element !== undefined && getDefinition(unwrapSchema(element)).type === 'string';
-  if (expectsStringList) return asList(node);
-  const expectsDuration = schemaNoteOf(field)?.pattern === durationPattern.source;
+  if (expectsStringList) return wrapWordInList(node);
+  const expectsDuration = getSchemaAnnotation(field)?.pattern === durationPattern.source;
   return expectsDuration ? createScalar(node, text) : node;
 }
 
@@ -79,44 +79,48 @@ function coerceValue(node: Node, field: z.core.$ZodType): Node {
  * Wraps a single YAML word in a list, so that `after: san` means `after: [san]`. Returns any other YAML value
  * unchanged.
  */
-export function asList(node: Node): Node {
-  return new RegExp(wordPattern).test(textOf(node)) ? createList(node, [node]) : node;
+export function wrapWordInList(node: YamlNode): YamlNode {
+  return new RegExp(singleWordPattern).test(getScalarText(node)) ? createList(node, [node]) : node;
 }
 
 /**
  * Expands the short form `iscsi: iscsid.service` into `iscsi: { unit: … }`. The unit needs its suffix. Field names of
  * muster.yaml are left alone, or a `services: [pcsd.service]` that is indented too far would become a prerequisite.
  */
-export function withUnitKind(entry: Entry): Entry {
-  return fieldNames.includes(entry.key.source) ? entry : (new Pair(entry.key, expandUnitValue(entry.value)) as Entry);
+export function expandUnitShorthand(entry: YamlEntry): YamlEntry {
+  return reservedFieldNames.includes(entry.key.source)
+    ? entry
+    : (new Pair(entry.key, expandUnitValue(entry.value)) as YamlEntry);
 }
 
-export const fieldNames: readonly string[] = [topFields, commonFields].flatMap(fields => Object.keys(fields.shape));
+export const reservedFieldNames: readonly string[] = [topLevelSchema, commonPrerequisiteSchema].flatMap(fields =>
+  Object.keys(fields.shape),
+);
 
-export function hasSuffix(node: Node): boolean {
-  const text = textOf(node);
-  return isUnitName(text) && completeUnitName(text) === text;
+export function isUnitNameWithSuffix(node: YamlNode): boolean {
+  const text = getScalarText(node);
+  return isUnitName(text) && addDefaultUnitSuffix(text) === text;
 }
 
-function expandUnitValue(node: Node): Node {
-  if (hasSuffix(node)) return mapAt(node, [['unit', node]]);
-  if (!isSeq(node) || node.items.length === 0 || !node.items.every(hasSuffix)) return node;
-  return mapAt(node, [['all', createList(node, node.items.map(expandUnitValue))]]);
+function expandUnitValue(node: YamlNode): YamlNode {
+  if (isUnitNameWithSuffix(node)) return createYamlMap(node, [['unit', node]]);
+  if (!isSeq(node) || node.items.length === 0 || !node.items.every(isUnitNameWithSuffix)) return node;
+  return createYamlMap(node, [['all', createList(node, node.items.map(expandUnitValue))]]);
 }
 
 function createScalar({ range }: SourceSpan, value: string | boolean, source = String(value)): Scalar.Parsed {
   return Object.assign(new Scalar(value), { range, source }) as Scalar.Parsed;
 }
 
-function createList({ range }: SourceSpan, items: Node[]): Node {
-  return Object.assign(new YAMLSeq<Node>(), { range, items });
+function createList({ range }: SourceSpan, items: YamlNode[]): YamlNode {
+  return Object.assign(new YAMLSeq<YamlNode>(), { range, items });
 }
 
-export function entryAt(key: string, value: Node, place: SourceSpan = value): Entry {
-  return new Pair(createScalar(place, key), value) as Entry;
+export function createYamlEntry(key: string, value: YamlNode, place: SourceSpan = value): YamlEntry {
+  return new Pair(createScalar(place, key), value) as YamlEntry;
 }
 
-export function mapAt(place: SourceSpan, entries: readonly (readonly [string, Node])[]): MapNode {
-  const items = entries.map(([key, value]) => entryAt(key, value));
-  return Object.assign(new YAMLMap(), { range: place.range, items }) as MapNode;
+export function createYamlMap(place: SourceSpan, entries: readonly (readonly [string, YamlNode])[]): YamlMapNode {
+  const items = entries.map(([key, value]) => createYamlEntry(key, value));
+  return Object.assign(new YAMLMap(), { range: place.range, items }) as YamlMapNode;
 }

@@ -1,8 +1,8 @@
-import type { Kind } from '../kinds/condition.ts';
+import type { PrerequisiteKind } from '../kinds/condition.ts';
 
 /**
  * The kinds of prerequisite by their key in muster.yaml, such as `tcp` or `mount`. Each has only the properties that
  * parsing needs.
  */
-export type KindTable = Readonly<Record<string, TableKind>>;
-export type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'conceal'>;
+export type PrerequisiteKindTable = Readonly<Record<string, KindParsingRules>>;
+export type KindParsingRules = Pick<PrerequisiteKind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'conceal'>;

@@ -1,20 +1,23 @@
 /** Knows all keys of muster.yaml, and so recognises one that lacks the space after its colon. */
-import { kinds } from '../kinds/spec.ts';
-import type { Advice } from './diagnostic.ts';
-import { commonFields, pollingFields, serviceFields, topFields } from './fields.ts';
-import { allowedKeys } from './schema-paths.ts';
+import { prerequisiteKinds } from '../kinds/spec.ts';
+import type { ConfigHint } from './diagnostic.ts';
+import { commonPrerequisiteSchema, pollingSchema, serviceSchema, topLevelSchema } from './fields.ts';
+import { listSchemaKeys } from './schema-paths.ts';
 
-const listKeys = (...schemas: Parameters<typeof allowedKeys>[0][]): string[] =>
-  schemas.flatMap(schema => allowedKeys(schema));
-const { stack, rejoin } = topFields.shape;
-const kindSchemas = Object.values(kinds).map(({ schema }) => schema);
+const listKeys = (...schemas: Parameters<typeof listSchemaKeys>[0][]): string[] =>
+  schemas.flatMap(schema => listSchemaKeys(schema));
+const { stack, rejoin } = topLevelSchema.shape;
+const kindSchemas = Object.values(prerequisiteKinds).map(({ schema }) => schema);
 
 /** The fields of a prerequisite that nobody would choose as its name, unlike `server` or `port`. */
-export const entryKeys: readonly string[] = [...listKeys(commonFields, pollingFields), 'start'];
-const allKeys = [...entryKeys, ...listKeys(topFields, stack, rejoin, serviceFields, ...kindSchemas)];
+export const prerequisiteOptionKeys: readonly string[] = [
+  ...listKeys(commonPrerequisiteSchema, pollingSchema),
+  'start',
+];
+const allKeys = [...prerequisiteOptionKeys, ...listKeys(topLevelSchema, stack, rejoin, serviceSchema, ...kindSchemas)];
 
 /** Returns the hint for `start:true`, `start=true` or `mount /srv`, each of which YAML reads as one text. */
-export function adviceForColon(text: string): Advice | undefined {
+export function hintForMissingColonSpace(text: string): ConfigHint | undefined {
   const [, key = '', value = ''] = /^([\w-]+)[:= ](?!\/\/|-)(\S.*)$/.exec(text) ?? [];
   if (!allKeys.includes(key)) return undefined;
   const sentence = (shown: string) => `put a \`:\` and a space after the key: \`${key}: ${shown}\``;

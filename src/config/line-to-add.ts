@@ -1,20 +1,20 @@
 /** Words the line that adds a prerequisite, in the form that the administrator's file has. */
 import { isMap, isSeq } from 'yaml';
-import { Source, type SourceText } from './source-text.ts';
-import { entryOf, isNothing, parseYaml } from './yaml.ts';
-import { inOneLine, type Value } from '../lib/yaml-line.ts';
+import { SourceWithDiagnostics, type ConfigFileText } from './source-text.ts';
+import { findYamlEntry, isYamlNull, parseYaml } from './yaml.ts';
+import { formatYamlFlowValue, type YamlFlowValue } from '../lib/yaml-line.ts';
 
-export function lineToAdd(name: string, fields: Value, source: SourceText): string {
-  const item = inOneLine(fields);
-  const named = `${inOneLine(name)}: ${item}`;
-  const root = parseYaml(new Source(source));
-  const section = root === null || root === 'empty' ? undefined : entryOf(root, 'prerequisites')?.value;
+export function describeHowToAddPrerequisite(name: string, fields: YamlFlowValue, source: ConfigFileText): string {
+  const item = formatYamlFlowValue(fields);
+  const named = `${formatYamlFlowValue(name)}: ${item}`;
+  const root = parseYaml(new SourceWithDiagnostics(source));
+  const section = root === null || root === 'empty' ? undefined : findYamlEntry(root, 'prerequisites')?.value;
   const place = `\`prerequisites:\` in ${source.file}`;
 
   if (section === undefined) return `add ${place}, and indented under it: \`${named}\``;
   if (isSeq(section) && section.flow) return `add inside the brackets of ${place}: \`${item}\``;
   if (isSeq(section)) return `add under ${place}: \`- ${item}\``;
   if (isMap(section) && section.flow) return `add inside the braces of ${place}: \`${named}\``;
-  if (isMap(section) || isNothing(section)) return `add under ${place}: \`${named}\``;
+  if (isMap(section) || isYamlNull(section)) return `add under ${place}: \`${named}\``;
   return `make a list of ${place}, and add: \`- ${item}\``;
 }

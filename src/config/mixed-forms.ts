@@ -1,12 +1,12 @@
 /** Explains the YAML errors that arise if `prerequisites` or `services` is continued in another form than it began in. */
-import { kinds } from '../kinds/spec.ts';
-import { redactFileText } from '../lib/redact.ts';
-import { printable } from '../lib/terminal-text.ts';
-import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
-import { nameOfCondition, nameOfUnit } from './derived-name.ts';
-import { topFields } from './fields.ts';
-import { entryKeys } from './known-keys.ts';
-import { span, type Source } from './source-text.ts';
+import { prerequisiteKinds } from '../kinds/spec.ts';
+import { redactConfigText } from '../lib/redact.ts';
+import { replaceControlCharacters } from '../lib/terminal-text.ts';
+import { addDefaultUnitSuffix, isUnitName } from '../systemd/unit-name.ts';
+import { deriveNameFromCondition, deriveNameFromUnit } from './derived-name.ts';
+import { topLevelSchema } from './fields.ts';
+import { prerequisiteOptionKeys } from './known-keys.ts';
+import { createSourceSpan, type SourceWithDiagnostics } from './source-text.ts';
 
 const maxJoinedFields = 20;
 
@@ -17,7 +17,7 @@ interface Line {
 }
 
 /** Reports such a mistake in a file that is not valid YAML. Returns false if there is none. */
-export function reportMixedForms(source: Source): boolean {
+export function reportMixedListAndMapSyntax(source: SourceWithDiagnostics): boolean {
   const lines = Array.from(source.text.matchAll(/^( *)([^\s#].{0,500})/gm), (match): Line => {
     const [, indent = '', text = ''] = match;
     return { text: text.replace(/\s#.*/, '').trimEnd(), start: match.index + indent.length, indent: indent.length };
@@ -41,16 +41,18 @@ function takeWhile(lines: readonly Line[], belongs: (line: Line) => boolean): Li
 
 const isItem = ({ text }: Line): boolean => text.startsWith('- ');
 /** A password is no longer recognised once a hint has made a name of it. */
-const hasPassword = (text: string): boolean => redactFileText(text) !== text;
-const getLineSpan = ({ start, text }: Line) => span(start, start + text.length);
-const quoteLines = (lines: readonly string[]): string => printable(lines.map(line => `\`${line}\``).join(' and '));
+const hasPassword = (text: string): boolean => redactConfigText(text) !== text;
+const getLineSpan = ({ start, text }: Line) => createSourceSpan(start, start + text.length);
+const quoteLines = (lines: readonly string[]): string =>
+  replaceControlCharacters(lines.map(line => `\`${line}\``).join(' and '));
 
-function reportClosedList(head: Line, [next]: readonly Line[], source: Source): boolean {
+function reportClosedList(head: Line, [next]: readonly Line[], source: SourceWithDiagnostics): boolean {
   const inside = /^prerequisites: *\[([^[\]{}]+)\]$/.exec(head.text)?.[1];
   if (inside === undefined || !next || !(isItem(next) || next.text.includes(':'))) return false;
 
   const units = inside.split(',').flatMap(unit => unit.replaceAll(/["' ]/g, '') || []);
-  const asLine = (unit: string) => (isItem(next) ? `- ${unit}` : `${nameOfUnit(unit)}: ${completeUnitName(unit)}`);
+  const asLine = (unit: string) =>
+    isItem(next) ? `- ${unit}` : `${deriveNameFromUnit(unit)}: ${addDefaultUnitSuffix(unit)}`;
   const privateHint = 'remove the brackets, and put each unit on a line like those below';
   const lead = 'remove the brackets with their content, and add under `prerequisites:`';
   source.report(getLineSpan(head), 'yaml-syntax', 'a list in brackets cannot continue in the lines below it', {
@@ -61,19 +63,19 @@ function reportClosedList(head: Line, [next]: readonly Line[], source: Source): 
 }
 
 /** Reports fields that are indented wrongly below an entry of one line, or that follow the mere name of a unit. */
-function reportFieldsBelow(below: readonly Line[], source: Source): boolean {
+function reportFieldsBelow(below: readonly Line[], source: SourceWithDiagnostics): boolean {
   for (const [index, head] of below.entries()) {
     const join = head.indent === below[0]?.indent ? createFieldJoiner(head.text) : undefined;
     const fields = takeWhile(below.slice(index + 1, index + maxJoinedFields), ({ text, indent }) => {
       const key = /^(?:- )?(\w+): ?[^\s|>]/.exec(text)?.[1];
-      return key !== undefined && (indent > head.indent || entryKeys.includes(key));
+      return key !== undefined && (indent > head.indent || prerequisiteOptionKeys.includes(key));
     });
     const wrong = fields.find(line => !mayFollow(head, line));
     if (!join || !wrong) continue;
 
     const joined = join(fields.map(({ text }) => text.replace(/^(?:- )?(\w+): ?/, '$1: ')).join(', '));
     const privateHint = 'write the entry with its kind and its fields in one pair of braces: `{ KIND: …, FIELD: … }`';
-    const [from, to] = [head, fields.at(-1) ?? head].map(line => source.lineOf(getLineSpan(line)));
+    const [from, to] = [head, fields.at(-1) ?? head].map(line => source.getLineNumber(getLineSpan(line)));
     const hint =
       hasPassword(joined) || /header/i.test(joined)
         ? privateHint
@@ -95,7 +97,7 @@ function createFieldJoiner(text: string): ((fields: string) => string) | undefin
   if (text.endsWith('}')) return fields => `${text.slice(0, -1).trimEnd()}, ${fields} }`;
   const [, dash = '', key, value] = /^(- )?(?:([\w.-]+): +)?([^\s,{]*[^\s,:])$/.exec(text) ?? [];
   if (value === undefined) return undefined;
-  if (dash !== '' && Object.hasOwn(kinds, key ?? 'unit'))
+  if (dash !== '' && Object.hasOwn(prerequisiteKinds, key ?? 'unit'))
     return fields => `- { ${key ?? 'unit'}: ${value}, ${fields} }`;
   return key !== undefined && isUnitName(value) ? fields => `${dash}${key}: { unit: ${value}, ${fields} }` : undefined;
 }
@@ -103,12 +105,12 @@ function createFieldJoiner(text: string): ((fields: string) => string) | undefin
 /** Says how a line with a key becomes part of the list above it. */
 function describeMoveIntoList({ text }: Line): string {
   const [key = ''] = text.split(':');
-  if (entryKeys.includes(key)) return 'start it in the same column as the kind of its entry';
-  if (Object.hasOwn(topFields.shape, key)) return 'move it to the top level, without indentation';
+  if (prerequisiteOptionKeys.includes(key)) return 'start it in the same column as the kind of its entry';
+  if (Object.hasOwn(topLevelSchema.shape, key)) return 'move it to the top level, without indentation';
   return text.endsWith(':') ? 'put `- ` before it, and indent its fields by two more spaces' : 'put `- ` before it';
 }
 
-function reportOtherForm(below: readonly Line[], source: Source): boolean {
+function reportOtherForm(below: readonly Line[], source: SourceWithDiagnostics): boolean {
   const [first] = below;
   if (!first || !/^(- |[\w.-]+:)/.test(first.text)) return false;
   const hasOtherForm = (line: Line) => (isItem(first) ? /^[\w.-]+:/.test(line.text) : isItem(line));
@@ -142,13 +144,13 @@ function reportOtherForm(below: readonly Line[], source: Source): boolean {
 
 function addDerivedName(item: string): string {
   const [, kind, value = ''] = /^(?:\{ *)?([\w-]+): +([^,}]*)/.exec(item) ?? [];
-  if (kind === undefined) return `${nameOfUnit(item)}: ${completeUnitName(item)}`;
+  if (kind === undefined) return `${deriveNameFromUnit(item)}: ${addDefaultUnitSuffix(item)}`;
   if (value.startsWith('{')) return item;
-  return `${nameOfCondition(kind, value)}: ${item.startsWith('{') ? item : `{ ${item} }`}`;
+  return `${deriveNameFromCondition(kind, value)}: ${item.startsWith('{') ? item : `{ ${item} }`}`;
 }
 
 /** Reports the lines of a systemd unit, such as `After=a.service b.service`. */
-function reportUnitFile(lines: readonly Line[], source: Source): boolean {
+function reportUnitFile(lines: readonly Line[], source: SourceWithDiagnostics): boolean {
   const settings = lines.filter(({ text }) => /^(After|Requires|Wants|RequiresMountsFor)=\S/.test(text));
   const [first] = settings;
   if (!first) return false;

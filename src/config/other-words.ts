@@ -1,5 +1,5 @@
 /** Finds the key of muster.yaml that a person meant by another word. */
-import { nearest } from '../lib/nearest.ts';
+import { findClosestMatch } from '../lib/nearest.ts';
 
 /**
  * For each key of muster.yaml, the words that users of systemd, Compose, Ansible or Kubernetes may write instead. They
@@ -57,17 +57,17 @@ const synonyms = Object.entries({
 const synonymsByWord = Map.groupBy(synonyms, ({ word }) => word);
 
 /** Returns a key without the differences between `on_timeout`, `on-timeout` and `OnTimeout`. */
-export function plainWord(word: string): string {
+export function normalizeKeySpelling(word: string): string {
   return word.slice(0, 64).toLowerCase().replaceAll(/[-_]/g, '');
 }
 
 /** Returns the first allowed word of which `word` is a synonym. */
-export function synonymOf(word: string, allowed: readonly string[]): string | undefined {
-  return synonymsByWord.get(plainWord(word))?.find(({ meant }) => allowed.includes(meant))?.meant;
+export function findKeyBySynonym(word: string, allowed: readonly string[]): string | undefined {
+  return synonymsByWord.get(normalizeKeySpelling(word))?.find(({ meant }) => allowed.includes(meant))?.meant;
 }
 
 /** Returns the first allowed word of which `word` is a synonym, or else the allowed word with the nearest spelling. */
-export function meantBy(word: string, allowed: readonly string[]): string | undefined {
+export function guessIntendedKey(word: string, allowed: readonly string[]): string | undefined {
   // `on_timeout` is spelt much like `tryTimeout`, but says what happens and not when.
-  return synonymOf(word, allowed) ?? (/^on[-_A-Z]/.test(word) ? undefined : nearest(word, allowed));
+  return findKeyBySynonym(word, allowed) ?? (/^on[-_A-Z]/.test(word) ? undefined : findClosestMatch(word, allowed));
 }

@@ -1,24 +1,24 @@
 /** Parses one condition, such as `{ tcp: … }`, and those nested in it. A mistake is reported, and yields null. */
 import { isMap, isSeq } from 'yaml';
 import type { ConditionSpec } from '../kinds/spec.ts';
-import { quote } from '../lib/terminal-text.ts';
-import type { KindTable, TableKind } from './kind-table.ts';
-import { fieldNames } from './habits.ts';
-import { adviceForKind, adviceForOtherKey, general } from './hints.ts';
-import { meantBy } from './other-words.ts';
-import { allowedKeys } from './schema-paths.ts';
-import { Source, type SourceSpan } from './source-text.ts';
-import { didYouMean, reportUnknownKey, validate } from './validate.ts';
-import { follow, nameOf, placeOf } from './yaml.ts';
-import type { Entry, MapNode } from './yaml.ts';
+import { quoteForMessage } from '../lib/terminal-text.ts';
+import type { KindParsingRules, PrerequisiteKindTable } from './kind-table.ts';
+import { reservedFieldNames } from './habits.ts';
+import { createGenericHint, hintForMisplacedKey, hintForUnsupportedKind } from './hints.ts';
+import { guessIntendedKey } from './other-words.ts';
+import { listSchemaKeys } from './schema-paths.ts';
+import { SourceWithDiagnostics, type SourceSpan } from './source-text.ts';
+import { formatDidYouMean, reportUnknownKey, validateYamlMapping } from './validate.ts';
+import { describeYamlType, followYamlPath, getSpanToUnderline } from './yaml.ts';
+import type { YamlEntry, YamlMapNode } from './yaml.ts';
 
 /**
  * The context for reading one condition such as `{ tcp: … }`. The condition is a prerequisite, the `ready` of a
  * service, or nested under `all`, `any`, `atLeast` or `not`.
  */
 export interface ConditionParseContext {
-  readonly source: Source;
-  readonly kinds: KindTable;
+  readonly source: SourceWithDiagnostics;
+  readonly kinds: PrerequisiteKindTable;
   /**
    * The keys that apply to a whole prerequisite, such as `timeout`, and so are not allowed inside `all`, `any`,
    * `atLeast` or `not`. The caller validates their values.
@@ -38,7 +38,11 @@ const maxNestingDepth = 5;
  * Returns the kind of a prerequisite, such as `tcp`, by looking at the keys of its YAML mapping. Reports an error if
  * the keys name no kind or several. The error points at the wrong key, or else at the position `owner`.
  */
-export function parseConditionKind(map: MapNode, owner: SourceSpan, scope: ConditionParseContext): TableKind | null {
+export function parseConditionKind(
+  map: YamlMapNode,
+  owner: SourceSpan,
+  scope: ConditionParseContext,
+): KindParsingRules | null {
   const { source, kinds } = scope;
   const [first, second] = map.items.map(({ key }) => key).filter(key => Object.hasOwn(kinds, key.source));
   const kind = first && kinds[first.source];
@@ -49,7 +53,12 @@ export function parseConditionKind(map: MapNode, owner: SourceSpan, scope: Condi
       scope.depth > 0
         ? 'write two parts, each with one kind'
         : 'write two prerequisites, each with one kind: all of them have to be met';
-    return source.report(second, 'two-kinds', `a second kind beside ${quote(kind.key)}`, general(hint));
+    return source.report(
+      second,
+      'two-kinds',
+      `a second kind beside ${quoteForMessage(kind.key)}`,
+      createGenericHint(hint),
+    );
   }
   return kind;
 }
@@ -58,15 +67,15 @@ export function parseConditionKind(map: MapNode, owner: SourceSpan, scope: Condi
  * Reports a prerequisite that has no key for a known kind, such as `tcp` or `mount`. A key such as `timout` is reported
  * as a misspelled option, and the first other unknown key as an unknown kind.
  */
-function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common }: ConditionParseContext): null {
+function reportNoKind(map: YamlMapNode, owner: SourceSpan, { source, kinds, common }: ConditionParseContext): null {
   const allowed = Object.keys(kinds);
-  const advise = (word: string) => didYouMean(meantBy(word, allowed)) ?? adviceForKind(word);
+  const advise = (word: string) => formatDidYouMean(guessIntendedKey(word, allowed)) ?? hintForUnsupportedKind(word);
 
-  let unknownKind: Entry | undefined;
+  let unknownKind: YamlEntry | undefined;
   for (const entry of map.items.filter(({ key }) => !common.includes(key.source))) {
     const word = entry.key.source;
-    const isRecognized = advise(word) !== undefined || fieldNames.includes(word);
-    const isMisspeltOption = !isRecognized && meantBy(word, common) !== undefined;
+    const isRecognized = advise(word) !== undefined || reservedFieldNames.includes(word);
+    const isMisspeltOption = !isRecognized && guessIntendedKey(word, common) !== undefined;
     if (isMisspeltOption) reportUnknownKey(entry, map, source, { allowed: common });
     else unknownKind ??= entry;
   }
@@ -75,12 +84,12 @@ function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common }
     const hint = 'write its fields beside the kind that they belong to, as in `{ unit: …, required: false }`';
     return source.report(owner, 'no-kind', 'a kind is missing, so there is nothing to wait for', {
       allowed,
-      ...general(hint),
+      ...createGenericHint(hint),
     });
   }
   const { key } = unknownKind;
-  const advice = adviceForOtherKey(unknownKind) ?? general(advise(key.source));
-  return source.report(key, 'unknown-kind', `unknown kind ${quote(key.source)}`, { allowed, ...advice });
+  const advice = hintForMisplacedKey(unknownKind) ?? createGenericHint(advise(key.source));
+  return source.report(key, 'unknown-kind', `unknown kind ${quoteForMessage(key.source)}`, { allowed, ...advice });
 }
 
 /**
@@ -88,23 +97,23 @@ function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common }
  * lists the keys that the caller has already reported as errors.
  */
 export function parseConditionSpec(
-  kind: TableKind,
-  map: MapNode,
+  kind: KindParsingRules,
+  map: YamlMapNode,
   scope: ConditionParseContext,
   reportedKeys: readonly string[] = [],
 ): ConditionSpec | null {
   const { source, common, depth } = scope;
-  const kindKeys = allowedKeys(kind.schema);
+  const kindKeys = listSchemaKeys(kind.schema);
   const allowed = depth === 0 ? [...kindKeys, ...common] : kindKeys;
   const unknown = map.items.filter(({ key }) => !allowed.includes(key.source) && !reportedKeys.includes(key.source));
   for (const entry of unknown) {
     if (common.includes(entry.key.source)) {
       const message = `\`${entry.key.source}\` belongs to the whole prerequisite, not to a part`;
-      source.report(entry.key, 'not-of-parts', message, general('write it beside the outermost combination'));
+      source.report(entry.key, 'not-of-parts', message, createGenericHint('write it beside the outermost combination'));
     } else reportUnknownKey(entry, map, source, { allowed });
   }
 
-  const settings = validate(kind.schema, map, source, { only: key => kindKeys.includes(key) });
+  const settings = validateYamlMapping(kind.schema, map, source, { only: key => kindKeys.includes(key) });
   const parts = kind.parts && parseNestedConditions(kind.parts, map, { ...scope, depth: depth + 1 });
   if (settings === null || parts === null || unknown.length > 0) return null;
 
@@ -115,12 +124,12 @@ export function parseConditionSpec(
 }
 
 function parseNestedConditions(
-  { path, form }: Required<TableKind>['parts'],
-  map: MapNode,
+  { path, form }: Required<KindParsingRules>['parts'],
+  map: YamlMapNode,
   scope: ConditionParseContext,
 ): ConditionSpec[] | null {
   const { source, depth } = scope;
-  const [node, key, missing] = follow(map, path);
+  const [node, key, missing] = followYamlPath(map, path);
   const listItems = isSeq(node) ? node.items : undefined;
   const nodes = form === 'one' ? [node] : listItems;
   // If the nested conditions of `all`, `any` and the like are missing or not a list, schema validation has already
@@ -129,8 +138,13 @@ function parseNestedConditions(
 
   const parts = nodes.map(part => {
     if (!isMap(part)) {
-      const message = `${quote(key.source)}: a part must be a mapping with a kind, not ${nameOf(part)}`;
-      return source.report(placeOf(part, key), 'wrong-type', message, general('such as `{ mount: /srv/data }`'));
+      const message = `${quoteForMessage(key.source)}: a part must be a mapping with a kind, not ${describeYamlType(part)}`;
+      return source.report(
+        getSpanToUnderline(part, key),
+        'wrong-type',
+        message,
+        createGenericHint('such as `{ mount: /srv/data }`'),
+      );
     }
     const start = part.items[0]?.key ?? part;
     if (depth > maxNestingDepth)

@@ -1,23 +1,23 @@
 /** Converts between YAML nodes, plain values and the one-line YAML that hints show. */
 import { isMap, isScalar } from 'yaml';
-import type { Node } from './yaml.ts';
+import type { YamlNode } from './yaml.ts';
 
-export type Plain = string | number | boolean | null | Plain[] | Fields;
-export interface Fields {
-  [key: string]: Plain;
+export type PlainValue = string | number | boolean | null | PlainValue[] | PlainMapping;
+export interface PlainMapping {
+  [key: string]: PlainValue;
 }
 
-export function isFields(value: Plain | undefined): value is Fields {
+export function isPlainMapping(value: PlainValue | undefined): value is PlainMapping {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Returns a text, number or flag as text, and an empty text for any other value. */
-export function wordOf(value: Plain | undefined): string {
+export function scalarToString(value: PlainValue | undefined): string {
   return value === undefined || typeof value === 'object' ? '' : String(value);
 }
 
-export function wordsIn(value: Plain | undefined): string[] {
-  return wordOf(value).match(/[^\s,]+/g) ?? [];
+export function splitScalarIntoWords(value: PlainValue | undefined): string[] {
+  return scalarToString(value).match(/[^\s,]+/g) ?? [];
 }
 
 /** A hint fits on a few lines, so it never needs more values or a longer text. */
@@ -25,14 +25,16 @@ const maxValues = 100;
 const maxTextLength = 500;
 
 /** Returns the value of a node, or undefined if it is too large for a hint. Merge keys (`<<`) are carried out. */
-export function plainOf(root: Node): Plain | undefined {
+export function toPlainValue(root: YamlNode): PlainValue | undefined {
   let budget = maxValues;
-  const convert = (node: Node): Plain => {
+  const convert = (node: YamlNode): PlainValue => {
     if (--budget < 0) return null;
     if (isScalar(node)) {
       if (node.source.length > maxTextLength) budget = -1;
       // YAML would turn `1.10` into 1.1.
-      return typeof node.value === 'number' && String(node.value) !== node.source ? node.source : (node.value as Plain);
+      return typeof node.value === 'number' && String(node.value) !== node.source
+        ? node.source
+        : (node.value as PlainValue);
     }
     if (!isMap(node)) return node.items.map(convert);
 
@@ -41,23 +43,23 @@ export function plainOf(root: Node): Plain | undefined {
     );
     const inherited = [merged]
       .flat()
-      .filter(isFields)
-      .flatMap(Object.entries<Plain>);
+      .filter(isPlainMapping)
+      .flatMap(Object.entries<PlainValue>);
     return { ...own, ...Object.fromEntries(inherited.toReversed()), ...own };
   };
   const value = convert(root);
   return budget < 0 ? undefined : value;
 }
 
-export function fieldsOf(node: Node): Fields | undefined {
-  const value = plainOf(node);
-  return isFields(value) ? value : undefined;
+export function toPlainMapping(node: YamlNode): PlainMapping | undefined {
+  const value = toPlainValue(node);
+  return isPlainMapping(value) ? value : undefined;
 }
 
 /** Writes a value as YAML on one line. */
-export function oneLineOf(value: Plain): string {
-  if (Array.isArray(value)) return `[${value.map(oneLineOf).join(', ')}]`;
-  if (isFields(value)) return `{ ${pairsOf(value)} }`;
+export function formatPlainValueAsYaml(value: PlainValue): string {
+  if (Array.isArray(value)) return `[${value.map(formatPlainValueAsYaml).join(', ')}]`;
+  if (isPlainMapping(value)) return `{ ${formatYamlPairs(value)} }`;
   if (typeof value !== 'string') return String(value);
 
   const isOtherType = /^(true|false|null|[-+]?(0[xo][\da-f]+|[\d.]+(e[-+]?\d+)?|\.inf|\.nan))$/i.test(value);
@@ -67,8 +69,8 @@ export function oneLineOf(value: Plain): string {
 }
 
 /** Writes the entries of a mapping without the braces around them. */
-export function pairsOf(fields: Fields): string {
+export function formatYamlPairs(fields: PlainMapping): string {
   return Object.entries(fields)
-    .map(([key, value]) => `${oneLineOf(key)}: ${oneLineOf(value)}`)
+    .map(([key, value]) => `${formatPlainValueAsYaml(key)}: ${formatPlainValueAsYaml(value)}`)
     .join(', ');
 }

@@ -2,13 +2,13 @@
  * Computes what `muster up` will do, in which order, and how long each step can take at worst. It has no side effects.
  */
 import { pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { describeSpec } from '../kinds/spec.ts';
+import { describeConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { layersOf, namesOf, type Chain } from '../lib/graph.ts';
-import { behindTheGate, servicesBehindTheCluster } from './behind-the-gate.ts';
+import { computeTopologicalDepths, listNamesOnPath, type LinkedGraphPath } from '../lib/graph.ts';
+import { findDeferredPrerequisites, listServicesAfterPacemaker } from './behind-the-gate.ts';
 import type { Config, Prerequisite, Service } from './config.ts';
 
-export interface Plan extends Pick<Config, 'deadline' | 'stopAfterPacemaker'> {
+export interface WorstCaseRunPlan extends Pick<Config, 'deadline' | 'stopAfterPacemaker'> {
   /**
    * The time that muster waits after booting from a crash (`rejoin.pause`). The deadline for the prerequisites begins
    * only after it.
@@ -68,7 +68,7 @@ export interface UnitTimeouts {
   readonly stop: ReadonlyMap<string, Milliseconds>;
 }
 
-export const noneKnown: UnitTimeouts = { start: new Map(), stop: new Map() };
+export const emptyUnitTimeouts: UnitTimeouts = { start: new Map(), stop: new Map() };
 
 interface LongestWait {
   /**
@@ -100,7 +100,7 @@ const minQueueTimeMs: Milliseconds = 30_000;
  * Maps pacemaker and pacemaker_remote to the sbd unit that systemd starts before them. sbd can delay their start for a
  * long time (SBD_DELAY_START).
  */
-export const waitsInFront: ReadonlyMap<string, string> = new Map([
+export const sbdUnitByDaemon: ReadonlyMap<string, string> = new Map([
   [pacemaker, 'sbd.service'],
   [pacemakerRemote, 'sbd_remote.service'],
 ]);
@@ -114,21 +114,21 @@ const pacemakerStopTimeoutMs: Milliseconds = 1_800_000;
  * Computes the order and the worst-case times of `muster up`. `timeouts` holds systemd's start and stop timeouts of the
  * services, and the start timeouts of the sbd units, as far as known.
  */
-export function planRun(config: Config, timeouts: UnitTimeouts = noneKnown): Plan {
+export function planRun(config: Config, timeouts: UnitTimeouts = emptyUnitTimeouts): WorstCaseRunPlan {
   const { deadline, rejoin, stopAfterPacemaker } = config;
-  const deferred = behindTheGate(config);
-  const waiting = servicesBehindTheCluster(config).filter(({ requires }) => requires.length > 0);
+  const deferred = findDeferredPrerequisites(config);
+  const waiting = listServicesAfterPacemaker(config).filter(({ requires }) => requires.length > 0);
   const services = config.services.map(service =>
     planService(service, timeouts, waiting.includes(service) ? deadline : 0),
   );
 
-  const layers = layersOf(new Map(config.prerequisites.map(({ name, after }) => [name, after])));
+  const layers = computeTopologicalDepths(new Map(config.prerequisites.map(({ name, after }) => [name, after])));
   const ordered = config.prerequisites.toSorted((a, b) => (layers.get(a.name) ?? 0) - (layers.get(b.name) ?? 0));
   const beforeCorosync = ordered.filter(({ name }) => !deferred.has(name));
   const chains = findLongestChains(beforeCorosync, deadline);
 
   const prerequisites = ordered.map(({ name, description, spec, required, implicit, after, stable, timeout }) => {
-    const text = describeSpec(spec);
+    const text = describeConditionSpec(spec);
     const requiredBy = deferred.get(name) ?? [];
     const latest =
       chains.get(name)?.at ??
@@ -140,7 +140,7 @@ export function planRun(config: Config, timeouts: UnitTimeouts = noneKnown): Pla
   // The critical path is the `after` chain of prerequisites that times out last. In a tie the chain with the most
   // members wins, then the first one.
   const [slowestChain] = [...chains.values()].sort((a, b) => b.at - a.at || b.length - a.length);
-  const criticalPath = namesOf(slowestChain);
+  const criticalPath = listNamesOnPath(slowestChain);
   return { deadline, pause: rejoin.pause, stopAfterPacemaker, prerequisites, services, longest, criticalPath };
 }
 
@@ -155,7 +155,7 @@ function planService(service: Service, timeouts: UnitTimeouts, longestRequired: 
     startTimeout,
     ownStartTimeout: service.startTimeout === undefined,
     longestStart: service.attempts * startTimeout + sum(pauses, pause => Math.min(pause, backoff.max)),
-    ready: ready && describeSpec(ready),
+    ready: ready && describeConditionSpec(ready),
   };
 }
 
@@ -175,7 +175,7 @@ function computeLongestWait(
   const services = Math.max(0, ...planned.map(readyAt)) + stack.settle;
 
   const queued = sum(planned, ({ unit, attempts }) => {
-    const sbdTimeout = start.get(waitsInFront.get(unit) ?? '') ?? 0;
+    const sbdTimeout = start.get(sbdUnitByDaemon.get(unit) ?? '') ?? 0;
     return Math.max(deadline, minQueueTimeMs, sbdTimeout) + (attempts - 1) * sbdTimeout;
   });
   const stopping = sum(planned, ({ unit, evenIfHeld }) => {
@@ -202,7 +202,7 @@ function computeLatestStart(unit: string, services: readonly PlannedService[]): 
  * The worst-case time (`at`) at which a prerequisite times out. `before` points to the slowest prerequisite that it
  * waits for, so that muster can trace the longest chain of waits.
  */
-type TimedChain = Chain & { readonly at: Milliseconds };
+type TimedChain = LinkedGraphPath & { readonly at: Milliseconds };
 
 function findLongestChains(ordered: readonly Prerequisite[], deadline: Milliseconds): ReadonlyMap<string, TimedChain> {
   const chains = new Map<string, TimedChain>();

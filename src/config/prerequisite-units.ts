@@ -1,8 +1,8 @@
 /** Finds the systemd units that the prerequisites depend on, and those among them that must stop after pacemaker. */
-import { loginUnits } from '../cluster/iscsi.ts';
-import { leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
+import { iscsiLoginUnits } from '../cluster/iscsi.ts';
+import { listChildSpecs, listLeafSpecs, type ConditionSpec } from '../kinds/spec.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
-import { behindTheGate } from './behind-the-gate.ts';
+import { findDeferredPrerequisites } from './behind-the-gate.ts';
 import type { Config, Prerequisite } from './config.ts';
 
 /** A systemd unit that a prerequisite waits for, either by name (`unit:`) or as the mount unit of a `mount:` path. */
@@ -25,14 +25,14 @@ export interface PrerequisiteUnit {
  * Returns the systemd units that the prerequisites depend on. Units under `not:` are left out, because they need not
  * exist.
  */
-export function prerequisiteUnits(config: Config): PrerequisiteUnit[] {
+export function listPrerequisiteUnits(config: Config): PrerequisiteUnit[] {
   return config.prerequisites.flatMap(prerequisite => collectUnits(prerequisite, prerequisite.spec, false));
 }
 
 /** Returns the units that have to start for the prerequisites. `beforeCorosync` leaves out those of later services. */
-export function awaitedUnits(config: Config, { beforeCorosync = false } = {}): ReadonlySet<string> {
-  const deferred = beforeCorosync ? behindTheGate(config) : new Map();
-  const awaited = prerequisiteUnits(config).filter(
+export function listAwaitedUnits(config: Config, { beforeCorosync = false } = {}): ReadonlySet<string> {
+  const deferred = beforeCorosync ? findDeferredPrerequisites(config) : new Map();
+  const awaited = listPrerequisiteUnits(config).filter(
     entry => entry.state !== 'inactive' && !deferred.has(entry.prerequisite.name),
   );
   return new Set(awaited.map(({ unit }) => unit));
@@ -50,7 +50,7 @@ function collectUnits(prerequisite: Prerequisite, spec: ConditionSpec, alternati
     return unit === undefined ? [] : [{ prerequisite, unit, kind, state: 'active', started: false, alternative }];
   }
 
-  const parts = partsOf(spec);
+  const parts = listChildSpecs(spec);
   const isAlternative = alternative || countNeededParts(spec) !== parts.length;
   return parts.flatMap(part => collectUnits(prerequisite, part, isAlternative));
 }
@@ -59,7 +59,7 @@ function collectUnits(prerequisite: Prerequisite, spec: ConditionSpec, alternati
 function countNeededParts(spec: ConditionSpec): number {
   if (spec.kind === 'any') return 1;
   if (spec.kind === 'atLeast') return spec.settings.count;
-  return partsOf(spec).length;
+  return listChildSpecs(spec).length;
 }
 
 /**
@@ -67,15 +67,15 @@ function countNeededParts(spec: ConditionSpec): number {
  * cannot stop, and the node gets fenced. Optional units and choices under `any` count too, but units that only services
  * after pacemaker require do not.
  */
-export function unitsUnderTheCluster(config: Config): string[] {
-  const deferred = behindTheGate(config);
+export function listUnitsToStopAfterPacemaker(config: Config): string[] {
+  const deferred = findDeferredPrerequisites(config);
   const serviceUnits = new Set(config.services.map(service => service.unit));
-  const units = prerequisiteUnits(config).filter(
+  const units = listPrerequisiteUnits(config).filter(
     ({ prerequisite, state }) => state === 'active' && !deferred.has(prerequisite.name),
   );
 
-  const usesIscsi = config.prerequisites.some(({ spec }) => leavesOf(spec).some(({ kind }) => kind === 'iscsi'));
-  const iscsiUnits = usesIscsi ? [...loginUnits, 'iscsid.service'] : [];
+  const usesIscsi = config.prerequisites.some(({ spec }) => listLeafSpecs(spec).some(({ kind }) => kind === 'iscsi'));
+  const iscsiUnits = usesIscsi ? [...iscsiLoginUnits, 'iscsid.service'] : [];
   const all = new Set([...units.map(({ unit }) => unit), ...iscsiUnits, ...config.stopAfterPacemaker]);
   return [...all].filter(unit => !serviceUnits.has(unit));
 }

@@ -2,27 +2,31 @@
  * Prints each problem as `file:line:column: code: message`. Below that come the underlined line, the allowed words and
  * the hint.
  */
-import { redactFileText, sameLength } from '../lib/redact.ts';
+import { maskKeepingLength, redactConfigText } from '../lib/redact.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { columnsOf, printable } from '../lib/terminal-text.ts';
-import type { Diagnostic } from './diagnostic.ts';
-import { defaultFile } from './load-config.ts';
-import type { SourceText } from './source-text.ts';
+import { measureCharacterWidth, replaceControlCharacters } from '../lib/terminal-text.ts';
+import type { ConfigDiagnostic } from './diagnostic.ts';
+import { defaultConfigPath } from './load-config.ts';
+import type { ConfigFileText } from './source-text.ts';
 
 /** Prints all problems, with an empty line between them. `sources` may lack files that could not be read. */
-export function printDiagnostics(diagnostics: readonly Diagnostic[], sources: readonly SourceText[]): string {
+export function formatConfigDiagnostics(
+  diagnostics: readonly ConfigDiagnostic[],
+  sources: readonly ConfigFileText[],
+): string {
   const lines = new Map(sources.map(({ file, text }) => [file, splitAndMaskHeaders(text)]));
-  const shownLine = (diagnostic: Diagnostic) =>
+  const shownLine = (diagnostic: ConfigDiagnostic) =>
     diagnostic.isConcealed ? '' : getRedactedLine(diagnostic, lines.get(diagnostic.file) ?? []);
   const printed = diagnostics.map(diagnostic => formatDiagnostic(diagnostic, shownLine(diagnostic)));
   if (diagnostics.some(diagnostic => diagnostic.isConcealed)) printed.push(explainConcealment(sources));
   return printed.join('\n');
 }
 
-function explainConcealment(sources: readonly SourceText[]): string {
-  const [main = defaultFile] = sources.map(({ file }) => file);
-  const command = main === defaultFile ? 'muster check' : `muster check --config ${shellQuote(printable(main))}`;
-  const file = printable(sources.find(({ isPrivate }) => isPrivate)?.file ?? main);
+function explainConcealment(sources: readonly ConfigFileText[]): string {
+  const [main = defaultConfigPath] = sources.map(({ file }) => file);
+  const command =
+    main === defaultConfigPath ? 'muster check' : `muster check --config ${shellQuote(replaceControlCharacters(main))}`;
+  const file = replaceControlCharacters(sources.find(({ isPrivate }) => isPrivate)?.file ?? main);
   return `other users cannot read ${file}, so no text is quoted; to see it, run on a terminal: ${command}\n`;
 }
 
@@ -32,11 +36,11 @@ const maxShownColumns = 100;
 const columnsBeforeMistake = 30;
 const tabStop = 4;
 
-function formatDiagnostic(diagnostic: Diagnostic, line: string): string {
+function formatDiagnostic(diagnostic: ConfigDiagnostic, line: string): string {
   const { file, line: number, column, length, code, message, severity, allowed, hint } = diagnostic;
   const margin = ' '.repeat(String(number).length + 2);
   const rows = [
-    `${printable(file)}:${number}:${column}: ${severity === 'warning' ? 'warning: ' : ''}${code}: ${message}`,
+    `${replaceControlCharacters(file)}:${number}:${column}: ${severity === 'warning' ? 'warning: ' : ''}${code}: ${message}`,
   ];
 
   if (line.trim() !== '') {
@@ -47,7 +51,7 @@ function formatDiagnostic(diagnostic: Diagnostic, line: string): string {
     rows.push(`${margin}| ${' '.repeat(before)}${'^'.repeat(Math.max(under, 1))}`);
   }
 
-  if (allowed) rows.push(`${margin}= allowed: ${allowed.map(printable).join(', ')}`);
+  if (allowed) rows.push(`${margin}= allowed: ${allowed.map(replaceControlCharacters).join(', ')}`);
   if (hint !== undefined) rows.push(`${margin}= ${hint}`);
   return `${rows.join('\n')}\n`;
 }
@@ -65,8 +69,8 @@ interface Cell {
 function splitIntoCells(line: string): readonly Cell[] {
   let column = 0;
   return Array.from(line, (character, index) => {
-    const shown = character === '\t' ? ' '.repeat(tabStop - (column % tabStop)) : printable(character);
-    const width = character === '\t' ? shown.length : columnsOf(shown);
+    const shown = character === '\t' ? ' '.repeat(tabStop - (column % tabStop)) : replaceControlCharacters(character);
+    const width = character === '\t' ? shown.length : measureCharacterWidth(shown);
     column += width;
     return { index, shown, width };
   });
@@ -104,14 +108,14 @@ const linesAbove = 16;
  * Returns the line of a problem with its secrets masked. It reads the lines above too, because an option and its value
  * may be in two lines.
  */
-function getRedactedLine({ line: number, column }: Diagnostic, lines: readonly string[]): string {
+function getRedactedLine({ line: number, column }: ConfigDiagnostic, lines: readonly string[]): string {
   const line = Array.from(lines[number - 1] ?? '');
   const [from, to] = [Math.max(0, column - secretSearchRadius), column + secretSearchRadius];
   const above = lines
     .slice(Math.max(0, number - 1 - linesAbove), number - 1)
     .map(text => `${text.slice(-secretSearchRadius)}\n`);
   const lead = Array.from(above.join(''));
-  const redacted = redactFileText([...lead, ...line.slice(from, to)].join(''), sameLength);
+  const redacted = redactConfigText([...lead, ...line.slice(from, to)].join(''), maskKeepingLength);
   return [...line.slice(0, from), ...Array.from(redacted).slice(lead.length), ...line.slice(to)].join('');
 }
 
@@ -121,7 +125,7 @@ function getRedactedLine({ line: number, column }: Diagnostic, lines: readonly s
  */
 function splitAndMaskHeaders(saved: string): readonly string[] {
   const lines = saved.replace(/^\ufeff/, '').split(/\r?\n/);
-  const hide = (text: string) => text.replace(/(?<=:)[^}]+/, sameLength);
+  const hide = (text: string) => text.replace(/(?<=:)[^}]+/, maskKeepingLength);
 
   let depth = Infinity;
   return lines.map(line => {

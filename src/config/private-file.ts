@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path';
 import { logError } from '../lib/debug-log.ts';
-import { problems } from '../messages/problems.ts';
-import type { Files } from '../ports.ts';
-import type { Diagnostic } from './diagnostic.ts';
+import { configProblemCatalogue } from '../messages/problems.ts';
+import type { FileSystemPort } from '../ports.ts';
+import type { ConfigDiagnostic } from './diagnostic.ts';
 
 const othersMayRead = 0o004;
 const othersMayEnter = 0o001;
@@ -17,7 +17,7 @@ const maxSymlinks = 40;
  * Checks whether every user can read the file that the absolute `path` leads to. Returns false in doubt, and never
  * throws.
  */
-export async function isPublic(path: string, files: Pick<Files, 'entry'>): Promise<boolean> {
+export async function isWorldReadable(path: string, files: Pick<FileSystemPort, 'entry'>): Promise<boolean> {
   const remainingParts = path.split('/').filter(Boolean);
   let currentPath = '/';
   let symlinkCount = 0;
@@ -43,10 +43,10 @@ export async function isPublic(path: string, files: Pick<Files, 'entry'>): Promi
  * Returns the problem with its position and code, a fixed message for that code, and a hint in muster's own words. So
  * it cannot reveal a password from the file.
  */
-export function concealProblem(problem: Diagnostic, hint: string | undefined): Diagnostic {
+export function redactDiagnostic(problem: ConfigDiagnostic, hint: string | undefined): ConfigDiagnostic {
   const { file, line, column, severity, code } = problem;
   // Other lists, such as the names of the prerequisites, come from the file.
   const allowed = ['unknown-key', 'unknown-kind', 'no-kind'].includes(code) ? problem.allowed : undefined;
-  const message = problems[code].words;
+  const message = configProblemCatalogue[code].words;
   return { file, line, column, length: 0, severity, code, message, allowed, hint, isConcealed: true };
 }

@@ -3,30 +3,30 @@
  */
 import { isMap, isSeq } from 'yaml';
 import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
-import { kinds as allKinds, type ConditionSpec } from '../kinds/spec.ts';
-import { nearest } from '../lib/nearest.ts';
-import { checkAll, type Merged } from './checks.ts';
-import type { Config, Prerequisite, Rejoin, Stack } from './config.ts';
-import type { Advice, Diagnostic } from './diagnostic.ts';
-import { defaults, topFields, withDefaults, type TopFields } from './fields.ts';
-import { adviceForTimeout, adviceForTop, general } from './hints.ts';
-import type { KindTable } from './kind-table.ts';
-import { meantBy } from './other-words.ts';
-import { oneLineOf, plainOf } from './plain.ts';
-import type { ListContext } from './prerequisite-list.ts';
-import { defaultService, readPrerequisites, readServices, surroundingOf } from './read-entries.ts';
-import { resolveReferences } from './references.ts';
-import { rewriteTopKey } from './rewrite/hint.ts';
-import { foreignComments, Source, startOfFile, type SourceText } from './source-text.ts';
-import { validate } from './validate.ts';
-import { entryOf, nameOf, parseYaml, type Entry, type Node } from './yaml.ts';
+import { prerequisiteKinds, type ConditionSpec } from '../kinds/spec.ts';
+import { findClosestMatch } from '../lib/nearest.ts';
+import { validateCrossEntryRules, type MergedConfigFiles } from './checks.ts';
+import type { Config, Prerequisite, RejoinSettings, StackSettings } from './config.ts';
+import type { ConfigDiagnostic, ConfigHint } from './diagnostic.ts';
+import { configDefaults, topLevelSchema, withDefaults, type TopLevelSettings } from './fields.ts';
+import { createGenericHint, hintForUnknownTopLevelKey, topLevelTimeoutHint } from './hints.ts';
+import type { PrerequisiteKindTable } from './kind-table.ts';
+import { guessIntendedKey } from './other-words.ts';
+import { formatPlainValueAsYaml, toPlainValue } from './plain.ts';
+import type { ConfigParseContext } from './prerequisite-list.ts';
+import { createDefaultService, createRewriteHintContext, parsePrerequisites, parseServices } from './read-entries.ts';
+import { resolvePrerequisiteReferences } from './references.ts';
+import { suggestTopLevelKeyRewrite } from './rewrite/hint.ts';
+import { findNonUtf8Comments, SourceWithDiagnostics, startOfFileSpan, type ConfigFileText } from './source-text.ts';
+import { validateYamlMapping } from './validate.ts';
+import { describeYamlType, findYamlEntry, parseYaml, type YamlEntry, type YamlNode } from './yaml.ts';
 
-export type ReadResult =
+export type ParseConfigResult =
   | { readonly config: Config; readonly diagnostics?: never }
-  | { readonly config?: never; readonly diagnostics: readonly Diagnostic[] };
+  | { readonly config?: never; readonly diagnostics: readonly ConfigDiagnostic[] };
 
 /** The facts about the node that decide the default services. */
-export interface Surroundings {
+export interface DetectedOptionalServices {
   /** True if corosync.conf has a quorum device. */
   readonly quorumDevice: boolean;
   /**
@@ -40,12 +40,12 @@ export interface Surroundings {
  * Parses, merges and validates the configuration. The first text is muster.yaml and the others are its fragments, where
  * a later one overrides an earlier one.
  */
-export function readConfig(
-  texts: readonly SourceText[],
-  kinds: KindTable = allKinds,
-  optionalServices: Surroundings = { quorumDevice: false, pcsd: true },
-): ReadResult {
-  const sources = texts.map(text => new Source(text));
+export function parseConfig(
+  texts: readonly ConfigFileText[],
+  kinds: PrerequisiteKindTable = prerequisiteKinds,
+  optionalServices: DetectedOptionalServices = { quorumDevice: false, pcsd: true },
+): ParseConfigResult {
+  const sources = texts.map(text => new SourceWithDiagnostics(text));
   const parsedFiles = parseFiles(sources, kinds);
   const written = mergeFiles(parsedFiles, optionalServices);
   const implicit = declareImplicitPrerequisites(written, kinds);
@@ -53,8 +53,8 @@ export function readConfig(
   // Check references between entries only if every file could be parsed. An unparsed file may define the prerequisites
   // that would seem to be missing.
   const isComplete = parsedFiles.length === sources.length;
-  const merged = isComplete ? resolveReferences(written, implicit) : written;
-  if (isComplete) checkAll(merged);
+  const merged = isComplete ? resolvePrerequisiteReferences(written, implicit) : written;
+  if (isComplete) validateCrossEntryRules(merged);
 
   // If any file is unreadable for other users, no message quotes any file. A "did you mean" hint for a public file
   // could otherwise reveal a name from the private one.
@@ -66,7 +66,7 @@ export function readConfig(
 }
 
 /** Leaves out the files whose settings are unknown, such as those with syntax errors. */
-function parseFiles(sources: readonly Source[], kinds: KindTable): ParsedFile[] {
+function parseFiles(sources: readonly SourceWithDiagnostics[], kinds: PrerequisiteKindTable): ParsedFile[] {
   const parsedFiles: ParsedFile[] = [];
   for (const [index, source] of sources.entries()) {
     const earlier = parsedFiles.flatMap(parsed => parsed.prerequisites.map(({ name }) => name));
@@ -76,84 +76,93 @@ function parseFiles(sources: readonly Source[], kinds: KindTable): ParsedFile[] 
   return parsedFiles;
 }
 
-function buildConfig(merged: Merged, implicit: readonly Prerequisite[], texts: readonly SourceText[]): Config {
+function buildConfig(
+  merged: MergedConfigFiles,
+  implicit: readonly Prerequisite[],
+  texts: readonly ConfigFileText[],
+): Config {
   const { top, services } = merged;
   const declared = merged.prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []);
-  const nonUtf8Comments = foreignComments(texts);
+  const nonUtf8Comments = findNonUtf8Comments(texts);
   return {
     sources: texts.map(({ file }) => file),
     ...(nonUtf8Comments.length > 0 && { foreignComments: nonUtf8Comments }),
-    deadline: top.deadline ?? defaults.deadline,
-    bootWait: top.bootWait ?? defaults.bootWait,
-    onUnmet: top.onUnmet ?? defaults.onUnmet,
+    deadline: top.deadline ?? configDefaults.deadline,
+    bootWait: top.bootWait ?? configDefaults.bootWait,
+    onUnmet: top.onUnmet ?? configDefaults.onUnmet,
     prerequisites: [...declared, ...implicit],
     services,
     stopAfterPacemaker: top.stopAfterPacemaker ?? [],
-    stack: withDefaults<Stack>(defaults.stack, top.stack),
-    fallback: top.fallback ?? defaults.fallback,
-    publish: top.publish ?? defaults.publish,
-    rejoin: withDefaults<Rejoin>(defaults.rejoin, top.rejoin),
+    stack: withDefaults<StackSettings>(configDefaults.stack, top.stack),
+    fallback: top.fallback ?? configDefaults.fallback,
+    publish: top.publish ?? configDefaults.publish,
+    rejoin: withDefaults<RejoinSettings>(configDefaults.rejoin, top.rejoin),
   };
 }
 
 const bareListHint = 'put the lines `version: 1` and `prerequisites:` above the list';
 
 /** The settings of one file. `units` is null if the file does not list services. */
-type ParsedFile = Pick<Merged, 'top' | 'prerequisites'> & { readonly units: Merged['units'] | null };
+type ParsedFile = Pick<MergedConfigFiles, 'top' | 'prerequisites'> & {
+  readonly units: MergedConfigFiles['units'] | null;
+};
 
 /**
  * Parses and validates one configuration file. Returns null if it has syntax errors or is not a YAML mapping, because
  * its settings are then unknown.
  */
-function parseFile(context: ListContext, isMain: boolean): ParsedFile | null {
+function parseFile(context: ConfigParseContext, isMain: boolean): ParsedFile | null {
   const { source, kinds } = context;
   const root = parseYaml(source);
   if (!root) return null;
   if (root === 'empty') {
     const hint = 'it needs at least the line `version: 1`';
     // Commenting out all lines of a fragment is a way to switch it off.
-    if (isMain) source.report(startOfFile, 'empty-file', 'the file is empty', general(hint));
+    if (isMain) source.report(startOfFileSpan, 'empty-file', 'the file is empty', createGenericHint(hint));
     return { top: {}, prerequisites: [], units: null };
   }
 
   if (!isMap(root)) {
-    const message = `the file must be a mapping of keys to values, not ${nameOf(root)}`;
+    const message = `the file must be a mapping of keys to values, not ${describeYamlType(root)}`;
     const hint = isSeq(root) ? bareListHint : 'begin with the line `version: 1`';
-    return source.report(root, 'wrong-type', message, general(hint));
+    return source.report(root, 'wrong-type', message, createGenericHint(hint));
   }
-  if (isMain && !entryOf(root, 'version')) reportMissingVersion(source);
+  if (isMain && !findYamlEntry(root, 'version')) reportMissingVersion(source);
 
-  const prerequisites = entryOf(root, 'prerequisites')?.value;
-  const services = entryOf(root, 'services');
+  const prerequisites = findYamlEntry(root, 'prerequisites')?.value;
+  const services = findYamlEntry(root, 'services');
   const only = (key: string) => key !== 'prerequisites' && key !== 'services';
-  const advise = (entry: Entry, map: Node) => (map === root ? hintForUnknownKey(entry, root, kinds) : undefined);
+  const advise = (entry: YamlEntry, map: YamlNode) =>
+    map === root ? hintForUnknownKey(entry, root, kinds) : undefined;
   return {
-    top: validate(topFields, root, source, { only, advise }) ?? {},
-    prerequisites: readPrerequisites(prerequisites, context),
-    units: services ? readServices(services, source, kinds) : null,
+    top: validateYamlMapping(topLevelSchema, root, source, { only, advise }) ?? {},
+    prerequisites: parsePrerequisites(prerequisites, context),
+    units: services ? parseServices(services, source, kinds) : null,
   };
 }
 
-function reportMissingVersion(source: Source): void {
+function reportMissingVersion(source: SourceWithDiagnostics): void {
   const hasDocumentMarker = /^---/m.test(source.text);
   const hint = hasDocumentMarker
     ? 'add the line `version: 1` below `---`'
     : 'begin the file with the line `version: 1`';
-  source.report(startOfFile, 'missing-key', '`version` is missing', general(hint));
+  source.report(startOfFileSpan, 'missing-key', '`version` is missing', createGenericHint(hint));
 }
 
 /** Returns an empty hint for a key that is only misspelt, so that the caller adds "did you mean". */
-function hintForUnknownKey(entry: Entry, root: Node, kinds: KindTable): Advice | undefined {
-  if (entry.key.source === 'timeout' && !entryOf(root, 'deadline')) return general(adviceForTimeout);
-  const unused = Object.keys(topFields.shape).filter(key => !entryOf(root, key));
-  const misspelt = nearest(entry.key.source, unused);
+function hintForUnknownKey(entry: YamlEntry, root: YamlNode, kinds: PrerequisiteKindTable): ConfigHint | undefined {
+  if (entry.key.source === 'timeout' && !findYamlEntry(root, 'deadline')) return createGenericHint(topLevelTimeoutHint);
+  const unused = Object.keys(topLevelSchema.shape).filter(key => !findYamlEntry(root, key));
+  const misspelt = findClosestMatch(entry.key.source, unused);
   // Under `service`, goss lists what must be running, and not what to start.
-  const namesCluster = /corosync|pacemaker/.test(oneLineOf(plainOf(entry.value) ?? ''));
-  if (namesCluster && meantBy(entry.key.source, unused) === 'services') return {};
+  const namesCluster = /corosync|pacemaker/.test(formatPlainValueAsYaml(toPlainValue(entry.value) ?? ''));
+  if (namesCluster && guessIntendedKey(entry.key.source, unused) === 'services') return {};
   if (misspelt !== undefined && misspelt !== 'services') return {};
 
-  const prerequisites = entryOf(root, 'prerequisites')?.value;
-  return rewriteTopKey(entry, surroundingOf(prerequisites, kinds)) ?? adviceForTop(entry);
+  const prerequisites = findYamlEntry(root, 'prerequisites')?.value;
+  return (
+    suggestTopLevelKeyRewrite(entry, createRewriteHintContext(prerequisites, kinds)) ?? hintForUnknownTopLevelKey(entry)
+  );
 }
 
 /**
@@ -161,7 +170,7 @@ function hintForUnknownKey(entry: Entry, root: Node, kinds: KindTable): Advice |
  * in place, and appends new ones. `services` in muster.yaml replaces the default list, whereas in a fragment it only
  * changes or extends the list.
  */
-function mergeFiles(parsedFiles: readonly ParsedFile[], optionalServices: Surroundings): Merged {
+function mergeFiles(parsedFiles: readonly ParsedFile[], optionalServices: DetectedOptionalServices): MergedConfigFiles {
   const prerequisites = indexByName(parsedFiles.flatMap(parsed => parsed.prerequisites));
   const units = indexByName(parsedFiles.flatMap(parsed => parsed.units ?? []));
   const [mainFile] = parsedFiles;
@@ -169,7 +178,7 @@ function mergeFiles(parsedFiles: readonly ParsedFile[], optionalServices: Surrou
   const startOrder = [...new Set([...defaultUnits, ...units.keys()])];
   const services = startOrder.flatMap(unit => {
     const declared = units.get(unit);
-    if (!declared) return defaultService(unit);
+    if (!declared) return createDefaultService(unit);
     return declared.service ?? [];
   });
 
@@ -185,8 +194,8 @@ function indexByName<Item extends { readonly name: string }>(items: readonly Ite
   return new Map(items.map(item => [item.name, item]));
 }
 
-function mergeTopLevel(settingsPerFile: readonly TopFields[]): TopFields {
-  const merged = settingsPerFile.reduce<TopFields>((earlier, later) => ({ ...earlier, ...later }), {});
+function mergeTopLevel(settingsPerFile: readonly TopLevelSettings[]): TopLevelSettings {
+  const merged = settingsPerFile.reduce<TopLevelSettings>((earlier, later) => ({ ...earlier, ...later }), {});
   // A fragment adds to `stopAfterPacemaker` instead of replacing it. A unit that silently left the list could stop
   // before pacemaker and get the node fenced.
   const units = settingsPerFile.flatMap(({ stopAfterPacemaker }) => stopAfterPacemaker ?? []);
@@ -197,8 +206,8 @@ function mergeTopLevel(settingsPerFile: readonly TopFields[]): TopFields {
  * Returns the services to start if muster.yaml lists none. With a quorum device, corosync-qdevice is added to cast its
  * vote. It starts between corosync and pacemaker, as with `pcs cluster start`.
  */
-function listDefaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string[] {
-  const installed = defaults.services.filter(unit => pcsd || unit !== 'pcsd.service');
+function listDefaultUnits({ quorumDevice, pcsd }: DetectedOptionalServices): readonly string[] {
+  const installed = configDefaults.services.filter(unit => pcsd || unit !== 'pcsd.service');
   return installed.flatMap(unit => (unit === pacemaker && quorumDevice ? [qdevice, unit] : unit));
 }
 
@@ -206,7 +215,10 @@ function listDefaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string
  * Returns the prerequisite `corosync-config`, which muster adds by itself. corosync would fail if it started with a
  * broken corosync.conf or before its ring address exists. Reports another entry that has taken the name.
  */
-function declareImplicitPrerequisites({ top, services, prerequisites }: Merged, kinds: KindTable): Prerequisite[] {
+function declareImplicitPrerequisites(
+  { top, services, prerequisites }: MergedConfigFiles,
+  kinds: PrerequisiteKindTable,
+): Prerequisite[] {
   const name = 'corosync-config';
   const isWanted = top.implicit !== false && services.some(({ unit }) => unit === corosync);
   const isDeclared = prerequisites.some(({ kind }) => kind === name);
@@ -224,7 +236,7 @@ function declareImplicitPrerequisites({ top, services, prerequisites }: Merged, 
   const spec = { kind: name, settings: { [name]: 'valid', mayStayUnproved: true } } as ConditionSpec;
   // Check corosync.conf only every 10 s, because each check makes corosync write a line to the journal. Polling matters
   // only for host names that do not resolve yet, because changes of addresses and of corosync.conf arrive as events.
-  const polling = { ...defaults.polling, every: 10_000 };
+  const polling = { ...configDefaults.polling, every: 10_000 };
   return [
     { name, description, spec, required: true, timeout: undefined, after: [], stable: 0, polling, implicit: true },
   ];

@@ -1,20 +1,23 @@
 /** Turns the words in `after` and `requires` into names of prerequisites, and reports those that name none. */
-import { nearest } from '../lib/nearest.ts';
-import { quote } from '../lib/terminal-text.ts';
+import { findClosestMatch } from '../lib/nearest.ts';
+import { quoteForMessage } from '../lib/terminal-text.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
-import type { Merged } from './checks.ts';
-import { asName, nameOfUnit } from './derived-name.ts';
-import { general } from './hints.ts';
-import { createNameResolver, type Named } from './names.ts';
-import type { Mention } from './read-entries.ts';
-import { didYouMean } from './validate.ts';
+import type { MergedConfigFiles } from './checks.ts';
+import { deriveNameFromUnit, sanitizePrerequisiteName } from './derived-name.ts';
+import { createGenericHint } from './hints.ts';
+import { createPrerequisiteNameResolver, type PrerequisiteNameAndUnit } from './names.ts';
+import type { NameWithLocation } from './read-entries.ts';
+import { formatDidYouMean } from './validate.ts';
 
 const maxListedNames = 20;
 
-export function resolveReferences(merged: Merged, implicit: readonly Named[]): Merged {
+export function resolvePrerequisiteReferences(
+  merged: MergedConfigFiles,
+  implicit: readonly PrerequisiteNameAndUnit[],
+): MergedConfigFiles {
   const known = [...merged.prerequisites, ...implicit];
-  const resolve = createNameResolver(known);
-  const resolveAll = (mentions: readonly Mention[]): Mention[] =>
+  const resolve = createPrerequisiteNameResolver(known);
+  const resolveAll = (mentions: readonly NameWithLocation[]): NameWithLocation[] =>
     mentions.flatMap(mention => {
       const matches = resolve(mention.name);
       if (matches.length === 1) return matches.map(name => ({ ...mention, name }));
@@ -36,26 +39,31 @@ export function resolveReferences(merged: Merged, implicit: readonly Named[]): M
   return { ...merged, prerequisites, services };
 }
 
-const listUniqueNames = (entries: readonly Named[]): string[] => [...new Set(entries.map(({ name }) => name))];
+const listUniqueNames = (entries: readonly PrerequisiteNameAndUnit[]): string[] => [
+  ...new Set(entries.map(({ name }) => name)),
+];
 
 /** corosync no longer waits for an entry that a later service requires, so the entry must be beyond doubt. */
-function reportAmbiguous({ name, source, at }: Mention, matches: readonly string[]): void {
-  const advice = { allowed: matches.slice(0, maxListedNames), ...general('write the name of the entry that you mean') };
-  source.report(at, 'unknown-prerequisite', `several prerequisites have the unit ${quote(name)}`, advice);
+function reportAmbiguous({ name, source, at }: NameWithLocation, matches: readonly string[]): void {
+  const advice = {
+    allowed: matches.slice(0, maxListedNames),
+    ...createGenericHint('write the name of the entry that you mean'),
+  };
+  source.report(at, 'unknown-prerequisite', `several prerequisites have the unit ${quoteForMessage(name)}`, advice);
 }
 
-function reportUnknown({ name, source, at }: Mention, known: readonly Named[]): void {
-  source.report(at, 'unknown-prerequisite', `there is no prerequisite ${quote(name)}`, () => {
+function reportUnknown({ name, source, at }: NameWithLocation, known: readonly PrerequisiteNameAndUnit[]): void {
+  source.report(at, 'unknown-prerequisite', `there is no prerequisite ${quoteForMessage(name)}`, () => {
     const names = listUniqueNames(known);
     // A person may name a list item by its subject, such as `/srv/data`.
     const derived = isUnitName(name)
       ? undefined
-      : names.find(candidate => `-${candidate}`.endsWith(`-${nameOfUnit(name)}`));
-    const suggestion = derived ?? nearest(name, [...names, ...known.flatMap(({ unit }) => unit ?? [])]);
-    const addUnit = `to wait for that unit, add the prerequisite \`${asName(name)}: ${name}\``;
+      : names.find(candidate => `-${candidate}`.endsWith(`-${deriveNameFromUnit(name)}`));
+    const suggestion = derived ?? findClosestMatch(name, [...names, ...known.flatMap(({ unit }) => unit ?? [])]);
+    const addUnit = `to wait for that unit, add the prerequisite \`${sanitizePrerequisiteName(name)}: ${name}\``;
     return {
       allowed: names.length <= maxListedNames ? names : undefined,
-      hint: didYouMean(suggestion) ?? (isUnitName(name) ? addUnit : undefined),
+      hint: formatDidYouMean(suggestion) ?? (isUnitName(name) ? addUnit : undefined),
       privateHint: 'write the name of a prerequisite, or the unit of a `unit` entry',
     };
   });

@@ -1,6 +1,6 @@
 /** Looks into a zod schema for what a message says about one of its fields. */
 import type * as z from 'zod/mini';
-import { schemaNoteOf } from '../lib/schema.ts';
+import { getSchemaAnnotation } from '../lib/schema.ts';
 
 type Schema = z.core.$ZodType;
 
@@ -18,22 +18,22 @@ interface Definition {
 }
 
 /** Returns the keys of the strict object that the schema expects at `path`, or none if it expects no object there. */
-export function allowedKeys(schema: Schema | undefined, path: readonly PropertyKey[] = []): readonly string[] {
+export function listSchemaKeys(schema: Schema | undefined, path: readonly PropertyKey[] = []): readonly string[] {
   const definition: object = schema?._zod.def ?? {};
   const { shape = {}, innerType, in: input, element, valueType, options }: Definition = definition;
-  const inner = innerType ?? input ?? options?.find(option => allowedKeys(option).length > 0);
-  if (inner) return allowedKeys(inner, path);
+  const inner = innerType ?? input ?? options?.find(option => listSchemaKeys(option).length > 0);
+  if (inner) return listSchemaKeys(inner, path);
   const [step, ...rest] = path;
   if (step === undefined) return Object.keys(shape);
-  return allowedKeys(typeof step === 'number' ? element : (shape[String(step)] ?? valueType), rest);
+  return listSchemaKeys(typeof step === 'number' ? element : (shape[String(step)] ?? valueType), rest);
 }
 
 /** Returns an example of a valid value for the field at `path`, if the schema has one. */
-export function exampleAt(schema: Schema | undefined, path: readonly PropertyKey[]): unknown {
+export function findSchemaExample(schema: Schema | undefined, path: readonly PropertyKey[]): unknown {
   if (!schema) return undefined;
   const definition: object = schema._zod.def;
   const { shape, innerType, in: input }: Definition = definition;
   const [step, ...rest] = path;
-  if (shape && step !== undefined) return exampleAt(shape[String(step)], rest);
-  return schemaNoteOf(schema)?.examples?.[0] ?? exampleAt(innerType ?? input, path);
+  if (shape && step !== undefined) return findSchemaExample(shape[String(step)], rest);
+  return getSchemaAnnotation(schema)?.examples?.[0] ?? findSchemaExample(innerType ?? input, path);
 }

@@ -3,13 +3,13 @@
  * column.
  */
 import { Lexer, LineCounter } from 'yaml';
-import { redactFileText } from '../lib/redact.ts';
-import { printable } from '../lib/terminal-text.ts';
-import { concealProblem } from './private-file.ts';
-import { commonCause, type Advice, type Diagnostic, type Problem } from './diagnostic.ts';
+import { redactConfigText } from '../lib/redact.ts';
+import { replaceControlCharacters } from '../lib/terminal-text.ts';
+import { redactDiagnostic } from './private-file.ts';
+import { findCopyPasteMistake, type ConfigDiagnostic, type ConfigHint, type ConfigProblem } from './diagnostic.ts';
 
 /** A file as it was read. */
-export interface SourceText {
+export interface ConfigFileText {
   /** The path as the user knows it, for messages. */
   readonly file: string;
   readonly text: string;
@@ -22,18 +22,18 @@ export interface SourceSpan {
   readonly range: readonly [start: number, end: number, ...number[]];
 }
 
-export function span(start: number, end = start + 1): SourceSpan {
+export function createSourceSpan(start: number, end = start + 1): SourceSpan {
   return { range: [start, end] };
 }
 
 /** The place of problems that concern the whole file. */
-export const startOfFile = span(0, 0);
+export const startOfFileSpan = createSourceSpan(0, 0);
 
 /** The size limit of a file in bytes. A thousand prerequisites with comments fill a third of it. */
-export const largestFile = 524_288;
+export const maxConfigFileBytes = 524_288;
 /** muster reports at most this many problems. More would help nobody, and each costs a search in the text. */
 const maxProblems = 100;
-const tooManyProblems: Problem = ['too-many', `more than ${maxProblems} problems: the rest is not shown`];
+const tooManyProblems: ConfigProblem = ['too-many', `more than ${maxProblems} problems: the rest is not shown`];
 const maxForbiddenCharacters = 10;
 /** The decoder puts this character in place of bytes that are not UTF-8. */
 const replacementCharacter = '\ufffd';
@@ -46,31 +46,31 @@ const forbiddenCharacterPattern =
 
 /** A problem, and its hint for the case that the file is private. */
 interface RecordedProblem {
-  readonly problem: Diagnostic;
+  readonly problem: ConfigDiagnostic;
   readonly privateHint: string | undefined;
 }
 
-function attachHint(problem: Diagnostic, { allowed, hint, privateHint, isGeneric }: Advice): RecordedProblem {
+function attachHint(problem: ConfigDiagnostic, { allowed, hint, privateHint, isGeneric }: ConfigHint): RecordedProblem {
   return {
-    problem: { ...problem, allowed, hint: hint && redactFileText(hint) },
+    problem: { ...problem, allowed, hint: hint && redactConfigText(hint) },
     privateHint: isGeneric ? hint : privateHint,
   };
 }
 
 /** A file that is being read. It collects its problems, in any order. */
-export class Source {
+export class SourceWithDiagnostics {
   /** The text without a byte order mark. It is empty if the file is too large. */
   readonly text: string;
   readonly isPrivate: boolean;
-  private readonly original: SourceText;
+  private readonly original: ConfigFileText;
   private readonly isTooLarge: boolean;
   private readonly lines = new LineCounter();
   private readonly problems: RecordedProblem[] = [];
 
-  constructor(original: SourceText) {
+  constructor(original: ConfigFileText) {
     this.original = original;
     this.isPrivate = original.isPrivate === true;
-    this.isTooLarge = Buffer.byteLength(original.text) > largestFile;
+    this.isTooLarge = Buffer.byteLength(original.text) > maxConfigFileBytes;
     this.text = this.isTooLarge ? '' : replaceBadBytesInComments(original.text.replace(/^\ufeff/, ''));
     this.lines.addNewLine(0);
     for (const { index } of this.text.matchAll(/\n/g)) this.lines.addNewLine(index + 1);
@@ -80,19 +80,19 @@ export class Source {
    * Records a problem at a position in the file. It returns null, so that a parsing function can return the call in
    * place of the invalid value.
    */
-  report(at: SourceSpan, ...problem: Problem): null {
+  report(at: SourceSpan, ...problem: ConfigProblem): null {
     const { problems } = this;
     if (problems.length > maxProblems) return null;
 
     const [code, message, advice = {}] = problems.length < maxProblems ? problem : tooManyProblems;
-    const safeMessage = redactFileText(printable(message));
-    const diagnostic: Diagnostic = { severity: 'error', code, message: safeMessage, ...this.locate(at) };
+    const safeMessage = redactConfigText(replaceControlCharacters(message));
+    const diagnostic: ConfigDiagnostic = { severity: 'error', code, message: safeMessage, ...this.locate(at) };
     const hint = typeof advice === 'function' ? advice() : advice;
     problems.push(attachHint(diagnostic, hint));
     return null;
   }
 
-  private locate({ range: [start, end] }: SourceSpan): Pick<Diagnostic, 'file' | 'line' | 'column' | 'length'> {
+  private locate({ range: [start, end] }: SourceSpan): Pick<ConfigDiagnostic, 'file' | 'line' | 'column' | 'length'> {
     const { text } = this;
     const from = Math.min(Math.max(start, 0), text.length);
     const { line, col } = this.lines.linePos(from);
@@ -106,7 +106,7 @@ export class Source {
    * Runs `read`. If that reports problems and `findHint` knows one hint that removes them all, only the first problem
    * stays, with that hint.
    */
-  withSingleHint<Result>(read: () => Result, findHint: () => Advice | undefined): Result {
+  withSingleHint<Result>(read: () => Result, findHint: () => ConfigHint | undefined): Result {
     const before = this.problems.length;
     const result = read();
     const first = this.problems[before];
@@ -121,7 +121,7 @@ export class Source {
    * Returns the line number of a position in the file, counted from 1. It omits the column, because finding that means
    * counting along the whole line.
    */
-  lineOf({ range: [start] }: SourceSpan): number {
+  getLineNumber({ range: [start] }: SourceSpan): number {
     return this.lines.linePos(start).line;
   }
 
@@ -129,11 +129,11 @@ export class Source {
    * Returns the file's problems sorted by position, with ties in the order reported. If one mistake in saving the file
    * explains them, such as Mac line ends, it returns only that. With `concealed`, they repeat nothing of the file.
    */
-  diagnostics({ concealed } = { concealed: false }): Diagnostic[] {
-    const cause = this.problems.length > 0 && commonCause(this.original.file, this.original.text);
+  diagnostics({ concealed } = { concealed: false }): ConfigDiagnostic[] {
+    const cause = this.problems.length > 0 && findCopyPasteMistake(this.original.file, this.original.text);
     const all = cause ? [{ problem: cause, privateHint: cause.hint }] : this.problems;
     return all
-      .map(({ problem, privateHint }) => (concealed ? concealProblem(problem, privateHint) : problem))
+      .map(({ problem, privateHint }) => (concealed ? redactDiagnostic(problem, privateHint) : problem))
       .toSorted((a, b) => a.line - b.line || a.column - b.column);
   }
 
@@ -144,7 +144,7 @@ export class Source {
   validateText(): boolean {
     if (this.isTooLarge) {
       const hint = 'this is probably the wrong file';
-      this.report(startOfFile, 'too-large', 'the file is larger than 512 KiB', { hint });
+      this.report(startOfFileSpan, 'too-large', 'the file is larger than 512 KiB', { hint });
       return false;
     }
 
@@ -152,13 +152,15 @@ export class Source {
     const [first] = forbidden;
     if (first && forbidden.length > maxForbiddenCharacters) {
       const message = `this is not a text file: ${describeCharacter(first[0])} and ${forbidden.length - 1} more like it`;
-      this.report(span(first.index), 'not-text', message, { hint: 'the file must be UTF-8 text' });
+      this.report(createSourceSpan(first.index), 'not-text', message, { hint: 'the file must be UTF-8 text' });
       return false;
     }
 
     const hint = 'the file must be UTF-8 text without control characters';
     for (const { 0: character, index } of forbidden)
-      this.report(span(index), 'not-text', `${describeCharacter(character)} does not belong in the file`, { hint });
+      this.report(createSourceSpan(index), 'not-text', `${describeCharacter(character)} does not belong in the file`, {
+        hint,
+      });
     return true;
   }
 }
@@ -176,7 +178,7 @@ function describeCharacter(character: string): string {
 function replaceBadBytesInComments(text: string): string {
   if (!text.includes(replacementCharacter)) return text;
   let readable = '';
-  for (const { token, at } of tokensOf(text))
+  for (const { token, at } of tokenizeYaml(text))
     if (token.startsWith('#'))
       readable += text.slice(readable.length, at) + token.replaceAll(replacementCharacter, '?');
   return readable + text.slice(readable.length);
@@ -186,14 +188,16 @@ function replaceBadBytesInComments(text: string): string {
  * Finds the first comment that is not UTF-8 in each configuration file, so that muster can warn about it. Pass only
  * files that passed validation, because it takes any such byte for part of a comment.
  */
-export function foreignComments(sources: readonly SourceText[]): { readonly file: string; readonly line: number }[] {
+export function findNonUtf8Comments(
+  sources: readonly ConfigFileText[],
+): { readonly file: string; readonly line: number }[] {
   return sources
     .filter(({ text }) => text.includes(replacementCharacter))
     .map(({ file, text }) => ({ file, line: text.slice(0, text.indexOf(replacementCharacter)).split('\n').length }));
 }
 
 /** Decodes a file as UTF-8, or as UTF-16 if it begins with the byte order mark that Windows writes. */
-export function decodeText(bytes: Buffer): string {
+export function decodeUtf8OrUtf16(bytes: Buffer): string {
   const mark = bytes.subarray(0, 2).toString('hex');
   const whole = bytes.subarray(2, bytes.length - (bytes.length % 2));
   if (mark === 'fffe') return whole.toString('utf16le');
@@ -207,7 +211,7 @@ export function decodeText(bytes: Buffer): string {
 const lexerMarkers: ReadonlySet<string> = new Set(['\u0002', '\u001f', '\u0018']);
 
 /** Yields the YAML tokens of the text, each with its offset. */
-export function* tokensOf(text: string): Generator<{ readonly token: string; readonly at: number }> {
+export function* tokenizeYaml(text: string): Generator<{ readonly token: string; readonly at: number }> {
   let at = 0;
   for (const token of new Lexer().lex(text)) {
     yield { token, at };

@@ -1,8 +1,8 @@
 /** Checks whether root may trust a file. Anyone who can change it, or a folder above it, could run commands as root. */
 import { join } from 'node:path';
 import { shellQuote } from '../lib/shell.ts';
-import { printable } from '../lib/terminal-text.ts';
-import type { FileEntry, Files } from '../ports.ts';
+import { replaceControlCharacters } from '../lib/terminal-text.ts';
+import type { FileEntry, FileSystemPort } from '../ports.ts';
 
 interface UnsafePermissions {
   readonly message: string;
@@ -20,7 +20,10 @@ const maxSymlinks = 40;
  * undefined otherwise, also for a missing file. A sticky folder such as /tmp is accepted, because nobody can replace
  * root's files there.
  */
-export async function distrustOf(path: string, files: Pick<Files, 'entry'>): Promise<UnsafePermissions | undefined> {
+export async function findUnsafePermissions(
+  path: string,
+  files: Pick<FileSystemPort, 'entry'>,
+): Promise<UnsafePermissions | undefined> {
   const splitPath = (text: string) => text.split('/').filter(part => part !== '' && part !== '.');
   const remainingParts = ['/', ...splitPath(path)];
   let currentPath = '/';
@@ -30,7 +33,7 @@ export async function distrustOf(path: string, files: Pick<Files, 'entry'>): Pro
     currentPath = join(currentPath, part);
     const entry = await files.entry(currentPath);
     if (!entry) return undefined;
-    const unsafe = checkOwnerAndMode(printable(currentPath), entry);
+    const unsafe = checkOwnerAndMode(replaceControlCharacters(currentPath), entry);
     if (unsafe) return unsafe;
 
     if (entry.target === undefined) continue;

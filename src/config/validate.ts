@@ -1,16 +1,25 @@
 /** Validates a YAML node against a schema. Each of zod's issues becomes a sentence with a place and a hint. */
 import { isScalar, isSeq } from 'yaml';
 import type * as z from 'zod/mini';
-import { nearest } from '../lib/nearest.ts';
-import { printable, quote } from '../lib/terminal-text.ts';
-import type { Advice, DiagnosticCode } from './diagnostic.ts';
-import { respell } from './habits.ts';
-import { adviceForKey, adviceForOtherKey, adviceForSeveral, general } from './hints.ts';
-import { meantBy, synonymOf } from './other-words.ts';
-import { oneLineOf, type Plain } from './plain.ts';
-import { allowedKeys, exampleAt } from './schema-paths.ts';
-import type { Source } from './source-text.ts';
-import { entriesOf, entryOf, follow, nameOf, placeOf, textOf, type Entry, type Node } from './yaml.ts';
+import { findClosestMatch } from '../lib/nearest.ts';
+import { quoteForMessage, replaceControlCharacters } from '../lib/terminal-text.ts';
+import type { ConfigDiagnosticCode, ConfigHint } from './diagnostic.ts';
+import { coerceValuesToSchema } from './habits.ts';
+import { createGenericHint, hintForMisplacedKey, hintForUnexpectedList, hintForUnsupportedKey } from './hints.ts';
+import { findKeyBySynonym, guessIntendedKey } from './other-words.ts';
+import { formatPlainValueAsYaml, type PlainValue } from './plain.ts';
+import { findSchemaExample, listSchemaKeys } from './schema-paths.ts';
+import type { SourceWithDiagnostics } from './source-text.ts';
+import {
+  describeYamlType,
+  findYamlEntry,
+  followYamlPath,
+  getScalarText,
+  getSpanToUnderline,
+  listYamlEntries,
+  type YamlEntry,
+  type YamlNode,
+} from './yaml.ts';
 
 type Issue = z.core.$ZodIssue;
 type Schema = z.core.$ZodType;
@@ -21,22 +30,22 @@ interface ValidationOptions {
    */
   readonly only?: (key: string) => boolean;
   /** Returns the advice for an unknown key. Empty advice says that the key has no other place in muster.yaml. */
-  readonly advise?: (entry: Entry, map: Node) => Advice | undefined;
+  readonly advise?: (entry: YamlEntry, map: YamlNode) => ConfigHint | undefined;
 }
 
 /**
  * Validates a YAML mapping against a zod schema, and returns the parsed settings. If it is invalid, records each
  * mistake in `source` (the file being read) and returns null.
  */
-export function validate<T>(
+export function validateYamlMapping<T>(
   schema: z.ZodMiniType<T>,
-  map: Node,
-  source: Source,
+  map: YamlNode,
+  source: SourceWithDiagnostics,
   options: ValidationOptions = {},
 ): T | null {
   const { only = () => true, advise } = options;
-  respell(map, schema);
-  const entries = entriesOf(map).filter(({ key }) => only(key.source));
+  coerceValuesToSchema(map, schema);
+  const entries = listYamlEntries(map).filter(({ key }) => only(key.source));
   // A key named `__proto__` cannot pollute a prototype here, because `toJSON` and `Object.fromEntries` both treat it as
   // an ordinary key.
   const values = Object.fromEntries<unknown>(entries.map(({ key, value }) => [key.source, value.toJSON()]));
@@ -57,22 +66,22 @@ export function validate<T>(
 /** A YAML mapping that failed schema validation, with the schema and the file that are needed to report the errors. */
 interface InvalidMapping {
   readonly schema: Schema;
-  readonly map: Node;
-  readonly source: Source;
+  readonly map: YamlNode;
+  readonly source: SourceWithDiagnostics;
   readonly advise: ValidationOptions['advise'];
   /**
    * The first key of the invalid YAML mapping. A missing key has no position in the file, so its error can point here
    * instead.
    */
-  readonly firstKey: Node | undefined;
+  readonly firstKey: YamlNode | undefined;
 }
 
 function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: InvalidMapping): void {
-  const [node, key, missing] = follow(map, issue.path);
+  const [node, key, missing] = followYamlPath(map, issue.path);
   if (issue.code === 'unrecognized_keys') {
-    const allowed = allowedKeys(schema, issue.path);
+    const allowed = listSchemaKeys(schema, issue.path);
     const unknown = new Set(issue.keys);
-    for (const entry of entriesOf(node))
+    for (const entry of listYamlEntries(node))
       if (unknown.has(entry.key.source)) reportUnknownKey(entry, node, source, { allowed, advise });
     return;
   }
@@ -80,15 +89,15 @@ function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: In
   if (missing !== undefined) {
     // A missing key has no position, so the error points at the parent key or the first key. Underlining the whole
     // mapping would not help the user.
-    source.report(key ?? firstKey ?? map, 'missing-key', `${quote(missing)} is missing`, {
-      privateHint: `add ${quote(missing)}`,
+    source.report(key ?? firstKey ?? map, 'missing-key', `${quoteForMessage(missing)} is missing`, {
+      privateHint: `add ${quoteForMessage(missing)}`,
     });
     return;
   }
 
   const [code, message, advice = {}] = describeIssue(issue, node);
   const privateHint = describeExpectedValue(issue, schema);
-  source.report(placeOf(node, key), code, key ? `${quote(key.source)}: ${message}` : message, {
+  source.report(getSpanToUnderline(node, key), code, key ? `${quoteForMessage(key.source)}: ${message}` : message, {
     ...advice,
     privateHint,
   });
@@ -97,8 +106,8 @@ function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: In
 /** Says what a field takes, from the schema alone. */
 function describeExpectedValue(issue: Issue, schema: Schema): string | undefined {
   if (issue.code === 'invalid_value') return `write one of these: ${issue.values.map(String).join(', ')}`;
-  const example = exampleAt(schema, issue.path) as Plain | undefined;
-  if (example !== undefined) return `write a value such as \`${oneLineOf(example)}\``;
+  const example = findSchemaExample(schema, issue.path) as PlainValue | undefined;
+  if (example !== undefined) return `write a value such as \`${formatPlainValueAsYaml(example)}\``;
   const rule =
     issue.code === 'invalid_type'
       ? `must be ${typeNames[issue.expected] ?? issue.expected}`
@@ -108,22 +117,23 @@ function describeExpectedValue(issue: Issue, schema: Schema): string | undefined
 
 /** Reports an unknown key with a "did you mean" hint. The hint never suggests a key that the mapping already has. */
 export function reportUnknownKey(
-  entry: Entry,
-  map: Node,
-  source: Source,
+  entry: YamlEntry,
+  map: YamlNode,
+  source: SourceWithDiagnostics,
   { allowed, advise }: UnknownKeyOptions,
 ): void {
-  source.report(entry.key, 'unknown-key', `unknown key ${quote(entry.key.source)}`, () => {
+  source.report(entry.key, 'unknown-key', `unknown key ${quoteForMessage(entry.key.source)}`, () => {
     const customHint = advise?.(entry, map);
     if (customHint?.hint !== undefined) return { allowed, ...customHint };
-    const unused = allowed.filter(key => !entryOf(map, key));
-    const hint = adviceForKey(entry, map, allowed) ?? didYouMean(synonymOf(entry.key.source, unused));
-    if (hint !== undefined) return { allowed, ...general(hint) };
+    const unused = allowed.filter(key => !findYamlEntry(map, key));
+    const hint =
+      hintForUnsupportedKey(entry, map, allowed) ?? formatDidYouMean(findKeyBySynonym(entry.key.source, unused));
+    if (hint !== undefined) return { allowed, ...createGenericHint(hint) };
 
-    const misplacedHint = customHint ? undefined : adviceForOtherKey(entry);
+    const misplacedHint = customHint ? undefined : hintForMisplacedKey(entry);
     if (misplacedHint) return { allowed, ...misplacedHint };
-    const intendedKey = meantBy(entry.key.source, unused);
-    return { allowed, ...general(didYouMean(intendedKey)) };
+    const intendedKey = guessIntendedKey(entry.key.source, unused);
+    return { allowed, ...createGenericHint(formatDidYouMean(intendedKey)) };
   });
 }
 
@@ -132,7 +142,7 @@ interface UnknownKeyOptions {
   readonly advise?: ValidationOptions['advise'];
 }
 
-export function didYouMean(word: string | undefined): string | undefined {
+export function formatDidYouMean(word: string | undefined): string | undefined {
   return word === undefined ? undefined : `did you mean \`${word}\`?`;
 }
 
@@ -146,18 +156,18 @@ const typeNames: Readonly<Record<string, string>> = {
   record: 'a mapping',
 };
 
-type ValueProblem = [DiagnosticCode, message: string, Advice?];
+type ValueProblem = [ConfigDiagnosticCode, message: string, ConfigHint?];
 
 /**
  * Turns a zod validation issue into an error code and a message for the user. It uses the schema's custom message if
  * there is one, because zod/mini itself only says `Invalid input`.
  */
-function describeIssue(issue: Issue, node: Node): ValueProblem {
+function describeIssue(issue: Issue, node: YamlNode): ValueProblem {
   const customMessage = issue.message === 'Invalid input' ? undefined : issue.message;
   if (issue.code === 'invalid_type') return describeWrongType(issue, node, customMessage);
 
-  const text = textOf(node);
-  const shownValue = text === '' ? nameOf(node) : quote(text);
+  const text = getScalarText(node);
+  const shownValue = text === '' ? describeYamlType(node) : quoteForMessage(text);
   const message = customMessage ?? describeRangeLimit(issue) ?? `${shownValue} is not allowed here`;
   if (issue.code === 'invalid_value') return describeWrongEnumValue(issue.values.map(String), node, message);
   return ['bad-value', message];
@@ -167,24 +177,24 @@ function describeIssue(issue: Issue, node: Node): ValueProblem {
  * Builds the error for a value that is not in an enumeration. It adds the list of allowed words, unless `message`
  * already names them all.
  */
-function describeWrongEnumValue(allowed: readonly string[], node: Node, message: string): ValueProblem {
-  const text = textOf(node);
-  const meant = isScalar(node) ? nearest(text, allowed) : undefined;
-  const hint = meant === text ? `write \`${meant}\`, without quotes` : didYouMean(meant);
+function describeWrongEnumValue(allowed: readonly string[], node: YamlNode, message: string): ValueProblem {
+  const text = getScalarText(node);
+  const meant = isScalar(node) ? findClosestMatch(text, allowed) : undefined;
+  const hint = meant === text ? `write \`${meant}\`, without quotes` : formatDidYouMean(meant);
   const namesAll = allowed.every(word => message.includes(`\`${word}\``));
   return ['bad-value', message, namesAll ? { hint } : { allowed, hint }];
 }
 
 function describeWrongType(
   issue: Extract<Issue, { code: 'invalid_type' }>,
-  node: Node,
+  node: YamlNode,
   customMessage: string | undefined,
 ): ValueProblem {
-  const several = isSeq(node) ? adviceForSeveral(issue) : undefined;
+  const several = isSeq(node) ? hintForUnexpectedList(issue) : undefined;
   if (customMessage !== undefined) return ['bad-value', customMessage, { hint: several }];
 
-  const text = textOf(node);
-  const found = isScalar(node) && typeof node.value === 'number' ? quote(text) : nameOf(node);
+  const text = getScalarText(node);
+  const found = isScalar(node) && typeof node.value === 'number' ? quoteForMessage(text) : describeYamlType(node);
   const hint = text === '' ? several : hintForWrongType(issue.expected, text);
   return ['wrong-type', `must be ${typeNames[issue.expected] ?? issue.expected}, not ${found}`, { hint }];
 }
@@ -194,7 +204,7 @@ function describeWrongType(
  * list is.
  */
 function hintForWrongType(expected: string, text: string): string | undefined {
-  const word = printable(text.slice(0, 40));
+  const word = replaceControlCharacters(text.slice(0, 40));
   if (expected === 'string') return `put quotes around it: \`"${word}"\``;
   return expected === 'array' ? `write \`[${word.split(/[ ,]+/).join(', ')}]\`` : undefined;
 }

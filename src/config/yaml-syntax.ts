@@ -1,28 +1,32 @@
 /** Turns the errors of the YAML parser into problems that point at the cause and say how to fix it. */
 import type { Document, ErrorCode, YAMLError } from 'yaml';
-import type { Problem } from './diagnostic.ts';
-import { adviceForColon } from './known-keys.ts';
-import { reportMixedForms } from './mixed-forms.ts';
-import { span, tokensOf, type Source, type SourceSpan } from './source-text.ts';
+import type { ConfigProblem } from './diagnostic.ts';
+import { hintForMissingColonSpace } from './known-keys.ts';
+import { reportMixedListAndMapSyntax } from './mixed-forms.ts';
+import { createSourceSpan, tokenizeYaml, type SourceSpan, type SourceWithDiagnostics } from './source-text.ts';
 
 /** muster reports at most this many unclosed brackets, because each costs a pass through the text. */
 const maxUnclosedBrackets = 10;
-export const tooDeep: Problem = ['too-deep', 'this is nested too deeply'];
+export const nestedTooDeepProblem: ConfigProblem = ['too-deep', 'this is nested too deeply'];
 
 /** Reports the syntax errors of a document. Returns true if it has none. */
-export function checkSyntax({ errors, warnings, directives }: Document.Parsed, source: Source): boolean {
+export function validateYamlSyntax(
+  { errors, warnings, directives }: Document.Parsed,
+  source: SourceWithDiagnostics,
+): boolean {
   const { text } = source;
   const found = [...errors, ...warnings];
   const exhausted = found.find(({ code }) => code === 'RESOURCE_EXHAUSTION');
   if (exhausted) {
-    source.report(getErrorSpan(exhausted, text), ...tooDeep);
+    source.report(getErrorSpan(exhausted, text), ...nestedTooDeepProblem);
     return false;
   }
 
-  if (errors.length > 0 && reportMixedForms(source)) return false;
+  if (errors.length > 0 && reportMixedListAndMapSyntax(source)) return false;
 
   const isOtherVersion = directives.yaml.version !== '1.2';
-  if (isOtherVersion) reportSyntax(source, span(0, Infinity), 'the file must be YAML 1.2', 'remove the `%YAML` line');
+  if (isOtherVersion)
+    reportSyntax(source, createSourceSpan(0, Infinity), 'the file must be YAML 1.2', 'remove the `%YAML` line');
 
   const openQuote = found.find(({ message }) => message.startsWith('Missing closing'));
   if (openQuote) reportOpenQuote(openQuote, source);
@@ -45,7 +49,7 @@ export function checkSyntax({ errors, warnings, directives }: Document.Parsed, s
   return found.length === 0 && templates.length === 0 && !isOtherVersion;
 }
 
-function reportSyntax(source: Source, at: SourceSpan, message: string, hint: string): void {
+function reportSyntax(source: SourceWithDiagnostics, at: SourceSpan, message: string, hint: string): void {
   source.report(at, 'yaml-syntax', message, { hint, isGeneric: true });
 }
 
@@ -58,18 +62,18 @@ function findErrorOffsets(errors: readonly YAMLError[], code: ErrorCode): Readon
  * Reports an unclosed quote at the place where it opens. That is the last quoted token, because an unclosed quote runs
  * to the end of the file.
  */
-function reportOpenQuote({ pos }: YAMLError, source: Source): void {
+function reportOpenQuote({ pos }: YAMLError, source: SourceWithDiagnostics): void {
   let [start] = pos;
-  for (const { token, at } of tokensOf(source.text)) if (/^["']/.test(token)) start = at;
+  for (const { token, at } of tokenizeYaml(source.text)) if (/^["']/.test(token)) start = at;
   const hint = 'put the same quote at the end of the value; everything after it is read as part of the value';
-  reportSyntax(source, span(start, Infinity), 'this quote is not closed', hint);
+  reportSyntax(source, createSourceSpan(start, Infinity), 'this quote is not closed', hint);
 }
 
 /**
  * Reports the YAML parser errors in `shown`. It searches `all`, the complete list, for pairs of errors that stem from
  * one wrong indentation.
  */
-function reportErrors(shown: readonly YAMLError[], all: readonly YAMLError[], source: Source): void {
+function reportErrors(shown: readonly YAMLError[], all: readonly YAMLError[], source: SourceWithDiagnostics): void {
   // A key that is indented too far is parsed as a continuation of the value above. The parser then gives both
   // MULTILINE_IMPLICIT_KEY and BLOCK_AS_IMPLICIT_KEY at one position, which muster reports as one indentation error.
   const multiline = findErrorOffsets(all, 'MULTILINE_IMPLICIT_KEY');
@@ -88,15 +92,15 @@ function reportErrors(shown: readonly YAMLError[], all: readonly YAMLError[], so
 
 function getErrorSpan({ pos: [start, end] }: YAMLError, text: string): SourceSpan {
   const indent = /^ +(?=\S)/.exec(text.slice(start, start + 1000))?.[0].length ?? 0;
-  return span(start + indent, end);
+  return createSourceSpan(start + indent, end);
 }
 
-function describeSyntaxError({ code, message, pos: [start] }: YAMLError, text: string): Problem {
+function describeSyntaxError({ code, message, pos: [start] }: YAMLError, text: string): ConfigProblem {
   if (/\[[\da-f.]*:[\da-f:.]+(%[\w.-]+)?\]:?$/i.test(text.slice(Math.max(0, start - 80), start))) {
     const hint = 'put quotes around the address and its port, such as `"[fd00::1]:3260"`';
     return ['yaml-syntax', 'YAML reads the brackets of this IPv6 address as a list', { hint, isGeneric: true }];
   }
-  const colon = adviceForColon(/^[\w-]+:\S+/.exec(text.slice(start, start + 200))?.[0] ?? '');
+  const colon = hintForMissingColonSpace(/^[\w-]+:\S+/.exec(text.slice(start, start + 200))?.[0] ?? '');
   if (colon) return ['yaml-syntax', 'YAML reads this key and its value as one word', colon];
   if (message.startsWith('Missing ,')) {
     const hint = 'separate the entries by commas, or put quotes around a value with brackets or quotes in it';
@@ -136,7 +140,7 @@ function findTemplates(text: string): SourceSpan[] {
 
   const found: SourceSpan[] = [];
   let templateEnd = 0;
-  for (const { token, at } of tokensOf(text)) {
+  for (const { token, at } of tokenizeYaml(text)) {
     const before = text.charAt(at - 1);
     if (token !== '{' || at <= templateEnd || (before !== '{' && before !== '$')) continue;
 
@@ -144,7 +148,7 @@ function findTemplates(text: string): SourceSpan[] {
     const [line = ''] = text.slice(at, at + 1000).split(/[\r\n]/, 1);
     const length = line.indexOf(close);
     templateEnd = at + (length < 0 ? 1 : length + close.length);
-    found.push(span(at - 1, templateEnd));
+    found.push(createSourceSpan(at - 1, templateEnd));
   }
   return found;
 }
@@ -157,12 +161,12 @@ function isUnclosed({ message }: YAMLError): boolean {
  * Reports each unclosed `[` or `{` at the place where it opens. The YAML parser's own error points to where it noticed
  * the mistake, which may be many lines further down.
  */
-function reportUnclosed(errors: readonly YAMLError[], source: Source): void {
+function reportUnclosed(errors: readonly YAMLError[], source: SourceWithDiagnostics): void {
   const reported = new Set<number>();
   for (const { message, pos } of errors.slice(0, maxUnclosedBrackets)) {
     const [opening, closing] = message.startsWith('Flow map') ? ['{', '}'] : ['[', ']'];
     const open: number[] = [];
-    for (const { token, at } of tokensOf(source.text)) {
+    for (const { token, at } of tokenizeYaml(source.text)) {
       if (at >= pos[0]) break;
       if (token === opening) open.push(at);
       if (token === closing) open.pop();
@@ -171,7 +175,10 @@ function reportUnclosed(errors: readonly YAMLError[], source: Source): void {
     const start = open.at(-1) ?? pos[0];
     const hint = `put \`${closing}\` after its last entry`;
     if (!reported.has(start))
-      source.report(span(start), 'yaml-syntax', `this \`${opening}\` is not closed`, { hint, isGeneric: true });
+      source.report(createSourceSpan(start), 'yaml-syntax', `this \`${opening}\` is not closed`, {
+        hint,
+        isGeneric: true,
+      });
     reported.add(start);
   }
 }

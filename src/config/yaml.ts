@@ -1,25 +1,25 @@
 /** Parses a text into nodes of the yaml package (YAML 1.2, core schema), and reports all syntax errors at once. */
 import { Composer, isAlias, isMap, isScalar, isSeq, Parser, Scalar, YAMLParseError } from 'yaml';
 import type { Alias, CST, Document, Pair, ParsedNode, YAMLMap, YAMLSeq } from 'yaml';
-import { quote } from '../lib/terminal-text.ts';
-import type { Problem } from './diagnostic.ts';
-import { span, tokensOf, type Source, type SourceSpan } from './source-text.ts';
-import { checkSyntax, tooDeep } from './yaml-syntax.ts';
+import { quoteForMessage } from '../lib/terminal-text.ts';
+import type { ConfigProblem } from './diagnostic.ts';
+import { createSourceSpan, tokenizeYaml, type SourceSpan, type SourceWithDiagnostics } from './source-text.ts';
+import { nestedTooDeepProblem, validateYamlSyntax } from './yaml-syntax.ts';
 
 /**
  * A value in the parsed YAML tree, after muster has resolved all aliases. In a mapping, each key is a scalar, occurs
  * once and has a value.
  */
-export type Node = Scalar.Parsed | MapNode | (YAMLSeq<Node> & SourceSpan);
+export type YamlNode = Scalar.Parsed | YamlMapNode | (YAMLSeq<YamlNode> & SourceSpan);
 /**
  * The key of an entry in a YAML mapping. Its `source` property holds the key as written in the file, without quotes.
  */
 type Key = Scalar.Parsed;
-export interface Entry extends Pair<Key, Node> {
-  value: Node;
+export interface YamlEntry extends Pair<Key, YamlNode> {
+  value: YamlNode;
 }
-export interface MapNode extends YAMLMap<Key, Node> {
-  items: Entry[];
+export interface YamlMapNode extends YAMLMap<Key, YamlNode> {
+  items: YamlEntry[];
   range: ParsedNode['range'];
 }
 
@@ -44,7 +44,7 @@ const maxNodes = 100_000;
  * Returns the root node, or `empty` if the file has only comments. Returns null after syntax errors, because the
  * content cannot be checked then. Its time and memory are bounded, and it never throws.
  */
-export function parseYaml(source: Source): Node | 'empty' | null {
+export function parseYaml(source: SourceWithDiagnostics): YamlNode | 'empty' | null {
   if (!source.validateText()) return null;
   const tokens = tokenizeWithinLimits(source);
   if (!tokens) return null;
@@ -56,8 +56,8 @@ export function parseYaml(source: Source): Node | 'empty' | null {
   if (!document) throw new Error('the parser makes a document of any text');
   if (next) document.errors.push(new YAMLParseError([next.range[0], next.range[1]], 'MULTIPLE_DOCS', ''));
 
-  if (!checkSyntax(document, source)) return null;
-  if (!document.contents || isNothing(document.contents)) return 'empty';
+  if (!validateYamlSyntax(document, source)) return null;
+  if (!document.contents || isYamlNull(document.contents)) return 'empty';
   return normalise(document.contents, source);
 }
 
@@ -65,16 +65,16 @@ export function parseYaml(source: Source): Node | 'empty' | null {
  * Splits the text into YAML tokens, and refuses too many tokens or open brackets before parsing. The parser would need
  * 400 MB of memory for half a megabyte of brackets.
  */
-function tokenizeWithinLimits(source: Source): string[] | null {
+function tokenizeWithinLimits(source: SourceWithDiagnostics): string[] | null {
   const tokens: string[] = [];
   let openBrackets = 0;
-  for (const { token, at } of tokensOf(source.text)) {
+  for (const { token, at } of tokenizeYaml(source.text)) {
     tokens.push(token);
     if (tokens.length > maxTokens)
-      return source.report(span(at), 'too-large', `the file has more than ${maxTokens} words and symbols`);
+      return source.report(createSourceSpan(at), 'too-large', `the file has more than ${maxTokens} words and symbols`);
     if (token === '{' || token === '[') openBrackets += 1;
     if (token === '}' || token === ']') openBrackets -= 1;
-    if (openBrackets > maxOpenBrackets) return source.report(span(at), ...tooDeep);
+    if (openBrackets > maxOpenBrackets) return source.report(createSourceSpan(at), ...nestedTooDeepProblem);
   }
   return tokens;
 }
@@ -90,16 +90,16 @@ function* parseTokens(tokens: readonly string[]): Generator<CST.Token> {
  * and size. It avoids the yaml package's `Alias.resolve`, which searches the whole document for each alias. It also
  * avoids that package's `visit`, which cannot register an anchor after visiting the anchor's content.
  */
-function normalise(contents: ParsedNode, source: Source): Node | null {
+function normalise(contents: ParsedNode, source: SourceWithDiagnostics): YamlNode | null {
   const anchors = new Map<string, ParsedNode>();
   const sizes = new Map<ParsedNode, number>();
   const state = { budget: maxNodes, stopped: false, incomplete: false };
   const root = walk(contents, 0);
-  return state.stopped || state.incomplete ? null : (root as Node);
+  return state.stopped || state.incomplete ? null : (root as YamlNode);
 
   function walk(node: ParsedNode, depth: number): ParsedNode {
     if (state.stopped) return node;
-    if (depth > maxDepth) return stop(node, tooDeep);
+    if (depth > maxDepth) return stop(node, nestedTooDeepProblem);
     state.budget -= 1;
     if (state.budget < 0) return stop(node, ['too-large', `the file has more than ${maxNodes} values`]);
 
@@ -113,7 +113,7 @@ function normalise(contents: ParsedNode, source: Source): Node | null {
   function resolveAlias(alias: Alias.Parsed): ParsedNode {
     const anchored = anchors.get(alias.source);
     if (!anchored) {
-      source.report(alias, 'bad-alias', `there is no ${quote(`&${alias.source}`)} before this`);
+      source.report(alias, 'bad-alias', `there is no ${quoteForMessage(`&${alias.source}`)} before this`);
       state.incomplete = true;
       return alias;
     }
@@ -138,9 +138,9 @@ function normalise(contents: ParsedNode, source: Source): Node | null {
       // boolean.
       key.value = key.source;
       const first = pairs.get(key.source);
-      const line = first && source.lineOf(first.key);
+      const line = first && source.getLineNumber(first.key);
       if (line === undefined) pairs.set(key.source, pair);
-      else source.report(key, 'duplicate-key', `${quote(key.source)} is given twice: first in line ${line}`);
+      else source.report(key, 'duplicate-key', `${quoteForMessage(key.source)} is given twice: first in line ${line}`);
     }
     map.items = [...pairs.values()];
   }
@@ -157,7 +157,7 @@ function normalise(contents: ParsedNode, source: Source): Node | null {
     return size;
   }
 
-  function stop(node: ParsedNode, problem: Problem): ParsedNode {
+  function stop(node: ParsedNode, problem: ConfigProblem): ParsedNode {
     source.report(node, ...problem);
     state.stopped = true;
     return node;
@@ -168,32 +168,35 @@ function createNullScalar({ range }: ParsedNode): Scalar.Parsed {
   return Object.assign(new Scalar(null), { range, source: '' }) as Scalar.Parsed;
 }
 
-export function isNothing(node: unknown): boolean {
+export function isYamlNull(node: unknown): boolean {
   return isScalar(node) && node.value === null;
 }
 
 /** Returns a scalar as it is written, without quotes. Returns an empty text for any other node. */
-export function textOf(node: Node | undefined): string {
+export function getScalarText(node: YamlNode | undefined): string {
   return isScalar(node) ? node.source : '';
 }
 
 /** Returns the entries of a mapping, or none for any other node. */
-export function entriesOf(node: Node | undefined): readonly Entry[] {
+export function listYamlEntries(node: YamlNode | undefined): readonly YamlEntry[] {
   return isMap(node) ? node.items : [];
 }
 
-export function entryOf(node: Node, name: string): Entry | undefined {
-  return entriesOf(node).find(({ key }) => key.source === name);
+export function findYamlEntry(node: YamlNode, name: string): YamlEntry | undefined {
+  return listYamlEntries(node).find(({ key }) => key.source === name);
 }
 
 /**
  * Follows a path of keys and list indexes down from a YAML node. Returns the last node and key that it reached, and the
  * first step that does not exist, if any.
  */
-export function follow(node: Node, path: readonly PropertyKey[]): [Node, key: Key | undefined, missing?: string] {
+export function followYamlPath(
+  node: YamlNode,
+  path: readonly PropertyKey[],
+): [YamlNode, key: Key | undefined, missing?: string] {
   let key: Key | undefined;
   for (const step of path) {
-    const entry = entryOf(node, String(step));
+    const entry = findYamlEntry(node, String(step));
     const next = isSeq(node) ? node.items[Number(step)] : entry?.value;
     if (!next) return [node, key, String(step)];
     [node, key] = [next, entry?.key ?? key];
@@ -205,12 +208,12 @@ export function follow(node: Node, path: readonly PropertyKey[]): [Node, key: Ke
  * Returns the position that an error about a YAML value should underline. That is the value itself, or its key if the
  * value is empty.
  */
-export function placeOf(node: Node, key: Node = node): SourceSpan {
-  return isNothing(node) && textOf(node) === '' ? key : node;
+export function getSpanToUnderline(node: YamlNode, key: YamlNode = node): SourceSpan {
+  return isYamlNull(node) && getScalarText(node) === '' ? key : node;
 }
 
 /** Names the type of a node for a message, such as `text`, `a number` or `a list`. */
-export function nameOf(node: Node): string {
+export function describeYamlType(node: YamlNode): string {
   if (!isScalar(node)) return isMap(node) ? 'a mapping' : 'a list';
   if (typeof node.value === 'boolean') return `\`${node.value}\``;
   if (typeof node.value === 'number') return 'a number';

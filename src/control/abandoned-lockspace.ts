@@ -1,14 +1,16 @@
-import { abandonedLockspace } from '../cluster/dlm.ts';
+import { findAbandonedDlmLockspace } from '../cluster/dlm.ts';
 import { UserError } from '../messages/catalogue.ts';
-import type { Call } from '../cli/call.ts';
+import type { CommandContext } from '../cli/call.ts';
 
 /**
  * Refuses a manual cluster start if the kernel still has a dlm lockspace that no dlm_controld serves. dlm's resource
  * agent would reset such a node. At boot muster starts anyway, because the reset brings the node back, whereas a
  * refusal would leave it down.
  */
-export async function refuseWithAbandonedLockspace(context: Pick<Call, 'host' | 'bus' | 'atBoot'>): Promise<void> {
+export async function throwIfLockspaceAbandoned(
+  context: Pick<CommandContext, 'host' | 'bus' | 'atBoot'>,
+): Promise<void> {
   if (context.atBoot || context.bus === 'user') return;
-  const found = await abandonedLockspace(context.host.files);
+  const found = await findAbandonedDlmLockspace(context.host.files);
   if (found) throw new UserError('needs-reboot', { message: found.message, remedy: found.remedy });
 }

@@ -1,33 +1,37 @@
 /** Finds out what `muster down` would do to the cluster, and which of that is a reason to refuse. */
-import { askCrmMon } from '../cluster/crm-mon.ts';
+import { queryCrmMon } from '../cluster/crm-mon.ts';
 import { isDcIdle } from '../cluster/live-cib.ts';
-import { forThisNode } from '../cluster/remedies.ts';
-import { clusterDaemons, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { readLastValid } from '../config/last-valid.ts';
-import { askLosses, type Loss, type Losses } from '../checks/cluster/resources/losses.ts';
-import { cannotTell } from '../checks/verdict.ts';
+import { adaptCommandsToNode } from '../cluster/remedies.ts';
+import { clusterDaemonUnits, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { readLastValidConfig } from '../config/last-valid.ts';
+import {
+  predictResourcesLostOnStop,
+  type NodeStopSimulationResult,
+  type ResourceLostOnStop,
+} from '../checks/cluster/resources/losses.ts';
+import { createUnknownVerdict } from '../checks/verdict.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { clauses, joinNames, listing, mostNamed, shortList } from '../lib/text.ts';
+import { formatLabelledList, formatShortList, joinClauses, joinNames, maxListedNames } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { isAlarming, type NextBoot } from '../outlook/next-boot.ts';
-import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
-import { askNextBoot } from '../status/next-boot.ts';
-import { load } from '../status/node-files.ts';
+import { isNextBootAlarming, type NextBootVerdict } from '../outlook/next-boot.ts';
+import { findObjectionsToStop, type StopObjection } from '../services/stop-objections.ts';
+import { forecastNextBootIfPermitted } from '../status/next-boot.ts';
+import { loadCallerConfig } from '../status/node-files.ts';
 import { isUp } from '../systemd/systemd.ts';
-import type { Observer } from '../status/observer.ts';
+import type { ReadOnlyCommandContext } from '../status/observer.ts';
 
-export interface StopTerms {
+export interface NodeStopPolicy {
   /** True if a lost resource, a node that would not come back, and a check without an answer forbid the stop. */
   readonly strict: boolean;
   /** The resources, groups and clones that may stop with this node. */
   readonly mayStop: readonly string[];
 }
 
-export interface Assessment {
-  readonly objections: readonly Objection[];
-  readonly nextBoot: NextBoot | undefined;
+export interface NodeStopAssessment {
+  readonly objections: readonly StopObjection[];
+  readonly nextBoot: NextBootVerdict | undefined;
   /** The resources that the stop would cost. It is undefined if the scheduler has not answered. */
-  readonly losses: readonly Loss[] | undefined;
+  readonly losses: readonly ResourceLostOnStop[] | undefined;
   /** Why the scheduler has not answered, unless an objection says so. */
   readonly doubt?: string;
 }
@@ -37,19 +41,19 @@ const schedulerTimeoutsMs: Readonly<Record<'plain' | 'strict', Milliseconds>> = 
 const idleTimeoutMs: Milliseconds = 30_000;
 
 /** `running` are the units that would be stopped. */
-export async function assessStop(
-  context: Observer,
-  { strict, mayStop, running }: StopTerms & { readonly running: readonly string[] },
+export async function assessNodeStop(
+  context: ReadOnlyCommandContext,
+  { strict, mayStop, running }: NodeStopPolicy & { readonly running: readonly string[] },
   ports: Ports,
   signal: AbortSignal,
-): Promise<Assessment> {
+): Promise<NodeStopAssessment> {
   const nextBoot = running.length > 0 || strict ? await loadAndForecast(context, strict, ports, signal) : undefined;
   const objections = strict ? [...objectToNextBoot(nextBoot), ...objectToUnfinishedChecks(nextBoot)] : [];
   if (running.length === 0 || context.bus === 'user') return { objections, nextBoot, losses: [] };
 
   const stopsResources = await reachesPacemaker(running, ports);
   if (strict && stopsResources && (await staysBusy(ports, signal))) objections.push(busy);
-  const harms = await objectionsToStop(ports, signal);
+  const harms = await findObjectionsToStop(ports, signal);
   if (!stopsResources) return { objections: [...objections, ...harms], nextBoot, losses: [] };
   if (harms.some(({ code }) => code === 'unseen'))
     return { objections: [...objections, ...harms], nextBoot, losses: undefined };
@@ -57,45 +61,64 @@ export async function assessStop(
   const losesQuorum = harms.some(({ code }) => code === 'quorum');
   const timeout = strict ? schedulerTimeoutsMs.strict : schedulerTimeoutsMs.plain;
   const askedAt = ports.clock.now();
-  const answer = await translateRemedies(await askLosses({ losesQuorum, timeout }, ports, signal), ports);
+  const answer = await translateRemedies(
+    await predictResourcesLostOnStop({ losesQuorum, timeout }, ports, signal),
+    ports,
+  );
   // Another node may have left during a long simulation.
-  objections.push(...(ports.clock.now() - askedAt > 1000 ? await objectionsToStop(ports, signal) : harms));
+  objections.push(...(ports.clock.now() - askedAt > 1000 ? await findObjectionsToStop(ports, signal) : harms));
   const judged = assessLosses(answer, { strict, mayStop });
   return { ...judged, objections: [...objections, ...judged.objections], nextBoot };
 }
 
-function assessLosses(answer: Losses, { strict, mayStop }: StopTerms): Omit<Assessment, 'nextBoot'> {
+function assessLosses(
+  answer: NodeStopSimulationResult,
+  { strict, mayStop }: NodeStopPolicy,
+): Omit<NodeStopAssessment, 'nextBoot'> {
   if ('reason' in answer && strict) return { objections: [buildSchedulerObjection(answer.reason)], losses: undefined };
   if ('reason' in answer) return { objections: [], losses: undefined, doubt: answer.reason };
-  const unwanted = unaccepted(answer.losses, mayStop);
-  return { objections: strict && unwanted.length > 0 ? [asObjection(unwanted)] : [], losses: answer.losses };
+  const unwanted = findUnacceptedResourceLosses(answer.losses, mayStop);
+  return {
+    objections: strict && unwanted.length > 0 ? [buildResourceLossObjection(unwanted)] : [],
+    losses: answer.losses,
+  };
 }
 
-export function unaccepted(losses: readonly Loss[], mayStop: readonly string[]): Loss[] {
+export function findUnacceptedResourceLosses(
+  losses: readonly ResourceLostOnStop[],
+  mayStop: readonly string[],
+): ResourceLostOnStop[] {
   return losses.filter(({ names }) => !names.some(name => mayStop.includes(name)));
 }
 
 /** Names every lost resource, because a short list could hide the one that matters. */
-export function asObjection(losses: readonly Loss[]): Objection {
-  const idsOf = (wanted: Loss['effect']) => losses.filter(({ effect }) => effect === wanted).map(loss => loss.resource);
+export function buildResourceLossObjection(losses: readonly ResourceLostOnStop[]): StopObjection {
+  const idsOf = (wanted: ResourceLostOnStop['effect']) =>
+    losses.filter(({ effect }) => effect === wanted).map(loss => loss.resource);
   const distinct = (key: 'reason' | 'remedy') => [...new Set(losses.map(loss => loss[key]))].filter(Boolean);
   const demoted = idsOf('loses-primary');
-  const message = clauses(
+  const message = joinClauses(
     demoted.length > 0 ? `${joinNames(demoted)} would have no primary` : '',
-    listing('these would run nowhere:', idsOf('runs-nowhere')),
-    shortList(distinct('reason'), mostNamed, '; '),
+    formatLabelledList('these would run nowhere:', idsOf('runs-nowhere')),
+    formatShortList(distinct('reason'), maxListedNames, '; '),
   );
-  return { code: 'resources', message, remedy: clauses(...distinct('remedy').slice(0, mostNamed)) };
+  return { code: 'resources', message, remedy: joinClauses(...distinct('remedy').slice(0, maxListedNames)) };
 }
 
-async function translateRemedies(answer: Losses, { files }: Ports): Promise<Losses> {
+async function translateRemedies(
+  answer: NodeStopSimulationResult,
+  { files }: Ports,
+): Promise<NodeStopSimulationResult> {
   if ('reason' in answer) return answer;
-  const translated = answer.losses.map(async loss => ({ ...loss, remedy: await forThisNode(loss.remedy, files) }));
+  const translated = answer.losses.map(async loss => ({
+    ...loss,
+    remedy: await adaptCommandsToNode(loss.remedy, files),
+  }));
   return { losses: await Promise.all(translated) };
 }
 
 async function reachesPacemaker(running: readonly string[], { systemd }: Ports): Promise<boolean> {
-  if (!running.some(unit => clusterDaemons.includes(unit))) return false;
+  if (!running.some(unit => clusterDaemonUnits.includes(unit))) return false;
   return (await systemd.list([pacemaker, pacemakerRemote])).some(isUp);
 }
 
@@ -103,7 +126,7 @@ async function reachesPacemaker(running: readonly string[], { systemd }: Ports):
 async function staysBusy(ports: Ports, signal: AbortSignal): Promise<boolean> {
   const until = ports.clock.now() + idleTimeoutMs;
   while (ports.clock.now() < until) {
-    const view = await askCrmMon(ports, signal);
+    const view = await queryCrmMon(ports, signal);
     if ('reason' in view || view.resources.length === 0) return false;
     if (view.dc !== undefined && (await isDcIdle(view.dc, ports, signal))) return false;
     await ports.clock.sleep(1000, signal);
@@ -111,43 +134,48 @@ async function staysBusy(ports: Ports, signal: AbortSignal): Promise<boolean> {
   return true;
 }
 
-const busy: Objection = {
+const busy: StopObjection = {
   code: 'busy',
   message: `pacemaker is still at work after ${formatDuration(idleTimeoutMs)}, and a start on another node may yet fail`,
   remedy: 'wait until it is done: crm_resource --wait',
 };
 
-function buildSchedulerObjection(reason: string): Objection {
+function buildSchedulerObjection(reason: string): StopObjection {
   const message = `muster cannot find out which resources would stop: ${reason}`;
   return { code: 'unseen', message, remedy: 'see whether the scheduler works: crm_simulate --live-check' };
 }
 
-function objectToNextBoot(nextBoot: NextBoot | undefined): Objection[] {
-  if (nextBoot?.outcome !== 'disabled' && !isAlarming(nextBoot)) return [];
-  const reasons = nextBoot.reasons.slice(0, mostNamed).map(({ message }) => message);
+function objectToNextBoot(nextBoot: NextBootVerdict | undefined): StopObjection[] {
+  if (nextBoot?.outcome !== 'disabled' && !isNextBootAlarming(nextBoot)) return [];
+  const reasons = nextBoot.reasons.slice(0, maxListedNames).map(({ message }) => message);
   return [
     {
       code: 'no-return',
-      message: clauses(`after a reboot ${nextBoot.summary}`, ...reasons),
+      message: joinClauses(`after a reboot ${nextBoot.summary}`, ...reasons),
       remedy: 'see what to do: muster plan',
     },
   ];
 }
 
-function objectToUnfinishedChecks(nextBoot: NextBoot | undefined): Objection[] {
+function objectToUnfinishedChecks(nextBoot: NextBootVerdict | undefined): StopObjection[] {
   if (nextBoot?.unfinished === undefined) return [];
-  const message = clauses('a check of the next boot did not finish', shortList(nextBoot.unfinished, mostNamed, '; '));
+  const message = joinClauses(
+    'a check of the next boot did not finish',
+    formatShortList(nextBoot.unfinished, maxListedNames, '; '),
+  );
   return [{ code: 'unseen', message, remedy: 'try again; if that does not help, see: muster plan' }];
 }
 
 /** A plain stop may be urgent, so it takes the answers that monitoring has. */
 async function loadAndForecast(
-  context: Observer,
+  context: ReadOnlyCommandContext,
   strict: boolean,
   ports: Ports,
   signal: AbortSignal,
-): Promise<NextBoot | undefined> {
-  const config = (await load(context)).config ?? (context.usesBootFile ? await readLastValid(ports.files) : undefined);
-  if (config) return askNextBoot(context, config, { ports, signal, isThorough: strict });
-  return strict ? cannotTell('muster has no valid prerequisites file') : undefined;
+): Promise<NextBootVerdict | undefined> {
+  const config =
+    (await loadCallerConfig(context)).config ??
+    (context.usesBootFile ? await readLastValidConfig(ports.files) : undefined);
+  if (config) return forecastNextBootIfPermitted(context, config, { ports, signal, isThorough: strict });
+  return strict ? createUnknownVerdict('muster has no valid prerequisites file') : undefined;
 }

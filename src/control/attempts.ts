@@ -2,29 +2,29 @@
  * Reads from the previous run's state file how often muster has run, what the boot has waited for, and when corosync
  * last stopped.
  */
-import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
-import { restartStatus } from '../engine/ending.ts';
-import type { Attempt, BootSoFar, Identity } from '../engine/event.ts';
-import { stoppingAttemptNote } from '../gate/units.ts';
+import { clusterDaemonUnits, findLastClusterDaemon } from '../cluster/units.ts';
+import { exitCodeForSystemdRestart } from '../engine/ending.ts';
+import type { BootRunsSummary, MusterRestartInfo, RunIdentity } from '../engine/event.ts';
+import { ownStopPidPath } from '../gate/units.ts';
 import { timedOut } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { joinNames } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { bootOf } from '../report/boot-so-far.ts';
-import type { StateDocument } from '../report/state-file.ts';
-import { startedWithoutMuster } from '../report/wait-ending.ts';
-import type { Call } from '../cli/call.ts';
-import { readState } from '../status/live-run.ts';
+import { summarizeBoot } from '../report/boot-so-far.ts';
+import type { StateFileContent } from '../report/state-file.ts';
+import { startedWithoutMusterText } from '../report/wait-ending.ts';
+import type { CommandContext } from '../cli/call.ts';
+import { readRunStateFile } from '../status/live-run.ts';
 
-type PreviousRunContext = Pick<Call, 'system' | 'host' | 'atBoot' | 'runtime' | 'notice' | 'within'>;
+type PreviousRunContext = Pick<CommandContext, 'system' | 'host' | 'atBoot' | 'runtime' | 'notice' | 'within'>;
 
 interface PreviousRunFacts {
   /** The identity of the new run, with what this boot has done before it. */
-  readonly identity: Identity;
+  readonly identity: RunIdentity;
   readonly lastOwnStop: Milliseconds;
   /** The report of the previous run, if systemd has restarted muster.service after it. */
-  readonly restartedAfter: StateDocument['report'] | undefined;
+  readonly restartedAfter: StateFileContent['report'] | undefined;
 }
 
 export async function readPreviousRun(
@@ -33,11 +33,11 @@ export async function readPreviousRun(
   dryRun: boolean,
 ): Promise<PreviousRunFacts> {
   const ignoreNotice = () => undefined;
-  const state = dryRun ? undefined : await readState(context, ignoreNotice);
+  const state = dryRun ? undefined : await readRunStateFile(context, ignoreNotice);
   const stateAtBoot = context.atBoot ? state : undefined;
   const invocation = countInvocation(stateAtBoot, context);
   const earlier = await summariseEarlierRuns(state, context, ports);
-  const lastOwnStop = await lastStopBy(stateAtBoot, context);
+  const lastOwnStop = await findLastOwnStopTime(stateAtBoot, context);
   const identity = {
     ...context.system.identity(),
     ...(invocation && { attempt: invocation }),
@@ -51,14 +51,14 @@ export async function readPreviousRun(
  * Both come from the previous run's state file in /run, so a hanging disk cannot delay the start.
  */
 function countInvocation(
-  state: StateDocument | undefined,
-  context: Pick<Call, 'system' | 'host'>,
-): Attempt | undefined {
+  state: StateFileContent | undefined,
+  context: Pick<CommandContext, 'system' | 'host'>,
+): MusterRestartInfo | undefined {
   if (state?.report.trigger !== 'boot' || state.report.bootId !== context.system.identity().bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
-  // The previous run counts only if it crashed or exited with `restartStatus`, because systemd restarts
+  // The previous run counts only if it crashed or exited with `exitCodeForSystemdRestart`, because systemd restarts
   // muster.service only then.
-  if (exitCode !== restartStatus && outcome !== null) return undefined;
+  if (exitCode !== exitCodeForSystemdRestart && outcome !== null) return undefined;
 
   const sinceItBegan = context.host.clock.now() - (state.writtenAtMs - durationMs);
   const lost = prerequisites
@@ -73,23 +73,23 @@ const systemdTimeoutMs: Milliseconds = 1000;
 
 /** Returns what this boot has done before the run that begins now, or undefined if muster.service has not run in it. */
 async function summariseEarlierRuns(
-  state: StateDocument | undefined,
-  context: Pick<Call, 'system' | 'host' | 'within'>,
+  state: StateFileContent | undefined,
+  context: Pick<CommandContext, 'system' | 'host' | 'within'>,
   ports: Ports,
-): Promise<BootSoFar | undefined> {
+): Promise<BootRunsSummary | undefined> {
   if (state?.report.bootId !== context.system.identity().bootId) return undefined;
   const { report, writtenAtMs } = state;
-  const summariseUntil = (at: Milliseconds) => bootOf(report, Math.max(0, at - writtenAtMs));
+  const summariseUntil = (at: Milliseconds) => summarizeBoot(report, Math.max(0, at - writtenAtMs));
   const boot = summariseUntil(context.host.clock.now());
   if (!boot || boot.isOver || countInvocation(state, context)) return boot;
 
   // The cluster may have run for weeks since a boot that failed, and a start after that is no part of the boot.
-  const unit = lastOfTheCluster(report.services.map(({ unit }) => unit));
+  const unit = findLastClusterDaemon(report.services.map(({ unit }) => unit));
   if (!unit) return boot;
   const facts = await context.within(systemdTimeoutMs, ports.systemd.unit(unit).catch(logError));
   if (!facts || facts === timedOut) return boot;
   if (facts.activeEnterAt > writtenAtMs)
-    return { ...(summariseUntil(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMuster };
+    return { ...(summariseUntil(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMusterText };
 
   const hasJoined = report.services.some(
     service => service.unit === unit && (service.state === 'ready' || service.state === 'active'),
@@ -101,9 +101,9 @@ async function summariseEarlierRuns(
  * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
  * somebody else's. For a boot run that stopped nothing, that is the time at which it began.
  */
-export async function lastStopBy(
-  state: StateDocument | undefined,
-  context: Pick<Call, 'system' | 'host'>,
+export async function findLastOwnStopTime(
+  state: StateFileContent | undefined,
+  context: Pick<CommandContext, 'system' | 'host'>,
 ): Promise<Milliseconds> {
   if (state === undefined) return 0;
 
@@ -116,13 +116,13 @@ export async function lastStopBy(
 }
 
 async function mayHaveStopped(
-  { report, pid }: StateDocument,
-  { host, system }: Pick<Call, 'system' | 'host'>,
+  { report, pid }: StateFileContent,
+  { host, system }: Pick<CommandContext, 'system' | 'host'>,
 ): Promise<boolean> {
-  const daemons = report.services.filter(({ unit }) => clusterDaemons.includes(unit));
+  const daemons = report.services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
   if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
   // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.
   if (report.outcome === 'failed' || report.outcome === 'late') return true;
   if (report.version !== system.identity().version) return true;
-  return Number(await host.files.read(stoppingAttemptNote).catch(logError)) === pid;
+  return Number(await host.files.read(ownStopPidPath).catch(logError)) === pid;
 }

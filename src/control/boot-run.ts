@@ -5,32 +5,32 @@
 import { isClusterDisabled } from '../gate/enabled.ts';
 import { keepClusterDown } from '../gate/parking.ts';
 import { removeLoginMessage } from '../gate/pointers.ts';
-import { giveSignsOfLife, type GateProbe } from '../gate/signs-of-life.ts';
-import { bootUnit } from '../gate/units.ts';
-import { enableCluster, forThisNode } from '../cluster/remedies.ts';
+import { runHeartbeatLoop, type GateLivenessProbe } from '../gate/signs-of-life.ts';
+import { musterServiceUnit } from '../gate/units.ts';
+import { adaptCommandsToNode, buildEnableClusterCommand } from '../cluster/remedies.ts';
 import type { Config } from '../config/config.ts';
-import { summarise } from '../config/diagnostic.ts';
-import { restartStatus } from '../engine/ending.ts';
+import { summarizeConfigDiagnostics } from '../config/diagnostic.ts';
+import { exitCodeForSystemdRestart } from '../engine/ending.ts';
 import type { RunResult } from '../engine/end-run.ts';
-import { scope } from '../lib/async.ts';
+import { createAbortScope } from '../lib/async.ts';
 import type { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { load } from '../status/node-files.ts';
-import type { Call } from '../cli/call.ts';
+import { loadCallerConfig } from '../status/node-files.ts';
+import type { CommandContext } from '../cli/call.ts';
 
 interface HeartbeatHandle extends Disposable {
   /** From this call on, heartbeats also depend on the gate's loop. */
-  readonly watchGate: (probe: GateProbe) => void;
+  readonly watchGate: (probe: GateLivenessProbe) => void;
 }
 
 /**
  * At boot, sends heartbeats until the returned object is disposed of. They keep muster-fallback.service from starting
  * the cluster itself.
  */
-export function signsOfLife(context: Pick<Call, 'system' | 'atBoot'>, ports: Ports): HeartbeatHandle {
-  let probeGate: GateProbe = () => Promise.resolve();
-  const lifetime = scope();
-  if (context.atBoot) void giveSignsOfLife(context.system.writeHeartbeat, ports, lifetime.signal, () => probeGate());
+export function startHeartbeat(context: Pick<CommandContext, 'system' | 'atBoot'>, ports: Ports): HeartbeatHandle {
+  let probeGate: GateLivenessProbe = () => Promise.resolve();
+  const lifetime = createAbortScope();
+  if (context.atBoot) void runHeartbeatLoop(context.system.writeHeartbeat, ports, lifetime.signal, () => probeGate());
   return { watchGate: probe => void (probeGate = probe), [Symbol.dispose]: () => lifetime[Symbol.dispose]() };
 }
 
@@ -38,31 +38,33 @@ export function signsOfLife(context: Pick<Call, 'system' | 'atBoot'>, ports: Por
  * Informs muster-fallback.service that the run has ended or will be retried. A run that could not reach systemd sends
  * nothing, so that the fallback starts the cluster.
  */
-export function giveLastSign(
-  { atBoot, system }: Pick<Call, 'system' | 'atBoot'>,
+export function writeFinalHeartbeat(
+  { atBoot, system }: Pick<CommandContext, 'system' | 'atBoot'>,
   { exitCode, lostSystemd }: RunResult,
 ): void {
-  if (atBoot && !lostSystemd) system.writeHeartbeat(exitCode === restartStatus ? 'again' : 'ended');
+  if (atBoot && !lostSystemd) system.writeHeartbeat(exitCode === exitCodeForSystemdRestart ? 'again' : 'ended');
 }
 
 /**
  * If the cluster is disabled (`pcs cluster disable`), asks systemd to stop muster.service and returns true. A stop,
  * unlike a normal exit or a failure, triggers no hook that reports a cluster start.
  */
-export async function endIfDisabled(
-  context: Pick<Call, 'system' | 'atBoot' | 'notice'>,
+export async function stopMusterIfClusterDisabled(
+  context: Pick<CommandContext, 'system' | 'atBoot' | 'notice'>,
   config: Config,
   ports: Ports,
 ): Promise<boolean> {
   if (!context.atBoot || !(await isClusterDisabled(config, ports))) return false;
-  const { service } = await ports.systemd.details(bootUnit);
+  const { service } = await ports.systemd.details(musterServiceUnit);
   if (service?.mainPid !== context.system.identity().pid) return false;
 
-  context.notice('cluster-disabled', { command: await forThisNode(enableCluster(config.services), ports.files) });
+  context.notice('cluster-disabled', {
+    command: await adaptCommandsToNode(buildEnableClusterCommand(config.services), ports.files),
+  });
   await removeLoginMessage(ports);
   await keepClusterDown(config.services, ports);
   context.system.writeHeartbeat('ended');
-  await ports.systemd.stopAlone(bootUnit);
+  await ports.systemd.stopAlone(musterServiceUnit);
   return true;
 }
 
@@ -70,16 +72,16 @@ export async function endIfDisabled(
  * Shows in `systemctl status` and on the console why `muster up` could not begin, because no report exists then.
  * Returns an exit status if systemd should restart muster, and otherwise rethrows the error.
  */
-export async function announceRefusal(
-  context: Pick<Call, 'system' | 'host' | 'atBoot' | 'givenFile' | 'printError'>,
+export async function reportStartupError(
+  context: Pick<CommandContext, 'system' | 'host' | 'atBoot' | 'givenFile' | 'printError'>,
   error: UserError,
 ): Promise<number> {
   const { system, atBoot } = context;
   const isFileInvalid = error.code === 'file-invalid';
   let reason = error.message;
   if (isFileInvalid) {
-    const { diagnostics = [] } = await load(context);
-    reason = `the file has ${summarise(diagnostics)}; to do: muster check`;
+    const { diagnostics = [] } = await loadCallerConfig(context);
+    reason = `the file has ${summarizeConfigDiagnostics(diagnostics)}; to do: muster check`;
   }
 
   await system.notify?.([`STATUS=${error.code}: ${reason}`]);
@@ -93,5 +95,5 @@ export async function announceRefusal(
 
   // Locking failed, perhaps for a temporary cause such as a lack of memory, so let systemd start muster again.
   context.printError(`muster: ${error.code}: ${reason}`);
-  return restartStatus;
+  return exitCodeForSystemdRestart;
 }

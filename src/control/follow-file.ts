@@ -1,14 +1,14 @@
 /** Reloads muster.yaml when it changes while muster.service still waits for prerequisites. */
-import { oneLine } from '../config/diagnostic.ts';
-import { defaultFile, dropInFolder, type LoadResult } from '../config/load-config.ts';
-import { printDiagnostics } from '../config/print-diagnostic.ts';
-import type { SourceText } from '../config/source-text.ts';
-import type { Orders } from '../engine/admin-requests.ts';
-import { ignoreAbort, oneAtATime } from '../lib/async.ts';
+import { formatDiagnosticLine } from '../config/diagnostic.ts';
+import { configFragmentFolder, defaultConfigPath, type LoadConfigResult } from '../config/load-config.ts';
+import { formatConfigDiagnostics } from '../config/print-diagnostic.ts';
+import type { ConfigFileText } from '../config/source-text.ts';
+import type { AdminRequestQueue } from '../engine/admin-requests.ts';
+import { coalesceCalls, ignoreAbort } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { count } from '../lib/text.ts';
-import { load } from '../status/node-files.ts';
-import type { Call } from '../cli/call.ts';
+import { formatCount } from '../lib/text.ts';
+import { loadCallerConfig } from '../status/node-files.ts';
+import type { CommandContext } from '../cli/call.ts';
 
 /**
  * How long muster.yaml must stay unchanged before muster reloads it. An editor or `cp` may write it in steps, and half
@@ -17,39 +17,39 @@ import type { Call } from '../cli/call.ts';
 const settleTime: Milliseconds = 5000;
 const pollInterval: Milliseconds = 1000;
 
-type ReloadContext = Pick<Call, 'givenFile' | 'system' | 'host' | 'printError'>;
+type ReloadContext = Pick<CommandContext, 'givenFile' | 'system' | 'host' | 'printError'>;
 
-export class FileFollower {
+export class ConfigFileReloader {
   /**
    * The texts of muster.yaml and its fragments at the last successful reload. It is undefined before the first reload.
    */
-  reloadedSources: readonly SourceText[] | undefined;
+  reloadedSources: readonly ConfigFileText[] | undefined;
   readonly #context: ReloadContext;
   #lastContent: string;
 
   /**
    * `read` holds the texts of muster.yaml and its fragments at the start of the run, against which changes are detected.
    */
-  constructor(context: ReloadContext, read: readonly SourceText[]) {
+  constructor(context: ReloadContext, read: readonly ConfigFileText[]) {
     this.#context = context;
     this.#lastContent = serialiseSources(read);
   }
 
   /** Returns the handler for SIGHUP, which reloads muster.yaml at once. */
-  createHangupHandler(requests: Orders): () => void {
-    return oneAtATime(async () => this.#passToRun(await load(this.#context), requests, false));
+  createHangupHandler(requests: AdminRequestQueue): () => void {
+    return coalesceCalls(async () => this.#passToRun(await loadCallerConfig(this.#context), requests, false));
   }
 
   /**
    * Watches muster.yaml and its fragments, and passes each change to the current run, until the signal `runEnded` aborts.
    */
-  watch(requests: Orders, runEnded: AbortSignal): void {
+  watch(requests: AdminRequestQueue, runEnded: AbortSignal): void {
     const { givenFile, host } = this.#context;
-    const changed = oneAtATime(async () => {
+    const changed = coalesceCalls(async () => {
       const loaded = await this.#loadWhenSettled(runEnded).catch(ignoreAbort(runEnded));
       if (loaded && !runEnded.aborted) this.#passToRun(loaded, requests, true);
     });
-    const paths = givenFile === undefined ? [defaultFile, `${dropInFolder}/*`] : [givenFile];
+    const paths = givenFile === undefined ? [defaultConfigPath, `${configFragmentFolder}/*`] : [givenFile];
     for (const path of paths) host.files.watch(path, changed, runEnded, { mounts: false });
   }
 
@@ -57,13 +57,13 @@ export class FileFollower {
    * Waits until muster.yaml has stopped changing, and returns it, or undefined if its content is the same as before.
    * File watchers also fire when nothing has changed.
    */
-  async #loadWhenSettled(runEnded: AbortSignal): Promise<LoadResult | undefined> {
+  async #loadWhenSettled(runEnded: AbortSignal): Promise<LoadConfigResult | undefined> {
     const { clock } = this.#context.host;
     let latest = { content: this.#lastContent, since: clock.now() };
 
     for (;;) {
       await clock.sleep(pollInterval, runEnded);
-      const loaded = await load(this.#context);
+      const loaded = await loadCallerConfig(this.#context);
       const content = serialiseSources(loaded.sources);
       if (content === this.#lastContent) return undefined;
       if (content !== latest.content) latest = { content, since: clock.now() };
@@ -75,23 +75,27 @@ export class FileFollower {
    * Passes the reloaded muster.yaml to the current run. If it is invalid, muster shows all problems and keeps the
    * current settings.
    */
-  #passToRun({ config, diagnostics, sources }: LoadResult, requests: Orders, mayRestart: boolean): void {
+  #passToRun(
+    { config, diagnostics, sources }: LoadConfigResult,
+    requests: AdminRequestQueue,
+    mayRestart: boolean,
+  ): void {
     this.#lastContent = serialiseSources(sources);
     if (config) {
       this.reloadedSources = sources;
-      requests.give({ is: 'reload', config, mayRestart });
+      requests.submit({ is: 'reload', config, mayRestart });
       return;
     }
 
-    this.#context.printError(printDiagnostics(diagnostics, sources));
-    requests.give({
+    this.#context.printError(formatConfigDiagnostics(diagnostics, sources));
+    requests.submit({
       is: 'keep',
-      reason: `it has ${count(diagnostics.length, 'problem')}`,
-      problems: diagnostics.map(oneLine),
+      reason: `it has ${formatCount(diagnostics.length, 'problem')}`,
+      problems: diagnostics.map(formatDiagnosticLine),
     });
   }
 }
 
-function serialiseSources(sources: readonly SourceText[]): string {
+function serialiseSources(sources: readonly ConfigFileText[]): string {
   return JSON.stringify(sources.map(({ file, text }) => [file, text]));
 }

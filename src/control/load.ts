@@ -1,20 +1,20 @@
 /** Loads muster.yaml for the commands that cannot work without a valid one. */
 import type { Config } from '../config/config.ts';
-import { summarise } from '../config/diagnostic.ts';
-import { lastValidPath, readLastValid } from '../config/last-valid.ts';
-import type { LoadResult } from '../config/load-config.ts';
-import { printDiagnostics } from '../config/print-diagnostic.ts';
-import type { SourceText } from '../config/source-text.ts';
+import { summarizeConfigDiagnostics } from '../config/diagnostic.ts';
+import { lastValidConfigPath, readLastValidConfig } from '../config/last-valid.ts';
+import type { LoadConfigResult } from '../config/load-config.ts';
+import { formatConfigDiagnostics } from '../config/print-diagnostic.ts';
+import type { ConfigFileText } from '../config/source-text.ts';
 import type { Finding } from '../messages/findings.ts';
 import { timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { count } from '../lib/text.ts';
+import { formatCount } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
-import { load, type LoadOptions } from '../status/node-files.ts';
-import type { Call } from '../cli/call.ts';
+import { loadCallerConfig, type CallerConfigOptions } from '../status/node-files.ts';
+import type { CommandContext } from '../cli/call.ts';
 
 export type LoadForRunContext = Pick<
-  Call,
+  CommandContext,
   'system' | 'host' | 'atBoot' | 'usesBootFile' | 'givenFile' | 'printError' | 'error' | 'within'
 >;
 
@@ -22,32 +22,35 @@ export type LoadForRunContext = Pick<
  * The time limit for reading or saving muster's own records. A hanging disk must delay neither the boot nor the next
  * run.
  */
-export const diskLimit: Milliseconds = 20_000;
+export const diskAccessTimeoutMs: Milliseconds = 20_000;
 
 /** Reads the file. If it is invalid, this prints all problems and throws. */
-export async function loadOrExplain(
-  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'printError'>,
-  options?: LoadOptions,
+export async function loadConfigOrThrow(
+  context: Pick<CommandContext, 'system' | 'host' | 'givenFile' | 'printError'>,
+  options?: CallerConfigOptions,
 ): Promise<Config> {
-  const loaded = await load(context, options);
+  const loaded = await loadCallerConfig(context, options);
   return loaded.config ?? printProblemsAndThrow(context, loaded);
 }
 
-function printProblemsAndThrow(context: Pick<Call, 'printError'>, { diagnostics = [], sources }: LoadResult): never {
+function printProblemsAndThrow(
+  context: Pick<CommandContext, 'printError'>,
+  { diagnostics = [], sources }: LoadConfigResult,
+): never {
   // Each line begins with file:line:column, which editors understand.
-  context.printError(printDiagnostics(diagnostics, sources));
-  throw new UserError('file-invalid', { problems: count(diagnostics.length, 'problem') });
+  context.printError(formatConfigDiagnostics(diagnostics, sources));
+  throw new UserError('file-invalid', { problems: formatCount(diagnostics.length, 'problem') });
 }
 
-export interface FileToRun {
+export interface LoadedRunConfig {
   readonly config: Config;
   /** The texts of muster.yaml and its fragments as they were read, even if they are invalid. */
-  readonly sources: readonly SourceText[];
+  readonly sources: readonly ConfigFileText[];
   /**
    * The texts to save as the last valid muster.yaml, which a boot falls back on. It is missing if the file is invalid,
    * or with `--config` or `--user`.
    */
-  readonly toKeep?: readonly SourceText[] | undefined;
+  readonly toKeep?: readonly ConfigFileText[] | undefined;
   readonly finding?: Finding;
 }
 
@@ -55,18 +58,18 @@ export interface FileToRun {
  * Reads muster.yaml for `muster up`. If it is invalid at boot, muster uses the last valid copy and says so on the
  * console and in the journal.
  */
-export async function loadToRun(context: LoadForRunContext): Promise<FileToRun> {
+export async function loadConfigOrLastValid(context: LoadForRunContext): Promise<LoadedRunConfig> {
   const { system, usesBootFile } = context;
-  const loaded = await load(context);
+  const loaded = await loadCallerConfig(context);
   const { sources } = loaded;
   if (loaded.config) return { config: loaded.config, sources, toKeep: usesBootFile ? sources : undefined };
   if (!usesBootFile || !context.atBoot) return printProblemsAndThrow(context, loaded);
 
-  const config = await context.within(diskLimit, readLastValid(context.host.files));
+  const config = await context.within(diskAccessTimeoutMs, readLastValidConfig(context.host.files));
   if (!config || config === timedOut) return printProblemsAndThrow(context, loaded);
 
-  const problems = summarise(loaded.diagnostics);
-  context.printError(printDiagnostics(loaded.diagnostics, loaded.sources));
+  const problems = summarizeConfigDiagnostics(loaded.diagnostics);
+  context.printError(formatConfigDiagnostics(loaded.diagnostics, loaded.sources));
   context.error('last-valid-used', { problems });
   await system.writeToSystemConsole(
     `muster: the file has ${problems}; this boot uses the last valid one; to do: muster check`,
@@ -75,7 +78,7 @@ export async function loadToRun(context: LoadForRunContext): Promise<FileToRun> 
   const finding: Finding = {
     code: 'last-valid-file',
     severity: 'error',
-    message: `this boot uses the last valid file (${lastValidPath}), because the current one has ${problems}`,
+    message: `this boot uses the last valid file (${lastValidConfigPath}), because the current one has ${problems}`,
     remedy: 'correct it, because each boot uses the old file until then; to see all problems: muster check',
   };
   return { config, sources, finding };

@@ -4,15 +4,15 @@ import type { Config } from '../config/config.ts';
 import type { Finding } from '../messages/findings.ts';
 import * as recovery from '../engine/recover.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { labelled, UserError } from '../messages/catalogue.ts';
+import { formatCodeAndMessage, UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
-import { refuseWithAbandonedLockspace } from './abandoned-lockspace.ts';
-import type { Call } from '../cli/call.ts';
-import { endInterrupted, printObjections, stopServices, stopSignal } from './stop-services.ts';
+import { throwIfLockspaceAbandoned } from './abandoned-lockspace.ts';
+import type { CommandContext } from '../cli/call.ts';
+import { createInterruptSignal, printStopObjections, reportInterruptedStop, stopServices } from './stop-services.ts';
 
 export type RecoverContext = Pick<
-  Call,
+  CommandContext,
   'system' | 'host' | 'console' | 'bus' | 'atBoot' | 'errStyle' | 'printProgress' | 'error' | 'printError' | 'withPorts'
 >;
 
@@ -25,7 +25,7 @@ interface RecoverRequest {
   readonly without: readonly string[];
 }
 
-export interface Recovered {
+export interface ServiceRecoveryResult {
   /** The exit status, if the command must end here and not go on to start the node. */
   readonly exitCode?: number;
   /** A note on which services were resumed or stopped, for the report of the run that follows. */
@@ -43,16 +43,18 @@ interface Repair extends RecoverRequest {
  * Resumes or stops services that are active but do not work, after the user has confirmed. The following run starts
  * them again. Throws UserError if that would be unsafe or fails.
  */
-export function recover(context: RecoverContext, request: RecoverRequest): Promise<Recovered> {
-  const signal = stopSignal(context.system);
+export function recoverHungServices(context: RecoverContext, request: RecoverRequest): Promise<ServiceRecoveryResult> {
+  const signal = createInterruptSignal(context.system);
   const repairing = context.withPorts(ports => proposeAndRepair({ ...request, context, ports, signal }));
-  return repairing.catch((error: unknown) => ({ exitCode: endInterrupted(context, error, 'muster up') }));
+  return repairing.catch((error: unknown) => ({ exitCode: reportInterruptedStop(context, error, 'muster up') }));
 }
 
-async function proposeAndRepair(repair: Repair): Promise<Recovered> {
+async function proposeAndRepair(repair: Repair): Promise<ServiceRecoveryResult> {
   const { context, config, ports, signal } = repair;
-  context.printProgress(`checking for up to ${formatDuration(recovery.patience)} whether the active services work`);
-  const diagnosis = await recovery.findTroubles(config, ports, signal);
+  context.printProgress(
+    `checking for up to ${formatDuration(recovery.recoveryCheckTimeoutMs)} whether the active services work`,
+  );
+  const diagnosis = await recovery.findUnhealthyServices(config, ports, signal);
 
   const stalled = diagnosis.troubles.filter(trouble => trouble.stalled).map(({ unit }) => unit);
   const proposal = describeRepair(config, diagnosis, stalled);
@@ -78,39 +80,42 @@ async function proposeAndRepair(repair: Repair): Promise<Recovered> {
 /** Resumes the suspended services, and then stops those that still do not work. */
 async function resumeAndStop(
   repair: Repair,
-  diagnosis: recovery.Diagnosed,
+  diagnosis: recovery.ServiceHealthSummary,
   stalled: readonly string[],
-): Promise<Recovered> {
+): Promise<ServiceRecoveryResult> {
   const { context, config, ports, signal } = repair;
   const remaining = stalled.length > 0 ? await resume(repair, stalled) : diagnosis;
   const done = stalled.map(unit => `resumed ${unit} (SIGCONT)`);
   if (diagnosis.corosyncIsMissing) done.unshift('had corosync.service started under pacemaker.service');
 
-  const units = recovery.toRestart(config, remaining.troubles);
-  if (units.length === 0) return { finding: recovery.recovered(done) };
+  const units = recovery.listUnitsToRestart(config, remaining.troubles);
+  if (units.length === 0) return { finding: recovery.createRecoveryFinding(done) };
   if (stalled.length > 0 && (await refuseIfHarmful(repair, remaining))) return { exitCode: exitStatus.failure };
 
   const stuck = (await stopServices(context, units, ports, signal)).find(({ result }) => result === 'failed');
   if (stuck) throw new UserError('stop-failed', stuck);
-  await refuseWithAbandonedLockspace(context);
+  await throwIfLockspaceAbandoned(context);
 
-  const reasons = remaining.troubles.map(recovery.describeTrouble).join('; ');
+  const reasons = remaining.troubles.map(recovery.describeUnhealthyService).join('; ');
   done.push(`stopped ${units.toReversed().join(', ')}, because ${reasons}`);
-  return { finding: recovery.recovered(done) };
+  return { finding: recovery.createRecoveryFinding(done) };
 }
 
 /**
  * Prints how restarting the broken services would harm the cluster, and returns true if it would. Throws if corosync,
  * once stopped, would have to wait for unmet prerequisites.
  */
-async function refuseIfHarmful(repair: Repair, { troubles }: recovery.Diagnosed): Promise<boolean> {
+async function refuseIfHarmful(repair: Repair, { troubles }: recovery.ServiceHealthSummary): Promise<boolean> {
   const { context, config, without, ports, signal } = repair;
-  const units = recovery.toRestart(config, troubles);
-  const unmet = units.includes(corosync) ? await recovery.unmetNow(config, without, ports, signal) : [];
+  const units = recovery.listUnitsToRestart(config, troubles);
+  const unmet = units.includes(corosync)
+    ? await recovery.findPrerequisitesBlockingRestart(config, without, ports, signal)
+    : [];
   if (unmet.length > 0) throw new UserError('recover-would-wait', { unmet: unmet.join('; ') });
 
-  const objections = await recovery.objectionsToRestart(units, troubles, ports, signal);
-  if (objections.length > 0) printObjections(context, labelled('would-harm', { done: 'restarted' }), objections);
+  const objections = await recovery.findObjectionsToRestart(units, troubles, ports, signal);
+  if (objections.length > 0)
+    printStopObjections(context, formatCodeAndMessage('would-harm', { done: 'restarted' }), objections);
   return objections.length > 0;
 }
 
@@ -121,25 +126,25 @@ async function refuseIfHarmful(repair: Repair, { troubles }: recovery.Diagnosed)
 async function resume(
   { context, config, ports, signal }: Repair,
   units: readonly string[],
-): Promise<recovery.Diagnosed> {
+): Promise<recovery.ServiceHealthSummary> {
   for (const unit of units) {
-    const reason = await recovery.goOn(unit, ports, signal);
+    const reason = await recovery.resumeSuspendedUnit(unit, ports, signal);
     if (reason !== undefined) throw new UserError('resume-failed', { unit, reason });
   }
 
   const affectsMembership = units.includes(corosync) || units.includes(pacemaker);
-  const wasUp = affectsMembership && (await recovery.pacemakerIsUp(ports));
+  const wasUp = affectsMembership && (await recovery.isPacemakerUp(ports));
   if (affectsMembership) {
-    const time = await recovery.ringTime(ports, signal);
+    const time = await recovery.queryMembershipRebuildTime(ports, signal);
     const waiting = `waiting ${formatDuration(time)} for corosync to rebuild its membership`;
     context.printProgress(`${waiting}; until then the services report outdated states`);
     await ports.clock.sleep(time, signal);
   }
 
-  const remaining = await recovery.findTroubles(config, ports, signal);
+  const remaining = await recovery.findUnhealthyServices(config, ports, signal);
   // Give up if pacemaker has exited meanwhile. It does so (status 100) when its node was fenced, which an administrator
   // must investigate. muster does not test for that status, because systemd may have lost it.
-  if (wasUp && !(await recovery.pacemakerIsUp(ports))) throw new UserError('fell-meanwhile');
+  if (wasUp && !(await recovery.isPacemakerUp(ports))) throw new UserError('fell-meanwhile');
   return remaining;
 }
 
@@ -149,11 +154,11 @@ async function resume(
  */
 function describeRepair(
   config: Config,
-  { troubles, corosyncIsMissing }: recovery.Diagnosed,
+  { troubles, corosyncIsMissing }: recovery.ServiceHealthSummary,
   stalled: string[],
 ): string[] {
-  const lines = troubles.map(recovery.describeTrouble);
-  const units = recovery.toRestart(config, troubles);
+  const lines = troubles.map(recovery.describeUnhealthyService);
+  const units = recovery.listUnitsToRestart(config, troubles);
   const restartSteps = `stop ${units.toReversed().join(', then ')}, and then start all that is down, in order`;
 
   if (corosyncIsMissing)

@@ -1,20 +1,20 @@
 /** `muster release` lets a held node join its cluster again. */
-import { bootUnit } from '../gate/units.ts';
+import { musterServiceUnit } from '../gate/units.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
-import { guardFolder } from '../engine/guard.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { rejoinGuardFolder } from '../engine/guard.ts';
+import { timedOut, withTimeout } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
+import { getErrorMessage } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { guardOf } from '../status/node-files.ts';
+import { createCallerRejoinGuard } from '../status/node-files.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { refuseWithAbandonedLockspace } from './abandoned-lockspace.ts';
-import { loadOrExplain } from './load.ts';
-import type { Call } from '../cli/call.ts';
-import { takeLock, type LockContext } from './take-lock.ts';
+import { throwIfLockspaceAbandoned } from './abandoned-lockspace.ts';
+import { loadConfigOrThrow } from './load.ts';
+import type { CommandContext } from '../cli/call.ts';
+import { acquireRunLock, type LockContext } from './take-lock.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import { createNeedsRootError, misplaced } from '../cli/usage-errors.ts';
+import { createMisplacedOptionError, createNeedsRootError } from '../cli/usage-errors.ts';
 import type { VerbOptions } from '../cli/verbs.ts';
 
 /**
@@ -27,9 +27,9 @@ const logTimeoutMs: Milliseconds = 5_000;
 type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needless'; readonly reason: string };
 
 /** Lets a node rejoin that muster has held back after a crash, and starts muster.service without waiting for it. */
-export async function runReleaseCommand(context: Call<VerbOptions<'release'>>): Promise<number> {
+export async function runReleaseCommand(context: CommandContext<VerbOptions<'release'>>): Promise<number> {
   const { user, once = false } = context.options;
-  if (user) throw misplaced('--user', 'the rejoin guard is about the cluster of this machine');
+  if (user) throw createMisplacedOptionError('--user', 'the rejoin guard is about the cluster of this machine');
   const what = 'muster release lets this node join its cluster';
   if (!context.isPrivileged) throw createNeedsRootError(what, 'muster status');
 
@@ -50,25 +50,25 @@ export async function runReleaseCommand(context: Call<VerbOptions<'release'>>): 
  * running.
  */
 async function releaseGuard(
-  context: LockContext & Pick<Call, 'atBoot' | 'givenFile' | 'printError'>,
+  context: LockContext & Pick<CommandContext, 'atBoot' | 'givenFile' | 'printError'>,
   once: boolean,
 ): Promise<ReleaseResult> {
-  await refuseWithAbandonedLockspace(context);
-  const guard = guardOf(context, await loadOrExplain(context));
+  await throwIfLockspaceAbandoned(context);
+  const guard = createCallerRejoinGuard(context, await loadConfigOrThrow(context));
   // Take the lock that `muster up` uses. Otherwise a concurrent run could miss this release and keep the node out of
   // the cluster.
-  const lock = await takeLock(context, 'release');
+  const lock = await acquireRunLock(context, 'release');
 
   const releasing = context.withPorts(async ({ systemd }): Promise<ReleaseResult> => {
     const daemons = await systemd.list([corosync, pacemaker]);
     if (daemons.some(isUp)) return { is: 'needless', reason: 'the cluster is running' };
 
-    const state = await guard?.look();
+    const state = await guard?.previewDecision();
     if (state?.held === undefined)
       return { is: 'needless', reason: 'this node is not held; to start the cluster: muster up' };
 
     await guard?.release(once).catch((error: unknown) => {
-      throw new UserError('release-unwritable', { folder: guardFolder, reason: messageOf(error) });
+      throw new UserError('release-unwritable', { folder: rejoinGuardFolder, reason: getErrorMessage(error) });
     });
     return { is: 'released' };
   });
@@ -77,7 +77,7 @@ async function releaseGuard(
 
 /** Logs the release and starts muster.service without waiting for it. Returns the confirmation to print. */
 async function startReleased(
-  context: Pick<Call, 'system' | 'host' | 'console' | 'notice'>,
+  context: Pick<CommandContext, 'system' | 'host' | 'console' | 'notice'>,
   once: boolean,
   ports: Ports,
   signal: AbortSignal,
@@ -86,13 +86,13 @@ async function startReleased(
 
   const reason = await startUnit(ports, signal);
   const released = once ? 'released for this start' : 'released';
-  if (reason !== undefined) throw new UserError('released-not-started', { released, unit: bootUnit, reason });
-  return `${released}; ${bootUnit} is starting; see: muster status`;
+  if (reason !== undefined) throw new UserError('released-not-started', { released, unit: musterServiceUnit, reason });
+  return `${released}; ${musterServiceUnit} is starting; see: muster status`;
 }
 
 /** Records in the journal who released the node. */
 async function logRelease(
-  { console, system, host, notice }: Pick<Call, 'system' | 'host' | 'console' | 'notice'>,
+  { console, system, host, notice }: Pick<CommandContext, 'system' | 'host' | 'console' | 'notice'>,
   command: string,
   signal: AbortSignal,
 ): Promise<void> {
@@ -105,18 +105,18 @@ async function logRelease(
 
 /** Starts muster.service. Returns the reason if it does not start. */
 async function startUnit({ systemd, clock }: Ports, signal: AbortSignal): Promise<string | undefined> {
-  const unit = await systemd.unit(bootUnit);
+  const unit = await systemd.unit(musterServiceUnit);
   if (unit.loadState !== 'loaded') return `it is ${unit.loadState} (to install it: muster install)`;
 
   // muster.service stays active after a run, so stop it first, or the start would do nothing. Stopping it does not stop
   // the cluster.
   if (isUp(unit)) {
-    const stop = await systemd.stop(bootUnit);
+    const stop = await systemd.stop(musterServiceUnit);
     if ('refused' in stop) return stop.refused.message;
-    if ((await within(stop.job.ended, stopTimeoutMs, clock, signal)) === timedOut)
+    if ((await withTimeout(stop.job.ended, stopTimeoutMs, clock, signal)) === timedOut)
       return 'its last run is still stopping';
   }
 
-  const start = await systemd.start(bootUnit);
+  const start = await systemd.start(musterServiceUnit);
   return 'refused' in start ? start.refused.message : undefined;
 }

@@ -1,22 +1,22 @@
 /** Lets `muster skip` ask a running `muster up`, which is another process, to stop waiting for a prerequisite. */
-import type { Orders } from '../engine/admin-requests.ts';
-import { oneAtATime } from '../lib/async.ts';
+import type { AdminRequestQueue } from '../engine/admin-requests.ts';
+import { coalesceCalls } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { printable } from '../lib/terminal-text.ts';
-import { joinNames, messageOf } from '../lib/text.ts';
+import { replaceControlCharacters } from '../lib/terminal-text.ts';
+import { getErrorMessage, joinNames } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
-import { outcomeWords } from '../report/phrases/outcome.ts';
+import { formatOutcomeLabel } from '../report/phrases/outcome.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import { parseSkips, skipFileName, writeSkips, type RunKey } from '../report/skip-file.ts';
-import { readLiveRun } from '../status/live-run.ts';
-import type { Call } from '../cli/call.ts';
+import { parseSkipRequests, serializeSkipRequests, skipRequestFileName, type RunKey } from '../report/skip-file.ts';
+import { readLatestRunOfBoot } from '../status/live-run.ts';
+import type { CommandContext } from '../cli/call.ts';
 
 /**
  * The file through which `muster skip` sends requests to the running `muster up`. So muster needs no socket, and only
  * the folder's owner can send a request.
  */
-export const skipPath = (runtimeFolder: string): string => `${runtimeFolder}/${skipFileName}`;
+export const getSkipRequestPath = (runtimeFolder: string): string => `${runtimeFolder}/${skipRequestFileName}`;
 
 /**
  * How long `muster skip` waits for the run to confirm the skip in its state file, which is written at most four times a
@@ -30,13 +30,13 @@ const pollIntervalMs: Milliseconds = 250;
  * if no run is in progress.
  */
 export async function findCurrentRun(
-  context: Pick<Call, 'host' | 'runtime' | 'notice'>,
+  context: Pick<CommandContext, 'host' | 'runtime' | 'notice'>,
 ): Promise<{ report: Report; key: RunKey }> {
-  const live = await readLiveRun(context);
+  const live = await readLatestRunOfBoot(context);
   if (live?.running) return { report: live.report, key: { pid: live.running.pid, startedAt: live.report.startedAt } };
 
   const last = live?.report.outcome
-    ? `the last one ended ${outcomeWords(live.report)}`
+    ? `the last one ended ${formatOutcomeLabel(live.report)}`
     : 'none is recorded in this boot';
   throw new UserError('no-run', { last, name: 'NAME' });
 }
@@ -45,7 +45,11 @@ export async function findCurrentRun(
  * Returns those named prerequisites that still block the run. Prints a notice for each of the others, such as one that
  * is already met.
  */
-export function chooseSkips(context: Pick<Call, 'notice'>, report: Report, names: readonly string[]): string[] {
+export function selectSkippablePrerequisites(
+  context: Pick<CommandContext, 'notice'>,
+  report: Report,
+  names: readonly string[],
+): string[] {
   const settled = report.prerequisites.filter(
     prerequisite => names.includes(prerequisite.name) && !blocksRun(prerequisite),
   );
@@ -78,8 +82,8 @@ function listStillBlocking({ prerequisites, gateMs, events }: Report, names: rea
  * Asks the running `muster up` to skip prerequisites, and returns its report once it has done so. Throws if it does not
  * react in time.
  */
-export async function requestSkips(
-  context: Pick<Call, 'system' | 'host' | 'console' | 'runtime' | 'notice'>,
+export async function sendSkipRequests(
+  context: Pick<CommandContext, 'system' | 'host' | 'console' | 'runtime' | 'notice'>,
   names: readonly string[],
   key: RunKey,
   signal: AbortSignal,
@@ -93,30 +97,33 @@ export async function requestSkips(
     await writeRequest(context, names, key);
     await clock.sleep(pollIntervalMs, signal);
 
-    const live = await readLiveRun(context);
+    const live = await readLatestRunOfBoot(context);
     if (live?.report.startedAt !== key.startedAt) throw new UserError('run-replaced');
 
     const open = listStillBlocking(live.report, names);
     if (open.length === 0) return live.report;
-    if (!live.running) throw new UserError('skip-refused', { names: joinNames(open), state: describeRun(live.report) });
+    if (!live.running)
+      throw new UserError('skip-refused', { names: joinNames(open), state: describeRunProgress(live.report) });
     if (clock.now() >= until)
-      throw new UserError('skip-ignored', { pid: `${key.pid}`, state: describeRun(live.report) });
+      throw new UserError('skip-ignored', { pid: `${key.pid}`, state: describeRunProgress(live.report) });
   }
 }
 
 /** Adds the request to the file, and keeps the requests of others for the same run. */
 async function writeRequest(
-  context: Pick<Call, 'system' | 'host' | 'console' | 'runtime'>,
+  context: Pick<CommandContext, 'system' | 'host' | 'console' | 'runtime'>,
   names: readonly string[],
   key: RunKey,
 ): Promise<void> {
-  const file = skipPath(context.runtime);
+  const file = getSkipRequestPath(context.runtime);
   try {
-    const others = parseSkips(await context.host.files.read(file), key).filter(({ name }) => !names.includes(name));
-    const own = names.map(name => ({ name, by: whoAsks(context) }));
-    await context.host.files.write(file, writeSkips(key, [...others, ...own]));
+    const others = parseSkipRequests(await context.host.files.read(file), key).filter(
+      ({ name }) => !names.includes(name),
+    );
+    const own = names.map(name => ({ name, by: describeInvokingUser(context) }));
+    await context.host.files.write(file, serializeSkipRequests(key, [...others, ...own]));
   } catch (error) {
-    throw new UserError('skip-unwritable', { file, reason: messageOf(error) });
+    throw new UserError('skip-unwritable', { file, reason: getErrorMessage(error) });
   }
 }
 
@@ -124,25 +131,25 @@ async function writeRequest(
  * Watches the request file of `muster skip`, and passes its requests to the current run until `runEnded` aborts. An
  * unreadable file counts as no request.
  */
-export function followSkips(
-  context: Pick<Call, 'host' | 'runtime'>,
-  requests: Orders,
+export function watchSkipRequests(
+  context: Pick<CommandContext, 'host' | 'runtime'>,
+  requests: AdminRequestQueue,
   key: RunKey,
   runEnded: AbortSignal,
 ): void {
-  const passOn = oneAtATime(async () => {
-    const text = await context.host.files.read(skipPath(context.runtime)).catch(logError);
+  const passOn = coalesceCalls(async () => {
+    const text = await context.host.files.read(getSkipRequestPath(context.runtime)).catch(logError);
     if (runEnded.aborted) return;
-    for (const { name, by } of parseSkips(text, key)) requests.give({ is: 'skip', name, by });
+    for (const { name, by } of parseSkipRequests(text, key)) requests.submit({ is: 'skip', name, by });
   });
-  context.host.files.watch(skipPath(context.runtime), passOn, runEnded, { mounts: false });
+  context.host.files.watch(getSkipRequestPath(context.runtime), passOn, runEnded, { mounts: false });
 }
 
 /** Names the user who runs this command, for the report. Behind sudo, that is the user who called sudo. */
-export function whoAsks({ console, system }: Pick<Call, 'system' | 'console'>): string {
+export function describeInvokingUser({ console, system }: Pick<CommandContext, 'system' | 'console'>): string {
   if (system.userId !== 0) return `uid ${system.userId}`;
   const behindSudo = console.environment['SUDO_USER'];
-  return behindSudo === undefined ? 'root' : `${printable(behindSudo.slice(0, 64))} (sudo)`;
+  return behindSudo === undefined ? 'root' : `${replaceControlCharacters(behindSudo.slice(0, 64))} (sudo)`;
 }
 
 function explainNothingToSkip({ name, state }: ReportedPrerequisite): string {
@@ -151,9 +158,9 @@ function explainNothingToSkip({ name, state }: ReportedPrerequisite): string {
   return `${name} is optional, and the run has stopped waiting for it`;
 }
 
-export function describeRun(report: Report): string {
+export function describeRunProgress(report: Report): string {
   const { outcome, reason, prerequisites } = report;
-  if (outcome !== null) return `the run has ended (${outcomeWords(report)}): ${reason}`;
+  if (outcome !== null) return `the run has ended (${formatOutcomeLabel(report)}): ${reason}`;
   const best = prerequisites.some(({ state }) => state === 'skipped')
     ? ', and the node will count as partly ready'
     : '';

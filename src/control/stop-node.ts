@@ -2,30 +2,36 @@
  * Implements `muster down`: stops the cluster services unless that would harm the cluster, and keeps muster.service
  * from starting them again.
  */
-import type { Services } from '../gate/behind-the-gate.ts';
+import type { ConfiguredServiceUnits } from '../gate/behind-the-gate.ts';
 import { keepClusterDown } from '../gate/parking.ts';
 import { removeLoginMessage } from '../gate/pointers.ts';
-import { bootUnit } from '../gate/units.ts';
+import { musterServiceUnit } from '../gate/units.ts';
 import { pcsd, pcsdRuby } from '../cluster/units.ts';
-import { printDiagnostics } from '../config/print-diagnostic.ts';
-import type { Loss } from '../checks/cluster/resources/losses.ts';
-import { isDown, leftOf, type StoppedService } from '../engine/stop-in-order.ts';
-import { labelled } from '../messages/catalogue.ts';
+import { formatConfigDiagnostics } from '../config/print-diagnostic.ts';
+import type { ResourceLostOnStop } from '../checks/cluster/resources/losses.ts';
+import { describeLeftoverProcesses, isInactiveWithoutJob, type ServiceStopResult } from '../engine/stop-in-order.ts';
+import { formatCodeAndMessage } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
-import { isAlarming, type NextBoot } from '../outlook/next-boot.ts';
+import { isNextBootAlarming, type NextBootVerdict } from '../outlook/next-boot.ts';
 import { renderNextBoot } from '../report/text/next-boot.ts';
-import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
-import { load } from '../status/node-files.ts';
+import { findObjectionsToStop, type StopObjection } from '../services/stop-objections.ts';
+import { loadCallerConfig } from '../status/node-files.ts';
 import type { UnitState } from '../systemd/properties.ts';
-import { asObjection, assessStop, unaccepted, type Assessment, type StopTerms } from './assess-stop.ts';
-import type { Call } from '../cli/call.ts';
-import { printObjections, stopServices } from './stop-services.ts';
-import { endBootRun } from './take-lock.ts';
-import type { Observer } from '../status/observer.ts';
+import {
+  assessNodeStop,
+  buildResourceLossObjection,
+  findUnacceptedResourceLosses,
+  type NodeStopAssessment,
+  type NodeStopPolicy,
+} from './assess-stop.ts';
+import type { CommandContext } from '../cli/call.ts';
+import { printStopObjections, stopServices } from './stop-services.ts';
+import { stopMusterServiceIfStarting } from './take-lock.ts';
+import type { ReadOnlyCommandContext } from '../status/observer.ts';
 
-type StopOutput = Pick<Call, 'console' | 'printError' | 'errStyle' | 'error' | 'notice' | 'printProgress'>;
-type StopContext = Observer & StopOutput & Pick<Call, 'system'>;
+type StopOutput = Pick<CommandContext, 'console' | 'printError' | 'errStyle' | 'error' | 'notice' | 'printProgress'>;
+type StopContext = ReadOnlyCommandContext & StopOutput & Pick<CommandContext, 'system'>;
 
 /**
  * The services that `muster down` stops if muster.yaml is invalid. Those that are not installed count as already
@@ -33,16 +39,16 @@ type StopContext = Observer & StopOutput & Pick<Call, 'system'>;
  */
 const usualServices = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service', 'pcsd.service'];
 
-interface NodeStopRequest extends StopTerms {
-  readonly services: Services;
+interface NodeStopRequest extends NodeStopPolicy {
+  readonly services: ConfiguredServiceUnits;
   readonly dryRun: boolean;
   readonly force: boolean;
 }
 
-export interface StopResult extends Assessment {
+export interface NodeStopResult extends NodeStopAssessment {
   readonly exitCode: number;
   /** The result for each service. It is missing if the stop was refused, or only described by a dry run. */
-  readonly services?: readonly StoppedService[];
+  readonly services?: readonly ServiceStopResult[];
 }
 
 /** The states of the cluster services before `muster down` stops them. */
@@ -52,7 +58,7 @@ interface Survey {
   /** The units that are not down, in start order. */
   readonly running: readonly string[];
   /** The first service that systemd shows as down although some of its processes may still run. */
-  readonly stuck: StoppedService | undefined;
+  readonly stuck: ServiceStopResult | undefined;
   readonly isAllDown: boolean;
 }
 
@@ -60,12 +66,12 @@ interface Survey {
  * Returns the services of muster.yaml. If that is invalid, it returns corosync, corosync-qdevice, pacemaker and pcsd,
  * because a mistake must not prevent a stop.
  */
-export async function servicesToStop(
-  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'printError' | 'notice'>,
-): Promise<Services> {
-  const { config, diagnostics, sources } = await load(context);
+export async function loadServicesToStop(
+  context: Pick<CommandContext, 'system' | 'host' | 'givenFile' | 'printError' | 'notice'>,
+): Promise<ConfiguredServiceUnits> {
+  const { config, diagnostics, sources } = await loadCallerConfig(context);
   if (config) return config.services;
-  context.printError(printDiagnostics(diagnostics, sources));
+  context.printError(formatConfigDiagnostics(diagnostics, sources));
   context.notice('usual-services', { units: usualServices.toReversed().join(', ') });
   return usualServices.map(unit => ({ unit, evenIfHeld: unit === pcsd }));
 }
@@ -76,7 +82,7 @@ export async function stopNode(
   request: NodeStopRequest,
   ports: Ports,
   signal: AbortSignal,
-): Promise<StopResult> {
+): Promise<NodeStopResult> {
   const { services, dryRun } = request;
   const strict = request.strict && !request.force;
   // Remove the cluster daemons' start jobs that are still queued from the boot, behind muster-gate.service. Otherwise
@@ -89,8 +95,8 @@ export async function stopNode(
 
   const before = await surveyServices(services, ports);
   const running = before.stuck ? [...before.running, before.stuck.unit] : before.running;
-  const assessed = await assessStop(context, { ...request, strict, running }, ports, signal);
-  const refusal = await confirmOrRefuse(context, request, assessed, () => objectionsToStop(ports, signal));
+  const assessed = await assessNodeStop(context, { ...request, strict, running }, ports, signal);
+  const refusal = await confirmOrRefuse(context, request, assessed, () => findObjectionsToStop(ports, signal));
   // A refused stop exits with the status for a failure, not for wrong usage, because the command line was valid.
   if (refusal) return { ...assessed, objections: refusal, exitCode: exitStatus.failure };
 
@@ -106,10 +112,10 @@ export async function stopNode(
 async function confirmOrRefuse(
   context: StopOutput,
   { force, dryRun, mayStop, strict }: NodeStopRequest,
-  { objections, nextBoot, losses = [], doubt }: Assessment,
-  checkAgain: () => Promise<readonly Objection[]>,
-): Promise<readonly Objection[] | undefined> {
-  const unwanted = unaccepted(losses, mayStop);
+  { objections, nextBoot, losses = [], doubt }: NodeStopAssessment,
+  checkAgain: () => Promise<readonly StopObjection[]>,
+): Promise<readonly StopObjection[] | undefined> {
+  const unwanted = findUnacceptedResourceLosses(losses, mayStop);
   const isObjected = objections.some(({ code }) => code === 'resources');
   printLosses(context, isObjected ? losses.filter(loss => !unwanted.includes(loss)) : losses);
   if (doubt !== undefined) context.notice('scheduler-silent', { reason: doubt });
@@ -117,14 +123,14 @@ async function confirmOrRefuse(
   // `--force` overrides every reason not to stop. There is no option for each reason, because users would just copy
   // those from their last command.
   if (objections.length > 0 && !force) return refuse(context, objections);
-  if (objections.length > 0) printObjections(context, labelled('harm-overridden'), objections);
+  if (objections.length > 0) printStopObjections(context, formatCodeAndMessage('harm-overridden'), objections);
   if (nextBoot) warnOfNextBoot(context, nextBoot, strict);
 
   const { confirm } = context.console;
   if (unwanted.length === 0 || force || dryRun || confirm === undefined) return undefined;
   if (!(await confirm('Stop this node anyway? [y/N] '))) {
     context.error('stop-declined');
-    return [asObjection(unwanted)];
+    return [buildResourceLossObjection(unwanted)];
   }
   // Another node may have left while the question was open.
   const later = await checkAgain();
@@ -132,38 +138,43 @@ async function confirmOrRefuse(
 }
 
 /** Taking the lock ends a boot that still waits. So `--strict` must refuse before that if the node would not return. */
-export async function refuseInBoot(
+export async function refuseUnsafeStopDuringBoot(
   context: StopContext,
   ports: Ports,
   signal: AbortSignal,
-): Promise<StopResult | undefined> {
-  if (context.bus === 'user' || (await ports.systemd.unit(bootUnit)).activeState !== 'activating') return undefined;
-  const assessment = await assessStop(context, { strict: true, mayStop: [], running: [] }, ports, signal);
+): Promise<NodeStopResult | undefined> {
+  if (context.bus === 'user' || (await ports.systemd.unit(musterServiceUnit)).activeState !== 'activating')
+    return undefined;
+  const assessment = await assessNodeStop(context, { strict: true, mayStop: [], running: [] }, ports, signal);
   if (assessment.objections.length === 0) return undefined;
   return { ...assessment, objections: refuse(context, assessment.objections), exitCode: exitStatus.failure };
 }
 
-function printLosses(context: Pick<Call, 'printError' | 'errStyle'>, losses: readonly Loss[]): void {
-  if (losses.length > 0) printObjections(context, labelled('resources-would-stop'), [asObjection(losses)]);
+function printLosses(
+  context: Pick<CommandContext, 'printError' | 'errStyle'>,
+  losses: readonly ResourceLostOnStop[],
+): void {
+  if (losses.length > 0)
+    printStopObjections(context, formatCodeAndMessage('resources-would-stop'), [buildResourceLossObjection(losses)]);
 }
 
-async function surveyServices(services: Services, ports: Ports): Promise<Survey> {
+async function surveyServices(services: ConfiguredServiceUnits, ports: Ports): Promise<Survey> {
   const units = services.map(({ unit }) => unit);
   const states = await ports.systemd.list(units);
   const stuck = (await Promise.all(states.map(state => checkLeftoverProcesses(state, ports)))).find(
     service => service !== undefined,
   );
-  const running = states.filter(state => !isDown(state)).map(({ name }) => name);
+  const running = states.filter(state => !isInactiveWithoutJob(state)).map(({ name }) => name);
   return { units, states, running, stuck, isAllDown: running.length === 0 && !stuck };
 }
 
 function refuse(
-  context: Pick<Call, 'printError' | 'errStyle'>,
-  objections: readonly Objection[],
-): readonly Objection[] {
+  context: Pick<CommandContext, 'printError' | 'errStyle'>,
+  objections: readonly StopObjection[],
+): readonly StopObjection[] {
   // Do not suggest `--force` while dlm locks are in use, because the cluster would then certainly fence this node.
   const anyway = objections.some(({ code }) => code === 'locks') ? [] : ['to stop anyway: muster down --force'];
-  printObjections(context, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
+  printStopObjections(context, formatCodeAndMessage('would-harm', { done: 'stopped' }), objections, ...anyway);
   return objections;
 }
 
@@ -171,31 +182,34 @@ function refuse(
  * Makes sure that neither muster.service nor muster-fallback.service starts the cluster again, and that muster.service
  * does not stay active.
  */
-async function withdrawBootUnit(context: Pick<Call, 'system' | 'bus' | 'notice'>, ports: Ports): Promise<void> {
+async function withdrawBootUnit(
+  context: Pick<CommandContext, 'system' | 'bus' | 'notice'>,
+  ports: Ports,
+): Promise<void> {
   // Stop a muster.service that is still starting or waiting for its restart, because it would start the cluster again.
-  if (await endBootRun(ports)) context.notice('boot-run-ended');
+  if (await stopMusterServiceIfStarting(ports)) context.notice('boot-run-ended');
   if (context.bus === 'user') return;
 
   // Report `ended` on behalf of muster.service, so that muster-fallback.service does not start the cluster if
   // muster.service could not run.
-  context.system.writeHeartbeat('ended', (await ports.systemd.unit(bootUnit)).invocationId);
+  context.system.writeHeartbeat('ended', (await ports.systemd.unit(musterServiceUnit)).invocationId);
   await removeLoginMessage(ports);
 
   // Stop muster.service, because `systemctl start muster` does nothing while it is active. Units that require it keep
   // running.
-  const [own] = await ports.systemd.list([bootUnit]);
-  if (own?.activeState === 'active') await ports.systemd.stopAlone(bootUnit);
+  const [own] = await ports.systemd.list([musterServiceUnit]);
+  if (own?.activeState === 'active') await ports.systemd.stopAlone(musterServiceUnit);
 }
 
-type Done = Pick<StopResult, 'exitCode' | 'services'>;
+type Done = Pick<NodeStopResult, 'exitCode' | 'services'>;
 
-function reportAllDown(context: Pick<Call, 'printProgress'>, { units, states }: Survey): Done {
+function reportAllDown(context: Pick<CommandContext, 'printProgress'>, { units, states }: Survey): Done {
   context.printProgress(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
   return { exitCode: exitStatus.success, services: states.toReversed().map(wasDown) };
 }
 
 /** Says what a stop would do, for a dry run. */
-function describeStop(context: Pick<Call, 'error' | 'printProgress'>, { running, stuck }: Survey): Done {
+function describeStop(context: Pick<CommandContext, 'error' | 'printProgress'>, { running, stuck }: Survey): Done {
   if (stuck) return reportResults(context, [stuck]);
 
   context.printProgress(`muster down would stop ${running.toReversed().join(', then ')}`);
@@ -203,7 +217,7 @@ function describeStop(context: Pick<Call, 'error' | 'printProgress'>, { running,
 }
 
 async function performStop(
-  context: Pick<Call, 'system' | 'console' | 'error' | 'printProgress'>,
+  context: Pick<CommandContext, 'system' | 'console' | 'error' | 'printProgress'>,
   { units }: Survey,
   ports: Ports,
   signal: AbortSignal,
@@ -219,7 +233,7 @@ async function performStop(
  * timeout. muster waits for it last, so that it does not delay the cluster's stop.
  */
 async function awaitPcsdRuby(
-  context: Pick<Call, 'system' | 'console' | 'printProgress'>,
+  context: Pick<CommandContext, 'system' | 'console' | 'printProgress'>,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<void> {
@@ -227,7 +241,7 @@ async function awaitPcsdRuby(
   if (state?.activeState === 'deactivating') await stopServices(context, [pcsdRuby], ports, signal);
 }
 
-function reportResults(context: Pick<Call, 'error'>, services: readonly StoppedService[]): Done {
+function reportResults(context: Pick<CommandContext, 'error'>, services: readonly ServiceStopResult[]): Done {
   const failed = services.find(({ result }) => result === 'failed');
   if (failed) context.error('stop-failed', failed);
   return { exitCode: failed ? exitStatus.failure : exitStatus.success, services };
@@ -238,13 +252,13 @@ function reportResults(context: Pick<Call, 'error'>, services: readonly StoppedS
  * because it may be urgent.
  */
 function warnOfNextBoot(
-  context: Pick<Call, 'console' | 'errStyle' | 'notice' | 'printProgress'>,
-  nextBoot: NextBoot,
+  context: Pick<CommandContext, 'console' | 'errStyle' | 'notice' | 'printProgress'>,
+  nextBoot: NextBootVerdict,
   strict: boolean,
 ): void {
   if (strict && nextBoot.outcome === 'unknown') context.console.err(renderNextBoot(nextBoot, context.errStyle));
   if (nextBoot.outcome === 'disabled') context.printProgress(`after a reboot ${nextBoot.summary}; see: muster plan`);
-  if (!isAlarming(nextBoot)) return;
+  if (!isNextBootAlarming(nextBoot)) return;
   context.notice('would-not-return');
   context.console.err(renderNextBoot(nextBoot, context.errStyle));
 }
@@ -253,11 +267,11 @@ function warnOfNextBoot(
  * Reports a unit's stop as failed if systemd shows the unit as down but its processes may remain. muster must then
  * leave running the services that those processes depend on.
  */
-async function checkLeftoverProcesses(state: UnitState, ports: Ports): Promise<StoppedService | undefined> {
-  const detail = isDown(state) ? await leftOf(state, ports) : undefined;
+async function checkLeftoverProcesses(state: UnitState, ports: Ports): Promise<ServiceStopResult | undefined> {
+  const detail = isInactiveWithoutJob(state) ? await describeLeftoverProcesses(state, ports) : undefined;
   return detail === undefined ? undefined : { unit: state.name, result: 'failed', tookMs: null, detail };
 }
 
-function wasDown({ name, activeState }: UnitState): StoppedService {
+function wasDown({ name, activeState }: UnitState): ServiceStopResult {
   return { unit: name, result: 'was down', tookMs: null, detail: activeState };
 }

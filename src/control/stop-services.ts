@@ -2,61 +2,63 @@
  * The code for stopping services that `muster down` and `muster up --recover` share. It guards against interruptions
  * that would leave corosync running without pacemaker.
  */
-import { Stop, Stopped } from '../engine/stop-signal.ts';
-import { exitCodeOf } from '../engine/ending.ts';
-import { stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
+import { RunStopController, RunStoppedError } from '../engine/stop-signal.ts';
+import { getExitCodeForOutcome } from '../engine/ending.ts';
+import { stopUnitsInReverseOrder, type ServiceStopResult, type StopProgressEvent } from '../engine/stop-in-order.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { wrapSteps } from '../report/text/steps.ts';
-import type { Objection } from '../services/stop-objections.ts';
-import type { Call } from '../cli/call.ts';
-import { holdSuspend } from './suspend.ts';
+import { wrapAdviceSteps } from '../report/text/steps.ts';
+import type { StopObjection } from '../services/stop-objections.ts';
+import type { CommandContext } from '../cli/call.ts';
+import { disableCtrlZ } from './suspend.ts';
 
 /**
  * Returns an AbortSignal for SIGINT and SIGTERM. SIGHUP is ignored, so that a lost terminal cannot end the stop between
  * pacemaker and corosync.
  */
-export function stopSignal(system: Call['system']): AbortSignal {
-  const stop = new Stop();
+export function createInterruptSignal(system: CommandContext['system']): AbortSignal {
+  const stop = new RunStopController();
   const ignoreHangup = () => undefined;
   system.stopOnSignals(stop, ignoreHangup);
   return stop.signal;
 }
 
 /** Returns the exit status if a signal has ended the stop, and throws any other error. */
-export function endInterrupted(context: Pick<Call, 'error'>, error: unknown, command: string): number {
-  if (!(error instanceof Stopped)) throw error;
+export function reportInterruptedStop(context: Pick<CommandContext, 'error'>, error: unknown, command: string): number {
+  if (!(error instanceof RunStoppedError)) throw error;
   context.error('stop-interrupted', { command });
-  return exitCodeOf('interrupted', error.cause);
+  return getExitCodeForOutcome('interrupted', error.cause);
 }
 
 /** Prints each reason why a stop would harm the cluster, with its remedy. */
-export function printObjections(
-  context: Pick<Call, 'printError' | 'errStyle'>,
+export function printStopObjections(
+  context: Pick<CommandContext, 'printError' | 'errStyle'>,
   heading: string,
-  objections: readonly Objection[],
+  objections: readonly StopObjection[],
   ...closingLines: string[]
 ): void {
   const { columns } = context.errStyle;
   const lines = objections.flatMap(({ code, message, remedy }) => [
     `  ${code}: ${message}`,
-    ...(remedy === '' ? [] : wrapSteps('    -> ', remedy, columns)),
+    ...(remedy === '' ? [] : wrapAdviceSteps('    -> ', remedy, columns)),
   ]);
   context.printError([`muster: ${heading}`, ...lines, ...closingLines].join('\n'));
 }
 
 /** Stops the units in reverse order, and prints each step. */
 export function stopServices(
-  context: Pick<Call, 'system' | 'console' | 'printProgress'>,
+  context: Pick<CommandContext, 'system' | 'console' | 'printProgress'>,
   units: readonly string[],
   ports: Ports,
   signal: AbortSignal,
-): Promise<readonly StoppedService[]> {
-  const allowSuspend = holdSuspend(context, 'the stop has ended');
-  return stopInOrder(units, ports, step => printStep(context.printProgress, step), signal).finally(allowSuspend);
+): Promise<readonly ServiceStopResult[]> {
+  const allowSuspend = disableCtrlZ(context, 'the stop has ended');
+  return stopUnitsInReverseOrder(units, ports, step => printStep(context.printProgress, step), signal).finally(
+    allowSuspend,
+  );
 }
 
-function printStep(printProgress: (line: string) => void, step: StopStep): void {
+function printStep(printProgress: (line: string) => void, step: StopProgressEvent): void {
   switch (step.is) {
     case 'stopping': {
       const time = Number.isFinite(step.limit) ? `at most ${formatDuration(step.limit)}` : 'without a time limit';

@@ -1,18 +1,21 @@
 /** Refuses Ctrl-Z at moments when a suspended muster would harm the cluster. */
 import { pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import type { EventSink, RunEvent } from '../engine/event.ts';
-import { labelled } from '../messages/catalogue.ts';
-import type { Call } from '../cli/call.ts';
+import type { RunEvent, RunEventListener } from '../engine/event.ts';
+import { formatCodeAndMessage } from '../messages/catalogue.ts';
+import type { CommandContext } from '../cli/call.ts';
 
 /**
  * Ignores Ctrl-Z until the returned function is called. The first Ctrl-Z prints a notice, in which `untilText` says how
  * long this lasts. A suspended muster could leave corosync without pacemaker, and other nodes might fence this one.
  */
-export function holdSuspend({ system, console }: Pick<Call, 'system' | 'console'>, untilText: string): () => void {
+export function disableCtrlZ(
+  { system, console }: Pick<CommandContext, 'system' | 'console'>,
+  untilText: string,
+): () => void {
   let hasExplained = false;
   return system.refuseSuspend(() => {
-    if (!hasExplained) console.err(`muster: ${labelled('suspend-refused', { end: untilText })}\n`);
+    if (!hasExplained) console.err(`muster: ${formatCodeAndMessage('suspend-refused', { end: untilText })}\n`);
     hasExplained = true;
   });
 }
@@ -21,13 +24,16 @@ export function holdSuspend({ system, console }: Pick<Call, 'system' | 'console'
  * Returns a listener for run events that disables Ctrl-Z while corosync may run without pacemaker, as after pacemaker
  * has failed. The first start needs no such protection, because systemd starts both in one transaction.
  */
-export function holdHalfWay(context: Pick<Call, 'system' | 'console'>, { services }: Config): EventSink | undefined {
+export function disableCtrlZWhileCorosyncIsAlone(
+  context: Pick<CommandContext, 'system' | 'console'>,
+  { services }: Config,
+): RunEventListener | undefined {
   if (!services.some(({ unit }) => unit === pacemaker)) return undefined;
 
   let allowSuspend: (() => void) | undefined;
   return event => {
     if (mayLeaveCorosyncAlone(event)) {
-      allowSuspend ??= holdSuspend(context, 'pacemaker is started');
+      allowSuspend ??= disableCtrlZ(context, 'pacemaker is started');
     } else if (makesSuspendSafe(event)) {
       allowSuspend?.();
       allowSuspend = undefined;

@@ -3,25 +3,25 @@
  * time.
  */
 import * as z from 'zod/mini';
-import { leaveQueue } from '../gate/parking.ts';
-import { giveSignsOfLife } from '../gate/signs-of-life.ts';
-import { bootUnit, gateUnit } from '../gate/units.ts';
-import { clusterDaemons } from '../cluster/units.ts';
+import { cancelMusterStartJob } from '../gate/parking.ts';
+import { runHeartbeatLoop } from '../gate/signs-of-life.ts';
+import { gateUnit, musterServiceUnit } from '../gate/units.ts';
+import { clusterDaemonUnits } from '../cluster/units.ts';
 import { logError } from '../lib/debug-log.ts';
 import { isInactive } from '../systemd/systemd.ts';
-import { isDown } from '../engine/stop-in-order.ts';
-import { scope, timedOut, within } from '../lib/async.ts';
+import { isInactiveWithoutJob } from '../engine/stop-in-order.ts';
+import { createAbortScope, timedOut, withTimeout } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { formatMoment } from '../lib/iso-time.ts';
-import { printable } from '../lib/terminal-text.ts';
-import { messageOf } from '../lib/text.ts';
+import { formatTimestamp } from '../lib/iso-time.ts';
+import { replaceControlCharacters } from '../lib/terminal-text.ts';
+import { getErrorMessage } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { parseJson } from '../report/report.ts';
-import type { Call } from '../cli/call.ts';
-import type { Lock, System } from '../cli/context.ts';
+import { parseJsonOrUndefined } from '../report/report.ts';
+import type { CommandContext } from '../cli/call.ts';
+import type { HostSystemAccess, LockResult } from '../cli/context.ts';
 
-export type LockContext = Pick<Call, 'system' | 'host' | 'bus' | 'runtime' | 'notice' | 'withPorts'>;
+export type LockContext = Pick<CommandContext, 'system' | 'host' | 'bus' | 'runtime' | 'notice' | 'withPorts'>;
 
 const holderSchema = z.object({
   pid: z.number(),
@@ -33,14 +33,14 @@ const holderSchema = z.object({
 /**
  * The lock that lets this process change the node. `waited` is true if it first had to wait for another muster process.
  */
-type HeldLock = Extract<Lock, { acquired: true }> & { readonly waited?: boolean };
+type HeldLock = Extract<LockResult, { acquired: true }> & { readonly waited?: boolean };
 type Verb = 'up' | 'down' | 'release';
 
 /**
  * Takes the lock that lets only one muster process change the node. If muster.service holds it but only waits for
  * prerequisites, this command takes over. muster.service resumes afterwards, except after `muster down`.
  */
-export async function takeLock(context: LockContext, verb: Verb): Promise<HeldLock> {
+export async function acquireRunLock(context: LockContext, verb: Verb): Promise<HeldLock> {
   const lock = await tryRunLock(context, verb);
   if (lock.acquired) return lock;
 
@@ -58,13 +58,13 @@ export async function takeLock(context: LockContext, verb: Verb): Promise<HeldLo
  * Takes the lock from a waiting muster.service by stopping that unit, and starts it again except for `muster down`.
  * Unlike a failure, a stop triggers no alert hooks.
  */
-async function takeOver(context: LockContext, ports: Ports, verb: Verb): Promise<Lock | undefined> {
-  const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemons]);
+async function takeOver(context: LockContext, ports: Ports, verb: Verb): Promise<LockResult | undefined> {
+  const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemonUnits]);
   // The boot queues start jobs for the cluster daemons, which wait behind muster-gate.service. Such a job does not mean
   // that muster has started a daemon, so this command may still take over.
-  const hasStartedNothing = daemons.every(gate?.job ? isInactive : isDown);
+  const hasStartedNothing = daemons.every(gate?.job ? isInactive : isInactiveWithoutJob);
   if (!hasStartedNothing) return undefined;
-  const hasStopped = await endBootRun(ports);
+  const hasStopped = await stopMusterServiceIfStarting(ports);
   if (!hasStopped) return undefined;
 
   try {
@@ -72,7 +72,7 @@ async function takeOver(context: LockContext, ports: Ports, verb: Verb): Promise
   } finally {
     // Start muster.service again, because it was stopped only to free muster's lock. That is safe even if another
     // process got the lock, because the service waits for it.
-    if (verb !== 'down') await ports.systemd.start(bootUnit);
+    if (verb !== 'down') await ports.systemd.start(musterServiceUnit);
   }
 }
 
@@ -88,11 +88,14 @@ const maxFailures = 12;
  * Takes the lock for `muster up`. muster.service waits for a typed `muster up` that holds it, because that one may fail
  * and nothing else would retry. It gives up if `muster down` holds the lock.
  */
-export async function takeLockToStart(context: LockContext & Pick<Call, 'atBoot'>, ports: Ports): Promise<HeldLock> {
-  if (!context.atBoot) return takeLock(context, 'up');
+export async function acquireRunLockForUp(
+  context: LockContext & Pick<CommandContext, 'atBoot'>,
+  ports: Ports,
+): Promise<HeldLock> {
+  if (!context.atBoot) return acquireRunLock(context, 'up');
 
   let waited = false;
-  using waiting = scope();
+  using waiting = createAbortScope();
   for (let failures = 0; ;) {
     const lock = await tryRunLock(context, 'up').catch((error: unknown) => {
       if (++failures >= maxFailures) throw error;
@@ -103,8 +106,8 @@ export async function takeLockToStart(context: LockContext & Pick<Call, 'atBoot'
     if (other?.verb === 'down') throw new UserError('run-in-progress', other);
     if (other && !waited) {
       context.notice('run-awaited', other);
-      void giveSignsOfLife(context.system.writeHeartbeat, ports, waiting.signal);
-      letBootEnd(ports);
+      void runHeartbeatLoop(context.system.writeHeartbeat, ports, waiting.signal);
+      cancelMusterStartJobInBackground(ports);
       await context.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;
     }
@@ -112,31 +115,34 @@ export async function takeLockToStart(context: LockContext & Pick<Call, 'atBoot'
   }
 }
 
-function tryRunLock(context: Pick<Call, 'system' | 'host' | 'runtime'>, verb: Verb): Promise<Lock> {
+function tryRunLock(context: Pick<CommandContext, 'system' | 'host' | 'runtime'>, verb: Verb): Promise<LockResult> {
   const { pid, trigger } = context.system.identity();
   const since = context.host.clock.wallTime().toISOString();
   // units/muster-fallback finds the process only if this text begins with `{"pid":`, so that key must come first.
-  return tryLock(context.system, `${context.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
+  return tryLockFile(context.system, `${context.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
 }
 
 /**
  * Tries once to take the lock. Throws UserError if locking itself fails, because a full disk or a missing `flock` is no
  * bug in muster.
  */
-export async function tryLock(system: System, path: string, holder: string): Promise<Lock> {
+export async function tryLockFile(system: HostSystemAccess, path: string, holder: string): Promise<LockResult> {
   try {
     return await system.lock(path, holder);
   } catch (error) {
-    throw new UserError('lock-untried', { reason: messageOf(error) });
+    throw new UserError('lock-untried', { reason: getErrorMessage(error) });
   }
 }
 
 function parseHolder(text: string): Partial<z.infer<typeof holderSchema>> & { readonly holder: string } {
-  const { data } = holderSchema.safeParse(parseJson(text));
+  const { data } = holderSchema.safeParse(parseJsonOrUndefined(text));
   // The lock file has no readable description: its holder has not written one yet, or is another version of muster.
   if (!data) return { holder: 'an unknown process' };
   const how = data.trigger === 'boot' ? 'by the boot unit' : 'by hand';
-  return { ...data, holder: `process ${data.pid}, started ${how} at ${formatMoment(printable(data.since))}` };
+  return {
+    ...data,
+    holder: `process ${data.pid}, started ${how} at ${formatTimestamp(replaceControlCharacters(data.since))}`,
+  };
 }
 
 /** How long to wait for muster.service to stop. If it hangs on a disk, systemd kills it within two minutes. */
@@ -146,22 +152,22 @@ const stopTimeoutMs: Milliseconds = 150_000;
  * Cancels the start job of muster.service, so that the boot and units with After=muster.service go on while muster
  * keeps running.
  */
-export function letBootEnd(ports: Ports): void {
+export function cancelMusterStartJobInBackground(ports: Ports): void {
   // Ignore errors here, because the run reports an unreachable systemd by itself.
-  leaveQueue(ports).catch(logError);
+  cancelMusterStartJob(ports).catch(logError);
 }
 
 /**
  * Stops muster.service while it is still starting or waiting for its restart. Returns false if it is doing neither, or
  * does not stop.
  */
-export async function endBootRun({ systemd, clock }: Ports): Promise<boolean> {
-  const [own] = await systemd.list([bootUnit]);
+export async function stopMusterServiceIfStarting({ systemd, clock }: Ports): Promise<boolean> {
+  const [own] = await systemd.list([musterServiceUnit]);
   if (own?.activeState !== 'activating' && own?.job?.type !== 'start') return false;
 
   // Cancel a pending start job of muster.service first, because it would conflict with the stop job.
   if (own.job) await systemd.cancel(own.job.id);
-  const stop = await systemd.stop(bootUnit);
+  const stop = await systemd.stop(musterServiceUnit);
   if ('refused' in stop) return false;
-  return (await within(stop.job.ended, stopTimeoutMs, clock, new AbortController().signal)) !== timedOut;
+  return (await withTimeout(stop.job.ended, stopTimeoutMs, clock, new AbortController().signal)) !== timedOut;
 }

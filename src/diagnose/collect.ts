@@ -1,47 +1,52 @@
 /** Collects what an administrator would check after a failure. All checks run in parallel, bounded in time and size. */
-import type { OutputEvidence, Question, UnitEvidence } from '../cluster/evidence.ts';
-import { linesOf, readLog, secondsOf, strayLinesCommand } from '../cluster/logs.ts';
-import { qdevice, sbds } from '../cluster/units.ts';
+import type { CommandOutputEvidence, DiagnosisRequest, UnitEvidence } from '../cluster/evidence.ts';
+import {
+  buildJournalCommandForUntaggedLines,
+  readInvocationLog,
+  splitNonBlankLines,
+  toUnixSeconds,
+} from '../cluster/logs.ts';
+import { qdevice, sbdUnits } from '../cluster/units.ts';
 import { findMissingCarrier } from '../kinds/ring-addresses.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { timedOut, withTimeout } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { redact } from '../lib/redact.ts';
+import { redactSecrets } from '../lib/redact.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { quorumStatus } from '../services/corosync.ts';
+import { quorumStatusCommand } from '../services/corosync.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
-import type { Collected } from './cause.ts';
+import type { CollectedEvidence } from './cause.ts';
 
 /**
  * How long muster waits for systemd to report a unit's state after a failed start. Programs such as
- * corosync-quorumtool, which hang while corosync is suspended, have their own limit, `toolLimit`.
+ * corosync-quorumtool, which hang while corosync is suspended, have their own limit, `diagnosticToolTimeoutMs`.
  */
 const systemdTimeoutMs: Milliseconds = 1500;
-export const toolLimit: Milliseconds = 3000;
-const noAnswer = `no answer within ${formatDuration(toolLimit)}`;
+export const diagnosticToolTimeoutMs: Milliseconds = 3000;
+const noAnswer = `no answer within ${formatDuration(diagnosticToolTimeoutMs)}`;
 
 const maxLines = 40;
 /**
  * The limits for reading a unit's log after a failed start. muster reads far more lines than the report keeps, because
  * a restarting daemon fills its log with repeats.
  */
-const logLimits = { timeout: toolLimit, lines: 400 };
+const logLimits = { timeout: diagnosticToolTimeoutMs, lines: 400 };
 const noLog: { readonly lines: readonly string[] } = { lines: [] };
 const maxLineLength = 240;
 
 /** Services whose state and log muster also collects after a failure, even if muster.yaml does not list them. */
-const companions = [...sbds, qdevice, 'dlm.service', 'pcsd-ruby.service'];
+const companions = [...sbdUnits, qdevice, 'dlm.service', 'pcsd-ruby.service'];
 
 type Argv = readonly string[];
 const tools: readonly Argv[] = [
-  quorumStatus,
+  quorumStatusCommand,
   ['corosync-cfgtool', '-s'],
   ['crm_mon', '--one-shot', '--inactive'],
   ['ip', '-brief', 'address'],
   ['df', '--output=target,avail,iavail', '/var', '/run', '/dev/shm'],
 ];
 
-interface CollectContext extends Question {
+interface CollectContext extends DiagnosisRequest {
   readonly ports: Ports;
   readonly signal: AbortSignal;
 }
@@ -50,7 +55,11 @@ interface CollectContext extends Question {
  * Collects the states and logs of the cluster's units, and the output of tools such as crm_mon. It never rejects, but
  * records which tools did not answer.
  */
-export async function collectEvidence(ports: Ports, failure: Question, signal: AbortSignal): Promise<Collected> {
+export async function collectFailureEvidence(
+  ports: Ports,
+  failure: DiagnosisRequest,
+  signal: AbortSignal,
+): Promise<CollectedEvidence> {
   const { reason, reasonCode, culprit, services } = failure;
   const context = { ...failure, ports, signal };
   const names = [...services, ...companions.filter(unit => !services.includes(unit))];
@@ -64,7 +73,7 @@ export async function collectEvidence(ports: Ports, failure: Question, signal: A
   const outputs = [...toolOutputs, ...kernel];
   const silent = outputs.filter(({ problem }) => problem === noAnswer).map(({ command }) => command);
   return {
-    reason: redact(reason),
+    reason: redactSecrets(reason),
     reasonCode,
     culprit,
     units: units.filter(unit => unit !== undefined),
@@ -77,13 +86,13 @@ export async function collectEvidence(ports: Ports, failure: Question, signal: A
 /**
  * Reads the AppArmor and SELinux denials, out-of-memory kills and segfaults that were logged since `muster up` began.
  */
-async function readKernelLog(context: CollectContext): Promise<OutputEvidence[]> {
+async function readKernelLog(context: CollectContext): Promise<CommandOutputEvidence[]> {
   const exists = async (path: string) => (await context.ports.files.read(path).catch(logError)) !== undefined;
   // In a container, muster skips the kernel log. It is shared with the host and other containers, whose daemons have
   // the same names.
   if (await exists('/run/systemd/container')) return [];
 
-  const since = secondsOf(context.since);
+  const since = toUnixSeconds(context.since);
   // `journalctl --grep` exits with status 1 if no line matches, which is no error here.
   const grep = '--grep=apparmor="DENIED"|avc: +denied|[Oo]ut of memory|oom-kill|segfault';
   const dmesg = ['journalctl', '--quiet', '--no-pager', '--dmesg', '--output=cat', '--lines=10', `--since=@${since}`];
@@ -113,24 +122,27 @@ async function readKernelLog(context: CollectContext): Promise<OutputEvidence[]>
  */
 async function collectUnit(context: CollectContext, unit: string): Promise<UnitEvidence | undefined> {
   const { ports, signal, since, services } = context;
-  const answer = await within(ports.systemd.details(unit), systemdTimeoutMs, ports.clock, signal).catch(logError);
+  const answer = await withTimeout(ports.systemd.details(unit), systemdTimeoutMs, ports.clock, signal).catch(logError);
   const details = answer === timedOut ? undefined : answer;
   const state = toStateEvidence(unit, details);
   if (!wasStarted(state) && !services.includes(unit)) return undefined;
   if (details === undefined) return { ...state, log: [] };
 
   // Keep the fraction of the second, because an earlier process of this unit may have logged another failure in it.
-  const strayLines = await strayLinesCommand(details, since.getTime() / 1000, ports);
+  const strayLines = await buildJournalCommandForUntaggedLines(details, since.getTime() / 1000, ports);
   const [{ lines: log }, stray] = await Promise.all([
     // Limit the log by start time too, because the unit's invocation id may be empty. systemd forgets that id after a
     // successful exit, and counts pacemaker's fatal status 100 as a success.
-    readLog(ports, { unit, id: details.invocationId, user: details.service?.user, since }, signal, logLimits).catch(
-      logErrorAndUse(noLog),
-    ),
+    readInvocationLog(
+      ports,
+      { unit, id: details.invocationId, user: details.service?.user, since },
+      signal,
+      logLimits,
+    ).catch(logErrorAndUse(noLog)),
     state.activeState === 'active' ? undefined : run(context, strayLines),
   ]);
-  const unowned = linesOf(stray?.stdout ?? '').filter(line => !log.includes(line));
-  return { ...state, log: digest([...unowned, ...log]).map(shorten) };
+  const unowned = splitNonBlankLines(stray?.stdout ?? '').filter(line => !log.includes(line));
+  return { ...state, log: condenseLog([...unowned, ...log]).map(shorten) };
 }
 
 type StateEvidence = Omit<UnitEvidence, 'log'>;
@@ -172,9 +184,9 @@ async function collectToolOutput(
   context: CollectContext,
   argv: Argv,
   keep = (all: string[]) => all,
-): Promise<OutputEvidence> {
+): Promise<CommandOutputEvidence> {
   const { stdout = '', stderr = '', exitCode = null, ...end } = await run(context, argv);
-  const all = keep(linesOf(`${stdout}\n${stderr}`));
+  const all = keep(splitNonBlankLines(`${stdout}\n${stderr}`));
   const lines = all.slice(0, maxLines).map(shorten);
   return {
     command: argv.join(' '),
@@ -186,7 +198,7 @@ async function collectToolOutput(
 }
 
 function run({ ports, signal }: CollectContext, argv: Argv): Promise<Partial<CommandResult>> {
-  const options = { timeout: toolLimit, signal, maxOutput: 64 * 1024 };
+  const options = { timeout: diagnosticToolTimeoutMs, signal, maxOutput: 64 * 1024 };
   return ports.commands.run(argv, options).catch(logErrorAndUse({ spawnError: 'aborted' }));
 }
 
@@ -197,7 +209,7 @@ function describeToolFailure({ timedOut: late, spawnError, signal }: Partial<Com
 }
 
 function shorten(line: string): string {
-  const safe = redact(line);
+  const safe = redactSecrets(line);
   return safe.length > maxLineLength ? `${safe.slice(0, maxLineLength - 1)}…` : safe;
 }
 
@@ -222,7 +234,7 @@ const firstLines = 15;
  * Shortens a unit's log to at most 40 lines. It drops routine start-up lines and repeats that differ only in numbers,
  * because they would bury the error of a restarting daemon.
  */
-export function digest(log: readonly string[]): string[] {
+export function condenseLog(log: readonly string[]): string[] {
   const seen = new Set<string>();
   const lines = log.filter(line => {
     const kind = line.replace(/\d+/g, '0');

@@ -2,34 +2,43 @@
  * Diagnoses a failed cluster start: collects unit states, logs and tool output, and finds the first known cause that
  * fits them.
  */
-import type { Diagnosis, FoundCause, Question, Repair } from '../cluster/evidence.ts';
+import type {
+  DiagnosisRequest,
+  RecognizedFailureCause,
+  RepairAdvice,
+  StartFailureDiagnosis,
+} from '../cluster/evidence.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { hitStartLimit, type Cause, type Collected } from './cause.ts';
-import { corosyncCauses, keyCauses, quorumCauses } from './causes/corosync.ts';
-import { pacemakerCauses, pacemakerFileCauses, pacemakerRemoteCauses } from './causes/pacemaker.ts';
-import { companionCauses, pcsdCauses, systemdCauses } from './causes/services.ts';
-import { collectEvidence } from './collect.ts';
-import { withOwnNames } from './own-names.ts';
+import { startLimitMatcher, type CollectedEvidence, type KnownFailureCause } from './cause.ts';
+import { authkeyAndMtuCauses, corosyncFailureCauses, quorumLossCauses } from './causes/corosync.ts';
+import { pacemakerFailureCauses, pacemakerFileCauses, pacemakerRemoteCauses } from './causes/pacemaker.ts';
+import { pcsdFailureCauses, sbdQdeviceAndDlmCauses, systemdFailureCauses } from './causes/services.ts';
+import { collectFailureEvidence } from './collect.ts';
+import { fillRemedyPlaceholders } from './own-names.ts';
 
-type DiagnosisWithRepair = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };
+type DiagnosisWithRepair = { readonly diagnosis: StartFailureDiagnosis; readonly repair: RepairAdvice | undefined };
 
 /**
  * Collects unit states, logs and tool output after a failed start, and returns them with the cause and its remedy. Time
  * and size are limited, and it rejects only on abort.
  */
-export async function diagnose(ports: Ports, failure: Question, signal: AbortSignal): Promise<DiagnosisWithRepair> {
-  const collected = await collectEvidence(ports, failure, signal);
+export async function diagnoseFailure(
+  ports: Ports,
+  failure: DiagnosisRequest,
+  signal: AbortSignal,
+): Promise<DiagnosisWithRepair> {
+  const collected = await collectFailureEvidence(ports, failure, signal);
   signal.throwIfAborted();
 
   const { reason, culprit, units, outputs } = collected;
   const evidence = { reason, culprit, units, outputs };
-  const found = recognise(collected);
+  const found = findKnownCause(collected);
   if (found === undefined) return { diagnosis: { cause: null, ...evidence }, repair: undefined };
   const { remedy, rerun, ...cause } = found;
   return {
     diagnosis: { cause, ...evidence },
-    repair: { remedy: await withOwnNames(remedy, ports), rerun },
+    repair: { remedy: await fillRemedyPlaceholders(remedy, ports), rerun },
   };
 }
 
@@ -37,12 +46,12 @@ export async function diagnose(ports: Ports, failure: Question, signal: AbortSig
  * Returns the first known cause of failure that fits the collected logs and states, with its placeholders filled.
  * Returns undefined if none fits.
  */
-export function recognise(evidence: Collected): (FoundCause & Repair) | undefined {
+export function findKnownCause(evidence: CollectedEvidence): (RecognizedFailureCause & RepairAdvice) | undefined {
   const { culprit } = evidence;
   // If no unit or prerequisite is at fault, systemd itself failed, and none of the known causes covers that.
   if (culprit === '') return undefined;
 
-  for (const { code, appliesTo, message, effect, remedy, rerun, find } of catalogue) {
+  for (const { code, appliesTo, message, effect, remedy, rerun, find } of knownFailureCauses) {
     if (appliesTo !== 'any' && !appliesTo.includes(culprit)) continue;
     const match = find(evidence);
     if (!match) continue;
@@ -54,7 +63,7 @@ export function recognise(evidence: Collected): (FoundCause & Repair) | undefine
       );
     // Whatever the cause, a unit with Restart= may have hit its start limit. The remedy then adds `systemctl
     // reset-failed`, or systemd would refuse the next start.
-    const needsReset = code !== 'start-limit' && hitStartLimit(evidence);
+    const needsReset = code !== 'start-limit' && startLimitMatcher(evidence);
     const reset = needsReset ? `; reset the start limit: systemctl reset-failed ${shellQuote(culprit)}` : '';
     return {
       code,
@@ -72,14 +81,14 @@ export function recognise(evidence: Collected): (FoundCause & Repair) | undefine
  * All causes, in the order in which they are tried. Causes that name a file or a setting come first, then those that
  * only say how the unit ended. A cause that may be the effect of another one comes last.
  */
-export const catalogue: readonly Cause[] = [
-  ...corosyncCauses,
-  ...companionCauses,
+export const knownFailureCauses: readonly KnownFailureCause[] = [
+  ...corosyncFailureCauses,
+  ...sbdQdeviceAndDlmCauses,
   ...pacemakerFileCauses,
   ...pacemakerRemoteCauses,
-  ...keyCauses,
-  ...pcsdCauses,
-  ...systemdCauses,
-  ...pacemakerCauses,
-  ...quorumCauses,
+  ...authkeyAndMtuCauses,
+  ...pcsdFailureCauses,
+  ...systemdFailureCauses,
+  ...pacemakerFailureCauses,
+  ...quorumLossCauses,
 ];

@@ -1,13 +1,13 @@
 /** Puts the disks, nodes and servers of this cluster into the commands of a remedy. */
-import { clusterNodes, confSections, readCorosyncConf } from '../cluster/corosync-conf.ts';
-import { forThisNode } from '../cluster/remedies.ts';
-import { sbdDisksOf } from '../cluster/sbd.ts';
-import { nodeByHostname } from '../kinds/corosync-nodes.ts';
+import { parseCorosyncConfSections, parseCorosyncNodes, readCorosyncConf } from '../cluster/corosync-conf.ts';
+import { adaptCommandsToNode } from '../cluster/remedies.ts';
+import { listSbdDisks } from '../cluster/sbd.ts';
+import { findLocalNodeByHostname } from '../kinds/corosync-nodes.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
+import { canonicalizeIpAddress } from '../lib/ip-address.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { daemonSettings } from '../systemd/environment-file.ts';
+import { readDaemonEnvironmentFile } from '../systemd/environment-file.ts';
 
 /**
  * Pairs each placeholder in a suggested command, such as DEVICE in `sbd -d DEVICE`, with a function that looks up its
@@ -21,32 +21,34 @@ const placeholders: readonly (readonly [RegExp, (ports: Ports) => Promise<string
 ];
 
 /** Fills in the placeholders of a remedy, and never rejects. A placeholder stays if muster cannot find its value. */
-export async function withOwnNames(remedy: string, ports: Ports): Promise<string> {
+export async function fillRemedyPlaceholders(remedy: string, ports: Ports): Promise<string> {
   let text = remedy;
   for (const [placeholder, lookUp] of placeholders) {
     const values = text.search(placeholder) < 0 ? [] : await lookUp(ports).catch(logErrorAndUse([]));
     if (values.length > 0) text = text.replaceAll(placeholder, () => values.map(shellQuote).join(' '));
   }
-  return forThisNode(text, ports.files);
+  return adaptCommandsToNode(text, ports.files);
 }
 
 async function sbdDisks({ files }: Ports): Promise<string[]> {
-  return sbdDisksOf((await daemonSettings('sbd', files)).values).flatMap(disk => ['-d', disk]);
+  return listSbdDisks((await readDaemonEnvironmentFile('sbd', files)).values).flatMap(disk => ['-d', disk]);
 }
 
 async function peerAddress(ports: Ports): Promise<string[]> {
-  const nodes = clusterNodes((await readCorosyncConf(ports.files)) ?? '');
-  const own = await nodeByHostname(nodes, ports);
+  const nodes = parseCorosyncNodes((await readCorosyncConf(ports.files)) ?? '');
+  const own = await findLocalNodeByHostname(nodes, ports);
   return own === undefined ? [] : (nodes.find(node => node !== own)?.addresses.slice(0, 1) ?? []);
 }
 
 async function ringNames({ files }: Ports): Promise<string[]> {
-  const addresses = clusterNodes((await readCorosyncConf(files)) ?? '').flatMap(node => node.addresses);
-  return addresses.filter(address => canonicalAddress(address) === undefined);
+  const addresses = parseCorosyncNodes((await readCorosyncConf(files)) ?? '').flatMap(node => node.addresses);
+  return addresses.filter(address => canonicalizeIpAddress(address) === undefined);
 }
 
 async function quorumServer({ files }: Ports): Promise<string[]> {
-  const net = confSections((await readCorosyncConf(files)) ?? '').find(({ path }) => path === 'quorum.device.net');
+  const net = parseCorosyncConfSections((await readCorosyncConf(files)) ?? '').find(
+    ({ path }) => path === 'quorum.device.net',
+  );
   const host = net?.values.get('host');
   return host === undefined ? [] : [host, net?.values.get('port') ?? '5403'];
 }

@@ -1,7 +1,7 @@
 /** Queues `muster skip` and reloads of muster.yaml for a waiting run. */
 import type { Config } from '../config/config.ts';
 import type { EmitRunEvent } from './event.ts';
-import type { Wakeup } from './wakeup.ts';
+import type { ChangeNotifier } from './wakeup.ts';
 
 /** A request that an administrator sends to a waiting `muster up`: skip a prerequisite, or reload muster.yaml. */
 type AdminRequest =
@@ -18,7 +18,7 @@ type AdminRequest =
 const tooLate = { reason: 'it comes too late for this run, and counts from the next one on', problems: [] };
 
 interface ReceivingRun {
-  readonly wakeup: Wakeup;
+  readonly wakeup: ChangeNotifier;
   readonly emit: EmitRunEvent;
   readonly finished: AbortSignal;
 }
@@ -27,7 +27,7 @@ interface ReceivingRun {
  * Passes skip and reload requests to a waiting run. A request that arrives after the wait is refused, and never kept
  * for a later wait.
  */
-export class Orders {
+export class AdminRequestQueue {
   /** The skip and reload requests that the run has not carried out yet, oldest first. */
   readonly queue: AdminRequest[] = [];
   readonly #run: ReceivingRun;
@@ -37,10 +37,10 @@ export class Orders {
     this.#run = run;
   }
 
-  give(request: AdminRequest): void {
+  submit(request: AdminRequest): void {
     if (this.#accepted.includes(request.is)) {
       this.queue.push(request);
-      this.#run.wakeup.poke();
+      this.#run.wakeup.notify();
     } else if (request.is !== 'skip' && !this.#run.finished.aborted) {
       const { reason, problems } = request.is === 'keep' ? request : tooLate;
       this.#run.emit({ type: 'config-kept', reason, problems });
@@ -51,8 +51,8 @@ export class Orders {
    * Sets whether the run currently accepts `muster skip`, a reload of muster.yaml, both or neither. It refuses the
    * other requests, even those already queued.
    */
-  accept(accepted: readonly ('skip' | 'reload')[]): void {
+  acceptOnly(accepted: readonly ('skip' | 'reload')[]): void {
     this.#accepted = accepted;
-    for (const request of this.queue.splice(0)) this.give(request);
+    for (const request of this.queue.splice(0)) this.submit(request);
   }
 }

@@ -1,34 +1,34 @@
 /** Sets up the parts of one `muster up`, and announces that it has begun. */
-import type { GateProbe } from '../gate/signs-of-life.ts';
+import type { GateLivenessProbe } from '../gate/signs-of-life.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Clock } from '../ports.ts';
-import { Orders } from './admin-requests.ts';
-import { BootQueue } from './boot-queue.ts';
-import { Progress, unitsOf, type RunContext, type RunSettings } from './context.ts';
-import type { EmitRunEvent, EventSink } from './event.ts';
-import { Inquiry } from './inquiry.ts';
-import { probesOf, type Probes } from './probes.ts';
-import { Publisher } from './publish.ts';
-import { describePlan, withRelaxedTimeouts } from './run-config.ts';
-import { stopAtShutdown } from './shutdown.ts';
-import { Stop } from './stop-signal.ts';
-import { createUnitStates } from './unit-states.ts';
-import { Wakeup } from './wakeup.ts';
+import { AdminRequestQueue } from './admin-requests.ts';
+import { BootJobQueue } from './boot-queue.ts';
+import { listServiceUnits, RunProgress, type RunContext, type RunSettings } from './context.ts';
+import type { EmitRunEvent, RunEventListener } from './event.ts';
+import { RunDiagnostics } from './inquiry.ts';
+import { createRunProbes, type RunProbes } from './probes.ts';
+import { NodeAttributePublisher } from './publish.ts';
+import { buildRunPlan, relaxTimeoutsAfterRestart } from './run-config.ts';
+import { stopRunOnShutdown } from './shutdown.ts';
+import { RunStopController } from './stop-signal.ts';
+import { createUnitStateCache } from './unit-states.ts';
+import { ChangeNotifier } from './wakeup.ts';
 
-export interface RunRequest extends RunSettings {
+export interface StartupRunOptions extends RunSettings {
   /**
    * Replaces the checks of prerequisites and services, for example in a simulation. By default they query the real
    * programs.
    */
-  readonly probes?: Probes;
-  readonly sinks: readonly EventSink[];
+  readonly probes?: RunProbes;
+  readonly sinks: readonly RunEventListener[];
   /**
    * The run calls this once it has begun. The caller can then stop it on a signal, and pass it skip and reload
    * commands.
    */
-  readonly onBegin?: (stop: Stop, adminRequests: Orders) => void;
+  readonly onBegin?: (stop: RunStopController, adminRequests: AdminRequestQueue) => void;
   /** Gets the probe by which the heartbeat sees whether the gate's loop still moves. */
-  readonly watchGate?: (probe: GateProbe) => void;
+  readonly watchGate?: (probe: GateLivenessProbe) => void;
   /** The prerequisites that `--without` skips, and the user who ran the command. */
   readonly without?: { readonly names: readonly string[]; readonly by: string };
 }
@@ -36,47 +36,47 @@ export interface RunRequest extends RunSettings {
 /** The parts that last for a whole run. Disposing it ends all watches of units and prerequisites. */
 export interface ActiveRun extends Disposable {
   readonly context: RunContext;
-  readonly diagnostics: Inquiry;
-  readonly queue: BootQueue;
-  readonly publisher: Publisher | undefined;
+  readonly diagnostics: RunDiagnostics;
+  readonly queue: BootJobQueue;
+  readonly publisher: NodeAttributePublisher | undefined;
 }
 
-export function beginRun({ sinks, onBegin, without, ...request }: RunRequest): ActiveRun {
+export function beginRun({ sinks, onBegin, without, ...request }: StartupRunOptions): ActiveRun {
   const finished = new AbortController();
   const shouldPublish = request.config.publish && !request.dryRun;
-  const publisher = shouldPublish ? new Publisher(request, finished.signal) : undefined;
-  const context = createContext(request, [...sinks, event => publisher?.hear(event)], finished.signal);
+  const publisher = shouldPublish ? new NodeAttributePublisher(request, finished.signal) : undefined;
+  const context = createContext(request, [...sinks, event => publisher?.handleEvent(event)], finished.signal);
 
   announceRun(context);
   if (without) skipPrerequisites(context, without.names, without.by);
   onBegin?.(context.stop, context.adminRequests);
-  stopAtShutdown(context);
+  stopRunOnShutdown(context);
 
-  const diagnostics = new Inquiry(context);
-  const queue = new BootQueue(context);
-  request.watchGate?.(() => queue.idle());
+  const diagnostics = new RunDiagnostics(context);
+  const queue = new BootJobQueue(context);
+  request.watchGate?.(() => queue.whenIdle());
   return { context, diagnostics, queue, publisher, [Symbol.dispose]: () => finished.abort() };
 }
 
 function createContext(
-  request: Omit<RunRequest, 'sinks'>,
-  sinks: readonly EventSink[],
+  request: Omit<StartupRunOptions, 'sinks'>,
+  sinks: readonly RunEventListener[],
   finished: AbortSignal,
 ): RunContext {
-  const { ports, probes = probesOf(ports) } = request;
-  const emit = createEmitter(ports.clock, sinks);
-  const wakeup = new Wakeup();
+  const { ports, probes = createRunProbes(ports) } = request;
+  const emit = createRunEventEmitter(ports.clock, sinks);
+  const wakeup = new ChangeNotifier();
   return {
     ...request,
-    config: withRelaxedTimeouts(request.config, request),
-    firstDeadline: request.config.deadline,
+    config: relaxTimeoutsAfterRestart(request.config, request),
+    configuredDeadline: request.config.deadline,
     probes,
     emit,
-    stop: new Stop(cause => emit({ type: 'stop-requested', cause, deferred: false })),
+    stop: new RunStopController(cause => emit({ type: 'stop-requested', cause, deferred: false })),
     wakeup,
-    unitStates: createUnitStates(ports.systemd, wakeup, finished),
-    adminRequests: new Orders({ wakeup, emit, finished }),
-    progress: new Progress(),
+    unitStates: createUnitStateCache(ports.systemd, wakeup, finished),
+    adminRequests: new AdminRequestQueue({ wakeup, emit, finished }),
+    progress: new RunProgress(),
     beganAt: ports.clock.wallTime(),
     finished,
   };
@@ -84,13 +84,20 @@ function createContext(
 
 function announceRun({ config, identity, dryRun, beganAt, emit }: RunContext): void {
   const startedAt = beganAt.toISOString();
-  emit({ type: 'run-started', ...identity, dryRun, ...describePlan(config), services: unitsOf(config), startedAt });
+  emit({
+    type: 'run-started',
+    ...identity,
+    dryRun,
+    ...buildRunPlan(config),
+    services: listServiceUnits(config),
+    startedAt,
+  });
 }
 
 function skipPrerequisites({ progress, emit }: RunContext, names: readonly string[], user: string): void {
   const skip = { reason: `left out by --without, run by ${user}`, by: user };
   for (const name of names) {
-    progress.leftOut.set(name, skip);
+    progress.skippedPrerequisites.set(name, skip);
     emit({ type: 'prerequisite-skipped', name, ...skip });
   }
 }
@@ -99,7 +106,7 @@ function skipPrerequisites({ progress, emit }: RunContext, names: readonly strin
  * Returns a function that stamps each event with the time since the run began, and passes it to all listeners. A
  * listener that throws is dropped, so it never fails the run.
  */
-export function createEmitter(clock: Clock, sinks: readonly EventSink[]): EmitRunEvent {
+export function createRunEventEmitter(clock: Clock, sinks: readonly RunEventListener[]): EmitRunEvent {
   const beganAt = clock.now();
   const workingSinks = new Set(sinks);
   return body => {

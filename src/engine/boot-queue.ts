@@ -3,25 +3,33 @@
  * the prerequisites are met. If the boot must not wait any longer, muster parks them: it takes the jobs off the queue,
  * and those units start with the cluster. decide-gate.ts decides, gated-jobs.ts parks, and this file runs the loop.
  */
-import { isOwn } from '../gate/behind-the-gate.ts';
-import { releaseNeeded } from '../gate/needed-units.ts';
-import { openGate, passGate } from '../gate/parking.ts';
-import { gateUnit, requestedTarget } from '../gate/units.ts';
-import { WaitingUnits } from '../gate/waiting-units.ts';
-import { clusterDaemons, type Services } from '../cluster/units.ts';
+import { isStartedByMusterAtBoot } from '../gate/behind-the-gate.ts';
+import { allowStopWhenUnneeded } from '../gate/needed-units.ts';
+import { cancelGateJob, openGate } from '../gate/parking.ts';
+import { gateUnit, startRequestedTarget } from '../gate/units.ts';
+import { WaitingUnitTracker } from '../gate/waiting-units.ts';
+import { clusterDaemonUnits, type ServiceUnitList } from '../cluster/units.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
-import { debug, logError } from '../lib/debug-log.ts';
+import { logDebug, logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isUp, SystemdError, type Job, type UnitState } from '../systemd/systemd.ts';
-import { noteParked, type KeptBoot } from './boot-notes.ts';
-import { BootWait } from './boot-wait.ts';
-import { daemonsOf, isBoot, isGateShut, leavesDaemonsOut, stackOf, unitsOf, type RunContext } from './context.ts';
-import { Wakeup } from './wakeup.ts';
-import { decideGate, type GateAction, type GateState } from './decide-gate.ts';
-import type { Doom } from './doomed-start.ts';
-import { EndedBoot } from './ended-boot.ts';
-import { GatedJobs } from './gated-jobs.ts';
-import { comesBeforeDaemons, hasOnlyDaemons, letPass } from './turns.ts';
+import { isUp, SystemdError, type SystemdJob, type UnitState } from '../systemd/systemd.ts';
+import { reportParkedUnits, type BootDelaySummary } from './boot-notes.ts';
+import { BootWaitTracker } from './boot-wait.ts';
+import {
+  configOmitsGatedDaemons,
+  getClusterStackState,
+  isBootRun,
+  isGateShut,
+  listConfiguredDaemons,
+  listServiceUnits,
+  type RunContext,
+} from './context.ts';
+import { ChangeNotifier } from './wakeup.ts';
+import { decideGateAction, type GateAction, type GateState } from './decide-gate.ts';
+import type { ExpectedCorosyncFailure } from './doomed-start.ts';
+import { ParkedUnitStarter } from './ended-boot.ts';
+import { JobsBehindGate } from './gated-jobs.ts';
+import { comesBeforeDaemons, letServicePassGate, startsOnlyClusterDaemons } from './turns.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
@@ -39,15 +47,15 @@ type RunPhase =
  * Manages the start jobs that wait behind muster-gate.service at boot. Does nothing in a dry run, or on a node without
  * that unit.
  */
-export class BootQueue {
-  readonly bootWait: BootWait;
+export class BootJobQueue {
+  readonly bootWait: BootWaitTracker;
   readonly #context: RunContext;
-  readonly #changes = new Wakeup();
-  readonly #waitingUnits: WaitingUnits;
-  readonly #gatedJobs: GatedJobs;
-  readonly #parkedStarter: EndedBoot;
+  readonly #changes = new ChangeNotifier();
+  readonly #waitingUnits: WaitingUnitTracker;
+  readonly #gatedJobs: JobsBehindGate;
+  readonly #parkedStarter: ParkedUnitStarter;
   /** The queued jobs of services, which muster follows because a request would pull their dependencies in again. */
-  readonly #jobs = new Map<string, Promise<Job>>();
+  readonly #jobs = new Map<string, Promise<SystemdJob>>();
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #lastOperation: Promise<unknown> = Promise.resolve();
   #phase: RunPhase = { is: 'waiting' };
@@ -58,27 +66,27 @@ export class BootQueue {
 
   constructor(context: RunContext) {
     this.#context = context;
-    this.bootWait = new BootWait(context);
-    this.#parkedStarter = new EndedBoot(context, this.bootWait);
-    this.#waitingUnits = new WaitingUnits(context.ports);
-    this.#gatedJobs = new GatedJobs(context, this.bootWait, this.#waitingUnits);
+    this.bootWait = new BootWaitTracker(context);
+    this.#parkedStarter = new ParkedUnitStarter(context, this.bootWait);
+    this.#waitingUnits = new WaitingUnitTracker(context.ports);
+    this.#gatedJobs = new JobsBehindGate(context, this.bootWait, this.#waitingUnits);
   }
 
   /** Begins to watch the jobs behind the gate until the run is over. Call this once the gate's state is known. */
-  begin(): void {
+  startMonitoring(): void {
     if (!this.#isInUse) return;
     const { unitStates, config } = this.#context;
-    const earlier = unitsOf(config).filter(unit => comesBeforeDaemons(unit, config));
-    for (const unit of [gateUnit, ...earlier, ...daemonsOf(config)])
-      unitStates.onChange(unit, () => this.#changes.poke());
-    if (isGateShut(this.#context)) this.#runInBackground(this.#gatedJobs.beginFirstReading());
-    this.#runInBackground(unitStates.follow([requestedTarget]));
+    const earlier = listServiceUnits(config).filter(unit => comesBeforeDaemons(unit, config));
+    for (const unit of [gateUnit, ...earlier, ...listConfiguredDaemons(config)])
+      unitStates.onChange(unit, () => this.#changes.notify());
+    if (isGateShut(this.#context)) this.#runInBackground(this.#gatedJobs.prefetchGraph());
+    this.#runInBackground(unitStates.follow([startRequestedTarget]));
     this.#runInBackground(this.#serialize(() => this.#waitingUnits.load()));
     this.#runInBackground(this.#monitorGate());
   }
 
-  unitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
-    return this.#gatedJobs.unitsHeldBack();
+  readUnitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
+    return this.#gatedJobs.readUnitsHeldBack();
   }
 
   /** Why muster has let the jobs of the boot run. It is undefined if the gate was open already. */
@@ -89,16 +97,16 @@ export class BootQueue {
   /** The daemons whose jobs the boot had queued, once they are parked. */
   get parkedDaemons(): string[] {
     if (isGateShut(this.#context)) return [];
-    return this.#waitingUnits.all.map(({ unit }) => unit).filter(unit => clusterDaemons.includes(unit));
+    return this.#waitingUnits.all.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
   }
 
   /** The waiting units that were enabled when muster found their jobs. */
-  get enabledAtBoot(): Services {
+  get enabledAtBoot(): ServiceUnitList {
     return this.#waitingUnits.all.filter(({ wasEnabled }) => wasEnabled);
   }
 
   /** Describes the wait of the boot, if it has lasted beyond its first seconds. */
-  get keptBoot(): KeptBoot | undefined {
+  get bootDelay(): BootDelaySummary | undefined {
     if (!this.bootWait.isListening) return undefined;
     const delayed = this.#waitingUnits.all.filter(({ role }) => role === 'beyond').map(({ unit }) => unit);
     return { delayed, parkedAt: this.#gatedJobs.parkedAt };
@@ -113,10 +121,10 @@ export class BootQueue {
   }
 
   /** Call this before another attempt to start corosync, so that muster does not park its jobs. */
-  async startAgain(): Promise<void> {
+  async prepareRetry(): Promise<void> {
     this.#phase = { is: 'starting' };
     this.#jobs.clear();
-    this.#changes.poke();
+    this.#changes.notify();
     await this.#serialize(() => this.#prepareLateStart());
   }
 
@@ -124,17 +132,17 @@ export class BootQueue {
    * Records that muster has stopped corosync and pacemaker for a retry. systemd has stopped the units that require them
    * too, so muster starts those again later.
    */
-  noteStoppedStack(): void {
+  recordStoppedStack(): void {
     this.#hasStoppedStack = true;
     this.#isLateStartPrepared = false;
   }
 
   /** Set this while corosync would fail even without muster. */
-  set doom(failure: Doom | undefined) {
-    const before = this.#parkedStarter.doom;
+  set expectedFailure(failure: ExpectedCorosyncFailure | undefined) {
+    const before = this.#parkedStarter.expectedFailure;
     if (failure?.isRejected === before?.isRejected && failure?.mayBeLate === before?.mayBeLate) return;
-    this.#parkedStarter.doom = failure;
-    this.bootWait.isPointless = failure?.mayBeLate === false;
+    this.#parkedStarter.expectedFailure = failure;
+    this.bootWait.hasConfMistake = failure?.mayBeLate === false;
     this.#requestParkedCheck();
   }
 
@@ -147,12 +155,12 @@ export class BootQueue {
     const { config, ports } = this.#context;
     this.#jobs.clear();
     const passesAlone =
-      comesBeforeDaemons(unit, config) && stackOf(this.#context) === 'down' && !this.bootWait.isRequested;
+      comesBeforeDaemons(unit, config) && getClusterStackState(this.#context) === 'down' && !this.bootWait.isRequested;
     if (passesAlone) {
       await this.#serialize(async () => {
         this.#followStartJobs(await ports.systemd.list([unit]));
         this.#phase = { is: 'passing', unit };
-        this.#changes.poke();
+        this.#changes.notify();
       });
       return;
     }
@@ -162,16 +170,16 @@ export class BootQueue {
   }
 
   /** True if the service starts by a job that muster has let through, so that it does not count as found running. */
-  holds(unit: string): boolean {
+  hasJobFor(unit: string): boolean {
     return this.#jobs.has(unit);
   }
 
   /** Hands over the job that muster has let through for this service. Later calls return undefined. */
-  takeJob(unit: string): Promise<Job> | undefined {
+  takeJob(unit: string): Promise<SystemdJob> | undefined {
     const job = this.#jobs.get(unit);
     this.#jobs.delete(unit);
     // A daemon is requested again, so the jobs of the later services have run without it.
-    if (!job && clusterDaemons.includes(unit)) this.#jobs.clear();
+    if (!job && clusterDaemonUnits.includes(unit)) this.#jobs.clear();
     return job;
   }
 
@@ -179,16 +187,16 @@ export class BootQueue {
    * Call this when a run ends without the cluster. It parks the jobs, unless the next invocation continues the same
    * wait.
    */
-  async leave({ willRestart }: { readonly willRestart: boolean }): Promise<void> {
+  async finishWithoutCluster({ willRestart }: { readonly willRestart: boolean }): Promise<void> {
     if (!this.#isInUse) return;
-    if (!willRestart) this.#parkedStarter.doom = undefined;
+    if (!willRestart) this.#parkedStarter.expectedFailure = undefined;
     if (this.#phase.is === 'passing') this.#phase = { is: 'waiting' };
     await this.#serialize(async () => {
-      const stack = stackOf(this.#context);
+      const stack = getClusterStackState(this.#context);
       const graph = stack === 'down' ? await this.#gatedJobs.update() : new Map();
       if (graph.size > 0) {
         await this.bootWait.loadRecord();
-        const action = willRestart ? decideGate(await this.bootWait.readStateAtExit(graph)) : 'park';
+        const action = willRestart ? decideGateAction(await this.bootWait.readStateAtExit(graph)) : 'park';
         await this.#perform(action);
         if (this.#gatedJobs.areQueued) return this.#prepareLateStart();
       }
@@ -198,22 +206,22 @@ export class BootQueue {
   }
 
   /** Starts all units that still wait for the cluster. Call this after the last service of muster.yaml has started. */
-  async finish(): Promise<void> {
+  async startWaitingUnits(): Promise<void> {
     const { unitStates, ports, stop } = this.#context;
     // A file of `--config` may lack corosync and pacemaker. The parked units must then continue to wait for the cluster.
     const hasCluster =
-      isBoot(this.#context) ||
-      leavesDaemonsOut(this.#context) ||
-      clusterDaemons.some(unit => isUp(unitStates.get(unit)));
+      isBootRun(this.#context) ||
+      configOmitsGatedDaemons(this.#context) ||
+      clusterDaemonUnits.some(unit => isUp(unitStates.get(unit)));
     if (!this.#isInUse || !hasCluster) return;
     await this.#serialize(async () => {
       await this.#waitingUnits.start({ hasStoppedStack: this.#hasStoppedStack }, stop.signal);
-      await releaseNeeded(ports);
+      await allowStopWhenUnneeded(ports);
     });
   }
 
   /** Resolves once the steps that have begun are finished. The heartbeat stops if that takes too long. */
-  idle(): Promise<unknown> {
+  whenIdle(): Promise<unknown> {
     return this.#lastOperation;
   }
 
@@ -243,7 +251,7 @@ export class BootQueue {
 
   #requestParkedCheck(): void {
     this.#checkParkedAt = 0;
-    this.#changes.poke();
+    this.#changes.notify();
   }
 
   #serialize<T>(operation: () => Promise<T>): Promise<T> {
@@ -259,20 +267,20 @@ export class BootQueue {
 
     for (;;) {
       try {
-        await this.#serialize(() => this.#step().finally(() => this.#gatedJobs.forgetFirstReading()));
+        await this.#serialize(() => this.#step().finally(() => this.#gatedJobs.dropPrefetchedGraph()));
       } catch (error) {
         ignoreSystemdError(error);
         this.#checkParkedAt = clock.now() + pollIntervalMs;
       }
       const wakeAt = isGateShut(this.#context) ? clock.now() + pollIntervalMs : this.#checkParkedAt;
-      await this.#changes.next(clock, wakeAt, signal);
+      await this.#changes.waitForChange(clock, wakeAt, signal);
     }
   }
 
   async #step(): Promise<void> {
     const state = this.#stateOutsideWait() ?? (await this.#advanceWait());
-    const action = decideGate(state);
-    debug(() => `gate ${JSON.stringify(state)}: ${action}`);
+    const action = decideGateAction(state);
+    logDebug(() => `gate ${JSON.stringify(state)}: ${action}`);
     await this.#perform(action);
   }
 
@@ -282,7 +290,7 @@ export class BootQueue {
     const activeState = unitStates.get(gateUnit)?.activeState;
     if (!isGateShut(this.#context)) {
       if (activeState !== 'activating') return { is: 'open' };
-      return { is: 'passed', areDaemonsUp: daemonsOf(config).every(unit => isUp(unitStates.get(unit))) };
+      return { is: 'passed', areDaemonsUp: listConfiguredDaemons(config).every(unit => isUp(unitStates.get(unit))) };
     }
     if (activeState === 'deactivating') return { is: 'ending' };
     return this.#isStarting ? { is: 'starting', hasHandledService: progress.handled.size > 0 } : undefined;
@@ -300,7 +308,7 @@ export class BootQueue {
     const passing = this.#passingUnit;
     let isBlocked = false;
     if (passing !== undefined) {
-      const hasPassed = await letPass(passing, graph, this.#context.ports.systemd);
+      const hasPassed = await letServicePassGate(passing, graph, this.#context.ports.systemd);
       isBlocked = !hasPassed;
     }
     await this.bootWait.update(graph);
@@ -321,13 +329,13 @@ export class BootQueue {
       case 'listen':
         return this.#listenOrPark();
       case 'heed-request':
-        await this.bootWait.listen();
+        await this.bootWait.startListening();
         // muster opens the gate even if it could not write the record for the fallback.
-        await this.bootWait.heedRequest();
-        wakeup.poke();
+        await this.bootWait.acceptRequestNow();
+        wakeup.notify();
         return;
       case 'wake-run':
-        wakeup.poke();
+        wakeup.notify();
         return;
       case 'park':
         return this.#parkAll();
@@ -343,7 +351,7 @@ export class BootQueue {
 
   async #listenOrPark(): Promise<void> {
     await this.#prepareForRequest();
-    await this.bootWait.listen();
+    await this.bootWait.startListening();
     if (!this.bootWait.isListening && !this.#isStarting) await this.#parkAll();
   }
 
@@ -359,16 +367,16 @@ export class BootQueue {
   /** Opens the gate for the start of the cluster. It queries systemd first only if a job could run before its turn. */
   async #openForCluster(): Promise<void> {
     const { config, ports, unitStates, stop } = this.#context;
-    const ownServices = config.services.filter(isOwn).map(({ unit }) => unit);
+    const ownServices = config.services.filter(isStartedByMusterAtBoot).map(({ unit }) => unit);
     let states = ownServices.flatMap(unit => unitStates.get(unit) ?? []);
     const areAllQueued = this.#gatedJobs.areQueued && states.every(({ job }) => job?.type === 'start');
-    const isOrderSafe = areAllQueued && hasOnlyDaemons(this.#context);
+    const isOrderSafe = areAllQueued && startsOnlyClusterDaemons(this.#context);
     if (isGateShut(this.#context) && !isOrderSafe) {
       await this.#gatedJobs.parkOutOfTurn(await this.#gatedJobs.update());
       states = await ports.systemd.list(ownServices);
     }
 
-    const daemons = states.filter(({ name }) => clusterDaemons.includes(name));
+    const daemons = states.filter(({ name }) => clusterDaemonUnits.includes(name));
     const areDaemonsQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
     if (!areDaemonsQueued) await this.#prepareLateStart();
     stop.signal.throwIfAborted();
@@ -376,8 +384,8 @@ export class BootQueue {
     if (gate?.job && gate.activeState !== 'deactivating') {
       this.#phase = { is: 'starting', openedFor: this.bootWait.isRequested ? 'request' : 'prerequisites' };
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
-      this.#runInBackground(passGate(gate.job.id, ports));
-      this.#runInBackground(this.#serialize(() => this.#waitingUnits.reviewStops({ isOpening: true })));
+      this.#runInBackground(cancelGateJob(gate.job.id, ports));
+      this.#runInBackground(this.#serialize(() => this.#waitingUnits.recordStops({ isOpening: true })));
     }
     if (areDaemonsQueued) this.#followStartJobs(states);
   }
@@ -396,16 +404,19 @@ export class BootQueue {
     const parked = await this.#gatedJobs.parkAll(this.#passingUnit);
     if (parked === undefined) return;
     this.#requestParkedCheck();
-    const delayed = parked.filter(entry => entry.role !== 'own' && !this.#parkedStarter.isDue(entry));
-    noteParked(this.#context, delayed);
+    const delayed = parked.filter(
+      entry => entry.role !== 'own' && !this.#parkedStarter.shouldStartWithoutCluster(entry),
+    );
+    reportParkedUnits(this.#context, delayed);
   }
 
   async #startDueParkedUnits(): Promise<void> {
-    this.#checkParkedAt = this.#parkedStarter.changesAt;
-    if (this.#isStarting || this.#waitingUnits.all.length === 0 || stackOf(this.#context) !== 'down') return;
+    this.#checkParkedAt = this.#parkedStarter.nextDueAt;
+    if (this.#isStarting || this.#waitingUnits.all.length === 0 || getClusterStackState(this.#context) !== 'down')
+      return;
     await this.#waitingUnits.load();
     await this.#prepareLateStart();
-    await this.#parkedStarter.carryOn();
+    await this.#parkedStarter.startDueUnits();
   }
 
   /** Keeps the dependencies of the waiting units as the boot has left them: finished, or running. */

@@ -1,15 +1,15 @@
 /** Keeps the times of a boot that waits behind the shut gate, and reads the facts for decide-gate.ts. */
-import { waitsOutside, type JobGraph } from '../gate/behind-the-gate.ts';
-import { boundPrerequisites } from '../gate/needed-units.ts';
-import { isRequestOfPrerequisite } from '../gate/requesters.ts';
-import { bootTarget, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../gate/units.ts';
-import { readWaitRecord, writeWaitRecord } from '../gate/wait-record.ts';
-import { clusterDaemons } from '../cluster/units.ts';
-import { awaitedUnits } from '../config/prerequisite-units.ts';
+import { waitsForJobOutsideGate, type WaitingJobGraph } from '../gate/behind-the-gate.ts';
+import { findPrerequisitesBoundToDaemon } from '../gate/needed-units.ts';
+import { isClusterRequestedByPrerequisite } from '../gate/requesters.ts';
+import { gateUnit, musterBootTarget, musterWaitingTarget, startRequestedTarget, unparkUnit } from '../gate/units.ts';
+import { readBootWaitRecord, writeBootWaitRecord } from '../gate/wait-record.ts';
+import { clusterDaemonUnits } from '../cluster/units.ts';
+import { listAwaitedUnits } from '../config/prerequisite-units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isInactive, isUp, startIsQueued } from '../systemd/systemd.ts';
-import { daemonsOf, isGateShut, isRestarted, type RunContext } from './context.ts';
-import type { GateState, WaitFacts } from './decide-gate.ts';
+import { hasQueuedStartJob, isInactive, isUp } from '../systemd/systemd.ts';
+import { isGateShut, listConfiguredDaemons, wasRestartedBySystemd, type RunContext } from './context.ts';
+import type { GateState, ParkingDecisionFacts } from './decide-gate.ts';
 
 /**
  * For this long, muster neither parks nor accepts a start request for the cluster. Most prerequisites are met sooner,
@@ -30,9 +30,9 @@ interface Wait {
   delayedAt?: Milliseconds;
 }
 
-export class BootWait {
+export class BootWaitTracker {
   /** Set this while corosync.conf has a mistake, which no wait fixes. */
-  isPointless = false;
+  hasConfMistake = false;
   readonly #context: RunContext;
   /** The time at which the first invocation of muster.service began. */
   readonly #firstInvocationAt: Milliseconds;
@@ -54,16 +54,16 @@ export class BootWait {
   get isRequested(): boolean {
     const { unitStates } = this.#context;
     if (!this.isListening || unitStates.get(gateUnit)?.job?.id !== this.#wait.gateJob) return false;
-    return isUp(unitStates.get(requestedTarget));
+    return isUp(unitStates.get(startRequestedTarget));
   }
 
   /** The earliest time at which an ordinary wait parks the jobs, even if something else has parked them sooner. */
-  get dueAt(): Milliseconds {
+  get parkingDueAt(): Milliseconds {
     return Math.min(this.#firstInvocationAt + this.#context.config.bootWait, this.#deadlineAt);
   }
 
   /** Brings the times up to date. `graph` has the jobs behind the gate. */
-  async update(graph: JobGraph): Promise<void> {
+  async update(graph: WaitingJobGraph): Promise<void> {
     const { clock } = this.#context.ports;
     const before = this.#wait;
     await this.loadRecord();
@@ -86,7 +86,7 @@ export class BootWait {
     const gateJob = unitStates.get(gateUnit)?.job?.id;
     if (gateJob === undefined || gateJob === this.#wait.gateJob) return;
 
-    const saved = await readWaitRecord(ports);
+    const saved = await readBootWaitRecord(ports);
     if (saved?.gateJob === gateJob) this.#wait = { ...saved, record: 'listening' };
     else this.#wait = { gateJob, record: saved ? 'waited-before' : 'none', since: ports.clock.now() };
   }
@@ -94,31 +94,31 @@ export class BootWait {
   /**
    * Writes the record that makes muster and its fallback accept start requests. If that fails, neither accepts them.
    */
-  async listen(): Promise<void> {
-    if (await writeWaitRecord(this.#wait, this.#context.ports)) this.#wait.record = 'listening';
+  async startListening(): Promise<void> {
+    if (await writeBootWaitRecord(this.#wait, this.#context.ports)) this.#wait.record = 'listening';
   }
 
   /** Makes muster accept a start request at once, even in the first seconds and without a record for the fallback. */
-  async heedRequest(): Promise<void> {
+  async acceptRequestNow(): Promise<void> {
     if (!isGateShut(this.#context)) return;
     await this.loadRecord();
     this.#wait.record = 'listening';
   }
 
   /** Records that this boot waits no more, even if the gate shuts again. */
-  async end(): Promise<void> {
-    await writeWaitRecord({ gateJob: 0, since: this.#wait.since }, this.#context.ports);
+  async recordEnd(): Promise<void> {
+    await writeBootWaitRecord({ gateJob: 0, since: this.#wait.since }, this.#context.ports);
   }
 
   /** Returns the state of the wait in a run that goes on. This and all methods below change nothing. */
-  async readState(graph: JobGraph): Promise<GateState> {
+  async readState(graph: WaitingJobGraph): Promise<GateState> {
     if (this.#isQuiet) return { is: 'quiet' };
     if (this.#isWithin(stopEvaluationMs, this.#stoppedAt)) return { is: 'judging-stop' };
     return this.#buildState(await this.#readFacts(graph), { hasJobsAhead: false });
   }
 
   /** Returns the state to leave to the next invocation of muster.service, for example after a failed iSCSI login. */
-  async readStateAtExit(graph: JobGraph): Promise<GateState> {
+  async readStateAtExit(graph: WaitingJobGraph): Promise<GateState> {
     const { config, ports } = this.#context;
     const facts = await this.#readFacts(graph);
     const holdsPcsdBack = config.services.some(({ unit, evenIfHeld }) => evenIfHeld && graph.has(unit));
@@ -128,7 +128,10 @@ export class BootWait {
     return this.#buildState({ ...facts, blocksNeededUnit, isPastDeadline }, { hasJobsAhead });
   }
 
-  async #buildState(facts: WaitFacts, { hasJobsAhead }: { readonly hasJobsAhead: boolean }): Promise<GateState> {
+  async #buildState(
+    facts: ParkingDecisionFacts,
+    { hasJobsAhead }: { readonly hasJobsAhead: boolean },
+  ): Promise<GateState> {
     if (this.isListening) return { is: 'listening', ...facts };
     return {
       is: 'deciding',
@@ -140,12 +143,12 @@ export class BootWait {
     };
   }
 
-  async #readFacts(graph: JobGraph): Promise<WaitFacts> {
+  async #readFacts(graph: WaitingJobGraph): Promise<ParkingDecisionFacts> {
     const { config, ports, progress } = this.#context;
     return {
-      isPointless: this.isPointless,
-      hasDaemonLostJob: daemonsOf(config).some(unit => !graph.has(unit)),
-      blocksNeededUnit: [...awaitedUnits(config, { beforeCorosync: true })].some(unit => graph.has(unit)),
+      isPointless: this.hasConfMistake,
+      hasDaemonLostJob: listConfiguredDaemons(config).some(unit => !graph.has(unit)),
+      blocksNeededUnit: [...listAwaitedUnits(config, { beforeCorosync: true })].some(unit => graph.has(unit)),
       isPastDeadline: this.#isPastDeadline,
       isPaused: ports.clock.now() < progress.pausedUntil,
       isPastBootWait: this.#isPastBootWait,
@@ -169,28 +172,28 @@ export class BootWait {
 
   /** False in the first invocation, which at the deadline exits by itself or starts without optional prerequisites. */
   get #isPastDeadline(): boolean {
-    return isRestarted(this.#context) && this.#context.ports.clock.now() >= this.#deadlineAt;
+    return wasRestartedBySystemd(this.#context) && this.#context.ports.clock.now() >= this.#deadlineAt;
   }
 
   get #deadlineAt(): Milliseconds {
-    const { config, firstDeadline } = this.#context;
-    return this.#firstInvocationAt + (isRestarted(this.#context) ? firstDeadline : config.deadline);
+    const { config, configuredDeadline } = this.#context;
+    return this.#firstInvocationAt + (wasRestartedBySystemd(this.#context) ? configuredDeadline : config.deadline);
   }
 
   get #isWaitingTargetStopped(): boolean {
-    const target = this.#context.unitStates.get(waitingTarget);
+    const target = this.#context.unitStates.get(musterWaitingTarget);
     return target?.loadState === 'loaded' && (!isUp(target) || target.job !== undefined);
   }
 
   async #isRequestedByPrerequisite(): Promise<boolean> {
     const { config, ports } = this.#context;
-    if (!(await ports.systemd.list([requestedTarget])).some(isUp)) return false;
-    return isRequestOfPrerequisite(awaitedUnits(config), ports);
+    if (!(await ports.systemd.list([startRequestedTarget])).some(isUp)) return false;
+    return isClusterRequestedByPrerequisite(listAwaitedUnits(config), ports);
   }
 
-  async #isDelayedByPrerequisite(graph: JobGraph): Promise<boolean> {
+  async #isDelayedByPrerequisite(graph: WaitingJobGraph): Promise<boolean> {
     const { config, ports } = this.#context;
-    const awaited = [...awaitedUnits(config, { beforeCorosync: true })];
+    const awaited = [...listAwaitedUnits(config, { beforeCorosync: true })];
     // Parking is of use if it lets people log in.
     if (awaited.length === 0 || graph.has('systemd-user-sessions.service')) return false;
     const [target, ...units] = await ports.systemd.list(['multi-user.target', ...awaited]);
@@ -199,35 +202,39 @@ export class BootWait {
     return units.some(({ id }) => !graph.has(id) && ahead.includes(`${id}/start`));
   }
 
-  async #wouldStopPrerequisite(graph: JobGraph): Promise<boolean> {
+  async #wouldStopPrerequisite(graph: WaitingJobGraph): Promise<boolean> {
     const { config, ports, progress } = this.#context;
-    const awaited = awaitedUnits(config, { beforeCorosync: true });
-    const daemons = daemonsOf(config).flatMap(unit => progress.facts.get(unit) ?? []);
-    const bound = daemons.flatMap(daemon => boundPrerequisites(daemon, awaited)).filter(unit => !graph.has(unit));
+    const awaited = listAwaitedUnits(config, { beforeCorosync: true });
+    const daemons = listConfiguredDaemons(config).flatMap(unit => progress.unitFacts.get(unit) ?? []);
+    const bound = daemons
+      .flatMap(daemon => findPrerequisitesBoundToDaemon(daemon, awaited))
+      .filter(unit => !graph.has(unit));
     if (bound.length === 0) return false;
     const states = await ports.systemd.list(bound);
-    return states.some(unit => !isInactive(unit) || startIsQueued(unit));
+    return states.some(unit => !isInactive(unit) || hasQueuedStartJob(unit));
   }
 
   /** False if a request has come already, or if an edited or older unit would not report one. */
   async #canDetectRequests(): Promise<boolean> {
     const { config, ports, progress } = this.#context;
     const [[boot, requested], unpark, state] = await Promise.all([
-      ports.systemd.list([bootTarget, requestedTarget]),
+      ports.systemd.list([musterBootTarget, startRequestedTarget]),
       ports.systemd.unit(unparkUnit),
       ports.systemd.systemState(),
     ]);
     if (state !== 'starting' || !isUp(boot)) return false;
     if (isUp(requested) || requested?.loadState !== 'loaded') return false;
-    const doDaemonsWantUnpark = daemonsOf(config).every(unit => progress.facts.get(unit)?.wants.includes(unparkUnit));
-    return doDaemonsWantUnpark && unpark.wants.includes(requestedTarget);
+    const doDaemonsWantUnpark = listConfiguredDaemons(config).every(unit =>
+      progress.unitFacts.get(unit)?.wants.includes(unparkUnit),
+    );
+    return doDaemonsWantUnpark && unpark.wants.includes(startRequestedTarget);
   }
 
   /** True if a daemon waits for a job that the gate does not block. That job would delay the boot without muster too. */
-  async #hasJobsAhead(graph: JobGraph): Promise<boolean> {
+  async #hasJobsAhead(graph: WaitingJobGraph): Promise<boolean> {
     const { systemd } = this.#context.ports;
-    const daemons = await systemd.list(clusterDaemons);
+    const daemons = await systemd.list(clusterDaemonUnits);
     const jobs = daemons.flatMap(({ job }) => job ?? []);
-    return waitsOutside(jobs, graph, systemd);
+    return waitsForJobOutsideGate(jobs, graph, systemd);
   }
 }

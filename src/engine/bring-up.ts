@@ -3,24 +3,30 @@
  * By default muster leaves a stack running that does not become ready. `stack.attempts` makes muster stop it and try
  * again, and `stack.onFailure: stop` also stops it after the last attempt.
  */
-import { abandonedLockspace } from '../cluster/dlm.ts';
-import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
+import { findAbandonedDlmLockspace } from '../cluster/dlm.ts';
+import { corosync, listServicesAfterDaemons, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { gateUnit } from '../gate/units.ts';
 import { untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
-import { clauses } from '../lib/text.ts';
-import { unmetKernelCondition, whyKeptByKernel } from '../systemd/failures.ts';
+import { joinClauses } from '../lib/text.ts';
+import { explainKernelCondition, findUnmetKernelCondition } from '../systemd/failures.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { ActiveRun } from './begin-run.ts';
-import type { BootQueue } from './boot-queue.ts';
-import { isBoot, leavesDaemonsOut, stackOf, unitsOf, type RunContext } from './context.ts';
+import type { BootJobQueue } from './boot-queue.ts';
+import {
+  configOmitsGatedDaemons,
+  getClusterStackState,
+  isBootRun,
+  listServiceUnits,
+  type RunContext,
+} from './context.ts';
 import { convertErrorToEnding } from './end-run.ts';
-import type { Ending } from './ending.ts';
-import { heldByGuard } from './rejoin.ts';
-import { rollBack } from './stop-in-order.ts';
-import { StopOrders } from './stop-orders.ts';
-import { unusableService } from './unusable-service.ts';
-import { Waits } from './wait.ts';
+import type { RunEnding } from './ending.ts';
+import { enforceRejoinGuard } from './rejoin.ts';
+import { rollBackStartedStack } from './stop-in-order.ts';
+import { StopRequestWatcher } from './stop-orders.ts';
+import { findUnloadableServiceEnding } from './unusable-service.ts';
+import { PrerequisiteWaiter } from './wait.ts';
 
 /**
  * The cluster daemons. A retry stops and starts the services of muster.yaml up to the last of these, but not pcsd or
@@ -29,20 +35,20 @@ import { Waits } from './wait.ts';
 const stackDaemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
 /** The steps of one attempt: wait, start and verify. */
-type AttemptSteps = (waiter: Waits) => Promise<Ending>;
+type AttemptSteps = (waiter: PrerequisiteWaiter) => Promise<RunEnding>;
 
 /**
  * Checks that this node may start at all, and then runs `steps` until the cluster works or `stack.attempts` is used up.
  * Never stops a cluster that was already running.
  */
-export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps): Promise<Ending> {
+export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps): Promise<RunEnding> {
   const { context, queue } = activeRun;
   try {
     const preflightEnding = await untilAborted(preflight(context), context.stop.signal);
     if (preflightEnding) return preflightEnding;
 
-    queue.begin();
-    const held = await untilAborted(heldByGuard(context), context.stop.signal);
+    queue.startMonitoring();
+    const held = await untilAborted(enforceRejoinGuard(context), context.stop.signal);
     if (held) return held;
 
     return await retryWhileStackFails(activeRun, steps);
@@ -51,10 +57,13 @@ export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps
   }
 }
 
-async function retryWhileStackFails({ context, diagnostics, queue }: ActiveRun, steps: AttemptSteps): Promise<Ending> {
+async function retryWhileStackFails(
+  { context, diagnostics, queue }: ActiveRun,
+  steps: AttemptSteps,
+): Promise<RunEnding> {
   const { config, stop } = context;
   const { attempts, onFailure } = config.stack;
-  const units = unitsOf(config);
+  const units = listServiceUnits(config);
   const stack = units.slice(0, units.findLastIndex(unit => stackDaemons.includes(unit)) + 1);
   for (let attempt = 1; ; attempt += 1) {
     const ending = await runAttempt(context, queue, steps);
@@ -63,18 +72,22 @@ async function retryWhileStackFails({ context, diagnostics, queue }: ActiveRun, 
     const objection = attempt < attempts ? await findObjectionToRetry(context, ending) : undefined;
     const isLast = attempt >= attempts || objection !== undefined;
     const attemptNote = describeAttempt(attempt, attempts);
-    const giveUp = (note = ''): Ending => ({ ...ending, reason: clauses(ending.reason, attemptNote, note, objection) });
+    const giveUp = (note = ''): RunEnding => ({
+      ...ending,
+      reason: joinClauses(ending.reason, attemptNote, note, objection),
+    });
     if (isLast) {
       // Begin to diagnose the failure now, because muster may stop corosync and pacemaker next.
       void diagnostics.diagnose(ending);
       if (onFailure === 'leave') return giveUp();
     }
 
-    const { stuck, stopped } = await rollBack(context, stack);
+    const { stuck, stopped } = await rollBackStartedStack(context, stack);
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
     // If DLM (the kernel's cluster lock manager) still has a lockspace after the stop, starting the cluster again would
     // reboot the node. So muster retries in that case only at boot.
-    const wouldReset = !isLast && !isBoot(context) && (await abandonedLockspace(context.ports.files)) !== undefined;
+    const wouldReset =
+      !isLast && !isBootRun(context) && (await findAbandonedDlmLockspace(context.ports.files)) !== undefined;
     if (isLast || wouldReset) return giveUp(stopped ? 'the stack was stopped' : '');
 
     stop.signal.throwIfAborted();
@@ -82,14 +95,14 @@ async function retryWhileStackFails({ context, diagnostics, queue }: ActiveRun, 
   }
 }
 
-async function runAttempt(context: RunContext, queue: BootQueue, steps: AttemptSteps): Promise<Ending> {
-  using stopRequests = new StopOrders(context, queue.bootWait);
-  const waiter = new Waits(context, queue, stopRequests);
+async function runAttempt(context: RunContext, queue: BootJobQueue, steps: AttemptSteps): Promise<RunEnding> {
+  using stopRequests = new StopRequestWatcher(context, queue.bootWait);
+  const waiter = new PrerequisiteWaiter(context, queue, stopRequests);
   try {
     const ending = await steps(waiter);
-    return await stopRequests.explain(ending);
+    return await stopRequests.holdIfCausedByStop(ending);
   } finally {
-    waiter.watchlist.abandon();
+    waiter.watchlist.stopAll();
   }
 }
 
@@ -97,7 +110,11 @@ async function runAttempt(context: RunContext, queue: BootQueue, steps: AttemptS
  * True if pacemaker or a service before it has failed, and this run has started every one of those services that is up.
  * Only then may muster stop them, because it never stops what somebody else started.
  */
-function hasOwnStackFailed(context: RunContext, stack: readonly string[], { outcome, culprit = '' }: Ending): boolean {
+function hasOwnStackFailed(
+  context: RunContext,
+  stack: readonly string[],
+  { outcome, culprit = '' }: RunEnding,
+): boolean {
   const { dryRun, progress, unitStates } = context;
   if (dryRun || outcome !== 'failed' || !stack.includes(culprit)) return false;
   return stack.every(unit => progress.attempts.has(unit) || !isUp(unitStates.get(unit)));
@@ -116,14 +133,14 @@ interface Retry {
 }
 
 /** Reports that muster starts the cluster again, and clears its records of the services that need a new start. */
-function prepareRetry(context: RunContext, queue: BootQueue, retry: Retry): void {
+function prepareRetry(context: RunContext, queue: BootJobQueue, retry: Retry): void {
   const { config, unitStates, progress, emit } = context;
-  if (retry.hasStoppedStack) queue.noteStoppedStack();
+  if (retry.hasStoppedStack) queue.recordStoppedStack();
   emit({ type: 'stack-retry', attempt: retry.attempt, of: config.stack.attempts, reason: retry.reason });
 
   // Clear the records of all services, except those that this run has started and that are still up, such as pcsd.
-  for (const unit of unitsOf(config)) {
-    if (!isUp(unitStates.get(unit)) || !progress.started.has(unit)) progress.forget(unit);
+  for (const unit of listServiceUnits(config)) {
+    if (!isUp(unitStates.get(unit)) || !progress.started.has(unit)) progress.resetUnit(unit);
   }
 }
 
@@ -131,33 +148,36 @@ function prepareRetry(context: RunContext, queue: BootQueue, retry: Retry): void
  * Reads the units of all services from systemd, in parallel. Returns the run's result if waiting is pointless, for
  * example because corosync is masked.
  */
-async function preflight(context: RunContext): Promise<Ending | undefined> {
+async function preflight(context: RunContext): Promise<RunEnding | undefined> {
   const { config, ports, unitStates, progress } = context;
-  const units = unitsOf(config);
+  const units = listServiceUnits(config);
   // Keep the units loaded in systemd before reading them. Otherwise systemd loads and unloads an inactive unit for each
   // query, which costs 10 ms and many D-Bus signals. It would also forget that pacemaker ended with exit status 100.
   if (!context.dryRun) ports.systemd.expectStarts(units);
   const reading = Promise.all(units.map(unit => ports.systemd.unit(unit)));
   const [allFacts] = await Promise.all([reading, unitStates.follow([gateUnit, ...units])]);
-  for (const facts of allFacts) progress.facts.set(facts.name, facts);
+  for (const facts of allFacts) progress.unitFacts.set(facts.name, facts);
 
-  if (stackOf(context) === 'running' || leavesDaemonsOut(context)) return undefined;
-  const unusable = unusableService(config, progress.facts);
+  if (getClusterStackState(context) === 'running' || configOmitsGatedDaemons(context)) return undefined;
+  const unusable = findUnloadableServiceEnding(config, progress.unitFacts);
   if (unusable) return unusable;
 
-  const laterUnits = behindTheCluster(config.services).map(({ unit }) => unit);
+  const laterUnits = listServicesAfterDaemons(config.services).map(({ unit }) => unit);
   for (const { name, conditions } of allFacts.filter(({ name }) => !laterUnits.includes(name))) {
     // Ignore an unreadable kernel command line, because systemd still checks ConditionKernelCommandLine= when it starts
     // the unit.
-    const condition = await unmetKernelCondition({ conditions }, ports.files).catch(logError);
-    const failure = condition && whyKeptByKernel(condition);
+    const condition = await findUnmetKernelCondition({ conditions }, ports.files).catch(logError);
+    const failure = condition && explainKernelCondition(condition);
     if (failure) return { outcome: 'held', reason: `${name} ${failure.fact}`, advice: failure.remedy, culprit: name };
   }
   return undefined;
 }
 
 /** Returns why restarting corosync and pacemaker is pointless, or undefined if it may help. */
-async function findObjectionToRetry({ probes, stop }: RunContext, { hopeless }: Ending): Promise<string | undefined> {
+async function findObjectionToRetry(
+  { probes, stop }: RunContext,
+  { hopeless }: RunEnding,
+): Promise<string | undefined> {
   if (hopeless) return 'not started again: another attempt would not help';
   if (!(await probes.waitsForAll(stop.signal))) return undefined;
   return 'not started again: without quorum it only waits for its peers (wait_for_all, which two_node implies)';

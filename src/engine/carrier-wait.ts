@@ -2,22 +2,22 @@
  * Delays the start briefly while no ring has a carrier, because corosync would start alone. That is no prerequisite,
  * because a direct cable to a dead peer never gets a carrier. So this wait cannot fail a run.
  */
-import { pathInThisBoot } from '../gate/parked-list.ts';
+import { resolvePerBootPath } from '../gate/parked-list.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import type { RunContext } from './context.ts';
-import type { Watchlist } from './watchlist.ts';
+import type { PrerequisiteWatchlist } from './watchlist.ts';
 
 const maxWaitMs: Milliseconds = 15_000;
 
-export class CarrierWait {
+export class LinkCarrierWait {
   readonly #context: RunContext;
-  readonly #watchlist: Watchlist;
+  readonly #watchlist: PrerequisiteWatchlist;
   #endsAt: Milliseconds | undefined;
   #isWaiting = false;
 
-  constructor(context: RunContext, watchlist: Watchlist) {
+  constructor(context: RunContext, watchlist: PrerequisiteWatchlist) {
     this.#context = context;
     this.#watchlist = watchlist;
   }
@@ -41,7 +41,7 @@ export class CarrierWait {
 
     if (!this.#isWaiting) emit({ type: 'carrier-awaited', reason, limit });
     this.#isWaiting = true;
-    return wakeup.next(ports.clock, endsAt, stop.signal);
+    return wakeup.waitForChange(ports.clock, endsAt, stop.signal);
   }
 
   async #begin(): Promise<void> {
@@ -58,15 +58,15 @@ export class CarrierWait {
   #describeMissingCarrier(): string | undefined {
     const { config, progress, dryRun } = this.#context;
     const check = config.prerequisites.find(({ spec }) => spec.kind === 'corosync-config');
-    if (!check || dryRun || progress.leftOut.has(check.name)) return undefined;
-    return this.#watchlist.observationOf(check.name).missingCarrier;
+    if (!check || dryRun || progress.skippedPrerequisites.has(check.name)) return undefined;
+    return this.#watchlist.getObservation(check.name).missingCarrier;
   }
 }
 
 /** Returns the time at which the wait ends. The first run that waits sets it for the whole boot. */
 async function readOrRecordEndTime(ports: Ports): Promise<Milliseconds> {
   const latest = ports.clock.now() + maxWaitMs;
-  const path = await pathInThisBoot('carrier-wait', ports);
+  const path = await resolvePerBootPath('carrier-wait', ports);
   const recorded = await ports.files.read(path);
   if (recorded !== undefined) return Math.min(latest, Number(recorded) || 0);
 

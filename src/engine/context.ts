@@ -1,20 +1,20 @@
 /** Defines what all steps of one `muster up` share: its settings, its progress and the state of the stack. */
-import type { Diagnosis, Question, Repair, Running } from '../cluster/evidence.ts';
-import { clusterDaemons, corosync, managerOf } from '../cluster/units.ts';
+import type { DiagnosisRequest, RepairAdvice, RunningNodeInfo, StartFailureDiagnosis } from '../cluster/evidence.ts';
+import { clusterDaemonUnits, corosync, getResourceManagerUnit } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { gateUnit } from '../gate/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Finding, Obstacle, WarningCode } from '../messages/findings.ts';
+import type { ClusterObstacle, Finding, WarningCode } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
-import type { Orders } from './admin-requests.ts';
-import type { Identity, EmitRunEvent } from './event.ts';
+import type { AdminRequestQueue } from './admin-requests.ts';
+import type { EmitRunEvent, RunIdentity } from './event.ts';
 import type { RejoinGuard } from './guard.ts';
-import type { Probes } from './probes.ts';
+import type { RunProbes } from './probes.ts';
 import type { RunState } from './state.ts';
-import type { Stop } from './stop-signal.ts';
-import type { UnitStates } from './unit-states.ts';
-import type { Wakeup } from './wakeup.ts';
+import type { RunStopController } from './stop-signal.ts';
+import type { UnitStateCache } from './unit-states.ts';
+import type { ChangeNotifier } from './wakeup.ts';
 
 /** The settings that the caller of a run chooses. */
 export interface RunSettings {
@@ -27,7 +27,7 @@ export interface RunSettings {
   readonly advisor: RunAdvisor;
   /** Returns the text that tells the other nodes how long this boot has waited, if it took several runs. */
   readonly describeWait?: (state: RunState) => string | undefined;
-  readonly identity: Identity;
+  readonly identity: RunIdentity;
   readonly dryRun: boolean;
   /**
    * The latest time at which an earlier run of muster may itself have stopped corosync. muster treats any later stop as
@@ -46,7 +46,7 @@ export interface RunSettings {
    * Finds problems in the node's set-up, without delaying the start. `known` holds the unit properties that the run has
    * already read from systemd.
    */
-  readonly findings?: (known: ReadonlyMap<string, UnitFacts>) => Promise<readonly Finding[]>;
+  readonly checkSetUp?: (known: ReadonlyMap<string, UnitFacts>) => Promise<readonly Finding[]>;
 }
 
 /**
@@ -55,30 +55,30 @@ export interface RunSettings {
  */
 interface RunAdvisor {
   /** Finds out why corosync or pacemaker did not come up. Rejects only on abort. */
-  diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<DiagnosisWithRepair>;
+  diagnose(ports: Ports, question: DiagnosisRequest, signal: AbortSignal): Promise<DiagnosisWithRepair>;
   /** Finds problems that keep the cluster from working although its services are running. Never rejects. */
   findObstacles(
-    running: Running,
+    running: RunningNodeInfo,
     ports: Ports,
     signal: AbortSignal,
     onNote: (note: Finding) => void,
-  ): Promise<readonly Obstacle[]>;
+  ): Promise<readonly ClusterObstacle[]>;
   /** Finds earlier crashes of this node, and with `hasProblem` its failed units. */
   findEvidence?(config: Config, hasProblem: boolean, ports: Ports): Promise<readonly Finding[]>;
 }
 
-type DiagnosisWithRepair = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };
+type DiagnosisWithRepair = { readonly diagnosis: StartFailureDiagnosis; readonly repair: RepairAdvice | undefined };
 
 export interface RunContext extends RunSettings {
-  readonly probes: Probes;
+  readonly probes: RunProbes;
   readonly emit: EmitRunEvent;
-  readonly stop: Stop;
-  readonly unitStates: UnitStates;
-  readonly wakeup: Wakeup;
-  readonly adminRequests: Orders;
-  readonly progress: Progress;
+  readonly stop: RunStopController;
+  readonly unitStates: UnitStateCache;
+  readonly wakeup: ChangeNotifier;
+  readonly adminRequests: AdminRequestQueue;
+  readonly progress: RunProgress;
   /** The deadline as the file has it. `config` has a longer one after a restart of muster.service. */
-  readonly firstDeadline: Milliseconds;
+  readonly configuredDeadline: Milliseconds;
   /** The wall-clock time at which the run began. */
   readonly beganAt: Date;
   /** Aborts when the run is over, which ends all monitoring of units and prerequisites. */
@@ -86,9 +86,9 @@ export interface RunContext extends RunSettings {
 }
 
 /** Records what a run has read and done so far. */
-export class Progress {
+export class RunProgress {
   /** The units of the services, as systemd described them before the wait. */
-  readonly facts = new Map<string, UnitFacts>();
+  readonly unitFacts = new Map<string, UnitFacts>();
   /**
    * After a crash, `rejoin: pause` delays the start of the cluster until this time. It is 0 if there is no such delay.
    */
@@ -97,7 +97,7 @@ export class Progress {
    * Prerequisites that are skipped for the whole run. `by` names the user who skipped one, and is unset if a dry run
    * did so itself.
    */
-  readonly leftOut = new Map<string, { readonly reason: string; readonly by?: string }>();
+  readonly skippedPrerequisites = new Map<string, { readonly reason: string; readonly by?: string }>();
   /**
    * The services that muster has asked systemd to start, or has found active. At its end, the run reports all other
    * services as skipped.
@@ -118,7 +118,7 @@ export class Progress {
    * True until the run asks systemd to start a service. If a run at boot fails before that, systemd can safely restart
    * muster, because no service is half started.
    */
-  get isUntouched(): boolean {
+  get hasRequestedNothing(): boolean {
     return this.attempts.size === 0;
   }
 
@@ -126,40 +126,42 @@ export class Progress {
    * Clears what is recorded about a unit before muster retries the start of the cluster. Only the unit's count of
    * attempts stays.
    */
-  forget(unit: string): void {
+  resetUnit(unit: string): void {
     for (const units of [this.handled, this.requested, this.started, this.stopped, this.ready]) units.delete(unit);
   }
 }
 
 /** Returns the unit names of the services in muster.yaml, in start order. */
-export const unitsOf = ({ services }: Config): string[] => services.map(({ unit }) => unit);
+export const listServiceUnits = ({ services }: Config): string[] => services.map(({ unit }) => unit);
 
 /** Returns those of corosync, pacemaker and pacemaker_remote that muster.yaml lists, in start order. */
-export const daemonsOf = (config: Config): string[] => unitsOf(config).filter(unit => clusterDaemons.includes(unit));
+export const listConfiguredDaemons = (config: Config): string[] =>
+  listServiceUnits(config).filter(unit => clusterDaemonUnits.includes(unit));
 
 /**
  * True if systemd has started this run at boot, and it is no dry run. systemd restarts such a run if it misses its
  * deadline or cannot continue.
  */
-export const isBoot = ({ identity, dryRun }: RunSettings): boolean => identity.trigger === 'boot' && !dryRun;
+export const isBootRun = ({ identity, dryRun }: RunSettings): boolean => identity.trigger === 'boot' && !dryRun;
 
 /**
  * True if the file of the boot lists no daemon, although the gate stands in front of them. They then wait for the
  * prerequisites, but nobody has asked that they depend on the listed services.
  */
-export function leavesDaemonsOut(context: RunContext): boolean {
+export function configOmitsGatedDaemons(context: RunContext): boolean {
   const { config, unitStates, usesBootFile = false, dryRun } = context;
-  if (dryRun || daemonsOf(config).length > 0) return false;
-  return (isBoot(context) || usesBootFile) && unitStates.get(gateUnit)?.loadState === 'loaded';
+  if (dryRun || listConfiguredDaemons(config).length > 0) return false;
+  return (isBootRun(context) || usesBootFile) && unitStates.get(gateUnit)?.loadState === 'loaded';
 }
 
 /**
  * True if systemd has restarted muster.service in this boot. The boot has continued by then, so this run may wait
  * longer than the first one.
  */
-export const isRestarted = (run: RunSettings): boolean => isBoot(run) && run.identity.attempt !== undefined;
+export const wasRestartedBySystemd = (run: RunSettings): boolean =>
+  isBootRun(run) && run.identity.attempt !== undefined;
 
-export function warn({ emit }: RunContext, code: WarningCode, message: string, remedy: string): void {
+export function emitWarning({ emit }: RunContext, code: WarningCode, message: string, remedy: string): void {
   emit({ type: 'finding', finding: { code, severity: 'warning', message, remedy } });
 }
 
@@ -168,12 +170,12 @@ export function warn({ emit }: RunContext, code: WarningCode, message: string, r
  * starts corosync. `corosync-alone`: corosync votes without pacemaker, and its peers may fence the node, so the run
  * does not wait. `running`: pacemaker (or pacemaker_remote) is active, so muster starts only what is down.
  */
-export type StackState = 'down' | 'starting' | 'corosync-alone' | 'running';
+export type ClusterStackState = 'down' | 'starting' | 'corosync-alone' | 'running';
 
-export function stackOf(context: RunContext): StackState {
+export function getClusterStackState(context: RunContext): ClusterStackState {
   const { config, unitStates } = context;
-  const getState = (unit: string) => (unitsOf(config).includes(unit) ? unitStates.get(unit) : undefined);
-  const manager = getState(managerOf(config));
+  const getState = (unit: string) => (listServiceUnits(config).includes(unit) ? unitStates.get(unit) : undefined);
+  const manager = getState(getResourceManagerUnit(config));
   if (isUp(manager)) return 'running';
   // systemd's D-Bus signals omit the type of a job, so pacemaker's job may be a stop. A job of unknown type counts as a
   // start only once the unit is activating.

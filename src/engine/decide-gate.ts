@@ -8,9 +8,9 @@ export type GateState =
   /** In the first seconds of a wait, muster neither parks the jobs nor accepts a start request for the cluster. */
   | { readonly is: 'quiet' }
   /** The first seconds are over, or muster is about to exit. It either keeps the jobs queued or parks them. */
-  | ({ readonly is: 'deciding' } & WaitFacts & FirstFacts)
+  | ({ readonly is: 'deciding' } & ParkingDecisionFacts & InitialGateFacts)
   /** The jobs stay queued. muster and its fallback let a start request for the cluster through. */
-  | ({ readonly is: 'listening' } & WaitFacts)
+  | ({ readonly is: 'listening' } & ParkingDecisionFacts)
   /** Somebody has requested a start of the cluster. */
   | { readonly is: 'requested' }
   /** A stop has just reached a daemon, and stop-requests.ts still evaluates it. Parking would look like more stops. */
@@ -26,7 +26,7 @@ export type GateState =
   /** No job waits for the gate. The jobs have run or are parked. */
   | { readonly is: 'open' };
 
-export interface WaitFacts {
+export interface ParkingDecisionFacts {
   /** corosync.conf has a mistake, which no wait fixes. */
   readonly isPointless: boolean;
   readonly hasDaemonLostJob: boolean;
@@ -43,7 +43,7 @@ export interface WaitFacts {
 }
 
 /** These facts matter only before the state `listening`. */
-export interface FirstFacts {
+export interface InitialGateFacts {
   /** A prerequisite has requested the cluster, and would fail if parking cancelled that. */
   readonly isRequestedByPrerequisite: boolean;
   /** This boot has waited before, and the gate has shut again. */
@@ -65,7 +65,7 @@ export type GateAction =
   | 'stop-gate'
   | 'review-parked';
 
-export function decideGate(state: GateState): GateAction {
+export function decideGateAction(state: GateState): GateAction {
   switch (state.is) {
     case 'quiet':
     case 'judging-stop':
@@ -90,7 +90,7 @@ export function decideGate(state: GateState): GateAction {
   }
 }
 
-function mustPark(facts: WaitFacts): boolean {
+function mustPark(facts: ParkingDecisionFacts): boolean {
   if (facts.isPointless || facts.hasDaemonLostJob || facts.blocksNeededUnit) return true;
   if (facts.wouldStopPrerequisite) return false;
   if (facts.isPastDeadline || facts.isPaused) return true;

@@ -34,7 +34,7 @@ export interface PrerequisiteSnapshot {
   readonly isCutShort?: boolean;
 }
 
-export type WaitStatus =
+export type PrerequisiteWaitStatus =
   /**
    * A `pending` prerequisite is not checked yet, because it waits for those in its `after`. `holds` means met. muster
    * does not wait for a `skipped` one.
@@ -44,17 +44,20 @@ export type WaitStatus =
   | { readonly is: 'waiting' | 'settling'; readonly until: Milliseconds }
   | { readonly is: 'late'; readonly limit: 'timeout' | 'deadline' | 'peers' };
 
-export type WaitStatuses = ReadonlyMap<string, WaitStatus>;
+export type WaitStatusByPrerequisite = ReadonlyMap<string, PrerequisiteWaitStatus>;
 
-export type Unmet = { readonly is: 'broken' | 'late'; readonly names: readonly string[] };
+export type FailedWaitVerdict = { readonly is: 'broken' | 'late'; readonly names: readonly string[] };
 
 export interface WaitDecision {
   /**
    * `holds` means that all required prerequisites are met, and muster waits for no optional one. With `waiting`, decide
    * again at `wakeAt`, when a time limit ends.
    */
-  readonly verdict: { readonly is: 'holds' } | { readonly is: 'waiting'; readonly wakeAt: Milliseconds } | Unmet;
-  readonly statuses: WaitStatuses;
+  readonly verdict:
+    | { readonly is: 'holds' }
+    | { readonly is: 'waiting'; readonly wakeAt: Milliseconds }
+    | FailedWaitVerdict;
+  readonly statuses: WaitStatusByPrerequisite;
 }
 
 /**
@@ -63,9 +66,11 @@ export interface WaitDecision {
  */
 const firstChecksGraceMs: Milliseconds = 2000;
 
-export const isOpen = (is?: WaitStatus['is']): boolean => is === 'pending' || is === 'waiting' || is === 'settling';
-export const isGivenUp = (is?: WaitStatus['is']): boolean => is === 'broken' || is === 'late';
-export const isUnmet = (verdict: WaitDecision['verdict']): verdict is Unmet => isGivenUp(verdict.is);
+export const isStillAwaited = (is?: PrerequisiteWaitStatus['is']): boolean =>
+  is === 'pending' || is === 'waiting' || is === 'settling';
+export const isBrokenOrLate = (is?: PrerequisiteWaitStatus['is']): boolean => is === 'broken' || is === 'late';
+export const hasWaitFailed = (verdict: WaitDecision['verdict']): verdict is FailedWaitVerdict =>
+  isBrokenOrLate(verdict.is);
 
 /**
  * Decides whether the wait is over. Only prerequisites that muster currently waits for count. With `onUnmet: first`,
@@ -80,15 +85,15 @@ export function decideWait(
   const names = listDelayingNames(snapshots);
   const getDeadline = ({ name }: PrerequisiteSnapshot) => (names.has(name) ? deadlineAt : Infinity);
   const statuses = new Map(
-    snapshots.map(snapshot => [snapshot.name, waitStatusOf(snapshot, now, getDeadline(snapshot))]),
+    snapshots.map(snapshot => [snapshot.name, computeWaitStatus(snapshot, now, getDeadline(snapshot))]),
   );
   const getStatus = ({ name }: PrerequisiteSnapshot) => statuses.get(name)?.is;
 
   const counted = snapshots.filter(({ name }) => names.has(name));
   const required = counted.filter(snapshot => snapshot.required);
-  const failed = required.filter(snapshot => isGivenUp(getStatus(snapshot)));
+  const failed = required.filter(snapshot => isBrokenOrLate(getStatus(snapshot)));
   const unreachable = listUnreachable(snapshots, failed, statuses);
-  const isAnyAwaited = counted.some(snapshot => isOpen(getStatus(snapshot)) && !unreachable.has(snapshot.name));
+  const isAnyAwaited = counted.some(snapshot => isStillAwaited(getStatus(snapshot)) && !unreachable.has(snapshot.name));
 
   const broken = failed.filter(snapshot => getStatus(snapshot) === 'broken');
   const unchecked = broken.length > 0 ? required.filter(({ isSkipped, wasChecked }) => !isSkipped && !wasChecked) : [];
@@ -138,7 +143,7 @@ function listDelayingNames(snapshots: readonly PrerequisiteSnapshot[]): Readonly
 function listUnreachable(
   snapshots: readonly PrerequisiteSnapshot[],
   failed: readonly PrerequisiteSnapshot[],
-  statuses: WaitStatuses,
+  statuses: WaitStatusByPrerequisite,
 ): ReadonlySet<string> {
   const pending = snapshots.filter(({ name }) => statuses.get(name)?.is === 'pending');
   const pairs = pending.flatMap(({ name, after }) => after.map(earlier => ({ earlier, name })));
@@ -155,14 +160,18 @@ function listUnreachable(
  * True if a prerequisite no longer delays those that list it in `after`. It is then met, skipped, or optional and
  * broken or late.
  */
-export function isSettled(
+export function unblocksDependents(
   snapshot: Pick<PrerequisiteSnapshot, 'required'> | undefined,
-  status: WaitStatus | undefined,
+  status: PrerequisiteWaitStatus | undefined,
 ): boolean {
-  return status?.is === 'holds' || status?.is === 'skipped' || (!snapshot?.required && isGivenUp(status?.is));
+  return status?.is === 'holds' || status?.is === 'skipped' || (!snapshot?.required && isBrokenOrLate(status?.is));
 }
 
-export function waitStatusOf(snapshot: PrerequisiteSnapshot, now: Milliseconds, deadlineAt: Milliseconds): WaitStatus {
+export function computeWaitStatus(
+  snapshot: PrerequisiteSnapshot,
+  now: Milliseconds,
+  deadlineAt: Milliseconds,
+): PrerequisiteWaitStatus {
   if (snapshot.isSkipped === true) return { is: 'skipped' };
   if (snapshot.status === 'broken') return { is: 'broken' };
 

@@ -4,14 +4,14 @@
  */
 import { corosync } from '../cluster/units.ts';
 import type { Prerequisite } from '../config/config.ts';
-import { scope, timedOut, within } from '../lib/async.ts';
+import { createAbortScope, timedOut, withTimeout } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isBoot, stackOf, type RunContext } from './context.ts';
-import { isOpen, type WaitStatuses } from './decide-wait.ts';
-import { usesGuard } from './guard.ts';
-import type { Watchlist } from './watchlist.ts';
+import { getClusterStackState, isBootRun, type RunContext } from './context.ts';
+import { isStillAwaited, type WaitStatusByPrerequisite } from './decide-wait.ts';
+import { isRejoinGuardConfigured } from './guard.ts';
+import type { PrerequisiteWatchlist } from './watchlist.ts';
 
-export interface Doom {
+export interface ExpectedCorosyncFailure {
   /** True if corosync itself has rejected corosync.conf, so that a start is sure to fail. */
   readonly isRejected: boolean;
   /**
@@ -24,20 +24,20 @@ export interface Doom {
 /**
  * Says why corosync could not start anyway. Returns undefined if it could, or if a missing prerequisite may fix that.
  */
-export function doomOf(
+export function predictCorosyncFailure(
   awaited: readonly Prerequisite[],
-  statuses: WaitStatuses,
-  watchlist: Watchlist,
-): Doom | undefined {
+  statuses: WaitStatusByPrerequisite,
+  watchlist: PrerequisiteWatchlist,
+): ExpectedCorosyncFailure | undefined {
   // A prerequisite no longer delays the start if it is skipped, or if it is optional and muster has given up on it.
   const isMissing = ({ name, required }: Prerequisite) => {
     const state = statuses.get(name)?.is;
-    return required ? state !== 'holds' && state !== 'skipped' : isOpen(state);
+    return required ? state !== 'holds' && state !== 'skipped' : isStillAwaited(state);
   };
   const confCheck = awaited.find(({ spec }) => spec.kind === 'corosync-config');
   if (!confCheck || !isMissing(confCheck)) return undefined;
 
-  const { status, reasonCode } = watchlist.observationOf(confCheck.name);
+  const { status, reasonCode } = watchlist.getObservation(confCheck.name);
   if (status !== 'unmet' && status !== 'broken') return undefined;
   if (reasonCode === 'conf-mistake') return { isRejected: true, mayBeLate: false };
   if (reasonCode === 'no-ring-address') return { isRejected: false, mayBeLate: true };
@@ -52,13 +52,13 @@ export function doomOf(
  * Lets corosync.service fail once in a boot, so that OnFailure= and the site's monitoring react. Call this only after
  * parking. The start pulls in nothing, because the rejoin guard would take the failure for a crash.
  */
-export async function letCorosyncFail(context: RunContext): Promise<void> {
+export async function startCorosyncToExposeFailure(context: RunContext): Promise<void> {
   const { config, ports, stop } = context;
-  if (!isBoot(context)) return;
+  if (!isBootRun(context)) return;
   const { conditionAt, job, service } = await ports.systemd.details(corosync);
-  if (conditionAt > 0 || job !== undefined || stackOf(context) !== 'down') return;
+  if (conditionAt > 0 || job !== undefined || getClusterStackState(context) !== 'down') return;
   // systemd's own restart would pull the guard in after all.
-  if (service?.restart !== 'no' && usesGuard(config.rejoin)) return;
+  if (service?.restart !== 'no' && isRejoinGuardConfigured(config.rejoin)) return;
 
   if (!(await isStillRejected(context))) return;
   stop.signal.throwIfAborted();
@@ -71,8 +71,8 @@ const checkTimeoutMs: Milliseconds = 10_000;
 async function isStillRejected({ config, probes, ports, stop }: RunContext): Promise<boolean> {
   const confCheck = config.prerequisites.find(({ spec }) => spec.kind === 'corosync-config');
   if (!confCheck) return false;
-  using checking = scope(stop.signal);
-  const pendingCheck = probes.condition(confCheck.spec, confCheck.polling).look(checking.signal);
-  const observation = await within(pendingCheck, checkTimeoutMs, ports.clock, stop.signal);
+  using checking = createAbortScope(stop.signal);
+  const pendingCheck = probes.condition(confCheck.spec, confCheck.polling).check(checking.signal);
+  const observation = await withTimeout(pendingCheck, checkTimeoutMs, ports.clock, stop.signal);
   return observation !== timedOut && observation.reasonCode?.startsWith('conf-') === true;
 }

@@ -1,49 +1,54 @@
 /** Once the jobs are parked, starts those units that must not wait for the cluster. */
-import { startWithoutCluster } from '../gate/owed.ts';
+import { startParkedUnitsWithoutCluster } from '../gate/owed.ts';
 import type { ParkedUnit } from '../gate/parked-list.ts';
-import { leaveQueue } from '../gate/parking.ts';
-import { awaitedUnits } from '../config/prerequisite-units.ts';
+import { cancelMusterStartJob } from '../gate/parking.ts';
+import { listAwaitedUnits } from '../config/prerequisite-units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { BootWait } from './boot-wait.ts';
-import { isBoot, type RunContext } from './context.ts';
-import { letCorosyncFail, type Doom } from './doomed-start.ts';
+import type { BootWaitTracker } from './boot-wait.ts';
+import { isBootRun, type RunContext } from './context.ts';
+import { startCorosyncToExposeFailure, type ExpectedCorosyncFailure } from './doomed-start.ts';
 
-export class EndedBoot {
+export class ParkedUnitStarter {
   /** Why corosync would fail even without muster. The units that do not need it then start, such as a web interface. */
-  doom: Doom | undefined;
+  expectedFailure: ExpectedCorosyncFailure | undefined;
   readonly #context: RunContext;
-  readonly #bootWait: BootWait;
+  readonly #bootWait: BootWaitTracker;
 
-  constructor(context: RunContext, bootWait: BootWait) {
+  constructor(context: RunContext, bootWait: BootWaitTracker) {
     this.#context = context;
     this.#bootWait = bootWait;
   }
 
-  /** The next time at which `carryOn` has more to do, although nothing else has changed. */
-  get changesAt(): Milliseconds {
+  /** The next time at which `startDueUnits` has more to do, although nothing else has changed. */
+  get nextDueAt(): Milliseconds {
     const { ports, progress } = this.#context;
-    const times = this.doom ? [this.#bootWait.dueAt, progress.pausedUntil] : [];
+    const times = this.expectedFailure ? [this.#bootWait.parkingDueAt, progress.pausedUntil] : [];
     return Math.min(...times.filter(time => time > ports.clock.now()));
   }
 
   /** Call this only while the jobs are parked. */
-  async carryOn(): Promise<void> {
+  async startDueUnits(): Promise<void> {
     const { ports, progress } = this.#context;
-    if (isBoot(this.#context) && progress.isUntouched) await leaveQueue(ports, { unlessAwaited: true });
+    if (isBootRun(this.#context) && progress.hasRequestedNothing)
+      await cancelMusterStartJob(ports, { unlessAwaited: true });
     const isPaused = ports.clock.now() < progress.pausedUntil;
-    const isSureToFail = this.#isFailureExpected && this.doom?.isRejected;
-    if (isSureToFail && !isPaused) await letCorosyncFail(this.#context);
-    await startWithoutCluster(parked => this.isDue(parked), ports, this.#context.stop.signal);
+    const isSureToFail = this.#isFailureExpected && this.expectedFailure?.isRejected;
+    if (isSureToFail && !isPaused) await startCorosyncToExposeFailure(this.#context);
+    await startParkedUnitsWithoutCluster(
+      parked => this.shouldStartWithoutCluster(parked),
+      ports,
+      this.#context.stop.signal,
+    );
   }
 
   /** True if the unit starts without the cluster, because corosync cannot start or a prerequisite waits for the unit. */
-  isDue({ unit, role, isLate }: ParkedUnit): boolean {
+  shouldStartWithoutCluster({ unit, role, isLate }: ParkedUnit): boolean {
     if (role === 'own' || role === 'needs' || isLate) return false;
-    return this.#isFailureExpected || awaitedUnits(this.#context.config, { beforeCorosync: true }).has(unit);
+    return this.#isFailureExpected || listAwaitedUnits(this.#context.config, { beforeCorosync: true }).has(unit);
   }
 
   get #isFailureExpected(): boolean {
-    if (this.doom === undefined) return false;
-    return !this.doom.mayBeLate || this.#context.ports.clock.now() >= this.#bootWait.dueAt;
+    if (this.expectedFailure === undefined) return false;
+    return !this.expectedFailure.mayBeLate || this.#context.ports.clock.now() >= this.#bootWait.parkingDueAt;
   }
 }

@@ -6,19 +6,19 @@
  */
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { listing, mostNamed } from '../lib/text.ts';
+import { formatLabelledList, maxListedNames } from '../lib/text.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import type { Obstacle } from '../messages/findings.ts';
+import type { ClusterObstacle } from '../messages/findings.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
-import { isBoot, type RunContext } from './context.ts';
-import type { Outcome, SavedFinding } from './event.ts';
+import { isBootRun, type RunContext } from './context.ts';
+import type { RunOutcome, SavedFinding } from './event.ts';
 
 /**
  * The result of one `muster up`. `reason` says in one sentence what happened. `advice` says what to do next, or is
  * empty.
  */
-export interface Ending {
-  readonly outcome: Outcome;
+export interface RunEnding {
+  readonly outcome: RunOutcome;
   readonly reason: string;
   readonly advice: string;
   /** The prerequisite or unit that caused this outcome, if there is one. */
@@ -52,12 +52,12 @@ export interface Ending {
    */
   readonly retriesAtBoot?: boolean;
   /** The unmet prerequisites, for which muster may suggest `muster skip` if systemd will restart it. */
-  readonly blockers?: readonly Blocker[];
+  readonly blockers?: readonly BlockingPrerequisite[];
   /**
    * Problems that keep the running cluster from working. They do not change the outcome, because this node's services
    * have started correctly.
    */
-  readonly obstacles?: readonly Obstacle[];
+  readonly obstacles?: readonly ClusterObstacle[];
 }
 
 /**
@@ -74,10 +74,10 @@ const exitCodes = {
 };
 
 /** systemd restarts muster.service after this exit status. */
-export const restartStatus = exitCodes.late;
+export const exitCodeForSystemdRestart = exitCodes.late;
 
 /** Returns the exit status for an outcome. An interruption gives 130 after SIGINT, and 143 after anything else. */
-export function exitCodeOf(outcome: Outcome, interruptedBy: string | undefined): number {
+export function getExitCodeForOutcome(outcome: RunOutcome, interruptedBy: string | undefined): number {
   if (outcome !== 'interrupted') return exitCodes[outcome];
   return interruptedBy === 'SIGINT' ? exitStatus.sigint : exitStatus.sigterm;
 }
@@ -86,35 +86,39 @@ export function exitCodeOf(outcome: Outcome, interruptedBy: string | undefined):
  * True if systemd will restart muster.service after this result. At boot it does so after a missed deadline, or if a
  * prerequisite failed before any start.
  */
-export function willRestart(context: RunContext, ending: Ending): boolean {
-  return isBoot(context) && isRetriedAtBoot(ending);
+export function willSystemdRestartMuster(context: RunContext, ending: RunEnding): boolean {
+  return isBootRun(context) && isRetriedAtBoot(ending);
 }
 
-export function isRetriedAtBoot({ outcome, retriesAtBoot = false }: Ending): boolean {
+export function isRetriedAtBoot({ outcome, retriesAtBoot = false }: RunEnding): boolean {
   return outcome === 'late' || retriesAtBoot;
 }
 
-export const endsWell = ({ outcome }: Ending): boolean => outcome === 'ready' || outcome === 'degraded';
+export const isSuccessfulEnding = ({ outcome }: RunEnding): boolean => outcome === 'ready' || outcome === 'degraded';
 
-export const seeMissing = (names: readonly string[]): string =>
-  listing('see what is missing: muster check', names.map(shellQuote), ' ');
+export const suggestCheckCommand = (names: readonly string[]): string =>
+  formatLabelledList('see what is missing: muster check', names.map(shellQuote), ' ');
 
-export type Blocker = Readonly<Record<'name' | 'kind', string>>;
+export type BlockingPrerequisite = Readonly<Record<'name' | 'kind', string>>;
 
 /** True if a daemon itself cannot start without this prerequisite. */
-export function isIndispensable({ name, kind }: Blocker, findings: readonly SavedFinding[]): boolean {
+export function isNeededByDaemon({ name, kind }: BlockingPrerequisite, findings: readonly SavedFinding[]): boolean {
   if (kind === 'corosync-config' || kind === 'sbd') return true;
   return findings.some(({ code, prerequisite }) => code === 'needed-by-daemon' && prerequisite === name);
 }
 
 /** Offers `muster skip` for the unmet prerequisites, unless the cluster would stay down for one of them anyway. */
-export function toSkip(unmet: readonly Blocker[], findings: readonly SavedFinding[]): string {
-  if (unmet.some(prerequisite => isIndispensable(prerequisite, findings))) return '';
-  const names = unmet.slice(0, mostNamed).map(({ name }) => name);
-  return listing(`to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`, names.map(shellQuote), ' ');
+export function suggestSkipCommand(unmet: readonly BlockingPrerequisite[], findings: readonly SavedFinding[]): string {
+  if (unmet.some(prerequisite => isNeededByDaemon(prerequisite, findings))) return '';
+  const names = unmet.slice(0, maxListedNames).map(({ name }) => name);
+  return formatLabelledList(
+    `to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`,
+    names.map(shellQuote),
+    ' ',
+  );
 }
 
-export function failedBy(unit: string, reason: string): Ending {
+export function createUnitFailureEnding(unit: string, reason: string): RunEnding {
   return { outcome: 'failed', reason, advice: inspectUnitRemedy(unit), rerunCommand: 'muster up', culprit: unit };
 }
 
@@ -122,7 +126,7 @@ export function failedBy(unit: string, reason: string): Ending {
 export interface FailedService {
   readonly unit: string;
   readonly detail: string;
-  readonly ending: Ending;
+  readonly ending: RunEnding;
 }
 
 /**
@@ -130,4 +134,4 @@ export interface FailedService {
  * alone. It stops corosync too, which would otherwise vote without pacemaker, and which reads most settings only at its
  * start.
  */
-export const stopFirst = 'systemctl stop pacemaker corosync && muster up';
+export const restartClusterCommand = 'systemctl stop pacemaker corosync && muster up';

@@ -2,14 +2,14 @@
  * Defines every event of a `muster up`. The report, the live view and the journal are all built from these events, so
  * they agree.
  */
-import type { Diagnosis } from '../cluster/evidence.ts';
+import type { StartFailureDiagnosis } from '../cluster/evidence.ts';
 import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Finding } from '../messages/findings.ts';
 
-export type Trigger = 'boot' | 'manual' | 'rehearsal';
+export type RunTrigger = 'boot' | 'manual' | 'rehearsal';
 
-export type Outcome = 'ready' | 'degraded' | 'held' | 'failed' | 'broken' | 'late' | 'interrupted';
+export type RunOutcome = 'ready' | 'degraded' | 'held' | 'failed' | 'broken' | 'late' | 'interrupted';
 
 /** A finding of a saved report. Another version of muster may have written other codes. */
 export interface SavedFinding {
@@ -26,7 +26,7 @@ export interface SavedFinding {
 }
 
 /** The state that the cluster reports once pacemaker or corosync answers. A field is undefined if it is not known. */
-export interface ClusterView {
+export interface ObservedClusterState {
   readonly quorate: boolean | undefined;
   /** True if corosync waits until it has seen all nodes once (wait_for_all). */
   readonly waitForAll: boolean | undefined;
@@ -35,7 +35,7 @@ export interface ClusterView {
   readonly maintenance: boolean | undefined;
 }
 
-export interface AnnouncedPrerequisite {
+export interface RunPlanPrerequisite {
   readonly name: string;
   readonly kind: string;
   readonly description?: string;
@@ -53,7 +53,7 @@ export interface AnnouncedPrerequisite {
 /**
  * Describes a restart of muster.service by systemd, after earlier runs in this boot missed their deadline or crashed.
  */
-export interface Attempt {
+export interface MusterRestartInfo {
   /** The number of this run, counted from 1. */
   readonly number: number;
   /** The time from the start of the first run to the start of this one. */
@@ -63,17 +63,17 @@ export interface Attempt {
 }
 
 /** The sum of a boot's runs. Its times count from the boot's first run, on the monotonic clock. */
-export interface BootSoFar {
+export interface BootRunsSummary {
   readonly tookMs: Milliseconds;
   /** True if the cluster has started, so that later runs no longer belong to the boot. */
   readonly isOver: boolean;
   /** The periods in which something delayed the boot. They may overlap. */
-  readonly waits: readonly BootWait[];
+  readonly waits: readonly BootDelayPeriod[];
   /** What ended the wait, in words. */
   readonly endedBy: string;
 }
 
-export interface BootWait {
+export interface BootDelayPeriod {
   /** `held` is the rejoin guard. After `failed` and `stopped`, nobody tried to start the cluster. */
   readonly kind: 'prerequisite' | 'held' | 'failed' | 'stopped';
   /** The prerequisite, or the unit that failed. */
@@ -87,34 +87,34 @@ export interface BootWait {
  * When the cluster was started: while muster waited, or before the first run of muster.service. `earlier` is any other
  * start before this run, which may have been muster's own.
  */
-export type OutsideStart = 'during-wait' | 'before-muster' | 'earlier';
+export type OutsideStartTime = 'during-wait' | 'before-muster' | 'earlier';
 
 /** The reason why muster did not ask systemd to start a service. */
-export type SkipCause = 'earlier-service' | 'requires' | 'outcome' | 'stopped' | 'dry-run';
+export type ServiceSkipCause = 'earlier-service' | 'requires' | 'outcome' | 'stopped' | 'dry-run';
 
 export type RunEvent = { readonly at: Milliseconds } & RunEventBody;
 
 export type RunEventBody = { [Type in keyof Events]: Readonly<{ type: Type } & Events[Type]> }[keyof Events];
 
-export type EventOf<Type extends string> = Extract<RunEvent, { readonly type: Type }>;
+export type RunEventOfType<Type extends string> = Extract<RunEvent, { readonly type: Type }>;
 
-export interface Identity {
+export interface RunIdentity {
   readonly host: string;
   /** The id of the boot, in the kernel's format. */
   readonly bootId: string;
-  readonly trigger: Trigger;
+  readonly trigger: RunTrigger;
   readonly pid: number;
   readonly version: string;
   /** Set if systemd has restarted muster.service in this boot. The first run has none. */
-  readonly attempt?: Attempt;
+  readonly attempt?: MusterRestartInfo;
   /** What this boot had done before the run, if muster.service has run in it. */
-  readonly earlier?: BootSoFar;
+  readonly earlier?: BootRunsSummary;
 }
 
 export interface RunPlan {
   readonly sources: readonly string[];
   readonly deadline: Milliseconds;
-  readonly prerequisites: readonly AnnouncedPrerequisite[];
+  readonly prerequisites: readonly RunPlanPrerequisite[];
 }
 
 type UnitAttempt = { unit: string; attempt: number };
@@ -123,7 +123,7 @@ type Verdict = { reason: string; advice: string; step?: string | undefined };
 /** The fields of each type of event. */
 interface Events {
   /** The run has begun. `startedAt` is the time in ISO 8601, with the offset from UTC. */
-  'run-started': Identity & RunPlan & { dryRun: boolean; startedAt: string; services: readonly string[] };
+  'run-started': RunIdentity & RunPlan & { dryRun: boolean; startedAt: string; services: readonly string[] };
   finding: { finding: Finding & Pick<SavedFinding, 'effect'> };
   /** The first check of a prerequisite begins. Its timeout runs from here. */
   'prerequisite-watched': { name: string };
@@ -173,7 +173,7 @@ interface Events {
    */
   'gate-passed': object;
   /** The cluster runs or starts without a request of this run, so the run does not wait before corosync. */
-  'stack-found': { when: OutsideStart };
+  'stack-found': { when: OutsideStartTime };
   /** The service runs, but this run did not start it. */
   'service-found-active': { unit: string; limit?: Milliseconds };
   'service-requested': UnitAttempt;
@@ -196,16 +196,16 @@ interface Events {
   /** This run stops a service that it has started. `limit` is null when the unit sets none. */
   'service-stopping': { unit: string; limit: Milliseconds | null };
   'service-stopped': { unit: string };
-  'service-skipped': { unit: string; cause: SkipCause; detail: string };
+  'service-skipped': { unit: string; cause: ServiceSkipCause; detail: string };
   /** The cluster did not become ready and was stopped. All services that are down start again. */
   'stack-retry': { attempt: number; of: number; reason: string };
   /** All services are ready. They must stay ready for `duration` (`stack.settle`) before the run succeeds. */
   'stack-settling': { duration: Milliseconds };
-  'cluster-observed': { cluster: ClusterView };
+  'cluster-observed': { cluster: ObservedClusterState };
   /** The run stops or leaves a corosync that would vote without pacemaker. */
   'lone-corosync': { state: 'stopping' | 'stopped' | 'left'; detail: string };
   /** A service or corosync.conf has made the run fail, and muster has found this cause and evidence. */
-  diagnosis: { diagnosis: Diagnosis };
+  diagnosis: { diagnosis: StartFailureDiagnosis };
   /**
    * muster keeps this node out of the cluster. The event comes before the end of the run, because starting pcsd may
    * take long. `step` is the last step of the advice.
@@ -215,23 +215,26 @@ interface Events {
    * The run got SIGINT or SIGTERM, or a shutdown began. `deferred` is always false, because muster never postpones the
    * stop.
    */
-  'stop-requested': { cause: StopCause; deferred: boolean };
+  'stop-requested': { cause: RunStopCause; deferred: boolean };
   /** The run is over. If muster kept the node out of the cluster, `heldBy` names the unit that caused that. */
-  'run-ended': Verdict & { outcome: Outcome; exitCode: number; heldBy?: string };
+  'run-ended': Verdict & { outcome: RunOutcome; exitCode: number; heldBy?: string };
 }
 
 export type EmitRunEvent = (body: RunEventBody) => void;
 
-export type StopCause = 'SIGINT' | 'SIGTERM' | 'shutdown';
+export type RunStopCause = 'SIGINT' | 'SIGTERM' | 'shutdown';
 
 /** Takes the engine's events. A sink must not throw. If it does, the run drops it and continues. */
-export type EventSink = (event: RunEvent) => void;
+export type RunEventListener = (event: RunEvent) => void;
 
 /**
  * Returns the remedy if a mistake in the set-up means that the named prerequisite can never be met. The prerequisite's
  * usual hint would not fix that mistake.
  */
-export function wayOut(findings: readonly SavedFinding[], prerequisiteName: string | undefined): string | undefined {
+export function findRemedyForUnmeetablePrerequisite(
+  findings: readonly SavedFinding[],
+  prerequisiteName: string | undefined,
+): string | undefined {
   const isCertain = ({ code, severity }: SavedFinding) => severity === 'error' || code === 'not-a-pattern';
   const found = findings.find(
     finding => prerequisiteName !== undefined && finding.prerequisite === prerequisiteName && isCertain(finding),

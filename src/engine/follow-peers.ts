@@ -3,17 +3,17 @@
  * node.
  */
 import { readCib } from '../cluster/cib.ts';
-import { quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
-import { fencesLateNodes, safeDelay } from '../cluster/startup-fencing.ts';
+import { parseQuorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
+import { fencesLateNodes, getMaxStartDelayWithoutFencing } from '../cluster/startup-fencing.ts';
 import { pacemaker } from '../cluster/units.ts';
 import type { Prerequisite } from '../config/config.ts';
 import { ignoreAbort } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { askPeers, type PeerCorosync } from '../services/peer-corosync.ts';
-import { unitsOf, type RunContext } from './context.ts';
-import { isOpen, type WaitStatuses } from './decide-wait.ts';
+import { probeCorosyncOnPeers, type PeerCorosyncState } from '../services/peer-corosync.ts';
+import { listServiceUnits, type RunContext } from './context.ts';
+import { isStillAwaited, type WaitStatusByPrerequisite } from './decide-wait.ts';
 
 /**
  * The pause between two UDP probes of a peer's corosync port. Linux sends only one "port unreachable" a second, and
@@ -28,7 +28,7 @@ const intervalWithoutRingMs: Milliseconds = 500;
  */
 const oneCheckMs: Milliseconds = 1000;
 
-export class PeerFollower {
+export class PeerStartWatcher {
   /**
    * True once muster must stop waiting for optional prerequisites, because running peers might otherwise fence this
    * node.
@@ -52,14 +52,14 @@ export class PeerFollower {
       this.#isDue = false;
       return;
     }
-    if (this.#watch || !config.stack.followPeers || !unitsOf(config).includes(pacemaker)) return;
+    if (this.#watch || !config.stack.followPeers || !listServiceUnits(config).includes(pacemaker)) return;
 
     this.#watch = new AbortController();
     const signal = AbortSignal.any([this.#watch.signal, finished]);
     const setDue = (isDue: boolean): void => {
       if (signal.aborted || isDue === this.#isDue) return;
       this.#isDue = isDue;
-      wakeup.poke();
+      wakeup.notify();
     };
     watchPeers(ports, setDue, signal).catch(ignoreAbort(signal));
   }
@@ -68,16 +68,16 @@ export class PeerFollower {
    * Gives up the optional prerequisites for good if the peers may fence this node. It does not while corosync could not
    * start anyway, because that gains nothing, and the peers may yet turn out to be down.
    */
-  giveUpIfDue(awaited: readonly Prerequisite[], statuses: WaitStatuses): void {
+  giveUpIfDue(awaited: readonly Prerequisite[], statuses: WaitStatusByPrerequisite): void {
     if (this.mustStart || !this.#isDue || !gainsByGivingUp(awaited, statuses)) return;
     this.mustStart = true;
-    this.#context.wakeup.poke();
+    this.#context.wakeup.notify();
   }
 }
 
 /** True if only optional prerequisites delay the start, or if one of them delays the check of a required one. */
-function gainsByGivingUp(awaited: readonly Prerequisite[], statuses: WaitStatuses): boolean {
-  const open = awaited.filter(({ name }) => isOpen(statuses.get(name)?.is));
+function gainsByGivingUp(awaited: readonly Prerequisite[], statuses: WaitStatusByPrerequisite): boolean {
+  const open = awaited.filter(({ name }) => isStillAwaited(statuses.get(name)?.is));
   const required = open.filter(prerequisite => prerequisite.required);
   const optional = new Set(open.filter(prerequisite => !prerequisite.required).map(({ name }) => name));
   return required.length === 0 || required.some(({ after }) => after.some(name => optional.has(name)));
@@ -92,17 +92,17 @@ async function watchPeers(ports: Ports, setDue: (isDue: boolean) => void, signal
   const began = clock.now();
   const conf = (await readCorosyncConf(files).catch(logError)) ?? '';
   const cib = await readCib(files).catch(logError);
-  if (!fencesLateNodes(quorumOptions(conf), cib)) return;
+  if (!fencesLateNodes(parseQuorumOptions(conf), cib)) return;
 
-  // To avoid fencing, this node must start within `safeDelay` of when muster last saw corosync down on all peers. Until
+  // To avoid fencing, this node must start within `getMaxStartDelayWithoutFencing` of when muster last saw corosync down on all peers. Until
   // muster has seen that once, it assumes that a peer may fence this node at any moment.
   let startBy = began + oneCheckMs;
-  let answers: readonly PeerCorosync[] = [];
+  let answers: readonly PeerCorosyncState[] = [];
   for (;;) {
     const askedAt = clock.now();
     const previousAnswers = answers;
-    answers = await askPeers(conf, ports, signal);
-    if (answers.every(answer => answer === 'not-running')) startBy = askedAt + safeDelay(cib);
+    answers = await probeCorosyncOnPeers(conf, ports, signal);
+    if (answers.every(answer => answer === 'not-running')) startBy = askedAt + getMaxStartDelayWithoutFencing(cib);
 
     // One running peer is a danger. It may have waited out pacemaker's dc-deadtime alone, and then fences absent nodes
     // as soon as it gets quorum.

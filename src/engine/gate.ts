@@ -1,30 +1,34 @@
 /** Watches the jobs that systemd has queued ahead of the cluster, which delay it even if all prerequisites are met. */
-import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
-import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/prerequisite-units.ts';
-import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
+import { corosync, getResourceManagerUnit, resourceAgentsDepsTarget, sbdUnits } from '../cluster/units.ts';
+import {
+  listPrerequisiteUnits,
+  listUnitsToStopAfterPacemaker,
+  type PrerequisiteUnit,
+} from '../config/prerequisite-units.ts';
+import { createAbortScope, ignoreAbort, timedOut, withTimeout } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { shortList } from '../lib/text.ts';
+import { formatShortList } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
-import type { BootQueue } from './boot-queue.ts';
-import { isGateShut, unitsOf, warn, type RunContext } from './context.ts';
-import type { Ending } from './ending.ts';
-import { requestStart } from './job.ts';
+import type { BootJobQueue } from './boot-queue.ts';
+import { emitWarning, isGateShut, listServiceUnits, type RunContext } from './context.ts';
+import type { RunEnding } from './ending.ts';
+import { requestUnitStart } from './job.ts';
 
 /**
  * corosync and pacemaker pull these targets in. muster starts them while it waits for prerequisites, so that they do
  * not delay the cluster afterwards.
  */
-const pulledInTargets = ['network-online.target', agentDepsTarget];
+const pulledInTargets = ['network-online.target', resourceAgentsDepsTarget];
 
 /**
  * Tracks the systemd jobs that pacemaker would have to wait for. muster starts corosync only after they end, because
  * corosync would vote without pacemaker meanwhile.
  */
-export interface Gate {
+export interface JobsAheadWatcher {
   /** Returns the systemd jobs that the cluster still has to wait for, such as `time-sync.target/start`. */
-  blockers(): string[];
+  listBlockingJobs(): string[];
   /** Asks systemd about those jobs every few seconds until `sleep` ends, so that no cached job keeps the node down. */
   recheckDuring<Result>(sleep: Promise<Result>): Promise<Result>;
   /**
@@ -38,23 +42,25 @@ export interface Gate {
  * Watches the jobs of all units that pacemaker and the services before it require or are ordered after. Also starts
  * targets that they pull in, such as network-online.target.
  */
-export async function watchJobsAhead(context: RunContext, queue: BootQueue): Promise<Gate> {
+export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): Promise<JobsAheadWatcher> {
   const { unitStates, config, progress, ports } = context;
-  const services = unitsOf(config);
-  const last = services.includes(managerOf(config)) ? managerOf(config) : corosync;
+  const services = listServiceUnits(config);
+  const last = services.includes(getResourceManagerUnit(config)) ? getResourceManagerUnit(config) : corosync;
   const upToLast = services.slice(0, services.indexOf(last) + 1);
-  const facts = upToLast.flatMap(unit => progress.facts.get(unit) ?? []);
+  const facts = upToLast.flatMap(unit => progress.unitFacts.get(unit) ?? []);
 
   const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
   // Include the units that sbd is ordered after, such as the iSCSI login, because pacemaker waits for sbd.
-  const sbdFacts = await Promise.all(sbds.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)));
+  const sbdFacts = await Promise.all(
+    sbdUnits.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)),
+  );
   const after = [...facts, ...sbdFacts].flatMap(unit => unit.after);
   const ahead = new Set(after.filter(unit => !services.includes(unit)));
   // Also wait for stop jobs of the services and of the units that they require. systemd would refuse to start pacemaker
   // meanwhile, and corosync would run alone.
   const mayBeStopping = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
 
-  const [heldBack] = await Promise.all([queue.unitsHeldBack(), unitStates.follow([...ahead, ...mayBeStopping])]);
+  const [heldBack] = await Promise.all([queue.readUnitsHeldBack(), unitStates.follow([...ahead, ...mayBeStopping])]);
   // Remember the targets that muster has asked systemd to start, such as network-online.target. systemd announces their
   // jobs only after it has answered, so they would briefly seem finished.
   const starting = new Set<string>();
@@ -68,7 +74,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   };
 
   return {
-    blockers: () => [
+    listBlockingJobs: () => [
       ...[...ahead].flatMap(describeJob),
       ...[...mayBeStopping].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     ],
@@ -96,7 +102,7 @@ function createJobRechecker(
   context: RunContext,
   units: readonly string[],
   starting: Set<string>,
-): Gate['recheckDuring'] {
+): JobsAheadWatcher['recheckDuring'] {
   const { unitStates, wakeup } = context;
   const { clock } = context.ports;
   // The time outlasts each sleep, because frequent changes would otherwise postpone the question for ever.
@@ -106,7 +112,7 @@ function createJobRechecker(
     await unitStates.refresh(units.filter(unit => starting.has(unit) || unitStates.get(unit)?.job));
     const ended = [...starting].filter(target => !unitStates.get(target)?.job);
     for (const target of ended) starting.delete(target);
-    if (ended.length > 0) wakeup.poke();
+    if (ended.length > 0) wakeup.notify();
   }
 
   async function keepRechecking(signal: AbortSignal): Promise<never> {
@@ -119,17 +125,17 @@ function createJobRechecker(
   }
 
   return async sleep => {
-    using sleeping = scope();
+    using sleeping = createAbortScope();
     keepRechecking(sleeping.signal).catch(ignoreAbort(sleeping.signal));
     return await sleep;
   };
 }
 
 function listDispensableUnits({ config, progress }: RunContext, isDeadline: boolean): Set<string> {
-  const named = prerequisiteUnits(config);
-  const isSkipped = ({ prerequisite }: PrerequisiteUnit) => progress.leftOut.has(prerequisite.name);
+  const named = listPrerequisiteUnits(config);
+  const isSkipped = ({ prerequisite }: PrerequisiteUnit) => progress.skippedPrerequisites.has(prerequisite.name);
   const skipped = named.filter(isSkipped).map(({ unit }) => unit);
-  const units = new Set(isDeadline ? unitsUnderTheCluster(config) : skipped);
+  const units = new Set(isDeadline ? listUnitsToStopAfterPacemaker(config) : skipped);
   for (const entry of named) {
     const isNeeded = entry.prerequisite.required && !entry.alternative && !isSkipped(entry);
     if (isNeeded) units.delete(entry.unit);
@@ -148,21 +154,21 @@ async function startDepsTargetWithout(
   context: RunContext,
 ): Promise<boolean> {
   const { unitStates, ports, stop, dryRun } = context;
-  const job = unitStates.get(agentDepsTarget)?.job;
+  const job = unitStates.get(resourceAgentsDepsTarget)?.job;
   const before = job ? await ports.systemd.jobsBefore(job.id) : [];
   const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
-  units.delete(agentDepsTarget);
+  units.delete(resourceAgentsDepsTarget);
   if (units.size === 0 || [...units].some(unit => !dispensable.has(unit))) return false;
 
   if (!dryRun) {
-    const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', agentDepsTarget];
+    const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', resourceAgentsDepsTarget];
     const { exitCode } = await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal });
     if (exitCode !== 0) return false;
   }
 
   for (const unit of units) {
     const message = `the start of ${unit} did not end, so muster stopped waiting for it`;
-    warn(context, 'job-given-up', message, `see what it waits for: systemctl status ${shellQuote(unit)}`);
+    emitWarning(context, 'job-given-up', message, `see what it waits for: systemctl status ${shellQuote(unit)}`);
   }
   return true;
 }
@@ -180,17 +186,17 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
   const state = unitStates.get(target);
   if (dryRun || isUp(state) || state?.job || state?.loadState !== 'loaded' || stop.signal.aborted) return;
 
-  const request = await requestStart(context, target);
+  const request = await requestUnitStart(context, target);
   if ('job' in request) {
     starting.add(target);
     const ended = () => {
       starting.delete(target);
-      wakeup.poke();
+      wakeup.notify();
     };
     request.job.ended.then(ended, ended);
   } else {
     const message = `${target}, which the cluster's units pull in, could not be started: ${request.refused.message}`;
-    warn(context, 'target-refused', message, `see: systemctl status ${shellQuote(target)}`);
+    emitWarning(context, 'target-refused', message, `see: systemctl status ${shellQuote(target)}`);
   }
 }
 
@@ -201,18 +207,18 @@ const queryTimeoutMs: Milliseconds = 1000;
  * Returns the result of a run whose prerequisites were met, but whose deadline passed while systemd jobs were queued
  * ahead of the cluster.
  */
-export async function blockedEnding(
+export async function createBlockedByJobsEnding(
   { config, unitStates, ports, stop }: RunContext,
   blockers: string[],
-): Promise<Ending> {
+): Promise<RunEnding> {
   // Name what each blocking job itself waits for. The job often belongs to a systemd target, whose name does not show
   // which service hangs.
   const descriptions = blockers.map(async job => {
     const id = unitStates.get(job.split('/')[0] ?? '')?.job?.id;
     const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(logErrorAndUse([]));
-    return ahead.length === 0 ? job : `${job} (waits for ${shortList(ahead)})`;
+    return ahead.length === 0 ? job : `${job} (waits for ${formatShortList(ahead)})`;
   });
-  const answer = await within(Promise.all(descriptions), queryTimeoutMs, ports.clock, stop.signal);
+  const answer = await withTimeout(Promise.all(descriptions), queryTimeoutMs, ports.clock, stop.signal);
   const jobs = answer === timedOut ? blockers : answer;
 
   const reason = `all prerequisites were met, but after ${formatDuration(config.deadline)} systemd still had jobs that come before the cluster: ${jobs.join(', ')}`;

@@ -1,31 +1,36 @@
 /** Reads the jobs behind the gate, and parks them. boot-job-queue.ts says when, and lets no two changes overlap. */
-import { jobsBehindTheGate, unitsBehindTheGate, type JobGraph, type QueuedUnit } from '../gate/behind-the-gate.ts';
+import {
+  readJobsBehindGate,
+  readUnitsBehindGate,
+  type UnitQueuedBehindGate,
+  type WaitingJobGraph,
+} from '../gate/behind-the-gate.ts';
 import type { ParkedUnit } from '../gate/parked-list.ts';
-import { openGate, park } from '../gate/parking.ts';
-import { gateUnit, requestedTarget, waitingTarget } from '../gate/units.ts';
-import type { WaitingUnits } from '../gate/waiting-units.ts';
-import { clusterDaemons } from '../cluster/units.ts';
-import { awaitedUnits } from '../config/prerequisite-units.ts';
+import { openGate, parkQueuedUnits } from '../gate/parking.ts';
+import { gateUnit, musterWaitingTarget, startRequestedTarget } from '../gate/units.ts';
+import type { WaitingUnitTracker } from '../gate/waiting-units.ts';
+import { clusterDaemonUnits } from '../cluster/units.ts';
+import { listAwaitedUnits } from '../config/prerequisite-units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp } from '../systemd/systemd.ts';
-import type { BootWait } from './boot-wait.ts';
-import { daemonsOf, isGateShut, type RunContext } from './context.ts';
-import { isStackInOrder, laterServicesToPark, maySkipCorosync } from './turns.ts';
+import type { BootWaitTracker } from './boot-wait.ts';
+import { isGateShut, listConfiguredDaemons, type RunContext } from './context.ts';
+import { doesSystemdKeepStackOrder, findLaterServicesToPark, maySystemdSkipCorosync } from './turns.ts';
 
-export class GatedJobs {
+export class JobsBehindGate {
   readonly #context: RunContext;
-  readonly #bootWait: BootWait;
-  readonly #waitingUnits: WaitingUnits;
+  readonly #bootWait: BootWaitTracker;
+  readonly #waitingUnits: WaitingUnitTracker;
   /** The jobs behind the gate at the latest check. */
-  #graph: JobGraph = new Map();
+  #graph: WaitingJobGraph = new Map();
   /**
    * The first read of those jobs, kept until their units are listed. Callers share it, because it costs one D-Bus call
    * for each job.
    */
-  #prefetchedGraph: Promise<JobGraph> | undefined;
+  #prefetchedGraph: Promise<WaitingJobGraph> | undefined;
   #parkedAt: Milliseconds | undefined;
 
-  constructor(context: RunContext, bootWait: BootWait, waiting: WaitingUnits) {
+  constructor(context: RunContext, bootWait: BootWaitTracker, waiting: WaitingUnitTracker) {
     this.#context = context;
     this.#bootWait = bootWait;
     this.#waitingUnits = waiting;
@@ -39,12 +44,12 @@ export class GatedJobs {
     return this.#parkedAt;
   }
 
-  beginFirstReading(): Promise<JobGraph> {
-    this.#prefetchedGraph = jobsBehindTheGate(this.#context.ports.systemd);
+  prefetchGraph(): Promise<WaitingJobGraph> {
+    this.#prefetchedGraph = readJobsBehindGate(this.#context.ports.systemd);
     return this.#prefetchedGraph;
   }
 
-  forgetFirstReading(): void {
+  dropPrefetchedGraph(): void {
     this.#prefetchedGraph = undefined;
   }
 
@@ -52,7 +57,7 @@ export class GatedJobs {
    * Returns the units whose jobs wait for the gate at any moment. muster must not wait for them, even if they are
    * ordered before the cluster. It does wait for a gate that is ending, because that may be parking the jobs.
    */
-  async unitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
+  async readUnitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
     const { unitStates } = this.#context;
     const isUnread = isGateShut(this.#context) && this.#graph.size === 0;
     const initialGraph = isUnread ? await this.#readGraph() : this.#graph;
@@ -65,16 +70,16 @@ export class GatedJobs {
   }
 
   /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
-  async update(): Promise<JobGraph> {
+  async update(): Promise<WaitingJobGraph> {
     const { wakeup } = this.#context;
     const graph = await this.#readGraph();
-    await this.#waitingUnits.noteRestartedBoundUnits();
-    await this.#waitingUnits.reviewBoundUnits();
+    await this.#waitingUnits.recordRestartedBoundUnits();
+    await this.#waitingUnits.recordStoppedBoundUnits();
     const isUnchanged = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
     if (graph.size > 0 && !isUnchanged) {
-      await this.#waitingUnits.reviewStops();
+      await this.#waitingUnits.recordStops();
       await this.#waitingUnits.add(await this.#readQueued(graph), graph);
-      wakeup.poke();
+      wakeup.notify();
     }
     this.#graph = graph;
     return graph;
@@ -89,23 +94,24 @@ export class GatedJobs {
   }
 
   /** Parks the jobs that systemd would run before their turn in muster.yaml. */
-  async parkOutOfTurn(graph: JobGraph): Promise<void> {
+  async parkOutOfTurn(graph: WaitingJobGraph): Promise<void> {
     const { config, ports, progress } = this.#context;
-    const isClusterStarting = this.#bootWait.isRequested || clusterDaemons.some(unit => progress.handled.has(unit));
+    const isClusterStarting = this.#bootWait.isRequested || clusterDaemonUnits.some(unit => progress.handled.has(unit));
     if (!isClusterStarting) {
-      const mustParkAll = !isStackInOrder(this.#context, graph) || (await maySkipCorosync(this.#context));
+      const mustParkAll =
+        !doesSystemdKeepStackOrder(this.#context, graph) || (await maySystemdSkipCorosync(this.#context));
       if (mustParkAll) {
-        await park(await this.#readQueued(graph), ports);
+        await parkQueuedUnits(await this.#readQueued(graph), ports);
         return this.#waitingUnits.load();
       }
     }
 
-    const later = laterServicesToPark(this.#context, graph);
+    const later = findLaterServicesToPark(this.#context, graph);
     if (later.length === 0) return;
-    const services = config.services.filter(({ unit }) => clusterDaemons.includes(unit) || later.includes(unit));
+    const services = config.services.filter(({ unit }) => clusterDaemonUnits.includes(unit) || later.includes(unit));
     const queued = await this.#readQueued(graph, services);
     const toPark = queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit)));
-    await park(toPark, ports);
+    await parkQueuedUnits(toPark, ports);
   }
 
   /**
@@ -115,7 +121,7 @@ export class GatedJobs {
   async parkAll(passing: string | undefined): Promise<ParkedUnit[] | undefined> {
     const { config, ports } = this.#context;
     const queued = (await this.#readQueued(this.#graph)).filter(({ unit }) => unit !== passing);
-    const [requested, waiting] = await ports.systemd.list([requestedTarget, waitingTarget]);
+    const [requested, waiting] = await ports.systemd.list([startRequestedTarget, musterWaitingTarget]);
     const acceptsRequests = this.#bootWait.isListening || !isUp(waiting);
     if (isUp(requested) && acceptsRequests) {
       await this.#waitingUnits.leaveToNextStart();
@@ -124,27 +130,27 @@ export class GatedJobs {
       return undefined;
     }
 
-    const parked = await park(queued, ports);
+    const parked = await parkQueuedUnits(queued, ports);
     await this.#waitingUnits.load();
-    const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([requestedTarget])).some(isUp);
+    const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([startRequestedTarget])).some(isUp);
     if (hasCancelledRequest) {
       // Parking has removed the job of a start request that came meanwhile, so muster repeats that request.
-      for (const unit of daemonsOf(config).toReversed()) await ports.systemd.start(unit);
+      for (const unit of listConfiguredDaemons(config).toReversed()) await ports.systemd.start(unit);
     }
     this.#parkedAt ??= ports.clock.now();
     await openGate(ports);
-    await this.#bootWait.end();
+    await this.#bootWait.recordEnd();
     this.#graph = new Map();
     return parked;
   }
 
-  #readGraph(): Promise<JobGraph> {
-    return this.#prefetchedGraph ?? jobsBehindTheGate(this.#context.ports.systemd);
+  #readGraph(): Promise<WaitingJobGraph> {
+    return this.#prefetchedGraph ?? readJobsBehindGate(this.#context.ports.systemd);
   }
 
-  async #readQueued(graph: JobGraph, services = this.#context.config.services): Promise<QueuedUnit[]> {
-    const awaited = awaitedUnits(this.#context.config);
-    const found = await unitsBehindTheGate(graph, services, this.#context.ports.systemd);
+  async #readQueued(graph: WaitingJobGraph, services = this.#context.config.services): Promise<UnitQueuedBehindGate[]> {
+    const awaited = listAwaitedUnits(this.#context.config);
+    const found = await readUnitsBehindGate(graph, services, this.#context.ports.systemd);
     // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
     // for that unit, so neither would start.
     return found.map(entry => (awaited.has(entry.unit) ? { ...entry, isLate: false } : entry));

@@ -2,18 +2,18 @@
  * The rejoin guard can keep a node out of the cluster after a crash. This file reads its records in
  * /var/lib/muster/guard, and decides whether the node may join.
  */
-import { forThisNode, seeLastBoot } from '../cluster/remedies.ts';
+import { adaptCommandsToNode, previousBootLogCommand } from '../cluster/remedies.ts';
 import { dirname } from 'node:path';
 import * as z from 'zod/mini';
-import type { Rejoin } from '../config/config.ts';
+import type { RejoinSettings } from '../config/config.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { formatMoment, isoTime, millisecondsOf } from '../lib/iso-time.ts';
-import { messageOf } from '../lib/text.ts';
-import type { Clock, Files } from '../ports.ts';
+import { epochMsToIsoTime, formatTimestamp, isoTimeToEpochMs } from '../lib/iso-time.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import type { Clock, FileSystemPort } from '../ports.ts';
 
-export const guardUnit = 'muster-guard.service';
-export const guardFolder = '/var/lib/muster/guard';
+export const rejoinGuardUnit = 'muster-guard.service';
+export const rejoinGuardFolder = '/var/lib/muster/guard';
 
 // Only the script units/muster-guard writes the marker files `running` and `clean`. The state is in the file name,
 // because a rename works on a full disk and is atomic.
@@ -26,7 +26,7 @@ const recordName = 'record.json';
 /** units/muster-guard adds the id of each boot in which it finds a crash, and removes the file at an orderly stop. */
 const crashesName = 'crashes';
 
-export const guardFiles = [
+export const rejoinGuardFileNames = [
   runningMark,
   `${runningMark}.new`,
   `${runningMark}.earlier`,
@@ -35,13 +35,13 @@ export const guardFiles = [
   crashesName,
 ] as const;
 
-const getGuardPath = (name: string): string => `${guardFolder}/${name}`;
+const getGuardPath = (name: string): string => `${rejoinGuardFolder}/${name}`;
 
 interface GuardOptions {
-  readonly files: Pick<Files, 'read' | 'type' | 'entry' | 'write'>;
+  readonly files: Pick<FileSystemPort, 'read' | 'type' | 'entry' | 'write'>;
   readonly clock: Pick<Clock, 'wallTime'>;
   readonly bootId: string;
-  readonly rejoin: Rejoin;
+  readonly rejoin: RejoinSettings;
 }
 
 /**
@@ -58,17 +58,17 @@ export interface RejoinGuard {
    * Decides whether this node may rejoin, and writes nothing. Call it only while the cluster and muster-guard.service
    * are stopped. Never throws.
    */
-  look(): Promise<GuardAnswer>;
+  previewDecision(): Promise<GuardAnswer>;
   /**
    * Decides whether this node may rejoin, and records on disk that muster is waiting to start the cluster. Never
    * throws.
    */
-  enter(): Promise<GuardAnswer>;
+  decideAndRecordWait(): Promise<GuardAnswer>;
   /**
    * Records that muster no longer waits, so that a later reboot is not counted as a crash during the wait. Never
    * throws.
    */
-  leave(): Promise<void>;
+  recordEndOfWait(): Promise<void>;
   /** True if muster-guard.service has recorded that the cluster runs. Throws if that cannot be read. */
   isMarked(): Promise<boolean>;
   /** Releases a held node. Throws if that cannot be recorded. */
@@ -79,62 +79,72 @@ export interface RejoinGuard {
  * True if a `rejoin` setting in muster.yaml depends on whether the node has crashed. Otherwise muster ignores the crash
  * records.
  */
-export function usesGuard({ afterUncleanShutdown, maxUncleanBoots, pause }: Rejoin): boolean {
+export function isRejoinGuardConfigured({ afterUncleanShutdown, maxUncleanBoots, pause }: RejoinSettings): boolean {
   return afterUncleanShutdown === 'hold' || maxUncleanBoots !== undefined || pause > 0;
 }
 
 export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions): RejoinGuard {
-  const save = (record: GuardRecord) => files.write(getGuardPath(recordName), printRecord(record));
+  const save = (record: RejoinGuardRecord) => files.write(getGuardPath(recordName), serializeGuardRecord(record));
   const decide = async (shouldRecord: boolean): Promise<GuardAnswer> => {
-    if (!usesGuard(rejoin)) return { held: undefined, trouble: undefined };
+    if (!isRejoinGuardConfigured(rejoin)) return { held: undefined, trouble: undefined };
 
     const step = 'if only the record is damaged: muster release';
-    const advice = `make sure that ${guardFolder} can be read and written and has free space: ${seeDisk}; then: muster up`;
+    const advice = `make sure that ${rejoinGuardFolder} can be read and written and has free space: ${inspectGuardDiskCommand}; then: muster up`;
     try {
       const { damaged, ...stored } = await readStoredState(files);
       const damage = `${getGuardPath(recordName)}, which counts the crashes of this node, is damaged`;
-      if (damaged && rejoin.afterUncleanShutdown === 'hold') return inDoubt(rejoin, damage, advice, step);
+      if (damaged && rejoin.afterUncleanShutdown === 'hold')
+        return decideRejoinWithoutRecords(rejoin, damage, advice, step);
       const decision = decideRejoin({ ...stored, rejoin, bootId, now: clock.wallTime().toISOString() });
       if (shouldRecord) await save(decision.record);
-      const held = decision.held && { ...decision.held, advice: await forThisNode(decision.held.advice, files) };
+      const held = decision.held && {
+        ...decision.held,
+        advice: await adaptCommandsToNode(decision.held.advice, files),
+      };
       return { ...decision, held, trouble: damaged ? `${damage}, so the count starts again at 0` : undefined };
     } catch (error) {
-      const trouble = `the rejoin guard cannot ${shouldRecord ? 'read and write' : 'read'} ${guardFolder} (${messageOf(error)})`;
-      return inDoubt(rejoin, trouble, advice, step);
+      const trouble = `the rejoin guard cannot ${shouldRecord ? 'read and write' : 'read'} ${rejoinGuardFolder} (${getErrorMessage(error)})`;
+      return decideRejoinWithoutRecords(rejoin, trouble, advice, step);
     }
   };
 
   let entered: Promise<GuardAnswer> | undefined;
   return {
-    look: () => decide(false),
-    enter: () => (entered = decide(true)),
-    async leave() {
+    previewDecision: () => decide(false),
+    decideAndRecordWait: () => (entered = decide(true)),
+    async recordEndOfWait() {
       const record = (await entered)?.record;
       if (record && record.waiting !== null) await save({ ...record, waiting: null }).catch(logError);
     },
-    isMarked: () => isMarkedAsRunning(files),
-    release: async once => save(recordRelease({ ...(await readStoredState(files)), bootId, now: '' }, once)),
+    isMarked: () => hasClusterRunningMarker(files),
+    release: async once =>
+      save(applyReleaseToGuardRecord({ ...(await readStoredState(files)), bootId, now: '' }, once)),
   };
 }
 
 /** True while the cluster runs, and after a crash. Throws if that cannot be read. */
-export async function isMarkedAsRunning(files: Pick<Files, 'read'>): Promise<boolean> {
+export async function hasClusterRunningMarker(files: Pick<FileSystemPort, 'read'>): Promise<boolean> {
   return (await files.read(getGuardPath(runningMark))) !== undefined;
 }
 
 /** Returns how many boots in a row have started the cluster after a crash. That needs no `rejoin` settings. */
-export async function countCrashes(files: Pick<Files, 'read'>): Promise<number> {
+export async function countCrashes(files: Pick<FileSystemPort, 'read'>): Promise<number> {
   const boots = await files.read(getGuardPath(crashesName)).catch(logError);
   return new Set(boots?.match(/^[\da-f-]{36}$/gm)).size;
 }
 
-export const seeDisk = `df ${guardFolder}; findmnt -T ${guardFolder}`;
+export const inspectGuardDiskCommand = `df ${rejoinGuardFolder}; findmnt -T ${rejoinGuardFolder}`;
 
 /**
  * Decides for a node whose crash records are unreadable. With `afterUncleanShutdown: hold` it stays out of the cluster,
  * and otherwise it may join.
  */
-export function inDoubt({ afterUncleanShutdown }: Rejoin, trouble: string, advice: string, step: string): GuardAnswer {
+export function decideRejoinWithoutRecords(
+  { afterUncleanShutdown }: RejoinSettings,
+  trouble: string,
+  advice: string,
+  step: string,
+): GuardAnswer {
   if (afterUncleanShutdown !== 'hold') return { held: undefined, trouble };
   const reason = `${trouble}, so muster cannot tell whether this node crashed (rejoin: afterUncleanShutdown: hold)`;
   return { held: { reason, advice: `${advice}; ${step}`, step }, trouble };
@@ -144,16 +154,16 @@ type StoredState = Pick<GuardFacts, 'lastRun' | 'record'> & { readonly damaged: 
 
 async function readStoredState(files: GuardOptions['files']): Promise<StoredState> {
   // Fail if the folder is really a plain file, because the marker files would seem absent and hide a crash.
-  for (const path of [dirname(guardFolder), guardFolder])
+  for (const path of [dirname(rejoinGuardFolder), rejoinGuardFolder])
     if ((await files.type(path)) === 'file') throw new Error(`${path} is not a folder`);
 
   const paths = [runningMark, cleanMark, recordName].map(getGuardPath);
   const [running, clean, text] = await Promise.all(paths.map(path => files.read(path)));
-  const record = text === undefined ? emptyGuardRecord : parseRecord(text);
+  const record = text === undefined ? emptyGuardRecord : parseGuardRecord(text);
 
   const end = pickMarker(running, clean);
   const modified = end && (await files.entry(getGuardPath(end)))?.modifiedAt;
-  const at = modified === undefined ? undefined : isoTime(modified);
+  const at = modified === undefined ? undefined : epochMsToIsoTime(modified);
   // The marker file (`running` or `clean`) normally holds an id that tells one start of the cluster from another. On a
   // full disk the file is empty, so its modification time serves as the id.
   const run = (running ?? clean ?? '').trim() || (at ?? '');
@@ -161,13 +171,13 @@ async function readStoredState(files: GuardOptions['files']): Promise<StoredStat
 }
 
 /** Returns `running` if that marker file exists, or else `clean` if that one exists, or else undefined. */
-function pickMarker(running: string | undefined, clean: string | undefined): LastRun['end'] | undefined {
+function pickMarker(running: string | undefined, clean: string | undefined): LastClusterRunMarker['end'] | undefined {
   if (running !== undefined) return runningMark;
   return clean === undefined ? undefined : cleanMark;
 }
 
 /** The last period in which the cluster ran on this node, as muster-guard.service has recorded it. */
-export interface LastRun {
+export interface LastClusterRunMarker {
   readonly run: string;
   /** `clean` after an orderly stop of the cluster, and `running` if it crashed or still runs. */
   readonly end: 'running' | 'clean';
@@ -176,9 +186,9 @@ export interface LastRun {
 }
 
 interface GuardFacts {
-  readonly rejoin: Rejoin;
-  readonly lastRun: LastRun | undefined;
-  readonly record: GuardRecord;
+  readonly rejoin: RejoinSettings;
+  readonly lastRun: LastClusterRunMarker | undefined;
+  readonly record: RejoinGuardRecord;
   readonly bootId: string;
   /** The present time in ISO 8601. */
   readonly now: string;
@@ -192,7 +202,7 @@ interface RejoinDecision {
   /** True if the node has crashed since the cluster was last stopped in order. */
   readonly hasCrashed: boolean;
   /** The new content of record.json. If the node may join, it notes that muster is waiting in this boot. */
-  readonly record: GuardRecord;
+  readonly record: RejoinGuardRecord;
 }
 
 const thenRelease = 'then: muster release';
@@ -209,7 +219,7 @@ export function decideRejoin(facts: GuardFacts): RejoinDecision {
   const { maxUncleanBoots: maxCrashes, within = Infinity } = rejoin;
   const updated = addNewCrash(facts);
   // Crashes with a time in the future count, because the clock was set back and their age is unknown.
-  const counted = updated.unclean.filter(({ at }) => !(millisecondsOf(now) - millisecondsOf(at) > within));
+  const counted = updated.unclean.filter(({ at }) => !(isoTimeToEpochMs(now) - isoTimeToEpochMs(at) > within));
   const tooMany = maxCrashes !== undefined && (updated.tooMany || counted.length > maxCrashes);
 
   const isReleasedOnce = record.once?.boot === bootId && record.once.run === (lastRun?.run ?? null);
@@ -224,7 +234,10 @@ export function decideRejoin(facts: GuardFacts): RejoinDecision {
  * Returns the content of record.json after `muster release`. The release applies only to the last crash, never to a
  * later one. With `once`, the count of crashes stays.
  */
-export function recordRelease({ lastRun, record, bootId }: Omit<GuardFacts, 'rejoin'>, once: boolean): GuardRecord {
+export function applyReleaseToGuardRecord(
+  { lastRun, record, bootId }: Omit<GuardFacts, 'rejoin'>,
+  once: boolean,
+): RejoinGuardRecord {
   const run = lastRun?.run ?? null;
   if (once) return { ...record, once: { run, boot: bootId } };
   return { ...record, unclean: [], tooMany: false, released: run, once: null };
@@ -234,7 +247,7 @@ export function recordRelease({ lastRun, record, bootId }: Omit<GuardFacts, 'rej
  * Adds a new crash to the record: the cluster was not stopped in order, or the node was reset while muster waited. Each
  * crash counts once.
  */
-function addNewCrash({ lastRun, record, bootId, now }: GuardFacts): GuardRecord {
+function addNewCrash({ lastRun, record, bootId, now }: GuardFacts): RejoinGuardRecord {
   const isNew = lastRun !== undefined && (record.seen?.run !== lastRun.run || record.seen.end !== lastRun.end);
   const seen = lastRun ? { run: lastRun.run, end: lastRun.end } : null;
   // An orderly stop shows that the node is not being fenced repeatedly, so clear the list of crashes.
@@ -249,29 +262,32 @@ function addNewCrash({ lastRun, record, bootId, now }: GuardFacts): GuardRecord 
 
 function findHoldAfterCrash({ rejoin, lastRun, record }: GuardFacts): RejoinDecision['held'] {
   if (rejoin.afterUncleanShutdown !== 'hold' || lastRun?.end !== 'running' || record.released === lastRun.run) return;
-  const since = lastRun.at === undefined ? '' : `, up since ${formatMoment(lastRun.at)},`;
+  const since = lastRun.at === undefined ? '' : `, up since ${formatTimestamp(lastRun.at)},`;
   return {
     reason: `the cluster on this node${since} was not stopped in order, because the node crashed, was fenced or lost power, or a service failed`,
-    advice: `to find out why: ${seeLastBoot}; on a peer: stonith_admin --history "*"; ${thenRelease}; after a power cut of the site, release each node`,
+    advice: `to find out why: ${previousBootLogCommand}; on a peer: stonith_admin --history "*"; ${thenRelease}; after a power cut of the site, release each node`,
     step: thenRelease,
   };
 }
 
-function describeFenceLoopHold(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts): RejoinDecision['held'] {
+function describeFenceLoopHold(
+  counted: RejoinGuardRecord['unclean'],
+  { rejoin, now }: GuardFacts,
+): RejoinDecision['held'] {
   const { maxUncleanBoots: maxCrashes = 0, within } = rejoin;
   const limit = `rejoin: maxUncleanBoots: ${maxCrashes}${within === undefined ? '' : `, within: ${formatDuration(within)}`}`;
   const waited = counted.filter(({ what }) => what === 'waiting').length;
   const whileWaiting = waited === 0 ? '' : `, ${waited} of them while it waited for its prerequisites`;
   const [first] = counted;
-  const since = first ? ` since ${formatMoment(first.at)}` : '';
+  const since = first ? ` since ${formatTimestamp(first.at)}` : '';
   const what =
     counted.length > maxCrashes
       ? `this node crashed, was fenced or lost power ${counted.length} times in a row${since}${whileWaiting}`
-      : `this node crashed, was fenced or lost power too often before ${formatMoment(now)}, and was not released since`;
+      : `this node crashed, was fenced or lost power too often before ${formatTimestamp(now)}, and was not released since`;
 
   return {
     reason: `${what}, so it may be in a fence loop (${limit})`,
-    advice: `to find out why: journalctl --list-boots; ${seeLastBoot}; on a peer: stonith_admin --history "*"; ${thenRelease}`,
+    advice: `to find out why: journalctl --list-boots; ${previousBootLogCommand}; on a peer: stonith_admin --history "*"; ${thenRelease}`,
     step: thenRelease,
   };
 }
@@ -301,9 +317,9 @@ const schema = z.looseObject({
   once: z.nullable(z.looseObject({ run, boot: z.string() })),
 });
 
-export type GuardRecord = Readonly<z.infer<typeof schema>>;
+export type RejoinGuardRecord = Readonly<z.infer<typeof schema>>;
 
-export const emptyGuardRecord: GuardRecord = {
+export const emptyGuardRecord: RejoinGuardRecord = {
   schema: 'muster.guard/1',
   seen: null,
   unclean: [],
@@ -314,7 +330,7 @@ export const emptyGuardRecord: GuardRecord = {
 };
 
 /** Returns undefined if the record is damaged or from another version. */
-export function parseRecord(text: string): GuardRecord | undefined {
+export function parseGuardRecord(text: string): RejoinGuardRecord | undefined {
   try {
     return schema.safeParse(JSON.parse(text)).data;
   } catch (error) {
@@ -323,7 +339,7 @@ export function parseRecord(text: string): GuardRecord | undefined {
   }
 }
 
-export function printRecord(record: GuardRecord): string {
+export function serializeGuardRecord(record: RejoinGuardRecord): string {
   // units/muster-fallback searches this text, so `run` must stay the first key of `seen` and of `once`.
   return `${JSON.stringify(record, null, 2)}\n`;
 }

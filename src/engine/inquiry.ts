@@ -1,14 +1,14 @@
 /** Runs the checks that explain a run. One that throws or hangs cannot fail the run, and leaves a note in the report. */
 import { pacemaker } from '../cluster/units.ts';
-import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
+import { createAbortScope, ignoreAbort, timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
+import { getErrorMessage } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
-import { notChecked } from '../messages/not-checked.ts';
+import { createNotCheckedFinding } from '../messages/not-checked.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { unitsOf, type RunContext } from './context.ts';
-import { stopFirst, type Ending } from './ending.ts';
+import { listServiceUnits, type RunContext } from './context.ts';
+import { restartClusterCommand, type RunEnding } from './ending.ts';
 
 const adviceTimeoutMs: Milliseconds = 5000;
 /** The checks of the set-up have shorter limits of their own. */
@@ -18,17 +18,17 @@ const setUpCheckTimeoutMs: Milliseconds = 45_000;
  * Checks the node's set-up and diagnoses a failed start, both in the background. Each runs only once, never rejects,
  * and does not change the outcome.
  */
-export class Inquiry {
+export class RunDiagnostics {
   readonly #context: RunContext;
   #findings: Promise<readonly Finding[]> | undefined;
-  #diagnosis: Promise<Partial<Ending>> | undefined;
+  #diagnosis: Promise<Partial<RunEnding>> | undefined;
 
   constructor(context: RunContext) {
     this.#context = context;
   }
 
   /** Checks the node's set-up and reports its problems. */
-  findings(): Promise<readonly Finding[]> {
+  checkSetUp(): Promise<readonly Finding[]> {
     return (this.#findings ??= reportFindings(this.#context));
   }
 
@@ -36,30 +36,30 @@ export class Inquiry {
    * Resolves like `step`, and begins the checks of the set-up if it takes longer than `delay`. They would slow a quick
    * step down, but they may explain a slow one.
    */
-  async checkIfSlow<Result>(step: Promise<Result>, delay: Milliseconds): Promise<Result> {
-    using timer = scope();
+  async checkSetUpIfSlow<Result>(step: Promise<Result>, delay: Milliseconds): Promise<Result> {
+    using timer = createAbortScope();
     this.scheduleSetUpCheck(delay, timer.signal);
     return await step;
   }
 
   /** Begins the checks of the set-up after `delay`, unless `cancel` aborts first. */
   scheduleSetUpCheck(delay: Milliseconds, cancel: AbortSignal): void {
-    void this.#context.ports.clock.sleep(delay, cancel).then(() => this.findings(), ignoreAbort(cancel));
+    void this.#context.ports.clock.sleep(delay, cancel).then(() => this.checkSetUp(), ignoreAbort(cancel));
   }
 
   /**
    * Looks for the cause of a failed start, and resolves with advice for that cause if it finds one. Call it as soon as
    * the start has failed.
    */
-  diagnose(ending: Ending): Promise<Partial<Ending>> {
+  diagnose(ending: RunEnding): Promise<Partial<RunEnding>> {
     return (this.#diagnosis ??= diagnose(this.#context, ending));
   }
 }
 
 /** Reports earlier crashes of this node, and after a problem its failed units. Never rejects. */
-export async function reportEvidence(
+export async function reportCrashesAndFailedUnits(
   context: RunContext,
-  { outcome, lostSystemd, obstacles = [] }: Ending,
+  { outcome, lostSystemd, obstacles = [] }: RunEnding,
 ): Promise<void> {
   const { advisor, config, ports, stop, emit } = context;
   if (!advisor.findEvidence || stop.signal.aborted || lostSystemd || outcome === 'held') return;
@@ -70,12 +70,12 @@ export async function reportEvidence(
 }
 
 async function reportFindings(context: RunContext): Promise<readonly Finding[]> {
-  const { findings, progress, stop, emit } = context;
-  if (!findings || stop.signal.aborted) return [];
+  const { checkSetUp, progress, stop, emit } = context;
+  if (!checkSetUp || stop.signal.aborted) return [];
   const found = await runAdvisoryCheck(
     context,
     'the set-up of this node',
-    () => findings(progress.facts),
+    () => checkSetUp(progress.unitFacts),
     setUpCheckTimeoutMs,
   );
   for (const finding of found ?? []) emit({ type: 'finding', finding });
@@ -90,13 +90,16 @@ async function runAdvisoryCheck<Answer>(
 ): Promise<Answer | undefined> {
   const signal = AbortSignal.any([stop.signal, finished]);
   try {
-    const answer = await within(check(), timeout, ports.clock, signal);
+    const answer = await withTimeout(check(), timeout, ports.clock, signal);
     if (answer === timedOut) throw new Error(`no answer within ${formatDuration(timeout)}`);
     return answer;
   } catch (error) {
     logError(error);
     if (!signal.aborted)
-      emit({ type: 'finding', finding: notChecked(`not checked: ${subject} (${messageOf(error)})`) });
+      emit({
+        type: 'finding',
+        finding: createNotCheckedFinding(`not checked: ${subject} (${getErrorMessage(error)})`),
+      });
     return undefined;
   }
 }
@@ -105,14 +108,14 @@ async function runAdvisoryCheck<Answer>(
  * Finds and reports why a service or the check of corosync.conf has failed. Returns better advice if the cause is
  * known.
  */
-async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
+async function diagnose(context: RunContext, ending: RunEnding): Promise<Partial<RunEnding>> {
   const { config, ports, advisor, unitStates } = context;
   const culprit = pickDiagnosisSubject(context, ending);
   if (culprit === undefined) return {};
 
-  using diagnosing = scope(context.stop.signal, context.finished);
+  using diagnosing = createAbortScope(context.stop.signal, context.finished);
   const { reason, reasonCode, rerunCommand = 'muster up' } = ending;
-  const request = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
+  const request = { reason, reasonCode, culprit, services: listServiceUnits(config), since: context.beganAt };
   const check = () => advisor.diagnose(ports, request, diagnosing.signal);
   const found = await runAdvisoryCheck(context, 'the cause of the failure', check);
   if (found === undefined) return {};
@@ -127,7 +130,7 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
   );
   if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
   const needsStop = rerun === 'restart' && isUp(unitStates.get(pacemaker));
-  return { advice, rerunCommand: needsStop ? stopFirst : rerunCommand };
+  return { advice, rerunCommand: needsStop ? restartClusterCommand : rerunCommand };
 }
 
 /**
@@ -136,10 +139,10 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
  */
 function pickDiagnosisSubject(
   { config, dryRun }: RunContext,
-  { outcome, culprit = '', lostSystemd }: Ending,
+  { outcome, culprit = '', lostSystemd }: RunEnding,
 ): string | undefined {
   if (dryRun || !['failed', 'broken', 'late'].includes(outcome)) return undefined;
-  if (unitsOf(config).includes(culprit)) return culprit;
+  if (listServiceUnits(config).includes(culprit)) return culprit;
   const kind = config.prerequisites.find(({ name }) => name === culprit)?.spec.kind;
   if (kind === 'corosync-config') return kind;
   return outcome === 'failed' || lostSystemd ? '' : undefined;

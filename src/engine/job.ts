@@ -1,32 +1,37 @@
 /** Requests one start job, waits for it, and decides on its result. */
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
-import { waitsInFront } from '../config/plan.ts';
-import { bootUnit } from '../gate/units.ts';
-import { scope, timedOut, untilAborted, within } from '../lib/async.ts';
+import { sbdUnitByDaemon } from '../config/plan.ts';
+import { musterServiceUnit } from '../gate/units.ts';
+import { createAbortScope, timedOut, untilAborted, withTimeout } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
-import { listing } from '../lib/text.ts';
-import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/failures.ts';
+import { formatLabelledList } from '../lib/text.ts';
+import {
+  explainFailedStartJob,
+  explainRefusedStart,
+  parseConflictingJob,
+  type UnitDownCode,
+} from '../systemd/failures.ts';
 import {
   isInactive,
   isUp,
-  type Job,
-  type JobEnd,
-  type JobRequest,
-  type Refusal,
+  type FinishedJob,
+  type JobRequestResult,
+  type SystemdJob,
+  type SystemdRefusal,
   type UnitState,
 } from '../systemd/systemd.ts';
-import { isBoot, type RunContext } from './context.ts';
-import { throwAtShutdown } from './shutdown.ts';
-import { Wakeup } from './wakeup.ts';
+import { isBootRun, type RunContext } from './context.ts';
+import { throwIfShuttingDown } from './shutdown.ts';
+import { ChangeNotifier } from './wakeup.ts';
 
 /**
- * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `Stopped` synchronously. Await
+ * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `RunStoppedError` synchronously. Await
  * nothing between that check and the request.
  */
-export function requestStart({ stop, ports }: RunContext, unit: string): Promise<JobRequest> {
+export function requestUnitStart({ stop, ports }: RunContext, unit: string): Promise<JobRequestResult> {
   stop.signal.throwIfAborted();
   return ports.systemd.start(unit, stop.signal);
 }
@@ -43,12 +48,12 @@ export interface StartFailure {
   readonly reasonCode?: ReasonCode;
 }
 
-export function hopeless(detail: string, outcome: StartFailure['outcome'] = 'failed'): StartFailure {
+export function createUnretryableFailure(detail: string, outcome: StartFailure['outcome'] = 'failed'): StartFailure {
   return { is: 'hopeless', outcome, detail };
 }
 
 /** If a start fails for one of these reasons, muster does not retry, because the result would be the same. */
-const unretryableCodes: DownCode[] = [
+const unretryableCodes: UnitDownCode[] = [
   'start-cancelled',
   'nocluster',
   'condition-unmet',
@@ -60,14 +65,14 @@ const unretryableCodes: DownCode[] = [
  * Decides whether a start job has succeeded. The result `done` is not enough: a failed condition gives `done` too, and
  * so does a Type=simple unit without its program.
  */
-export function judgeJobEnd(end: JobEnd): { readonly is: 'active' } | StartFailure {
+export function classifyStartJobResult(end: FinishedJob): { readonly is: 'active' } | StartFailure {
   const { activeState, conditionResult, service } = end.unit;
   // A oneshot without RemainAfterExit= never stays active, although it has done its work.
   const hasRun = conditionResult && service?.type === 'oneshot' && service.result === 'success';
   if (isUp(end.unit) || (end.result === 'done' && activeState === 'inactive' && hasRun)) return { is: 'active' };
-  const { code, fact } = whyNotStarted(end);
+  const { code, fact } = explainFailedStartJob(end);
   if (!unretryableCodes.includes(code)) return { is: 'failed', detail: `it ${fact}` };
-  const failure = hopeless(`it ${fact}`, code === 'nocluster' ? 'held' : 'failed');
+  const failure = createUnretryableFailure(`it ${fact}`, code === 'nocluster' ? 'held' : 'failed');
   return code === 'ended-for-good' || code === 'start-cancelled' ? { ...failure, reasonCode: code } : failure;
 }
 
@@ -75,13 +80,16 @@ export function judgeJobEnd(end: JobEnd): { readonly is: 'active' } | StartFailu
  * Describes a start that systemd has refused. muster does not retry it, because systemd would refuse again. A masked or
  * missing unit gives the outcome `broken` (exit status 4).
  */
-export function judgeRefusal(unit: string, refusal: Refusal): StartFailure {
-  const { code, fact } = whyRefused(unit, refusal);
-  return hopeless(`it ${fact}`, code === 'unit-masked' || code === 'unit-missing' ? 'broken' : 'failed');
+export function classifyRefusedStart(unit: string, refusal: SystemdRefusal): StartFailure {
+  const { code, fact } = explainRefusedStart(unit, refusal);
+  return createUnretryableFailure(
+    `it ${fact}`,
+    code === 'unit-masked' || code === 'unit-missing' ? 'broken' : 'failed',
+  );
 }
 
 /** Returns the dependencies that are down. systemd says only that a dependency did not start, but not which one. */
-export async function dependenciesDown({ ports }: RunContext, { unit }: JobEnd): Promise<UnitState[]> {
+export async function findInactiveDependencies({ ports }: RunContext, { unit }: FinishedJob): Promise<UnitState[]> {
   const required = [...new Set([...unit.requires, ...unit.bindsTo, ...unit.requisite])];
   const states = await ports.systemd.list(required).catch(logErrorAndUse([]));
   return states.filter(state => !isUp(state));
@@ -117,13 +125,13 @@ interface StartAttempt {
  * The end of a start job. `timeout` is set if muster gave up on a job that was still queued or running. A retry would
  * not speed that job up.
  */
-type JobOutcome = JobEnd & { readonly timeout?: StartFailure };
+type JobOutcome = FinishedJob & { readonly timeout?: StartFailure };
 
 /**
  * Waits for a start job that muster has requested. The start timeout counts from when the job leaves systemd's queue. A
  * job that is queued too long stays there for the next run. If muster is told to stop, it cancels only a queued job.
  */
-export async function awaitJob(context: RunContext, start: StartAttempt, job: Job): Promise<JobOutcome> {
+export async function waitForStartJob(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {
   const { clock, systemd } = context.ports;
   const { unit, startTimeout } = start.service;
   const began = clock.now();
@@ -135,14 +143,14 @@ export async function awaitJob(context: RunContext, start: StartAttempt, job: Jo
   const current = queued === timedOut ? await systemd.details(unit) : undefined;
   if (current?.job?.id === job.id && isInactive(current)) {
     const detail = `its start job is still queued after ${formatDuration(waited)}${await describeQueue(context, job)}, and stays queued`;
-    return { result: 'queue-timeout', unit: current, timeout: hopeless(detail, 'late') };
+    return { result: 'queue-timeout', unit: current, timeout: createUnretryableFailure(detail, 'late') };
   }
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
 
   const configuredLimit = startTimeout ?? ((await systemd.settings(unit))?.timeoutStartMs ?? Infinity) + startGraceMs;
   const limit = Number.isFinite(configuredLimit) ? configuredLimit : fallbackStartTimeoutMs;
   for (let remainingMs = limit; remainingMs > 0; remainingMs -= pingIntervalMs) {
-    const result = await within(job.ended, Math.min(remainingMs, pingIntervalMs), clock, context.stop.signal);
+    const result = await withTimeout(job.ended, Math.min(remainingMs, pingIntervalMs), clock, context.stop.signal);
     if (result !== timedOut) return result;
     // Query systemd only to fail if it is unreachable. Otherwise muster would wait for a signal about the job that
     // never comes.
@@ -151,15 +159,20 @@ export async function awaitJob(context: RunContext, start: StartAttempt, job: Jo
   }
 
   const limitName = startTimeout === undefined ? "beyond the unit's own TimeoutStartSec=" : 'startTimeout';
-  const timeout = hopeless(`it did not become active within ${formatDuration(limit)} (${limitName})`);
+  const timeout = createUnretryableFailure(`it did not become active within ${formatDuration(limit)} (${limitName})`);
   return { result: 'start-timeout', unit: await systemd.details(unit), timeout };
 }
 
 type QueueExit = 'running' | 'ended' | typeof timedOut;
 
-async function waitWhileQueued(context: RunContext, unit: string, job: Job, limit: Milliseconds): Promise<QueueExit> {
+async function waitWhileQueued(
+  context: RunContext,
+  unit: string,
+  job: SystemdJob,
+  limit: Milliseconds,
+): Promise<QueueExit> {
   const { ports, unitStates, stop, emit } = context;
-  using listening = scope();
+  using listening = createAbortScope();
   const running = new Promise<'running'>(resolve => {
     const onRunning = () => resolve('running');
     unitStates.when(unit, state => !isInactive(state), onRunning, listening.signal);
@@ -167,13 +180,13 @@ async function waitWhileQueued(context: RunContext, unit: string, job: Job, limi
   const leftQueue = Promise.race([running, job.ended.then(() => 'ended' as const)]);
 
   try {
-    const result = await within(leftQueue, Math.min(queueNoticeMs, limit), ports.clock, stop.signal);
+    const result = await withTimeout(leftQueue, Math.min(queueNoticeMs, limit), ports.clock, stop.signal);
     if (result !== timedOut) return result;
 
     const reason = `its start job is queued${await describeQueue(context, job)}`;
     emit({ type: 'service-observed', unit, status: 'unmet', reason });
-    const inTime = await within(leftQueue, Math.max(0, limit - queueNoticeMs), ports.clock, stop.signal);
-    const inFront = waitsInFront.get(unit);
+    const inTime = await withTimeout(leftQueue, Math.max(0, limit - queueNoticeMs), ports.clock, stop.signal);
+    const inFront = sbdUnitByDaemon.get(unit);
     if (inTime !== timedOut || inFront === undefined) return inTime;
 
     // pacemaker and pacemaker_remote wait for sbd, which may sleep before it starts (SBD_DELAY_START). So extend the
@@ -182,7 +195,7 @@ async function waitWhileQueued(context: RunContext, unit: string, job: Job, limi
     const extraMs = activeState === 'activating' ? (service?.timeoutStartMs ?? 0) + startGraceMs - limit : 0;
     const mayExtend = extraMs > 0 && Number.isFinite(extraMs);
     if (!mayExtend) return timedOut;
-    return await within(leftQueue, extraMs, ports.clock, stop.signal);
+    return await withTimeout(leftQueue, extraMs, ports.clock, stop.signal);
   } catch (error) {
     // muster was told to stop, so cancel the queued job. But keep pacemaker's job, because corosync is up and must not
     // run without pacemaker.
@@ -194,16 +207,23 @@ async function waitWhileQueued(context: RunContext, unit: string, job: Job, limi
 /** After `systemctl restart muster` the next run takes the job over. Without it, the units after it would start too early. */
 async function isRestartQueued(context: RunContext): Promise<boolean> {
   const { ports, stop, finished } = context;
-  if (!isBoot(context) || stop.shuttingDown) return false;
-  const states = await within(ports.systemd.list([bootUnit]), cancelTimeoutMs, ports.clock, finished).catch(
-    logErrorAndUse([]),
-  );
+  if (!isBootRun(context) || stop.shuttingDown) return false;
+  const states = await withTimeout(
+    ports.systemd.list([musterServiceUnit]),
+    cancelTimeoutMs,
+    ports.clock,
+    finished,
+  ).catch(logErrorAndUse([]));
   return states !== timedOut && states.some(({ job }) => job?.type === 'restart');
 }
 
 /** Cancels a queued start job because muster was told to stop. A failure to cancel is ignored. */
-async function cancelQueued({ ports, emit, progress, finished }: RunContext, unit: string, job: Job): Promise<void> {
-  const cancelled = await within(ports.systemd.cancel(job.id), cancelTimeoutMs, ports.clock, finished).catch(
+async function cancelQueued(
+  { ports, emit, progress, finished }: RunContext,
+  unit: string,
+  job: SystemdJob,
+): Promise<void> {
+  const cancelled = await withTimeout(ports.systemd.cancel(job.id), cancelTimeoutMs, ports.clock, finished).catch(
     logErrorAndUse(false),
   );
   if (cancelled !== true) return;
@@ -222,39 +242,42 @@ async function cancelQueued({ ports, emit, progress, finished }: RunContext, uni
   }
 }
 
-async function describeQueue({ ports }: RunContext, job: Job): Promise<string> {
-  return listing(' behind', await ports.systemd.jobsBefore(job.id).catch(logErrorAndUse([])));
+async function describeQueue({ ports }: RunContext, job: SystemdJob): Promise<string> {
+  return formatLabelledList(' behind', await ports.systemd.jobsBefore(job.id).catch(logErrorAndUse([])));
 }
 
 /**
  * If systemd has refused a start because another unit is still stopping, returns that unit, so that muster can wait for
  * it. Returns undefined for any other refusal, including a conflict with a unit that somebody is starting. Rejects with
- * `Stopped` at a shutdown.
+ * `RunStoppedError` at a shutdown.
  */
-export async function stopInTheWay(context: RunContext, refused: Refusal): Promise<string | undefined> {
+export async function findStoppingUnitBlockingStart(
+  context: RunContext,
+  refused: SystemdRefusal,
+): Promise<string | undefined> {
   if (refused.error !== 'TransactionIsDestructive') return undefined;
-  await throwAtShutdown(context);
-  const job = jobInTheWay(refused);
+  await throwIfShuttingDown(context);
+  const job = parseConflictingJob(refused);
   return job?.type === 'stop' ? job.unit : undefined;
 }
 
 /** Waits until the unit has no systemd job. Returns false if it still has one at the time `deadlineAt`. */
-export async function hasStopped(
+export async function waitUntilUnitHasNoJob(
   context: RunContext,
   unit: string,
   deadlineAt: Milliseconds,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { systemd, clock } = context.ports;
-  using listening = scope();
-  const changes = new Wakeup();
-  context.unitStates.onChange(unit, () => changes.poke(), listening.signal);
+  using listening = createAbortScope();
+  const changes = new ChangeNotifier();
+  context.unitStates.onChange(unit, () => changes.notify(), listening.signal);
   context.unitStates.follow([unit]).catch(logError);
 
   // Query systemd instead of the cached state, because the D-Bus signal about the stop job may not have arrived yet.
   while ((await systemd.list([unit]))[0]?.job) {
     if (clock.now() >= deadlineAt) return false;
-    await changes.next(clock, deadlineAt, signal);
+    await changes.waitForChange(clock, deadlineAt, signal);
   }
   return true;
 }

@@ -1,15 +1,15 @@
 /** Starts corosync and pacemaker with one request, so that corosync never votes alone. */
 import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isUp, type Job, type JobEnd, type JobRequest } from '../systemd/systemd.ts';
-import type { BootQueue } from './boot-queue.ts';
-import { stackOf, unitsOf, type RunContext } from './context.ts';
-import { dependenciesDown, requestStart } from './job.ts';
-import { corosyncConditions } from './turns.ts';
-import { noteStoppingAttempt } from './stop-in-order.ts';
+import { isUp, type FinishedJob, type JobRequestResult, type SystemdJob } from '../systemd/systemd.ts';
+import type { BootJobQueue } from './boot-queue.ts';
+import { getClusterStackState, listServiceUnits, type RunContext } from './context.ts';
+import { findInactiveDependencies, requestUnitStart } from './job.ts';
+import { listCorosyncUnitConditions } from './turns.ts';
+import { recordStopByThisInvocation } from './stop-in-order.ts';
 
 /**
  * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
@@ -22,23 +22,23 @@ const settleTimeoutMs: Milliseconds = 30_000;
  * neither does, even if muster is killed or systemd refuses pacemaker. `Wants=pacemaker` on corosync is no alternative,
  * because it would start a pacemaker that somebody has stopped.
  */
-export class JointStart {
+export class CorosyncPacemakerJointStart {
   /**
    * True if corosync and pacemaker were already starting when muster requested them. Somebody else or an earlier run
    * has then started them.
    */
   joined = false;
   readonly #context: RunContext;
-  readonly #queue: BootQueue;
+  readonly #queue: BootJobQueue;
   /** pacemaker's start job, which is kept here until muster has finished with corosync and waits for pacemaker. */
-  #pacemakerJob: Job | undefined;
+  #pacemakerJob: SystemdJob | undefined;
   /**
    * True if corosync-qdevice was down when muster requested pacemaker. At boot systemd may then start it along with
    * corosync, and that counts as muster's start.
    */
   #pullsInQdevice = false;
 
-  constructor(context: RunContext, queue: BootQueue) {
+  constructor(context: RunContext, queue: BootJobQueue) {
     this.#context = context;
     this.#queue = queue;
   }
@@ -50,10 +50,10 @@ export class JointStart {
    */
   static isPossible(context: RunContext): boolean {
     const { config, progress, unitStates } = context;
-    const corosyncFacts = progress.facts.get(corosync);
-    const pacemakerFacts = progress.facts.get(pacemaker);
-    const corosyncIndex = unitsOf(config).indexOf(corosync);
-    const pacemakerIndex = unitsOf(config).indexOf(pacemaker);
+    const corosyncFacts = progress.unitFacts.get(corosync);
+    const pacemakerFacts = progress.unitFacts.get(pacemaker);
+    const corosyncIndex = listServiceUnits(config).indexOf(corosync);
+    const pacemakerIndex = listServiceUnits(config).indexOf(pacemaker);
     if (!corosyncFacts || !pacemakerFacts || pacemakerIndex < corosyncIndex || isUp(unitStates.get(pacemaker)))
       return false;
 
@@ -63,7 +63,7 @@ export class JointStart {
     const isTied =
       [...pacemakerFacts.requires, ...pacemakerFacts.bindsTo].includes(corosync) &&
       pacemakerFacts.after.includes(corosync);
-    return areAdjacent && isTied && corosyncConditions(context).length === 0;
+    return areAdjacent && isTied && listCorosyncUnitConditions(context).length === 0;
   }
 
   /**
@@ -74,17 +74,17 @@ export class JointStart {
     const { config } = this.#context;
     const moved = config.services.filter(({ unit }) => unit === pacemaker);
     const others = config.services.filter(({ unit }) => unit !== pacemaker);
-    return others.toSpliced(unitsOf(config).indexOf(corosync) + 1, 0, ...moved);
+    return others.toSpliced(listServiceUnits(config).indexOf(corosync) + 1, 0, ...moved);
   }
 
   /** Asks systemd to start pacemaker, which pulls in corosync, unless both have a job. Resolves with corosync's job. */
-  async request(): Promise<JobRequest> {
+  async request(): Promise<JobRequestResult> {
     const { progress, unitStates, ports } = this.#context;
     this.#pullsInQdevice = !isUp(unitStates.get(qdevice));
     const { openedFor } = this.#queue;
-    this.joined = openedFor ? openedFor === 'request' : stackOf(this.#context) === 'starting';
+    this.joined = openedFor ? openedFor === 'request' : getClusterStackState(this.#context) === 'starting';
     const queuedJob = this.#queue.takeJob(pacemaker);
-    const requesting = queuedJob?.then(job => ({ job })) ?? requestStart(this.#context, pacemaker);
+    const requesting = queuedJob?.then(job => ({ job })) ?? requestUnitStart(this.#context, pacemaker);
     progress.requested.add(corosync).add(pacemaker);
 
     const request = await requesting;
@@ -107,7 +107,7 @@ export class JointStart {
    * True if the unit is pacemaker or corosync-qdevice, and muster has started it along with corosync. muster then does
    * not report it as already running.
    */
-  holds(unit: string): boolean {
+  hasPulledIn(unit: string): boolean {
     return (unit === pacemaker && this.#pacemakerJob !== undefined) || (unit === qdevice && this.#pullsInQdevice);
   }
 
@@ -115,7 +115,7 @@ export class JointStart {
    * Hands over the start job that systemd has queued for pacemaker along with corosync's, so that the caller can wait
    * for it. Later calls return undefined.
    */
-  take(): Job | undefined {
+  takePacemakerJob(): SystemdJob | undefined {
     const job = this.#pacemakerJob;
     this.#pacemakerJob = undefined;
     return job;
@@ -125,23 +125,23 @@ export class JointStart {
    * Makes sure that pacemaker does not run after corosync has failed to start. systemd starts pacemaker if it only
    * skipped corosync. muster then stops pacemaker, and returns a note for the report.
    */
-  async withoutCorosync(corosyncJob: Job, { result }: JobEnd): Promise<string | undefined> {
+  async keepPacemakerDown(corosyncJob: SystemdJob, { result }: FinishedJob): Promise<string | undefined> {
     const { progress, ports, finished } = this.#context;
-    const job = this.take();
+    const job = this.takePacemakerJob();
     progress.requested.delete(pacemaker);
     if (job === undefined) return undefined;
 
     // muster's start timeout has passed, but systemd still waits for corosync. Cancel corosync's job, so that pacemaker
     // does not start later.
     if (result === 'start-timeout') await ports.systemd.cancel(corosyncJob.id);
-    const ended = await within(job.ended, settleTimeoutMs, ports.clock, finished);
+    const ended = await withTimeout(job.ended, settleTimeoutMs, ports.clock, finished);
     if (ended === timedOut || !isUp(ended.unit)) return undefined;
     if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
 
-    await noteStoppingAttempt(this.#context);
+    await recordStopByThisInvocation(this.#context);
     const request = await ports.systemd.stop(pacemaker);
     if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;
-    await within(request.job.ended, settleTimeoutMs, ports.clock, finished);
+    await withTimeout(request.job.ended, settleTimeoutMs, ports.clock, finished);
     return `${pacemaker}, which systemd had started without it, was stopped`;
   }
 
@@ -149,9 +149,9 @@ export class JointStart {
    * Reports pacemaker as requested if the run ends while muster still handles corosync, because systemd will start
    * pacemaker anyway.
    */
-  leave(): void {
+  reportPendingPacemaker(): void {
     const { progress, emit } = this.#context;
-    const job = this.take();
+    const job = this.takePacemakerJob();
     if (!job || !progress.requested.has(pacemaker)) return;
     progress.handled.add(pacemaker);
     emit({ type: 'service-requested', unit: pacemaker, attempt: (progress.attempts.get(pacemaker) ?? 0) + 1 });
@@ -162,8 +162,8 @@ export class JointStart {
  * Infers the result of corosync's start job from the states of the units. muster misses the real result if corosync or
  * sbd exits at once.
  */
-async function inferJobResult(context: RunContext, end: JobEnd): Promise<string> {
+async function inferJobResult(context: RunContext, end: FinishedJob): Promise<string> {
   if (end.unit.activeState === 'failed') return 'failed';
-  const down = isUp(end.unit) ? [] : await dependenciesDown(context, end);
+  const down = isUp(end.unit) ? [] : await findInactiveDependencies(context, end);
   return down.some(({ activeState }) => activeState === 'failed') ? 'dependency' : end.result;
 }

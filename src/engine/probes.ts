@@ -2,21 +2,21 @@
  * Defines the checks through which a run queries programs other than systemd, such as crm_mon. A simulated run replaces
  * them with scripted answers.
  */
-import { askCrmMon, askNodeName } from '../cluster/crm-mon.ts';
+import { queryCrmMon, queryLocalNodeName } from '../cluster/crm-mon.ts';
 import type { Config, Prerequisite, Service } from '../config/config.ts';
-import type { CheckOptions, Condition } from '../kinds/condition.ts';
-import { conditionOf, type ConditionSpec } from '../kinds/spec.ts';
+import type { Condition, ConditionOptions } from '../kinds/condition.ts';
+import { createCondition, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { hasWaitForAll, notQuorate, quorumLook } from '../services/corosync.ts';
-import { readinessOf } from '../services/known-services.ts';
-import type { Readiness, ReadinessOptions } from '../services/readiness.ts';
-import { lookAtResources, objectionsToStop } from '../services/stop-objections.ts';
+import { hasWaitForAllFlag, notQuorateExitCode, runQuorumTool } from '../services/corosync.ts';
+import { createBuiltInReadinessCheck } from '../services/known-services.ts';
+import type { ReadinessCheck, ReadinessOptions } from '../services/readiness.ts';
+import { findObjectionsToStop, queryLocalResources } from '../services/stop-objections.ts';
 
-export interface Probes {
-  condition(spec: ConditionSpec, options: CheckOptions): Condition;
+export interface RunProbes {
+  condition(spec: ConditionSpec, options: ConditionOptions): Condition;
   /** Returns the check of a unit's readiness, or undefined if it is enough that the unit is active. */
-  readiness(unit: string, options: ReadinessOptions): Readiness | undefined;
+  readiness(unit: string, options: ReadinessOptions): ReadinessCheck | undefined;
   /** True if corosync has no quorum, and gets none until it has seen all nodes. */
   waitsForAll(signal: AbortSignal): Promise<boolean>;
   /**
@@ -29,18 +29,18 @@ export interface Probes {
   leaveStandby(signal: AbortSignal): Promise<StandbyResult | undefined>;
 }
 
-export function probesOf(ports: Ports): Probes {
+export function createRunProbes(ports: Ports): RunProbes {
   return {
-    condition: (spec, options) => conditionOf(spec, options, ports),
-    readiness: (unit, options) => readinessOf(unit, ports, options),
+    condition: (spec, options) => createCondition(spec, options, ports),
+    readiness: (unit, options) => createBuiltInReadinessCheck(unit, ports, options),
     async waitsForAll(signal) {
-      const quorum = await quorumLook(ports, signal);
-      return quorum.exitCode === notQuorate && hasWaitForAll(quorum);
+      const quorum = await runQuorumTool(ports, signal);
+      return quorum.exitCode === notQuorateExitCode && hasWaitForAllFlag(quorum);
     },
     async objectionToStop(signal) {
       const [objections, resources] = await Promise.all([
-        objectionsToStop(ports, signal),
-        lookAtResources(ports, signal),
+        findObjectionsToStop(ports, signal),
+        queryLocalResources(ports, signal),
       ]);
       const running = 'here' in resources ? resources.here.filter(({ agent }) => !agent.startsWith('stonith:')) : [];
       if (running.length > 0) return `resources run here: ${running.map(({ id }) => id).join(', ')}`;
@@ -54,23 +54,26 @@ export function probesOf(ports: Ports): Probes {
  * Returns the check that shows whether a service works: its `ready:` in muster.yaml, or else muster's built-in check.
  * Without either, an active unit counts as ready.
  */
-export function readinessFor({ probes, config }: { probes: Probes; config: Config }, service: Service): Readiness {
+export function selectReadinessCheck(
+  { probes, config }: { probes: RunProbes; config: Config },
+  service: Service,
+): ReadinessCheck {
   if (service.ready) {
     const condition = probes.condition(service.ready, { initial: 250, factor: 1.5, every: 2000, jitter: false });
-    return { every: condition.freshFor ?? 250, look: signal => condition.look(signal) };
+    return { every: condition.freshFor ?? 250, check: signal => condition.check(signal) };
   }
   const builtIn = probes.readiness(service.unit, { requireQuorum: config.stack.requireQuorum });
-  return builtIn ?? { every: 250, look: () => Promise.resolve({ status: 'met', reason: 'active' }) };
+  return builtIn ?? { every: 250, check: () => Promise.resolve({ status: 'met', reason: 'active' }) };
 }
 
 /** Checks the prerequisites once, in parallel, and describes the required ones that are not met. */
-export async function unmetOf(
+export async function findUnmetRequiredPrerequisites(
   prerequisites: readonly Prerequisite[],
-  probes: Probes,
+  probes: RunProbes,
   signal: AbortSignal,
 ): Promise<string[]> {
   const checks = prerequisites.map(async ({ name, spec, polling, required }) => {
-    const { status, reason } = await probes.condition(spec, polling).look(signal);
+    const { status, reason } = await probes.condition(spec, polling).check(signal);
     return required && status !== 'met' ? [`${name} (${reason})`] : [];
   });
   return (await Promise.all(checks)).flat();
@@ -89,7 +92,7 @@ type StandbyResult =
  * the result with crm_mon.
  */
 async function clearStandby(ports: Ports, signal: AbortSignal): Promise<StandbyResult | undefined> {
-  const node = await askNodeName(ports, signal);
+  const node = await queryLocalNodeName(ports, signal);
   if (node === undefined) return { is: 'failed', reason: 'pacemaker does not report the name of this node' };
   const before = await queryStandby(node, ports, signal);
   if (before === false) return undefined;
@@ -114,7 +117,7 @@ async function clearStandby(ports: Ports, signal: AbortSignal): Promise<StandbyR
 
 /** Returns whether the node is in standby, or the reason why that cannot be known. */
 async function queryStandby(name: string, ports: Ports, signal: AbortSignal): Promise<boolean | string> {
-  const view = await askCrmMon(ports, signal);
+  const view = await queryCrmMon(ports, signal);
   if ('reason' in view) return view.reason;
   return view.nodes.find(node => node.name === name)?.standby ?? `crm_mon does not list ${name}`;
 }

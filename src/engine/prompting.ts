@@ -2,26 +2,31 @@
  * Helps a prerequisite to become met while muster waits. It starts units that have `start: true`, and repeats actions
  * such as an iSCSI login.
  */
-import { readCib, unitsOfResource } from '../cluster/cib.ts';
-import { keepNeeded } from '../gate/needed-units.ts';
-import { onceUnit } from '../gate/units.ts';
-import type { Action, UnitToStart } from '../kinds/condition.ts';
-import { ignoreAbort, scope, untilAborted, within } from '../lib/async.ts';
+import { listResourceSystemdUnits, readCib } from '../cluster/cib.ts';
+import { preventStopWhenUnneeded } from '../gate/needed-units.ts';
+import { skipOneshotsUnit } from '../gate/units.ts';
+import type { PrerequisiteAction, UnitToStart } from '../kinds/condition.ts';
+import { createAbortScope, ignoreAbort, untilAborted, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import {
+  isAutoRestartPending,
   isInactive,
-  restartIsDue,
   SystemdError,
-  type Job,
-  type JobEnd,
+  type FinishedJob,
+  type SystemdJob,
   type UnitFacts,
   type UnitState,
 } from '../systemd/systemd.ts';
-import { isBoot, isRestarted, type RunContext } from './context.ts';
-import { hasStopped, judgeJobEnd, judgeRefusal, stopInTheWay } from './job.ts';
-import { clusterServiceNeededBy, requestWithoutCluster } from './start-without-cluster.ts';
-import { Stopped } from './stop-signal.ts';
+import { isBootRun, wasRestartedBySystemd, type RunContext } from './context.ts';
+import {
+  classifyRefusedStart,
+  classifyStartJobResult,
+  findStoppingUnitBlockingStart,
+  waitUntilUnitHasNoJob,
+} from './job.ts';
+import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from './start-without-cluster.ts';
+import { RunStoppedError } from './stop-signal.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
 interface PrerequisiteHandle {
@@ -48,9 +53,9 @@ const actionIntervalMs: Milliseconds = 5000;
  * Repeats an action that helps a prerequisite, such as an iSCSI login and scan, until the signal aborts. It continues
  * after the prerequisite is met, because a LUN may still be missing.
  */
-export async function repeatAction(
+export async function repeatPrerequisiteAction(
   { ports }: RunContext,
-  action: Action,
+  action: PrerequisiteAction,
   { isAwaited, signal }: PrerequisiteHandle,
   isMet: boolean,
 ): Promise<void> {
@@ -66,28 +71,29 @@ export async function repeatAction(
  * cluster. Resolves once muster has requested the start or decided against it. At boot, muster starts the unit again
  * after each failure, and after `systemctl isolate` has stopped it.
  */
-export async function startPrerequisite(
+export async function startPrerequisiteUnit(
   context: RunContext,
   toStart: UnitToStart,
   prerequisite: PrerequisiteHandle,
 ): Promise<'would-start' | undefined> {
   const started = await startOnce(context, toStart, prerequisite);
   if (started === 'would-start') return started;
-  if (isBoot(context))
+  if (isBootRun(context))
     startAfterFailures(context, toStart, prerequisite, started).catch(ignoreAbort(prerequisite.signal));
   return undefined;
 }
 
 /** Starts a service as its first client would, unless it is a resource, which may be running on another node. */
-export async function startOnDemand(
+export async function startUnitUnlessClusterResource(
   context: RunContext,
   toStart: UnitToStart,
   prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
-): Promise<Job | 'would-start' | undefined> {
+): Promise<SystemdJob | 'would-start' | undefined> {
   // A CIB that muster cannot read must not keep the node down.
   const cib = await readCib(context.ports.files).catch(logError);
   const resources = cib?.resources ?? [];
-  if (!resources.flatMap(unitsOfResource).includes(toStart.unit)) return startOnce(context, toStart, prerequisite);
+  if (!resources.flatMap(listResourceSystemdUnits).includes(toStart.unit))
+    return startOnce(context, toStart, prerequisite);
   prerequisite.note(`muster does not start ${toStart.unit}, because it is a resource of the cluster`);
   return undefined;
 }
@@ -96,7 +102,7 @@ async function startAfterFailures(
   context: RunContext,
   toStart: UnitToStart,
   prerequisite: PrerequisiteHandle,
-  firstJob: Job | undefined,
+  firstJob: SystemdJob | undefined,
 ): Promise<void> {
   const { signal } = prerequisite;
   let job = firstJob;
@@ -121,14 +127,14 @@ async function startAfterFailures(
 async function waitUntilStartIsDue(
   context: RunContext,
   unit: string,
-  { requestedAt, end }: { readonly requestedAt: Milliseconds; readonly end: JobEnd | undefined },
+  { requestedAt, end }: { readonly requestedAt: Milliseconds; readonly end: FinishedJob | undefined },
   signal: AbortSignal,
 ): Promise<void> {
   // A unit whose device never appeared stays `inactive`, so only its job shows the failure.
   if (end?.result === 'dependency' || end?.result === 'timeout') return;
 
   const { unitStates, config, ports } = context;
-  using listening = scope(signal);
+  using listening = createAbortScope(signal);
   const due = Promise.withResolvers<UnitState>();
   unitStates.follow([unit]).catch(logError);
   const checkForIsolate = async (state: UnitState): Promise<void> => {
@@ -137,10 +143,10 @@ async function waitUntilStartIsDue(
   unitStates.when(unit, isInactive, state => void checkForIsolate(state).catch(logError), listening.signal);
   // A cancelled job means that somebody has stopped the unit, although a oneshot then shows as failed.
   if (end?.result !== 'canceled') {
-    const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !restartIsDue(state);
+    const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !isAutoRestartPending(state);
     unitStates.when(unit, hasFailed, due.resolve, listening.signal);
   }
-  await within(due.promise, isRestarted(context) ? config.deadline : Infinity, ports.clock, signal);
+  await withTimeout(due.promise, wasRestartedBySystemd(context) ? config.deadline : Infinity, ports.clock, signal);
 }
 
 /**
@@ -148,8 +154,8 @@ async function waitUntilStartIsDue(
  * the gate, but that of muster-once.service is new each time.
  */
 async function hasIsolatedSince({ ports, progress }: RunContext, since: Milliseconds): Promise<boolean> {
-  if (!progress.isUntouched) return false;
-  const { job, conditionAt } = await ports.systemd.unit(onceUnit);
+  if (!progress.hasRequestedNothing) return false;
+  const { job, conditionAt } = await ports.systemd.unit(skipOneshotsUnit);
   return job !== undefined || conditionAt > since;
 }
 
@@ -159,33 +165,33 @@ async function hasIsolatedSince({ ports, progress }: RunContext, since: Millisec
  */
 async function startOnce(
   context: RunContext,
-  { unit, look }: UnitToStart,
+  { unit, check }: UnitToStart,
   prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
-): Promise<Job | 'would-start' | undefined> {
+): Promise<SystemdJob | 'would-start' | undefined> {
   const { note, signal } = prerequisite;
   for (;;) {
     let isSent = false;
     try {
-      const { status } = await look(signal);
+      const { status } = await check(signal);
       // Start nothing if the prerequisite is met. A dry run also returns here if a start cannot help, for example with
       // a masked unit.
       if (status === 'met' || (context.dryRun && status === 'broken')) return undefined;
 
       const facts = await context.ports.systemd.unit(unit);
-      const cluster = await clusterServiceNeededBy(context, facts);
+      const cluster = await findClusterServiceNeededBy(context, facts);
       if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
       else if (context.dryRun) return 'would-start';
       else {
-        if (facts.stopWhenUnneeded) await keepNeeded([facts.id], context.ports);
+        if (facts.stopWhenUnneeded) await preventStopWhenUnneeded([facts.id], context.ports);
         isSent = true;
         return await startUnit(context, facts, prerequisite);
       }
     } catch (error) {
-      if (signal.aborted || error instanceof Stopped) return undefined;
+      if (signal.aborted || error instanceof RunStoppedError) return undefined;
       if (!(error instanceof SystemdError)) throw error;
       // After a temporary D-Bus error, repeat a query. Repeat a start request only if it never reached systemd, because
       // it may have been carried out.
-      if (isSent ? error.code === 'bus-silent' : error.mayPass) continue;
+      if (isSent ? error.code === 'bus-silent' : error.isTransient) continue;
       note(`muster could not start ${unit}: ${error.message}`);
     }
     return undefined;
@@ -196,25 +202,25 @@ async function startUnit(
   context: RunContext,
   facts: UnitFacts,
   { note, signal }: Omit<PrerequisiteHandle, 'isAwaited'>,
-): Promise<Job | undefined> {
+): Promise<SystemdJob | undefined> {
   const { name: unit } = facts;
-  let request = await requestWithoutCluster(context, facts, signal);
+  let request = await requestUnitStartWithoutCluster(context, facts, signal);
   while ('refused' in request) {
-    const stoppingUnit = await stopInTheWay(context, request.refused);
+    const stoppingUnit = await findStoppingUnitBlockingStart(context, request.refused);
     if (stoppingUnit === undefined) {
-      note(`muster could not start ${unit}, because ${judgeRefusal(unit, request.refused).detail}`);
+      note(`muster could not start ${unit}, because ${classifyRefusedStart(unit, request.refused).detail}`);
       return undefined;
     }
     note(`muster starts ${unit} as soon as ${stoppingUnit} has stopped`);
-    await hasStopped(context, stoppingUnit, Infinity, signal);
-    request = await requestWithoutCluster(context, facts, signal);
+    await waitUntilUnitHasNoJob(context, stoppingUnit, Infinity, signal);
+    request = await requestUnitStartWithoutCluster(context, facts, signal);
   }
 
-  const noteEnd = (end: JobEnd) => {
+  const noteEnd = (end: FinishedJob) => {
     // Explain a failed start only if the unit is `inactive`. If it is `failed`, the prerequisite's check already
     // reports that.
     if (end.unit.activeState !== 'inactive') return;
-    const verdict = judgeJobEnd(end);
+    const verdict = classifyStartJobResult(end);
     if (verdict.is !== 'active') note(`muster tried to start ${unit}, but ${verdict.detail}`);
   };
   request.job.ended.then(noteEnd, logError);

@@ -2,17 +2,17 @@
  * Publishes the result of `muster up` to all nodes, as transient node attributes in pacemaker. A failure to publish
  * never fails the run.
  */
-import { attributes } from '../cluster/overview.ts';
+import { publishedNodeAttributeNames } from '../cluster/overview.ts';
 import { pacemaker } from '../cluster/units.ts';
-import { scope, timedOut, within } from '../lib/async.ts';
+import { createAbortScope, timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isoTime } from '../lib/iso-time.ts';
+import { epochMsToIsoTime } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { warn, type RunContext, type RunSettings } from './context.ts';
-import type { Outcome, RunEvent } from './event.ts';
-import { apply, initialState } from './state.ts';
+import { emitWarning, type RunContext, type RunSettings } from './context.ts';
+import type { RunEvent, RunOutcome } from './event.ts';
+import { applyRunEvent, initialRunState } from './state.ts';
 
 /**
  * The pause between two tries of attrd_updater. It is short because the attributes should be set before pacemaker
@@ -23,13 +23,13 @@ const startTimeoutMs: Milliseconds = 60_000;
 const endTimeoutMs: Milliseconds = 5000;
 const timeout: Milliseconds = 5000;
 
-type Published = Outcome | 'starting';
+type Published = RunOutcome | 'starting';
 
-export class Publisher {
+export class NodeAttributePublisher {
   readonly #ports: Ports;
   readonly #describeWait: RunSettings['describeWait'];
   readonly #finished: AbortSignal;
-  #state = initialState;
+  #state = initialRunState;
   #starting: AbortController | undefined;
   #writing: Promise<unknown> | undefined;
 
@@ -43,8 +43,8 @@ export class Publisher {
    * Call this with every event of the run. When pacemaker becomes active, it sets the node attribute `muster-outcome`
    * to `starting`.
    */
-  hear(event: RunEvent): void {
-    this.#state = apply(this.#state, event);
+  handleEvent(event: RunEvent): void {
+    this.#state = applyRunEvent(this.#state, event);
     if (event.type !== 'service-active' || event.unit !== pacemaker) return;
     this.#starting?.abort();
     this.#starting = new AbortController();
@@ -55,7 +55,7 @@ export class Publisher {
    * Writes the run's outcome to pacemaker's node attributes if pacemaker runs, and gives up after 5 s. Call it once, at
    * the end of the run.
    */
-  async publishOutcome(context: RunContext, outcome: Outcome): Promise<void> {
+  async publishOutcome(context: RunContext, outcome: RunOutcome): Promise<void> {
     const { unitStates, stop } = context;
     this.#starting?.abort();
     await this.#writing;
@@ -65,7 +65,7 @@ export class Publisher {
     if (reason === undefined) return;
     const message = `the result of this run could not be published, so muster status --cluster and location rules do not know it: ${reason}`;
     const remedy = 'make sure that this works: attrd_updater -n muster-outcome -Q; then: muster up';
-    warn(context, 'not-published', message, remedy);
+    emitWarning(context, 'not-published', message, remedy);
   }
 
   /**
@@ -73,7 +73,7 @@ export class Publisher {
    * a failure.
    */
   async #publish(outcome: Published, timeoutMs: Milliseconds, signal: AbortSignal): Promise<string | undefined> {
-    using trying = scope(signal, this.#finished);
+    using trying = createAbortScope(signal, this.#finished);
     const retryUntilWritten = async () => {
       for (;;) {
         const failed = await this.#write(outcome, trying.signal);
@@ -83,7 +83,7 @@ export class Publisher {
       }
     };
 
-    const reason = await within(retryUntilWritten(), timeoutMs, this.#ports.clock, signal).catch(logError);
+    const reason = await withTimeout(retryUntilWritten(), timeoutMs, this.#ports.clock, signal).catch(logError);
     return reason === timedOut ? "pacemaker's attribute daemon did not accept them within 5s" : reason;
   }
 
@@ -98,11 +98,11 @@ export class Publisher {
     const waited = outcome === 'starting' ? undefined : this.#describeWait?.(this.#state);
     const values = {
       // Location rules use the degraded attribute to keep resources off this node, so it is written first.
-      [attributes.degraded]: isDegraded ? '1' : '0',
-      [attributes.unmet]: unmet.map(({ planned }) => planned.name).join(','),
-      [attributes.outcome]: outcome,
-      [attributes.time]: isoTime(this.#ports.clock.wallTime().getTime()),
-      ...(waited !== undefined && { [attributes.waited]: waited }),
+      [publishedNodeAttributeNames.degraded]: isDegraded ? '1' : '0',
+      [publishedNodeAttributeNames.unmet]: unmet.map(({ planned }) => planned.name).join(','),
+      [publishedNodeAttributeNames.outcome]: outcome,
+      [publishedNodeAttributeNames.time]: epochMsToIsoTime(this.#ports.clock.wallTime().getTime()),
+      ...(waited !== undefined && { [publishedNodeAttributeNames.waited]: waited }),
     };
 
     for (const [name, value] of Object.entries(values)) {

@@ -2,25 +2,25 @@
  * Implements `muster up --recover`, which finds services that are active but do not work. It resumes the suspended ones
  * or stops them, so that the run can start them again. muster never does that at boot.
  */
-import { pacemakerTime, readCib } from '../cluster/cib.ts';
+import { parsePacemakerDuration, readCib } from '../cluster/cib.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { behindTheGate } from '../config/behind-the-gate.ts';
+import { findDeferredPrerequisites } from '../config/behind-the-gate.ts';
 import type { Config, Service } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
-import { isStalled } from '../services/unit-processes.ts';
+import { findObjectionsToStop, type StopObjection } from '../services/stop-objections.ts';
+import { hasSuspendedProcess } from '../services/unit-processes.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { probesOf, readinessFor, unmetOf } from './probes.ts';
+import { createRunProbes, findUnmetRequiredPrerequisites, selectReadinessCheck } from './probes.ts';
 
 /**
  * `muster up --recover` gives an active service this long to pass its check. That exceeds pacemaker's default
  * dc-deadtime of 20 s, so waiting for the first election is no failure.
  */
-export const patience: Milliseconds = 30_000;
+export const recoveryCheckTimeoutMs: Milliseconds = 30_000;
 /**
  * After dc-deadtime has passed, pacemaker gets this long to elect its coordinating node (DC) before muster considers it
  * broken.
@@ -28,15 +28,15 @@ export const patience: Milliseconds = 30_000;
 const electionGraceMs: Milliseconds = 10_000;
 
 /** A service that is active and does not work. */
-export interface Trouble {
+export interface UnhealthyService {
   readonly unit: string;
   readonly reason: string;
   /** True if a signal has suspended the service, so resuming it may be enough. */
   readonly stalled: boolean;
 }
 
-export interface Diagnosed {
-  readonly troubles: readonly Trouble[];
+export interface ServiceHealthSummary {
+  readonly troubles: readonly UnhealthyService[];
   /**
    * True if corosync is down below an active pacemaker. Since version 2.1, pacemaker rejoins by itself once corosync
    * runs.
@@ -48,23 +48,27 @@ export interface Diagnosed {
  * Returns the active services that pass no readiness check within 30 s. All are checked in parallel, and a lack of
  * quorum does not count.
  */
-export async function findTroubles(config: Config, ports: Ports, signal: AbortSignal): Promise<Diagnosed> {
+export async function findUnhealthyServices(
+  config: Config,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<ServiceHealthSummary> {
   const units = config.services.map(({ unit }) => unit);
   const states = await ports.systemd.list(units);
   const isActive = (unit: string) => isUp(states.find(({ name }) => name === unit));
   const corosyncIsMissing = units.includes(corosync) && !isActive(corosync) && isActive(pacemaker);
 
   const withoutQuorum = { ...config, stack: { ...config.stack, requireQuorum: false } };
-  const checkService = async (service: Service): Promise<Trouble[]> => {
+  const checkService = async (service: Service): Promise<UnhealthyService[]> => {
     const { unit } = service;
     if (!isActive(unit) || (corosyncIsMissing && unit === pacemaker)) return [];
 
-    const readiness = readinessFor({ config: withoutQuorum, probes: probesOf(ports) }, service);
-    const giveUpAt = ports.clock.now() + patience;
+    const readiness = selectReadinessCheck({ config: withoutQuorum, probes: createRunProbes(ports) }, service);
+    const giveUpAt = ports.clock.now() + recoveryCheckTimeoutMs;
     for (;;) {
-      const result = await readiness.look(signal);
+      const result = await readiness.check(signal);
       if (result.status === 'met') return [];
-      if (await isStalled(unit, ports.files)) return [{ unit, reason: result.reason, stalled: true }];
+      if (await hasSuspendedProcess(unit, ports.files)) return [{ unit, reason: result.reason, stalled: true }];
       if (ports.clock.now() >= giveUpAt) {
         if (unit === pacemaker && (await waitsForPeers(result, ports))) return [];
         // Never restart a service that cannot be checked.
@@ -84,7 +88,7 @@ export async function findTroubles(config: Config, ports: Ports, signal: AbortSi
 async function waitsForPeers({ reasonCode }: Observation, { systemd, files, clock }: Ports): Promise<boolean> {
   if (reasonCode !== 'no-dc') return false;
   const [cib, { activeEnterAt }] = await Promise.all([readCib(files).catch(logError), systemd.unit(pacemaker)]);
-  const deadtime = pacemakerTime(cib?.options.get('dc-deadtime') ?? '') ?? 0;
+  const deadtime = parsePacemakerDuration(cib?.options.get('dc-deadtime') ?? '') ?? 0;
   return clock.now() - activeEnterAt < deadtime + electionGraceMs;
 }
 
@@ -92,7 +96,7 @@ async function waitsForPeers({ reasonCode }: Observation, { systemd, files, cloc
  * Returns the units that `--recover` must stop, in start order: each broken service, and all services after a broken
  * required one. pcsd is stopped only if it is broken itself.
  */
-export function toRestart({ services }: Config, troubles: readonly Trouble[]): string[] {
+export function listUnitsToRestart({ services }: Config, troubles: readonly UnhealthyService[]): string[] {
   const isBroken = ({ unit }: Service) => troubles.some(unhealthy => unhealthy.unit === unit);
   // Only a broken required service makes muster stop the later services too, because none depends on an optional one.
   const first = services.findIndex(service => service.required && !service.evenIfHeld && isBroken(service));
@@ -106,37 +110,41 @@ export function toRestart({ services }: Config, troubles: readonly Trouble[]): s
  * Returns the reasons why stopping these units would harm the cluster. Quorum is no reason if corosync is broken,
  * because its vote is already lost.
  */
-export async function objectionsToRestart(
+export async function findObjectionsToRestart(
   units: readonly string[],
-  troubles: readonly Trouble[],
+  troubles: readonly UnhealthyService[],
   ports: Ports,
   signal: AbortSignal,
-): Promise<Objection[]> {
+): Promise<StopObjection[]> {
   if (![corosync, pacemaker, pacemakerRemote].some(unit => units.includes(unit))) return [];
   const votes = !troubles.some(({ unit }) => unit === corosync);
-  return objectionsToStop(ports, signal, { votes });
+  return findObjectionsToStop(ports, signal, { votes });
 }
 
 /**
  * Returns the unmet prerequisites that would block the start of the cluster after `--recover` has stopped it. Ignores
  * those named in `without`.
  */
-export function unmetNow(
+export function findPrerequisitesBlockingRestart(
   config: Config,
   without: readonly string[],
   ports: Ports,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const behind = behindTheGate(config);
+  const behind = findDeferredPrerequisites(config);
   const awaited = config.prerequisites.filter(({ name }) => !behind.has(name) && !without.includes(name));
-  return unmetOf(awaited, probesOf(ports), signal);
+  return findUnmetRequiredPrerequisites(awaited, createRunProbes(ports), signal);
 }
 
 /**
  * Resumes the suspended processes of a unit, and resolves with the reason if that failed. A suspended corosync cannot
  * be stopped well: `systemctl stop` waits 90 s for `corosync-cfgtool`, and pacemaker does not stop meanwhile.
  */
-export async function goOn(unit: string, { commands }: Ports, signal: AbortSignal): Promise<string | undefined> {
+export async function resumeSuspendedUnit(
+  unit: string,
+  { commands }: Ports,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   const argv = ['systemctl', 'kill', '--signal=SIGCONT', unit];
   const { exitCode, stderr } = await commands.run(argv, { timeout: 10_000, signal });
   return exitCode === 0 ? undefined : stderr.trim() || 'systemctl kill failed';
@@ -152,7 +160,10 @@ const defaultRebuildTimeMs: Milliseconds = 10_000;
  * Returns how long the services may report outdated states after they were suspended. That lasts until corosync has
  * rebuilt its membership. In one test, a node that its peer was fencing called itself online for 3 s.
  */
-export async function ringTime({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<Milliseconds> {
+export async function queryMembershipRebuildTime(
+  { commands }: Pick<Ports, 'commands'>,
+  signal: AbortSignal,
+): Promise<Milliseconds> {
   const queries = ['token', 'consensus'].map(async name => {
     const argv = ['corosync-cmapctl', '-g', `runtime.config.totem.${name}`];
     const { exitCode, stdout } = await commands.run(argv, { timeout: 5000, signal });
@@ -162,17 +173,17 @@ export async function ringTime({ commands }: Pick<Ports, 'commands'>, signal: Ab
   return Number.isNaN(token + consensus) ? defaultRebuildTimeMs : token + consensus;
 }
 
-export async function pacemakerIsUp({ systemd }: Pick<Ports, 'systemd'>): Promise<boolean> {
+export async function isPacemakerUp({ systemd }: Pick<Ports, 'systemd'>): Promise<boolean> {
   return (await systemd.list([pacemaker])).some(isUp);
 }
 
-export function describeTrouble({ unit, reason, stalled }: Trouble): string {
-  const how = stalled ? 'is suspended (SIGSTOP)' : `has not worked for ${formatDuration(patience)}`;
+export function describeUnhealthyService({ unit, reason, stalled }: UnhealthyService): string {
+  const how = stalled ? 'is suspended (SIGSTOP)' : `has not worked for ${formatDuration(recoveryCheckTimeoutMs)}`;
   return `${unit} is active, but ${how}: ${reason}`;
 }
 
 /** Returns a note for the report that lists what `muster up --recover` has resumed or stopped before the run. */
-export function recovered(steps: readonly string[]): Finding {
+export function createRecoveryFinding(steps: readonly string[]): Finding {
   const remedy = 'to find out why: journalctl -b -u corosync -u pacemaker -u pcsd';
   return { code: 'recovered', severity: 'note', message: `before this run, --recover ${steps.join('; ')}`, remedy };
 }

@@ -2,19 +2,26 @@
  * Connects a run to the rejoin guard, which can keep a crashed node out of the cluster. The run asks whether the node
  * may join, and later checks that muster-guard.service would notice the next crash.
  */
-import { ownStopNote } from '../gate/units.ts';
+import { ownStopFlagPath } from '../gate/units.ts';
 import { corosync } from '../cluster/units.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
+import { getErrorMessage } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { isInactive, isUp, type UnitState } from '../systemd/systemd.ts';
-import { stackOf, warn, type RunContext } from './context.ts';
-import type { Ending } from './ending.ts';
-import { guardFolder, guardUnit, inDoubt, seeDisk, usesGuard, type RejoinGuard } from './guard.ts';
-import { requestStart } from './job.ts';
-import { isDown } from './stop-in-order.ts';
+import { emitWarning, getClusterStackState, type RunContext } from './context.ts';
+import type { RunEnding } from './ending.ts';
+import {
+  decideRejoinWithoutRecords,
+  inspectGuardDiskCommand,
+  isRejoinGuardConfigured,
+  rejoinGuardFolder,
+  rejoinGuardUnit,
+  type RejoinGuard,
+} from './guard.ts';
+import { requestUnitStart } from './job.ts';
+import { isInactiveWithoutJob } from './stop-in-order.ts';
 
 /**
  * muster waits this long for muster-guard.service to record a start or stop of the cluster. That exceeds the unit's own
@@ -35,28 +42,33 @@ const diskTimeoutMs: Milliseconds = 20_000;
  * Returns the outcome `held` if this node may not rejoin by itself after a crash. Returns undefined if it may, or if
  * somebody else has started the cluster. It also records the wait on disk, and sets the pause after a crash.
  */
-export async function heldByGuard(context: RunContext): Promise<Ending | undefined> {
+export async function enforceRejoinGuard(context: RunContext): Promise<RunEnding | undefined> {
   const { guard, ports, dryRun, stop } = context;
   const { rejoin } = context.config;
-  if (!guard || !usesGuard(rejoin) || stackOf(context) !== 'down') return undefined;
+  if (!guard || !isRejoinGuardConfigured(rejoin) || getClusterStackState(context) !== 'down') return undefined;
   const hasSettled = await waitUntilGuardSettles(context);
-  if (!hasSettled || stackOf(context) !== 'down') return undefined;
+  if (!hasSettled || getClusterStackState(context) !== 'down') return undefined;
 
-  const answer = await within(dryRun ? guard.look() : guard.enter(), diskTimeoutMs, ports.clock, stop.signal);
-  const advice = `see what is wrong with the disk: findmnt -T ${guardFolder}`;
-  const answerIfDiskHangs = inDoubt(
+  const answer = await withTimeout(
+    dryRun ? guard.previewDecision() : guard.decideAndRecordWait(),
+    diskTimeoutMs,
+    ports.clock,
+    stop.signal,
+  );
+  const advice = `see what is wrong with the disk: findmnt -T ${rejoinGuardFolder}`;
+  const answerIfDiskHangs = decideRejoinWithoutRecords(
     rejoin,
-    `${guardFolder} did not answer within 20s: its disk hangs`,
+    `${rejoinGuardFolder} did not answer within 20s: its disk hangs`,
     advice,
     'then: muster up',
   );
   const { held, trouble, hasCrashed } = answer === timedOut ? answerIfDiskHangs : answer;
-  if (held) return { outcome: 'held', ...held, culprit: guardUnit };
+  if (held) return { outcome: 'held', ...held, culprit: rejoinGuardUnit };
 
   if (trouble !== undefined) {
     const message = `${trouble}, so the rejoin guard did not check this start, and it does not count for maxUncleanBoots`;
-    const remedy = `make sure that ${guardFolder} can be read and written and has free space: ${seeDisk}`;
-    warn(context, 'guard-failed', message, remedy);
+    const remedy = `make sure that ${rejoinGuardFolder} can be read and written and has free space: ${inspectGuardDiskCommand}`;
+    emitWarning(context, 'guard-failed', message, remedy);
   }
 
   // Delay the start by `rejoin: pause` even if it is unknown whether the node crashed. If a fenced node returns before
@@ -76,17 +88,18 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
  */
 async function waitUntilGuardSettles(context: RunContext): Promise<boolean> {
   const { unitStates, wakeup, ports, stop } = context;
-  await unitStates.follow([guardUnit]);
+  await unitStates.follow([rejoinGuardUnit]);
 
   let giveUpAt = ports.clock.now() + corosyncTimeoutMs + guardTimeoutMs;
   for (;;) {
-    const guard = unitStates.get(guardUnit);
+    const guard = unitStates.get(rejoinGuardUnit);
     const corosyncState = unitStates.get(corosync);
-    if (guard?.loadState !== 'loaded' || isInactive(guard) || stackOf(context) !== 'down') return true;
-    if (!corosyncState || isDown(corosyncState)) giveUpAt = Math.min(giveUpAt, ports.clock.now() + guardTimeoutMs);
+    if (guard?.loadState !== 'loaded' || isInactive(guard) || getClusterStackState(context) !== 'down') return true;
+    if (!corosyncState || isInactiveWithoutJob(corosyncState))
+      giveUpAt = Math.min(giveUpAt, ports.clock.now() + guardTimeoutMs);
     if (ports.clock.now() >= giveUpAt)
       return corosyncState?.activeState !== 'activating' && corosyncState?.job?.type !== 'start';
-    await wakeup.next(ports.clock, giveUpAt, stop.signal);
+    await wakeup.waitForChange(ports.clock, giveUpAt, stop.signal);
   }
 }
 
@@ -108,23 +121,23 @@ async function readTimeSinceBoot({ files, clock }: Ports): Promise<Milliseconds>
  * Records on disk that muster no longer waits, so that a later reboot does not count as a crash. A hanging disk delays
  * the end of the run by at most 20 s.
  */
-export async function leaveGuard({ guard, ports, dryRun, finished }: RunContext): Promise<void> {
-  if (guard && !dryRun) await within(guard.leave(), diskTimeoutMs, ports.clock, finished);
+export async function clearGuardWaitingRecord({ guard, ports, dryRun, finished }: RunContext): Promise<void> {
+  if (guard && !dryRun) await withTimeout(guard.recordEndOfWait(), diskTimeoutMs, ports.clock, finished);
 }
 
 /**
  * Checks that muster-guard.service has recorded the running cluster, and starts that unit if it is down. It may have
  * failed, or been installed later. Warns if the next crash would go unnoticed.
  */
-export async function watchOver(context: RunContext): Promise<void> {
+export async function ensureRejoinGuardIsRunning(context: RunContext): Promise<void> {
   const { guard, config, unitStates, dryRun, ports, emit, stop } = context;
   if (!guard || dryRun || stop.signal.aborted || !isUp(unitStates.get(corosync))) return;
 
   // Remove /run/muster/own-stop, which may be left from muster's own stop of the cluster. With that file,
   // muster-guard.service would not record the next stop as a clean one.
-  if (usesGuard(config.rejoin)) await ports.files.remove(ownStopNote).catch(logError);
+  if (isRejoinGuardConfigured(config.rejoin)) await ports.files.remove(ownStopFlagPath).catch(logError);
 
-  const unit = await ports.systemd.unit(guardUnit);
+  const unit = await ports.systemd.unit(rejoinGuardUnit);
   // Start muster-guard.service only if it is enabled, because systemd would otherwise stop it again at once. The
   // message `guard-missing` reports that case.
   if (unit.loadState !== 'loaded' || unit.unitFileState !== 'enabled') return;
@@ -133,8 +146,8 @@ export async function watchOver(context: RunContext): Promise<void> {
   if (reason === undefined) return;
 
   const severity = config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning';
-  const message = `${guardUnit} does not watch the running cluster: ${reason}. If this node crashes, its next start will not notice`;
-  const remedy = `make sure that ${guardFolder} can be written and has free space: ${seeDisk}; then: systemctl restart ${guardUnit}`;
+  const message = `${rejoinGuardUnit} does not watch the running cluster: ${reason}. If this node crashes, its next start will not notice`;
+  const remedy = `make sure that ${rejoinGuardFolder} can be written and has free space: ${inspectGuardDiskCommand}; then: systemctl restart ${rejoinGuardUnit}`;
   emit({ type: 'finding', finding: { code: 'guard-failed', severity, message, remedy } });
 }
 
@@ -144,7 +157,7 @@ async function waitUntilMarkerWritten({ ports, stop }: RunContext, initialState:
   let state = initialState;
   while (state.subState === 'running' && ports.clock.now() < giveUpAt) {
     await ports.clock.sleep(50, stop.signal);
-    state = await ports.systemd.unit(guardUnit);
+    state = await ports.systemd.unit(rejoinGuardUnit);
   }
   return isUp(state) && state.subState !== 'running';
 }
@@ -152,19 +165,19 @@ async function waitUntilMarkerWritten({ ports, stop }: RunContext, initialState:
 /** Returns undefined if muster-guard.service has written its marker file `running`. Otherwise describes the problem. */
 async function checkMarker({ ports, stop }: RunContext, guard: RejoinGuard): Promise<string | undefined> {
   const reading = guard.isMarked().then(
-    isMarked => (isMarked ? undefined : `its record in ${guardFolder} is missing`),
-    (error: unknown) => `its record cannot be read: ${messageOf(error)}`,
+    isMarked => (isMarked ? undefined : `its record in ${rejoinGuardFolder} is missing`),
+    (error: unknown) => `its record cannot be read: ${getErrorMessage(error)}`,
   );
-  const problem = await within(reading, diskTimeoutMs, ports.clock, stop.signal);
-  return problem === timedOut ? `${guardFolder} does not answer` : problem;
+  const problem = await withTimeout(reading, diskTimeoutMs, ports.clock, stop.signal);
+  return problem === timedOut ? `${rejoinGuardFolder} does not answer` : problem;
 }
 
 /** Starts muster-guard.service. Returns the reason if that failed. */
 async function startGuard(context: RunContext): Promise<string | undefined> {
-  const request = await requestStart(context, guardUnit);
+  const request = await requestUnitStart(context, rejoinGuardUnit);
   if ('refused' in request) return `systemd refused to start it: ${request.refused.message}`;
-  const ended = await within(request.job.ended, guardTimeoutMs, context.ports.clock, context.stop.signal);
+  const ended = await withTimeout(request.job.ended, guardTimeoutMs, context.ports.clock, context.stop.signal);
   if (ended === timedOut) return 'it does not finish';
   const hasFinished = await waitUntilMarkerWritten(context, ended.unit);
-  return hasFinished ? undefined : `it could not write its record: journalctl -b -u ${guardUnit}`;
+  return hasFinished ? undefined : `it could not write its record: journalctl -b -u ${rejoinGuardUnit}`;
 }

@@ -3,12 +3,12 @@
  * them.
  */
 import type { Milliseconds } from '../lib/duration.ts';
-import { beginRun, type RunRequest } from './begin-run.ts';
-import { warnIfGivenUpTooSoon } from './boot-notes.ts';
+import { beginRun, type StartupRunOptions } from './begin-run.ts';
+import { warnIfOptionalGivenUpTooSoon } from './boot-notes.ts';
 import { runStackAttempts } from './bring-up.ts';
 import { endRun, type RunResult } from './end-run.ts';
-import { endsWell } from './ending.ts';
-import { completeOutsideStart } from './outside-start.ts';
+import { isSuccessfulEnding } from './ending.ts';
+import { continueWithRunningCluster } from './outside-start.ts';
 import { ServiceStartSequence } from './start-in-order.ts';
 import { waitForPrerequisites } from './wait-for-prerequisites.ts';
 
@@ -19,7 +19,7 @@ const slowStartMs: Milliseconds = 5000;
  * Waits for the prerequisites, starts the services and verifies that they work. A signal, or a failure of systemd, the
  * network or a command, becomes the returned outcome and never a rejection.
  */
-export async function run(request: RunRequest): Promise<RunResult> {
+export async function runStartup(request: StartupRunOptions): Promise<RunResult> {
   using activeRun = beginRun(request);
   const { context, diagnostics, queue } = activeRun;
 
@@ -27,7 +27,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
   const lastEnding = await runStackAttempts(activeRun, async waiter => {
     const wait = await waitForPrerequisites(context, waiter, diagnostics);
     if (wait.is === 'ended') return wait.ending;
-    if (wait.is === 'started-elsewhere') return completeOutsideStart(context, waiter, wait.stack, wait.when);
+    if (wait.is === 'started-elsewhere') return continueWithRunningCluster(context, waiter, wait.stack, wait.when);
 
     using services = new ServiceStartSequence(context, waiter);
     diagnostics.scheduleSetUpCheck(slowStartMs, services.finished);
@@ -35,7 +35,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
     if (failure) return failure;
 
     const ending = await services.verify();
-    if (endsWell(ending)) await warnIfGivenUpTooSoon(context, queue.keptBoot, waiter.missing);
+    if (isSuccessfulEnding(ending)) await warnIfOptionalGivenUpTooSoon(context, queue.bootDelay, waiter.missing);
     return ending;
   });
 

@@ -1,10 +1,10 @@
 /** Decides whether another start can help when sbd has kept corosync or pacemaker from starting. */
-import { linesOf, secondsOf, strayLinesCommand } from '../cluster/logs.ts';
-import { askMsgwait, foundFencingMessage, startDelayOf } from '../cluster/sbd.ts';
-import { sbds } from '../cluster/units.ts';
+import { buildJournalCommandForUntaggedLines, splitNonBlankLines, toUnixSeconds } from '../cluster/logs.ts';
+import { getSbdStartDelay, querySbdMsgwait, sbdFencingMessageLogPattern } from '../cluster/sbd.ts';
+import { sbdUnits } from '../cluster/units.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
+import { emptyDaemonEnvironment, readDaemonEnvironmentFile } from '../systemd/environment-file.ts';
 import type { UnitDetails, UnitState } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 
@@ -13,28 +13,28 @@ import type { RunContext } from './context.ts';
  * each retry lets corosync vote without pacemaker. Returns undefined otherwise, because a disk or a watchdog may still
  * appear.
  */
-export async function whySbdCannotStart(
+export async function explainPermanentSbdFailure(
   context: RunContext,
   inactiveDependencies: readonly UnitState[],
   since: Date,
 ): Promise<string | undefined> {
-  const failed = inactiveDependencies.find(({ id, activeState }) => sbds.includes(id) && activeState === 'failed');
+  const failed = inactiveDependencies.find(({ id, activeState }) => sbdUnits.includes(id) && activeState === 'failed');
   if (failed === undefined) return undefined;
   const { ports, stop } = context;
   const sbd = await ports.systemd.details(failed.id);
   if (sbd.service?.result === 'timeout') return explainStartTimeout(context, sbd);
 
   // Round the time down, because sbd starts with corosync and may have failed just before pacemaker's attempt began.
-  const argv = await strayLinesCommand(sbd, secondsOf(since), ports);
+  const argv = await buildJournalCommandForUntaggedLines(sbd, toUnixSeconds(since), ports);
   const { stdout } = await ports.commands.run(argv, { timeout: 5000, signal: stop.signal });
-  const isKeptOut = linesOf(stdout).some(line => foundFencingMessage.test(line));
+  const isKeptOut = splitNonBlankLines(stdout).some(line => sbdFencingMessageLogPattern.test(line));
   return isKeptOut ? 'its disk holds a fencing message for this node' : undefined;
 }
 
 async function explainStartTimeout({ ports, stop }: RunContext, { service }: UnitDetails): Promise<string | undefined> {
-  const { values } = await daemonSettings('sbd', ports.files).catch(logErrorAndUse(noSettings));
-  const setting = startDelayOf(values);
-  const delay = setting === 'msgwait' ? await askMsgwait(values, ports.commands, stop.signal) : setting;
+  const { values } = await readDaemonEnvironmentFile('sbd', ports.files).catch(logErrorAndUse(emptyDaemonEnvironment));
+  const setting = getSbdStartDelay(values);
+  const delay = setting === 'msgwait' ? await querySbdMsgwait(values, ports.commands, stop.signal) : setting;
   const limit = service?.timeoutStartMs ?? Infinity;
   if (delay === undefined || delay < limit) return undefined;
   return `it waits ${formatDuration(delay)} before it starts (SBD_DELAY_START), and systemd gives it ${formatDuration(limit)}`;

@@ -1,17 +1,17 @@
 /** Recognises and describes a service that has gone down. */
-import { ownWords } from '../cluster/logs.ts';
-import { noHistory, updateHistory } from '../kinds/unit-history.ts';
+import { extractExitReason } from '../cluster/logs.ts';
+import { emptyUnitHistory, updateUnitHistory } from '../kinds/unit-history.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { whyServiceDown } from '../systemd/failures.ts';
-import { restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
+import { explainServiceDown } from '../systemd/failures.ts';
+import { isAutoRestartPending, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
-import type { Ending } from './ending.ts';
+import type { RunEnding } from './ending.ts';
 
 /** The reason why a service does not work. */
-export type Failure = { readonly detail: string } & Pick<Ending, 'reasonCode' | 'hopeless'>;
+export type ServiceFailureReason = { readonly detail: string } & Pick<RunEnding, 'reasonCode' | 'hopeless'>;
 
-export function withOwnWords(detail: string, unit: string, log: readonly string[]): string {
-  const exitReason = ownWords(unit, log);
+export function appendExitReasonFromLog(detail: string, unit: string, log: readonly string[]): string {
+  const exitReason = extractExitReason(unit, log);
   return exitReason === undefined ? detail : `${detail}: ${exitReason}`;
 }
 
@@ -19,8 +19,8 @@ export function withOwnWords(detail: string, unit: string, log: readonly string[
  * True if the unit is down, and systemd is not about to restart it (Restart=). systemd shows a service as failed for an
  * instant before it restarts it, so ask systemd a second time before you report it as down.
  */
-export function hasFallen(state: UnitState | undefined): boolean {
-  if (state === undefined || restartIsDue(state)) return false;
+export function isDownWithoutRestart(state: UnitState | undefined): boolean {
+  if (state === undefined || isAutoRestartPending(state)) return false;
   return state.activeState === 'failed' || (state.activeState === 'inactive' && state.job === undefined);
 }
 
@@ -28,8 +28,8 @@ export function hasFallen(state: UnitState | undefined): boolean {
  * Describes why a unit went down. A retry counts as hopeless if pacemaker's exit status forbids a restart, or if
  * somebody else has stopped the unit.
  */
-export function describeFall(unit: UnitDetails): Failure {
-  const { code, fact } = whyServiceDown(unit);
+export function describeServiceExit(unit: UnitDetails): ServiceFailureReason {
+  const { code, fact } = explainServiceDown(unit);
   const end = code === 'unit-down' ? 'went down without an error' : fact;
   const uptimeMs = unit.activeExitAt - unit.activeEnterAt;
   const detail = uptimeMs > 0 ? `it was up for ${formatDuration(uptimeMs)}, then it ${end}` : `it ${end}`;
@@ -38,11 +38,11 @@ export function describeFall(unit: UnitDetails): Failure {
 }
 
 /** Returns a function that says whether somebody has stopped the unit. Many programs end as `failed` even then. */
-export function watchForStop(unit: string, { unitStates }: RunContext, signal: AbortSignal): () => boolean {
+export function watchForManualStop(unit: string, { unitStates }: RunContext, signal: AbortSignal): () => boolean {
   let before = unitStates.get(unit);
-  let history = noHistory;
+  let history = emptyUnitHistory;
   const record = (state: UnitState): void => {
-    history = updateHistory(history, before, state);
+    history = updateUnitHistory(history, before, state);
     before = state;
   };
   unitStates.onChange(unit, record, signal);

@@ -1,19 +1,26 @@
 /** Starts the services of the file one after the other, and decides the outcome from their results. */
-import { behindTheCluster, corosync, managerOf, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
+import {
+  corosync,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+  pacemaker,
+  pacemakerRemote,
+  qdevice,
+} from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
-import { scope } from '../lib/async.ts';
+import { createAbortScope } from '../lib/async.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { clauses, listing } from '../lib/text.ts';
+import { formatLabelledList, joinClauses } from '../lib/text.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { leavesDaemonsOut, unitsOf, type RunContext } from './context.ts';
-import { seeMissing, stopFirst, type Ending, type FailedService } from './ending.ts';
-import { JointStart } from './joint-start.ts';
-import { unmetOf } from './probes.ts';
-import { Start, type StartResult } from './start-service.ts';
-import { unusableEnding } from './unusable-service.ts';
-import { Verification, type VerificationResult } from './verify.ts';
-import type { Waits } from './wait.ts';
+import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from './context.ts';
+import { restartClusterCommand, suggestCheckCommand, type FailedService, type RunEnding } from './ending.ts';
+import { CorosyncPacemakerJointStart } from './joint-start.ts';
+import { findUnmetRequiredPrerequisites } from './probes.ts';
+import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
+import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
+import { ServiceVerifier, type ServiceVerificationResult } from './verify.ts';
+import type { PrerequisiteWaiter } from './wait.ts';
 
 /**
  * Starts each service as soon as the one before is active, and verifies all of them at the same time. The verification
@@ -24,34 +31,35 @@ export class ServiceStartSequence implements Disposable {
   readonly finished: AbortSignal;
   readonly #scope: Disposable;
   readonly #context: RunContext;
-  readonly #waiter: Waits;
-  readonly #verification: Verification;
+  readonly #waiter: PrerequisiteWaiter;
+  readonly #verification: ServiceVerifier;
   readonly #results: StartResults;
-  #joint: JointStart | undefined;
+  #joint: CorosyncPacemakerJointStart | undefined;
   /** The reason why a required service did not start. */
-  #startFailure: Ending | undefined;
+  #startFailure: RunEnding | undefined;
 
-  constructor(context: RunContext, waiter: Waits) {
-    const lifetime = scope(context.finished);
+  constructor(context: RunContext, waiter: PrerequisiteWaiter) {
+    const lifetime = createAbortScope(context.finished);
     this.finished = lifetime.signal;
     this.#scope = lifetime;
     this.#context = context;
     this.#waiter = waiter;
-    this.#verification = new Verification(context, lifetime.signal);
+    this.#verification = new ServiceVerifier(context, lifetime.signal);
     this.#results = new StartResults(context, waiter);
   }
 
   /** Starts the services. Returns a failure only if it leaves nothing to verify; `verify` reports any other. */
-  async start(): Promise<Ending | undefined> {
+  async start(): Promise<RunEnding | undefined> {
     const context = this.#context;
     const waiter = this.#waiter;
     const stackFailure = await failIfDownBelowPacemaker(context);
     if (stackFailure) {
-      await waiter.queue.letThrough(managerOf(context.config));
+      await waiter.queue.letThrough(getResourceManagerUnit(context.config));
       return stackFailure;
     }
 
-    if (JointStart.isPossible(context)) this.#joint = new JointStart(context, waiter.queue);
+    if (CorosyncPacemakerJointStart.isPossible(context))
+      this.#joint = new CorosyncPacemakerJointStart(context, waiter.queue);
     const failure = await this.#startUntilFailure(this.#joint?.order ?? context.config.services);
     if (failure && leavesCorosyncAlone(context)) return failure;
 
@@ -61,7 +69,7 @@ export class ServiceStartSequence implements Disposable {
   }
 
   /** Waits until each started service is ready or has failed. That ends the sequence. */
-  async verify(): Promise<Ending> {
+  async verify(): Promise<RunEnding> {
     const verified = await this.#verification.finish(this.#context.config.stack.settle);
     const ending = this.#results.ending(this.#startFailure, verified);
     this[Symbol.dispose]();
@@ -69,20 +77,20 @@ export class ServiceStartSequence implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#joint?.leave();
+    this.#joint?.reportPendingPacemaker();
     this.#scope[Symbol.dispose]();
   }
 
-  async #startUntilFailure(services: readonly Service[]): Promise<Ending | undefined> {
+  async #startUntilFailure(services: readonly Service[]): Promise<RunEnding | undefined> {
     const context = this.#context;
     const waiter = this.#waiter;
     for (const service of services) {
-      const notLoaded = unusableEnding(service.unit, context.unitStates.get(service.unit));
-      if (waiter.waitsFor(service)) this.#verifyPrevious();
-      const blocked = notLoaded ? undefined : await waiter.beforeStart(service, this.#verification);
+      const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
+      if (waiter.mustWaitBefore(service)) this.#verifyPrevious();
+      const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification);
       if (blocked) return blocked;
 
-      const start = new Start(context, service, waiter, this.#joint);
+      const start = new ServiceStarter(context, service, waiter, this.#joint);
       const starting = start.run();
       this.#verifyPrevious(starting);
       const failure = this.#results.add(start, await starting, notLoaded);
@@ -102,33 +110,33 @@ export class ServiceStartSequence implements Disposable {
  */
 async function startWaitingUnits(
   context: RunContext,
-  { queue, stopRequests }: Waits,
-  failure: Ending | undefined,
-): Promise<Ending | undefined> {
-  if (!leavesDaemonsOut(context)) {
-    if (!failure) await queue.finish();
+  { queue, stopRequests }: PrerequisiteWaiter,
+  failure: RunEnding | undefined,
+): Promise<RunEnding | undefined> {
+  if (!configOmitsGatedDaemons(context)) {
+    if (!failure) await queue.startWaitingUnits();
     return failure;
   }
 
-  const held = await stopRequests.heldNow();
+  const held = await stopRequests.checkForHold();
   if (held) return held;
   await queue.letThrough(pacemaker);
-  await queue.finish();
+  await queue.startWaitingUnits();
   return failure;
 }
 
 /** Collects the results of the starts, and decides which of them end the run. */
 class StartResults {
   /** The active services whose verification has not begun. */
-  readonly unverified: Start[] = [];
+  readonly unverified: ServiceStarter[] = [];
   readonly #context: RunContext;
-  readonly #waiter: Waits;
+  readonly #waiter: PrerequisiteWaiter;
   /** The optional services that did not start. */
   readonly #failedOptional: FailedService[] = [];
   /** The failure to report for the first required service after pacemaker that is masked or missing. */
-  #unusable: Ending | undefined;
+  #unusable: RunEnding | undefined;
 
-  constructor(context: RunContext, waiter: Waits) {
+  constructor(context: RunContext, waiter: PrerequisiteWaiter) {
     this.#context = context;
     this.#waiter = waiter;
   }
@@ -137,15 +145,15 @@ class StartResults {
    * Records how one service's start went. Returns the run's result if no later service may start. `notLoaded` is set if
    * the unit is masked or missing.
    */
-  add(start: Start, result: StartResult, notLoaded: Ending | undefined): Ending | undefined {
+  add(start: ServiceStarter, result: ServiceStartResult, notLoaded: RunEnding | undefined): RunEnding | undefined {
     const { service } = start;
     switch (result.is) {
       case 'active':
-        this.#waiter.afterStart(service);
+        this.#waiter.dropUnneededWatches(service);
         this.unverified.push(start);
         return undefined;
       case 'finished':
-        this.#waiter.afterStart(service);
+        this.#waiter.dropUnneededWatches(service);
         this.#context.emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
         return undefined;
       case 'failed':
@@ -153,14 +161,14 @@ class StartResults {
     }
   }
 
-  #addFailure(service: Service, failure: FailedService, notLoaded: Ending | undefined): Ending | undefined {
+  #addFailure(service: Service, failure: FailedService, notLoaded: RunEnding | undefined): RunEnding | undefined {
     if (!service.required) {
       this.#failedOptional.push(failure);
       return undefined;
     }
 
     // A masked or removed pcsd is no reason to leave the services after it down.
-    if (notLoaded && behindTheCluster(this.#context.config.services).includes(service)) {
+    if (notLoaded && listServicesAfterDaemons(this.#context.config.services).includes(service)) {
       this.#unusable ??= notLoaded;
       return undefined;
     }
@@ -168,7 +176,7 @@ class StartResults {
   }
 
   /** Returns the run's result, based on which services have started and which have passed their readiness checks. */
-  ending(startFailure: Ending | undefined, { failed, obstacles }: VerificationResult): Ending {
+  ending(startFailure: RunEnding | undefined, { failed, obstacles }: ServiceVerificationResult): RunEnding {
     const context = this.#context;
     const required = context.config.services.filter(service => service.required).map(({ unit }) => unit);
 
@@ -184,27 +192,27 @@ class StartResults {
  * Starts and checks the services that must run even if the cluster does not. One is pcsd, through which an
  * administrator manages the node.
  */
-export async function startEvenIfHeld(context: RunContext): Promise<void> {
+export async function startClusterIndependentServices(context: RunContext): Promise<void> {
   const { config, progress, emit, probes, stop } = context;
   if (context.dryRun) return;
 
-  using verifying = scope(context.finished);
-  const verification = new Verification(context, verifying.signal);
+  using verifying = createAbortScope(context.finished);
+  const verification = new ServiceVerifier(context, verifying.signal);
   for (const service of config.services) {
     const { unit, evenIfHeld, requires } = service;
     if (!evenIfHeld || progress.handled.has(unit)) continue;
 
-    const names = requires.filter(name => !progress.leftOut.has(name));
+    const names = requires.filter(name => !progress.skippedPrerequisites.has(name));
     const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));
-    const unmet = await unmetOf(needed, probes, stop.signal);
-    const detail = listing('not started without what it requires:', unmet);
+    const unmet = await findUnmetRequiredPrerequisites(needed, probes, stop.signal);
+    const detail = formatLabelledList('not started without what it requires:', unmet);
     if (detail) {
       progress.handled.add(unit);
       emit({ type: 'service-skipped', unit, cause: 'requires', detail });
       continue;
     }
 
-    const start = new Start(context, service);
+    const start = new ServiceStarter(context, service);
     const result = await start.run();
     if (result.is !== 'failed') verification.begin(service, undefined, start);
   }
@@ -217,7 +225,9 @@ export async function startEvenIfHeld(context: RunContext): Promise<void> {
  */
 function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): boolean {
   const isMissing =
-    unitsOf(config).includes(pacemaker) && !progress.started.has(pacemaker) && !isUp(unitStates.get(pacemaker));
+    listServiceUnits(config).includes(pacemaker) &&
+    !progress.started.has(pacemaker) &&
+    !isUp(unitStates.get(pacemaker));
   return isMissing && isUp(unitStates.get(corosync));
 }
 
@@ -225,12 +235,12 @@ function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): bool
  * Reports a failure if pacemaker was already running but a required service before it, such as corosync, is down.
  * muster starts nothing in such a cluster.
  */
-async function failIfDownBelowPacemaker(context: RunContext): Promise<Ending | undefined> {
+async function failIfDownBelowPacemaker(context: RunContext): Promise<RunEnding | undefined> {
   const { config, unitStates, emit, progress } = context;
-  const manager = managerOf(config);
+  const manager = getResourceManagerUnit(config);
   if (context.recover || !isUp(unitStates.get(manager))) return undefined;
 
-  const managerIndex = unitsOf(config).indexOf(manager);
+  const managerIndex = listServiceUnits(config).indexOf(manager);
   const down = config.services
     .slice(0, managerIndex)
     .find(({ unit, required }) => required && !isUp(unitStates.get(unit)))?.unit;
@@ -239,7 +249,7 @@ async function failIfDownBelowPacemaker(context: RunContext): Promise<Ending | u
   const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
   progress.handled.add(down);
   emit({ type: 'service-failed', unit: down, detail, log: [] });
-  if (config.services[managerIndex]) await new Start(context, config.services[managerIndex]).run();
+  if (config.services[managerIndex]) await new ServiceStarter(context, config.services[managerIndex]).run();
 
   const reason = `${down} does not work, because ${detail}`;
   const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;
@@ -253,46 +263,52 @@ const qdeviceAdvice =
  * Returns the result (`ready` or `degraded`) of a run whose required services all work. `failedOptional` lists the optional
  * services that do not work.
  */
-function describeSuccess(context: RunContext, { missing }: Waits, failedOptional: readonly FailedService[]): Ending {
+function describeSuccess(
+  context: RunContext,
+  { missing }: PrerequisiteWaiter,
+  failedOptional: readonly FailedService[],
+): RunEnding {
   const { progress, config, unitStates } = context;
   const works = (unit: string) => isUp(unitStates.get(unit)) && !failedOptional.some(other => other.unit === unit);
-  const working = unitsOf(config).filter(works);
+  const working = listServiceUnits(config).filter(works);
   const names = working.join(', ');
   const started = `${names} ${working.length === 1 ? 'is up and works' : 'are up and work'}`;
   const up = progress.started.size > 0 ? started : `everything was already running and works: ${names}`;
 
-  const skipped = namesLeftOut(context);
-  const unmet = [...missing].filter(name => !progress.leftOut.has(name));
+  const skipped = listSkippedPrerequisites(context);
+  const unmet = [...missing].filter(name => !progress.skippedPrerequisites.has(name));
   const failureNotes = failedOptional.map(
     ({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`,
   );
-  const shortcomings = clauses(
-    listing('skipped on request:', skipped),
-    listing('missing but optional:', unmet),
+  const shortcomings = joinClauses(
+    formatLabelledList('skipped on request:', skipped),
+    formatLabelledList('missing but optional:', unmet),
     ...failureNotes,
   );
 
   const remedies = failedOptional.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
-  const advice = clauses(seeMissing([...skipped, ...unmet]), ...remedies);
-  return { outcome: shortcomings ? 'degraded' : 'ready', reason: clauses(up, shortcomings), advice };
+  const advice = joinClauses(suggestCheckCommand([...skipped, ...unmet]), ...remedies);
+  return { outcome: shortcomings ? 'degraded' : 'ready', reason: joinClauses(up, shortcomings), advice };
 }
 
 /** Returns the names of the skipped prerequisites, in the order of muster.yaml. */
-export function namesLeftOut({ config, progress }: RunContext): string[] {
-  return config.prerequisites.map(({ name }) => name).filter(name => progress.leftOut.has(name));
+export function listSkippedPrerequisites({ config, progress }: RunContext): string[] {
+  return config.prerequisites.map(({ name }) => name).filter(name => progress.skippedPrerequisites.has(name));
 }
 
 /**
  * Adjusts the advice for a failure while pacemaker runs. If a later service failed, it says that the cluster works. If
  * an earlier one failed, it says to stop pacemaker first.
  */
-function adaptAdviceToRunningCluster({ config, unitStates, progress }: RunContext, ending: Ending): Ending {
-  const manager = managerOf(config);
-  const culpritAt = unitsOf(config).indexOf(ending.culprit ?? '');
-  const managerAt = unitsOf(config).indexOf(manager);
+function adaptAdviceToRunningCluster({ config, unitStates, progress }: RunContext, ending: RunEnding): RunEnding {
+  const manager = getResourceManagerUnit(config);
+  const culpritAt = listServiceUnits(config).indexOf(ending.culprit ?? '');
+  const managerAt = listServiceUnits(config).indexOf(manager);
   if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
   const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
   if (culpritAt > managerAt && progress.ready.has(manager)) return { ...ending, clusterNote };
   // Do not advise stopping the cluster for a service that is only late, because it may still start.
-  return culpritAt < managerAt && ending.outcome !== 'late' ? { ...ending, rerunCommand: stopFirst } : ending;
+  return culpritAt < managerAt && ending.outcome !== 'late'
+    ? { ...ending, rerunCommand: restartClusterCommand }
+    : ending;
 }

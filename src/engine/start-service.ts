@@ -1,30 +1,30 @@
 /** Starts one service, and tries again after a failed attempt. */
 import pRetry, { AbortError, type Options as RetryOptions, type RetryContext } from 'p-retry';
-import { invocationOf, lastLog } from '../cluster/logs.ts';
-import { clusterDaemons, corosync, managerOf, pacemaker } from '../cluster/units.ts';
-import type { Backoff, Service } from '../config/config.ts';
+import { getUnitInvocation, readFinalUnitLog } from '../cluster/logs.ts';
+import { clusterDaemonUnits, corosync, getResourceManagerUnit, pacemaker } from '../cluster/units.ts';
+import type { BackoffSettings, Service } from '../config/config.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { clauses, listing } from '../lib/text.ts';
-import { isUp, SystemdError, type Job, type JobEnd, type Refusal } from '../systemd/systemd.ts';
-import { isRestarted, unitsOf, type RunContext } from './context.ts';
-import { failedBy, type Ending, type FailedService } from './ending.ts';
+import { formatLabelledList, joinClauses } from '../lib/text.ts';
+import { isUp, SystemdError, type FinishedJob, type SystemdJob, type SystemdRefusal } from '../systemd/systemd.ts';
+import { listServiceUnits, wasRestartedBySystemd, type RunContext } from './context.ts';
+import { createUnitFailureEnding, type FailedService, type RunEnding } from './ending.ts';
 import {
-  awaitJob,
-  dependenciesDown,
-  hasStopped,
-  hopeless,
-  judgeJobEnd,
-  judgeRefusal,
-  requestStart,
-  stopInTheWay,
+  classifyRefusedStart,
+  classifyStartJobResult,
+  createUnretryableFailure,
+  findInactiveDependencies,
+  findStoppingUnitBlockingStart,
+  requestUnitStart,
+  waitForStartJob,
+  waitUntilUnitHasNoJob,
   type StartFailure,
 } from './job.ts';
-import type { JointStart } from './joint-start.ts';
-import { whySbdCannotStart } from './sbd-failure.ts';
-import { hasFallen, withOwnWords } from './service-failure.ts';
-import { throwAtShutdown } from './shutdown.ts';
-import { Stopped } from './stop-signal.ts';
-import type { Waits } from './wait.ts';
+import type { CorosyncPacemakerJointStart } from './joint-start.ts';
+import { explainPermanentSbdFailure } from './sbd-failure.ts';
+import { appendExitReasonFromLog, isDownWithoutRestart } from './service-failure.ts';
+import { throwIfShuttingDown } from './shutdown.ts';
+import { RunStoppedError } from './stop-signal.ts';
+import type { PrerequisiteWaiter } from './wait.ts';
 
 /**
  * muster lets a start job stay in systemd's queue at least this long, however short the deadline is. The job may wait
@@ -35,7 +35,7 @@ const minQueueTimeMs: Milliseconds = 30_000;
 /** A successful start of a service. It is `finished` for a oneshot unit that has done its work and is inactive. */
 type Started = { readonly is: 'active' | 'finished' };
 
-export type StartResult = Started | { readonly is: 'failed'; readonly failure: FailedService };
+export type ServiceStartResult = Started | { readonly is: 'failed'; readonly failure: FailedService };
 
 class AttemptFailed extends Error {
   readonly failure: StartFailure;
@@ -47,7 +47,7 @@ class AttemptFailed extends Error {
 }
 
 /** The start of one service, with all its attempts. */
-export class Start {
+export class ServiceStarter {
   readonly service: Service;
   /**
    * The number of the current attempt to start this service. The count continues when muster retries the whole cluster.
@@ -55,16 +55,16 @@ export class Start {
   attempt: number;
   queueTime: Milliseconds;
   readonly #context: RunContext;
-  readonly #waiter: Waits | undefined;
-  readonly #joint: JointStart | undefined;
+  readonly #waiter: PrerequisiteWaiter | undefined;
+  readonly #joint: CorosyncPacemakerJointStart | undefined;
   /** The run's result if an unmet prerequisite or somebody's stop has prevented another attempt to start a daemon. */
-  #retryBlocker: Ending | undefined;
+  #retryBlocker: RunEnding | undefined;
   /** The failure of the previous attempt. It becomes the result if muster decides against the retry after the pause. */
   #lastFailure: AttemptFailed | undefined;
   /** The attempts of this start, without those of earlier attempts of the stack. */
   #attemptsMade = 0;
 
-  constructor(context: RunContext, service: Service, waiter?: Waits, joint?: JointStart) {
+  constructor(context: RunContext, service: Service, waiter?: PrerequisiteWaiter, joint?: CorosyncPacemakerJointStart) {
     this.service = service;
     this.attempt = context.progress.attempts.get(service.unit) ?? 0;
     this.queueTime = Math.max(context.config.deadline, minQueueTimeMs);
@@ -77,13 +77,13 @@ export class Start {
    * Starts the service unless it is up, and retries after a failure. The first start request goes to systemd
    * synchronously, before this returns its promise.
    */
-  async run(): Promise<StartResult> {
+  async run(): Promise<ServiceStartResult> {
     const { unitStates, emit, stop, progress } = this.#context;
     const { unit, readyTimeout } = this.service;
 
     // The service is still up from this run's previous attempt to start the cluster, so it needs no new start.
     if (isUp(unitStates.get(unit)) && progress.started.has(unit)) return { is: 'active' };
-    const isOwnStart = this.#joint?.holds(unit) === true || this.#waiter?.queue.holds(unit) === true;
+    const isOwnStart = this.#joint?.hasPulledIn(unit) === true || this.#waiter?.queue.hasJobFor(unit) === true;
     if (isUp(unitStates.get(unit)) && !isOwnStart) {
       emit({ type: 'service-found-active', unit, limit: readyTimeout });
       progress.handled.add(unit);
@@ -102,20 +102,20 @@ export class Start {
     return (
       this.#attemptsMade > 0 &&
       this.#attemptsMade < attempts &&
-      !clusterDaemons.includes(unit) &&
+      !clusterDaemonUnits.includes(unit) &&
       !this.#findLostDaemon()
     );
   }
 
   /** Counts the last attempt as failed, because the service has died straight after it, and makes the remaining ones. */
-  retryAfterDeath(detail: string, log: readonly string[], signal: AbortSignal): Promise<StartResult> {
+  retryAfterDeath(detail: string, log: readonly string[], signal: AbortSignal): Promise<ServiceStartResult> {
     const { requested, started, ready } = this.#context.progress;
     for (const units of [requested, started, ready]) units.delete(this.service.unit);
     return this.#runWithRetries(() => this.#fail('done', { is: 'failed', detail }, log), signal);
   }
 
   /** `current` gives the result of the attempt that is due or under way. */
-  async #runWithRetries(current: () => Promise<Started>, signal: AbortSignal): Promise<StartResult> {
+  async #runWithRetries(current: () => Promise<Started>, signal: AbortSignal): Promise<ServiceStartResult> {
     const { emit, stop } = this.#context;
     const { unit, attempts, backoff } = this.service;
     const earlier = Math.max(0, this.#attemptsMade - 1);
@@ -168,9 +168,9 @@ export class Start {
   async #waitUntilRetryAllowed(): Promise<string | undefined> {
     const lost = this.#findLostDaemon();
     if (lost) return `${lost} went down`;
-    if (this.service.unit === corosync) this.#retryBlocker = await this.#waiter?.beforeRetry();
-    else if (clusterDaemons.includes(this.service.unit))
-      this.#retryBlocker = await this.#waiter?.stopRequests.heldNow();
+    if (this.service.unit === corosync) this.#retryBlocker = await this.#waiter?.waitBeforeRetry();
+    else if (clusterDaemonUnits.includes(this.service.unit))
+      this.#retryBlocker = await this.#waiter?.stopRequests.checkForHold();
     return this.#retryBlocker?.reason;
   }
 
@@ -183,10 +183,12 @@ export class Start {
     const { unit, evenIfHeld } = this.service;
     if (evenIfHeld) return undefined;
 
-    const units = unitsOf(config);
+    const units = listServiceUnits(config);
     const earlier = units.slice(0, units.indexOf(unit)).filter(other => progress.handled.has(other));
     if (earlier.includes(corosync) && !isUp(unitStates.get(corosync))) return corosync;
-    return earlier.find(other => other === managerOf(config) && hasFallen(unitStates.get(other)));
+    return earlier.find(
+      other => other === getResourceManagerUnit(config) && isDownWithoutRestart(unitStates.get(other)),
+    );
   }
 
   /** Makes one attempt, and throws if that fails. */
@@ -202,34 +204,34 @@ export class Start {
     this.#attemptsMade += 1;
 
     const job = await this.#request(joint);
-    const end = await awaitJob(context, this, job);
-    if (end.result === 'canceled') await throwAtShutdown(context);
-    const verdict = end.timeout ?? judgeJobEnd(end);
+    const end = await waitForStartJob(context, this, job);
+    if (end.result === 'canceled') await throwIfShuttingDown(context);
+    const verdict = end.timeout ?? classifyStartJobResult(end);
     if (verdict.is === 'active') return this.#succeed(end, joint);
 
-    if (hasFallen(end.unit)) progress.requested.delete(unit);
+    if (isDownWithoutRestart(end.unit)) progress.requested.delete(unit);
     // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
     // corosync, keep pacemaker from running.
-    const pacemakerNote = end.result === 'queue-timeout' ? undefined : await joint?.withoutCorosync(job, end);
-    const down = end.result === 'dependency' ? await dependenciesDown(context, end) : [];
+    const pacemakerNote = end.result === 'queue-timeout' ? undefined : await joint?.keepPacemakerDown(job, end);
+    const down = end.result === 'dependency' ? await findInactiveDependencies(context, end) : [];
 
     const failed = down.find(({ activeState }) => activeState === 'failed');
     // If a dependency has failed, show the log of that dependency, because the service's own log shows nothing wrong.
     const source = failed ? await ports.systemd.details(failed.id) : end.unit;
-    const invocation = { ...invocationOf(source, context.identity.bootId), since };
+    const invocation = { ...getUnitInvocation(source, context.identity.bootId), since };
     // If systemd skipped the start because of an unmet Condition…=, no process ran, so there is no log to read.
-    const log = source.conditionResult ? await lastLog(ports, invocation, context.finished) : [];
+    const log = source.conditionResult ? await readFinalUnitLog(ports, invocation, context.finished) : [];
 
     const culprits = down.map(({ id, activeState }) => `${id} (${activeState})`);
-    const summary = verdict.detail + listing(':', culprits);
-    const sbdReason = await whySbdCannotStart(context, down, since);
+    const summary = verdict.detail + formatLabelledList(':', culprits);
+    const sbdReason = await explainPermanentSbdFailure(context, down, since);
     const reason = sbdReason ? `${summary}, because ${sbdReason}` : summary;
-    const detail = withOwnWords(clauses(reason, pacemakerNote), source.id, log);
-    return this.#fail(end.result, sbdReason ? hopeless(detail) : { ...verdict, detail }, log);
+    const detail = appendExitReasonFromLog(joinClauses(reason, pacemakerNote), source.id, log);
+    return this.#fail(end.result, sbdReason ? createUnretryableFailure(detail) : { ...verdict, detail }, log);
   }
 
   /** Reports that the unit has become active, and records whether muster or somebody else has started it. */
-  #succeed(end: JobEnd, joint: JointStart | undefined): Started {
+  #succeed(end: FinishedJob, joint: CorosyncPacemakerJointStart | undefined): Started {
     const { emit, progress } = this.#context;
     const { unit, readyTimeout } = this.service;
     const { attempt } = this;
@@ -240,18 +242,18 @@ export class Start {
     else progress.started.add(unit);
     // corosync and pacemaker were already starting, so do not record their start as muster's request. The exception is
     // a restarted muster.service, whose earlier run has made that request.
-    if (joint?.joined && !isRestarted(this.#context)) progress.requested.delete(unit);
+    if (joint?.joined && !wasRestartedBySystemd(this.#context)) progress.requested.delete(unit);
     return { is: isUp(end.unit) ? 'active' : 'finished' };
   }
 
   /** Requests the start, and repeats that for as long as systemd refuses because some unit is still stopping. */
-  async #request(joint: JointStart | undefined): Promise<Job> {
+  async #request(joint: CorosyncPacemakerJointStart | undefined): Promise<SystemdJob> {
     const { emit, progress } = this.#context;
     const { unit } = this.service;
     const adoptQueuedJob = () => this.#waiter?.queue.takeJob(unit)?.then(job => ({ job }));
-    const sendRequest = () => joint?.request() ?? adoptQueuedJob() ?? requestStart(this.#context, unit);
+    const sendRequest = () => joint?.request() ?? adoptQueuedJob() ?? requestUnitStart(this.#context, unit);
 
-    const job = unit === pacemaker ? this.#joint?.take() : undefined;
+    const job = unit === pacemaker ? this.#joint?.takePacemakerJob() : undefined;
     const requesting = job ? { job } : sendRequest();
     emit({ type: 'service-requested', unit, attempt: this.attempt });
     progress.attempts.set(unit, this.attempt);
@@ -264,12 +266,12 @@ export class Start {
         progress.requested.delete(unit);
         const failure = await this.#waitForBlockingStop(request.refused);
         const pacemakerNote = joint && `systemd starts it only together with ${pacemaker}`;
-        if (failure) this.#fail('refused', { ...failure, detail: clauses(failure.detail, pacemakerNote) }, []);
+        if (failure) this.#fail('refused', { ...failure, detail: joinClauses(failure.detail, pacemakerNote) }, []);
         request = await sendRequest();
       }
     } catch (error) {
       const detail = 'systemd refused its start until something else had stopped';
-      if (error instanceof Stopped && !progress.requested.has(unit))
+      if (error instanceof RunStoppedError && !progress.requested.has(unit))
         emit({ type: 'service-skipped', unit, cause: 'stopped', detail });
       throw error;
     }
@@ -281,13 +283,15 @@ export class Start {
    * Waits for another unit's stop job that made systemd refuse this start. Returns undefined if muster may request the
    * start again, and otherwise the failure.
    */
-  async #waitForBlockingStop(refusal: Refusal): Promise<StartFailure | undefined> {
+  async #waitForBlockingStop(refusal: SystemdRefusal): Promise<StartFailure | undefined> {
     const { ports, emit, progress, stop } = this.#context;
     const { unit } = this.service;
-    const stoppingUnit = await stopInTheWay(this.#context, refusal);
-    if (stoppingUnit === undefined) return judgeRefusal(unit, refusal);
+    const stoppingUnit = await findStoppingUnitBlockingStart(this.#context, refusal);
+    if (stoppingUnit === undefined) return classifyRefusedStart(unit, refusal);
     if (progress.started.has(stoppingUnit))
-      return hopeless(`somebody stops ${stoppingUnit}, which this run has started, and muster does not override that`);
+      return createUnretryableFailure(
+        `somebody stops ${stoppingUnit}, which this run has started, and muster does not override that`,
+      );
 
     const began = ports.clock.now();
     const limit = Math.max(0, this.queueTime);
@@ -296,15 +300,17 @@ export class Start {
     const reason = `waits for ${stoppingUnit}, which still stops${limitNote}: systemd refuses the start until then`;
     emit({ type: 'service-observed', unit, status: 'unmet', reason });
 
-    if (!(await hasStopped(this.#context, stoppingUnit, began + limit, stop.signal)))
-      return hopeless(
+    if (!(await waitUntilUnitHasNoJob(this.#context, stoppingUnit, began + limit, stop.signal)))
+      return createUnretryableFailure(
         `${stoppingUnit} still stops after ${formatDuration(limit)}, and systemd refuses the start until it has`,
       );
 
     this.queueTime -= ports.clock.now() - began;
     const objection = await this.#waitUntilRetryAllowed();
     if (!objection) return undefined;
-    return hopeless(`systemd refused the start until ${stoppingUnit} had stopped, and meanwhile: ${objection}`);
+    return createUnretryableFailure(
+      `systemd refused the start until ${stoppingUnit} had stopped, and meanwhile: ${objection}`,
+    );
   }
 
   /**
@@ -322,7 +328,7 @@ export class Start {
  * Translates the `backoff` of a service for p-retry. With jitter, p-retry makes half of each pause, and muster adds a
  * random part of the other half. p-retry's own `randomize` has no effect at `backoff.max`, and takes no seed.
  */
-function toRetryOptions({ initial, max, factor, jitter }: Backoff): RetryOptions {
+function toRetryOptions({ initial, max, factor, jitter }: BackoffSettings): RetryOptions {
   const fixedShare = jitter ? 0.5 : 1;
   return { minTimeout: initial * fixedShare, maxTimeout: max * fixedShare, factor };
 }
@@ -330,20 +336,20 @@ function toRetryOptions({ initial, max, factor, jitter }: Backoff): RetryOptions
 function describeFailedStart(
   unit: string,
   { is, detail, outcome = 'failed', reasonCode }: StartFailure,
-  retryBlocker?: Ending,
-): Ending {
+  retryBlocker?: RunEnding,
+): RunEnding {
   // If an unmet prerequisite has prevented the retry, report that prerequisite first, because it may also have caused
   // the failed start.
   const notAgain = `${unit} was not started again; it had not started, because ${detail}`;
   if (retryBlocker) return { ...retryBlocker, reason: `${retryBlocker.reason}, so ${notAgain}` };
   if (outcome !== 'late')
     return {
-      ...failedBy(unit, `${unit} did not start, because ${detail}`),
+      ...createUnitFailureEnding(unit, `${unit} did not start, because ${detail}`),
       outcome,
       reasonCode,
       hopeless: is === 'hopeless',
     };
 
   const advice = 'see what it waits for: systemctl list-jobs --before';
-  return { ...failedBy(unit, `${unit} has not started yet, because ${detail}`), outcome, advice };
+  return { ...createUnitFailureEnding(unit, `${unit} has not started yet, because ${detail}`), outcome, advice };
 }

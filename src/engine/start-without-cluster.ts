@@ -1,16 +1,16 @@
 /** Starts the unit of a prerequisite, but not the services of the cluster that its unit file pulls in. */
 import type { Config } from '../config/config.ts';
 import { untilAborted } from '../lib/async.ts';
-import { isUp, startIsQueued, type JobRequest, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
-import { unitsOf, type RunContext } from './context.ts';
-import { judgeJobEnd, requestStart } from './job.ts';
+import { hasQueuedStartJob, isUp, type JobRequestResult, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { listServiceUnits, type RunContext } from './context.ts';
+import { classifyStartJobResult, requestUnitStart } from './job.ts';
 
 /** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
 const maxUnits = 500;
 
-/** Returns the first service of the cluster that even `requestWithoutCluster` would start with this unit. */
-export async function clusterServiceNeededBy(context: RunContext, unit: UnitFacts): Promise<string | undefined> {
-  const services = unitsOf(context.config);
+/** Returns the first service of the cluster that even `requestUnitStartWithoutCluster` would start with this unit. */
+export async function findClusterServiceNeededBy(context: RunContext, unit: UnitFacts): Promise<string | undefined> {
+  const services = listServiceUnits(context.config);
   const seen = new Set([unit.name]);
   const omitted = listOmittableServices(context.config, unit);
   let level = [unit];
@@ -27,13 +27,13 @@ export async function clusterServiceNeededBy(context: RunContext, unit: UnitFact
   return undefined;
 }
 
-export async function requestWithoutCluster(
+export async function requestUnitStartWithoutCluster(
   context: RunContext,
   unit: UnitFacts,
   signal: AbortSignal,
-): Promise<JobRequest> {
+): Promise<JobRequestResult> {
   const omitted = listOmittableServices(context.config, unit);
-  if (omitted.length === 0) return requestStart(context, unit.name);
+  if (omitted.length === 0) return requestUnitStart(context, unit.name);
 
   // systemd can leave out only all dependencies of a start, so muster requests the others by themselves.
   const { systemd } = context.ports;
@@ -54,17 +54,19 @@ async function startDependency(
   context: RunContext,
   dependency: UnitState,
   unit: UnitFacts,
-): Promise<JobRequest | undefined> {
+): Promise<JobRequestResult | undefined> {
   const { systemd } = context.ports;
   const { name } = dependency;
   // A unit with RefuseManualStart= may have a job from the boot.
-  const request = startIsQueued(dependency) ? { job: await systemd.follow(name) } : await requestStart(context, name);
+  const request = hasQueuedStartJob(dependency)
+    ? { job: await systemd.follow(name) }
+    : await requestUnitStart(context, name);
   if (![...unit.requires, ...unit.bindsTo].includes(name)) return undefined;
   if ('refused' in request) return request;
   if (!unit.after.includes(name)) return undefined;
 
   const end = await request.job.ended;
-  if (end.result === 'done' || judgeJobEnd(end).is === 'active') return undefined;
+  if (end.result === 'done' || classifyStartJobResult(end).is === 'active') return undefined;
   const failed = { result: 'dependency', unit: await systemd.details(unit.name) };
   return { job: { id: request.job.id, ended: Promise.resolve(failed) } };
 }
@@ -73,7 +75,7 @@ async function startDependency(
 function listOmittableServices(config: Config, { wants, requires, before, after }: UnitFacts): string[] {
   const wanted = wants.filter(name => !after.includes(name) && !requires.includes(name));
   const requiredLater = requires.filter(name => before.includes(name));
-  return [...wanted, ...requiredLater].filter(name => unitsOf(config).includes(name));
+  return [...wanted, ...requiredLater].filter(name => listServiceUnits(config).includes(name));
 }
 
 function listDependencies({ requires, requisite, bindsTo, wants }: UnitFacts): string[] {

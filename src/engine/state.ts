@@ -3,20 +3,20 @@
  * event makes them throw. docs/design.md has a diagram of a service's states, and test/engine/support/defects.ts says
  * which event may follow which.
  */
-import type { Diagnosis } from '../cluster/evidence.ts';
+import type { StartFailureDiagnosis } from '../cluster/evidence.ts';
 import { corosync } from '../cluster/units.ts';
-import { withHint, type Observation, type ObservationStatus } from '../kinds/condition.ts';
+import { toOptionalHintField, type Observation, type ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { ClusterView, EventOf, SavedFinding, AnnouncedPrerequisite, RunEvent } from './event.ts';
-import { table, type Table } from './table.ts';
+import type { ObservedClusterState, RunEvent, RunEventOfType, RunPlanPrerequisite, SavedFinding } from './event.ts';
+import { createImmutableTable, type ImmutableTable } from './table.ts';
 
 export interface RunState {
   /** The first event of the run. It is unset until the run has started. */
-  readonly run?: EventOf<'run-started'> | undefined;
+  readonly run?: RunEventOfType<'run-started'> | undefined;
   /** The time of the last event. All times in this state are milliseconds since the run began. */
   readonly at: Milliseconds;
-  readonly prerequisites: Table<PrerequisiteState>;
-  readonly services: Table<ServiceState>;
+  readonly prerequisites: ImmutableTable<PrerequisiteState>;
+  readonly services: ImmutableTable<ServiceState>;
   /** The systemd jobs that must end before muster starts the cluster. */
   readonly gateBlockedBy: readonly string[];
   /** The time at which muster last began to retry the start of the cluster. The deadline counts from then. */
@@ -29,7 +29,7 @@ export interface RunState {
   /** The time at which the pause after a crash ends. */
   readonly pausedUntil?: Milliseconds;
   /** Set while muster waits for the carrier of a ring. */
-  readonly carrierWait?: EventOf<'carrier-awaited'> | undefined;
+  readonly carrierWait?: RunEventOfType<'carrier-awaited'> | undefined;
   /** The time at which the random delay before the start (`stack.stagger`) ends. */
   readonly staggeredUntil?: Milliseconds | undefined;
   /** The time until which all services have to stay ready. */
@@ -38,21 +38,21 @@ export interface RunState {
   readonly waitBeganAt?: Milliseconds | undefined;
   /** The time at which the run stopped waiting for prerequisites, whatever the reason. */
   readonly waitEndedAt?: Milliseconds | undefined;
-  readonly cluster?: ClusterView | undefined;
+  readonly cluster?: ObservedClusterState | undefined;
   readonly findings: readonly SavedFinding[];
-  readonly diagnosis?: Diagnosis;
-  readonly loneCorosync?: EventOf<'lone-corosync'>;
-  readonly held?: EventOf<'run-held'>;
+  readonly diagnosis?: StartFailureDiagnosis;
+  readonly loneCorosync?: RunEventOfType<'lone-corosync'>;
+  readonly held?: RunEventOfType<'run-held'>;
   /** The first SIGINT, SIGTERM or shutdown that the run received. Later ones change nothing. */
-  readonly stop?: EventOf<'stop-requested'>;
-  readonly end?: EventOf<'run-ended'> | undefined;
+  readonly stop?: RunEventOfType<'stop-requested'>;
+  readonly end?: RunEventOfType<'run-ended'> | undefined;
   /** A linked list of the events, newest first, so that appending takes constant time. */
   readonly lastEvent?: { readonly event: RunEvent; readonly earlier: RunState['lastEvent'] } | undefined;
 }
 
-const emptyTable = table<never>([]);
+const emptyTable = createImmutableTable<never>([]);
 
-export const initialState: RunState = {
+export const initialRunState: RunState = {
   at: 0,
   prerequisites: emptyTable,
   services: emptyTable,
@@ -66,7 +66,7 @@ export const initialState: RunState = {
  */
 let cache: { readonly state: RunState; readonly event: RunEvent; readonly next: RunState } | undefined;
 
-export function apply(state: RunState, event: RunEvent): RunState {
+export function applyRunEvent(state: RunState, event: RunEvent): RunState {
   if (cache?.state === state && cache.event === event) return cache.next;
   // An event for SIGINT or SIGTERM may arrive after the run has ended, and must not change its result.
   const changes = state.end ? {} : computeRunChanges(state, event);
@@ -79,14 +79,14 @@ export function apply(state: RunState, event: RunEvent): RunState {
  * Returns the run's events, oldest first. Frequent check results of a prerequisite are thinned out, because a run may
  * wait for hours.
  */
-export function eventsOf(state: RunState): RunEvent[] {
+export function listRunEvents(state: RunState): RunEvent[] {
   const events: RunEvent[] = [];
   for (let link = state.lastEvent; link; link = link.earlier) events.push(link.event);
   return events.reverse();
 }
 
 /** Returns the time at which the deadline of the current attempt passes. */
-export function deadlineOf({ run, renewedAt, retriedAt, pausedUntil }: RunState): Milliseconds {
+export function getDeadlineTime({ run, renewedAt, retriedAt, pausedUntil }: RunState): Milliseconds {
   return (renewedAt ?? retriedAt ?? pausedUntil ?? run?.at ?? 0) + (run?.deadline ?? 0);
 }
 
@@ -157,8 +157,10 @@ function computeRunChanges(state: RunState, event: RunEvent): Partial<RunState> 
   }
 }
 
-const byName = (rows: PrerequisiteState[]): Table<PrerequisiteState> => table(rows.map(row => [row.planned.name, row]));
-const byUnit = (rows: ServiceState[]): Table<ServiceState> => table(rows.map(row => [row.unit, row]));
+const byName = (rows: PrerequisiteState[]): ImmutableTable<PrerequisiteState> =>
+  createImmutableTable(rows.map(row => [row.planned.name, row]));
+const byUnit = (rows: ServiceState[]): ImmutableTable<ServiceState> =>
+  createImmutableTable(rows.map(row => [row.unit, row]));
 
 function updateRow<Row extends PrerequisiteState | ServiceState>(
   row: Row,
@@ -178,7 +180,7 @@ function applyPrerequisiteEvent(state: RunState, event: PrerequisiteEvent): Part
     return { prerequisites, waitBeganAt: state.waitBeganAt ?? next.watchedAt };
   // If a prerequisite flaps too often, leave its check results out of the run's event list. The events that say it was
   // lost or met stay in the list.
-  const isSuppressed = (isToldByAnother(row, event.status) ? next.losses : next.told).untold > 0;
+  const isSuppressed = (isReportedByStatusEvent(row, event.status) ? next.losses : next.reports).suppressed > 0;
   return isSuppressed ? { prerequisites, lastEvent: state.lastEvent } : { prerequisites };
 }
 
@@ -186,7 +188,10 @@ function applyPrerequisiteEvent(state: RunState, event: PrerequisiteEvent): Part
  * Updates the run's state after a reload of muster.yaml. Unchanged prerequisites keep their state, and removed ones
  * move to the end of the list.
  */
-function applyReload({ run, prerequisites: rows }: RunState, event: EventOf<'config-reloaded'>): Partial<RunState> {
+function applyReload(
+  { run, prerequisites: rows }: RunState,
+  event: RunEventOfType<'config-reloaded'>,
+): Partial<RunState> {
   const { sources, deadline, prerequisites } = event;
   const renewed = new Set([...event.added, ...event.changed]);
   const now = prerequisites.map(planned => {
@@ -194,7 +199,7 @@ function applyReload({ run, prerequisites: rows }: RunState, event: EventOf<'con
     if (row && !renewed.has(planned.name)) return { ...row, planned };
     const fresh = createPrerequisiteState(planned, event.at);
     const isAwaited = row?.status === 'watched' || row?.status === 'lost';
-    return isAwaited ? { ...fresh, firstWatchedAt: waitBeginOf(row) } : fresh;
+    return isAwaited ? { ...fresh, firstWatchedAt: getWaitStartTime(row) } : fresh;
   });
   const names = new Set(prerequisites.map(({ name }) => name));
   const gone = rows.rows().filter(row => !names.has(row.planned.name));
@@ -223,12 +228,12 @@ function applyStackRetry(state: RunState, at: Milliseconds): Partial<RunState> {
   };
 }
 
-export type PrerequisiteEvent = EventOf<`prerequisite-${string}`>;
+export type PrerequisiteEvent = RunEventOfType<`prerequisite-${string}`>;
 
 export type PrerequisiteStatus = 'pending' | 'watched' | 'met' | 'lost' | 'broken' | 'late' | 'skipped';
 
 export interface PrerequisiteState {
-  readonly planned: AnnouncedPrerequisite;
+  readonly planned: RunPlanPrerequisite;
   readonly status: PrerequisiteStatus;
   /** The time of the last change of `status`. */
   readonly since: Milliseconds;
@@ -243,10 +248,10 @@ export interface PrerequisiteState {
   /** Why the prerequisite is late: its own timeout, the run's deadline, or the risk that peers fence this node. */
   readonly limit?: 'timeout' | 'deadline' | 'peers' | undefined;
   readonly skipReason: string;
-  readonly told: Throttle;
+  readonly reports: Throttle;
 }
 
-export function waitBeginOf({ firstWatchedAt, watchedAt }: PrerequisiteState): Milliseconds | undefined {
+export function getWaitStartTime({ firstWatchedAt, watchedAt }: PrerequisiteState): Milliseconds | undefined {
   return firstWatchedAt ?? watchedAt;
 }
 
@@ -255,19 +260,19 @@ interface Throttle {
   readonly count: number;
   readonly lastAt: Milliseconds;
   /** The number of changes that were suppressed since `lastAt`. If it is above 0, the latest change was suppressed. */
-  readonly untold: number;
+  readonly suppressed: number;
 }
 
 /**
  * muster reports this many changes of a prerequisite immediately. After that, it leaves a growing pause between two
  * reports.
  */
-export const toldAtOnce = 5;
+export const maxUnthrottledReports = 5;
 const firstPause: Milliseconds = 10_000;
 const longestPause: Milliseconds = 300_000;
 
-function createPrerequisiteState(planned: AnnouncedPrerequisite, at: Milliseconds): PrerequisiteState {
-  const reports: Throttle = { count: 0, lastAt: at, untold: 0 };
+function createPrerequisiteState(planned: RunPlanPrerequisite, at: Milliseconds): PrerequisiteState {
+  const reports: Throttle = { count: 0, lastAt: at, suppressed: 0 };
   return {
     planned,
     status: 'pending',
@@ -275,20 +280,24 @@ function createPrerequisiteState(planned: AnnouncedPrerequisite, at: Millisecond
     lost: 0,
     losses: { ...reports, firstAt: at },
     skipReason: '',
-    told: reports,
+    reports,
   };
 }
 
 function computePrerequisiteChanges(row: PrerequisiteState, event: PrerequisiteEvent): Partial<PrerequisiteState> {
   // Keep the advice (`hint`) of the previous check for as long as the prerequisite's reason is unchanged.
-  const hintFor = (reason: string) => withHint(row.observation?.reason === reason ? row.observation.hint : undefined);
+  const hintFor = (reason: string) =>
+    toOptionalHintField(row.observation?.reason === reason ? row.observation.hint : undefined);
   const observed = (status: ObservationStatus, reason: string) => ({ status, reason, ...hintFor(reason) });
   switch (event.type) {
     case 'prerequisite-watched':
       return { status: row.status === 'pending' ? 'watched' : row.status, watchedAt: row.watchedAt ?? event.at };
     case 'prerequisite-observed': {
-      const observation = { status: event.status, reason: event.reason, ...withHint(event.hint) };
-      return { observation, told: isToldByAnother(row, event.status) ? row.told : throttle(row.told, event.at) };
+      const observation = { status: event.status, reason: event.reason, ...toOptionalHintField(event.hint) };
+      return {
+        observation,
+        reports: isReportedByStatusEvent(row, event.status) ? row.reports : throttle(row.reports, event.at),
+      };
     }
     case 'prerequisite-met':
       return row.status === 'met' ? {} : { status: 'met', metAt: event.at, limit: undefined };
@@ -309,16 +318,19 @@ function computePrerequisiteChanges(row: PrerequisiteState, event: PrerequisiteE
  * True if this check result needs no message of its own, because a `met`, `broken` or `lost` event follows and says the
  * same.
  */
-export function isToldByAnother(row: PrerequisiteState, status: ObservationStatus): boolean {
+export function isReportedByStatusEvent(row: PrerequisiteState, status: ObservationStatus): boolean {
   return status === 'met' || status === 'broken' || row.status === 'met';
 }
 
-function throttle({ count, lastAt, untold: suppressed }: Throttle, at: Milliseconds): Throttle {
-  const pause = count < toldAtOnce ? 0 : Math.min(longestPause, firstPause * 2 ** (count - toldAtOnce));
-  return at - lastAt >= pause ? { count: count + 1, lastAt: at, untold: 0 } : { count, lastAt, untold: suppressed + 1 };
+function throttle({ count, lastAt, suppressed }: Throttle, at: Milliseconds): Throttle {
+  const pause =
+    count < maxUnthrottledReports ? 0 : Math.min(longestPause, firstPause * 2 ** (count - maxUnthrottledReports));
+  return at - lastAt >= pause
+    ? { count: count + 1, lastAt: at, suppressed: 0 }
+    : { count, lastAt, suppressed: suppressed + 1 };
 }
 
-export type ServiceEvent = EventOf<`service-${string}`>;
+export type ServiceEvent = RunEventOfType<`service-${string}`>;
 
 /** A service is `ended` after a failed attempt, and `retrying` while the next attempt waits for its backoff. */
 type StartingStatus = 'pending' | 'requested' | 'starting' | 'ended' | 'retrying';

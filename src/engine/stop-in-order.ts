@@ -2,20 +2,27 @@
  * Stops services in reverse order of their start. `muster down` uses this, and so does `muster up` to undo a failed
  * start.
  */
-import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { ownStopNote, stoppingAttemptNote } from '../gate/units.ts';
-import { scope, timedOut, within } from '../lib/async.ts';
+import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { ownStopFlagPath, ownStopPidPath } from '../gate/units.ts';
+import { createAbortScope, timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { lookAtResources } from '../services/stop-objections.ts';
-import { processesOf } from '../services/unit-processes.ts';
-import { jobInTheWay } from '../systemd/failures.ts';
-import { isInactive, isUp, restartIsDue, type JobEnd, type JobRequest, type UnitState } from '../systemd/systemd.ts';
-import { isBoot, unitsOf, type RunContext } from './context.ts';
-import { usesGuard } from './guard.ts';
+import { queryLocalResources } from '../services/stop-objections.ts';
+import { listUnitProcessIds } from '../services/unit-processes.ts';
+import { parseConflictingJob } from '../systemd/failures.ts';
+import {
+  isAutoRestartPending,
+  isInactive,
+  isUp,
+  type FinishedJob,
+  type JobRequestResult,
+  type UnitState,
+} from '../systemd/systemd.ts';
+import { isBootRun, listServiceUnits, type RunContext } from './context.ts';
+import { isRejoinGuardConfigured } from './guard.ts';
 
-export interface StoppedService {
+export interface ServiceStopResult {
   readonly unit: string;
   /**
    * `not asked` means that muster left this service running, because the one before it in the stop sequence did not
@@ -27,14 +34,14 @@ export interface StoppedService {
   readonly detail: string;
 }
 
-export type StopStep =
+export type StopProgressEvent =
   /** `limit` is the unit's own TimeoutStopSec=, or Infinity. */
   | { readonly is: 'stopping'; readonly unit: string; readonly limit: Milliseconds }
   /** pacemaker is still stopping, and `reason` names the cluster resources that it waits for. */
   | { readonly is: 'waiting'; readonly unit: string; readonly reason: string }
-  | ({ readonly is: 'ended' } & StoppedService);
+  | ({ readonly is: 'ended' } & ServiceStopResult);
 
-type ReportStep = (step: StopStep) => void;
+type ReportStep = (step: StopProgressEvent) => void;
 
 /** muster waits this much longer than a unit's TimeoutStopSec=, so that systemd reports the timeout first. */
 const stopGraceMs: Milliseconds = 5000;
@@ -47,16 +54,16 @@ const blockingStartTimeoutMs: Milliseconds = 10_000;
  * running. It never kills a process or cancels a job, and never stops corosync while pacemaker may still run. It
  * rejects on abort, but systemd still finishes a stop that was already requested.
  */
-export async function stopInOrder(
+export async function stopUnitsInReverseOrder(
   units: readonly string[],
   ports: Ports,
   report: ReportStep,
   signal: AbortSignal,
-): Promise<StoppedService[]> {
-  const services: StoppedService[] = [];
+): Promise<ServiceStopResult[]> {
+  const services: ServiceStopResult[] = [];
   for (const unit of units.toReversed()) {
     const stuck = services.some(({ result }) => result === 'failed');
-    const stopped: StoppedService = stuck
+    const stopped: ServiceStopResult = stuck
       ? { unit, result: 'not asked', tookMs: null, detail: '' }
       : await stopUnit(unit, ports, report, signal);
     services.push(stopped);
@@ -66,25 +73,30 @@ export async function stopInOrder(
 }
 
 /** True if the unit is inactive or failed, and has no job. */
-export const isDown = (state: UnitState): boolean => isInactive(state) && state.job === undefined;
+export const isInactiveWithoutJob = (state: UnitState): boolean => isInactive(state) && state.job === undefined;
 
 /** True for the daemons that run the resources, and that stop those before they stop themselves. */
 const isManager = (unit: string): boolean => unit === pacemaker || unit === pacemakerRemote;
 
-const createFailedStop = (unit: string, detail: string): StoppedService => ({
+const createFailedStop = (unit: string, detail: string): ServiceStopResult => ({
   unit,
   result: 'failed',
   tookMs: null,
   detail,
 });
 
-async function stopUnit(unit: string, ports: Ports, report: ReportStep, signal: AbortSignal): Promise<StoppedService> {
+async function stopUnit(
+  unit: string,
+  ports: Ports,
+  report: ReportStep,
+  signal: AbortSignal,
+): Promise<ServiceStopResult> {
   const { systemd, clock } = ports;
   signal.throwIfAborted();
   const before = await systemd.details(unit);
   // Skip the stop only if the unit is down and has no job, because a queued start would bring it up again unnoticed.
-  if (isDown(before)) {
-    const leftovers = await leftOf(before, ports);
+  if (isInactiveWithoutJob(before)) {
+    const leftovers = await describeLeftoverProcesses(before, ports);
     if (leftovers !== undefined) return createFailedStop(unit, leftovers);
     return { unit, result: 'was down', tookMs: null, detail: before.activeState };
   }
@@ -99,9 +111,9 @@ async function stopUnit(unit: string, ports: Ports, report: ReportStep, signal: 
   const request = await requestStop(unit, ports, signal);
   if ('refused' in request) return createFailedStop(unit, `systemd refused: ${request.refused.message}`);
 
-  using checking = scope(signal);
+  using checking = createAbortScope(signal);
   if (isManager(unit)) reportResources(unit, ports, report, checking.signal).catch(logError);
-  const ended = await within(request.job.ended, limit + stopGraceMs, clock, signal);
+  const ended = await withTimeout(request.job.ended, limit + stopGraceMs, clock, signal);
   if (ended === timedOut)
     return createFailedStop(
       unit,
@@ -114,29 +126,34 @@ async function stopUnit(unit: string, ports: Ports, report: ReportStep, signal: 
  * systemd refuses a stop while the unit, or one that requires it, has a start job. A unit that fails and restarts, as
  * corosync-qdevice does, has one half of the time. So muster lets such a job end, and asks again.
  */
-async function requestStop(unit: string, ports: Ports, signal: AbortSignal): Promise<JobRequest> {
+async function requestStop(unit: string, ports: Ports, signal: AbortSignal): Promise<JobRequestResult> {
   const { systemd, clock } = ports;
   const giveUpAt = clock.now() + blockingStartTimeoutMs;
 
   for (;;) {
     const request = await systemd.stop(unit);
-    const blockingJob = 'refused' in request ? jobInTheWay(request.refused) : undefined;
+    const blockingJob = 'refused' in request ? parseConflictingJob(request.refused) : undefined;
     // If somebody starts pacemaker, the stop must not follow, because resources may then run here.
     if (blockingJob === undefined || isManager(blockingJob.unit) || clock.now() >= giveUpAt) return request;
 
     const job = await systemd.follow(blockingJob.unit);
-    if ((await within(job.ended, giveUpAt - clock.now(), clock, signal)) === timedOut) return request;
+    if ((await withTimeout(job.ended, giveUpAt - clock.now(), clock, signal)) === timedOut) return request;
     if (unit === corosync && (await findPacemakerObjection(ports)) !== undefined) return request;
   }
 }
 
 /** Decides from the end of a stop job whether the unit is surely down. */
-function classifyStopResult(unit: string, ended: JobEnd, limit: Milliseconds, tookMs: Milliseconds): StoppedService {
+function classifyStopResult(
+  unit: string,
+  ended: FinishedJob,
+  limit: Milliseconds,
+  tookMs: Milliseconds,
+): ServiceStopResult {
   const { activeState, service } = ended.unit;
-  if (!isInactive(ended.unit) || restartIsDue(ended.unit))
+  if (!isInactive(ended.unit) || isAutoRestartPending(ended.unit))
     return createFailedStop(unit, `its stop ended with ${ended.result}, and it is ${activeState}`);
 
-  const stopped: StoppedService = { unit, result: 'stopped', tookMs, detail: '' };
+  const stopped: ServiceStopResult = { unit, result: 'stopped', tookMs, detail: '' };
   if (activeState !== 'failed') return stopped;
 
   const how = `its stop failed (${service?.result ?? ''})`;
@@ -154,7 +171,7 @@ function classifyStopResult(unit: string, ended: JobEnd, limit: Milliseconds, to
  */
 async function findPacemakerObjection(ports: Ports): Promise<string | undefined> {
   const [state] = await ports.systemd.list([pacemaker]);
-  if (!state || isDown(state)) return state && leftOf(state, ports);
+  if (!state || isInactiveWithoutJob(state)) return state && describeLeftoverProcesses(state, ports);
   return `${pacemaker} is ${isUp(state) ? 'active' : state.activeState}, so corosync must keep running`;
 }
 
@@ -162,8 +179,12 @@ async function findPacemakerObjection(ports: Ports): Promise<string | undefined>
  * Returns a reason if a failed pacemaker is not surely down. systemd leaves its processes alone (KillMode=process,
  * SendSIGKILL=no).
  */
-export async function leftOf({ name, activeState }: UnitState, { files }: Ports): Promise<string | undefined> {
-  if (!isManager(name) || activeState !== 'failed' || (await processesOf(name, files)).length === 0) return undefined;
+export async function describeLeftoverProcesses(
+  { name, activeState }: UnitState,
+  { files }: Ports,
+): Promise<string | undefined> {
+  if (!isManager(name) || activeState !== 'failed' || (await listUnitProcessIds(name, files)).length === 0)
+    return undefined;
   return `${name} failed and processes of it are left (systemctl status ${name}): resources may still run here`;
 }
 
@@ -175,7 +196,7 @@ async function reportResources(unit: string, ports: Ports, report: ReportStep, s
   let last = '';
   for (;;) {
     await ports.clock.sleep(pollIntervalMs, signal);
-    const resources = await lookAtResources(ports, signal);
+    const resources = await queryLocalResources(ports, signal);
     if (!('here' in resources)) continue;
     const stopping = resources.view.resources.filter(resource => resource.stopping).map(({ id }) => `${id} (stopping)`);
     const reason = [...new Set([...stopping, ...resources.here.map(({ id }) => id)])].join(', ');
@@ -185,12 +206,15 @@ async function reportResources(unit: string, ports: Ports, report: ReportStep, s
 }
 
 /** Stops the cluster services that this run has started, unless that is unsafe. If some still run, `stuck` says why. */
-export async function rollBack(context: RunContext, stack: string[]): Promise<{ stuck?: string; stopped?: true }> {
+export async function rollBackStartedStack(
+  context: RunContext,
+  stack: string[],
+): Promise<{ stuck?: string; stopped?: true }> {
   const { config, ports, probes, stop } = context;
-  if ((await ports.systemd.list(stack)).every(isDown)) return {};
+  if ((await ports.systemd.list(stack)).every(isInactiveWithoutJob)) return {};
 
   // If pacemaker is down, skip the safety checks, because corosync must not keep voting without pacemaker.
-  const isAlone = (await ports.systemd.list([managerOf(config)])).every(isDown);
+  const isAlone = (await ports.systemd.list([getResourceManagerUnit(config)])).every(isInactiveWithoutJob);
   const objection = isAlone ? undefined : await probes.objectionToStop(stop.signal);
   if (objection !== undefined) return { stuck: objection };
 
@@ -198,12 +222,12 @@ export async function rollBack(context: RunContext, stack: string[]): Promise<{ 
   await recordOwnStop(context);
   // Only a shutdown may interrupt these stops, because it stops both daemons anyway. After SIGINT or SIGTERM, corosync
   // would be left without pacemaker.
-  const results = await stopInOrder(stack, ports, report, stop.shutdown);
+  const results = await stopUnitsInReverseOrder(stack, ports, report, stop.shutdown);
   const failed = results.find(({ result }) => result === 'failed');
   return failed ? { stuck: `${failed.unit} did not stop: ${failed.detail}` } : { stopped: true };
 }
 
-function emitStopStep({ emit, progress }: RunContext, step: StopStep): void {
+function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): void {
   const { unit } = step;
   switch (step.is) {
     case 'stopping':
@@ -229,7 +253,7 @@ function emitStopStep({ emit, progress }: RunContext, step: StopStep): void {
  */
 export async function stopLoneCorosync(context: RunContext): Promise<void> {
   const { config, progress, ports, emit, stop } = context;
-  const listsPacemaker = unitsOf(config).includes(pacemaker);
+  const listsPacemaker = listServiceUnits(config).includes(pacemaker);
   if (!listsPacemaker || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown)
     return;
 
@@ -239,7 +263,7 @@ export async function stopLoneCorosync(context: RunContext): Promise<void> {
   if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
 
   const leftAlone = config.stack.stopLoneCorosync
-    ? pacemakerState && (await leftOf(pacemakerState, ports))
+    ? pacemakerState && (await describeLeftoverProcesses(pacemakerState, ports))
     : 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
   const reason = leftAlone ?? (await stopCorosync(context, corosyncState));
   if (reason === undefined) progress.stopped.add(corosync);
@@ -258,7 +282,7 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
   if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
 
   const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + stopGraceMs;
-  const ended = await within(request.job.ended, limit, ports.clock, finished);
+  const ended = await withTimeout(request.job.ended, limit, ports.clock, finished);
   return ended === timedOut || isUp(ended.unit) ? `it did not stop within ${formatDuration(limit)}` : undefined;
 }
 
@@ -268,14 +292,14 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
  */
 async function recordOwnStop(context: RunContext): Promise<void> {
   const { guard, config, ports } = context;
-  await noteStoppingAttempt(context);
-  if (guard && usesGuard(config.rejoin)) await ports.files.write(ownStopNote, '').catch(logError);
+  await recordStopByThisInvocation(context);
+  if (guard && isRejoinGuardConfigured(config.rejoin)) await ports.files.write(ownStopFlagPath, '').catch(logError);
 }
 
 /** If this invocation is killed, the next one must not mistake its stop for that of an administrator. */
-export async function noteStoppingAttempt(context: RunContext): Promise<void> {
+export async function recordStopByThisInvocation(context: RunContext): Promise<void> {
   const { ports, identity } = context;
-  if (isBoot(context)) await ports.files.write(stoppingAttemptNote, `${identity.pid}\n`).catch(logError);
+  if (isBootRun(context)) await ports.files.write(ownStopPidPath, `${identity.pid}\n`).catch(logError);
 }
 
 /** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */
@@ -297,7 +321,7 @@ async function querySettledStates({
     const isRestarting =
       pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
     if (!isRestarting || stop.signal.aborted || ports.clock.now() >= giveUpAt) return [corosyncState, pacemakerState];
-    await wakeup.next(ports.clock, giveUpAt, finished);
+    await wakeup.waitForChange(ports.clock, giveUpAt, finished);
   }
 }
 
@@ -313,4 +337,5 @@ function mayVote(state: UnitState): boolean {
  * True if pacemaker may be running or about to run. A pacemaker that only waits for its automatic restart (Restart=)
  * counts as down, because stopping corosync cancels that restart.
  */
-const mayRun = (state: UnitState): boolean => state.job !== undefined || !(isInactive(state) || restartIsDue(state));
+const mayRun = (state: UnitState): boolean =>
+  state.job !== undefined || !(isInactive(state) || isAutoRestartPending(state));

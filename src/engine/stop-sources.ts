@@ -3,10 +3,10 @@
  * stop a unit that pacemaker requires, to repair it, or a daemon that this node does not use. pacemaker's package stops
  * the daemon for the time of an upgrade.
  */
-import { clusterDaemons, corosync, pacemaker } from '../cluster/units.ts';
+import { clusterDaemonUnits, corosync, pacemaker } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isInactive, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
-import { askOnce, reach } from '../systemd/unit-graph.ts';
+import { createCachedUnitReader, findReachableUnits } from '../systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from './context.ts';
 
 /** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
@@ -29,7 +29,7 @@ interface SeenJob {
   readonly at: Milliseconds;
 }
 
-export class StopSources {
+export class StopOriginTracker {
   readonly #context: RunContext;
   readonly #signal: AbortSignal;
   /** The daemons that this node uses. */
@@ -49,13 +49,13 @@ export class StopSources {
   async follow(daemons: readonly string[]): Promise<void> {
     const { unitStates, ports, progress } = this.#context;
     this.#daemons = daemons;
-    const readCached = askOnce(ports.systemd);
-    const readUnit = async (unit: string) => progress.facts.get(unit) ?? (await readCached(unit));
+    const readCached = createCachedUnitReader(ports.systemd);
+    const readUnit = async (unit: string) => progress.unitFacts.get(unit) ?? (await readCached(unit));
     // systemd passes a stop on only through a daemon that has a job.
     for (const daemon of isGateShut(this.#context) ? daemons : [])
-      this.#sourcesByDaemon.set(daemon, await reach([daemon], readUnit, listStopSources));
+      this.#sourcesByDaemon.set(daemon, await findReachableUnits([daemon], readUnit, listStopSources));
 
-    const units = [...clusterDaemons, ...this.#requiredUnits];
+    const units = [...clusterDaemonUnits, ...this.#requiredUnits];
     await unitStates.follow(units);
     for (const unit of units) this.#recordJobs(unit);
     this.#followsSince = ports.clock.now();
@@ -65,7 +65,7 @@ export class StopSources {
    * Returns true if the stop at this time was a person's request for a daemon that this node uses. If the first job
    * does not prove that, it waits for the rest of the command, and then forgets the recorded jobs.
    */
-  async wasOrder(stoppedAt: Milliseconds): Promise<boolean> {
+  async evaluateStopRequest(stoppedAt: Milliseconds): Promise<boolean> {
     if (stoppedAt < this.#followsSince) return !(await this.#hasRequiredChanged(stoppedAt));
     const { ports } = this.#context;
     const listRecentJobs = () => this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
@@ -89,7 +89,7 @@ export class StopSources {
 
   get #requiredUnits(): string[] {
     const units = new Set([...this.#sourcesByDaemon.values()].flatMap(sources => [...sources]));
-    return [...units].filter(unit => !clusterDaemons.includes(unit));
+    return [...units].filter(unit => !clusterDaemonUnits.includes(unit));
   }
 
   #recordJobs(unit: string): void {

@@ -4,26 +4,26 @@
  * An immutable, ordered map from the names of prerequisites or services to their states. Replacing one of n rows copies
  * only about 2 * sqrt(n) references.
  */
-export interface Table<Row> {
+export interface ImmutableTable<Row> {
   readonly size: number;
   get(name: string): Row | undefined;
   /**
    * Returns a copy of this map in which the named prerequisite or service has a new state. Throws a RangeError for an
    * unknown name.
    */
-  with(name: string, row: Row): Table<Row>;
+  with(name: string, row: Row): ImmutableTable<Row>;
   rows(): Row[];
 }
 
 /**
  * Builds an immutable, ordered map from pairs of name and row. If two rows have the same name, the later one counts.
  */
-export function table<Row>(rows: Iterable<readonly [name: string, row: Row]>): Table<Row> {
+export function createImmutableTable<Row>(rows: Iterable<readonly [name: string, row: Row]>): ImmutableTable<Row> {
   const unique = new Map(rows);
   const width = Math.ceil(Math.sqrt(unique.size));
   const places = new Map([...unique.keys()].map((name, i) => [name, { chunk: Math.floor(i / width), at: i % width }]));
 
-  const fromChunks = (chunks: readonly (readonly Row[])[]): Table<Row> => ({
+  const fromChunks = (chunks: readonly (readonly Row[])[]): ImmutableTable<Row> => ({
     size: places.size,
     get(name) {
       const place = places.get(name);

@@ -1,12 +1,12 @@
 /** Caches the states of the units that a run follows. */
-import { isSameState } from '../systemd/properties.ts';
+import { isSameUnitState } from '../systemd/properties.ts';
 import type { Systemd, UnitState } from '../systemd/systemd.ts';
-import type { Wakeup } from './wakeup.ts';
+import type { ChangeNotifier } from './wakeup.ts';
 
 type Listener = (state: UnitState) => void;
 
 /** The latest states of the units that a run follows, from systemd's signals. Each change wakes the run. */
-export interface UnitStates {
+export interface UnitStateCache {
   /** Begins to follow these units. Resolves when the state of each is known. */
   follow(units: readonly string[]): Promise<unknown>;
   get(unit: string): UnitState | undefined;
@@ -21,17 +21,17 @@ export interface UnitStates {
   when(unit: string, test: (state: UnitState) => boolean, listener: Listener, signal: AbortSignal): void;
 }
 
-export function createUnitStates(
+export function createUnitStateCache(
   systemd: Pick<Systemd, 'watch' | 'list'>,
-  wakeup: Wakeup,
+  wakeup: ChangeNotifier,
   finished: AbortSignal,
-): UnitStates {
+): UnitStateCache {
   const states = new Map<string, UnitState>();
   const firstStates = new Map<string, Promise<UnitState>>();
   const listeners = new Map<Listener, string>();
   const record = (unit: string, state: UnitState): void => {
     states.set(unit, state);
-    wakeup.poke();
+    wakeup.notify();
     for (const [listener, listenedUnit] of listeners) if (listenedUnit === unit) listener(state);
   };
   const follow = (unit: string) => {
@@ -55,7 +55,7 @@ export function createUnitStates(
         const cached = states.get(state.name);
         // A signal that has come meanwhile wins, because it may be newer than the answer.
         if (cached === undefined || cached !== before.get(state.name)) continue;
-        if (!isSameState(cached, state)) record(state.name, state);
+        if (!isSameUnitState(cached, state)) record(state.name, state);
       }
     },
     onChange(unit, listener, signal = finished) {

@@ -12,23 +12,29 @@
  * 4. The run ends with the outcome `failed`, exit status 1 and a diagnosis of the cause (src/engine/ending.ts).
  * 5. systemd does not restart muster, because muster.service lists status 1 in RestartPreventExitStatus=.
  */
-import { invocationOf, lastLog } from '../cluster/logs.ts';
+import { getUnitInvocation, readFinalUnitLog } from '../cluster/logs.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
-import { scope, timedOut, within } from '../lib/async.ts';
+import { createAbortScope, timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
-import type { Finding, Obstacle } from '../messages/findings.ts';
-import type { ReadinessLook } from '../services/readiness.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import type { ClusterObstacle, Finding } from '../messages/findings.ts';
+import type { ReadinessResult } from '../services/readiness.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
-import { stateOf } from '../systemd/failures.ts';
+import { formatUnitState } from '../systemd/failures.ts';
 import type { RunContext } from './context.ts';
-import { failedBy, type FailedService } from './ending.ts';
-import type { ClusterView } from './event.ts';
-import { readinessFor } from './probes.ts';
-import { describeFall, hasFallen, watchForStop, withOwnWords, type Failure } from './service-failure.ts';
-import { leaveStandby } from './standby.ts';
+import { createUnitFailureEnding, type FailedService } from './ending.ts';
+import type { ObservedClusterState } from './event.ts';
+import { selectReadinessCheck } from './probes.ts';
+import {
+  appendExitReasonFromLog,
+  describeServiceExit,
+  isDownWithoutRestart,
+  watchForManualStop,
+  type ServiceFailureReason,
+} from './service-failure.ts';
+import { leaveStandbyIfConfigured } from './standby.ts';
 
 /**
  * The result of a service's readiness check. It is `abandoned` if muster gave up because a service that it needs has
@@ -37,9 +43,9 @@ import { leaveStandby } from './standby.ts';
 type CheckResult = { readonly is: 'ready' | 'abandoned' } | Failed;
 type Failed = { readonly is: 'failed'; readonly failure: FailedService };
 
-export interface VerificationResult {
+export interface ServiceVerificationResult {
   readonly failed: readonly FailedService[];
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly ClusterObstacle[];
 }
 
 /** The start of a service, with the attempts that it has left. */
@@ -88,7 +94,7 @@ const unknownCluster = {
 };
 
 /** Verifies all services at the same time. */
-export class Verification {
+export class ServiceVerifier {
   readonly #context: RunContext;
   readonly #abandoned: AbortSignal;
   readonly #checks: ServiceCheck[] = [];
@@ -96,8 +102,8 @@ export class Verification {
   /** Aborts when corosync has gone down or can never work, so that muster stops waiting for pacemaker to join. */
   readonly #corosyncLost = new AbortController();
   #corosyncSeenAt: Milliseconds = -Infinity;
-  #pacemakerResult: ReadinessLook | undefined;
-  #cluster: ClusterView = unknownCluster;
+  #pacemakerResult: ReadinessResult | undefined;
+  #cluster: ObservedClusterState = unknownCluster;
 
   /** When the signal `abandoned` aborts, all readiness checks end, and this object reports no more events. */
   constructor(context: RunContext, abandoned: AbortSignal) {
@@ -137,7 +143,7 @@ export class Verification {
   /**
    * Waits until every service is ready or has failed. The ready ones must then keep working for the duration `settle`.
    */
-  async finish(settle: Milliseconds): Promise<VerificationResult> {
+  async finish(settle: Milliseconds): Promise<ServiceVerificationResult> {
     const { unitStates, advisor, ports, stop, finished } = this.#context;
     const checks = this.#checks;
     await Promise.all(this.#verifications);
@@ -157,7 +163,7 @@ export class Verification {
 
     // If systemd has restarted a service (Restart=) since it was ready, check its readiness again.
     const wasRestarted = (check: ServiceCheck) =>
-      isReady(check) && check.wentDown && !hasFallen(unitStates.get(check.unit));
+      isReady(check) && check.wentDown && !isDownWithoutRestart(unitStates.get(check.unit));
     while (checks.some(wasRestarted))
       await Promise.all(checks.filter(wasRestarted).map(check => this.#verifyService(check)));
 
@@ -174,11 +180,11 @@ export class Verification {
   }
 
   /** Returns a failure for a pacemaker that has lost its corosync. `earlier` are the failures of earlier services. */
-  #findFailureByCorosync(check: ServiceCheck, earlier: readonly FailedService[]): Failure | undefined {
+  #findFailureByCorosync(check: ServiceCheck, earlier: readonly FailedService[]): ServiceFailureReason | undefined {
     const { signal: lost } = this.#corosyncLost;
     if (check.unit !== pacemaker || !lost.aborted) return undefined;
 
-    const reason = messageOf(lost.reason);
+    const reason = getErrorMessage(lost.reason);
     if (isReady(check)) return { detail: `it was ready, but ${reason}` };
     // If corosync went down but no earlier service shows a failure, report pacemaker as failed. The start of pacemaker
     // may have restarted corosync, and so hidden its failure.
@@ -197,44 +203,47 @@ export class Verification {
     try {
       const failure = await this.#waitUntilWorking(check, signal);
       if (!failure) {
-        if (unit === corosync) unitStates.when(unit, hasFallen, onCorosyncDown, this.#abandoned);
-        const hasLeftStandby = unit === pacemaker && (await leaveStandby(this.#context, signal));
+        if (unit === corosync) unitStates.when(unit, isDownWithoutRestart, onCorosyncDown, this.#abandoned);
+        const hasLeftStandby = unit === pacemaker && (await leaveStandbyIfConfigured(this.#context, signal));
         if (hasLeftStandby) this.#reportCluster({ standby: false });
         check.result = { is: 'ready' };
       } else if ('is' in failure) {
         check.result = failure;
       } else {
-        if (unit === corosync && hasFallen(unitStates.get(unit))) onCorosyncDown();
+        if (unit === corosync && isDownWithoutRestart(unitStates.get(unit))) onCorosyncDown();
         if (unit === corosync && failure.hopeless) lost.abort(new Error('pacemaker cannot work with this corosync'));
         await this.#fail(check, failure, signal);
       }
     } catch (error) {
       stop.signal.throwIfAborted();
       if (!signal.aborted) throw error;
-      const reason = messageOf(signal.reason);
+      const reason = getErrorMessage(signal.reason);
       if (!this.#abandoned.aborted) emit({ type: 'service-observed', unit, status: 'unmet', reason });
       check.result = { is: 'abandoned' };
     }
-    if (failsTheRun(check)) wakeup.poke();
+    if (failsTheRun(check)) wakeup.notify();
   }
 
   /** Waits until the service is ready. One that dies straight after its start gets its remaining attempts. */
-  async #waitUntilWorking(check: ServiceCheck, signal: AbortSignal): Promise<Failure | Failed | undefined> {
+  async #waitUntilWorking(
+    check: ServiceCheck,
+    signal: AbortSignal,
+  ): Promise<ServiceFailureReason | Failed | undefined> {
     const { unitStates, ports } = this.#context;
     const { unit, start } = check;
-    using listening = scope();
-    const wasStopped = watchForStop(unit, this.#context, listening.signal);
+    using listening = createAbortScope();
+    const wasStopped = watchForManualStop(unit, this.#context, listening.signal);
 
     for (;;) {
       const activeAt = ports.clock.now();
       const failure =
         (await this.#pollUntilReady(check, signal)) ?? (await this.#watchForEarlyExit(check, activeAt, signal));
-      if (!failure || failure.hopeless || !hasFallen(unitStates.get(unit))) return failure;
+      if (!failure || failure.hopeless || !isDownWithoutRestart(unitStates.get(unit))) return failure;
       if (wasStopped() || !start?.canRetryAfterDeath) return failure;
 
       const diedAt = ports.clock.now();
       const log = await this.#readLog(unit, signal);
-      const result = await start.retryAfterDeath(withOwnWords(failure.detail, unit, log), log, signal);
+      const result = await start.retryAfterDeath(appendExitReasonFromLog(failure.detail, unit, log), log, signal);
       if (result.is === 'failed') return result;
       check.giveUpAt += ports.clock.now() - diedAt;
     }
@@ -245,7 +254,7 @@ export class Verification {
     check: ServiceCheck,
     activeAt: Milliseconds,
     signal: AbortSignal,
-  ): Promise<Failure | undefined> {
+  ): Promise<ServiceFailureReason | undefined> {
     const { config, probes, progress, unitStates, ports } = this.#context;
     const { unit } = check;
     const remainingMs = Math.min(activeAt + earlyExitWindowMs, check.giveUpAt) - ports.clock.now();
@@ -261,16 +270,16 @@ export class Verification {
   /**
    * Checks the service until it works, goes down or has had its time. Returns undefined if it works. Rejects on abort.
    */
-  async #pollUntilReady(check: ServiceCheck, signal: AbortSignal): Promise<Failure | undefined> {
+  async #pollUntilReady(check: ServiceCheck, signal: AbortSignal): Promise<ServiceFailureReason | undefined> {
     const { ports, emit, unitStates, progress } = this.#context;
     const { unit, giveUpAt } = check;
     const { clock } = ports;
-    const readiness = readinessFor(this.#context, check);
-    let last: ReadinessLook | undefined;
+    const readiness = selectReadinessCheck(this.#context, check);
+    let last: ReadinessResult | undefined;
     await this.#letNextStart(check, readiness.every, signal);
 
     for (;;) {
-      const result = await this.#runUnlessDown(unit, signal, checking => readiness.look(checking));
+      const result = await this.#runUnlessDown(unit, signal, checking => readiness.check(checking));
       if (result) {
         const { status, reason, reasonCode } = result;
         this.#cacheResult(unit, result);
@@ -295,7 +304,7 @@ export class Verification {
       } else {
         const details = await ports.systemd.details(unit);
         signal.throwIfAborted();
-        if (hasFallen(details)) return describeFall(details);
+        if (isDownWithoutRestart(details)) return describeServiceExit(details);
       }
 
       if (clock.now() >= giveUpAt) break;
@@ -326,7 +335,7 @@ export class Verification {
    * Stores when corosync was last checked and what crm_mon showed, so that the end of the run need not query them
    * again.
    */
-  #cacheResult(unit: string, result: ReadinessLook): void {
+  #cacheResult(unit: string, result: ReadinessResult): void {
     if (unit === corosync) this.#corosyncSeenAt = this.#context.ports.clock.now();
     if (unit === pacemaker) this.#pacemakerResult = result;
   }
@@ -341,9 +350,14 @@ export class Verification {
     work: (until: AbortSignal) => Promise<T>,
   ): Promise<T | false> {
     signal.throwIfAborted();
-    using listening = scope();
+    using listening = createAbortScope();
     const wentDown = new AbortController();
-    this.#context.unitStates.when(unit, hasFallen, () => wentDown.abort(new Error('fallen')), listening.signal);
+    this.#context.unitStates.when(
+      unit,
+      isDownWithoutRestart,
+      () => wentDown.abort(new Error('fallen')),
+      listening.signal,
+    );
 
     try {
       return !wentDown.signal.aborted && (await work(AbortSignal.any([signal, wentDown.signal])));
@@ -358,7 +372,7 @@ export class Verification {
   #reportWhenDown(check: ServiceCheck): void {
     const report = (state: UnitState) => {
       check.wentDown = true;
-      const reason = hasFallen(state) ? 'it went down' : `it went down and is ${stateOf(state)} now`;
+      const reason = isDownWithoutRestart(state) ? 'it went down' : `it went down and is ${formatUnitState(state)} now`;
       this.#context.emit({ type: 'service-observed', unit: check.unit, status: 'unmet', reason });
     };
     check.wentDown = false;
@@ -366,11 +380,11 @@ export class Verification {
   }
 
   /** Returns a failure if the unit is down, and systemd confirms that when muster asks again. */
-  async #confirmDown({ unit }: ServiceCheck): Promise<Failure | undefined> {
+  async #confirmDown({ unit }: ServiceCheck): Promise<ServiceFailureReason | undefined> {
     const { unitStates, ports } = this.#context;
-    if (!hasFallen(unitStates.get(unit))) return undefined;
+    if (!isDownWithoutRestart(unitStates.get(unit))) return undefined;
     const details = await ports.systemd.details(unit);
-    return hasFallen(details) ? describeFall(details) : undefined;
+    return isDownWithoutRestart(details) ? describeServiceExit(details) : undefined;
   }
 
   /** Waits for `duration`, and then checks each ready service again. Ends early if one goes down. */
@@ -379,15 +393,15 @@ export class Verification {
     const ready = this.#checks.filter(isReady);
     emit({ type: 'stack-settling', duration });
     const exit = Promise.withResolvers<UnitState>();
-    for (const { unit } of ready) unitStates.when(unit, hasFallen, exit.resolve, this.#abandoned);
-    if ((await within(exit.promise, duration, ports.clock, stop.signal)) !== timedOut) return;
+    for (const { unit } of ready) unitStates.when(unit, isDownWithoutRestart, exit.resolve, this.#abandoned);
+    if ((await withTimeout(exit.promise, duration, ports.clock, stop.signal)) !== timedOut) return;
 
     const checkAgain = async (check: ServiceCheck): Promise<void> => {
-      const readiness = readinessFor(this.#context, check);
+      const readiness = selectReadinessCheck(this.#context, check);
       const giveUpAt = ports.clock.now() + electionGraceMs;
       for (;;) {
-        const { status, reason, reasonCode } = await readiness.look(stop.signal);
-        if (status === 'met' || hasFallen(unitStates.get(check.unit))) return;
+        const { status, reason, reasonCode } = await readiness.check(stop.signal);
+        if (status === 'met' || isDownWithoutRestart(unitStates.get(check.unit))) return;
         const detail = `it was ready, but no longer ${formatDuration(duration)} later (settle): ${reason}`;
         if (ports.clock.now() >= giveUpAt) return this.#fail(check, { detail, reasonCode }, stop.signal);
         await ports.clock.sleep(readiness.every, stop.signal);
@@ -403,17 +417,17 @@ export class Verification {
   async #reportQuorum(): Promise<void> {
     const { unitStates, emit, stop, ports } = this.#context;
     const corosyncCheck = this.#checks.find(({ unit }) => unit === corosync);
-    if (!corosyncCheck || !isReady(corosyncCheck) || hasFallen(unitStates.get(corosync))) return;
-    const readiness = readinessFor(this.#context, corosyncCheck);
+    if (!corosyncCheck || !isReady(corosyncCheck) || isDownWithoutRestart(unitStates.get(corosync))) return;
+    const readiness = selectReadinessCheck(this.#context, corosyncCheck);
     // Skip this query if corosync was checked a moment ago, as happens when all services were already running.
     if (ports.clock.now() - this.#corosyncSeenAt < readiness.every) return;
-    const { status, reason, cluster } = await readiness.look(stop.signal);
+    const { status, reason, cluster } = await readiness.check(stop.signal);
     const hasChanged = this.#reportCluster(cluster);
     if (hasChanged && status === 'met') emit({ type: 'service-observed', unit: corosync, status, reason });
   }
 
   /** Merges what one check has seen into the view of the cluster. If that changes, reports it and returns true. */
-  #reportCluster(seen: ReadinessLook['cluster']): boolean {
+  #reportCluster(seen: ReadinessResult['cluster']): boolean {
     const cluster = { ...this.#cluster, ...seen };
     if (JSON.stringify(cluster) === JSON.stringify(this.#cluster)) return false;
     this.#cluster = cluster;
@@ -423,32 +437,40 @@ export class Verification {
 
   async #readLog(unit: string, signal: AbortSignal): Promise<readonly string[]> {
     const { ports, identity, beganAt } = this.#context;
-    const invocation = invocationOf(await ports.systemd.details(unit), identity.bootId);
-    return lastLog(ports, { ...invocation, since: beganAt }, signal);
+    const invocation = getUnitInvocation(await ports.systemd.details(unit), identity.bootId);
+    return readFinalUnitLog(ports, { ...invocation, since: beganAt }, signal);
   }
 
   async #fail(
     check: ServiceCheck,
-    { detail: plain, reasonCode, hopeless = false }: Failure,
+    { detail: plain, reasonCode, hopeless = false }: ServiceFailureReason,
     signal: AbortSignal,
   ): Promise<void> {
     const { emit } = this.#context;
     const { unit } = check;
     const log = await this.#readLog(unit, signal);
-    const detail = withOwnWords(plain, unit, log);
+    const detail = appendExitReasonFromLog(plain, unit, log);
     emit({ type: 'service-failed', unit, detail, log });
-    const ending = { ...failedBy(unit, `${unit} does not work, because ${detail}`), reasonCode, hopeless };
+    const ending = {
+      ...createUnitFailureEnding(unit, `${unit} does not work, because ${detail}`),
+      reasonCode,
+      hopeless,
+    };
     check.result = { is: 'failed', failure: { unit, detail, ending } };
   }
 }
 
 /** Describes a service that was not ready within its `readyTimeout`. `last` is the latest check of its readiness. */
-function describeTimeout(service: Service, state: UnitState | undefined, last: ReadinessLook | undefined): Failure {
-  const now = isUp(state) || !state ? '' : ` and is ${stateOf(state)} now`;
+function describeTimeout(
+  service: Service,
+  state: UnitState | undefined,
+  last: ReadinessResult | undefined,
+): ServiceFailureReason {
+  const now = isUp(state) || !state ? '' : ` and is ${formatUnitState(state)} now`;
   const detail = `it was not ready within ${formatDuration(service.readyTimeout)}${now}: ${last?.reason ?? 'not checked yet'}`;
   return { detail, reasonCode: last?.reasonCode };
 }
 
-function isNewDc(seen: ReadinessLook['cluster'], known: ClusterView): boolean {
+function isNewDc(seen: ReadinessResult['cluster'], known: ObservedClusterState): boolean {
   return seen?.dc !== undefined && seen.dc !== known.dc;
 }

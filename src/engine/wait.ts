@@ -3,35 +3,56 @@
  * prerequisites must be met at the same moment, so a prerequisite that is lost meanwhile is waited for again.
  */
 import { corosync } from '../cluster/units.ts';
-import { behindTheGate, servicesBehindTheCluster } from '../config/behind-the-gate.ts';
+import { findDeferredPrerequisites, listServicesAfterPacemaker } from '../config/behind-the-gate.ts';
 import type { Config, Prerequisite, Service } from '../config/config.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { shellLine } from '../lib/shell.ts';
-import { mostNamed } from '../lib/text.ts';
+import { maxListedNames } from '../lib/text.ts';
 import { isUp } from '../systemd/systemd.ts';
-import type { BootQueue } from './boot-queue.ts';
-import { CarrierWait } from './carrier-wait.ts';
-import { isBoot, leavesDaemonsOut, stackOf, type RunContext, type StackState } from './context.ts';
-import { isOpen, isUnmet, type WaitDecision, type WaitStatuses, type Unmet } from './decide-wait.ts';
-import { doomOf } from './doomed-start.ts';
-import { failedBy, type Blocker, type Ending } from './ending.ts';
-import type { OutsideStart } from './event.ts';
-import { PeerFollower } from './follow-peers.ts';
-import { blockedEnding, type Gate } from './gate.ts';
-import { changedFixedKeys, mayRenew, reload, withRelaxedTimeouts } from './run-config.ts';
-import type { StopOrders } from './stop-orders.ts';
-import { unusableService } from './unusable-service.ts';
-import type { Verification } from './verify.ts';
-import { Watchlist } from './watchlist.ts';
+import type { BootJobQueue } from './boot-queue.ts';
+import { LinkCarrierWait } from './carrier-wait.ts';
+import {
+  configOmitsGatedDaemons,
+  getClusterStackState,
+  isBootRun,
+  type ClusterStackState,
+  type RunContext,
+} from './context.ts';
+import {
+  hasWaitFailed,
+  isStillAwaited,
+  type FailedWaitVerdict,
+  type WaitDecision,
+  type WaitStatusByPrerequisite,
+} from './decide-wait.ts';
+import { predictCorosyncFailure } from './doomed-start.ts';
+import { createUnitFailureEnding, type BlockingPrerequisite, type RunEnding } from './ending.ts';
+import type { OutsideStartTime } from './event.ts';
+import { PeerStartWatcher } from './follow-peers.ts';
+import { createBlockedByJobsEnding, type JobsAheadWatcher } from './gate.ts';
+import {
+  applyReloadedConfig,
+  findUnreloadableChanges,
+  mayRenewDeadline,
+  relaxTimeoutsAfterRestart,
+} from './run-config.ts';
+import type { StopRequestWatcher } from './stop-orders.ts';
+import { findUnloadableServiceEnding } from './unusable-service.ts';
+import type { ServiceVerifier } from './verify.ts';
+import { PrerequisiteWatchlist } from './watchlist.ts';
 
 /** The result of the wait for everything that must come before corosync starts. */
-export type WaitResult =
+export type WaitForPrerequisitesResult =
   /** All prerequisites are met, and no job is queued ahead of the cluster. */
   | { readonly is: 'met' }
   /** Somebody else has started corosync or pacemaker. */
-  | { readonly is: 'started-elsewhere'; readonly stack: Exclude<StackState, 'down'>; readonly when: OutsideStart }
+  | {
+      readonly is: 'started-elsewhere';
+      readonly stack: Exclude<ClusterStackState, 'down'>;
+      readonly when: OutsideStartTime;
+    }
   /** The run ends without a start. */
-  | { readonly is: 'ended'; readonly ending: Ending };
+  | { readonly is: 'ended'; readonly ending: RunEnding };
 
 /** muster.yaml was reloaded, so the wait for prerequisites begins again. */
 type Reloaded = { readonly is: 'reloaded' };
@@ -55,20 +76,20 @@ interface ClusterPrerequisites {
  * Waits for prerequisites during one attempt to start the cluster: before corosync, before its retries, and before
  * later services.
  */
-export class Waits {
-  readonly watchlist: Watchlist;
-  readonly queue: BootQueue;
-  readonly stopRequests: StopOrders;
+export class PrerequisiteWaiter {
+  readonly watchlist: PrerequisiteWatchlist;
+  readonly queue: BootJobQueue;
+  readonly stopRequests: StopRequestWatcher;
   /** The prerequisites that the run went on without: optional or skipped ones. */
   missing = new Set<string>();
   readonly #context: RunContext;
-  readonly #peers: PeerFollower;
-  readonly #carrier: CarrierWait;
+  readonly #peers: PeerStartWatcher;
+  readonly #carrier: LinkCarrierWait;
   /**
    * Set once the first wait for prerequisites has succeeded. A retry of corosync reuses its watcher of blocking systemd
    * jobs, and its list of the prerequisites that were not met.
    */
-  #firstWait: { readonly jobsAhead: Gate; readonly missing: readonly string[] } | undefined;
+  #firstWait: { readonly jobsAhead: JobsAheadWatcher; readonly missing: readonly string[] } | undefined;
   /**
    * The time already spent waiting before starts of corosync. All those waits share one deadline. The pause after a
    * crash does not count.
@@ -82,23 +103,23 @@ export class Waits {
   /** The blocking systemd jobs that were last reported, so that the same list is not reported twice. */
   #reportedJobs = '';
 
-  constructor(context: RunContext, queue: BootQueue, stopRequests: StopOrders) {
+  constructor(context: RunContext, queue: BootJobQueue, stopRequests: StopRequestWatcher) {
     this.#context = context;
     this.queue = queue;
     this.stopRequests = stopRequests;
-    this.watchlist = new Watchlist(context);
-    this.#peers = new PeerFollower(context);
-    this.#carrier = new CarrierWait(context, this.watchlist);
+    this.watchlist = new PrerequisiteWatchlist(context);
+    this.#peers = new PeerStartWatcher(context);
+    this.#carrier = new LinkCarrierWait(context, this.watchlist);
   }
 
   /**
    * Waits until corosync may start: all required prerequisites are met at the same moment, and no systemd job is queued
    * ahead of the cluster.
    */
-  async atTheGate(jobsAhead: Gate): Promise<WaitResult> {
+  async waitBeforeCluster(jobsAhead: JobsAheadWatcher): Promise<WaitForPrerequisitesResult> {
     const { ports, adminRequests, progress } = this.#context;
     const began = Math.max(ports.clock.now(), progress.pausedUntil);
-    adminRequests.accept(this.#firstWait ? ['skip'] : ['skip', 'reload']);
+    adminRequests.acceptOnly(this.#firstWait ? ['skip'] : ['skip', 'reload']);
 
     try {
       for (;;) {
@@ -107,7 +128,7 @@ export class Waits {
         if (result.is !== 'reloaded') return result;
       }
     } finally {
-      adminRequests.accept([]);
+      adminRequests.acceptOnly([]);
       this.#peers.watchIf(false);
       this.#waitedMs += ports.clock.now() - began;
     }
@@ -117,12 +138,12 @@ export class Waits {
    * Waits for the required prerequisites again before a retry of corosync. Returns the run's result if the retry must
    * not happen.
    */
-  async beforeRetry(): Promise<Ending | undefined> {
+  async waitBeforeRetry(): Promise<RunEnding | undefined> {
     if (!this.#firstWait) return undefined;
     this.missing = new Set(this.#firstWait.missing);
-    const result = await this.atTheGate(this.#firstWait.jobsAhead);
+    const result = await this.waitBeforeCluster(this.#firstWait.jobsAhead);
     if (result.is === 'ended') return result.ending;
-    await this.queue.startAgain();
+    await this.queue.prepareRetry();
     return undefined;
   }
 
@@ -130,7 +151,10 @@ export class Waits {
    * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, a ring's carrier, and
    * the random delay `stack.stagger`. After any change it checks all of them again.
    */
-  async #waitUntilClear(jobsAhead: Gate, began: Milliseconds): Promise<WaitResult | Reloaded> {
+  async #waitUntilClear(
+    jobsAhead: JobsAheadWatcher,
+    began: Milliseconds,
+  ): Promise<WaitForPrerequisitesResult | Reloaded> {
     const context = this.#context;
     const { config, ports } = context;
     const isFirst = !this.#firstWait;
@@ -148,19 +172,19 @@ export class Waits {
 
       const deadlineAt = this.#renewDeadlineIfDue(began);
       const { verdict, statuses } = this.#advanceWait(prerequisites, deadlineAt);
-      if (isUnmet(verdict)) return { is: 'ended', ending: this.#describeBlockedStart(verdict, statuses) };
+      if (hasWaitFailed(verdict)) return { is: 'ended', ending: this.#describeBlockedStart(verdict, statuses) };
       const wakeAt = this.#getWakeTime(verdict);
       if (wakeAt !== undefined) {
         wokenAt = await this.#sleep(wakeAt);
         continue;
       }
 
-      const jobs = jobsAhead.blockers();
+      const jobs = jobsAhead.listBlockingJobs();
       this.#reportJobs(jobs);
       if (jobs.length > 0) {
         const isDeadline = ports.clock.now() >= deadlineAt;
         if (await jobsAhead.giveUp(isDeadline)) continue;
-        if (isDeadline) return { is: 'ended', ending: await blockedEnding(context, jobs) };
+        if (isDeadline) return { is: 'ended', ending: await createBlockedByJobsEnding(context, jobs) };
         wokenAt = await jobsAhead.recheckDuring(this.#sleep(deadlineAt));
         continue;
       }
@@ -195,7 +219,7 @@ export class Waits {
     const { config, ports, emit } = this.#context;
     const deadlineAt = began + config.deadline + this.#renewedBy - this.#waitedMs;
     const isRenewed =
-      this.#lacksRequired && ports.clock.now() >= deadlineAt && mayRenew(this.#context, this.#renewedBy);
+      this.#lacksRequired && ports.clock.now() >= deadlineAt && mayRenewDeadline(this.#context, this.#renewedBy);
     if (!isRenewed) return deadlineAt;
     this.#renewedBy += config.deadline;
     emit({ type: 'deadline-renewed' });
@@ -203,13 +227,15 @@ export class Waits {
   }
 
   /** Returns a result if somebody has started, masked or stopped the cluster's units, so that waiting is pointless. */
-  #findResultFromUnits(): WaitResult | undefined {
+  #findResultFromUnits(): WaitForPrerequisitesResult | undefined {
     const { config, unitStates } = this.#context;
-    const stack = this.queue.bootWait.isRequested ? 'starting' : stackOf(this.#context);
+    const stack = this.queue.bootWait.isRequested ? 'starting' : getClusterStackState(this.#context);
     if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };
 
-    const unusable = leavesDaemonsOut(this.#context) ? undefined : unusableService(config, unitStates);
-    const hopeless = unusable ?? this.stopRequests.held;
+    const unusable = configOmitsGatedDaemons(this.#context)
+      ? undefined
+      : findUnloadableServiceEnding(config, unitStates);
+    const hopeless = unusable ?? this.stopRequests.hold;
     if (hopeless) return { is: 'ended', ending: hopeless };
     return undefined;
   }
@@ -220,18 +246,18 @@ export class Waits {
    */
   #advanceWait({ awaited, lastFirst, optional }: ClusterPrerequisites, deadlineAt: Milliseconds): WaitDecision {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
-    this.#peers.watchIf(optional.some(({ name }) => isOpen(statuses.get(name)?.is)));
+    this.#peers.watchIf(optional.some(({ name }) => isStillAwaited(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
-    this.#lacksRequired = lastFirst.some(({ name, required }) => required && isOpen(statuses.get(name)?.is));
-    this.queue.doom = doomOf(lastFirst, statuses, this.watchlist);
+    this.#lacksRequired = lastFirst.some(({ name, required }) => required && isStillAwaited(statuses.get(name)?.is));
+    this.queue.expectedFailure = predictCorosyncFailure(lastFirst, statuses, this.watchlist);
     if (verdict.is === 'waiting' && this.#firstWait) this.#reportWait(corosync, awaited, statuses);
     return { verdict, statuses };
   }
 
-  #describeBlockedStart(unmet: Unmet, statuses: WaitStatuses): Ending {
+  #describeBlockedStart(unmet: FailedWaitVerdict, statuses: WaitStatusByPrerequisite): RunEnding {
     return {
       ...this.#describeUnmet(unmet, statuses),
-      retriesAtBoot: this.#context.progress.isUntouched,
+      retriesAtBoot: this.#context.progress.hasRequestedNothing,
       blockers: this.#listBlockers(unmet.names),
     };
   }
@@ -252,7 +278,12 @@ export class Waits {
    * Ends the wait before corosync. Records the optional and skipped prerequisites that are not met, and stops reporting
    * changes of corosync's prerequisites.
    */
-  #finishWait(jobsAhead: Gate, all: ReadonlySet<string>, statuses: WaitStatuses, deadlineAt: Milliseconds): void {
+  #finishWait(
+    jobsAhead: JobsAheadWatcher,
+    all: ReadonlySet<string>,
+    statuses: WaitStatusByPrerequisite,
+    deadlineAt: Milliseconds,
+  ): void {
     const isFirst = !this.#firstWait;
     if (isFirst) this.#context.emit({ type: 'gate-passed' });
 
@@ -261,41 +292,41 @@ export class Waits {
     const missing = listUnmet(all, latest);
     this.missing = new Set(missing);
     this.#firstWait ??= { jobsAhead, missing };
-    this.watchlist.hush(all);
+    this.watchlist.mute(all);
   }
 
   /** True if the service waits for prerequisites of its own when its turn comes. */
-  waitsFor(service: Service): boolean {
+  mustWaitBefore(service: Service): boolean {
     const { config, unitStates } = this.#context;
-    const isBehind = servicesBehindTheCluster(config).includes(service);
+    const isBehind = listServicesAfterPacemaker(config).includes(service);
     return isBehind && service.requires.length > 0 && !isUp(unitStates.get(service.unit));
   }
 
   /** Clears the way for a service. Returns the run's result if it must not start. */
-  async beforeStart(service: Service, verifier: Verification): Promise<Ending | undefined> {
+  async waitBeforeService(service: Service, verifier: ServiceVerifier): Promise<RunEnding | undefined> {
     const held = await this.#checkStopRequests();
     if (held) return held;
     await this.queue.letThrough(service.unit);
     // That may have waited for parking to end, and a new request would overrule a stop of that time.
-    const heldSince = this.queue.holds(service.unit) ? undefined : await this.#checkStopRequests();
+    const heldSince = this.queue.hasJobFor(service.unit) ? undefined : await this.#checkStopRequests();
     if (heldSince) return heldSince;
-    return this.waitsFor(service) ? this.#waitForRequires(service, verifier) : undefined;
+    return this.mustWaitBefore(service) ? this.#waitForRequires(service, verifier) : undefined;
   }
 
-  async #checkStopRequests(): Promise<Ending | undefined> {
-    if (stackOf(this.#context) !== 'down' || this.queue.bootWait.isRequested) return undefined;
-    return this.stopRequests.heldNow();
+  async #checkStopRequests(): Promise<RunEnding | undefined> {
+    if (getClusterStackState(this.#context) !== 'down' || this.queue.bootWait.isRequested) return undefined;
+    return this.stopRequests.checkForHold();
   }
 
   /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */
-  async #waitForRequires(service: Service, verifier: Verification): Promise<Ending | undefined> {
+  async #waitForRequires(service: Service, verifier: ServiceVerifier): Promise<RunEnding | undefined> {
     const { unit, requires } = service;
     const { config, ports, unitStates, adminRequests, progress, emit } = this.#context;
     const awaited = new Set(requires);
     let wokenAt = ports.clock.now();
     const deadlineAt = wokenAt + config.deadline;
     this.#reportedNames = '';
-    adminRequests.accept(['skip']);
+    adminRequests.acceptOnly(['skip']);
 
     try {
       for (;;) {
@@ -304,7 +335,7 @@ export class Waits {
         if (isUp(unitStates.get(unit))) return undefined;
 
         const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited);
-        if (isUnmet(verdict)) {
+        if (hasWaitFailed(verdict)) {
           const ending = this.#describeUnmet(verdict, statuses);
           const reason = `${unit} was not started: ${ending.reason}`;
           progress.handled.add(unit);
@@ -320,12 +351,12 @@ export class Waits {
         }
 
         if (await verifier.hasFailed())
-          return failedBy(unit, `${unit} was not started: a service before it does not work`);
+          return createUnitFailureEnding(unit, `${unit} was not started: a service before it does not work`);
         this.#reportWait(unit, awaited, statuses);
         wokenAt = await this.#sleep(verdict.wakeAt);
       }
     } finally {
-      adminRequests.accept([]);
+      adminRequests.acceptOnly([]);
     }
   }
 
@@ -333,19 +364,19 @@ export class Waits {
    * Call this when a service is up. Once corosync is up, it stops checking all prerequisites except those that later
    * services need.
    */
-  afterStart(service: Service): void {
+  dropUnneededWatches(service: Service): void {
     const { services } = this.#context.config;
     const later = services.slice(services.indexOf(service) + 1);
-    if (!later.some(({ unit }) => unit === corosync)) this.watchlist.keepOnly(this.awaitedBy(later));
+    if (!later.some(({ unit }) => unit === corosync)) this.watchlist.keepOnly(this.listAwaitedBy(later));
   }
 
   /**
    * Returns the prerequisites that these services will wait for (`requires`), and recursively those in their `after`
    * lists.
    */
-  awaitedBy(services: readonly Service[]): ReadonlySet<string> {
+  listAwaitedBy(services: readonly Service[]): ReadonlySet<string> {
     const afterByName = new Map(this.#context.config.prerequisites.map(({ name, after }) => [name, after]));
-    const names = new Set(services.flatMap(service => (this.waitsFor(service) ? service.requires : [])));
+    const names = new Set(services.flatMap(service => (this.mustWaitBefore(service) ? service.requires : [])));
     for (const name of names) for (const earlier of afterByName.get(name) ?? []) names.add(earlier);
     return names;
   }
@@ -353,7 +384,7 @@ export class Waits {
   /** Sleeps until the given time or the next change, and returns the time of waking. */
   async #sleep(until: Milliseconds): Promise<Milliseconds> {
     const { wakeup, ports, stop } = this.#context;
-    await wakeup.next(ports.clock, until, stop.signal);
+    await wakeup.waitForChange(ports.clock, until, stop.signal);
     return ports.clock.now();
   }
 
@@ -361,29 +392,29 @@ export class Waits {
    * Carries out queued `muster skip` and reload commands. After a reload, returns a result that restarts the wait, or
    * all of muster if `services` or `stack` changed.
    */
-  #applyAdminRequests(): WaitResult | Reloaded | undefined {
+  #applyAdminRequests(): WaitForPrerequisitesResult | Reloaded | undefined {
     const { queue } = this.#context.adminRequests;
     for (let request = queue.shift(); request; request = queue.shift()) {
       if (request.is === 'skip') this.watchlist.skip(request.name, request.by);
       if (request.is !== 'reload') continue;
 
-      const unreloadable = changedFixedKeys(this.#context.config, request.config);
-      if (unreloadable.length > 0 && request.mayRestart && this.#context.progress.isUntouched) {
+      const unreloadable = findUnreloadableChanges(this.#context.config, request.config);
+      if (unreloadable.length > 0 && request.mayRestart && this.#context.progress.hasRequestedNothing) {
         const reason = `${unreloadable.join(' and ')} changed in the file, so muster begins again with the new one`;
         return { is: 'ended', ending: { outcome: 'late', reason, advice: '' } };
       }
-      reload(this.#context, this.watchlist, withRelaxedTimeouts(request.config, this.#context));
+      applyReloadedConfig(this.#context, this.watchlist, relaxTimeoutsAfterRestart(request.config, this.#context));
       return { is: 'reloaded' };
     }
     return undefined;
   }
 
-  #listBlockers(names: readonly string[]): Blocker[] {
+  #listBlockers(names: readonly string[]): BlockingPrerequisite[] {
     const unmet = this.#context.config.prerequisites.filter(({ name }) => names.includes(name));
     return unmet.map(({ name, spec }) => ({ name, kind: spec.kind }));
   }
 
-  #reportWait(unit: string, awaited: ReadonlySet<string>, statuses: WaitStatuses): void {
+  #reportWait(unit: string, awaited: ReadonlySet<string>, statuses: WaitStatusByPrerequisite): void {
     const prerequisites = listUnmet(awaited, statuses).filter(name => statuses.get(name)?.is !== 'skipped');
     if (prerequisites.join() !== this.#reportedNames)
       this.#context.emit({ type: 'service-waiting', unit, prerequisites });
@@ -394,13 +425,13 @@ export class Waits {
    * Returns the run's result if prerequisites are broken (exit status 4) or late (124). At boot, `retriesAtBoot` can
    * turn the 4 into 124.
    */
-  #describeUnmet({ is, names }: Unmet, statuses: WaitStatuses): Ending {
+  #describeUnmet({ is, names }: FailedWaitVerdict, statuses: WaitStatusByPrerequisite): RunEnding {
     const [first = ''] = names;
-    const { reason, hint, reasonCode } = this.watchlist.observationOf(first);
+    const { reason, hint, reasonCode } = this.watchlist.getObservation(first);
     const isSingle = names.length === 1;
-    const shown = names.slice(0, mostNamed);
+    const shown = names.slice(0, maxListedNames);
     const more = names.length > shown.length ? `; and ${names.length - shown.length} more` : '';
-    const reasons = shown.map(name => `${name} (${this.watchlist.observationOf(name).reason})`).join('; ') + more;
+    const reasons = shown.map(name => `${name} (${this.watchlist.getObservation(name).reason})`).join('; ') + more;
     const describe = (singular: string, plural: string) =>
       isSingle ? `prerequisite ${first} ${singular}: ${reason}` : `${names.length} prerequisites ${plural}: ${reasons}`;
 
@@ -413,16 +444,19 @@ export class Waits {
     const status = statuses.get(first);
     const ownLimit = isSingle ? 'within its timeout' : 'in time';
     const limit =
-      status?.is === 'late' && status.limit === 'timeout' ? ownLimit : withinDeadline(this.#context.config.deadline);
+      status?.is === 'late' && status.limit === 'timeout'
+        ? ownLimit
+        : formatWithinDeadline(this.#context.config.deadline);
     const advice = isSingle && hint !== undefined ? `${hint}; ${checkNow}` : checkNow;
     // At boot the deadline ends only this invocation, and not the wait.
-    if (isBoot(this.#context)) return { ...ending, reason: describe('is still not met', 'are still not met'), advice };
+    if (isBootRun(this.#context))
+      return { ...ending, reason: describe('is still not met', 'are still not met'), advice };
     return { ...ending, reason: describe(`was not met ${limit}`, `were not met ${limit}`), advice };
   }
 }
 
 function selectClusterPrerequisites(config: Config, isFirst: boolean): ClusterPrerequisites {
-  const ofLaterServices = behindTheGate(config);
+  const ofLaterServices = findDeferredPrerequisites(config);
   const beforeCorosync = config.prerequisites.filter(({ name }) => !ofLaterServices.has(name));
   const all = new Set(beforeCorosync.map(({ name }) => name));
 
@@ -432,7 +466,8 @@ function selectClusterPrerequisites(config: Config, isFirst: boolean): ClusterPr
   return { all, awaited, lastFirst, optional: lastFirst.filter(({ required }) => !required) };
 }
 
-export const withinDeadline = (deadline: Milliseconds): string => `within the deadline of ${formatDuration(deadline)}`;
+export const formatWithinDeadline = (deadline: Milliseconds): string =>
+  `within the deadline of ${formatDuration(deadline)}`;
 
 /**
  * Picks a random delay of up to `stack.stagger`. It begins once the prerequisites are met, because nodes that waited
@@ -445,6 +480,6 @@ function beginStagger({ config, ports, dryRun, emit }: RunContext): Milliseconds
   return delay;
 }
 
-function listUnmet(names: ReadonlySet<string>, statuses: WaitStatuses): string[] {
+function listUnmet(names: ReadonlySet<string>, statuses: WaitStatusByPrerequisite): string[] {
   return [...names].filter(name => statuses.get(name)?.is !== 'holds');
 }

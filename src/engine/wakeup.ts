@@ -1,27 +1,27 @@
 /** Wakes the loops of a run when a unit or a prerequisite changes. */
-import { scope } from '../lib/async.ts';
+import { createAbortScope } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Clock } from '../ports.ts';
 
 /** Lets a loop sleep until a change or a time. Changes while the loop is awake are not lost, and count as one. */
-export class Wakeup {
+export class ChangeNotifier {
   #changed = false;
   #wake: (() => void) | undefined;
 
-  poke(): void {
+  notify(): void {
     this.#changed = true;
     this.#wake?.();
   }
 
   /** Resolves at the next change (at once if there was one), or at `at`, which may be Infinity. Rejects on abort. */
-  async next(clock: Clock, at: Milliseconds, signal: AbortSignal): Promise<void> {
+  async waitForChange(clock: Clock, at: Milliseconds, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     if (!this.#changed) await this.#sleep(clock, at, signal);
     this.#changed = false;
   }
 
   async #sleep(clock: Clock, at: Milliseconds, signal: AbortSignal): Promise<void> {
-    using sleeping = scope();
+    using sleeping = createAbortScope();
     await new Promise<void>((resolve, reject) => {
       this.#wake = resolve;
       const onAbort = () => reject(signal.reason as Error);

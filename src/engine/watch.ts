@@ -1,14 +1,20 @@
 /** Watches one prerequisite, keeps its latest observation for decide-wait.ts, and reports changes as events. */
 import type { Prerequisite } from '../config/config.ts';
-import { readParked } from '../gate/parked-list.ts';
-import { withHint, type Condition, type Observation, type UnitToStart, type WaitingRun } from '../kinds/condition.ts';
+import { readParkedUnits } from '../gate/parked-list.ts';
+import {
+  toOptionalHintField,
+  type Condition,
+  type Observation,
+  type UnitToStart,
+  type WaitingRun,
+} from '../kinds/condition.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isBoot, isRestarted, type RunContext } from './context.ts';
-import type { PrerequisiteSnapshot, WaitStatus } from './decide-wait.ts';
-import { repeatAction, startOnDemand, startPrerequisite } from './prompting.ts';
+import { isBootRun, wasRestartedBySystemd, type RunContext } from './context.ts';
+import type { PrerequisiteSnapshot, PrerequisiteWaitStatus } from './decide-wait.ts';
+import { repeatPrerequisiteAction, startPrerequisiteUnit, startUnitUnlessClusterResource } from './prompting.ts';
 
-export const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
+export const notCheckedYetObservation: Observation = { status: 'unknown', reason: 'not checked yet' };
 /**
  * While a prerequisite stays met, muster reports changed details, such as a clock offset, at most this often. They may
  * change at each check for hours.
@@ -17,29 +23,29 @@ const detailIntervalMs: Milliseconds = 60_000;
 const startedByMuster = 'would be started by muster, so it is not waited for';
 
 /** Records what muster has observed of one prerequisite, and how much of that it has reported. */
-export class Watch {
+export class PrerequisiteWatcher {
   readonly name: string;
   readonly prerequisite: Prerequisite;
   /**
    * The result of the prerequisite's latest check. If it is not met, the reason also says why muster could not start
    * its units.
    */
-  observation = notYet;
+  observation = notCheckedYetObservation;
   watchedAt: Milliseconds | undefined;
   /** The prerequisite's status that muster reported last, so that it reports only changes. */
-  reportedStatus: WaitStatus['is'] = 'pending';
+  reportedStatus: PrerequisiteWaitStatus['is'] = 'pending';
   /** True if muster still watches the prerequisite, but reports nothing about it. */
   isMuted = false;
   /** True if a dry run has skipped the prerequisite, because only a start would meet it. */
   needsStart = false;
   readonly #context: RunContext;
-  readonly #onChange: (watch: Watch) => void;
+  readonly #onChange: (watch: PrerequisiteWatcher) => void;
   readonly #condition: Condition;
   readonly #end = new AbortController();
   /** The reasons why starts of the prerequisite's units failed. */
   readonly #notes = new Set<string>();
-  #latest = { observation: notYet, at: -Infinity };
-  #reported = { observation: notYet, at: -Infinity };
+  #latest = { observation: notCheckedYetObservation, at: -Infinity };
+  #reported = { observation: notCheckedYetObservation, at: -Infinity };
   #caughtUpAt = -Infinity;
   #metSince: Milliseconds | undefined;
   #firstMetAt: Milliseconds | undefined;
@@ -58,7 +64,7 @@ export class Watch {
    * `onChange` is called when a check or a skip may have changed the prerequisite's status. It is not called when a time
    * limit passes.
    */
-  constructor(context: RunContext, prerequisite: Prerequisite, onChange: (watch: Watch) => void) {
+  constructor(context: RunContext, prerequisite: Prerequisite, onChange: (watch: PrerequisiteWatcher) => void) {
     this.#onChange = onChange;
     this.name = prerequisite.name;
     this.prerequisite = prerequisite;
@@ -67,16 +73,16 @@ export class Watch {
     // At boot, muster starts a prerequisite's failed unit again, so the check reports it as unmet instead of `broken`.
     // An optional prerequisite that combines several checks still becomes `broken`, so that muster stops waiting for
     // it.
-    const startsAgain = isBoot(context) && (required || spec.kind === 'unit');
+    const startsAgain = isBootRun(context) && (required || spec.kind === 'unit');
     const run: WaitingRun = {
       startOnce: unit => void this.#startOnDemand(unit).catch(ignoreAbort(this.#end.signal)),
-      isParked: async id => (await readParked(context.ports)).some(({ unit }) => unit === id),
+      isParked: async id => (await readParkedUnits(context.ports)).some(({ unit }) => unit === id),
     };
     this.#condition = context.probes.condition(spec, { ...polling, startsAgain, run });
   }
 
   get isSkipped(): boolean {
-    return this.#context.progress.leftOut.has(this.name);
+    return this.#context.progress.skippedPrerequisites.has(this.name);
   }
 
   get isOver(): boolean {
@@ -135,11 +141,12 @@ export class Watch {
     const { starts = [], actions = [] } = this.#condition;
 
     if (actions.length > 0 && !dryRun) {
-      const isMet = (await this.#condition.look(signal)).status === 'met';
-      for (const action of actions) repeatAction(this.#context, action, handle, isMet).catch(ignoreAbort(signal));
+      const isMet = (await this.#condition.check(signal)).status === 'met';
+      for (const action of actions)
+        repeatPrerequisiteAction(this.#context, action, handle, isMet).catch(ignoreAbort(signal));
     }
 
-    const started = await Promise.all(starts.map(unit => startPrerequisite(this.#context, unit, handle)));
+    const started = await Promise.all(starts.map(unit => startPrerequisiteUnit(this.#context, unit, handle)));
     const wouldStart = started.includes('would-start') || (dryRun && actions.length > 0);
     const follows = skippedDependency && `comes after ${skippedDependency}, so it is not waited for either`;
     const skipReason = wouldStart ? startedByMuster : follows;
@@ -147,7 +154,10 @@ export class Watch {
   }
 
   async #startOnDemand(unit: UnitToStart): Promise<void> {
-    const started = await startOnDemand(this.#context, unit, { note: this.#note, signal: this.#end.signal });
+    const started = await startUnitUnlessClusterResource(this.#context, unit, {
+      note: this.#note,
+      signal: this.#end.signal,
+    });
     if (started === 'would-start') await this.#skipInDryRun(startedByMuster);
   }
 
@@ -160,11 +170,11 @@ export class Watch {
   /** A dry run starts nothing. So it checks once, and skips the prerequisite unless it is met or broken anyway. */
   async #skipInDryRun(skipReason: string): Promise<void> {
     const { signal } = this.#end;
-    const { status, reason } = await this.#condition.look(signal);
+    const { status, reason } = await this.#condition.check(signal);
     if (signal.aborted || status === 'met' || status === 'broken') return;
     this.needsStart = true;
-    this.leaveOut({ reason: `${skipReason}: ${reason}` });
-    this.#context.wakeup.poke();
+    this.skip({ reason: `${skipReason}: ${reason}` });
+    this.#context.wakeup.notify();
   }
 
   /**
@@ -172,7 +182,7 @@ export class Watch {
    * for it again.
    */
   #latchOptionalFailure(seen: Observation): Observation {
-    if (this.prerequisite.required || !isBoot(this.#context) || !this.#condition.starts?.length) return seen;
+    if (this.prerequisite.required || !isBootRun(this.#context) || !this.#condition.starts?.length) return seen;
     // An entry with its own timeout says how long the further starts are worth waiting for.
     if (this.prerequisite.timeout !== undefined && this.prerequisite.spec.kind === 'unit') return seen;
     if (seen.status === 'met') this.#failure = undefined;
@@ -186,7 +196,8 @@ export class Watch {
     const seen = this.#latchOptionalFailure(observed);
     // After systemd has restarted muster, a broken required prerequisite counts as merely unmet, because an
     // administrator may repair it. That ends once a service is requested.
-    const mayBeRepaired = this.prerequisite.required && isRestarted(this.#context) && progress.isUntouched;
+    const mayBeRepaired =
+      this.prerequisite.required && wasRestartedBySystemd(this.#context) && progress.hasRequestedNothing;
     const status = seen.status === 'broken' && mayBeRepaired ? 'unmet' : seen.status;
     const hasCarrierChanged = seen.missingCarrier !== this.observation.missingCarrier;
     const hasChanged = status !== this.observation.status || hasCarrierChanged || this.#latest.at === -Infinity;
@@ -206,7 +217,7 @@ export class Watch {
     // Wake the waiting loop only if the status has changed. Many prerequisites give a new reason text at every check.
     if (!hasChanged) return;
     this.#onChange(this);
-    wakeup.poke();
+    wakeup.notify();
   }
 
   reportObservation(): void {
@@ -217,10 +228,16 @@ export class Watch {
     const isDetail = status === 'met' && last.status === 'met' && missingCarrier === last.missingCarrier;
     if (isDetail && now - at < detailIntervalMs) return;
     this.#reported = { observation: this.observation, at: now };
-    this.#context.emit({ type: 'prerequisite-observed', name: this.name, status, reason, ...withHint(hint) });
+    this.#context.emit({
+      type: 'prerequisite-observed',
+      name: this.name,
+      status,
+      reason,
+      ...toOptionalHintField(hint),
+    });
   }
 
-  reportStatus(waitStatus: WaitStatus | undefined): void {
+  reportStatus(waitStatus: PrerequisiteWaitStatus | undefined): void {
     const { name, reportedStatus: before } = this;
     if (!waitStatus || waitStatus.is === before) return;
     const { emit } = this.#context;
@@ -251,7 +268,7 @@ export class Watch {
     const { catchUp } = this.#condition;
     this.#caughtUpAt = ports.clock.now();
     if (catchUp) await untilAborted(catchUp(), stop.signal);
-    if (this.#isStale()) this.#observe(await this.#condition.look(stop.signal));
+    if (this.#isStale()) this.#observe(await this.#condition.check(stop.signal));
   }
 
   #isStale(): boolean {
@@ -262,21 +279,21 @@ export class Watch {
     return freshFor !== undefined && (this.#context.ports.clock.now() - this.#latest.at > freshFor || isSingle);
   }
 
-  async lookOnce(nextTick: Promise<void>, skipReason: string): Promise<void> {
+  async checkOnce(nextTick: Promise<void>, skipReason: string): Promise<void> {
     const { emit, stop } = this.#context;
     if (this.watchedAt === undefined) emit({ type: 'prerequisite-watched', name: this.name });
     // Check the prerequisite now if it has no result yet, which includes a first check that was aborted.
     if (this.#latest.at === -Infinity) {
       await nextTick;
-      this.#observe(await this.#condition.look(stop.signal));
+      this.#observe(await this.#condition.check(stop.signal));
     }
     if (this.observation.status === 'met') this.reportStatus({ is: 'holds' });
     else emit({ type: 'prerequisite-skipped', name: this.name, reason: skipReason });
   }
 
-  leaveOut(skip: { readonly reason: string; readonly by?: string }): void {
-    this.#context.progress.leftOut.set(this.name, skip);
-    Watch.end([this]);
+  skip(skip: { readonly reason: string; readonly by?: string }): void {
+    this.#context.progress.skippedPrerequisites.set(this.name, skip);
+    PrerequisiteWatcher.end([this]);
     this.#onChange(this);
     this.#context.emit({ type: 'prerequisite-skipped', name: this.name, ...skip });
   }
@@ -285,7 +302,7 @@ export class Watch {
    * Stops checking these prerequisites. All share one abort reason, because constructing a thousand Error objects is
    * slow.
    */
-  static end(watches: Iterable<Watch>): void {
+  static end(watches: Iterable<PrerequisiteWatcher>): void {
     const reason = new Error('nothing waits for it');
     for (const watch of watches) watch.#end.abort(reason);
   }

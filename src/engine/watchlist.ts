@@ -2,23 +2,23 @@
  * Monitors all prerequisites. It begins to check each one once those in its `after` are done, and decides whether the
  * wait is over.
  */
-import { managerOf } from '../cluster/units.ts';
+import { getResourceManagerUnit } from '../cluster/units.ts';
 import type { Prerequisite } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
-import { needsCluster } from '../kinds/spec.ts';
+import { needsRunningPacemaker } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { stackOf, type RunContext } from './context.ts';
+import { getClusterStackState, type RunContext } from './context.ts';
 import {
-  isGivenUp,
-  isOpen,
-  isSettled,
+  computeWaitStatus,
   decideWait,
-  waitStatusOf,
+  isBrokenOrLate,
+  isStillAwaited,
+  unblocksDependents,
+  type PrerequisiteWaitStatus,
   type WaitDecision,
-  type WaitStatus,
-  type WaitStatuses,
+  type WaitStatusByPrerequisite,
 } from './decide-wait.ts';
-import { notYet, Watch } from './watch.ts';
+import { notCheckedYetObservation, PrerequisiteWatcher } from './watch.ts';
 
 /**
  * The cached state of a wait in which no required prerequisite is broken or late. It lets muster update only the
@@ -27,21 +27,21 @@ import { notYet, Watch } from './watch.ts';
 interface WaitCache {
   readonly awaited: ReadonlySet<string>;
   readonly deadlineAt: Milliseconds;
-  readonly statuses: Map<string, WaitStatus>;
+  readonly statuses: Map<string, PrerequisiteWaitStatus>;
   readonly open: Set<string>;
   /** For each prerequisite's name, the prerequisites that list it in their `after`. */
-  readonly followers: ReadonlyMap<string, readonly { readonly watch: Watch }[]>;
+  readonly followers: ReadonlyMap<string, readonly { readonly watch: PrerequisiteWatcher }[]>;
   /** The position of each prerequisite in muster.yaml, so that events come in the order of the file. */
-  readonly places: ReadonlyMap<Watch, number>;
+  readonly places: ReadonlyMap<PrerequisiteWatcher, number>;
 }
 
-export class Watchlist {
+export class PrerequisiteWatchlist {
   readonly #context: RunContext;
-  #watches: ReadonlyMap<string, Watch>;
+  #watches: ReadonlyMap<string, PrerequisiteWatcher>;
   #isWaiting = false;
   #cache: WaitCache | undefined;
   /** The prerequisites whose status may have changed since muster last decided whether the wait is over. */
-  readonly #dirty = new Set<Watch>();
+  readonly #dirty = new Set<PrerequisiteWatcher>();
 
   constructor(context: RunContext) {
     this.#context = context;
@@ -110,13 +110,13 @@ export class Watchlist {
     followers,
     places,
   }: WaitCache): WaitDecision | undefined {
-    const inOrder = (watches: readonly Watch[]) =>
+    const inOrder = (watches: readonly PrerequisiteWatcher[]) =>
       [...new Set(watches)].sort((first, second) => (places.get(first) ?? 0) - (places.get(second) ?? 0));
-    const update = (watch: Watch) => {
+    const update = (watch: PrerequisiteWatcher) => {
       const isAwaited = awaited.has(watch.name);
-      const status = waitStatusOf(watch.snapshot(isAwaited, false), this.#context.ports.clock.now(), deadlineAt);
+      const status = computeWaitStatus(watch.snapshot(isAwaited, false), this.#context.ports.clock.now(), deadlineAt);
       statuses.set(watch.name, status);
-      if (isAwaited && isOpen(status.is)) open.add(watch.name);
+      if (isAwaited && isStillAwaited(status.is)) open.add(watch.name);
       else open.delete(watch.name);
     };
 
@@ -139,10 +139,10 @@ export class Watchlist {
   }
 
   /** Begins to check the prerequisites whose `after` entries are all done, and returns them. */
-  #beginDue(candidates: readonly Watch[], statuses: WaitStatuses): Watch[] {
-    const isDone = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, statuses.get(name));
+  #beginDue(candidates: readonly PrerequisiteWatcher[], statuses: WaitStatusByPrerequisite): PrerequisiteWatcher[] {
+    const isDone = (name: string) => unblocksDependents(this.#watches.get(name)?.prerequisite, statuses.get(name));
     const canBeChecked = ({ after, spec }: Prerequisite): boolean =>
-      after.every(isDone) && (!needsCluster(spec) || hasClusterStarted(this.#context));
+      after.every(isDone) && (!needsRunningPacemaker(spec) || hasClusterStarted(this.#context));
     const due = candidates.filter(
       watch => watch.watchedAt === undefined && !watch.isOver && canBeChecked(watch.prerequisite),
     );
@@ -154,7 +154,7 @@ export class Watchlist {
     return due;
   }
 
-  #report(watches: readonly Watch[], statuses: WaitStatuses): void {
+  #report(watches: readonly PrerequisiteWatcher[], statuses: WaitStatusByPrerequisite): void {
     for (const watch of watches) {
       const status = statuses.get(watch.name);
       if (!watch.isMuted && !watch.isOver) watch.reportStatus(status);
@@ -164,8 +164,8 @@ export class Watchlist {
     }
   }
 
-  #createWatch(prerequisite: Prerequisite): Watch {
-    return new Watch(this.#context, prerequisite, watch => this.#dirty.add(watch));
+  #createWatch(prerequisite: Prerequisite): PrerequisiteWatcher {
+    return new PrerequisiteWatcher(this.#context, prerequisite, watch => this.#dirty.add(watch));
   }
 
   /**
@@ -182,17 +182,17 @@ export class Watchlist {
    * Checks the prerequisites only once, because the cluster is already up, and returns the unmet ones. It leaves out
    * the `awaited` ones, which later services need and muster continues to watch.
    */
-  async lookOnce(awaited: ReadonlySet<string>, skipReason: string): Promise<string[]> {
+  async checkOnce(awaited: ReadonlySet<string>, skipReason: string): Promise<string[]> {
     const others = this.#filter(watch => !awaited.has(watch.name) && !watch.isSkipped);
-    Watch.end(others);
+    PrerequisiteWatcher.end(others);
     // Delay these checks by one turn of the event loop, so that the services are started and verified first.
     const nextTick = this.#context.ports.clock.sleep(0, this.#context.stop.signal);
-    await Promise.all([nextTick, ...others.map(watch => watch.lookOnce(nextTick, skipReason))]);
+    await Promise.all([nextTick, ...others.map(watch => watch.checkOnce(nextTick, skipReason))]);
     return others.filter(({ observation }) => observation.status !== 'met').map(({ name }) => name);
   }
 
   /** Stops reporting changes of these prerequisites until muster waits for them again. Their checks continue. */
-  hush(names: ReadonlySet<string>): void {
+  mute(names: ReadonlySet<string>): void {
     for (const [name, watch] of this.#watches) watch.isMuted ||= names.has(name);
     this.#cache = undefined;
   }
@@ -202,10 +202,11 @@ export class Watchlist {
    */
   keepOnly(names: ReadonlySet<string>): void {
     const others = this.#filter(watch => !names.has(watch.name) && !watch.isOver);
-    Watch.end(others);
+    PrerequisiteWatcher.end(others);
     const reason = 'not waited for, because the service that requires it is already running';
     for (const { name, isMuted, reportedStatus } of others) {
-      if (!isMuted && isOpen(reportedStatus)) this.#context.emit({ type: 'prerequisite-skipped', name, reason });
+      if (!isMuted && isStillAwaited(reportedStatus))
+        this.#context.emit({ type: 'prerequisite-skipped', name, reason });
     }
   }
 
@@ -213,7 +214,7 @@ export class Watchlist {
   skip(name: string, by: string): void {
     const watch = this.#watches.get(name);
     if (watch?.isSkipped === false && watch.reportedStatus !== 'holds')
-      watch.leaveOut({ reason: `muster skip was run by ${by}`, by });
+      watch.skip({ reason: `muster skip was run by ${by}`, by });
   }
 
   /**
@@ -221,29 +222,29 @@ export class Watchlist {
    * checks of changed or removed ones end.
    */
   replace(prerequisites: readonly Prerequisite[]): void {
-    const watches = new Map<string, Watch>();
+    const watches = new Map<string, PrerequisiteWatcher>();
     for (const prerequisite of prerequisites) {
       const old = this.#watches.get(prerequisite.name);
-      const watch = old && sameContent(old.prerequisite, prerequisite) ? old : this.#createWatch(prerequisite);
-      const skip = this.#context.progress.leftOut.get(prerequisite.name);
-      if (skip && watch !== old) watch.leaveOut(skip);
+      const watch = old && isEqualAsJson(old.prerequisite, prerequisite) ? old : this.#createWatch(prerequisite);
+      const skip = this.#context.progress.skippedPrerequisites.get(prerequisite.name);
+      if (skip && watch !== old) watch.skip(skip);
       watches.set(prerequisite.name, watch);
     }
-    Watch.end(this.#filter(watch => watch !== watches.get(watch.name)));
+    PrerequisiteWatcher.end(this.#filter(watch => watch !== watches.get(watch.name)));
     this.#watches = watches;
     this.#cache = undefined;
   }
 
   /** Stops checking all prerequisites, without reporting anything. */
-  abandon(): void {
-    Watch.end(this.#watches.values());
+  stopAll(): void {
+    PrerequisiteWatcher.end(this.#watches.values());
   }
 
-  observationOf(name: string): Observation {
-    return this.#watches.get(name)?.observation ?? notYet;
+  getObservation(name: string): Observation {
+    return this.#watches.get(name)?.observation ?? notCheckedYetObservation;
   }
 
-  #filter(test: (watch: Watch) => boolean): Watch[] {
+  #filter(test: (watch: PrerequisiteWatcher) => boolean): PrerequisiteWatcher[] {
     return [...this.#watches.values()].filter(test);
   }
 }
@@ -253,25 +254,27 @@ export class Watchlist {
  * true while systemd restarts pacemaker, because nothing would begin the check afterwards.
  */
 function hasClusterStarted(context: RunContext): boolean {
-  return stackOf(context) === 'running' || context.progress.handled.has(managerOf(context.config));
+  return (
+    getClusterStackState(context) === 'running' || context.progress.handled.has(getResourceManagerUnit(context.config))
+  );
 }
 
-function hasRequiredFailed(watches: readonly Watch[], statuses: WaitStatuses): boolean {
-  return watches.some(({ name, prerequisite }) => prerequisite.required && isGivenUp(statuses.get(name)?.is));
+function hasRequiredFailed(watches: readonly PrerequisiteWatcher[], statuses: WaitStatusByPrerequisite): boolean {
+  return watches.some(({ name, prerequisite }) => prerequisite.required && isBrokenOrLate(statuses.get(name)?.is));
 }
 
 function createWaitCache(
-  all: readonly Watch[],
+  all: readonly PrerequisiteWatcher[],
   awaited: ReadonlySet<string>,
   deadlineAt: Milliseconds,
-  statuses: WaitStatuses,
+  statuses: WaitStatusByPrerequisite,
 ): WaitCache {
   const links = all.flatMap(watch => watch.prerequisite.after.map(earlier => ({ earlier, watch })));
   return {
     awaited,
     deadlineAt,
     statuses: new Map(statuses),
-    open: new Set([...awaited].filter(name => isOpen(statuses.get(name)?.is))),
+    open: new Set([...awaited].filter(name => isStillAwaited(statuses.get(name)?.is))),
     followers: Map.groupBy(links, ({ earlier }) => earlier),
     places: new Map(all.map((watch, place) => [watch, place])),
   };
@@ -281,5 +284,5 @@ function createWaitCache(
  * True if two parsed parts of muster.yaml are equal. Comparing their JSON is enough, because the parser always gives
  * plain data with keys in the same order.
  */
-export const sameContent = (first: unknown, second: unknown): boolean =>
+export const isEqualAsJson = (first: unknown, second: unknown): boolean =>
   JSON.stringify(first) === JSON.stringify(second);

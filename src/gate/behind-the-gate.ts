@@ -2,20 +2,20 @@
  * Finds the systemd jobs that wait for muster-gate.service ("the gate"), which holds the cluster back at boot. It also
  * works out how each unit depends on the cluster.
  */
-import { behindTheCluster, clusterDaemons, qdevice } from '../cluster/units.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons, qdevice } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
-import { walk } from '../lib/graph.ts';
-import { startersOf, type ListedJob, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
-import { askOnce, reach } from '../systemd/unit-graph.ts';
-import type { ParkedUnit, Role } from './parked-list.ts';
-import { gateUnit, isOfMuster } from './units.ts';
+import { walkBreadthFirst } from '../lib/graph.ts';
+import { listUnitsThatStart, type ListedJob, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../systemd/unit-graph.ts';
+import type { ParkedUnit, ParkedUnitRole } from './parked-list.ts';
+import { gateUnit, isMusterUnit } from './units.ts';
 
-export type Services = readonly Pick<Service, 'unit' | 'evenIfHeld'>[];
+export type ConfiguredServiceUnits = readonly Pick<Service, 'unit' | 'evenIfHeld'>[];
 
 /** Maps each unit to the jobs that wait for its job. */
-export type JobGraph = ReadonlyMap<string, readonly ListedJob[]>;
+export type WaitingJobGraph = ReadonlyMap<string, readonly ListedJob[]>;
 
-export interface QueuedUnit extends ParkedUnit {
+export interface UnitQueuedBehindGate extends ParkedUnit {
   readonly jobId: number;
   /**
    * True if a cluster daemon pulls the unit in, as corosync does with sbd. If muster cancels the unit's job, starting
@@ -47,15 +47,15 @@ const loginUnitPattern =
 export const isNeverParked = (unit: string): boolean => bootTargetPattern.test(unit) || loginUnitPattern.test(unit);
 
 /** False for targets, logins, and the units of systemd and muster. */
-export function isOfTheSite(unit: string): boolean {
-  return !isNeverParked(unit) && !isOfMuster(unit) && !/^systemd-|\.target$/.test(unit);
+export function isSiteUnit(unit: string): boolean {
+  return !isNeverParked(unit) && !isMusterUnit(unit) && !/^systemd-|\.target$/.test(unit);
 }
 
 /**
  * Returns all systemd jobs that wait for muster-gate.service, directly or through other jobs. The graph is empty if
  * that unit has no start job, or is ending.
  */
-export async function jobsBehindTheGate(systemd: Systemd): Promise<JobGraph> {
+export async function readJobsBehindGate(systemd: Systemd): Promise<WaitingJobGraph> {
   const graph = new Map<string, readonly ListedJob[]>();
   const [gate] = await systemd.list([gateUnit]);
   if (gate?.job?.type !== 'start' || gate.activeState === 'deactivating') return graph;
@@ -68,36 +68,40 @@ export async function jobsBehindTheGate(systemd: Systemd): Promise<JobGraph> {
     return jobs.map(job => job.unit);
   };
 
-  await walk([gateUnit], level => Promise.all(level.map(addWaitingJobs)));
+  await walkBreadthFirst([gateUnit], level => Promise.all(level.map(addWaitingJobs)));
   return graph;
 }
 
 /** Returns the inactive units whose start jobs wait for muster-gate.service, in start order. */
-export async function unitsBehindTheGate(graph: JobGraph, services: Services, systemd: Systemd): Promise<QueuedUnit[]> {
+export async function readUnitsBehindGate(
+  graph: WaitingJobGraph,
+  services: ConfiguredServiceUnits,
+  systemd: Systemd,
+): Promise<UnitQueuedBehindGate[]> {
   const jobs = listWaitingJobsInOrder(graph, [gateUnit]).filter(({ type }) => type === 'start');
-  const readUnit = askOnce(systemd);
-  const later = behindTheCluster(services).filter(isOwn);
+  const readUnit = createCachedUnitReader(systemd);
+  const later = listServicesAfterDaemons(services).filter(isStartedByMusterAtBoot);
   const laterUnits = later.map(({ unit }) => unit);
   const [queued, needingCluster, wantingCluster, wantingLaterService] = await Promise.all([
     Promise.all(jobs.map(async job => ({ job, facts: await readUnit(job.unit) }))),
-    reach(clusterDaemons, readUnit, ({ requiredBy, boundBy }) => [...requiredBy, ...boundBy]),
-    reach(clusterDaemons, readUnit, startersOf),
-    reach(laterUnits, readUnit, startersOf),
+    findReachableUnits(clusterDaemonUnits, readUnit, ({ requiredBy, boundBy }) => [...requiredBy, ...boundBy]),
+    findReachableUnits(clusterDaemonUnits, readUnit, listUnitsThatStart),
+    findReachableUnits(laterUnits, readUnit, listUnitsThatStart),
   ]);
 
-  const own = new Set(services.filter(isOwn).map(({ unit }) => unit));
+  const own = new Set(services.filter(isStartedByMusterAtBoot).map(({ unit }) => unit));
   const inQueue = new Set(jobs.map(({ unit }) => unit));
   const listQueuedDependencies = ({ wants, requires, bindsTo }: UnitFacts) =>
     [...wants, ...requires, ...bindsTo].filter(unit => inQueue.has(unit));
-  const ownDaemons = clusterDaemons.filter(unit => own.has(unit));
-  const pulledInByDaemons = await reach(ownDaemons, readUnit, listQueuedDependencies);
+  const ownDaemons = clusterDaemonUnits.filter(unit => own.has(unit));
+  const pulledInByDaemons = await findReachableUnits(ownDaemons, readUnit, listQueuedDependencies);
 
   // Some services of muster.yaml start only after pacemaker. Set `isLate` on each unit that pulls in such a service or
   // waits for one that does. muster then delays that unit too.
-  const lateRoots = [...wantingLaterService].filter(unit => inQueue.has(unit) && !clusterDaemons.includes(unit));
+  const lateRoots = [...wantingLaterService].filter(unit => inQueue.has(unit) && !clusterDaemonUnits.includes(unit));
   const late = new Set([...lateRoots, ...listWaitingJobsInOrder(graph, lateRoots).map(({ unit }) => unit)]);
 
-  const classifyRole = ({ name, requisite }: UnitFacts): Role => {
+  const classifyRole = ({ name, requisite }: UnitFacts): ParkedUnitRole => {
     if (own.has(name)) return 'own';
     if ([name, ...requisite].some(unit => needingCluster.has(unit))) return 'needs';
     return wantingCluster.has(name) || wantingLaterService.has(name) ? 'wants' : 'follows';
@@ -106,7 +110,7 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
   // Leave the job of a unit with RefuseManualStart= alone unless another queued unit pulls it in. muster could not
   // request a cancelled job again.
   const canBeRequestedAgain = (facts: UnitFacts) =>
-    !facts.refuseManualStart || startersOf(facts).some(starter => inQueue.has(starter));
+    !facts.refuseManualStart || listUnitsThatStart(facts).some(starter => inQueue.has(starter));
 
   return queued
     .filter(({ facts }) => ['inactive', 'failed'].includes(facts.activeState) && canBeRequestedAgain(facts))
@@ -118,15 +122,15 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
       wasEnabled: facts.unitFileState === 'enabled',
       comesWithDaemon: pulledInByDaemons.has(unit) && !ownDaemons.includes(unit),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
-      boundBy: facts.boundBy.filter(other => !inQueue.has(other) && !isOfMuster(other)),
+      boundBy: facts.boundBy.filter(other => !inQueue.has(other) && !isMusterUnit(other)),
     }));
 }
 
 /** Returns the units of the site that wait for the gate only through a boot target or a login service. */
-export async function unitsBeyondTheBoot(graph: JobGraph, systemd: Systemd): Promise<ParkedUnit[]> {
+export async function readUnitsAfterBootTargets(graph: WaitingJobGraph, systemd: Systemd): Promise<ParkedUnit[]> {
   const parkable = new Set(listWaitingJobsInOrder(graph, [gateUnit]).map(({ unit }) => unit));
   const allJobs = listWaitingJobsInOrder(graph, [gateUnit], () => false);
-  const jobs = allJobs.filter(({ unit }) => !parkable.has(unit) && isOfTheSite(unit));
+  const jobs = allJobs.filter(({ unit }) => !parkable.has(unit) && isSiteUnit(unit));
   const found = await Promise.all(jobs.filter(({ type }) => type === 'start').map(({ unit }) => systemd.unit(unit)));
   return found.map(({ name, unitFileState }) => {
     return { unit: name, role: 'beyond', isLate: false, wasEnabled: unitFileState === 'enabled', wasQueued: true };
@@ -134,14 +138,14 @@ export async function unitsBeyondTheBoot(graph: JobGraph, systemd: Systemd): Pro
 }
 
 /** True if the job of `unit` waits for that of one of the units in `roots`, directly or through other jobs. */
-export function waitsForAny(graph: JobGraph, unit: string, roots: readonly string[]): boolean {
+export function jobWaitsForAnyUnit(graph: WaitingJobGraph, unit: string, roots: readonly string[]): boolean {
   return listWaitingJobsInOrder(graph, roots, () => false).some(job => job.unit === unit);
 }
 
 /** True if one of these jobs waits for a job that the gate does not block. */
-export async function waitsOutside(
+export async function waitsForJobOutsideGate(
   jobs: readonly { readonly id: number }[],
-  graph: JobGraph,
+  graph: WaitingJobGraph,
   systemd: Systemd,
 ): Promise<boolean> {
   const ahead = await Promise.all(jobs.map(({ id }) => systemd.jobsBefore(id)));
@@ -153,7 +157,7 @@ export async function waitsOutside(
  * True if muster itself asks systemd to start this service at boot. It is false for pcsd, which starts without muster,
  * and for corosync-qdevice, which corosync pulls in.
  */
-export function isOwn({ unit, evenIfHeld }: Services[number]): boolean {
+export function isStartedByMusterAtBoot({ unit, evenIfHeld }: ConfiguredServiceUnits[number]): boolean {
   return !evenIfHeld && unit !== qdevice;
 }
 
@@ -161,7 +165,7 @@ export function isOwn({ unit, evenIfHeld }: Services[number]): boolean {
  * Returns the systemd jobs that wait, directly or not, for the units in `roots`, sorted in start order. systemd allows
  * no cycle among jobs, so that order exists. The search does not enter a unit for which `endsAt` is true.
  */
-function listWaitingJobsInOrder(graph: JobGraph, roots: readonly string[], endsAt = isNeverParked): ListedJob[] {
+function listWaitingJobsInOrder(graph: WaitingJobGraph, roots: readonly string[], endsAt = isNeverParked): ListedJob[] {
   const seen = new Set<string>();
   const lastFirst: ListedJob[] = [];
 

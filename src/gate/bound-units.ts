@@ -5,11 +5,17 @@
  */
 import type { Ports } from '../ports.ts';
 import { isUp, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
-import { askOnce } from '../systemd/unit-graph.ts';
+import { createCachedUnitReader } from '../systemd/unit-graph.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
 import type { ParkedUnit } from './parked-list.ts';
-import { boundTargetOf, findSourceTargets, readWatched, standInOf } from './stand-ins.ts';
-import { findTargetsDownAt, hasSecondStop, isOnlyPassedOn, isUpOrStarting, restoreStandIn } from './stops.ts';
+import { bindsToMarkerName, findUpstreamStopMarkers, readUnitsWithStopMarker, stopMarkerName } from './stand-ins.ts';
+import {
+  findTargetsDownAt,
+  isUpOrStarting,
+  restoreStopMarker,
+  wasStopOnlyPropagated,
+  wasUnitStoppedAgain,
+} from './stops.ts';
 import { gateUnit } from './units.ts';
 
 type BoundPorts = Pick<Ports, 'files' | 'systemd'>;
@@ -21,36 +27,36 @@ interface BoundUnitStops {
   readonly stoppedIndirectly: string[];
 }
 
-export const mayBeBound = ({ role, isWatched }: ParkedUnit): boolean => role === 'needs' && !isWatched;
+export const mayBeBoundUnit = ({ role, isWatched }: ParkedUnit): boolean => role === 'needs' && !isWatched;
 
 /**
  * Returns new entries for the bound units that have gone down. Their stop markers start again, unless somebody has
  * stopped the unit itself. Call this before parking. `isOpening` says that the gate has had its job until just now.
  */
-export async function parkBoundUnits(
+export async function parkStoppedBoundUnits(
   listed: readonly ParkedUnit[],
   ports: BoundPorts,
   { isOpening = false } = {},
 ): Promise<ParkedUnit[]> {
-  const { lines, stoppedIndirectly } = await judgeBoundUnits(listed, ports, { isOpening });
-  await Promise.all(stoppedIndirectly.map(unit => restoreStandIn(unit, ports.systemd)));
+  const { lines, stoppedIndirectly } = await classifyBoundUnitStops(listed, ports, { isOpening });
+  await Promise.all(stoppedIndirectly.map(unit => restoreStopMarker(unit, ports.systemd)));
   return lines;
 }
 
-export async function judgeBoundUnits(
+export async function classifyBoundUnitStops(
   listed: readonly ParkedUnit[],
   ports: BoundPorts,
   { isOpening = false } = {},
 ): Promise<BoundUnitStops> {
   const stops: BoundUnitStops = { lines: [], stoppedIndirectly: [] };
-  if (!listed.some(mayBeBound)) return stops;
+  if (!listed.some(mayBeBoundUnit)) return stops;
   const { systemd } = ports;
-  const watched = await readWatched(listed, ports);
+  const watched = await readUnitsWithStopMarker(listed, ports);
   const isParked = listed.some(({ role, wasQueued }) => role === 'own' && !wasQueued);
-  for (const entry of listed.filter(mayBeBound).filter(({ unit }) => watched.includes(unit))) {
+  for (const entry of listed.filter(mayBeBoundUnit).filter(({ unit }) => watched.includes(unit))) {
     const facts = await systemd.unit(entry.unit);
     if (isUpOrStarting(facts)) continue;
-    const [marker, gate] = await systemd.list([standInOf(entry.unit), gateUnit]);
+    const [marker, gate] = await systemd.list([stopMarkerName(entry.unit), gateUnit]);
     if (marker?.job !== undefined) continue;
 
     stops.lines.push({ ...entry, isWatched: true, wasQueued: false });
@@ -68,11 +74,11 @@ async function wasStoppedDirectly(
   { watched, areJobsQueued }: { readonly watched: readonly string[]; readonly areJobsQueued: boolean },
   systemd: Systemd,
 ): Promise<boolean> {
-  if (await hasSecondStop(facts.name, systemd)) return true;
-  const targets = await findSourceTargets(facts.name, watched, askOnce(systemd));
+  if (await wasUnitStoppedAgain(facts.name, systemd)) return true;
+  const targets = await findUpstreamStopMarkers(facts.name, watched, createCachedUnitReader(systemd));
   const wereJobsIntact = areJobsQueued && !(await isBoundToFailedJob(facts, targets, systemd));
   if (!wereJobsIntact && !(await hasStoppedBeforeBoundTarget(facts.name, systemd))) return false;
-  return !(await isOnlyPassedOn(facts.name, targets, systemd));
+  return !(await wasStopOnlyPropagated(facts.name, targets, systemd));
 }
 
 /** A job that is gone without any stop has failed, or somebody has cancelled it. */
@@ -90,7 +96,7 @@ async function isBoundToFailedJob(
  * seconds of a wait.
  */
 async function hasStoppedBeforeBoundTarget(unit: string, systemd: Systemd): Promise<boolean> {
-  const { activeExitAt } = await systemd.unit(standInOf(unit));
-  if (activeExitAt === 0 || !isUnitName(boundTargetOf(unit))) return false;
-  return (await findTargetsDownAt(activeExitAt, [boundTargetOf(unit)], systemd)).length === 0;
+  const { activeExitAt } = await systemd.unit(stopMarkerName(unit));
+  if (activeExitAt === 0 || !isUnitName(bindsToMarkerName(unit))) return false;
+  return (await findTargetsDownAt(activeExitAt, [bindsToMarkerName(unit)], systemd)).length === 0;
 }

@@ -6,19 +6,19 @@
  * Each such oneshot gets a condition that fails while a flag file exists. muster-once.service creates the flags when
  * the cluster is requested, and muster-catch-up.service removes them. So anybody can still run the oneshot by itself.
  */
-import { settleAll, within } from '../lib/async.ts';
+import { settleAllLoggingErrors, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
-import { askOnce, reach } from '../systemd/unit-graph.ts';
-import { pathInThisBoot, readParked } from './parked-list.ts';
-import { catchUpUnit, isOfMuster, onceUnit, runFolder } from './units.ts';
+import { createCachedUnitReader, findReachableUnits } from '../systemd/unit-graph.ts';
+import { readParkedUnits, resolvePerBootPath } from './parked-list.ts';
+import { catchUpUnit, isMusterUnit, musterRunFolder, skipOneshotsUnit } from './units.ts';
 
 type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
 
 /** The names of the oneshots, one in each line. muster-once.service runs only while this file exists. */
-const listPath = `${runFolder}/once`;
+const listPath = `${musterRunFolder}/once`;
 
 /** muster-catch-up.service usually ends within seconds. It takes longer only to keep the flags for a queued job. */
 const catchUpTimeoutMs: Milliseconds = 30_000;
@@ -29,7 +29,7 @@ const finalBootTargets: readonly string[] = ['multi-user.target', 'graphical.tar
  * Adds the condition to the oneshots that a request for the `waiting` units would pull in. If /run is full, they run
  * again.
  */
-export async function spareFinishedOneshots(waiting: readonly string[], ports: OneshotPorts): Promise<void> {
+export async function preventOneshotRerun(waiting: readonly string[], ports: OneshotPorts): Promise<void> {
   const oneshots = await findOneshotsPulledIn(waiting, ports);
   if (oneshots.length > 0) await addSkipConditions(oneshots, ports);
 }
@@ -38,7 +38,7 @@ export async function spareFinishedOneshots(waiting: readonly string[], ports: O
  * Creates the flags around muster's own `request`, because only a request for a daemon that is down creates them by
  * itself.
  */
-export async function whileOneshotsAreSkipped(
+export async function runWithFinishedOneshotsSkipped(
   units: readonly string[],
   request: () => Promise<void>,
   ports: OneshotPorts & Pick<Ports, 'clock'>,
@@ -50,9 +50,9 @@ export async function whileOneshotsAreSkipped(
 
   // A running job of muster-catch-up.service would remove the new flags.
   const catchUpJob = await systemd.follow(catchUpUnit);
-  await within(catchUpJob.ended, catchUpTimeoutMs, clock, signal);
+  await withTimeout(catchUpJob.ended, catchUpTimeoutMs, clock, signal);
   await addSkipConditions(oneshots, ports);
-  await systemd.startAlone(onceUnit);
+  await systemd.startAlone(skipOneshotsUnit);
   try {
     await request();
   } finally {
@@ -62,8 +62,8 @@ export async function whileOneshotsAreSkipped(
 
 async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<void> {
   const { files, systemd } = ports;
-  const flagFolder = await pathInThisBoot('finished', ports);
-  const text = `# Written by muster for this boot.\n[Unit]\nAfter=${onceUnit}\nConditionPathExists=!${flagFolder}/%n\n`;
+  const flagFolder = await resolvePerBootPath('finished', ports);
+  const text = `# Written by muster for this boot.\n[Unit]\nAfter=${skipOneshotsUnit}\nConditionPathExists=!${flagFolder}/%n\n`;
   const hasCondition = ({ conditions }: UnitFacts) =>
     conditions.some(({ parameter }) => parameter.startsWith(flagFolder));
   const unprepared = oneshots.filter(oneshot => !hasCondition(oneshot));
@@ -71,7 +71,7 @@ async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotP
   const earlier = savedList?.match(/.+/g) ?? [];
   const names = new Set([...earlier, ...oneshots.map(({ id }) => id)]);
 
-  await settleAll([
+  await settleAllLoggingErrors([
     files.write(listPath, `${[...names].join('\n')}\n`),
     ...unprepared.map(({ id }) => files.write(`/run/systemd/system/${id}.d/60-muster-once.conf`, text, 0o644)),
   ]);
@@ -81,11 +81,11 @@ async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotP
 
 async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPorts): Promise<UnitFacts[]> {
   const { systemd } = ports;
-  const readUnit = askOnce(systemd);
-  const reachable = await reach(waiting, readUnit, listPulledIn);
+  const readUnit = createCachedUnitReader(systemd);
+  const reachable = await findReachableUnits(waiting, readUnit, listPulledIn);
   const pulling = await Promise.all([...reachable].map(readUnit));
   // muster would take a skipped start of one of its own services for a failure.
-  const own = (await readParked(ports)).filter(({ role }) => role === 'own').map(({ unit }) => unit);
+  const own = (await readParkedUnits(ports)).filter(({ role }) => role === 'own').map(({ unit }) => unit);
   const reached = [...new Set(pulling.flatMap(listPulledIn))].filter(unit => !own.includes(unit));
 
   const oneshots: UnitFacts[] = [];
@@ -101,5 +101,5 @@ async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPo
 function listPulledIn(facts: UnitFacts): string[] {
   // systemd starts nothing for a unit that is active already.
   if (isUp(facts) || finalBootTargets.includes(facts.name)) return [];
-  return [...facts.wants, ...facts.requires, ...facts.bindsTo].filter(unit => !isOfMuster(unit));
+  return [...facts.wants, ...facts.requires, ...facts.bindsTo].filter(unit => !isMusterUnit(unit));
 }

@@ -2,35 +2,35 @@
  * Decides which waiting units still have to start, and requests them. A stop wins, and in doubt a unit stays down.
  * units/muster-fallback/owed.sh has the same rules.
  */
-import { clusterDaemons } from '../cluster/units.ts';
+import { clusterDaemonUnits } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
-import { isUp, startersOf, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
-import { whileOneshotsAreSkipped } from './finished-oneshots.ts';
-import { isInThisBoot, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
-import { findStops, isUpOrStarting } from './stops.ts';
+import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
+import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
+import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
+import { findDeliberatelyStoppedUnits, isUpOrStarting } from './stops.ts';
 
 type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
 /** Starts the parked units that `isDue` selects. They stay on the list, because they may fail without the cluster. */
-export async function startWithoutCluster(
+export async function startParkedUnitsWithoutCluster(
   isDue: (parked: ParkedUnit) => boolean,
   ports: PendingStartPorts,
   signal: AbortSignal,
 ): Promise<void> {
-  const listed = await readParked(ports);
+  const listed = await readParkedUnits(ports);
   const selected = listed.filter(entry => !entry.wasQueued && isDue(entry));
   if (selected.length === 0) return;
 
-  const { stopped } = await findStops(listed, ports);
+  const { stopped } = await findDeliberatelyStoppedUnits(listed, ports);
   const due = selected.filter(({ unit }) => !stopped.has(unit));
-  await startOwed(due, listed, ports, signal);
+  await requestPendingStarts(due, listed, ports, signal);
   const markQueued = (entry: ParkedUnit): ParkedUnit =>
     due.some(({ unit }) => unit === entry.unit) ? { ...entry, wasQueued: true } : entry;
-  await writeParked((await readParked(ports)).map(markQueued), ports);
+  await writeParkedListAndUnparkFlag((await readParkedUnits(ports)).map(markQueued), ports);
 }
 
 /** Requests those of the `due` units that still have to start, except the services of muster.yaml. */
-export async function startOwed(
+export async function requestPendingStarts(
   due: readonly ParkedUnit[],
   listed: readonly ParkedUnit[],
   ports: PendingStartPorts,
@@ -38,15 +38,15 @@ export async function startOwed(
 ): Promise<void> {
   const { systemd } = ports;
   const others = due.filter(({ role }) => role !== 'own');
-  const pending = await findOwed(others, systemd);
+  const pending = await findUnitsNeedingStart(others, systemd);
   if (pending.length === 0) return;
 
   const request = async (): Promise<void> => {
-    const { stopped, pulling } = await findStops(listed, ports);
+    const { stopped, pulling } = await findDeliberatelyStoppedUnits(listed, ports);
     for (const entry of pending.filter(({ unit }) => !stopped.has(unit))) {
       const { unit, role } = entry;
       // The request for an earlier unit may have run this one.
-      const stillPending = await findOwed([entry], systemd);
+      const stillPending = await findUnitsNeedingStart([entry], systemd);
       if (stillPending.length === 0) continue;
       const facts = await systemd.unit(unit);
       if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) continue;
@@ -58,41 +58,41 @@ export async function startOwed(
     }
   };
   const units = pending.map(({ unit }) => unit);
-  await whileOneshotsAreSkipped(units, request, ports, signal);
+  await runWithFinishedOneshotsSkipped(units, request, ports, signal);
 }
 
 /** Returns the units that are parked, have lost their job, or have failed without the cluster. It ignores stops. */
-export async function findOwed(listed: readonly ParkedUnit[], systemd: Systemd): Promise<ParkedUnit[]> {
+export async function findUnitsNeedingStart(listed: readonly ParkedUnit[], systemd: Systemd): Promise<ParkedUnit[]> {
   const arePending = await Promise.all(listed.map(entry => needsStart(entry, systemd)));
   return listed.filter((_, index) => arePending[index]);
 }
 
 async function needsStart(entry: ParkedUnit, systemd: Systemd): Promise<boolean> {
   const facts = await systemd.unit(entry.unit);
-  if (facts.job !== undefined || isSwitchedOff(entry, facts)) return false;
-  if (hasFailed(facts)) return !(await wasTriedSinceClusterStart(facts, systemd));
+  if (facts.job !== undefined || isMaskedOrNewlyDisabled(entry, facts)) return false;
+  if (hasUnitFailed(facts)) return !(await wasTriedSinceClusterStart(facts, systemd));
   if (facts.activeState !== 'inactive') return false;
   if (!entry.wasQueued) return !(await isFinishedOneshot(facts, systemd));
   const hasRun = await isInThisBoot(facts.inactiveExitAt, systemd);
   // systemd forgets that a unit has run if no other unit pulls it in, and such a unit must not run twice.
-  const mayHaveRun = startersOf(facts).length === 0;
+  const mayHaveRun = listUnitsThatStart(facts).length === 0;
   if (hasRun || mayHaveRun) return false;
   return !(await wasTriedSinceClusterStart(facts, systemd));
 }
 
-export function isSwitchedOff({ wasEnabled }: ParkedUnit, { loadState, unitFileState }: UnitFacts): boolean {
+export function isMaskedOrNewlyDisabled({ wasEnabled }: ParkedUnit, { loadState, unitFileState }: UnitFacts): boolean {
   return loadState === 'masked' || (wasEnabled === true && unitFileState === 'disabled');
 }
 
 /** Also true after `systemctl reset-failed`, which shows as a change of state after the unit went down. */
-export function hasFailed({ activeState, inactiveEnterAt, stateChangeAt }: UnitFacts): boolean {
+export function hasUnitFailed({ activeState, inactiveEnterAt, stateChangeAt }: UnitFacts): boolean {
   if (activeState !== 'inactive') return activeState === 'failed';
   return inactiveEnterAt > 0 && stateChangeAt > inactiveEnterAt;
 }
 
 /** A oneshot with RemainAfterExit= has been active, so it is inactive only if a stop has undone its work. */
 async function isFinishedOneshot(facts: UnitFacts, systemd: Systemd): Promise<boolean> {
-  if (facts.activeState !== 'inactive' || hasFailed(facts)) return false;
+  if (facts.activeState !== 'inactive' || hasUnitFailed(facts)) return false;
   if (facts.activeEnterAt > 0 || !(await isInThisBoot(facts.inactiveEnterAt, systemd))) return false;
   return (await systemd.settings(facts.name))?.type === 'oneshot';
 }
@@ -102,7 +102,7 @@ async function isFinishedOneshot(facts: UnitFacts, systemd: Systemd): Promise<bo
  * the unit is ordered after, or else with the last running daemon of all.
  */
 async function wasTriedSinceClusterStart({ after, conditionAt }: UnitFacts, systemd: Systemd): Promise<boolean> {
-  const daemons = (await systemd.list(clusterDaemons)).filter(isUpOrStarting);
+  const daemons = (await systemd.list(clusterDaemonUnits)).filter(isUpOrStarting);
   const awaited = daemons.findLast(({ name }) => after.includes(name)) ?? daemons.at(-1);
   if (awaited === undefined || !isUp(awaited)) return false;
   return conditionAt >= (await systemd.unit(awaited.name)).activeEnterAt;

@@ -2,11 +2,11 @@
  * Reads and writes the list of the units that wait for the cluster. The script units/muster-fallback does so too. Each
  * line is `UNIT ROLE [late] [enabled] [watched] [queued]`, in start order.
  */
-import { clusterDaemons } from '../cluster/units.ts';
+import { clusterDaemonUnits } from '../cluster/units.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { runFolder } from './units.ts';
+import { musterRunFolder } from './units.ts';
 
 const roles = ['own', 'needs', 'wants', 'follows', 'beyond'] as const;
 
@@ -15,11 +15,11 @@ const roles = ['own', 'needs', 'wants', 'follows', 'beyond'] as const;
  * cluster daemon. `wants` would pull in a daemon or a later service, and `follows` is only ordered after them. `beyond`
  * comes after a boot target, such as multi-user.target, so muster never takes its job.
  */
-export type Role = (typeof roles)[number];
+export type ParkedUnitRole = (typeof roles)[number];
 
 export interface ParkedUnit {
   readonly unit: string;
-  readonly role: Role;
+  readonly role: ParkedUnitRole;
   /**
    * True if the unit must wait not only for pacemaker, but also for a service of muster.yaml that starts after
    * pacemaker.
@@ -42,7 +42,7 @@ interface ListPorts {
  * This file exists while units wait whose start jobs muster has removed. muster-unpark.service, which starts those
  * units, runs only if the file exists, so it delays no other start of the cluster.
  */
-const unparkFlagPath = `${runFolder}/unpark`;
+const unparkFlagPath = `${musterRunFolder}/unpark`;
 
 /** No process of muster outlives a soft-reboot, so each connection asks for the id once. */
 const bootIds = new WeakMap<ListPorts['systemd'], string>();
@@ -51,10 +51,10 @@ const bootIds = new WeakMap<ListPorts['systemd'], string>();
  * Returns the path of a file in /run/muster that holds for this boot only. It ends in the invocation id of
  * sysinit.target, because a soft-reboot keeps /run and the boot id.
  */
-export async function pathInThisBoot(name: string, { systemd }: ListPorts): Promise<string> {
+export async function resolvePerBootPath(name: string, { systemd }: ListPorts): Promise<string> {
   const id = bootIds.get(systemd) ?? (await systemd.unit('sysinit.target')).invocationId;
   if (id !== '') bootIds.set(systemd, id);
-  return `${runFolder}/${name}.${id}`;
+  return `${musterRunFolder}/${name}.${id}`;
 }
 
 /** A unit keeps its times through a soft-reboot, so only those count that follow the last stop of sysinit.target. */
@@ -62,23 +62,23 @@ export async function isInThisBoot(time: Milliseconds, systemd: ListPorts['syste
   return time > 0 && time > (await systemd.unit('sysinit.target')).inactiveEnterAt;
 }
 
-export function readParked(ports: ListPorts): Promise<ParkedUnit[]> {
+export function readParkedUnits(ports: ListPorts): Promise<ParkedUnit[]> {
   return readList('parked', ports);
 }
 
 /** Returns all units that have waited in this boot. This list outlasts the start of the cluster, for `muster status`. */
-export function readWaited(ports: ListPorts): Promise<ParkedUnit[]> {
+export function readUnitsThatWaited(ports: ListPorts): Promise<ParkedUnit[]> {
   return readList('waited', ports);
 }
 
-export async function addToWaited(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
-  const merged = mergeLists(units, await readWaited(ports));
+export async function recordUnitsThatWaited(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
+  const merged = mergeParkedLists(units, await readUnitsThatWaited(ports));
   const text = merged.map(formatEntry).join('');
-  await ports.files.write(await pathInThisBoot('waited', ports), text).catch(logError);
+  await ports.files.write(await resolvePerBootPath('waited', ports), text).catch(logError);
 }
 
 async function readList(name: string, ports: ListPorts): Promise<ParkedUnit[]> {
-  const text = await ports.files.read(await pathInThisBoot(name, ports)).catch(logError);
+  const text = await ports.files.read(await resolvePerBootPath(name, ports)).catch(logError);
   return (text ?? '').split('\n').flatMap(line => parseEntry(line) ?? []);
 }
 
@@ -106,28 +106,28 @@ function formatEntry({ unit, role, isLate, wasEnabled, isWatched, wasQueued }: P
  * Saves the list while systemd still has the jobs. It ignores write errors such as a full /run, because the run also
  * has the list in memory.
  */
-export async function writeList(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
-  const path = await pathInThisBoot('parked', ports);
+export async function writeParkedList(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
+  const path = await resolvePerBootPath('parked', ports);
   if (units.length === 0) await ports.files.remove(path).catch(logError);
   else await ports.files.write(path, units.map(formatEntry).join('')).catch(logError);
 }
 
 /** Saves the list, and has muster-unpark.service request its units at the next start of the cluster. */
-export async function writeParked(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
+export async function writeParkedListAndUnparkFlag(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
   const { files } = ports;
-  await writeList(units, ports);
-  const hasOnlyDaemons = units.every(({ unit, role }) => role === 'own' && clusterDaemons.includes(unit));
+  await writeParkedList(units, ports);
+  const hasOnlyDaemons = units.every(({ unit, role }) => role === 'own' && clusterDaemonUnits.includes(unit));
   if (hasOnlyDaemons) await files.remove(unparkFlagPath).catch(logError);
   else await files.write(unparkFlagPath, '').catch(logError);
 }
 
 /** Returns the units of `first`, and then those of `second` that `first` lacks. */
-export function mergeLists(first: readonly ParkedUnit[], second: readonly ParkedUnit[]): ParkedUnit[] {
+export function mergeParkedLists(first: readonly ParkedUnit[], second: readonly ParkedUnit[]): ParkedUnit[] {
   const known = new Set(first.map(({ unit }) => unit));
   return [...first, ...second.filter(({ unit }) => !known.has(unit))];
 }
 
 /** Returns the list in its order, with the `changed` entries in the place of the old ones. */
-export function replaceLines(list: readonly ParkedUnit[], changed: readonly ParkedUnit[]): ParkedUnit[] {
+export function replaceParkedEntries(list: readonly ParkedUnit[], changed: readonly ParkedUnit[]): ParkedUnit[] {
   return list.map(entry => changed.find(({ unit }) => unit === entry.unit) ?? entry);
 }

@@ -3,12 +3,23 @@
  * again later. Jobs left queued for hours would keep cron and monitoring down, and block package scripts.
  */
 import type { Ports } from '../ports.ts';
-import { isInactive, isUp, restartIsDue, startIsQueued } from '../systemd/systemd.ts';
-import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit, type Services } from './behind-the-gate.ts';
-import { parkBoundUnits } from './bound-units.ts';
-import { mergeLists, readParked, replaceLines, writeParked, type ParkedUnit } from './parked-list.ts';
-import { standInOf, startStandIn } from './stand-ins.ts';
-import { bootTarget, bootUnit, gateUnit, waitingTarget } from './units.ts';
+import { hasQueuedStartJob, isAutoRestartPending, isInactive, isUp } from '../systemd/systemd.ts';
+import {
+  readJobsBehindGate,
+  readUnitsBehindGate,
+  type ConfiguredServiceUnits,
+  type UnitQueuedBehindGate,
+} from './behind-the-gate.ts';
+import { parkStoppedBoundUnits } from './bound-units.ts';
+import {
+  mergeParkedLists,
+  readParkedUnits,
+  replaceParkedEntries,
+  writeParkedListAndUnparkFlag,
+  type ParkedUnit,
+} from './parked-list.ts';
+import { startStopMarker, stopMarkerName } from './stand-ins.ts';
+import { gateUnit, musterBootTarget, musterServiceUnit, musterWaitingTarget } from './units.ts';
 
 type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
 
@@ -16,46 +27,49 @@ type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
  * Removes the start jobs of these units, given in start order, from systemd's queue. muster-gate.service keeps blocking
  * the cluster. Returns the units that it has recorded to be requested later.
  */
-export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): Promise<ParkedUnit[]> {
+export async function parkQueuedUnits(
+  units: readonly UnitQueuedBehindGate[],
+  ports: ParkingPorts,
+): Promise<ParkedUnit[]> {
   if (units.length === 0) return [];
   const { systemd } = ports;
-  const known = await readParked(ports);
-  const states = await systemd.list(units.flatMap(({ unit }) => [unit, standInOf(unit)]));
+  const known = await readParkedUnits(ports);
+  const states = await systemd.list(units.flatMap(({ unit }) => [unit, stopMarkerName(unit)]));
   const hasActiveMarker = (unit: string): boolean =>
-    states.some(state => state.name === standInOf(unit) && isUp(state));
-  const hasLostJob = (unit: string): boolean => states.some(state => state.name === unit && !startIsQueued(state));
-  const withMarker = async (queued: QueuedUnit): Promise<ParkedUnit> => {
+    states.some(state => state.name === stopMarkerName(unit) && isUp(state));
+  const hasLostJob = (unit: string): boolean => states.some(state => state.name === unit && !hasQueuedStartJob(state));
+  const withMarker = async (queued: UnitQueuedBehindGate): Promise<ParkedUnit> => {
     // Starting a marker again would erase a stop that has come since muster read the jobs.
     const entry = known.find(({ unit }) => unit === queued.unit);
     if (entry?.isWatched && hasLostJob(entry.unit)) return entry;
     if (entry?.isWatched && hasActiveMarker(entry.unit)) return { ...queued, isWatched: true };
     if (queued.role === 'own') return { ...queued, isWatched: false };
-    return { ...queued, isWatched: await startStandIn(queued.unit, systemd) };
+    return { ...queued, isWatched: await startStopMarker(queued.unit, systemd) };
   };
   const marked = await Promise.all(units.filter(({ comesWithDaemon }) => !comesWithDaemon).map(withMarker));
-  const bound = await boundUnits(units, ports);
+  const bound = await findRunningBoundUnits(units, ports);
   const listed = [...marked, ...bound];
 
   // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
   // between.
-  const earlier = (await readParked(ports)).filter(old => !units.some(({ unit }) => unit === old.unit));
-  const stoppedBound = await parkBoundUnits(known, ports);
-  await writeParked(replaceLines(mergeLists(listed, earlier), stoppedBound), ports);
+  const earlier = (await readParkedUnits(ports)).filter(old => !units.some(({ unit }) => unit === old.unit));
+  const stoppedBound = await parkStoppedBoundUnits(known, ports);
+  await writeParkedListAndUnparkFlag(replaceParkedEntries(mergeParkedLists(listed, earlier), stoppedBound), ports);
 
   await removeStartJobs(units, ports);
   await waitForStopJobs(units, ports);
 
   // If somebody has stopped the cluster meanwhile, that has stopped the markers too, but was not meant for their units.
-  const isClusterStopped = !(await systemd.list([waitingTarget])).every(isUp);
+  const isClusterStopped = !(await systemd.list([musterWaitingTarget])).every(isUp);
   if (isClusterStopped) {
     const affected = listed.filter(({ unit, isWatched }) => isWatched && !hasLostJob(unit));
-    await Promise.all(affected.map(({ unit }) => startStandIn(unit, systemd)));
+    await Promise.all(affected.map(({ unit }) => startStopMarker(unit, systemd)));
   }
   return listed;
 }
 
 /** Works in reverse start order, because systemd runs a job as soon as the job that it waits for is gone. */
-async function removeStartJobs(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<void> {
+async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd }: ParkingPorts): Promise<void> {
   const cancelLast: number[] = [];
 
   for (const { unit, jobId, isAtGate } of units.toReversed()) {
@@ -76,9 +90,12 @@ async function removeStartJobs(units: readonly QueuedUnit[], { systemd }: Parkin
 }
 
 /** Returns the running or starting units that systemd stops when these units lose their jobs. */
-export async function boundUnits(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<ParkedUnit[]> {
+export async function findRunningBoundUnits(
+  units: readonly UnitQueuedBehindGate[],
+  { systemd }: ParkingPorts,
+): Promise<ParkedUnit[]> {
   const bound = await systemd.list([...new Set(units.flatMap(({ boundBy }) => boundBy))]);
-  const starting = bound.filter(unit => !isUp(unit) && (startIsQueued(unit) || restartIsDue(unit)));
+  const starting = bound.filter(unit => !isUp(unit) && (hasQueuedStartJob(unit) || isAutoRestartPending(unit)));
   const details = await Promise.all(starting.map(({ name }) => systemd.details(name)));
   // A oneshot that ends by itself must not run twice.
   const lasting = details.filter(({ service }) => service?.type !== 'oneshot' || service.remainAfterExit);
@@ -89,7 +106,7 @@ export async function boundUnits(units: readonly QueuedUnit[], { systemd }: Park
  * Waits until systemd has run the stop jobs of these units, because it may refuse to start a unit whose stop is still
  * queued. Even stopping an inactive unit queues a job.
  */
-async function waitForStopJobs(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<void> {
+async function waitForStopJobs(units: readonly UnitQueuedBehindGate[], { systemd }: ParkingPorts): Promise<void> {
   const states = await systemd.list(units.map(({ unit }) => unit));
   const stopping = states.filter(({ job, activeState }) => job?.type === 'stop' && activeState !== 'deactivating');
   for (const { name } of stopping) {
@@ -106,15 +123,15 @@ async function waitForStopJobs(units: readonly QueuedUnit[], { systemd }: Parkin
  */
 export async function openGate({ systemd }: ParkingPorts): Promise<void> {
   // Stop muster-boot.target first, because the gate parks the jobs if it ends while that target is active.
-  await Promise.all([systemd.stopAlone(bootTarget), systemd.stopAlone(gateUnit)]);
+  await Promise.all([systemd.stopAlone(musterBootTarget), systemd.stopAlone(gateUnit)]);
 }
 
 /**
  * Lets the jobs behind the gate run by cancelling its job. Call `openGate` later, because the processes of a stop would
  * compete with the start of corosync.
  */
-export async function passGate(gateJob: number, { systemd }: ParkingPorts): Promise<void> {
-  await Promise.all([systemd.cancel(gateJob), systemd.stopAlone(bootTarget)]);
+export async function cancelGateJob(gateJob: number, { systemd }: ParkingPorts): Promise<void> {
+  await Promise.all([systemd.cancel(gateJob), systemd.stopAlone(musterBootTarget)]);
 }
 
 /**
@@ -122,16 +139,16 @@ export async function passGate(gateJob: number, { systemd }: ParkingPorts): Prom
  * units then start, as they would without muster. With `isBrief`, units that want the cluster wait for its next start.
  */
 export async function keepClusterDown(
-  services: Services,
+  services: ConfiguredServiceUnits,
   ports: ParkingPorts,
   { isBrief = false } = {},
 ): Promise<void> {
-  const graph = await jobsBehindTheGate(ports.systemd);
+  const graph = await readJobsBehindGate(ports.systemd);
   if (graph.size === 0) return;
-  const queued = await unitsBehindTheGate(graph, services, ports.systemd);
+  const queued = await readUnitsBehindGate(graph, services, ports.systemd);
   const roles = isBrief ? ['own', 'needs', 'wants'] : ['own', 'needs'];
   const toPark = queued.filter(({ role, comesWithDaemon }) => comesWithDaemon || roles.includes(role));
-  await park(toPark, ports);
+  await parkQueuedUnits(toPark, ports);
   await openGate(ports);
 }
 
@@ -139,9 +156,9 @@ export async function keepClusterDown(
  * Cancels the job of muster.service, so that the boot ends while the run continues. systemd counts a boot as finished
  * only when no job is left. With `unlessAwaited`, the job stays if a unit with After=muster.service waits for it.
  */
-export async function leaveQueue({ systemd }: ParkingPorts, { unlessAwaited = false } = {}): Promise<void> {
+export async function cancelMusterStartJob({ systemd }: ParkingPorts, { unlessAwaited = false } = {}): Promise<void> {
   if ((await systemd.systemState()) !== 'starting') return;
-  const [muster] = await systemd.list([bootUnit]);
+  const [muster] = await systemd.list([musterServiceUnit]);
   if (muster?.job?.type !== 'start') return;
   if (unlessAwaited && (await systemd.jobsAfter(muster.job.id)).length > 0) return;
   await systemd.cancel(muster.job.id);

@@ -6,27 +6,31 @@ import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { runFolder } from './units.ts';
+import { musterRunFolder } from './units.ts';
 
 /**
  * The file with muster's login message, which pam_motd shows at each login. muster-stop-order.service removes it once
  * pacemaker runs.
  */
 export const loginMessagePath = '/run/motd.d/muster';
-const entryPath = `${runFolder}/journal-entry`;
+const entryPath = `${musterRunFolder}/journal-entry`;
 const loggerTimeoutMs: Milliseconds = 3000;
 
-export const waitsFact = 'muster waits for its prerequisites before it starts the cluster on this node';
+export const waitingLoginMessage = 'muster waits for its prerequisites before it starts the cluster on this node';
 
-export type PointerPorts = Pick<Ports, 'files' | 'commands'>;
+export type LoginMessagePorts = Pick<Ports, 'files' | 'commands'>;
 
 /**
  * Writes the sentence `fact` and a hint to run `muster status` to the login message and the daemons' journal. Never
  * rejects, because a failed hint must not stop the cluster's start.
  */
-export async function pointToMuster(fact: string, units: readonly string[], ports: PointerPorts): Promise<void> {
+export async function announceInMotdAndJournal(
+  fact: string,
+  units: readonly string[],
+  ports: LoginMessagePorts,
+): Promise<void> {
   // crmsh and Ansible send no stop to an inactive unit, so their stop does not end a wait.
-  const toEnd = fact === waitsFact ? 'To keep the cluster down: muster down\n' : '';
+  const toEnd = fact === waitingLoginMessage ? 'To keep the cluster down: muster down\n' : '';
   const message = `${fact}.\nTo see why: muster status\n${toEnd}`;
   // An earlier invocation in this boot may have written the same message.
   if ((await ports.files.read(loginMessagePath).catch(logError)) === message) return;
@@ -44,7 +48,7 @@ export async function pointToMuster(fact: string, units: readonly string[], port
 async function logForUnits(
   units: readonly string[],
   message: string,
-  { files, commands }: PointerPorts,
+  { files, commands }: LoginMessagePorts,
 ): Promise<void> {
   const unitFields = units.map(unit => `OBJECT_SYSTEMD_UNIT=${unit}`);
   const fields = [`MESSAGE=${message}`, 'PRIORITY=5', 'SYSLOG_IDENTIFIER=muster', ...unitFields];

@@ -2,17 +2,17 @@
  * Finds out who waits for an early request of the cluster. Parking cancels that request, and a service with
  * `ExecStartPost=systemctl start pacemaker` would fail with it.
  */
-import { settleAll } from '../lib/async.ts';
+import { settleAllLoggingErrors } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
-import { clusterDaemons } from '../cluster/units.ts';
-import type { Files, Ports } from '../ports.ts';
-import { unitOfProcess } from '../systemd/process-unit.ts';
+import { clusterDaemonUnits } from '../cluster/units.ts';
+import type { FileSystemPort, Ports } from '../ports.ts';
+import { findUnitOfProcess } from '../systemd/process-unit.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { askOnce, reach } from '../systemd/unit-graph.ts';
-import { completeUnitName } from '../systemd/unit-name.ts';
+import { createCachedUnitReader, findReachableUnits } from '../systemd/unit-graph.ts';
+import { addDefaultUnitSuffix } from '../systemd/unit-name.ts';
 
 /** True if a cancelled request could fail a prerequisite. `awaited` are the units that the prerequisites name. */
-export async function isRequestOfPrerequisite(
+export async function isClusterRequestedByPrerequisite(
   awaited: ReadonlySet<string>,
   { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
 ): Promise<boolean> {
@@ -23,23 +23,25 @@ export async function isRequestOfPrerequisite(
   if (states.some(({ subState }) => subState === 'start-post')) return true;
 
   const ids = (await systemd.list([...awaited])).map(({ id }) => id);
-  const needed = await reach(ids, askOnce(systemd), unit => (isUp(unit) ? [] : [...unit.requires, ...unit.bindsTo]));
+  const needed = await findReachableUnits(ids, createCachedUnitReader(systemd), unit =>
+    isUp(unit) ? [] : [...unit.requires, ...unit.bindsTo],
+  );
   return requesters.some(unit => needed.has(unit));
 }
 
 /** Returns the units with a process that starts the cluster. systemd does not say who waits for a job. */
-async function findRequesters(files: Files): Promise<string[]> {
+async function findRequesters(files: FileSystemPort): Promise<string[]> {
   const names = (await files.list('/proc').catch(logError)) ?? [];
   const pids = names.filter(name => /^\d+$/.test(name));
   // A process may end while muster reads its files.
-  const results = await settleAll(
-    pids.map(async pid => ((await isStartingCluster(pid, files)) ? unitOfProcess(pid, files) : undefined)),
+  const results = await settleAllLoggingErrors(
+    pids.map(async pid => ((await isStartingCluster(pid, files)) ? findUnitOfProcess(pid, files) : undefined)),
   );
   return results.filter(unit => unit !== undefined);
 }
 
 /** Only systemctl and pcs matter. `crm` and `service` run systemctl, but pcs may leave the start to pcsd. */
-async function isStartingCluster(pid: string, files: Files): Promise<boolean> {
+async function isStartingCluster(pid: string, files: FileSystemPort): Promise<boolean> {
   // The name comes first, because reading the arguments of a process can block while it hangs on a disk.
   const program = (await files.read(`/proc/${pid}/comm`))?.trim();
   if (program !== 'systemctl' && program !== 'pcs') return false;
@@ -48,5 +50,5 @@ async function isStartingCluster(pid: string, files: Files): Promise<boolean> {
   const argv = commandLine.split('\0');
   if (program === 'pcs') return argv.includes('cluster') && argv.includes('start');
   const hasStartVerb = argv.some(argument => /^(start|restart|reload-or-restart|--now)$/.test(argument));
-  return hasStartVerb && argv.some(argument => clusterDaemons.includes(completeUnitName(argument)));
+  return hasStartVerb && argv.some(argument => clusterDaemonUnits.includes(addDefaultUnitSuffix(argument)));
 }

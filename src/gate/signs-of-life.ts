@@ -1,13 +1,13 @@
 /** Sends heartbeats to the script units/muster-fallback, which starts the cluster if they stop. */
-import { timedOut, untilAborted, within } from '../lib/async.ts';
+import { timedOut, untilAborted, withTimeout } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import type { Sign } from './heartbeat-file.ts';
-import { runFolder } from './units.ts';
+import type { HeartbeatStatus } from './heartbeat-file.ts';
+import { musterRunFolder } from './units.ts';
 
 /** Writes a status word to the heartbeat file that muster-fallback.service watches. It never waits and never throws. */
-type HeartbeatWriter = (status: Sign) => void;
+type HeartbeatWriter = (status: HeartbeatStatus) => void;
 
 /**
  * The delay before the first heartbeat. Without it, a muster that crashes soon after each start would look alive to
@@ -19,19 +19,20 @@ const intervalMs: Milliseconds = 5000;
 const gateStepTimeoutMs: Milliseconds = 60_000;
 
 /** Resolves once the gate's loop has finished the steps that it has begun. */
-export type GateProbe = () => Promise<unknown>;
+export type GateLivenessProbe = () => Promise<unknown>;
 
 /**
  * Writes a heartbeat for muster-fallback.service every 5 seconds, which says whether systemd answers. It leaves out
  * `alive` while muster's own files or the gate's loop are stuck. Resolves when `signal` aborts.
  */
-export async function giveSignsOfLife(
+export async function runHeartbeatLoop(
   write: HeartbeatWriter,
   { clock, files, systemd }: Ports,
   signal: AbortSignal,
-  probeGate: GateProbe = () => Promise.resolve(),
+  probeGate: GateLivenessProbe = () => Promise.resolve(),
 ): Promise<void> {
-  const probeSystemd = (): Promise<Sign> => systemd.systemState().then(() => 'alive', logErrorAndUse<Sign>('unable'));
+  const probeSystemd = (): Promise<HeartbeatStatus> =>
+    systemd.systemState().then(() => 'alive', logErrorAndUse<HeartbeatStatus>('unable'));
 
   let probedAt: Milliseconds | undefined;
   const pollGateForStall = (): boolean => {
@@ -43,10 +44,10 @@ export async function giveSignsOfLife(
     return false;
   };
 
-  const writeUnlessStuck = async (status: Sign): Promise<void> => {
+  const writeUnlessStuck = async (status: HeartbeatStatus): Promise<void> => {
     // This call has no time limit, so a busy machine only delays the heartbeat. Even an error proves that file calls
     // return.
-    await untilAborted(files.type(runFolder).catch(logError), signal);
+    await untilAborted(files.type(musterRunFolder).catch(logError), signal);
     signal.throwIfAborted();
     if (status !== 'alive' || !pollGateForStall()) write(status);
   };
@@ -56,7 +57,7 @@ export async function giveSignsOfLife(
     await clock.sleep(firstDelayMs, signal);
     // If systemd has not answered muster's first query by now, write `unable` (muster cannot reach systemd) to the
     // heartbeat file. Later queries get more time, so that D-Bus can restart.
-    const answer = await within(firstProbe, 1, clock, signal);
+    const answer = await withTimeout(firstProbe, 1, clock, signal);
     await writeUnlessStuck(answer === timedOut ? 'unable' : answer);
 
     for (;;) {

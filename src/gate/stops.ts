@@ -4,22 +4,22 @@
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { isUp, startIsQueued, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
-import { askOnce, reach } from '../systemd/unit-graph.ts';
+import { hasQueuedStartJob, isUp, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../systemd/unit-graph.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
 import { isInThisBoot, type ParkedUnit } from './parked-list.ts';
 import {
-  findSourceTargets,
-  firstStopTarget,
-  pulledInBy,
-  readWatched,
-  secondStandInOf,
-  standInOf,
-  startStandIn,
-  stopSourcesOf,
-  withEndedStandIn,
+  findUnitsWithStoppedMarker,
+  findUpstreamStopMarkers,
+  firstClusterStopMarker,
+  listStopPropagatingDependencies,
+  listUnitsStartedWith,
+  readUnitsWithStopMarker,
+  secondStopMarkerName,
+  startStopMarker,
+  stopMarkerName,
 } from './stand-ins.ts';
-import { waitingTarget } from './units.ts';
+import { musterWaitingTarget } from './units.ts';
 
 type StopPorts = Pick<Ports, 'files' | 'systemd'>;
 
@@ -31,12 +31,12 @@ interface StoppedUnits {
 }
 
 export function isUpOrStarting(unit: UnitState): boolean {
-  if (unit.job !== undefined) return startIsQueued(unit);
+  if (unit.job !== undefined) return hasQueuedStartJob(unit);
   return isUp(unit) || unit.activeState === 'activating';
 }
 
 /** The stops of the `ignored` units do not count. */
-export async function findStops(
+export async function findDeliberatelyStoppedUnits(
   listed: readonly ParkedUnit[],
   ports: StopPorts,
   ignored: readonly string[] = [],
@@ -45,9 +45,11 @@ export async function findStops(
   const origins = (await findStopOrigins(listed, ports)).filter(unit => !ignored.includes(unit));
   if (origins.length === 0) return stops;
 
-  const readUnit = askOnce(ports.systemd);
+  const readUnit = createCachedUnitReader(ports.systemd);
   const dependsOnStoppedUnit = async (units: readonly string[]): Promise<boolean> => {
-    const sources = await reach(units, readUnit, unit => (isUpOrStarting(unit) ? [] : stopSourcesOf(unit)));
+    const sources = await findReachableUnits(units, readUnit, unit =>
+      isUpOrStarting(unit) ? [] : listStopPropagatingDependencies(unit),
+    );
     return origins.some(origin => sources.has(origin));
   };
   for (const { unit } of listed.filter(({ role }) => role !== 'own')) {
@@ -55,7 +57,7 @@ export async function findStops(
       stops.stopped.add(unit);
       continue;
     }
-    const pulledIn = await reach([unit], readUnit, pulledInBy);
+    const pulledIn = await findReachableUnits([unit], readUnit, listUnitsStartedWith);
     if (await dependsOnStoppedUnit([...pulledIn])) stops.pulling.add(unit);
   }
   return stops;
@@ -65,7 +67,7 @@ export async function findStops(
 async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
   const { systemd } = ports;
   const own = listed.filter(({ role }) => role === 'own').map(({ unit }) => unit);
-  const watched = (await readWatched(listed, ports)).filter(unit => !own.includes(unit));
+  const watched = (await readUnitsWithStopMarker(listed, ports)).filter(unit => !own.includes(unit));
   const down = (await systemd.list(watched)).filter(unit => !isUpOrStarting(unit)).map(({ name }) => name);
 
   const facts = await Promise.all(down.map(unit => systemd.unit(unit)));
@@ -73,7 +75,7 @@ async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts):
   const conflicting = [...new Set(facts.flatMap(listConflicts))];
   const running = (await systemd.list(conflicting)).filter(isUpOrStarting);
   const inConflict = facts.filter(unit => running.some(({ name }) => listConflicts(unit).includes(name)));
-  const stopped = await withEndedStandIn(down, systemd);
+  const stopped = await findUnitsWithStoppedMarker(down, systemd);
   return [...stopped, ...inConflict.map(({ name }) => name)];
 }
 
@@ -82,33 +84,33 @@ async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts):
  * for the cluster or a dependency, the stop marker starts again. `hasStoppedStack` says that muster has stopped the
  * cluster.
  */
-export async function parkStoppedJobs(
+export async function parkUnitsThatLostTheirJob(
   listed: readonly ParkedUnit[],
   ports: StopPorts,
   { hasStoppedStack = false } = {},
 ): Promise<ParkedUnit[]> {
   const queued = listed.filter(({ isWatched, wasQueued }) => isWatched && wasQueued).map(({ unit }) => unit);
-  const stopped = await withEndedStandIn(queued, ports.systemd);
+  const stopped = await findUnitsWithStoppedMarker(queued, ports.systemd);
   if (stopped.length === 0) return [];
 
-  const readUnit = askOnce(ports.systemd);
-  const watched = await readWatched(listed, ports);
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const watched = await readUnitsWithStopMarker(listed, ports);
   const entries: ParkedUnit[] = [];
   const propagated: string[] = [];
   for (const entry of listed.filter(({ unit }) => stopped.includes(unit))) {
-    const targets = await findSourceTargets(entry.unit, watched, readUnit);
-    const stopsWithCluster = targets.includes(waitingTarget);
+    const targets = await findUpstreamStopMarkers(entry.unit, watched, readUnit);
+    const stopsWithCluster = targets.includes(musterWaitingTarget);
     const isRolledBack = hasStoppedStack && stopsWithCluster;
     const facts = await readUnit(entry.unit);
     const hasRun = await isInThisBoot(facts.inactiveExitAt, ports.systemd);
     if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
 
-    if (isRolledBack || (await isOnlyPassedOn(entry.unit, targets, ports.systemd))) propagated.push(entry.unit);
+    if (isRolledBack || (await wasStopOnlyPropagated(entry.unit, targets, ports.systemd))) propagated.push(entry.unit);
     // A unit that stops with the cluster must not start without it, although other parked units may.
     const role = stopsWithCluster && entry.role !== 'beyond' ? 'needs' : entry.role;
     entries.push({ ...entry, role, wasQueued: false });
   }
-  await Promise.all(propagated.map(unit => restoreStandIn(unit, ports.systemd)));
+  await Promise.all(propagated.map(unit => restoreStopMarker(unit, ports.systemd)));
   return entries;
 }
 
@@ -116,10 +118,14 @@ export async function parkStoppedJobs(
  * True if the stop of the unit came from one of the `targets`. Without a second stop marker, a stop of its own may have
  * followed unseen. The unit then stays down, unless the first stop was that of the cluster.
  */
-export async function isOnlyPassedOn(unit: string, targets: readonly string[], systemd: Systemd): Promise<boolean> {
-  const { activeExitAt } = await systemd.unit(standInOf(unit));
+export async function wasStopOnlyPropagated(
+  unit: string,
+  targets: readonly string[],
+  systemd: Systemd,
+): Promise<boolean> {
+  const { activeExitAt } = await systemd.unit(stopMarkerName(unit));
   const sources = await findTargetsDownAt(activeExitAt, targets, systemd);
-  if (sources.includes(waitingTarget)) return true;
+  if (sources.includes(musterWaitingTarget)) return true;
   if (sources.length === 0) return false;
   // A later stop of the restored stop marker starts the second one again, so only its time shows that stop.
   const secondMarker = await readSecondMarker(unit, systemd);
@@ -129,14 +135,14 @@ export async function isOnlyPassedOn(unit: string, targets: readonly string[], s
 }
 
 /** Starts the stop marker again after a stop that was not meant for the unit, unless a second stop has followed. */
-export async function restoreStandIn(unit: string, systemd: Systemd): Promise<void> {
-  if (await hasSecondStop(unit, systemd)) return;
-  await startStandIn(unit, systemd);
+export async function restoreStopMarker(unit: string, systemd: Systemd): Promise<void> {
+  if (await wasUnitStoppedAgain(unit, systemd)) return;
+  await startStopMarker(unit, systemd);
   // The second stop may have come between the check above and the start.
-  if (await hasSecondStop(unit, systemd)) await systemd.stopAlone(standInOf(unit));
+  if (await wasUnitStoppedAgain(unit, systemd)) await systemd.stopAlone(stopMarkerName(unit));
 }
 
-export async function hasSecondStop(unit: string, systemd: Systemd): Promise<boolean> {
+export async function wasUnitStoppedAgain(unit: string, systemd: Systemd): Promise<boolean> {
   const secondMarker = await readSecondMarker(unit, systemd);
   if (secondMarker === undefined || isUpOrStarting(secondMarker)) return false;
   // Until the unit is down, systemd also passes on the stops of other units.
@@ -145,7 +151,7 @@ export async function hasSecondStop(unit: string, systemd: Systemd): Promise<boo
 }
 
 async function readSecondMarker(unit: string, systemd: Systemd): Promise<UnitFacts | undefined> {
-  return isUnitName(secondStandInOf(unit)) ? systemd.unit(secondStandInOf(unit)) : undefined;
+  return isUnitName(secondStopMarkerName(unit)) ? systemd.unit(secondStopMarkerName(unit)) : undefined;
 }
 
 /** The time 0 stands for any time of this boot. */
@@ -166,9 +172,9 @@ async function wasDownAt(stoppedAt: Milliseconds, target: string, systemd: Syste
     return isDownOrStopping || isInThisBoot(source.activeExitAt, systemd);
   }
   if (source.activeExitAt <= stoppedAt) return !isUp(source) || stoppedAt <= source.activeEnterAt;
-  if (source.name !== waitingTarget || source.activeEnterAt < stoppedAt) return false;
+  if (source.name !== musterWaitingTarget || source.activeEnterAt < stoppedAt) return false;
 
   // The target has started and stopped since, which has overwritten the time of any earlier stop.
-  const { activeExitAt: firstStopAt } = await systemd.unit(firstStopTarget);
+  const { activeExitAt: firstStopAt } = await systemd.unit(firstClusterStopMarker);
   return firstStopAt <= stoppedAt && isInThisBoot(firstStopAt, systemd);
 }

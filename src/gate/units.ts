@@ -3,7 +3,7 @@
  * units/.
  */
 
-export const bootUnit = 'muster.service';
+export const musterServiceUnit = 'muster.service';
 /** At boot, the start jobs of the cluster daemons wait for this unit until muster stops it. */
 export const gateUnit = 'muster-gate.service';
 /** If muster cannot run, this unit starts the cluster (unless that is disabled), and then ends as failed. */
@@ -17,13 +17,13 @@ export const unparkUnit = 'muster-unpark.service';
  * Lets muster notice `systemctl stop` of a daemon during its wait. That command stops this target even if the daemon is
  * not running.
  */
-export const waitingTarget = 'muster-waiting.target';
+export const musterWaitingTarget = 'muster-waiting.target';
 /** Any request for a daemon starts this target, even one that merges with a queued job. A boot does not. */
-export const requestedTarget = 'muster-requested.target';
+export const startRequestedTarget = 'muster-requested.target';
 /** This target is active while the gate is meant to be shut. If the gate ends meanwhile, it parks the jobs behind it. */
-export const bootTarget = 'muster-boot.target';
+export const musterBootTarget = 'muster-boot.target';
 /** Before a late start of the cluster, this unit makes systemd skip the oneshots that the boot has finished. */
-export const onceUnit = 'muster-once.service';
+export const skipOneshotsUnit = 'muster-once.service';
 /** After a late start of the cluster, this unit restarts the failed units that come after a boot target. */
 export const catchUpUnit = 'muster-catch-up.service';
 /**
@@ -36,33 +36,49 @@ export const stopOrderUnit = 'muster-stop-order.service';
  */
 export const stopOrderTarget = 'muster-stop-order.target';
 /** The prefix of the stop markers, which are targets that record the stop of a waiting unit. */
-export const standInPrefix = 'parked-by-muster@';
+export const stopMarkerPrefix = 'parked-by-muster@';
 
 /** muster and units/muster-fallback exchange their files here. */
-export const runFolder = '/run/muster';
+export const musterRunFolder = '/run/muster';
 /** muster-fallback.service writes into this file why it had to start the cluster in place of muster. */
-export const fallbackNote = `${runFolder}/fallback`;
+export const fallbackReasonPath = `${musterRunFolder}/fallback`;
 /**
  * muster writes this file when it stops corosync to undo its own start. The script units/muster-guard, which detects
  * crashes, then does not count that stop as a clean shutdown.
  */
-export const ownStopNote = `${runFolder}/own-stop`;
+export const ownStopFlagPath = `${musterRunFolder}/own-stop`;
 /** This file has the process id of the last invocation of muster.service that has itself stopped a daemon. */
-export const stoppingAttemptNote = `${runFolder}/stopping-attempt`;
+export const ownStopPidPath = `${musterRunFolder}/stopping-attempt`;
 /**
  * This file has a time in systemd's microseconds. Up to that time, no stop of muster-waiting.target counts as a request
  * to stop the cluster.
  */
-export const noOrderNote = `${runFolder}/no-order`;
+export const dismissedStopTimePath = `${musterRunFolder}/no-order`;
 
 /** An upgrade may leave muster-starts.target of earlier versions loaded. units/muster-fallback has the same list. */
 const ownUnits: ReadonlySet<string> = new Set([
-  ...[bootUnit, gateUnit, fallbackUnit, unparkUnit, onceUnit, catchUpUnit, stopOrderUnit, 'muster-guard.service'],
-  ...[waitingTarget, requestedTarget, bootTarget, stopOrderTarget, 'muster-wanted.target', 'muster-starts.target'],
+  ...[
+    musterServiceUnit,
+    gateUnit,
+    fallbackUnit,
+    unparkUnit,
+    skipOneshotsUnit,
+    catchUpUnit,
+    stopOrderUnit,
+    'muster-guard.service',
+  ],
+  ...[
+    musterWaitingTarget,
+    startRequestedTarget,
+    musterBootTarget,
+    stopOrderTarget,
+    'muster-wanted.target',
+    'muster-starts.target',
+  ],
 ]);
 
 /** True for the units that muster installs. A site may have others that begin with `muster-`. */
-export const isOfMuster = (unit: string): boolean => ownUnits.has(unit) || unit.startsWith(standInPrefix);
+export const isMusterUnit = (unit: string): boolean => ownUnits.has(unit) || unit.startsWith(stopMarkerPrefix);
 
 /** Returns the path of the drop-in that muster writes for a unit from the prerequisites file. */
-export const generatedDropIn = (unit: string): string => `/etc/systemd/system/${unit}.d/60-muster.conf`;
+export const generatedDropInPath = (unit: string): string => `/etc/systemd/system/${unit}.d/60-muster.conf`;

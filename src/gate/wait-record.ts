@@ -5,7 +5,7 @@
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { pathInThisBoot } from './parked-list.ts';
+import { resolvePerBootPath } from './parked-list.ts';
 
 interface WaitRecord {
   /** The id of the gate's start job. A gate that shuts again has another one. */
@@ -15,15 +15,15 @@ interface WaitRecord {
 
 type RecordPorts = Pick<Ports, 'files' | 'systemd'>;
 
-export async function readWaitRecord(ports: RecordPorts): Promise<WaitRecord | undefined> {
-  const text = await ports.files.read(await pathInThisBoot('boot-waits', ports)).catch(logError);
+export async function readBootWaitRecord(ports: RecordPorts): Promise<WaitRecord | undefined> {
+  const text = await ports.files.read(await resolvePerBootPath('boot-waits', ports)).catch(logError);
   const [, gateJob, since] = /^(\d+) (\d+)$/m.exec(text ?? '') ?? [];
   return gateJob === undefined ? undefined : { gateJob: Number(gateJob), since: Number(since) };
 }
 
 /** Returns false if the record could not be written. */
-export async function writeWaitRecord({ gateJob, since }: WaitRecord, ports: RecordPorts): Promise<boolean> {
-  const path = await pathInThisBoot('boot-waits', ports);
+export async function writeBootWaitRecord({ gateJob, since }: WaitRecord, ports: RecordPorts): Promise<boolean> {
+  const path = await resolvePerBootPath('boot-waits', ports);
   const line = `${gateJob} ${Math.round(since)}\n`;
   return ports.files.write(path, line).then(() => true, logErrorAndUse(false));
 }

@@ -4,7 +4,7 @@
  * True if systemd started this process as a service, which sets $INVOCATION_ID. The parent must also be process 1,
  * because a shell may inherit that variable.
  */
-export function isBootUnit(): boolean {
+export function isRunningAsService(): boolean {
   return process.env['INVOCATION_ID'] !== undefined && process.ppid === 1;
 }
 
@@ -13,6 +13,6 @@ export function isBootUnit(): boolean {
  * value. A drop-in that switches the sandbox off may empty it. The answer is not a constant, because module-level code
  * runs at build time, when the executable's V8 snapshot is made.
  */
-export function isInSandbox(): boolean {
-  return isBootUnit() && (process.env['MUSTER_VIEW'] ?? '') !== '';
+export function isInServiceSandbox(): boolean {
+  return isRunningAsService() && (process.env['MUSTER_VIEW'] ?? '') !== '';
 }

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isSea } from 'node:sea';
 import { isDebugLogOn, logError } from '../lib/debug-log.ts';
-import { logProgram } from './logged-commands.ts';
+import { logProgramRun } from './logged-commands.ts';
 
 const childArgument = '--child-for-checks';
 
@@ -35,11 +35,11 @@ export function runChildMuster(request: object, onReply: (reply: never) => void,
     await ended.promise;
     child.kill('SIGKILL');
   };
-  return logProgram(['muster', childArgument], run, () => 'ended');
+  return logProgramRun(['muster', childArgument], run, () => 'ended');
 }
 
 /** Runs in the child. A stray error ends nothing here, because the rest of the work is still of use. */
-export async function serveParent(
+export async function serveParentProcess(
   work: (request: never, reply: (reply: object) => void) => Promise<void>,
 ): Promise<void> {
   process.on('uncaughtException', logError);

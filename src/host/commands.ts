@@ -5,26 +5,26 @@
 import { userInfo } from 'node:os';
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
-import { ignoreAbort, settleAll, timedOut, within } from '../lib/async.ts';
+import { ignoreAbort, settleAllLoggingErrors, timedOut, withTimeout } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { searchPath, type CommandOptions, type CommandResult, type Commands } from '../ports.ts';
-import { isInSandbox } from './boot-unit.ts';
-import { longestTimer, systemClock } from './clock.ts';
-import { describeEnd, logProgram, withDebugLog } from './logged-commands.ts';
-import { currentMounts } from './mounts.ts';
-import { remoteSearchFolders } from './search-path.ts';
+import { programSearchPath, type CommandOptions, type CommandResult, type CommandRunner } from '../ports.ts';
+import { isInServiceSandbox } from './boot-unit.ts';
+import { maxTimerDelayMs, systemClock } from './clock.ts';
+import { addDebugLogging, describeProgramExit, logProgramRun } from './logged-commands.ts';
+import { readMountsCached } from './mounts.ts';
+import { findRemoteSearchPathFolders } from './search-path.ts';
 import {
-  canMakeScope,
-  findSurvivors,
+  buildMoveToScopeCommand,
+  canCreateSystemdScope,
+  hashProgramKey,
   hasStuckProcess,
-  keyOf,
-  keyVariable,
-  killOrphanedTools,
-  scopeArgv,
-  unitPrefix,
+  killOrphanedFileTools,
+  programKeyEnvVariable,
+  recordUnkillableProcesses,
+  transientUnitPrefix,
 } from './stuck-processes.ts';
-import { executed, throughShell, withStartProblem } from './through-shell.ts';
+import { convertShellExitToSpawnError, wrapInCleanEnvironment, wrapInShellExec } from './through-shell.ts';
 
 const defaultMaxOutput = 1024 * 1024;
 /** The time that a killed command gets to die, and that an ended command gets to empty its pipes. */
@@ -47,22 +47,24 @@ interface RunOptions extends CommandOptions {
  * Returns the environment variables for every program that muster runs. None is inherited from muster, because a check
  * must give the same answer by hand and at boot.
  */
-const buildEnvironment = (folders = searchPath) => ({
+const buildEnvironment = (folders = programSearchPath) => ({
   PATH: folders.join(':'),
   LANG: 'C.UTF-8',
   HOME: userInfo().homedir,
 });
 
-export const hostCommands: Commands = withDebugLog({
+export const hostCommands: CommandRunner = addDebugLogging({
   async run(argv, options) {
     // The key changes with the mounts, because a program that is stuck on a detached mount may work on the new one.
-    const remoteMounts = currentMounts().filter(({ backing }) => backing === 'remote');
-    const keyed = { ...options, key: keyOf([...argv, ...remoteMounts.map(({ id }) => id)]) };
+    const remoteMounts = readMountsCached().filter(({ backing }) => backing === 'remote');
+    const keyed = { ...options, key: hashProgramKey([...argv, ...remoteMounts.map(({ id }) => id)]) };
     if (options.outside !== true) return runUnlessStuck(runDirectly, argv, keyed);
     // At boot, systemd-run runs the program outside the sandbox of muster.service, and from a terminal muster runs it
     // directly. Both ways go through /bin/sh with the same PATH, so both find the same program.
-    const run = isInSandbox() ? runAsTransientUnit : runDirectly;
-    return withStartProblem(await runUnlessStuck(run, throughShell(argv, buildEnvironment()), keyed));
+    const run = isInServiceSandbox() ? runAsTransientUnit : runDirectly;
+    return convertShellExitToSpawnError(
+      await runUnlessStuck(run, wrapInCleanEnvironment(argv, buildEnvironment()), keyed),
+    );
   },
 
   async follow(argv, line, signal) {
@@ -89,30 +91,30 @@ export async function runFileTool(
   input = '',
 ): Promise<CommandResult> {
   if (isExiting) return { ...empty, spawnError: 'ABORTED' };
-  const key = keyOf([mountId]);
+  const key = hashProgramKey([mountId]);
   const abort = new AbortController();
   const options = {
     timeout,
     input,
     signal: abort.signal,
     key,
-    variables: { [keyVariable]: key },
+    variables: { [programKeyEnvVariable]: key },
     maxOutput: Infinity,
     encoding: 'latin1',
   } as const;
   // `timeout` ends the tool even if muster is killed, as by a monitoring agent at its own timeout.
   const limited = ['timeout', '--signal=KILL', `${(2 * timeout) / 1000}`, ...argv];
-  const running = logProgram(argv, () => runUnlessStuck(runDirectly, limited, options), describeEnd);
+  const running = logProgramRun(argv, () => runUnlessStuck(runDirectly, limited, options), describeProgramExit);
   fileTools.set(abort, running);
   return running.finally(() => fileTools.delete(abort));
 }
 
 /** Call this before muster exits. It kills the tools that still read a mount, and hands over what cannot be killed. */
-export async function endChildren(): Promise<void> {
+export async function killChildrenBeforeExit(): Promise<void> {
   isExiting = true;
   for (const abort of fileTools.keys()) abort.abort();
-  await settleAll([...fileTools.values()]);
-  for (const [group, key] of killOrphanedTools()) handOverSurvivors(key, group);
+  await settleAllLoggingErrors([...fileTools.values()]);
+  for (const [group, key] of killOrphanedFileTools()) handOverSurvivors(key, group);
   await Promise.all(survivorSearches.values());
 }
 
@@ -137,9 +139,12 @@ async function runUnlessStuck(
 function handOverSurvivors(key: string, group: number): void {
   if (survivorSearches.has(group)) return;
   const handOver = async (): Promise<void> => {
-    const pids = await findSurvivors(key, group);
-    if (pids.length === 0 || !canMakeScope()) return;
-    await hostCommands.run(scopeArgv(key, pids), { timeout: 10_000, signal: new AbortController().signal });
+    const pids = await recordUnkillableProcesses(key, group);
+    if (pids.length === 0 || !canCreateSystemdScope()) return;
+    await hostCommands.run(buildMoveToScopeCommand(key, pids), {
+      timeout: 10_000,
+      signal: new AbortController().signal,
+    });
   };
   const search = handOver()
     .catch(logError)
@@ -149,11 +154,11 @@ function handOverSurvivors(key: string, group: number): void {
 
 /** Node blocks until the program is found and loaded. So a shell does the search if that may reach a server. */
 async function runDirectly(argv: readonly string[], options: RunOptions): Promise<CommandResult> {
-  const remote = await remoteSearchFolders();
-  if (remote.length === 0) return runChild(argv, searchPath, options);
-  const local = searchPath.filter(folder => !remote.includes(folder));
-  const result = await runChild(executed(argv), [...local, ...remote], options);
-  return options.outside ? result : withStartProblem(result);
+  const remote = await findRemoteSearchPathFolders();
+  if (remote.length === 0) return runChild(argv, programSearchPath, options);
+  const local = programSearchPath.filter(folder => !remote.includes(folder));
+  const result = await runChild(wrapInShellExec(argv), [...local, ...remote], options);
+  return options.outside ? result : convertShellExitToSpawnError(result);
 }
 
 async function runChild(argv: readonly string[], folders: string[], options: RunOptions): Promise<CommandResult> {
@@ -167,7 +172,7 @@ async function runChild(argv: readonly string[], folders: string[], options: Run
     extendEnv: false,
     stdin: options.input === undefined ? 'ignore' : Buffer.from(options.input),
     // execa's `timeout` takes whole milliseconds only, and 0 means no limit.
-    timeout: timeout > longestTimer ? 0 : Math.max(1, Math.ceil(timeout)),
+    timeout: timeout > maxTimerDelayMs ? 0 : Math.max(1, Math.ceil(timeout)),
     cancelSignal: signal,
     killSignal: 'SIGKILL',
     // The first signal is already SIGKILL, so execa need not force a kill later. Its timer for that would keep muster
@@ -201,7 +206,7 @@ async function runChild(argv: readonly string[], folders: string[], options: Run
 
   // execa waits for the command to exit, which never happens if it is stuck in the kernel. So muster applies a time
   // limit of its own.
-  const end = await within(subprocess, timeout + gracePeriodMs, systemClock, signal)
+  const end = await withTimeout(subprocess, timeout + gracePeriodMs, systemClock, signal)
     .catch(ignoreAbort(signal))
     .finally(detach);
   const isKilled = end === undefined || end === timedOut || end.timedOut;
@@ -269,7 +274,7 @@ async function runAsTransientUnit(argv: readonly string[], options: RunOptions):
   unitCount += 1;
   // The name of the transient unit includes muster's process id, so that it cannot clash with a unit left by an earlier
   // muster process.
-  const unit = `${unitPrefix(key)}${process.pid}-${unitCount}.service`;
+  const unit = `${transientUnitPrefix(key)}${process.pid}-${unitCount}.service`;
 
   const kill = (): void => {
     const limits = { timeout: systemdRunGraceMs, signal: new AbortController().signal };
@@ -279,8 +284,8 @@ async function runAsTransientUnit(argv: readonly string[], options: RunOptions):
   signal.addEventListener('abort', kill, { once: true });
 
   try {
-    const command = outsideArgv(argv, { unit, timeout });
-    return resultOutside(
+    const command = buildSystemdRunCommand(argv, { unit, timeout });
+    return parseSystemdRunResult(
       await runDirectly(command, { ...options, timeout: timeout + systemdRunGraceMs }),
       unit,
       maxOutput,
@@ -296,7 +301,7 @@ type TransientUnit = Readonly<{ unit: string; timeout: Milliseconds }>;
  * Returns the systemd-run command that runs a program as a transient unit. systemd kills all processes of that unit
  * when the program ends or times out, even if muster is gone.
  */
-export function outsideArgv(argv: readonly string[], { unit, timeout }: TransientUnit): string[] {
+export function buildSystemdRunCommand(argv: readonly string[], { unit, timeout }: TransientUnit): string[] {
   const properties = [
     ...[`RuntimeMaxSec=${timeout}ms`, 'KillSignal=SIGKILL', 'WorkingDirectory=/'],
     // Keeps systemd from logging about the temporary unit that systemd-run creates. Each run of the program would
@@ -323,7 +328,7 @@ const resultPattern = /^Finished with result: (\S+)\nMain processes terminated w
  * Converts the result of systemd-run into the result of the program itself. systemd-run reports on stderr, after the
  * program's own output.
  */
-export function resultOutside(result: CommandResult, unit: string, maxOutput: number): CommandResult {
+export function parseSystemdRunResult(result: CommandResult, unit: string, maxOutput: number): CommandResult {
   const stderr = result.stderr.replace(new RegExp(`^Running as unit: ${unit}.*\n`, 'm'), '');
   // Only the last "Finished with result" line on stderr counts as systemd-run's report, so that a program cannot fake
   // its result by printing one.

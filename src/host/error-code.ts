@@ -4,10 +4,10 @@
  * Checks whether an error of the file system means that nothing is there. A part of the path is then missing, or is not
  * a folder.
  */
-export function isAbsence(error: unknown): boolean {
-  return ['ENOENT', 'ENOTDIR'].includes(codeOf(error));
+export function isPathMissingError(error: unknown): boolean {
+  return ['ENOENT', 'ENOTDIR'].includes(getErrorCode(error));
 }
 
-export function codeOf(error: unknown): string {
+export function getErrorCode(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : '';
 }

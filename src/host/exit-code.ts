@@ -1,6 +1,6 @@
 import { spawn, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
-import { logProgram } from './logged-commands.ts';
+import { logProgramRun } from './logged-commands.ts';
 
 /** Runs a program without execa, which takes too long to load. Resolves with null if a signal has ended it. */
 export function runForExitCode(
@@ -12,5 +12,5 @@ export function runForExitCode(
     const [code] = (await once(spawn(program, args, options), 'exit')) as [number | null];
     return code;
   };
-  return logProgram([program], run, code => (code === null ? 'killed' : `exit ${code}`));
+  return logProgramRun([program], run, code => (code === null ? 'killed' : `exit ${code}`));
 }

@@ -4,53 +4,54 @@ import { basename, dirname, join } from 'node:path';
 import { logError } from '../lib/debug-log.ts';
 import { systemClock } from './clock.ts';
 import { runFileTool } from './commands.ts';
-import { codeOf, isAbsence } from './error-code.ts';
-import { lstat, readlink, statfs, type FileCall, type RunTool } from './file-calls.ts';
-import { followPath } from './follow-path.ts';
-import { callTimeout, MountQueues, noAnswerFrom } from './mount-queue.ts';
-import { currentMounts, isSystemPath, mountOf, type Mount } from './mounts.ts';
+import { getErrorCode, isPathMissingError } from './error-code.ts';
+import { lstat, readlink, statfs, type FileCall, type FileToolRunner } from './file-calls.ts';
+import { resolveSymlinksStepwise } from './follow-path.ts';
+import { createMountTimeoutError, fileCallTimeoutMs, PerMountCallQueues } from './mount-queue.ts';
+import { findMountForPath, isKernelOrRuntimePath, readMountsCached, type KernelMount } from './mounts.ts';
 
-const queues = new MountQueues(systemClock, toolsOf);
+const queues = new PerMountCallQueues(systemClock, createFileToolRunner);
 
 /** Makes a call that follows all symbolic links of the path. */
-export async function access<Value>(call: FileCall<Value>, path: string): Promise<Value> {
+export async function runFileCall<Value>(call: FileCall<Value>, path: string): Promise<Value> {
   if (!mayHang(path)) return call.inProcess(path);
-  const mount = mountOf(await locate(path));
+  const mount = findMountForPath(await locate(path));
   // Unlike the stat of Node, that of coreutils would describe the empty mount point. statfs triggers the mount.
   if (mount.type === 'autofs') await queues.run(mount, statfs, path).catch(rethrowTimeout);
   return queues.run(mount, call, path);
 }
 
 /** Makes a call that does not follow a link at the end of the path. */
-export async function accessEntry<Value>(call: FileCall<Value>, path: string): Promise<Value> {
+export async function runFileCallNoFollow<Value>(call: FileCall<Value>, path: string): Promise<Value> {
   if (!mayHang(path)) return call.inProcess(path);
-  return queues.run(mountOf(join(await locate(dirname(path)), basename(path))), call, path);
+  return queues.run(findMountForPath(join(await locate(dirname(path)), basename(path))), call, path);
 }
 
 /** Makes a call for a path whose links are resolved already. */
-export function accessResolved<Value>(call: FileCall<Value>, path: string): Promise<Value> {
-  return queues.run(mountOf(path), call, path);
+export function runFileCallOnResolvedPath<Value>(call: FileCall<Value>, path: string): Promise<Value> {
+  return queues.run(findMountForPath(path), call, path);
 }
 
 /**
  * Call this before an operation that no child process can do for muster. It throws if the path hangs. It asks a server
  * with statfs, because no cache answers that.
  */
-export async function ensureResponsive(path: string): Promise<void> {
+export async function ensureMountResponds(path: string): Promise<void> {
   if (!mayHang(path)) return;
   const resolved = await locate(path);
-  if (mountOf(resolved).backing === 'remote') await accessResolved(statfs, resolved).catch(rethrowTimeout);
+  if (findMountForPath(resolved).backing === 'remote')
+    await runFileCallOnResolvedPath(statfs, resolved).catch(rethrowTimeout);
 }
 
 /** Returns the target of a link whose folder is resolved already, or an empty text if the path is no link. */
-export async function linkTarget(path: string): Promise<string> {
-  if (mountOf(path).path === path) return '';
-  const { mode } = await accessResolved(lstat, path);
-  return (mode & constants.S_IFMT) === constants.S_IFLNK ? accessResolved(readlink, path) : '';
+export async function readLinkTarget(path: string): Promise<string> {
+  if (findMountForPath(path).path === path) return '';
+  const { mode } = await runFileCallOnResolvedPath(lstat, path);
+  return (mode & constants.S_IFMT) === constants.S_IFLNK ? runFileCallOnResolvedPath(readlink, path) : '';
 }
 
 function mayHang(path: string): boolean {
-  return !isSystemPath(path) && currentMounts().some(({ backing }) => backing !== 'system');
+  return !isKernelOrRuntimePath(path) && readMountsCached().some(({ backing }) => backing !== 'system');
 }
 
 /**
@@ -60,7 +61,7 @@ function mayHang(path: string): boolean {
 async function locate(path: string): Promise<string> {
   let reached = '/';
   try {
-    return await followPath(path, next => {
+    return await resolveSymlinksStepwise(path, next => {
       reached = next;
       return sharedLinkTarget(next);
     });
@@ -74,27 +75,27 @@ const runningLinkReads = new Map<string, Promise<string>>();
 
 /** Simultaneous callers share a call, because the matches of a pattern all have the same folders. */
 function sharedLinkTarget(path: string): Promise<string> {
-  if (isSystemPath(path)) return Promise.resolve('');
-  const key = `${mountOf(path).id} ${path}`;
-  const target = runningLinkReads.get(key) ?? linkTarget(path).finally(() => runningLinkReads.delete(key));
+  if (isKernelOrRuntimePath(path)) return Promise.resolve('');
+  const key = `${findMountForPath(path).id} ${path}`;
+  const target = runningLinkReads.get(key) ?? readLinkTarget(path).finally(() => runningLinkReads.delete(key));
   runningLinkReads.set(key, target);
   return target;
 }
 
 function rethrowTimeout(error: unknown): void {
-  if (codeOf(error) === 'ETIMEDOUT') throw error;
-  if (!isAbsence(error)) logError(error);
+  if (getErrorCode(error) === 'ETIMEDOUT') throw error;
+  if (!isPathMissingError(error)) logError(error);
 }
 
-export function toolsOf(mount: Mount): RunTool {
+export function createFileToolRunner(mount: KernelMount): FileToolRunner {
   return async (argv, input) => {
     const { exitCode, timedOut, spawnError, signal, stdout, stderr } = await runFileTool(
       argv,
       mount.id,
-      callTimeout,
+      fileCallTimeoutMs,
       input,
     );
-    if (timedOut) throw noAnswerFrom(mount);
+    if (timedOut) throw createMountTimeoutError(mount);
     // The complaint about a tool that is missing must not be read as one about a path that is missing.
     if (exitCode !== 0 && exitCode !== 1)
       throw new Error(`the program ${argv[0]} could not be run (${spawnError ?? signal ?? `exit ${exitCode}`})`);

@@ -9,12 +9,12 @@ interface ToolOutput {
   readonly errors: readonly string[];
 }
 
-export type RunTool = (argv: readonly string[], input?: string) => Promise<ToolOutput>;
+export type FileToolRunner = (argv: readonly string[], input?: string) => Promise<ToolOutput>;
 
 export interface FileCall<Value> {
   readonly inProcess: (path: string) => Promise<Value>;
   /** Returns a value or an error for each path. */
-  readonly inChild: (paths: readonly string[], run: RunTool) => Promise<(Value | Error)[]>;
+  readonly inChild: (paths: readonly string[], run: FileToolRunner) => Promise<(Value | Error)[]>;
   /** The most paths that one child takes. */
   readonly batchSize: number;
 }
@@ -49,7 +49,7 @@ export const statfs = loopedCall<Usage>(
 const readCalls = new Map<number, FileCall<Buffer>>();
 
 /** Reads at most `limit` bytes. It uses O_NONBLOCK, because opening a FIFO without a writer would hang. */
-export function readUpTo(limit: number): FileCall<Buffer> {
+export function createLimitedReadCall(limit: number): FileCall<Buffer> {
   const count = Number.isFinite(limit) ? `count=${limit}` : '';
   const command = `dd if="$path" iflag=nonblock,count_bytes,fullblock bs=64K status=none ${count}`;
   const call =

@@ -1,5 +1,5 @@
 /**
- * Implements the `Files` interface on the real file system. A dead mount holds up only the calls that touch it, because
+ * Implements the `FileSystemPort` interface on the real file system. A dead mount holds up only the calls that touch it, because
  * they go through file-access.ts.
  */
 import { createHash } from 'node:crypto';
@@ -7,10 +7,19 @@ import { constants, createReadStream } from 'node:fs';
 import * as fs from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import type { Files, FileType, Space } from '../ports.ts';
-import { codeOf, isAbsence } from './error-code.ts';
-import { access, accessEntry, ensureResponsive } from './file-access.ts';
-import { lstat, readdir, readlink, readUpTo, realpath, stat, statfs, type FileStatus } from './file-calls.ts';
+import type { FileSystemPort, FileSystemSpace, FileType } from '../ports.ts';
+import { getErrorCode, isPathMissingError } from './error-code.ts';
+import { ensureMountResponds, runFileCall, runFileCallNoFollow } from './file-access.ts';
+import {
+  createLimitedReadCall,
+  lstat,
+  readdir,
+  readlink,
+  realpath,
+  stat,
+  statfs,
+  type FileStatus,
+} from './file-calls.ts';
 import { createMountWatcher, createPathWatcher } from './watchers.ts';
 
 const defaultLimit = 1024 * 1024;
@@ -18,21 +27,21 @@ const mounts = createMountWatcher();
 const watchWithMounts = createPathWatcher(mounts);
 const watchWithoutMounts = createPathWatcher({ listen: () => undefined });
 
-export const hostFiles: Files = {
+export const hostFiles: FileSystemPort = {
   read: (path, limit = defaultLimit, decode = String) =>
-    unlessAbsent(async () => decode(await access(readUpTo(limit), path))),
-  type: path => unlessAbsent(async () => decodeFileType(await access(stat, path))),
-  list: path => unlessAbsent(() => access(readdir, path)),
+    unlessAbsent(async () => decode(await runFileCall(createLimitedReadCall(limit), path))),
+  type: path => unlessAbsent(async () => decodeFileType(await runFileCall(stat, path))),
+  list: path => unlessAbsent(() => runFileCall(readdir, path)),
   entry: path =>
     unlessAbsent(async () => {
-      const found = await accessEntry(lstat, path);
-      const target = decodeFileType(found) === 'symlink' ? await accessEntry(readlink, path) : undefined;
+      const found = await runFileCallNoFollow(lstat, path);
+      const target = decodeFileType(found) === 'symlink' ? await runFileCallNoFollow(readlink, path) : undefined;
       const { uid: owner, mode, mtimeMs: modifiedAt, ctimeMs: changedAt } = found;
       return { type: decodeFileType(found), owner, mode: mode & 0o7777, target, modifiedAt, changedAt };
     }),
   space: path => unlessAbsent(() => readSpace(path)),
   async digest(path) {
-    const found = await unlessAbsent(() => accessEntry(lstat, path));
+    const found = await unlessAbsent(() => runFileCallNoFollow(lstat, path));
     if (!found) return undefined;
     if (decodeFileType(found) !== 'file')
       throw new Error(`${path} is there and is not a plain file: move it away first`);
@@ -40,7 +49,7 @@ export const hostFiles: Files = {
     await pipeline(createReadStream(path), hash);
     return { sha256: hash.digest('hex'), mode: found.mode & 0o7777 };
   },
-  realPath: path => unlessAbsent(() => access(realpath, path)),
+  realPath: path => unlessAbsent(() => runFileCall(realpath, path)),
   watch: (path, changed, signal, options) =>
     (options?.mounts === false ? watchWithoutMounts : watchWithMounts)(path, changed, signal),
   watchMounts: (changed, signal) => mounts.listen(changed, signal),
@@ -49,7 +58,7 @@ export const hostFiles: Files = {
   remove: path => fs.rm(path, { force: true }),
   removeFolder: path =>
     fs.rmdir(path).catch((error: unknown) => {
-      if (!isAbsence(error) && !['ENOTEMPTY', 'EEXIST'].includes(codeOf(error))) throw error;
+      if (!isPathMissingError(error) && !['ENOTEMPTY', 'EEXIST'].includes(getErrorCode(error))) throw error;
     }),
   syncFolder: path => unlessAbsent(() => syncFolder(path)),
 };
@@ -63,7 +72,7 @@ async function replaceAtomically(
   content: () => string | AsyncIterable<Buffer>,
 ): Promise<void> {
   const folder = dirname(path);
-  await ensureResponsive(folder);
+  await ensureMountResponds(folder);
   const first = await fs.mkdir(folder, { recursive: true, mode: 0o755 });
   // A newly created folder survives a power loss only after an fsync of its parent folder.
   for (let made = folder; first && made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made));
@@ -96,8 +105,8 @@ async function syncFolder(folder: string): Promise<void> {
   await handle.sync();
 }
 
-async function readSpace(path: string): Promise<Space> {
-  const { bsize, blocks, bfree, bavail, files, ffree } = await access(statfs, path);
+async function readSpace(path: string): Promise<FileSystemSpace> {
+  const { bsize, blocks, bfree, bavail, files, ffree } = await runFileCall(statfs, path);
   // btrfs has no fixed number of inodes and reports a total of 0, which must not count as being out of inodes.
   return { free: bavail * bsize, size: (blocks - bfree + bavail) * bsize, hasInodes: files === 0 || ffree > 0 };
 }
@@ -106,7 +115,7 @@ async function unlessAbsent<Value>(operation: () => Promise<Value>): Promise<Val
   try {
     return await operation();
   } catch (error) {
-    if (isAbsence(error)) return undefined;
+    if (isPathMissingError(error)) return undefined;
     throw error;
   }
 }

@@ -9,7 +9,7 @@ const maxLinks = 40;
 type LinkReader = (path: string) => Promise<string>;
 
 /** Resolves a path one component at a time, and follows its symbolic links. Returns the resolved path. */
-export async function followPath(path: string, readLink: LinkReader): Promise<string> {
+export async function resolveSymlinksStepwise(path: string, readLink: LinkReader): Promise<string> {
   const splitPath = (...paths: string[]) => resolve(...paths).match(/[^/]+/g) ?? [];
   const names: string[] = splitPath(path);
   let resolved = '/';

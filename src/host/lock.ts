@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { logError } from '../lib/debug-log.ts';
-import { searchPath } from '../ports.ts';
+import { programSearchPath } from '../ports.ts';
 import { runForExitCode } from './exit-code.ts';
 
 type LockResult =
@@ -75,7 +75,7 @@ function protectEarlierLocks(folder: string): void {
 /** Runs `flock -n 3`, which exits with 0 if it took the lock, and with 1 if another process holds it. */
 async function tryLock(descriptor: number, path: string): Promise<boolean> {
   // /usr/local comes last, because it may be on a server that hangs.
-  const env = { PATH: searchPath.toReversed().join(':') };
+  const env = { PATH: programSearchPath.toReversed().join(':') };
   const flock = runForExitCode('flock', ['-n', '3'], {
     cwd: '/',
     env,

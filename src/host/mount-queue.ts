@@ -1,13 +1,13 @@
 /** Runs the calls for one mount one after the other, so that a mount that hangs holds one call, however many wait. */
-import { oneAtATime, timedOut, unlessStalled, within } from '../lib/async.ts';
+import { coalesceCalls, timedOut, withStallTimeout, withTimeout } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Clock } from '../ports.ts';
-import { codeOf } from './error-code.ts';
-import type { FileCall, RunTool } from './file-calls.ts';
-import type { Mount } from './mounts.ts';
+import { getErrorCode } from './error-code.ts';
+import type { FileCall, FileToolRunner } from './file-calls.ts';
+import type { KernelMount } from './mounts.ts';
 
 /** A call fails if its mount is silent for this time, so that those whose callers have given up do not pile up. */
-export const callTimeout: Milliseconds = 20_000;
+export const fileCallTimeoutMs: Milliseconds = 20_000;
 /** A call gets at most this much more time while its mount answers the calls before it. */
 const maxExtensionMs: Milliseconds = 300_000;
 /** If a disk holds the thread for longer than this, the other disks go on in child processes. */
@@ -29,18 +29,18 @@ interface Queue {
  * Only a child process touches a remote mount, because a thread that is stuck in the kernel would keep muster from
  * exiting. Local disks share one of muster's threads, so they cost no process while they work.
  */
-export class MountQueues {
+export class PerMountCallQueues {
   readonly #clock: Clock;
-  readonly #createToolRunner: (mount: Mount) => RunTool;
+  readonly #createToolRunner: (mount: KernelMount) => FileToolRunner;
   readonly #queues = new Map<string, Queue>();
   #inThread: { readonly ended: Promise<unknown>; readonly overdueAt: Milliseconds } | undefined;
 
-  constructor(clock: Clock, createToolRunner: (mount: Mount) => RunTool) {
+  constructor(clock: Clock, createToolRunner: (mount: KernelMount) => FileToolRunner) {
     this.#clock = clock;
     this.#createToolRunner = createToolRunner;
   }
 
-  async run<Value>(mount: Mount, call: FileCall<Value>, path: string): Promise<Value> {
+  async run<Value>(mount: KernelMount, call: FileCall<Value>, path: string): Promise<Value> {
     if (mount.backing === 'system') return call.inProcess(path);
 
     const { promise, resolve } = Promise.withResolvers<unknown>();
@@ -50,23 +50,23 @@ export class MountQueues {
     queue.drain();
 
     const extendsUntil = this.#clock.now() + maxExtensionMs;
-    const stallTimeout = { limit: callTimeout, progressAt: () => Math.min(queue.answeredAt, extendsUntil) };
-    const result = await unlessStalled(promise, stallTimeout, this.#clock, new AbortController().signal);
+    const stallTimeout = { limit: fileCallTimeoutMs, progressAt: () => Math.min(queue.answeredAt, extendsUntil) };
+    const result = await withStallTimeout(promise, stallTimeout, this.#clock, new AbortController().signal);
     queue.requests.delete(request);
     // The queue may have been made for another mount point with the same id, so its own error could name that one.
-    if (result === timedOut || codeOf(result) === 'ETIMEDOUT') throw noAnswerFrom(mount);
+    if (result === timedOut || getErrorCode(result) === 'ETIMEDOUT') throw createMountTimeoutError(mount);
     queue.answeredAt = this.#clock.now();
     if (result instanceof Error) throw result;
     return result as Value;
   }
 
-  #getOrCreateQueue(mount: Mount): Queue {
+  #getOrCreateQueue(mount: KernelMount): Queue {
     const key = `${mount.backing} ${mount.id}`;
     const existing = this.#queues.get(key);
     if (existing) return existing;
 
     const requests = new Set<Request>();
-    const drain = oneAtATime(async () => {
+    const drain = coalesceCalls(async () => {
       // The iteration of a Set also reaches what is added meanwhile.
       for (const request of requests) {
         const isServed = mount.backing === 'disk' && (await this.#tryInThread(request));
@@ -83,7 +83,7 @@ export class MountQueues {
     while (this.#inThread) {
       const remaining = this.#inThread.overdueAt - this.#clock.now();
       if (remaining <= 0) return false;
-      await within(this.#inThread.ended, remaining, this.#clock, new AbortController().signal);
+      await withTimeout(this.#inThread.ended, remaining, this.#clock, new AbortController().signal);
     }
 
     const ended = call
@@ -95,7 +95,7 @@ export class MountQueues {
     return true;
   }
 
-  async #serveInChild(mount: Mount, call: FileCall<unknown>, requests: Set<Request>): Promise<void> {
+  async #serveInChild(mount: KernelMount, call: FileCall<unknown>, requests: Set<Request>): Promise<void> {
     const sameCall = [...requests].filter(request => request.call === call);
     const batch = [...Map.groupBy(sameCall, ({ path }) => path)].slice(0, call.batchSize);
     if (batch.length === 0) return;
@@ -113,7 +113,7 @@ export class MountQueues {
   }
 }
 
-export function noAnswerFrom({ path }: Mount): Error {
-  const message = `the file system at ${path} did not answer within ${formatDuration(callTimeout)}`;
+export function createMountTimeoutError({ path }: KernelMount): Error {
+  const message = `the file system at ${path} did not answer within ${formatDuration(fileCallTimeoutMs)}`;
   return Object.assign(new Error(message), { code: 'ETIMEDOUT' });
 }

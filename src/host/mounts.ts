@@ -10,7 +10,7 @@ import { unescapeOctal } from '../lib/octal-escapes.ts';
  */
 export type Backing = 'system' | 'disk' | 'remote';
 
-export interface Mount {
+export interface KernelMount {
   readonly path: string;
   readonly type: string;
   readonly backing: Backing;
@@ -24,20 +24,20 @@ const memoryTypes = new Set(['tmpfs', 'ramfs', 'hugetlbfs', 'nsfs', 'rpc_pipefs'
 const diskTypes = new Set('ext2 ext3 ext4 xfs btrfs zfs f2fs jfs vfat exfat squashfs erofs iso9660 overlay'.split(' '));
 const essentialPaths = new Set(['/', '/usr', '/etc']);
 /** The table of a chroot may lack the root file system. */
-const unlistedRoot: Mount = { path: '/', type: '', backing: 'system', id: '', isIndirect: false };
+const unlistedRoot: KernelMount = { path: '/', type: '', backing: 'system', id: '', isIndirect: false };
 
 /** True for the folders of the kernel, of systemd and of muster, which never lead to a server. */
-export function isSystemPath(path: string): boolean {
+export function isKernelOrRuntimePath(path: string): boolean {
   return /^\/(proc|sys|dev(?!\/shm\/)|run\/(muster|systemd))(\/|$)/.test(path);
 }
 
 /** True if other machines may write there. That can also be so for the root file system. */
-export function mayBeShared({ type }: Mount): boolean {
+export function mayBeSharedWithOtherHosts({ type }: KernelMount): boolean {
   return !memoryTypes.has(type) && !diskTypes.has(type);
 }
 
 /** Parses mountinfo. */
-export function parseMounts(table: string): Mount[] {
+export function parseKernelMounts(table: string): KernelMount[] {
   return table.split('\n').flatMap(line => {
     const [mount = '', fileSystem = ''] = line.split(' - ');
     const [, , id = '', , escapedPath = ''] = mount.split(' ');
@@ -51,21 +51,21 @@ export function parseMounts(table: string): Mount[] {
 }
 
 function classifyBacking(path: string, type: string): Backing {
-  if (memoryTypes.has(type) || essentialPaths.has(path) || isSystemPath(path)) return 'system';
+  if (memoryTypes.has(type) || essentialPaths.has(path) || isKernelOrRuntimePath(path)) return 'system';
   return diskTypes.has(type) ? 'disk' : 'remote';
 }
 
 /** A burst of file calls shares one reading of the table. */
 const cacheLifetimeMs: Milliseconds = 20;
-let cache: { readonly mounts: readonly Mount[]; readonly readAt: Milliseconds } | undefined;
+let cache: { readonly mounts: readonly KernelMount[]; readonly readAt: Milliseconds } | undefined;
 
-export function currentMounts(): readonly Mount[] {
+export function readMountsCached(): readonly KernelMount[] {
   if (cache && performance.now() - cache.readAt < cacheLifetimeMs) return cache.mounts;
-  cache = { mounts: parseMounts(readTable()), readAt: performance.now() };
+  cache = { mounts: parseKernelMounts(readTable()), readAt: performance.now() };
   return cache.mounts;
 }
 
-export function forgetMounts(): void {
+export function clearMountCache(): void {
   cache = undefined;
 }
 
@@ -80,7 +80,7 @@ function readTable(): string {
 }
 
 /** Returns the mount that holds `path`, whose folders must not be symbolic links. */
-export function mountOf(path: string, mounts = currentMounts()): Mount {
+export function findMountForPath(path: string, mounts = readMountsCached()): KernelMount {
   const crossed = mounts.filter(mount => path.startsWith(mount.path) && (path[mount.path.length] ?? '/') === '/');
   const mount = crossed.at(-1) ?? mounts.findLast(listed => listed.path === '/') ?? unlistedRoot;
   if (mount.isIndirect) {

@@ -4,7 +4,7 @@
  */
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { scope, untilAborted } from '../lib/async.ts';
+import { createAbortScope, untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { systemClock } from './clock.ts';
@@ -38,7 +38,7 @@ const guaranteedThreads = 2;
 const getentDelayMs: Milliseconds = 250;
 
 /** Rejects with the error of getaddrinfo, or with the reason of the signal. */
-export async function findAddresses(query: Query, signal: AbortSignal): Promise<readonly string[]> {
+export async function lookUpAddresses(query: Query, signal: AbortSignal): Promise<readonly string[]> {
   const answer = await findAnswer(query, signal);
   if (answer instanceof Error) throw answer;
   return answer;
@@ -54,7 +54,7 @@ async function findAnswer(query: Query, signal: AbortSignal): Promise<Answer> {
   const waiters = running.get(key) ?? startLookup(key, query);
   if (cached && age < limit) return cached.answer;
 
-  using waiting = scope();
+  using waiting = createAbortScope();
   const { promise, resolve } = Promise.withResolvers<Answer>();
   waiters.add(resolve);
   const mayLackThread = [...running.keys()].indexOf(key) >= guaranteedThreads;

@@ -1,5 +1,5 @@
 /**
- * Implements the `Network` interface on the real network: connections, name lookups and HTTP. Each failure carries a
+ * Implements the `NetworkPort` interface on the real network: connections, name lookups and HTTP. Each failure carries a
  * readable reason, such as "connection refused".
  */
 import { Resolver } from 'node:dns/promises';
@@ -7,15 +7,23 @@ import { readFileSync } from 'node:fs';
 import type { ClientRequest } from 'node:http';
 import { connect, isIP, type LookupFunction, type NetConnectOpts, type Socket } from 'node:net';
 import type * as Tls from 'node:tls';
-import { ignoreAbort, scope, untilAborted } from '../lib/async.ts';
+import { createAbortScope, ignoreAbort, untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isBlind } from '../lib/reason-code.ts';
-import { messageOf } from '../lib/text.ts';
-import type { Connection, HttpAnswer, HttpFailure, NameAnswer, NameQuery, Network, NetworkFailure } from '../ports.ts';
-import { codeOf } from './error-code.ts';
-import { ensureResponsive } from './file-access.ts';
-import { findAddresses } from './name-lookup.ts';
+import { isLocalNetworkFailure } from '../lib/reason-code.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import type {
+  ConnectResult,
+  DnsQuery,
+  DnsResult,
+  HttpFailure,
+  HttpResponse,
+  NetworkFailure,
+  NetworkPort,
+} from '../ports.ts';
+import { getErrorCode } from './error-code.ts';
+import { ensureMountResponds } from './file-access.ts';
+import { lookUpAddresses } from './name-lookup.ts';
 
 /**
  * muster tries to connect to at most this many addresses of a host name. A name with more addresses does not stand for
@@ -23,7 +31,7 @@ import { findAddresses } from './name-lookup.ts';
  */
 const maxAddresses = 16;
 
-export const hostNetwork: Network = {
+export const hostNetwork: NetworkPort = {
   connect: (to, timeout, signal) =>
     runWithTimeLimit(timeout, signal, limit =>
       'path' in to ? trySocket(to.path, limit) : tryHost(to.host, to.port, limit),
@@ -32,7 +40,7 @@ export const hostNetwork: Network = {
     const { createSocket } = await import('node:dgram');
     const open: Open<never> = finish => {
       const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
-      const send = () => socket.send('', error => error && finish(failureOf(error)));
+      const send = () => socket.send('', error => error && finish(toNetworkFailure(error)));
       let timer: NodeJS.Timeout | undefined;
       // The UDP socket is connected, because the kernel reports a closed remote port only to a connected socket.
       socket.bind({ address: from }, () => socket.connect(port, address));
@@ -63,7 +71,7 @@ export const hostNetwork: Network = {
     // Node's lenient HTTP parser accepts header lines that end in LF alone, as curl does. Lenient parsing is a risk
     // only for programs that forward responses, which muster does not.
     const options = { agent: false, method, headers: { ...defaultHeaders, ...headers }, insecureHTTPParser: true };
-    using requesting = scope();
+    using requesting = createAbortScope();
     const begin = () =>
       request(target, {
         ...options,
@@ -73,7 +81,7 @@ export const hostNetwork: Network = {
     return await exchange(overHttp(begin, wantsBody), timeout, signal);
   },
   async getLocal(target, path, timeout, signal) {
-    using requesting = scope();
+    using requesting = createAbortScope();
     const open =
       'socket' in target
         ? overSocket(target.socket, path)
@@ -110,17 +118,17 @@ async function runWithTimeLimit<T>(
 }
 
 /** Node looks up the path of a socket in its main thread, so a dead mount would stop all of muster. */
-async function trySocket(path: string, signal: AbortSignal): Promise<Connection> {
+async function trySocket(path: string, signal: AbortSignal): Promise<ConnectResult> {
   try {
-    await untilAborted(ensureResponsive(path), signal);
+    await untilAborted(ensureMountResponds(path), signal);
   } catch (error) {
-    return { open: false, ...(signal.aborted ? noAnswer : failureOf(error)) };
+    return { open: false, ...(signal.aborted ? noAnswer : toNetworkFailure(error)) };
   }
   return tryAddress({ path }, path, signal);
 }
 
 /** Tries all addresses of a host at once, because a dead address must not use up the time of one that works. */
-async function tryHost(name: string, port: number, signal: AbortSignal): Promise<Connection> {
+async function tryHost(name: string, port: number, signal: AbortSignal): Promise<ConnectResult> {
   const found =
     isIP(name.replace(/%.*/, '')) === 0 ? await resolveWithSystemResolver(name, 0, signal) : { answers: [name] };
   if ('reason' in found) return { open: false, ...found };
@@ -143,12 +151,12 @@ function combineFailures(failures: readonly NetworkFailure[], addresses: readonl
   const perAddress = failures.map(({ reason }, i) => `${addresses[i] ?? ''} ${reason}`);
   const reason = failures.every(({ reason }) => reason === first.reason) ? first.reason : perAddress.join(', ');
   const codes = failures.map(({ reasonCode }) => reasonCode);
-  const isShared = codes.every(code => code === first.reasonCode) || codes.every(isBlind);
+  const isShared = codes.every(code => code === first.reasonCode) || codes.every(isLocalNetworkFailure);
   return { reason, reasonCode: isShared ? first.reasonCode : codes.find(code => code === 'refused') };
 }
 
 /** Tries to connect to one address. If the signal ends the attempt, the result is "no answer". */
-async function tryAddress(target: NetConnectOpts, address: string, signal: AbortSignal): Promise<Connection> {
+async function tryAddress(target: NetConnectOpts, address: string, signal: AbortSignal): Promise<ConnectResult> {
   const open: Open<'open'> = finish => {
     const socket = connect(target);
     return socket.once('connect', () => finish(isSelfConnected(socket) ? refused : 'open'));
@@ -179,19 +187,19 @@ const serverFailures: Readonly<Record<string, NetworkFailure>> = {
  * Answers a DNS query. Queries for addresses go to the system's resolver (getaddrinfo), unless the query names a
  * server. Other record types always go directly to a name server.
  */
-async function resolveName({ name, type, server }: NameQuery, signal: AbortSignal): Promise<NameAnswer> {
+async function resolveName({ name, type, server }: DnsQuery, signal: AbortSignal): Promise<DnsResult> {
   if (server === undefined && type === undefined) return resolveWithSystemResolver(name, 0, signal);
   if (server === undefined && (type === 'A' || type === 'AAAA'))
     return resolveWithSystemResolver(name, type === 'A' ? 4 : 6, signal);
 
   const resolver = new Resolver({ timeout: 2000, tries: 3 });
   if (server !== undefined) resolver.setServers([server]);
-  const tries = (type === undefined ? ['A', 'AAAA'] : [type]).map(async (recordType): Promise<NameAnswer> => {
+  const tries = (type === undefined ? ['A', 'AAAA'] : [type]).map(async (recordType): Promise<DnsResult> => {
     try {
       const records = [await resolver.resolve(name, recordType)].flat();
       return { answers: records.map(record => (typeof record === 'string' ? record : JSON.stringify(record))) };
     } catch (error) {
-      return serverFailures[codeOf(error)] ?? failureOf(error);
+      return serverFailures[getErrorCode(error)] ?? toNetworkFailure(error);
     }
   });
 
@@ -205,11 +213,11 @@ export async function resolveWithSystemResolver(
   name: string,
   family: 0 | 4 | 6,
   signal: AbortSignal,
-): Promise<NameAnswer> {
+): Promise<DnsResult> {
   try {
-    return { answers: await findAddresses({ name, family }, signal) };
+    return { answers: await lookUpAddresses({ name, family }, signal) };
   } catch (error) {
-    return error === signal.reason ? silentServer : failureOf(error);
+    return error === signal.reason ? silentServer : toNetworkFailure(error);
   }
 }
 
@@ -221,7 +229,7 @@ function lookupUntil(signal: AbortSignal): LookupFunction {
       const records = addresses.map(address => ({ address, family: isIP(address) }));
       callback(null, all ? records : first, isIP(first));
     };
-    findAddresses({ name, family: 0, hints }, signal).then(answer, (error: unknown) => callback(error as Error, []));
+    lookUpAddresses({ name, family: 0, hints }, signal).then(answer, (error: unknown) => callback(error as Error, []));
   };
 }
 
@@ -235,7 +243,7 @@ const longestStatusLine = 4096;
 function exchange<T>(open: Open<T>, timeout: Milliseconds, signal: AbortSignal): Promise<T | HttpFailure> {
   return connectOnce(open, signal, timeout).catch((error: unknown) => {
     signal.throwIfAborted();
-    return failureOf(error);
+    return toNetworkFailure(error);
   });
 }
 
@@ -243,7 +251,7 @@ function exchange<T>(open: Open<T>, timeout: Milliseconds, signal: AbortSignal):
  * Sends an HTTP request and reads the response. Without `wantsBody` it finishes as soon as the status has arrived, so a
  * slow body cannot delay it.
  */
-function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnswer> {
+function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpResponse> {
   return finish => {
     const request = begin().on('response', response => {
       // Rejects a response that is not HTTP/1.x or has a NUL byte in a header, as curl does. Node's lenient parser
@@ -258,7 +266,7 @@ function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnsw
         body = (body + text).slice(0, maxBodyLength);
         if (body.length === maxBodyLength) answer();
       });
-      response.on('error', error => finish(failureOf(error)));
+      response.on('error', error => finish(toNetworkFailure(error)));
       response.on('end', answer);
     });
     return request.end();
@@ -269,7 +277,7 @@ function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnsw
  * Sends an HTTPS request to a daemon on this machine without verifying its certificate, which is self-signed. muster
  * only wants to know whether the daemon answers.
  */
-async function overTls(host: string, port: number, path: string, signal: AbortSignal): Promise<Open<HttpAnswer>> {
+async function overTls(host: string, port: number, path: string, signal: AbortSignal): Promise<Open<HttpResponse>> {
   const { request } = await import('node:https');
   return overHttp(
     () => request({ host, port, path, lookup: lookupUntil(signal), agent: false, rejectUnauthorized: false }),
@@ -281,7 +289,7 @@ async function overTls(host: string, port: number, path: string, signal: AbortSi
  * Sends a hand-written HTTP GET over a Unix socket, and reads the status. muster checks pcsd this way at every start,
  * and loading node:http would take longer than the whole request.
  */
-function overSocket(socket: string, path: string): Open<HttpAnswer> {
+function overSocket(socket: string, path: string): Open<HttpResponse> {
   return finish => {
     const connection = connect({ path: socket }).setEncoding('latin1');
     let received = '';
@@ -306,7 +314,7 @@ function getSecureContext(tls: typeof Tls, ca: string | undefined): Tls.SecureCo
   // An intermediate CA certificate in the configured CA file is trusted like a root certificate, as in curl and
   // openssl.
   if (ca !== undefined) return tls.createSecureContext({ ca, allowPartialTrustChain: true });
-  return (systemContext ??= tls.createSecureContext({ ca: systemAuthorities(tls) }));
+  return (systemContext ??= tls.createSecureContext({ ca: readSystemCaCertificates(tls) }));
 }
 
 /** The files that hold all of the system's CA certificates on Debian and Ubuntu, on RHEL, and on SUSE. */
@@ -317,7 +325,7 @@ const bundles = [
 ];
 
 /** Returns the CA certificates that the system's own programs trust, not those that are built into Node. */
-export function systemAuthorities(tls: typeof Tls): string[] {
+export function readSystemCaCertificates(tls: typeof Tls): string[] {
   // Node has `getCACertificates` from 22.15 on.
   const { getCACertificates } = tls as { getCACertificates?: (type: 'system') => string[] };
   if (getCACertificates) return getCACertificates('system');
@@ -371,13 +379,13 @@ const failuresByErrorCode: Readonly<Record<string, HttpFailure>> = {
   ERR_TLS_CERT_ALTNAME_INVALID: { reason: 'its certificate is for another name', certificate: 'other-name' },
 };
 
-export function failureOf(error: unknown): HttpFailure {
-  const code = codeOf(error);
+export function toNetworkFailure(error: unknown): HttpFailure {
+  const code = getErrorCode(error);
   if (code.endsWith('_CERTIFICATE_REQUIRED'))
     return { reason: 'asks for a client certificate, which muster does not have' };
   if (/^(EPROTO$|ERR_SSL_)/.test(code)) return { reason: 'does not speak TLS, or no version of it that is still safe' };
   if (code.startsWith('HPE_')) return { reason: 'does not speak HTTP' };
-  return failuresByErrorCode[code] ?? { reason: messageOf(error) };
+  return failuresByErrorCode[code] ?? { reason: getErrorMessage(error) };
 }
 
 type Open<Answer> = (finish: (answer: Answer | HttpFailure) => void) => NodeJS.EventEmitter & { destroy(): unknown };
@@ -388,7 +396,7 @@ type Open<Answer> = (finish: (answer: Answer | HttpFailure) => void) => NodeJS.E
 async function connectOnce<T>(open: Open<T>, signal: AbortSignal, limit?: Milliseconds): Promise<T | HttpFailure> {
   signal.throwIfAborted();
   const { promise, resolve } = Promise.withResolvers<T | HttpFailure>();
-  const connection = open(resolve).on('error', error => resolve(failureOf(error)));
+  const connection = open(resolve).on('error', error => resolve(toNetworkFailure(error)));
   const timer = limit === undefined ? undefined : setTimeout(resolve, limit, noAnswer);
   return untilAborted(promise, signal).finally(() => {
     clearTimeout(timer);

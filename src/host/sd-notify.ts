@@ -14,7 +14,7 @@ type Notify = (assignments: readonly string[]) => Promise<void>;
  * when systemd has taken the message or will not take it, and never rejects. NOTIFY_SOCKET is removed from
  * `environment`, so that no child process can notify in muster's name.
  */
-export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-notify'): Notify | undefined {
+export function createSdNotifier(environment: NodeJS.ProcessEnv, program = 'systemd-notify'): Notify | undefined {
   const { NOTIFY_SOCKET } = environment;
   delete environment['NOTIFY_SOCKET'];
   if (NOTIFY_SOCKET === undefined || NOTIFY_SOCKET === '') return undefined;

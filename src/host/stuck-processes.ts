@@ -5,10 +5,10 @@
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bootUnit } from '../gate/units.ts';
+import { musterServiceUnit } from '../gate/units.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { codeOf, isAbsence } from './error-code.ts';
+import { getErrorCode, isPathMissingError } from './error-code.ts';
 
 /** The folder of system.slice with cgroups of version 2, and of version 1. */
 const slices = ['/sys/fs/cgroup/system.slice', '/sys/fs/cgroup/systemd/system.slice'];
@@ -17,30 +17,30 @@ const pauses: readonly Milliseconds[] = [2, 8, 40, 150];
 const sigkillBit = 0x100;
 const survivors = new Map<string, readonly string[]>();
 
-export function keyOf(parts: readonly string[]): string {
+export function hashProgramKey(parts: readonly string[]): string {
   return hash('sha256', parts.join('\0')).slice(0, 8);
 }
 
-export function unitPrefix(key: string): string {
+export function transientUnitPrefix(key: string): string {
   return `muster-look-${key}-`;
 }
 
 /** A key is a digest of a command's arguments, so it would let a reader test guesses of a password. */
-export function hideKeys(text: string): string {
-  return text.replaceAll(new RegExp(unitPrefix('[0-9a-f]{8}'), 'g'), unitPrefix('*'));
+export function redactProgramKeys(text: string): string {
+  return text.replaceAll(new RegExp(transientUnitPrefix('[0-9a-f]{8}'), 'g'), transientUnitPrefix('*'));
 }
 
 export function hasStuckProcess(key: string): boolean {
   if (survivors.get(key)?.some(isStuck)) return true;
   survivors.delete(key);
   return slices.some(slice => {
-    const units = list(slice).filter(name => name.startsWith(unitPrefix(key)));
+    const units = list(slice).filter(name => name.startsWith(transientUnitPrefix(key)));
     return units.flatMap(unit => listCgroupProcesses(`${slice}/${unit}`)).some(isStuck);
   });
 }
 
 /** Call this after killing a process group. It records and returns the processes that do not end. */
-export async function findSurvivors(key: string, group: number): Promise<string[]> {
+export async function recordUnkillableProcesses(key: string, group: number): Promise<string[]> {
   for (const pause of pauses) {
     if (!signalGroup(group, 0)) return [];
     await sleep(pause);
@@ -52,20 +52,20 @@ export async function findSurvivors(key: string, group: number): Promise<string[
 }
 
 /** A file tool has its key in this environment variable. */
-export const keyVariable = 'MUSTER_TOOL_KEY';
+export const programKeyEnvVariable = 'MUSTER_TOOL_KEY';
 
 /**
  * Kills the file tools that a killed child of muster has left in muster.service, and returns the key of each process
  * group. It reads the environment of no other program, because that read waits for a program that hangs in execve.
  */
-export function killOrphanedTools(): Map<number, string> {
+export function killOrphanedFileTools(): Map<number, string> {
   const keys = new Map<number, string>();
-  const pids = slices.flatMap(slice => listCgroupProcesses(`${slice}/${bootUnit}`));
+  const pids = slices.flatMap(slice => listCgroupProcesses(`${slice}/${musterServiceUnit}`));
   if (!pids.includes(String(process.pid))) return keys;
 
   for (const pid of pids) {
     if (!/^Name:\s+(timeout|stat|readlink|find|dd)$/m.test(read(`/proc/${pid}/status`))) continue;
-    const [, key] = new RegExp(`${keyVariable}=(\\w+)`).exec(read(`/proc/${pid}/environ`)) ?? [];
+    const [, key] = new RegExp(`${programKeyEnvVariable}=(\\w+)`).exec(read(`/proc/${pid}/environ`)) ?? [];
     const group = readProcessGroup(pid);
     if (key !== undefined && group > 1) {
       const wasKilled = signalGroup(group, 'SIGKILL');
@@ -75,7 +75,7 @@ export function killOrphanedTools(): Map<number, string> {
   return keys;
 }
 
-export function canMakeScope(): boolean {
+export function canCreateSystemdScope(): boolean {
   return process.getuid?.() === 0 && existsSync('/run/systemd/system');
 }
 
@@ -83,7 +83,7 @@ export function canMakeScope(): boolean {
  * Returns the command that moves processes to a scope of their own. In muster.service they would delay its restart by
  * minutes, because systemd waits for them. Without default dependencies, a shutdown does not wait for the scope.
  */
-export function scopeArgv(key: string, pids: readonly string[]): string[] {
+export function buildMoveToScopeCommand(key: string, pids: readonly string[]): string[] {
   const manager = ['org.freedesktop.systemd1', '/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager'];
   const properties = [
     ['PIDs', 'au', String(pids.length), ...pids],
@@ -93,7 +93,7 @@ export function scopeArgv(key: string, pids: readonly string[]): string[] {
   ];
   return [
     ...['busctl', 'call', ...manager, 'StartTransientUnit', 'ssa(sv)a(sa(sv))'],
-    ...[`${unitPrefix(key)}${pids[0]}.scope`, 'fail', String(properties.length), ...properties.flat(), '0'],
+    ...[`${transientUnitPrefix(key)}${pids[0]}.scope`, 'fail', String(properties.length), ...properties.flat(), '0'],
   ];
 }
 
@@ -118,7 +118,7 @@ function signalGroup(group: number, signal: 'SIGKILL' | 0): boolean {
   try {
     return process.kill(-group, signal);
   } catch (error) {
-    if (codeOf(error) !== 'ESRCH') logError(error);
+    if (getErrorCode(error) !== 'ESRCH') logError(error);
     return false;
   }
 }
@@ -135,7 +135,7 @@ function unlessGone<Value>(operation: () => Value): Value | undefined {
   try {
     return operation();
   } catch (error) {
-    if (!isAbsence(error)) logError(error);
+    if (!isPathMissingError(error)) logError(error);
     return undefined;
   }
 }

@@ -7,19 +7,19 @@ import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { isSea } from 'node:sea';
-import { lifePath, signLine, type Sign } from '../gate/heartbeat-file.ts';
+import { formatHeartbeatLine, heartbeatPath, type HeartbeatStatus } from '../gate/heartbeat-file.ts';
 import { logError } from '../lib/debug-log.ts';
-import { printable } from '../lib/terminal-text.ts';
-import type { Program } from '../ports.ts';
-import type { Patience } from '../systemd/systemd.ts';
-import { isBootUnit } from './boot-unit.ts';
+import { replaceControlCharacters } from '../lib/terminal-text.ts';
+import type { RunningProgramFiles } from '../ports.ts';
+import type { BusCallTimeouts } from '../systemd/systemd.ts';
+import { isRunningAsService } from './boot-unit.ts';
 import { runChildMuster } from './child-muster.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
 import { hostFiles } from './files.ts';
 import { acquireLock } from './lock.ts';
 import { hostNetwork } from './network.ts';
-import { notifier } from './sd-notify.ts';
+import { createSdNotifier } from './sd-notify.ts';
 
 interface Stoppable {
   request(cause: 'SIGINT' | 'SIGTERM'): void;
@@ -29,14 +29,14 @@ interface Stoppable {
  * Returns the object through which muster's commands reach the real machine. run-process.ts passes it to the code that
  * handles the command line.
  */
-export function createSystem(version: string) {
+export function createHostSystem(version: string) {
   const { env } = process;
-  const notify = notifier(env);
-  const isService = isBootUnit();
+  const notify = createSdNotifier(env);
+  const isService = isRunningAsService();
   return {
     host: { clock: systemClock, commands: hostCommands, files: hostFiles, network: hostNetwork, random: Math.random },
     // The D-Bus code loads on first use, because --help and --version do not need it.
-    connect: async (bus: 'system' | 'user', timeouts: Patience) => {
+    connect: async (bus: 'system' | 'user', timeouts: BusCallTimeouts) => {
       const { connectSystemd } = await import('../systemd/dbus-systemd.ts');
       return connectSystemd({ bus, timeouts });
     },
@@ -87,7 +87,7 @@ async function writeToSystemConsole(line: string): Promise<void> {
   // O_NONBLOCK keeps a serial console without a reader from blocking the write. O_NOCTTY keeps /dev/console from
   // becoming muster's controlling terminal.
   const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
-  await writeFile('/dev/console', `${printable(line)}\r\n`, { flag }).catch(logError);
+  await writeFile('/dev/console', `${replaceControlCharacters(line)}\r\n`, { flag }).catch(logError);
 }
 
 let heartbeatCount = 0;
@@ -96,11 +96,11 @@ let heartbeatCount = 0;
  * Writes muster's heartbeat file under /run, which shows that muster is still alive. The write is synchronous, so that
  * no heartbeat can overtake the last one.
  */
-function writeHeartbeat(status: Sign, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
-  const temporaryPath = `${lifePath}.${process.pid}`;
+function writeHeartbeat(status: HeartbeatStatus, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
+  const temporaryPath = `${heartbeatPath}.${process.pid}`;
   try {
-    writeFileSync(temporaryPath, signLine(status, ++heartbeatCount, invocationId));
-    renameSync(temporaryPath, lifePath);
+    writeFileSync(temporaryPath, formatHeartbeatLine(status, ++heartbeatCount, invocationId));
+    renameSync(temporaryPath, heartbeatPath);
   } catch (error) {
     // If the heartbeat file cannot be written, muster counts as dead, and systemd starts the cluster without it.
     logError(error);
@@ -111,7 +111,7 @@ function writeHeartbeat(status: Sign, invocationId = process.env['INVOCATION_ID'
  * Returns how this muster runs (as a single executable, as a bundle under Node, or from source), with the paths of the
  * executable or bundle.
  */
-function findRunningProgram(): Program {
+function findRunningProgram(): RunningProgramFiles {
   const { execPath, argv } = process;
   if (isSea()) return { form: 'executable', executable: execPath };
   const [, script] = argv;

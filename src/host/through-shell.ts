@@ -13,7 +13,7 @@ const notExecuted = 126;
 const notFound = 127;
 
 /** Wraps argv in a shell that interprets none of the words, and that replaces itself with the program. */
-export function executed(argv: readonly string[]): string[] {
+export function wrapInShellExec(argv: readonly string[]): string[] {
   return ['/bin/sh', '-c', 'exec "$@"', shellName, ...argv];
 }
 
@@ -22,16 +22,19 @@ export function executed(argv: readonly string[]): string[] {
  * variables. The first shell gives the program the SELinux domain that muster itself gets from the shell in
  * muster.service. The second is needed because env would mistake a program path that contains `=` for a variable.
  */
-export function throughShell(argv: readonly string[], environment: Readonly<Record<string, string>>): string[] {
+export function wrapInCleanEnvironment(
+  argv: readonly string[],
+  environment: Readonly<Record<string, string>>,
+): string[] {
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-  return executed(['/usr/bin/env', '-i', ...variables, ...executed(argv)]);
+  return wrapInShellExec(['/usr/bin/env', '-i', ...variables, ...wrapInShellExec(argv)]);
 }
 
 /**
  * Detects that /bin/sh could not start the program, and replaces the shell's exit status 126 or 127 by a `spawnError`
  * such as ENOENT.
  */
-export function withStartProblem(result: CommandResult): CommandResult {
+export function convertShellExitToSpawnError(result: CommandResult): CommandResult {
   const { exitCode, stderr } = result;
   if (exitCode !== notExecuted && exitCode !== notFound) return result;
   const [message] = shellErrorPattern.exec(stderr) ?? [];

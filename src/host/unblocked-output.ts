@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, openSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { logError } from '../lib/debug-log.ts';
-import { codeOf } from './error-code.ts';
+import { getErrorCode } from './error-code.ts';
 
 /**
  * The most bytes that muster buffers while a terminal or pipe does not read, enough for half an hour of its progress
@@ -11,7 +11,7 @@ import { codeOf } from './error-code.ts';
 const maxBufferedBytes = 1024 * 1024;
 const retryDelay = 50;
 
-export interface Output {
+export interface NonBlockingOutput {
   /** Writes without waiting. Text that the reader does not take now is written later, in order. */
   readonly write: (text: string) => void;
   /** Resolves when all buffered text has been written, or when the reader of the terminal or pipe is gone. */
@@ -23,7 +23,7 @@ export interface Output {
  * pager would freeze muster, perhaps halfway through starting the cluster. Returns undefined for a file, which never
  * blocks, and for a socket, which cannot be reopened.
  */
-export function unblockedOutput(descriptor: number): Output | undefined {
+export function openNonBlockingOutput(descriptor: number): NonBlockingOutput | undefined {
   const opened = reopenNonBlocking(descriptor);
   if (opened === undefined) return undefined;
   const buffered: Buffer[] = [];
@@ -78,6 +78,6 @@ function writeSome(descriptor: number, chunk: Buffer): number {
   try {
     return writeSync(descriptor, chunk);
   } catch (error) {
-    return codeOf(error) === 'EAGAIN' ? 0 : chunk.length;
+    return getErrorCode(error) === 'EAGAIN' ? 0 : chunk.length;
   }
 }

@@ -1,16 +1,16 @@
 /** Notifies callers when a watched file or folder changes, or when a file system is mounted or unmounted. */
 import { watch as watchFolder, type FSWatcher } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { ignoreAbort, oneAtATime } from '../lib/async.ts';
-import type { Files, Ports } from '../ports.ts';
-import { isInSandbox } from './boot-unit.ts';
+import { coalesceCalls, ignoreAbort } from '../lib/async.ts';
+import type { FileSystemPort, Ports } from '../ports.ts';
+import { isInServiceSandbox } from './boot-unit.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
-import { isAbsence } from './error-code.ts';
-import { accessResolved, linkTarget } from './file-access.ts';
+import { isPathMissingError } from './error-code.ts';
+import { readLinkTarget, runFileCallOnResolvedPath } from './file-access.ts';
 import { stat } from './file-calls.ts';
-import { followPath } from './follow-path.ts';
-import { forgetMounts, mayBeShared, mountOf } from './mounts.ts';
+import { resolveSymlinksStepwise } from './follow-path.ts';
+import { clearMountCache, findMountForPath, mayBeSharedWithOtherHosts } from './mounts.ts';
 
 /** inotify misses the changes that the kernel makes in these file systems, so muster polls paths on them. */
 const kernelTypes: ReadonlySet<string> = new Set(['sysfs', 'proc', 'cgroup', 'cgroup2']);
@@ -20,7 +20,7 @@ const kernelTypes: ReadonlySet<string> = new Set(['sysfs', 'proc', 'cgroup', 'cg
  * folder that leads to the path, also through symbolic links, and renews these watches after each change. On file
  * systems where inotify misses changes, it polls every `pollInterval`.
  */
-export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Files['watch'] {
+export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): FileSystemPort['watch'] {
   return (path, changed, signal) => {
     /**
      * Wraps `signal.aborted` in a function, because TypeScript would otherwise assume that the value cannot change
@@ -35,11 +35,11 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
     let needed = { keys: new Set<string>(), needsPolling: false };
     let timer: NodeJS.Timeout | undefined;
 
-    const renewWatches = oneAtATime(async () => {
+    const renewWatches = coalesceCalls(async () => {
       clearTimeout(timer);
       if (isAborted()) return;
       needed = { keys: new Set(), needsPolling: false };
-      await followPath(path, watchComponent).catch(pollAfterError);
+      await resolveSymlinksStepwise(path, watchComponent).catch(pollAfterError);
       closeUnused();
       if (isAborted()) return;
       if (needed.needsPolling) timer = setTimeout(renewWatches, pollInterval);
@@ -53,23 +53,23 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
      */
     async function watchComponent(next: string): Promise<string> {
       // inotify misses what other machines write, and to set a watch on a dead server would block the event loop.
-      if (mountOf(next).backing === 'remote') {
+      if (findMountForPath(next).backing === 'remote') {
         needed.needsPolling = true;
         return '';
       }
       await addWatch(dirname(next), basename(next)).catch(pollAfterError);
-      return linkTarget(next);
+      return readLinkTarget(next);
     }
 
     async function addWatch(folder: string, name: string): Promise<void> {
-      const { ino } = await accessResolved(stat, folder);
-      const mount = mountOf(folder);
+      const { ino } = await runFileCallOnResolvedPath(stat, folder);
+      const mount = findMountForPath(folder);
       // muster identifies an inotify watch by the folder's inode and path, because a folder that was replaced or
       // mounted over needs a new watch.
       const key = `${mount.id}:${ino}:${folder}:${name}`;
       needed.keys.add(key);
       const needsPolling = mount.backing === 'remote' || kernelTypes.has(mount.type);
-      needed.needsPolling ||= needsPolling || mayBeShared(mount);
+      needed.needsPolling ||= needsPolling || mayBeSharedWithOtherHosts(mount);
       if (needsPolling || isAborted() || watchers.has(key)) return;
       const watcher = watchFolder(folder, (_event, changedName) => {
         if (changedName === basename(folder)) {
@@ -89,7 +89,7 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
      * watches are available again (ENOSPC).
      */
     function pollAfterError(error: unknown): void {
-      needed.needsPolling ||= !isAbsence(error);
+      needed.needsPolling ||= !isPathMissingError(error);
     }
 
     function closeUnused(): void {
@@ -119,7 +119,7 @@ const notifyAnywayAfter = [1000, 4000];
  */
 const restartDelayMs = 2000;
 
-type MountWatcher = { readonly listen: Files['watchMounts'] };
+type MountWatcher = { readonly listen: FileSystemPort['watchMounts'] };
 type MountWatcherPorts = Pick<Ports, 'clock' | 'commands'>;
 
 /**
@@ -132,7 +132,7 @@ export function createMountWatcher(
 ): MountWatcher {
   const listeners = new Set<() => void>();
   const notify = (): void => {
-    forgetMounts();
+    clearMountCache();
     [...listeners].forEach(changed => changed());
   };
   let running: AbortController | undefined;
@@ -162,7 +162,7 @@ async function followMounts(
 ): Promise<void> {
   // Inside muster.service, findmnt reads the mount table of process 1 and not its own. A drop-in with ReadWritePaths=
   // would give muster a separate mount namespace, in which a remount on the host is invisible.
-  const table = isInSandbox() ? ['--tab-file=/proc/1/mountinfo'] : [];
+  const table = isInServiceSandbox() ? ['--tab-file=/proc/1/mountinfo'] : [];
   const notifyAnyway = async (until: AbortSignal) => {
     for (const delay of notifyAnywayAfter) await clock.sleep(delay, until).then(notify, ignoreAbort(until));
   };

@@ -1,17 +1,17 @@
 /** `address: IP` is met when an address of this machine can be used. muster follows netlink events. */
 import * as z from 'zod/mini';
-import { canonicalAddress } from '../lib/ip-address.ts';
+import { canonicalizeIpAddress } from '../lib/ip-address.ts';
 import { shellQuote } from '../lib/shell.ts';
 import { met, unmet, type Observation } from './condition.ts';
-import { eventKind } from './event-driven.ts';
-import { firstOf, scopedAddressPattern, scopedIPv6, textField } from './fields.ts';
-import { isUsable, localLinks, type Link } from './ip.ts';
+import { defineEventDrivenKind } from './event-driven.ts';
+import { defineTextField, joinFirstItems, parseScopedIPv6, scopedAddressPattern } from './fields.ts';
+import { isAddressUsable, networkLinkSource, type NetworkLink } from './ip.ts';
 
 /**
  * Returns the canonical form of an address without a prefix length. An IPv6 address may name its interface:
  * `fe80::1%eth1`.
  */
-const parseBareAddress = (text: string) => canonicalAddress(text) ?? scopedIPv6(text);
+const parseBareAddress = (text: string) => canonicalizeIpAddress(text) ?? parseScopedIPv6(text);
 
 /** Reads an address, and refuses a network. It accepts a prefix length, as `ip address` prints one, but ignores it. */
 function parseAddress(text: string): string | undefined {
@@ -31,7 +31,7 @@ function isNetwork(address: string, hostBits: number): boolean {
   return number % 2 ** hostBits === 0;
 }
 
-const localAddress = textField({
+const localAddress = defineTextField({
   error: 'must be an IP address, such as `10.77.0.11` or `fd00::11`',
   read: parseAddress,
   explain(text, shown) {
@@ -43,21 +43,21 @@ const localAddress = textField({
   examples: ['10.77.0.11', 'fd00::11'],
 });
 
-export const addressKind = eventKind({
+export const addressKind = defineEventDrivenKind({
   key: 'address',
   metWhen: 'the address is on an interface that is up, and is usable (not tentative)',
   schema: z.strictObject({ address: localAddress }),
   describe: ({ address }) => `address ${address}`,
-  rehearsed: ({ address }) => [`${address} is on an interface`, judgeAddress(address, [])],
-  condition: ({ address }, ports) => localLinks.condition(ports, ({ links }) => judgeAddress(address, links)),
+  simulateResults: ({ address }) => [`${address} is on an interface`, judgeAddress(address, [])],
+  condition: ({ address }, ports) => networkLinkSource.condition(ports, ({ links }) => judgeAddress(address, links)),
 });
 
-function judgeAddress(written: string, links: readonly Link[]): Observation {
+function judgeAddress(written: string, links: readonly NetworkLink[]): Observation {
   const [wanted = '', zone] = written.split('%');
   const assignments = links
     .filter(({ names }) => zone === undefined || names.includes(zone))
     .flatMap(link => link.addresses.filter(({ local }) => local === wanted).map(address => ({ ...link, address })));
-  const assignment = assignments.find(({ up, address }) => up && isUsable(address)) ?? assignments[0];
+  const assignment = assignments.find(({ up, address }) => up && isAddressUsable(address)) ?? assignments[0];
   if (!assignment) return explainMissingAddress(wanted, zone, links);
 
   const { name, up, address } = assignment;
@@ -74,12 +74,12 @@ function judgeAddress(written: string, links: readonly Link[]): Observation {
   return unmet(`${on}, but the kernel still checks it for duplicates`, hint);
 }
 
-function explainMissingAddress(wanted: string, zone: string | undefined, links: readonly Link[]): Observation {
+function explainMissingAddress(wanted: string, zone: string | undefined, links: readonly NetworkLink[]): Observation {
   if (zone !== undefined) return unmet(`${wanted} is not on ${zone}`, 'see all addresses: ip -brief address');
 
   // The message for a missing address lists the existing ones, except loopback and link-local addresses.
   const existing = links.flatMap(({ name, addresses }) =>
     addresses.filter(({ local }) => !/^(127\.|::1$|fe80:)/.test(local)).map(({ local }) => `${local} (${name})`),
   );
-  return unmet(`${wanted} is on no interface`, `existing addresses: ${firstOf(existing, 6) || 'none'}`);
+  return unmet(`${wanted} is on no interface`, `existing addresses: ${joinFirstItems(existing, 6) || 'none'}`);
 }

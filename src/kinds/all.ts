@@ -1,4 +1,4 @@
 /** `all: [CHECKS]` is met when all its parts are met at the same time. */
-import { defineListKind } from './combinations.ts';
+import { defineCombinationKind } from './combinations.ts';
 
-export const allKind = defineListKind('all', 'all parts are met', partCount => partCount);
+export const allKind = defineCombinationKind('all', 'all parts are met', partCount => partCount);

@@ -1,4 +1,4 @@
 /** `any: [CHECKS]` is met when at least one of its parts is met. */
-import { defineListKind } from './combinations.ts';
+import { defineCombinationKind } from './combinations.ts';
 
-export const anyKind = defineListKind('any', 'at least one part is met', () => 1);
+export const anyKind = defineCombinationKind('any', 'at least one part is met', () => 1);

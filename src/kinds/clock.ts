@@ -1,14 +1,14 @@
 /** `clock: synchronised` is met when a time daemon keeps this machine's clock. muster polls it. */
 import * as z from 'zod/mini';
-import { installHints } from '../cluster/remedies.ts';
+import { packageInstallHints } from '../cluster/remedies.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { duration, noted } from '../lib/schema.ts';
+import { annotateSchema, durationSchema } from '../lib/schema.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { broken, met, unknown, unmet, type Observation } from './condition.ts';
-import { mapped, optional, withRules } from './fields.ts';
-import { polledKind } from './polling.ts';
+import { addCrossFieldRules, defineOptionalField, transformSchema } from './fields.ts';
+import { definePolledKind } from './polling.ts';
 
-const synchronised = mapped(
+const synchronised = transformSchema(
   z.enum(
     ['synchronised', 'synchronized'],
     'must be `synchronised` or `synchronized`; to ask chrony itself, add `daemon: chrony`',
@@ -18,20 +18,22 @@ const synchronised = mapped(
 const chrony = z.literal('chrony', 'must be `chrony`: the others are asked through the kernel');
 
 const fields = z.strictObject({
-  clock: noted(synchronised, { examples: ['synchronised'] }),
+  clock: annotateSchema(synchronised, { examples: ['synchronised'] }),
   /**
    * The time daemon to ask whether the clock is synchronised. If unset, muster asks the kernel, which works with any
    * time daemon.
    */
-  daemon: optional(chrony, '`chrony`: ask chronyd and not the kernel'),
-  maxOffset: optional(duration(), 'how far the clock may be off; only with `daemon: chrony`', { examples: ['50ms'] }),
+  daemon: defineOptionalField(chrony, '`chrony`: ask chronyd and not the kernel'),
+  maxOffset: defineOptionalField(durationSchema(), 'how far the clock may be off; only with `daemon: chrony`', {
+    examples: ['50ms'],
+  }),
 });
 type Settings = z.infer<typeof fields>;
 
-export const clockKind = polledKind({
+export const clockKind = definePolledKind({
   key: 'clock',
   metWhen: 'a time daemon has synchronised the clock, according to the kernel or chrony',
-  schema: withRules(fields, ({ daemon, maxOffset }, refuse) => {
+  schema: addCrossFieldRules(fields, ({ daemon, maxOffset }, refuse) => {
     if (maxOffset !== undefined && daemon === undefined)
       refuse('maxOffset', 'only chrony tells its offset: add `daemon: chrony`');
   }),
@@ -40,8 +42,8 @@ export const clockKind = polledKind({
     const within = maxOffset === undefined ? '' : `, within ${formatDuration(maxOffset)}`;
     return `clock ${clock}${byDaemon}${within}`;
   },
-  rehearsed: ({ daemon }) => ['the clock is synchronised', daemon ? chronyUnsynchronised : unsynchronised],
-  poll: (settings, ports) => ({ look: signal => checkClock(settings, ports, signal), tryTimeout }),
+  simulateResults: ({ daemon }) => ['the clock is synchronised', daemon ? chronyUnsynchronised : unsynchronised],
+  poll: (settings, ports) => ({ check: signal => checkClock(settings, ports, signal), tryTimeout }),
 });
 
 const tryTimeout = 10_000;
@@ -68,7 +70,7 @@ async function checkClock(
   const argv = daemon ? chronyQuery : kernelQuery;
   const result = await commands.run(argv, { timeout: tryTimeout, signal, outside: true });
   if (result.spawnError === 'ENOENT')
-    return broken(`${argv[0]} is not installed`, installHints[daemon ?? 'timedatectl']);
+    return broken(`${argv[0]} is not installed`, packageInstallHints[daemon ?? 'timedatectl']);
   if (result.spawnError !== undefined) return unknown(`${argv[0]} could not be started (${result.spawnError})`);
   if (result.timedOut) return unknown(`${argv[0]} did not answer`);
   return daemon ? judgeChrony(result, maxOffset) : judgeKernel(result);

@@ -2,39 +2,49 @@
 import * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Clock } from '../ports.ts';
-import { met, unknown, withHint, type Condition, type Kind, type Observation, type PartSpec } from './condition.ts';
-import { mapped } from './fields.ts';
+import {
+  met,
+  toOptionalHintField,
+  unknown,
+  type Condition,
+  type NestedConditionSpec,
+  type Observation,
+  type PrerequisiteKind,
+} from './condition.ts';
+import { transformSchema } from './fields.ts';
 
-export interface CombinedSettings {
+export interface CombinationSettings {
   /** The inner checks of the combination, such as the two entries of `any: [{ link: eth0 }, { link: eth1 }]`. */
-  readonly parts: readonly PartSpec[];
+  readonly parts: readonly NestedConditionSpec[];
 }
 
 /**
  * The schema of one inner check, such as `{ link: eth1 }`. It accepts anything, because the loader of muster.yaml
  * validates each inner check like a prerequisite.
  */
-export const partSchema = z.custom<PartSpec>(() => true);
+export const nestedConditionSchema = z.custom<NestedConditionSpec>(() => true);
 
-export const partListSchema = z
-  .array(partSchema, { error: 'must be a list of kinds, such as `[{ mount: /srv/data }, { link: eth1 }]`' })
+export const nestedConditionListSchema = z
+  .array(nestedConditionSchema, { error: 'must be a list of kinds, such as `[{ mount: /srv/data }, { link: eth1 }]`' })
   .check(z.minLength(1, { error: 'needs at least one part, such as `[{ mount: /srv/data }]`' }));
 
 /**
  * Defines a kind of prerequisite that takes a list of inner checks, as `all` and `any` do. `needed` returns how many of
  * them must be met.
  */
-export function defineListKind(
+export function defineCombinationKind(
   key: string,
   metWhen: string,
   needed: (parts: number) => number,
-): Kind<CombinedSettings> {
+): PrerequisiteKind<CombinationSettings> {
   return {
     key,
     metWhen,
     polled: 'as-parts',
     parts: { path: [key], form: 'list' },
-    schema: mapped(z.strictObject({ [key]: partListSchema }), fields => ({ parts: fields[key] ?? [] })),
+    schema: transformSchema(z.strictObject({ [key]: nestedConditionListSchema }), fields => ({
+      parts: fields[key] ?? [],
+    })),
     describe: ({ parts }, describePart) => `${key} (${joinFirstFew(parts.map(describePart), ', ')})`,
     condition: ({ parts }, { clock }, _polling, createPart) =>
       combineConditions(
@@ -51,7 +61,7 @@ export function defineListKind(
  */
 type Combine = (observations: readonly Observation[]) => Observation;
 
-export const notCheckedYetObservation = unknown('not checked yet');
+export const uncheckedPartObservation = unknown('not checked yet');
 
 export function judgeAtLeastMet(needed: number, observations: readonly Observation[]): Observation {
   const groups = {
@@ -74,7 +84,7 @@ export function judgeAtLeastMet(needed: number, observations: readonly Observati
     ...observations.filter(observation => observation.status !== 'met' && observation.status !== status),
   ];
   const hint = decisive.find(observation => observation.hint !== undefined)?.hint;
-  return { status, reason: `${count}: ${joinFirstFew(decisive.map(formatReason))}`, ...withHint(hint) };
+  return { status, reason: `${count}: ${joinFirstFew(decisive.map(formatReason))}`, ...toOptionalHintField(hint) };
 }
 
 function formatReason({ reason }: Observation): string {
@@ -95,9 +105,9 @@ export function combineConditions(parts: readonly Condition[], combine: Combine,
   const freshFors = parts.flatMap(({ freshFor }) => freshFor ?? []);
 
   return {
-    look: signal => checkAll(parts, combine, signal),
+    check: signal => checkAll(parts, combine, signal),
     watch(report, signal) {
-      const observations = parts.map(() => notCheckedYetObservation);
+      const observations = parts.map(() => uncheckedPartObservation);
       // Holds the time at which each polled inner check last ran. A check that follows events keeps Infinity, because
       // its last result never becomes stale.
       const times = parts.map(() => Infinity);
@@ -108,7 +118,7 @@ export function combineConditions(parts: readonly Condition[], combine: Combine,
           if (part.freshFor !== undefined) times[index] = checkedAt;
 
           const overall = combine(observations);
-          const mayChangeAtOnce = overall.status === 'unknown' && observations.includes(notCheckedYetObservation);
+          const mayChangeAtOnce = overall.status === 'unknown' && observations.includes(uncheckedPartObservation);
           if (!mayChangeAtOnce)
             report(overall, Math.min(clock.now(), findOldestNeededTime(observations, times, combine)));
         }, signal),
@@ -125,11 +135,11 @@ export function combineConditions(parts: readonly Condition[], combine: Combine,
 async function checkAll(parts: readonly Condition[], combine: Combine, signal: AbortSignal): Promise<Observation> {
   const enough = new AbortController();
   const checking = AbortSignal.any([signal, enough.signal]);
-  const observations = parts.map(() => notCheckedYetObservation);
+  const observations = parts.map(() => uncheckedPartObservation);
 
   const checks = parts.map(async (part, index) => {
     try {
-      observations[index] = await part.look(checking);
+      observations[index] = await part.check(checking);
       if (combine(observations).status === 'met') enough.abort();
     } catch (error) {
       if (signal.aborted || !enough.signal.aborted) throw error;
@@ -151,7 +161,7 @@ function findOldestNeededTime(
   combine: Combine,
 ): Milliseconds {
   const since = (time: Milliseconds) =>
-    observations.map((observation, index) => ((times[index] ?? 0) < time ? notCheckedYetObservation : observation));
+    observations.map((observation, index) => ((times[index] ?? 0) < time ? uncheckedPartObservation : observation));
   const newestFirst = [...new Set(times)].sort((left, right) => right - left);
   return newestFirst.find(time => combine(since(time)).status === 'met') ?? Infinity;
 }

@@ -3,28 +3,30 @@
  * process group of the command ends with each try.
  */
 import * as z from 'zod/mini';
-import { wordsOfLine } from '../lib/command-line.ts';
+import { commandLineToArgv } from '../lib/command-line.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { redactFileText, redactOutput, redactWords, withoutPiecesOf } from '../lib/redact.ts';
-import { duration, noted } from '../lib/schema.ts';
+import { redactArguments, redactCommandOutput, redactConfigText, redactPartsOfSecrets } from '../lib/redact.ts';
+import { annotateSchema, durationSchema } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { concealed, placeholder, realOf } from './concealed.ts';
+import { concealSecretSettings, revealSecretSettings, secretPlaceholder } from './concealed.ts';
 import { broken, met, unknown, unmet, type Observation } from './condition.ts';
-import { containsField, mapped, matches, shorten } from './fields.ts';
-import { polledKind } from './polling.ts';
+import { defineContainsField, matchesMultilineRegex, transformSchema, truncateWithEllipsis } from './fields.ts';
+import { definePolledKind } from './polling.ts';
 
 const badExit = 'must be an exit code from 0 to 255';
 const isExitCode = (code: number) => Number.isInteger(code) && code >= 0 && code <= 255;
 const exitCode = z.number(`${badExit}, or a list of them`).check(z.refine(isExitCode, badExit));
 const exitCodes = z.union([exitCode, z.array(exitCode).check(z.minLength(1))], `${badExit}, or a list of them`);
-const exit = noted(z._default(exitCodes, 0), { description: 'the exit code that counts as met, or a list of them' });
+const exit = annotateSchema(z._default(exitCodes, 0), {
+  description: 'the exit code that counts as met, or a list of them',
+});
 
 const argument = z
   .string({ error: 'each argument must be text: put numbers and `true` or `false` in quotes' })
   .check(z.refine(text => !text.includes('\0'), { error: 'an argument cannot have a NUL character in it' }));
 const noProgram = 'must name a program first, such as `["systemctl", "is-system-running"]`';
-const argv = noted(
+const argv = annotateSchema(
   z
     .array(argument, { error: ({ input }) => explainInvalidCommand(input) })
     .check(z.refine(([name = '']) => name !== '', noProgram)),
@@ -32,27 +34,27 @@ const argv = noted(
 );
 
 const schema = z.strictObject({
-  command: mapped(argv, ([program = '', ...rest]) => [program, ...rest] as const),
+  command: transformSchema(argv, ([program = '', ...rest]) => [program, ...rest] as const),
   /**
    * The time limit for one run of the command. It is not called `timeout`, because that field limits the whole wait for
    * the prerequisite.
    */
-  tryTimeout: noted(z._default(duration(), 10_000), {
+  tryTimeout: annotateSchema(z._default(durationSchema(), 10_000), {
     description: 'time limit of one try, after which muster kills the whole process group',
   }),
-  exit: mapped(exit, (codes): readonly number[] => [codes].flat()),
-  contains: containsField('its standard output', '^Leap status *: Normal'),
+  exit: transformSchema(exit, (codes): readonly number[] => [codes].flat()),
+  contains: defineContainsField('its standard output', '^Leap status *: Normal'),
 });
 type Settings = z.infer<typeof schema>;
 
-export const commandKind = polledKind({
+export const commandKind = definePolledKind({
   key: 'command',
   metWhen: 'the command exits with 0, or with `exit:`, and its output matches `contains:`',
   schema,
   describe: ({ command }) => `command ${formatCommand(command)}`,
-  conceal: settings => concealed(settings, { command: concealArguments(settings.command) }),
+  conceal: settings => concealSecretSettings(settings, { command: concealArguments(settings.command) }),
   poll: (settings, ports) => ({
-    look: signal => checkCommand(settings, ports, signal),
+    check: signal => checkCommand(settings, ports, signal),
     tryTimeout: settings.tryTimeout,
   }),
 });
@@ -63,8 +65,8 @@ export const commandKind = polledKind({
  * in a path.
  */
 function concealArguments([first, ...rest]: readonly [string, ...string[]]): readonly [string, ...string[]] {
-  const program = first.replace(/[^\p{L}\p{N}_./+*[-].*/su, placeholder);
-  return rest.length === 0 ? [program] : [program, placeholder];
+  const program = first.replace(/[^\p{L}\p{N}_./+*[-].*/su, secretPlaceholder);
+  return rest.length === 0 ? [program] : [program, secretPlaceholder];
 }
 
 /** The limit is generous, because administrators copy the command from a message into their shell. */
@@ -72,24 +74,24 @@ const maxShownLength = 200;
 
 /** Returns the command without its secrets, and quoted so that a shell would pass the same arguments. */
 function formatCommand(command: readonly string[]): string {
-  const shown = redactWords(command).map((word, index) => {
+  const shown = redactArguments(command).map((word, index) => {
     // What stands for a secret needs no quotes, and neither do the signs of a usual option such as `--to=a,b`.
-    const withoutMasks = word.replaceAll(word === command[index] ? placeholder : '***', 'x');
+    const withoutMasks = word.replaceAll(word === command[index] ? secretPlaceholder : '***', 'x');
     const bare = index === 0 ? withoutMasks : withoutMasks.replaceAll(/[=,+%]/g, 'x');
     return shellQuote(bare) === bare ? word : shellQuote(word);
   });
-  return shorten(shown.join(' '), maxShownLength);
+  return truncateWithEllipsis(shown.join(' '), maxShownLength);
 }
 
 function explainInvalidCommand(input: unknown): string {
   const isLine = typeof input === 'string' && input.length <= 200;
-  const example = isLine ? wordsOfLine(redactFileText(input)) : ['chronyc', 'waitsync', '1'];
+  const example = isLine ? commandLineToArgv(redactConfigText(input)) : ['chronyc', 'waitsync', '1'];
   return `must be a list of the program and its arguments (there is no shell), such as \`${JSON.stringify(example)}\``;
 }
 
 async function checkCommand(settings: Settings, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
   const { command, tryTimeout, exit, contains } = settings;
-  const real = realOf(settings);
+  const real = revealSecretSettings(settings);
   // The administrator's command runs outside the systemd sandbox of muster's own service. Inside it, a command that
   // passes in a shell could fail at boot.
   const result = await commands.run(real.command, { timeout: tryTimeout, signal, outside: true });
@@ -102,13 +104,16 @@ async function checkCommand(settings: Settings, { commands }: Ports, signal: Abo
     );
   }
 
-  const output = shorten(redactLastLine(result.stderr, settings) || redactLastLine(result.stdout, settings), 120);
+  const output = truncateWithEllipsis(
+    redactLastLine(result.stderr, settings) || redactLastLine(result.stdout, settings),
+    120,
+  );
   const suffix = output ? `: ${output}` : '';
   if (result.exitCode === undefined) return unmet(`${name} was killed by ${result.signal ?? 'a signal'}${suffix}`);
   if (!exit.includes(result.exitCode)) return unmet(`${name} exited with ${result.exitCode}${suffix}`);
-  if (contains === undefined || matches(real.contains ?? contains, result.stdout))
+  if (contains === undefined || matchesMultilineRegex(real.contains ?? contains, result.stdout))
     return met(`${name} exited with ${result.exitCode}`);
-  return unmet(`the output of ${name} does not match /${shorten(contains, 40)}/${suffix}`);
+  return unmet(`the output of ${name} does not match /${truncateWithEllipsis(contains, 40)}/${suffix}`);
 }
 
 /**
@@ -116,12 +121,12 @@ async function checkCommand(settings: Settings, { commands }: Ports, signal: Abo
  * command that muster hides.
  */
 function redactLastLine(output: string, settings: Settings): string {
-  const real = realOf(settings);
-  const line = redactOutput(output.trimEnd().split('\n').at(-1)?.trim() ?? '', real.command);
+  const real = revealSecretSettings(settings);
+  const line = redactCommandOutput(output.trimEnd().split('\n').at(-1)?.trim() ?? '', real.command);
   if (real === settings) return line;
 
   const concealedWords = real.command.filter((word, index) => word !== settings.command[index]);
-  return withoutPiecesOf(concealedWords, shorten(line, 1000));
+  return redactPartsOfSecrets(concealedWords, truncateWithEllipsis(line, 1000));
 }
 
 /**

@@ -8,9 +8,9 @@ type ConcealableSettings<Settings> = Settings & { readonly real?: Settings };
  * Reports show this text in place of a secret. It is not `***`, because muster would take that for a wildcard in a name
  * and warn.
  */
-export const placeholder = '…';
+export const secretPlaceholder = '…';
 
-export function realOf<Settings>(settings: ConcealableSettings<Settings>): Settings {
+export function revealSecretSettings<Settings>(settings: ConcealableSettings<Settings>): Settings {
   return settings.real ?? settings;
 }
 
@@ -18,9 +18,9 @@ export function realOf<Settings>(settings: ConcealableSettings<Settings>): Setti
  * Returns a copy of a prerequisite's settings in which the harmless values of `shown` replace the secret ones. The
  * originals stay in `real`. The pattern of `contains:` is always hidden, because it may be an access token.
  */
-export function concealed<Settings extends { readonly contains?: string | undefined }>(
+export function concealSecretSettings<Settings extends { readonly contains?: string | undefined }>(
   real: Settings,
   shown: Partial<Settings> = {},
 ): ConcealableSettings<Settings> {
-  return { ...real, ...shown, ...(real.contains !== undefined && { contains: placeholder }), real };
+  return { ...real, ...shown, ...(real.contains !== undefined && { contains: secretPlaceholder }), real };
 }

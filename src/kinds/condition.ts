@@ -5,7 +5,7 @@
 import type * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
-import { messageOf } from '../lib/text.ts';
+import { getErrorMessage } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 
 /**
@@ -34,7 +34,7 @@ const defineObservationFactory =
   (reason: string, hint?: string, reasonCode?: ReasonCode): Observation => ({
     status,
     reason,
-    ...withHint(hint),
+    ...toOptionalHintField(hint),
     ...(reasonCode && { reasonCode }),
   });
 
@@ -44,23 +44,23 @@ export const broken = defineObservationFactory('broken');
 export const unknown = defineObservationFactory('unknown');
 
 /** Returns a handler for `catch` that turns the error of a check into a result with the status `unknown`. */
-export function asUnknown(reasonPrefix: string): (error: unknown) => Observation {
-  return error => unknown(`${reasonPrefix}: ${messageOf(error)}`);
+export function createErrorToUnknownHandler(reasonPrefix: string): (error: unknown) => Observation {
+  return error => unknown(`${reasonPrefix}: ${getErrorMessage(error)}`);
 }
 
 /** Returns `{ hint }` to spread into the result of a check, or `{}` if there is no hint. */
-export function withHint(hint: string | undefined): { readonly hint?: string } {
+export function toOptionalHintField(hint: string | undefined): { readonly hint?: string } {
   return hint === undefined ? {} : { hint };
 }
 
 export interface Condition {
   /** Checks the condition once. Rejects only on abort. */
-  look(signal: AbortSignal): Promise<Observation>;
+  check(signal: AbortSignal): Promise<Observation>;
   /**
    * Calls `report` with the first result of the check, and then with every change, until `signal` aborts. It may report
    * the same result twice.
    */
-  watch(report: Observer, signal: AbortSignal): void;
+  watch(report: ObservationListener, signal: AbortSignal): void;
   /**
    * How old the last result of a polled check may be when muster decides to start the cluster. Checks that follow
    * events have no such limit.
@@ -80,31 +80,31 @@ export interface Condition {
   /**
    * The steps that muster repeats while it waits for this prerequisite, to help it become met, such as an iSCSI login.
    */
-  readonly actions?: readonly Action[];
+  readonly actions?: readonly PrerequisiteAction[];
 }
 
 /**
  * A step that muster repeats to help a prerequisite become met, such as an iSCSI login. It ends within seconds, and
  * rejects only on abort.
  */
-export type Action = (signal: AbortSignal) => Promise<void>;
+export type PrerequisiteAction = (signal: AbortSignal) => Promise<void>;
 
 /**
  * A callback that receives each result while muster watches a prerequisite. `checkedAt` is the time (`ports.clock`) of
  * the oldest check that the result relies on, and defaults to now.
  */
-export type Observer = (observation: Observation, checkedAt?: Milliseconds) => void;
+export type ObservationListener = (observation: Observation, checkedAt?: Milliseconds) => void;
 
 export interface UnitToStart {
   readonly unit: string;
   /** Checks the prerequisite before muster starts its unit. If it is already met, muster does not start the unit. */
-  readonly look: (signal: AbortSignal) => Promise<Observation>;
+  readonly check: (signal: AbortSignal) => Promise<Observation>;
 }
 
 /**
  * Describes one check inside `all`, `any`, `atLeast` or `not`: its kind, such as `mount`, and its validated settings.
  */
-export interface PartSpec {
+export interface NestedConditionSpec {
   readonly kind: string;
   readonly settings: unknown;
 }
@@ -113,7 +113,7 @@ export interface PartSpec {
  * A type of prerequisite, such as `tcp` or `mount`; list.ts exports them all. Each has a key in muster.yaml and a
  * schema, and builds the check from the validated settings.
  */
-export interface Kind<Settings> {
+export interface PrerequisiteKind<Settings> {
   readonly key: string;
   /**
    * Completes the sentence "met when …" for this kind of prerequisite. The JSON schema, the docs and the completion
@@ -130,7 +130,7 @@ export interface Kind<Settings> {
   /** Validates the mapping of a prerequisite without the fields that all kinds share. Unknown keys are errors. */
   readonly schema: z.ZodMiniType<Settings>;
   /** Names the prerequisite for a person, in one line: `tcp nas.example.com:2049`. */
-  describe(settings: Settings, describePart: (part: PartSpec) => string): string;
+  describe(settings: Settings, describePart: (part: NestedConditionSpec) => string): string;
   /**
    * Hides passwords that come from a file that other users cannot read (see concealed.ts). Only kinds that take
    * passwords have this method.
@@ -140,12 +140,12 @@ export interface Kind<Settings> {
    * Returns sample results for a rehearsal, which simulates a boot without running the real check. Without this method,
    * the simulation shows only "met" or "not met".
    */
-  rehearsed?(settings: Settings): RehearsalObservations;
+  simulateResults?(settings: Settings): RehearsalObservations;
   condition(
     settings: Settings,
     ports: Ports,
-    options: CheckOptions,
-    createPart: (part: PartSpec) => Condition,
+    options: ConditionOptions,
+    createPart: (part: NestedConditionSpec) => Condition,
   ): Condition;
 }
 
@@ -159,7 +159,7 @@ type RehearsalObservations = readonly [met: string, unmet: Observation, silence?
  * Sets how often muster checks a prerequisite that it must poll. The pause begins at `initial` and grows by `factor` up
  * to `every`, and `jitter` shortens it at random.
  */
-export interface Polling {
+export interface PollingSchedule {
   readonly initial: Milliseconds;
   readonly factor: number;
   readonly every: Milliseconds;
@@ -167,7 +167,7 @@ export interface Polling {
 }
 
 /** Says how a condition is checked, and for whom. */
-export interface CheckOptions extends Polling {
+export interface ConditionOptions extends PollingSchedule {
   /**
    * True if muster starts a prerequisite's unit (`start: true`) again after the unit has failed. It does so only at
    * boot.

@@ -9,19 +9,24 @@
  * name begins to resolve.
  */
 import * as z from 'zod/mini';
-import { corosyncConfPath, usualConf } from '../cluster/corosync-conf.ts';
+import { defaultCorosyncConfPath, findCorosyncConfPath } from '../cluster/corosync-conf.ts';
 import { corosync } from '../cluster/units.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { clauses } from '../lib/text.ts';
+import { joinClauses } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { met, unmet, type Observation } from './condition.ts';
-import { testConfig } from './corosync-test.ts';
-import { onChange, watchConf } from './corosync-watch.ts';
-import { localLinks, readLinks } from './ip.ts';
-import { polledKind } from './polling.ts';
-import { checkRingAddresses, describeMissingCarrier, resolveRings, ringHint } from './ring-addresses.ts';
+import { runCorosyncConfigTest } from './corosync-test.ts';
+import { createChangeDetector, watchCorosyncConf } from './corosync-watch.ts';
+import { networkLinkSource, readNetworkLinks } from './ip.ts';
+import { definePolledKind } from './polling.ts';
+import {
+  buildMissingRingAddressHint,
+  checkRingAddresses,
+  describeMissingCarrier,
+  resolveLocalRingAddresses,
+} from './ring-addresses.ts';
 
 interface Settings {
   readonly 'corosync-config': 'valid';
@@ -38,7 +43,7 @@ interface Settings {
  */
 const intervalWhenMet = 60_000;
 /** The short time limit for `corosync -t` when no start depends on it, for example because corosync already runs. */
-export const briefLimit: Milliseconds = 10_000;
+export const shortCorosyncTestTimeoutMs: Milliseconds = 10_000;
 /**
  * The time limit for `corosync -t` if muster cannot read TimeoutStartSec= of corosync.service. It is systemd's default
  * for that setting.
@@ -48,23 +53,27 @@ const defaultTimeoutMs: Milliseconds = 90_000;
 const fallbackTimeoutMs: Milliseconds = 300_000;
 const maxTimeoutMs: Milliseconds = 3_600_000;
 
-export const corosyncConfigKind = polledKind<Settings>({
+export const corosyncConfigKind = definePolledKind<Settings>({
   key: 'corosync-config',
   metWhen:
     '`corosync -t` accepts corosync.conf and all its node names, and a ring address of this node is on an interface',
   schema: z.strictObject({ 'corosync-config': z.literal('valid', { error: 'must be `valid`' }) }),
   describe: () => 'corosync-config valid',
-  rehearsed: () => [
-    `${usualConf} is valid`,
-    unmet('no interface has the ring address of this node', ringHint(undefined, false), 'no-ring-address'),
+  simulateResults: () => [
+    `${defaultCorosyncConfPath} is valid`,
+    unmet(
+      'no interface has the ring address of this node',
+      buildMissingRingAddressHint(undefined, false),
+      'no-ring-address',
+    ),
   ],
   poll: (settings, ports) => ({
-    look: createCheck(settings, ports),
+    check: createCheck(settings, ports),
     tryTimeout: maxTimeoutMs,
     intervalWhenMet,
     subscribe(recheck, signal) {
-      watchConf(ports, recheck, signal);
-      localLinks.watch(ports, onChange(recheck), signal);
+      watchCorosyncConf(ports, recheck, signal);
+      networkLinkSource.watch(ports, createChangeDetector(recheck), signal);
     },
   }),
 });
@@ -85,18 +94,18 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
     const hasWaitedEnough = () =>
       mayPassUnproved && unprovedSince !== undefined && ports.clock.now() - unprovedSince > limit - 500;
 
-    const path = await corosyncConfPath(ports.files);
+    const path = await findCorosyncConfPath(ports.files);
     const text = (await ports.files.read(path).catch(logError)) ?? '';
 
     // muster reads the network interfaces while `corosync -t` runs, because that command is the slowest step.
     const [{ isUnproved, missingFolder, mayLackRing, ...tested }, reading] = await Promise.all([
-      testConfig({ path, text }, ports, hasWaitedEnough() ? briefLimit : limit, signal),
-      readLinks(ports, signal),
+      runCorosyncConfigTest({ path, text }, ports, hasWaitedEnough() ? shortCorosyncTestTimeoutMs : limit, signal),
+      readNetworkLinks(ports, signal),
     ]);
     unprovedSince = isUnproved ? (unprovedSince ?? startedAt) : undefined;
 
     let observation = tested;
-    if (missingFolder !== undefined && (await isMadeBySystemd(missingFolder, ports, signal)))
+    if (missingFolder !== undefined && (await isCorosyncFolderCreatedBySystemd(missingFolder, ports, signal)))
       observation = met(
         `corosync.conf is readable; corosync -t cannot check more until systemd has created ${missingFolder}`,
       );
@@ -107,13 +116,13 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
       );
     if (!('links' in reading) || (observation.status !== 'met' && !mayLackRing)) return observation;
 
-    const rings = await resolveRings(text, ports, signal);
+    const rings = await resolveLocalRingAddresses(text, ports, signal);
     const missingCarrier = describeMissingCarrier(reading.links, rings);
     const missingRing = await checkRingAddresses(reading.links, rings, ports, signal);
     if (missingRing === undefined) return withMissingCarrier(observation, missingCarrier);
 
     // An IPv6 address stays unusable until its interface has a carrier.
-    const reason = clauses(missingRing.reason, missingCarrier);
+    const reason = joinClauses(missingRing.reason, missingCarrier);
     return { ...missingRing, reason: tested.status === 'met' ? `${path} is valid, but ${reason}` : reason };
   };
 }
@@ -134,7 +143,7 @@ async function readCorosyncStart({
   if (known === undefined) return { limit: defaultTimeoutMs, hasFailed: false };
 
   const [unit, settings] = known;
-  if (isUp(unit)) return { limit: briefLimit, hasFailed: false };
+  if (isUp(unit)) return { limit: shortCorosyncTestTimeoutMs, hasFailed: false };
 
   const timeoutStartMs = settings?.timeoutStartMs ?? defaultTimeoutMs;
   const limit = Number.isFinite(timeoutStartMs) ? Math.min(timeoutStartMs, maxTimeoutMs) : fallbackTimeoutMs;
@@ -145,10 +154,14 @@ async function readCorosyncStart({
  * True if the directory is a StateDirectory= or LogsDirectory= of corosync.service, as used since corosync 3.1.10.
  * systemd creates those when corosync first starts, so muster ignores that `corosync -t` finds one missing.
  */
-export async function isMadeBySystemd(folder: string, { commands }: Ports, signal: AbortSignal): Promise<boolean> {
+export async function isCorosyncFolderCreatedBySystemd(
+  folder: string,
+  { commands }: Ports,
+  signal: AbortSignal,
+): Promise<boolean> {
   const properties = ['--property=StateDirectory', '--property=LogsDirectory'];
   const argv = ['systemctl', 'show', ...properties, corosync];
-  const { stdout } = await commands.run(argv, { timeout: briefLimit, signal });
+  const { stdout } = await commands.run(argv, { timeout: shortCorosyncTestTimeoutMs, signal });
 
   const listFolders = (property: string, parent: string): string[] => {
     const names = new RegExp(`^${property}=(.*)$`, 'm').exec(stdout)?.[1] ?? '';

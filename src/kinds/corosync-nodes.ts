@@ -1,25 +1,28 @@
 /** Finds this node in corosync.conf, and resolves the ring addresses of the nodes. */
-import { nodeNamed, type ClusterNode } from '../cluster/corosync-conf.ts';
+import { matchNodeToHostname, type CorosyncNode } from '../cluster/corosync-conf.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
+import { canonicalizeIpAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
-import { canonical } from './ip.ts';
+import { canonicalizeIpOrKeep } from './ip.ts';
 
-export async function nodeByHostname(nodes: readonly ClusterNode[], ports: Ports): Promise<ClusterNode | undefined> {
+export async function findLocalNodeByHostname(
+  nodes: readonly CorosyncNode[],
+  ports: Ports,
+): Promise<CorosyncNode | undefined> {
   const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(logError);
-  return nodeNamed(hostname?.trim() ?? '', nodes);
+  return matchNodeToHostname(hostname?.trim() ?? '', nodes);
 }
 
 /** Resolves a ring address of corosync.conf. The list is empty if the name does not resolve. */
-export async function addressesOf(
+export async function resolveHostAddresses(
   name: string,
   timeoutMs: Milliseconds,
   { network }: Ports,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const literal = canonicalAddress(name);
+  const literal = canonicalizeIpAddress(name);
   if (literal !== undefined) return [literal];
   const answer = await network.resolve({ name, type: undefined, server: undefined }, timeoutMs, signal);
-  return 'answers' in answer ? answer.answers.map(canonical) : [];
+  return 'answers' in answer ? answer.answers.map(canonicalizeIpOrKeep) : [];
 }

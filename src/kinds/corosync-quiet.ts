@@ -2,12 +2,12 @@
  * Runs `corosync -t` for a forecast, out of reach of all logs. It would otherwise log "Corosync Cluster Engine exiting
  * normally", which reads like a stop of the running daemon.
  */
-import { confSections } from '../cluster/corosync-conf.ts';
-import { askOwner, type Asker } from '../outlook/owners.ts';
+import { parseCorosyncConfSections } from '../cluster/corosync-conf.ts';
+import { runForecastTool, type ToolRunContext } from '../outlook/owners.ts';
 import type { CommandResult } from '../ports.ts';
 
 /** The exit status if the program is missing. corosync does not use it. */
-export const notInstalled = 99;
+export const programMissingExitCode = 99;
 
 /**
  * The rest of /run stays, because names resolve through it. corosync reads a copy of its file with a private log, but a
@@ -33,20 +33,20 @@ if [ -f "$conf" ]; then
     { sub(/to_stderr:[ \t]*no/, "to_stderr: yes"); print }' <"$conf" >/dev/shm/conf || exit 125
   cover --bind /dev/shm/conf "$conf"
 fi
-command -v "$1" >/dev/null || exit ${notInstalled}
+command -v "$1" >/dev/null || exit ${programMissingExitCode}
 exec "$@"`;
 
-export function logFilesOf(conf: string): string[] {
-  const paths = confSections(conf).flatMap(({ values }) => values.get('logfile') ?? []);
+export function parseCorosyncLogPaths(conf: string): string[] {
+  const paths = parseCorosyncConfSections(conf).flatMap(({ values }) => values.get('logfile') ?? []);
   return paths.filter(path => path.startsWith('/'));
 }
 
-/** Throws as `askOwner` does. */
-export function runWithoutLogs(
+/** Throws as `runForecastTool` does. */
+export function runCorosyncWithoutLogging(
   argv: readonly string[],
   conf: Readonly<Record<'path' | 'text', string>>,
-  context: Asker,
+  context: ToolRunContext,
 ): Promise<CommandResult> {
   const shell = ['unshare', '--mount', '--propagation=slave', 'sh', '-c', script, 'sh'];
-  return askOwner([...shell, conf.path, ...logFilesOf(conf.text), '--', ...argv], context);
+  return runForecastTool([...shell, conf.path, ...parseCorosyncLogPaths(conf.text), '--', ...argv], context);
 }

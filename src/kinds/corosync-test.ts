@@ -1,8 +1,8 @@
 /** Runs `corosync -t`, which reads corosync.conf as the daemon does, and decides whether the daemon would fail too. */
-import { clusterNodes, usualConf } from '../cluster/corosync-conf.ts';
-import { fromRoot } from '../cluster/log-users.ts';
-import { linesInOwnFile, logLeads, ownWords } from '../cluster/logs.ts';
-import { chooseIpVersion, getCorosyncConf, installHints } from '../cluster/remedies.ts';
+import { defaultCorosyncConfPath, parseCorosyncNodes } from '../cluster/corosync-conf.ts';
+import { journalMatchForRoot } from '../cluster/log-users.ts';
+import { extractExitReason, logQuotePrefixes, readDaemonLogFile } from '../cluster/logs.ts';
+import { chooseIpVersionRemedy, missingCorosyncConfRemedy, packageInstallHints } from '../cluster/remedies.ts';
 import { corosync } from '../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
@@ -10,13 +10,13 @@ import { shellQuote } from '../lib/shell.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { broken, met, unknown, unmet, type Observation } from './condition.ts';
 
-export interface ConfFile {
+export interface CorosyncConfFile {
   readonly path: string;
   /** The content of corosync.conf, or an empty string if it cannot be read. */
   readonly text: string;
 }
 
-export interface Tested extends Observation {
+export interface CorosyncTestResult extends Observation {
   /**
    * True if `corosync -t` hung, could not run or ended with an unexpected status. corosync itself may then still be
    * able to start.
@@ -28,20 +28,20 @@ export interface Tested extends Observation {
   readonly mayLackRing?: true;
 }
 
-export function testCommand({ path }: ConfFile): string[] {
-  return ['corosync', '-t', ...(path === usualConf ? [] : ['-c', path])];
+export function buildCorosyncTestCommand({ path }: CorosyncConfFile): string[] {
+  return ['corosync', '-t', ...(path === defaultCorosyncConfPath ? [] : ['-c', path])];
 }
 
-export async function testConfig(
-  conf: ConfFile,
+export async function runCorosyncConfigTest(
+  conf: CorosyncConfFile,
   ports: Ports,
   timeout: Milliseconds,
   signal: AbortSignal,
-): Promise<Tested> {
+): Promise<CorosyncTestResult> {
   const since = ports.clock.wallTime();
-  const result = await ports.commands.run(testCommand(conf), { timeout, signal, outside: true });
+  const result = await ports.commands.run(buildCorosyncTestCommand(conf), { timeout, signal, outside: true });
   if (result.exitCode === 0) return met(`${conf.path} is valid`);
-  if (result.spawnError === 'ENOENT') return broken('corosync is not installed', installHints.corosync);
+  if (result.spawnError === 'ENOENT') return broken('corosync is not installed', packageInstallHints.corosync);
   if (result.spawnError !== undefined)
     return { ...unknown(`corosync -t could not be started (${result.spawnError})`), isUnproved: true };
   if (result.timedOut) {
@@ -50,10 +50,10 @@ export async function testConfig(
     return { ...unmet(`corosync -t did not answer within ${formatDuration(timeout)}`, hint), isUnproved: true };
   }
 
-  const message = reasonFrom(`${result.stderr}\n${result.stdout}`);
+  const message = extractCorosyncError(`${result.stderr}\n${result.stdout}`);
   const isSilent = message === '' && configErrorExitCodes.includes(result.exitCode);
   const logged = isSilent ? await readErrorFromLog(ports, since, signal) : '';
-  return invalid(result, conf, { message: message || logged, isFromLog: logged !== '' });
+  return explainFailedCorosyncTest(result, conf, { message: message || logged, isFromLog: logged !== '' });
 }
 
 /**
@@ -72,9 +72,12 @@ const noOwnNode = /^No (?:valid name found for local host|interfaces defined)/;
 const hints: readonly (readonly [RegExp, string])[] = [
   [noOwnNode, 'no node in the file has an address of this machine; the ring address is late, or the file is wrong'],
   [/^failed to parse (?:node|bindnet) address/, 'the name does not resolve; check the name server and /etc/hosts'],
-  [/have different IP families/, chooseIpVersion],
-  [/\uFEFF/, `remove the invisible byte order mark at its beginning: sed -i '1s/^\\xEF\\xBB\\xBF//' ${usualConf}`],
-  [/^Can't read file \S+ (?:reason = \()?No such file/, getCorosyncConf],
+  [/have different IP families/, chooseIpVersionRemedy],
+  [
+    /\uFEFF/,
+    `remove the invisible byte order mark at its beginning: sed -i '1s/^\\xEF\\xBB\\xBF//' ${defaultCorosyncConfPath}`,
+  ],
+  [/^Can't read file \S+ (?:reason = \()?No such file/, missingCorosyncConfRemedy],
   [/authkey/, 'copy /etc/corosync/authkey from another node of the cluster (owner root, mode 0400)'],
   [/^$/, 'to see the error, remove `to_stderr: no` from `logging` and run: corosync -t'],
 ];
@@ -91,22 +94,22 @@ const badName = /failed to parse \w+ address '(?![\d.]+')/;
 
 interface ErrorOutput {
   readonly message: string;
-  /** Text from a log has to follow one of `logLeads`, which keeps it from other users. */
+  /** Text from a log has to follow one of `logQuotePrefixes`, which keeps it from other users. */
   readonly isFromLog: boolean;
 }
 
-export function invalid(
+export function explainFailedCorosyncTest(
   { exitCode, signal }: CommandResult,
-  conf: ConfFile,
+  conf: CorosyncConfFile,
   { message, isFromLog }: ErrorOutput,
-): Tested {
-  const lead = isFromLog ? `; ${logLeads.corosync}` : ': ';
+): CorosyncTestResult {
+  const lead = isFromLog ? `; ${logQuotePrefixes.corosync}` : ': ';
   const problem = badName.test(message) ? 'has a name that does not resolve' : 'is not valid';
   const detail = message || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`;
   const reason = `${conf.path} ${problem}${lead}${detail}`;
   if (!configErrorExitCodes.includes(exitCode))
     return { ...unmet(reason, 'see the error: corosync -t'), isUnproved: true };
-  if (noOwnNode.test(message) && conf.text !== '' && clusterNodes(conf.text).length === 0) {
+  if (noOwnNode.test(message) && conf.text !== '' && parseCorosyncNodes(conf.text).length === 0) {
     const hint = 'add a `nodelist` with the name and the addresses of each node, which corosync 3 needs';
     return unmet(`${reason}, because it has no nodelist`, hint, 'conf-mistake');
   }
@@ -122,11 +125,11 @@ export function invalid(
 }
 
 function buildMkdirHint(folder: string, isFromLog: boolean): string {
-  const text = isFromLog ? `create the directory that ${logLeads.corosync}` : 'create the directory: ';
+  const text = isFromLog ? `create the directory that ${logQuotePrefixes.corosync}` : 'create the directory: ';
   return `${text}mkdir ${shellQuote(folder)}`;
 }
 
-function classifyError(message: string, conf: ConfFile): ReasonCode {
+function classifyError(message: string, conf: CorosyncConfFile): ReasonCode {
   if (badName.test(message)) return 'conf-lacks-name';
   return conf.text === '' || message.includes('No such file') ? 'conf-lacks-file' : 'conf-mistake';
 }
@@ -147,16 +150,16 @@ async function readErrorFromLog(
   signal: AbortSignal,
 ): Promise<string> {
   const options = { timeout: 5000, signal, maxOutput: 128 * 1024 };
-  const filters = ['--identifier=corosync', fromRoot, `--since=@${Math.floor(since.getTime() / 1000)}`];
+  const filters = ['--identifier=corosync', journalMatchForRoot, `--since=@${Math.floor(since.getTime() / 1000)}`];
   const journal = ['journalctl', '--quiet', '--no-pager', '--output=cat', '--lines=10', ...filters];
 
   for (let reading = 1; reading <= maxLogReads; reading += 1) {
     const [inJournal, inFile] = await Promise.all([
       ports.commands.run(journal, options),
-      linesInOwnFile(corosync, ports, since, options),
+      readDaemonLogFile(corosync, ports, since, options),
     ]);
-    const text = ownWords(corosync, [...inJournal.stdout.split('\n'), ...inFile]);
-    if (text !== undefined) return reasonFrom(text);
+    const text = extractExitReason(corosync, [...inJournal.stdout.split('\n'), ...inFile]);
+    if (text !== undefined) return extractCorosyncError(text);
     if (inJournal.exitCode !== 0) break;
   }
 
@@ -167,7 +170,7 @@ async function readErrorFromLog(
  * Extracts the error from the output of corosync: the first line that is not a warning or a notice. It strips the time,
  * the severity, the subsystem and prefixes such as "parse error in config".
  */
-export function reasonFrom(output: string): string {
+export function extractCorosyncError(output: string): string {
   const isRemark = /^(?:\w{3} +\d+ [\d:.]+ +)?(?:warning|notice|info|debug) +\[/;
   const line = output.split('\n').find(text => text.trim() !== '' && !isRemark.test(text)) ?? '';
   return line

@@ -8,10 +8,10 @@ import { logError } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
-import { inspectUnitRemedy, whyNotLoaded } from '../systemd/failures.ts';
-import { asUnknown, met, unmet, type Observation } from './condition.ts';
-import { askForReason, eventKind } from './event-driven.ts';
-import { textField } from './fields.ts';
+import { explainUnitNotLoaded, inspectUnitRemedy } from '../systemd/failures.ts';
+import { createErrorToUnknownHandler, met, unmet, type Observation } from './condition.ts';
+import { defineEventDrivenKind, recheckUntilKnown } from './event-driven.ts';
+import { defineTextField } from './fields.ts';
 
 const example = 'org.freedesktop.NetworkManager';
 /**
@@ -25,7 +25,7 @@ const busName = /^(?!.{256})[A-Za-z_-][A-Za-z0-9_-]*(\.[A-Za-z_-][A-Za-z0-9_-]*)
  */
 const looksLikeUnit = (text: string) => isUnitName(text) && text.split('.').length === 2;
 
-const wellKnownName = textField({
+const wellKnownName = defineTextField({
   error: `must be a name on the bus, such as \`${example}\``,
   read: text => (busName.test(text) && !looksLikeUnit(text) ? text : undefined),
   explain(text, shown) {
@@ -39,23 +39,25 @@ const wellKnownName = textField({
   examples: [example, 'org.freedesktop.UDisks2', 'fi.w1.wpa_supplicant1'],
 });
 
-export const dbusKind = eventKind({
+export const dbusKind = defineEventDrivenKind({
   key: 'dbus',
   metWhen: 'the name on the system bus has an owner',
   schema: z.strictObject({ dbus: wellKnownName }),
   describe: ({ dbus }) => `dbus ${dbus}`,
   condition({ dbus: name }, ports) {
     const checkOnce = () =>
-      observe(name, ports).catch(asUnknown(`${name} cannot be checked, because the bus did not answer`));
+      observe(name, ports).catch(
+        createErrorToUnknownHandler(`${name} cannot be checked, because the bus did not answer`),
+      );
 
     return {
-      look: signal => untilAborted(checkOnce(), signal),
+      check: signal => untilAborted(checkOnce(), signal),
       watch(report, signal) {
         let isOwned = false;
         const onOwnerChange = (owned: boolean) => {
           isOwned = owned;
           if (owned) report(met(`${name} has an owner`));
-          else void askForReason({ check: checkOnce, report, isCurrent: () => !isOwned }, ports.clock, signal);
+          else void recheckUntilKnown({ check: checkOnce, report, isCurrent: () => !isOwned }, ports.clock, signal);
         };
         ports.systemd.watchName(name, onOwnerChange, signal);
       },
@@ -71,7 +73,7 @@ async function observe(name: string, ports: Ports): Promise<Observation> {
 }
 
 async function buildActivationHint(name: string, ports: Ports): Promise<string> {
-  const unit = await activatedUnit(name, ports.files);
+  const unit = await findDbusActivatedUnit(name, ports.files);
   const [state] = unit === undefined ? [] : await ports.systemd.list([unit]);
   if (!state) return 'its service starts when a program calls it, but muster does not call it';
 
@@ -79,7 +81,7 @@ async function buildActivationHint(name: string, ports: Ports): Promise<string> 
   if (loadState === 'not-found')
     return `it comes with ${id}, which does not exist; enable the service that it is an alias of`;
 
-  const problem = whyNotLoaded(id, state);
+  const problem = explainUnitNotLoaded(id, state);
   if (problem) return `it comes with ${id}, which ${problem.fact}; ${problem.remedy}`;
   if (activeState === 'failed')
     return `it comes with ${id}, which failed; ${inspectUnitRemedy(id)}; then: systemctl restart ${shellQuote(id)}`;
@@ -100,7 +102,7 @@ const folders = [
  * Returns the systemd unit that D-Bus starts on demand for this bus name. An unreadable service file gives undefined
  * and no error, because the check itself does not need the unit.
  */
-export async function activatedUnit(name: string, files: Ports['files']): Promise<string | undefined> {
+export async function findDbusActivatedUnit(name: string, files: Ports['files']): Promise<string | undefined> {
   for (const folder of folders) {
     const text = await files.read(`${folder}/${name}.service`).catch(logError);
     if (text !== undefined) return /^SystemdService[ \t]*=[ \t]*(\S+)[ \t]*$/m.exec(text)?.[1];

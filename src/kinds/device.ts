@@ -3,8 +3,8 @@
  * systemd's D-Bus signals and inotify.
  */
 import * as z from 'zod/mini';
-import { nameByUdev } from '../cluster/fstab.ts';
-import { iscsiSessions } from '../cluster/iscsi.ts';
+import { escapeLabelLikeUdev } from '../cluster/fstab.ts';
+import { readIscsiSessions } from '../cluster/iscsi.ts';
 import { untilAborted } from '../lib/async.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
@@ -12,16 +12,16 @@ import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { deviceUnitName, simplifyPath } from '../systemd/unit-name.ts';
 import { met, unmet, type Observation } from './condition.ts';
-import { checker, eventKind } from './event-driven.ts';
-import { textField, withRules } from './fields.ts';
-import { multipathMapOf } from './multipath.ts';
-import { countField, describePattern, needsPattern, pathsOf } from './path-pattern.ts';
+import { createRecheckHandler, defineEventDrivenKind } from './event-driven.ts';
+import { addCrossFieldRules, defineTextField } from './fields.ts';
+import { findMultipathMap } from './multipath.ts';
+import { countNeedsGlobMessage, createPathChecker, formatGlobWithCount, globCountField } from './path-pattern.ts';
 
 /** This socket exists where udev runs. Containers have no udev, and systemd has no device units there. */
 const udevSocket = '/run/udev/control';
 const missingDiskHint = 'its disk or the path to it is missing; see: lsblk';
 
-const devicePath = textField({
+const devicePath = defineTextField({
   error: 'must be the path of a block device, such as `/dev/mapper/data`',
   read(text) {
     const path = simplifyPath(text) ?? '';
@@ -29,7 +29,8 @@ const devicePath = textField({
   },
   explain(text, shown) {
     const [, tag, value = ''] = /^(UUID|LABEL|PARTUUID|PARTLABEL)="?([^"]+?)"?$/.exec(shown) ?? [];
-    const meant = tag === undefined ? `/dev/${shown}` : `/dev/disk/by-${tag.toLowerCase()}/${nameByUdev(value)}`;
+    const meant =
+      tag === undefined ? `/dev/${shown}` : `/dev/disk/by-${tag.toLowerCase()}/${escapeLabelLikeUdev(value)}`;
     const example = tag !== undefined || /^[a-z]+[\w-]*$/.test(text) ? meant : '/dev/mapper/data';
     return `\`${shown}\` cannot be a device: write its path below \`/dev\`, such as \`${example}\``;
   },
@@ -37,21 +38,24 @@ const devicePath = textField({
   examples: ['/dev/mapper/data', '/dev/disk/by-id/wwn-0x5000c500a1b2c3d4', '/dev/drbd0'],
 });
 
-export const deviceKind = eventKind({
+export const deviceKind = defineEventDrivenKind({
   key: 'device',
   metWhen: 'the block device exists, udev has finished with it, and a multipath map has a working path',
-  schema: withRules(z.strictObject({ device: devicePath, count: countField }), ({ device, count }, refuse) => {
-    if (count !== undefined && !device.includes('*')) refuse('count', needsPattern);
-  }),
-  describe: ({ device, count }) => `device ${describePattern(device, count)}`,
-  rehearsed: ({ device }) => [`${device} exists`, unmet(`${device} does not exist`, missingDiskHint)],
+  schema: addCrossFieldRules(
+    z.strictObject({ device: devicePath, count: globCountField }),
+    ({ device, count }, refuse) => {
+      if (count !== undefined && !device.includes('*')) refuse('count', countNeedsGlobMessage);
+    },
+  ),
+  describe: ({ device, count }) => `device ${formatGlobWithCount(device, count)}`,
+  simulateResults: ({ device }) => [`${device} exists`, unmet(`${device} does not exist`, missingDiskHint)],
   condition({ device, count }, ports) {
     // No event reports when a multipath device loses its last path or regains one, so muster polls such a device.
     let hasMap = false;
 
-    const { check: checkOnce, watchEach } = pathsOf(device, count, ports.files, async path => {
+    const { check: checkOnce, watchEach } = createPathChecker(device, count, ports.files, async path => {
       const observation = await observe(path, ports);
-      const map = observation.status === 'met' ? await multipathMapOf(path, ports) : undefined;
+      const map = observation.status === 'met' ? await findMultipathMap(path, ports) : undefined;
       hasMap ||= map !== undefined;
       if (map?.hasPath !== false) return observation;
       return unmet(`${path} exists, but the multipath map ${map.name} has no working path`, 'see: multipath -ll');
@@ -59,9 +63,9 @@ export const deviceKind = eventKind({
 
     const needsRetry = (observation: Observation) => hasMap || observation.status === 'unknown';
     return {
-      look: signal => untilAborted(checkOnce(), signal),
+      check: signal => untilAborted(checkOnce(), signal),
       watch(report, signal) {
-        const recheck = checker({ check: checkOnce, report, needsRetry }, ports.clock, signal);
+        const recheck = createRecheckHandler({ check: checkOnce, report, needsRetry }, ports.clock, signal);
         ports.files.watch(udevSocket, recheck, signal);
         watchEach((path, until) => {
           const unit = path.endsWith('/*') ? undefined : deviceUnitName(path);
@@ -75,7 +79,7 @@ export const deviceKind = eventKind({
 });
 
 async function buildMissingDeviceHint(files: Ports['files']): Promise<string> {
-  const sessions = await iscsiSessions(files).catch(logErrorAndUse([]));
+  const sessions = await readIscsiSessions(files).catch(logErrorAndUse([]));
   if (!sessions.some(({ isLoggedIn }) => isLoggedIn)) return missingDiskHint;
   return `${missingDiskHint}; to find a LUN that was mapped after the login: iscsiadm -m session --rescan`;
 }

@@ -2,11 +2,13 @@
  * Serves the prerequisites that do not poll. They check only when the system reports a change, as through D-Bus or
  * inotify.
  */
-import { ignoreAbort, oneAtATime, type OneAtATime } from '../lib/async.ts';
+import { coalesceCalls, ignoreAbort, type CoalescedTask } from '../lib/async.ts';
 import type { Clock } from '../ports.ts';
-import type { Kind, Observation, Observer } from './condition.ts';
+import type { Observation, ObservationListener, PrerequisiteKind } from './condition.ts';
 
-export function eventKind<Settings>(kind: Omit<Kind<Settings>, 'polled'>): Kind<Settings> {
+export function defineEventDrivenKind<Settings>(
+  kind: Omit<PrerequisiteKind<Settings>, 'polled'>,
+): PrerequisiteKind<Settings> {
   return { ...kind, polled: false };
 }
 
@@ -27,11 +29,11 @@ interface Check<Result> {
  * Returns an event handler that runs the check and reports its result, until `signal` aborts. It serves events that
  * only say "something changed", such as those of inotify.
  */
-export function checker<Result>(
+export function createRecheckHandler<Result>(
   { check, report, needsRetry }: Check<Result>,
   clock: Clock,
   signal: AbortSignal,
-): OneAtATime {
+): CoalescedTask {
   let isRetryDue = false;
   const retry = async () => {
     isRetryDue = true;
@@ -40,7 +42,7 @@ export function checker<Result>(
     if (!signal.aborted) recheck();
   };
 
-  const recheck = oneAtATime(async () => {
+  const recheck = coalesceCalls(async () => {
     const result = await check().catch(ignoreAbort(signal));
     if (result === undefined || signal.aborted) return;
     report(result);
@@ -54,8 +56,12 @@ export function checker<Result>(
  * Fetches and reports the details after an event that gave only a state, such as "the unit is down". It retries while
  * the answer is `unknown`, and stops when a newer event arrives.
  */
-export async function askForReason(
-  { check, report, isCurrent }: { check: () => Promise<Observation>; report: Observer; isCurrent: () => boolean },
+export async function recheckUntilKnown(
+  {
+    check,
+    report,
+    isCurrent,
+  }: { check: () => Promise<Observation>; report: ObservationListener; isCurrent: () => boolean },
   clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {

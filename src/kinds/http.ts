@@ -4,13 +4,22 @@
  */
 import * as z from 'zod/mini';
 import { logError } from '../lib/debug-log.ts';
-import type { CertificateProblem, HttpAnswer, HttpFailure, Ports } from '../ports.ts';
+import type { CertificateProblem, HttpFailure, HttpResponse, Ports } from '../ports.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
-import { concealed, realOf } from './concealed.ts';
-import { asUnknown, met, unmet, type Observation } from './condition.ts';
-import { containsField, mapped, matches, optional, shorten, textField, tryTimeoutField, withRules } from './fields.ts';
-import { noAnswer, unanswered } from './network.ts';
-import { polledKind } from './polling.ts';
+import { concealSecretSettings, revealSecretSettings } from './concealed.ts';
+import { createErrorToUnknownHandler, met, unmet, type Observation } from './condition.ts';
+import {
+  addCrossFieldRules,
+  defineContainsField,
+  defineOptionalField,
+  defineTextField,
+  defineTryTimeoutField,
+  matchesMultilineRegex,
+  transformSchema,
+  truncateWithEllipsis,
+} from './fields.ts';
+import { networkFailureToObservation, noAnswerFailure } from './network.ts';
+import { definePolledKind } from './polling.ts';
 
 const defaultTimeout = 10_000;
 const example = '`https://nas.example.com:8443/health`';
@@ -19,7 +28,7 @@ const example = '`https://nas.example.com:8443/health`';
  * The schema of the URL in `http:`. The parsed value still includes any password and query, so messages must not print
  * it as it is.
  */
-const url = textField({
+const url = defineTextField({
   error: `must be a URL, such as ${example}`,
   read: text => (findUrlProblem(text) === undefined ? new URL(text).href : undefined),
   explain: findUrlProblem,
@@ -30,7 +39,9 @@ const url = textField({
 const badStatus = 'must be an HTTP status from 100 to 599, or a list of them';
 const isStatus = (code: number) => Number.isInteger(code) && code >= 100 && code <= 599;
 const status = z.number(badStatus).check(z.refine(isStatus, badStatus));
-const statuses = mapped(z.union([status, z.array(status).check(z.minLength(1))], badStatus), codes => [codes].flat());
+const statuses = transformSchema(z.union([status, z.array(status).check(z.minLength(1))], badStatus), codes =>
+  [codes].flat(),
+);
 
 /**
  * A header name is a token of RFC 9110. Headers that set a length are refused, because the server would wait for a
@@ -50,7 +61,7 @@ const isHeaderValue = (value: unknown) =>
  * The schema of `headers:`. Its errors repeat neither values nor names, because YAML takes the secret in `{ key:SECRET
  * }` (no space) for part of the name.
  */
-const headers = mapped(
+const headers = transformSchema(
   z.record(z.string(), z.unknown(), 'must be a mapping of names to values, such as `{ Metadata: "true" }`').check(
     z.refine(entries => Object.keys(entries).every(name => headerName.test(name)), badName),
     z.refine(
@@ -61,7 +72,7 @@ const headers = mapped(
   entries => Object.fromEntries(Object.entries(entries).map(([name, value]) => [name, String(value)])),
 );
 
-const pemPath = textField({
+const pemPath = defineTextField({
   error: 'must be the path of a PEM file, such as `/etc/ssl/site-ca.pem`',
   read: simplifyPath,
   explain: () => 'must be a path from the root without `..`, such as `/etc/ssl/site-ca.pem`',
@@ -71,38 +82,40 @@ const pemPath = textField({
 const method = z.enum(['GET', 'HEAD', 'POST', 'PUT', 'OPTIONS']);
 const fields = z.strictObject({
   http: url,
-  method: optional(method, 'the request, which has no body', { default: 'GET' }),
-  headers: optional(headers, 'headers of the request', { examples: [{ Metadata: 'true' }] }),
-  status: optional(statuses, 'the expected status, or a list; without it 200 to 299', { examples: [[200, 401]] }),
-  contains: containsField('the first MiB of the body', '^state: green$'),
+  method: defineOptionalField(method, 'the request, which has no body', { default: 'GET' }),
+  headers: defineOptionalField(headers, 'headers of the request', { examples: [{ Metadata: 'true' }] }),
+  status: defineOptionalField(statuses, 'the expected status, or a list; without it 200 to 299', {
+    examples: [[200, 401]],
+  }),
+  contains: defineContainsField('the first MiB of the body', '^state: green$'),
   /** If `ca` is set, muster trusts only the authorities in that file. */
-  ca: optional(pemPath, 'a PEM file with the authorities to trust; without it, those of the system', {
+  ca: defineOptionalField(pemPath, 'a PEM file with the authorities to trust; without it, those of the system', {
     examples: ['/etc/ssl/site-ca.pem'],
   }),
-  tryTimeout: tryTimeoutField(defaultTimeout),
+  tryTimeout: defineTryTimeoutField(defaultTimeout),
 });
 type Settings = z.infer<typeof fields>;
 
-export const httpKind = polledKind({
+export const httpKind = definePolledKind({
   key: 'http',
   metWhen: 'the server answers with status 2xx, or with `status:`, and the body matches `contains:`',
-  schema: withRules(fields, ({ http, method, contains, ca }, refuse) => {
+  schema: addCrossFieldRules(fields, ({ http, method, contains, ca }, refuse) => {
     if (method === 'HEAD' && contains !== undefined)
       refuse('contains', 'the answer to HEAD has no body: leave out `contains` or `method`');
     if (ca !== undefined && !http.startsWith('https:'))
       refuse('ca', 'means nothing without TLS: write `https://` in the URL, or leave out `ca`');
   }),
   describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${formatUrl(http)}`,
-  conceal: settings => concealed(settings, { http: concealUrl(settings.http), headers: undefined }),
-  rehearsed: settings => [
+  conceal: settings => concealSecretSettings(settings, { http: concealUrl(settings.http), headers: undefined }),
+  simulateResults: settings => [
     `${formatUrl(settings.http)} answered`,
-    judgeAnswer(settings, noAnswer),
+    judgeAnswer(settings, noAnswerFailure),
     settings.tryTimeout ?? defaultTimeout,
   ],
   poll: ({ tryTimeout = defaultTimeout, ...settings }, ports) => ({
     tryTimeout,
-    async look(signal) {
-      const { http: url, method, headers, contains } = realOf(settings);
+    async check(signal) {
+      const { http: url, method, headers, contains } = revealSecretSettings(settings);
       const authorities = settings.ca ? await readAuthorities(settings.ca, ports) : undefined;
       if (authorities?.type === 'unusable') return authorities.observation;
 
@@ -143,15 +156,15 @@ function concealUrl(url: string): string {
   return pathname === '/' && search === '' ? `${origin}/` : `${origin}/***`;
 }
 
-export function serverOf(settings: { readonly http: string }): { host: string; port: number } {
-  const { hostname, port, protocol } = new URL(realOf(settings).http);
+export function parseHttpHostAndPort(settings: { readonly http: string }): { host: string; port: number } {
+  const { hostname, port, protocol } = new URL(revealSecretSettings(settings).http);
   const usualPort = protocol === 'https:' ? 443 : 80;
   return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || usualPort };
 }
 
 function formatUrl(url: string): string {
   const { protocol, host, pathname, search } = new URL(url);
-  return `${shorten(`${protocol}//${host}${pathname}`, 100)}${search === '' ? '' : '?…'}`;
+  return `${truncateWithEllipsis(`${protocol}//${host}${pathname}`, 100)}${search === '' ? '' : '?…'}`;
 }
 
 type Authorities =
@@ -167,7 +180,7 @@ async function readAuthorities(path: string, { files }: Ports): Promise<Authorit
     if (pem.includes('-----BEGIN CERTIFICATE-----')) return { type: 'read', pem };
     return unusable(unmet(`${path} contains no certificate`, '`ca` must name a PEM file'));
   } catch (error) {
-    return unusable(asUnknown(`${path} cannot be read`)(error));
+    return unusable(createErrorToUnknownHandler(`${path} cannot be read`)(error));
   }
 }
 
@@ -179,13 +192,13 @@ const certificateHints: Readonly<Record<CertificateProblem, string>> = {
 };
 
 function judgeFailure({ http, ca }: Settings, failure: HttpFailure): Observation {
-  const observation = unanswered(formatUrl(http), failure, new URL(http).hostname);
+  const observation = networkFailureToObservation(formatUrl(http), failure, new URL(http).hostname);
   if (failure.certificate === 'untrusted' && ca !== undefined)
     return { ...observation, hint: `${ca} does not contain the authority that signed it` };
   return failure.certificate ? { ...observation, hint: certificateHints[failure.certificate] } : observation;
 }
 
-function judgeAnswer(settings: Settings, answer: HttpAnswer | HttpFailure): Observation {
+function judgeAnswer(settings: Settings, answer: HttpResponse | HttpFailure): Observation {
   if ('reason' in answer) return judgeFailure(settings, answer);
 
   const { http, status: wanted, contains } = settings;
@@ -194,8 +207,9 @@ function judgeAnswer(settings: Settings, answer: HttpAnswer | HttpFailure): Obse
   const answered = `${name} answered with status ${status}`;
   const isWanted = wanted ? wanted.includes(status) : status >= 200 && status <= 299;
   if (isWanted) {
-    if (contains === undefined || matches(realOf(settings).contains ?? contains, body)) return met(answered);
-    return unmet(`${answered}, but the body does not match /${shorten(contains, 40)}/`);
+    if (contains === undefined || matchesMultilineRegex(revealSecretSettings(settings).contains ?? contains, body))
+      return met(answered);
+    return unmet(`${answered}, but the body does not match /${truncateWithEllipsis(contains, 40)}/`);
   }
 
   const isRedirect = status >= 300 && status <= 399 && status !== 304;

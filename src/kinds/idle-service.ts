@@ -4,22 +4,22 @@
  */
 import { logError } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
-import type { Files, Ports } from '../ports.ts';
+import type { FileSystemPort, Ports } from '../ports.ts';
 import {
+  hasQueuedStartJob,
   isInactive,
-  socketsOf,
-  startIsQueued,
+  listActivatingSockets,
   type Systemd,
   type UnitDetails,
   type UnitFacts,
 } from '../systemd/systemd.ts';
 import { met, unmet, type Observation, type WaitingRun } from './condition.ts';
-import type { UnitContext, UnitObservation } from './unit-condition.ts';
+import type { UnitConditionContext, UnitObservation } from './unit-condition.ts';
 
 /** Returns undefined for a unit that is simply down. While a `run` waits, this also records a stop on disk. */
 export async function judgeIdleServiceAndRecordStop(
   service: UnitDetails,
-  context: UnitContext,
+  context: UnitConditionContext,
   { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
   run: WaitingRun | undefined,
 ): Promise<UnitObservation | undefined> {
@@ -29,7 +29,7 @@ export async function judgeIdleServiceAndRecordStop(
     return met(`${service.name} has run. It is bound to the waiting cluster, and starts again with it`, remedy);
   }
 
-  const sockets = socketsOf(service);
+  const sockets = listActivatingSockets(service);
   if (sockets.length === 0) return undefined;
   if (run && context.wasStopped) await recordStop(service, files);
   const wasStopped = context.wasStopped || (await isStopRecorded(service, files));
@@ -39,15 +39,15 @@ export async function judgeIdleServiceAndRecordStop(
 /** systemd stops a service once a unit in its BindsTo= has lost its start job. A person has caused any earlier stop. */
 async function isStoppedByParking(service: UnitFacts, systemd: Systemd, run: WaitingRun): Promise<boolean> {
   if (service.bindsTo.length === 0 || !hasRun(service) || !(await run.isParked(service.id))) return false;
-  return (await systemd.list(service.bindsTo)).some(unit => isInactive(unit) && !startIsQueued(unit));
+  return (await systemd.list(service.bindsTo)).some(unit => isInactive(unit) && !hasQueuedStartJob(unit));
 }
 
-function judgeOnDemand(service: UnitDetails, { starters, wasStopped }: UnitContext): Observation {
+function judgeOnDemand(service: UnitDetails, { starters, wasStopped }: UnitConditionContext): Observation {
   const { name } = service;
   const toStart = `to start it: systemctl start ${shellQuote(name)}`;
   if (wasStopped) return unmet(`somebody has stopped ${name}`, toStart);
 
-  const sockets = socketsOf(service);
+  const sockets = listActivatingSockets(service);
   const listening = sockets.find(socket => starters.includes(socket));
   if (listening === undefined) return unmet(`${name} is inactive, and ${sockets[0] ?? ''} does not listen`, toStart);
   if (hasRun(service)) return met(`${name} has run, and ${listening} starts it again on demand`);
@@ -69,12 +69,12 @@ function hasRun({ activeExitAt, inactiveExitAt, inactiveEnterAt, stateChangeAt }
 const getStopRecordPath = ({ id }: UnitFacts): string => `/run/muster/stopped/${id}`;
 
 /** Without the record only this run knows of the stop, so a full /run does no harm. */
-async function recordStop(service: UnitFacts, files: Files): Promise<void> {
+async function recordStop(service: UnitFacts, files: FileSystemPort): Promise<void> {
   if (service.inactiveEnterAt === 0) return;
   await files.write(getStopRecordPath(service), `${service.inactiveEnterAt}\n`).catch(logError);
 }
 
-async function isStopRecorded(service: UnitFacts, files: Files): Promise<boolean> {
+async function isStopRecorded(service: UnitFacts, files: FileSystemPort): Promise<boolean> {
   const record = await files.read(getStopRecordPath(service)).catch(logError);
   return record === `${service.inactiveEnterAt}\n`;
 }

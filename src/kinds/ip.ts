@@ -1,12 +1,12 @@
 /** Reads and watches the links, addresses and routes of this node through `ip`. */
 import * as z from 'zod/mini';
-import { installHints } from '../cluster/remedies.ts';
+import { packageInstallHints } from '../cluster/remedies.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
-import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
-import type { Commands, Ports } from '../ports.ts';
+import { canonicalizeIpAddress, computeNetworkAddress } from '../lib/ip-address.ts';
+import type { CommandRunner, Ports } from '../ports.ts';
 import { unknown, type Condition, type Observation } from './condition.ts';
-import { checker } from './event-driven.ts';
+import { createRecheckHandler } from './event-driven.ts';
 
 // One `ip monitor` process serves all prerequisites about links, addresses and routes. muster takes each line of its
 // output only as a sign of change, and reads the whole state again. So it does no harm if `ip monitor` drops events
@@ -57,18 +57,18 @@ const watchMonitor = shareWatch<string>((ports, report, signal) => void monitor(
 
 type NetworkTopic = 'network interfaces' | 'routes';
 
-export interface IpProblem {
+export interface IpCommandFailure {
   readonly problem: string;
   readonly hint?: string;
 }
 
-export function cannotSee({ problem, hint }: IpProblem, topic: NetworkTopic): Observation {
+export function ipFailureToObservation({ problem, hint }: IpCommandFailure, topic: NetworkTopic): Observation {
   return unknown(`muster cannot read the ${topic}: ${problem}`, hint);
 }
 
-export interface Subject<State> {
+export interface NetworkStateSource<State> {
   /** Reports the current interfaces or routes as `ip` lists them, and again after each possible change, until abort. */
-  readonly watch: Watch<State | IpProblem>;
+  readonly watch: Watch<State | IpCommandFailure>;
   /**
    * Builds the check of a prerequisite, which passes the current interfaces or routes to `evaluate` each time that
    * muster has read them.
@@ -80,13 +80,17 @@ export interface Subject<State> {
  * Makes a shared source of network state, such as the interfaces of this node, so that one call of `ip` serves all
  * watching prerequisites. `read` rejects only on abort.
  */
-export function subject<State extends object>(
+export function createNetworkStateSource<State extends object>(
   topic: NetworkTopic,
-  read: Query<Ports, State | IpProblem>,
-): Subject<State> {
-  const hasFailed = (reading: State | IpProblem): reading is IpProblem => 'problem' in reading;
-  const watch = shareWatch<State | IpProblem>((ports, report, signal) => {
-    const recheck = checker({ check: () => read(ports, signal), report, needsRetry: hasFailed }, ports.clock, signal);
+  read: Query<Ports, State | IpCommandFailure>,
+): NetworkStateSource<State> {
+  const hasFailed = (reading: State | IpCommandFailure): reading is IpCommandFailure => 'problem' in reading;
+  const watch = shareWatch<State | IpCommandFailure>((ports, report, signal) => {
+    const recheck = createRecheckHandler(
+      { check: () => read(ports, signal), report, needsRetry: hasFailed },
+      ports.clock,
+      signal,
+    );
     // If `ip monitor` is already running, a new watcher must read the state once by itself. After that, it reads again
     // whenever the monitor reports a change.
     const changed: Listener<string> = (line, hasJoined) => {
@@ -98,10 +102,10 @@ export function subject<State extends object>(
   return {
     watch,
     condition(ports, evaluate) {
-      const observe = (reading: State | IpProblem) =>
-        hasFailed(reading) ? cannotSee(reading, topic) : evaluate(reading);
+      const observe = (reading: State | IpCommandFailure) =>
+        hasFailed(reading) ? ipFailureToObservation(reading, topic) : evaluate(reading);
       return {
-        look: async signal => observe(await untilAborted(read(ports, signal), signal)),
+        check: async signal => observe(await untilAborted(read(ports, signal), signal)),
         watch: (report, signal) => watch(ports, reading => report(observe(reading)), signal),
       };
     },
@@ -117,7 +121,7 @@ type Watch<Value> = (ports: Ports, report: Listener<Value>, signal: AbortSignal)
  */
 function shareWatch<Value>(watch: Watch<Value>): Watch<Value> {
   type Shared = { listeners: Set<Listener<Value>>; finished: AbortController; latest?: Value };
-  const running = new WeakMap<Commands, Shared>();
+  const running = new WeakMap<CommandRunner, Shared>();
 
   return (ports, report, signal) => {
     if (signal.aborted) return;
@@ -149,7 +153,9 @@ type Query<Source, Answer> = (source: Source, signal: AbortSignal) => Promise<An
  * Wraps `query` so that simultaneous calls with the same `source` share one request and its answer. A later call makes
  * a new request. The request is aborted only when all its callers have aborted.
  */
-export function sharedQuestion<Source extends object, Answer>(query: Query<Source, Answer>): Query<Source, Answer> {
+export function coalesceConcurrentCalls<Source extends object, Answer>(
+  query: Query<Source, Answer>,
+): Query<Source, Answer> {
   const pending = new WeakMap<Source, ReturnType<typeof begin>>();
   const begin = (source: Source) => {
     const finished = new AbortController();
@@ -178,16 +184,16 @@ const timeout = 10_000;
 const maxOutput = 16 * 1024 * 1024;
 
 /** Asks `ip -json`, whose output does not depend on the version as its text does. Rejects only on abort. */
-export async function askIp<Row>(
+export async function runIpJsonCommand<Row>(
   request: string,
   row: z.ZodMiniType<Row>,
-  commands: Commands,
+  commands: CommandRunner,
   signal: AbortSignal,
-): Promise<Row[] | IpProblem> {
+): Promise<Row[] | IpCommandFailure> {
   const name = request.replace(/^-\d /, '');
   const result = await commands.run(['ip', '-json', ...request.split(' ')], { timeout, signal, maxOutput });
   if (result.spawnError !== undefined)
-    return { problem: `ip cannot be run (${result.spawnError})`, hint: installHints.ip };
+    return { problem: `ip cannot be run (${result.spawnError})`, hint: packageInstallHints.ip };
   if (result.timedOut) return { problem: `\`ip ${name}\` did not answer` };
   if (result.exitCode !== 0) return { problem: `\`ip ${name}\` failed: ${result.stderr.trim().split('\n')[0] ?? ''}` };
   if (result.stdout.length >= maxOutput) return { problem: `\`ip ${name}\` printed more than 16 MiB` };
@@ -224,7 +230,7 @@ const linkRow = z.object({
 
 export type LinkAddress = z.infer<typeof addressRow> & { readonly local: string };
 
-export interface Link {
+export interface NetworkLink {
   readonly name: string;
   /** All names of the interface, including the alternative ones. */
   readonly names: readonly string[];
@@ -237,13 +243,13 @@ export interface Link {
 }
 
 /**
- * Converts one entry of `ip -json address show` to a list of one `Link`. The list is empty for the `{}` that older
+ * Converts one entry of `ip -json address show` to a list of one `NetworkLink`. The list is empty for the `{}` that older
  * versions of `ip` print for a filtered-out interface.
  */
-function toLink({ ifname: name, altnames = [], flags = [], ...row }: z.infer<typeof linkRow>): Link[] {
+function toLink({ ifname: name, altnames = [], flags = [], ...row }: z.infer<typeof linkRow>): NetworkLink[] {
   if (name === undefined) return [];
   const addresses = (row.addr_info ?? []).flatMap(({ local, ...address }) =>
-    local === undefined ? [] : { ...address, local: canonical(local) },
+    local === undefined ? [] : { ...address, local: canonicalizeIpOrKeep(local) },
   );
 
   const state = {
@@ -255,31 +261,36 @@ function toLink({ ifname: name, altnames = [], flags = [], ...row }: z.infer<typ
   return [{ name, names: [name, ...altnames], ...state, addresses }];
 }
 
-const queryLinks = sharedQuestion(async (commands: Commands, signal) => {
-  const rows = await askIp('address show', linkRow, commands, signal);
+const queryLinks = coalesceConcurrentCalls(async (commands: CommandRunner, signal) => {
+  const rows = await runIpJsonCommand('address show', linkRow, commands, signal);
   return 'problem' in rows ? rows : { links: rows.flatMap(toLink) };
 });
 
 /** Returns all links, or why they could not be read. Rejects only on abort. */
-export function readLinks(
+export function readNetworkLinks(
   { commands }: Pick<Ports, 'commands'>,
   signal: AbortSignal,
-): Promise<{ links: Link[] } | IpProblem> {
+): Promise<{ links: NetworkLink[] } | IpCommandFailure> {
   return queryLinks(commands, signal);
 }
 
-export const localLinks = subject<{ links: Link[] }>('network interfaces', readLinks);
+export const networkLinkSource = createNetworkStateSource<{ links: NetworkLink[] }>(
+  'network interfaces',
+  readNetworkLinks,
+);
 
-export const isUsable = ({ tentative, dadfailed }: LinkAddress): boolean => !tentative && !dadfailed;
-export const familyOf = (address: string): 4 | 6 => (address.includes(':') ? 6 : 4);
+export const isAddressUsable = ({ tentative, dadfailed }: LinkAddress): boolean => !tentative && !dadfailed;
+export const getIpFamily = (address: string): 4 | 6 => (address.includes(':') ? 6 : 4);
 /** Returns the canonical form of an address that the system reports. An address in an unknown form stays as it is. */
-export const canonical = (address: string): string => canonicalAddress(address) ?? address;
+export const canonicalizeIpOrKeep = (address: string): string => canonicalizeIpAddress(address) ?? address;
 
 /**
  * True if a local address is in the same subnet as the address `network`, judged by the local address's prefix length.
  * If `ip` shows no prefix length, it is enough that both are IPv4 or both IPv6.
  */
-export function isInNetwork({ local, prefixlen }: LinkAddress, network: string): boolean {
-  if (familyOf(local) !== familyOf(network)) return false;
-  return prefixlen === undefined || networkAddress(local, prefixlen) === networkAddress(network, prefixlen);
+export function isInSameSubnet({ local, prefixlen }: LinkAddress, network: string): boolean {
+  if (getIpFamily(local) !== getIpFamily(network)) return false;
+  return (
+    prefixlen === undefined || computeNetworkAddress(local, prefixlen) === computeNetworkAddress(network, prefixlen)
+  );
 }

@@ -6,20 +6,20 @@
  * minutes if one path is dead, and on RHEL stays active after a failed login.
  */
 import * as z from 'zod/mini';
-import { automaticTargets, iscsiSessions, loginUnits, type IscsiSession } from '../cluster/iscsi.ts';
-import { within } from '../lib/async.ts';
+import { iscsiLoginUnits, readAutoLoginIscsiTargets, readIscsiSessions, type IscsiSession } from '../cluster/iscsi.ts';
+import { withTimeout } from '../lib/async.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { asUnknown, met, unmet, type Kind, type Observation } from './condition.ts';
-import { textField } from './fields.ts';
-import { pollingCondition } from './polling.ts';
+import { createErrorToUnknownHandler, met, unmet, type Observation, type PrerequisiteKind } from './condition.ts';
+import { defineTextField } from './fields.ts';
+import { createPollingCondition } from './polling.ts';
 
 export const anyIscsiTarget = 'any';
 /** Matches the name of an iSCSI target, such as `iqn.2004-01.com.example:san` (RFC 3720 and RFC 3980). */
 const targetName = /^(iqn|eui|naa)\.[\w.:-]{1,219}$/i;
 
-const target = textField({
+const target = defineTextField({
   error: 'must be `any` or the name of a target, such as `iqn.2004-01.com.example:san`',
   read(text) {
     if (text.toLowerCase() === anyIscsiTarget) return anyIscsiTarget;
@@ -34,14 +34,14 @@ const target = textField({
 const seeLogin = 'see: iscsiadm -m node; journalctl -b -u iscsid';
 const seeMapping = 'map a LUN to this node at the array; see: iscsiadm -m session -P 3';
 
-export const iscsiKind: Kind<{ readonly iscsi: string }> = {
+export const iscsiKind: PrerequisiteKind<{ readonly iscsi: string }> = {
   key: 'iscsi',
   metWhen:
     'this node is logged in to that target, or to any, and sees a disk there; muster logs in and scans while it waits',
   polled: true,
   schema: z.strictObject({ iscsi: target }),
   describe: ({ iscsi }) => `iscsi ${iscsi}, logged in by muster`,
-  rehearsed: ({ iscsi }) => [
+  simulateResults: ({ iscsi }) => [
     `logged in to ${describeTarget(iscsi)}`,
     unmet(`not logged in to ${describeTarget(iscsi)}`, seeLogin),
   ],
@@ -50,10 +50,10 @@ export const iscsiKind: Kind<{ readonly iscsi: string }> = {
     const checkOnce = (): Promise<Observation> =>
       listSessionsTo(iscsi, ports).then(
         sessions => judgeSessions(iscsi, sessions, initiator.refusal),
-        asUnknown('the iSCSI sessions cannot be read'),
+        createErrorToUnknownHandler('the iSCSI sessions cannot be read'),
       );
     const actions = [(signal: AbortSignal) => initiator.logInAndScan(signal)];
-    return { ...pollingCondition({ look: checkOnce, tryTimeout: 5000 }, polling, ports), actions };
+    return { ...createPollingCondition({ check: checkOnce, tryTimeout: 5000 }, polling, ports), actions };
   },
 };
 
@@ -62,7 +62,7 @@ function describeTarget(wanted: string): string {
 }
 
 async function listSessionsTo(wanted: string, { files }: Ports): Promise<IscsiSession[]> {
-  const sessions = await iscsiSessions(files);
+  const sessions = await readIscsiSessions(files);
   return sessions.filter(({ target }) => wanted === anyIscsiTarget || isSameIscsiTarget(target, wanted));
 }
 
@@ -108,7 +108,7 @@ class Initiator {
   async logInAndScan(signal: AbortSignal): Promise<void> {
     if (await this.#isLoginOfBootQueued()) return;
     signal.throwIfAborted();
-    await within(Promise.all([this.#logIn(), this.#scan()]), roundTimeoutMs, this.#ports.clock, signal);
+    await withTimeout(Promise.all([this.#logIn(), this.#scan()]), roundTimeoutMs, this.#ports.clock, signal);
   }
 
   /**
@@ -116,7 +116,7 @@ class Initiator {
    * muster's logins in progress and end at once, so the units after it would start too early.
    */
   async #isLoginOfBootQueued(): Promise<boolean> {
-    const states = await this.#ports.systemd.list(loginUnits).catch(logErrorAndUse([]));
+    const states = await this.#ports.systemd.list(iscsiLoginUnits).catch(logErrorAndUse([]));
     return states.some(({ job, activeState }) => job?.type === 'start' && activeState === 'inactive');
   }
 
@@ -134,7 +134,7 @@ class Initiator {
    */
   async #listLoginArguments(): Promise<string[][]> {
     const wanted = this.#wanted;
-    const automatic = await automaticTargets(this.#ports.files).catch(logErrorAndUse([]));
+    const automatic = await readAutoLoginIscsiTargets(this.#ports.files).catch(logErrorAndUse([]));
     const targets = automatic.filter(({ name }) => wanted === anyIscsiTarget || isSameIscsiTarget(name, wanted));
     if (wanted !== anyIscsiTarget && targets.length === 0) return [['--targetname', wanted, '--login']];
     const modes = targets.some(({ hasOnboot }) => hasOnboot) ? ['automatic', 'onboot'] : ['automatic'];

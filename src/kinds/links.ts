@@ -2,18 +2,18 @@
 import * as z from 'zod/mini';
 import { shellQuote } from '../lib/shell.ts';
 import { met, unmet, type Observation } from './condition.ts';
-import { eventKind } from './event-driven.ts';
-import { firstOf, textField } from './fields.ts';
-import { localLinks, type Link } from './ip.ts';
+import { defineEventDrivenKind } from './event-driven.ts';
+import { defineTextField, joinFirstItems } from './fields.ts';
+import { networkLinkSource, type NetworkLink } from './ip.ts';
 
-export const checkCarrier = 'check the cable, the switch port or the lower interface';
+export const missingCarrierHint = 'check the cable, the switch port or the lower interface';
 /**
  * True if the kernel would accept the text as the name or alternative name of an interface. The rules are those of its
  * dev_valid_name().
  */
 const isValidName = (text: string) => /^[^\s/:]{1,127}$/.test(text) && text !== '.' && text !== '..';
 
-export const interfaceName = textField({
+export const interfaceNameSchema = defineTextField({
   error: 'must be the name of a network interface, such as `eth1`',
   read: text => (isValidName(text) && !text.includes('@') ? text : undefined),
   explain: text =>
@@ -24,23 +24,26 @@ export const interfaceName = textField({
   examples: ['eth1', 'bond0'],
 });
 
-export const linkKind = eventKind({
+export const linkKind = defineEventDrivenKind({
   key: 'link',
   metWhen: 'the network interface is up and has a carrier',
-  schema: z.strictObject({ link: interfaceName }),
+  schema: z.strictObject({ link: interfaceNameSchema }),
   describe: ({ link }) => `link ${link}`,
-  rehearsed: ({ link }) => [`${link} is up and has a carrier`, unmet(`${link} has no carrier`, checkCarrier)],
-  condition: ({ link }, ports) => localLinks.condition(ports, ({ links }) => judgeLink(link, links)),
+  simulateResults: ({ link }) => [
+    `${link} is up and has a carrier`,
+    unmet(`${link} has no carrier`, missingCarrierHint),
+  ],
+  condition: ({ link }, ports) => networkLinkSource.condition(ports, ({ links }) => judgeLink(link, links)),
 });
 
-function judgeLink(name: string, links: readonly Link[]): Observation {
+function judgeLink(name: string, links: readonly NetworkLink[]): Observation {
   const found = links.find(({ names }) => names.includes(name));
   if (!found) {
     const existing = links.map(link => link.name);
-    return unmet(`${name} does not exist`, `existing interfaces: ${firstOf(existing, 12) || 'none'}`);
+    return unmet(`${name} does not exist`, `existing interfaces: ${joinFirstItems(existing, 12) || 'none'}`);
   }
   if (!found.up) return unmet(`${name} is down`, `configure it, or switch it on: ip link set ${shellQuote(name)} up`);
-  if (!found.carrier) return unmet(`${name} has no carrier`, checkCarrier);
+  if (!found.carrier) return unmet(`${name} has no carrier`, missingCarrierHint);
   if (found.operstate === 'DORMANT')
     return unmet(`${name} is dormant`, 'it waits for 802.1X authentication or another protocol');
   return met(`${name} is up and has a carrier`);

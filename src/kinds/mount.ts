@@ -6,25 +6,30 @@
  * for it again.
  */
 import * as z from 'zod/mini';
-import { readCib, type Resource } from '../cluster/cib.ts';
+import { readCib, type CibResource } from '../cluster/cib.ts';
 import { readMountTable } from '../cluster/mount-table.ts';
-import { lookAgain, untilAborted, type OneAtATime } from '../lib/async.ts';
+import { rerunAndWait, untilAborted, type CoalescedTask } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
-import type { Files, Ports } from '../ports.ts';
-import { isDevice, isUp, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { mountUnitName, pathOfUnit, simplifyPath } from '../systemd/unit-name.ts';
-import { inspectUnitRemedy, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/failures.ts';
-import { asUnknown, broken, met, unmet, type Condition, type Observation } from './condition.ts';
-import { checker, eventKind } from './event-driven.ts';
-import { absolutePath, optional } from './fields.ts';
-import { unitCondition, type UnitContext, type UnitRules } from './unit-condition.ts';
-import { seeJobsBefore } from './unit.ts';
+import type { FileSystemPort, Ports } from '../ports.ts';
+import { hasQueuedStartJob, isDeviceUnit, isUp, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
+import { mountUnitName, simplifyPath, unitNameToPath } from '../systemd/unit-name.ts';
+import {
+  explainSkippedStart,
+  explainUnitNotLoaded,
+  formatUnmetConditions,
+  inspectUnitRemedy,
+} from '../systemd/failures.ts';
+import { broken, createErrorToUnknownHandler, met, unmet, type Condition, type Observation } from './condition.ts';
+import { createRecheckHandler, defineEventDrivenKind } from './event-driven.ts';
+import { defineAbsolutePathField, defineOptionalField } from './fields.ts';
+import { createUnitCondition, type UnitConditionContext, type UnitConditionRules } from './unit-condition.ts';
+import { formatListJobsHint } from './unit.ts';
 
 /** Matches the path of a device, which somebody may write in place of its mount point. */
 const devicePath = /^\/+dev\/+((disk|mapper)\/|(sd|vd|xvd|nvme|dm-|md|drbd)\w*\d*$)/;
 
-const mountPoint = absolutePath('/srv/data', {
+const mountPoint = defineAbsolutePathField('/srv/data', {
   error: 'must be the path of a mount point, such as `/srv/data`',
   read(text) {
     const path = simplifyPath(text);
@@ -57,28 +62,28 @@ const option = z.string({ error: 'must be a mount option, such as `noatime`' }).
 
 const schema = z.strictObject({
   mount: mountPoint,
-  fstype: optional(fileSystemType, 'the file system type that findmnt shows', { examples: ['xfs', 'nfs4'] }),
-  options: optional(z.array(option), 'mount options that findmnt must show', { examples: [['noatime']] }),
+  fstype: defineOptionalField(fileSystemType, 'the file system type that findmnt shows', { examples: ['xfs', 'nfs4'] }),
+  options: defineOptionalField(z.array(option), 'mount options that findmnt must show', { examples: [['noatime']] }),
   /**
    * With `writable: true`, the mount must not be read-only. muster checks only the mount options, and writes no test
    * file.
    */
-  writable: optional(z.boolean(), '`true`: it must not be read-only', { default: false }),
+  writable: defineOptionalField(z.boolean(), '`true`: it must not be read-only', { default: false }),
 });
 type Settings = z.infer<typeof schema>;
 
-export const mountKind = eventKind({
+export const mountKind = defineEventDrivenKind({
   key: 'mount',
   metWhen: 'something is mounted exactly there',
   schema,
   describe: ({ mount, fstype, options = [], writable }) =>
     ['mount', mount, fstype, ...options, writable && 'writable'].filter(Boolean).join(' '),
-  rehearsed: ({ mount }) => [`${mount} is mounted`, unmet(`${mount} is not mounted`)],
+  simulateResults: ({ mount }) => [`${mount} is mounted`, unmet(`${mount} is not mounted`)],
   condition(settings, ports) {
     const { mount, fstype, options = [], writable } = settings;
     const unit = mountUnitName(mount);
     if (unit === undefined) throw new Error(`no mount unit can stand for ${mount}`);
-    const mounted = withResourceHint(mount, unitCondition(unit, judgeMount(mount), ports), ports);
+    const mounted = withResourceHint(mount, createUnitCondition(unit, createMountUnitRules(mount), ports), ports);
     const needsMountTable = fstype !== undefined || options.length > 0 || writable === true;
     return needsMountTable ? withTableCheck(settings, mounted, ports) : mounted;
   },
@@ -89,10 +94,10 @@ export const mountKind = eventKind({
  * mounts the path. Such a file system must stay out of fstab, so the hint names the resource instead.
  */
 function withResourceHint(path: string, mounted: Condition, { files }: Ports): Condition {
-  const mountsPath = ({ agent, parameters }: Resource) =>
+  const mountsPath = ({ agent, parameters }: CibResource) =>
     agent.endsWith(':Filesystem') && simplifyPath(parameters.get('directory') ?? '') === path;
   let reading: Promise<unknown> | undefined;
-  let resource: Resource | undefined;
+  let resource: CibResource | undefined;
   const loadResourceOnce = (): Promise<unknown> => {
     reading ??= readCib(files).then(cib => {
       resource = cib?.resources.find(mountsPath);
@@ -106,8 +111,8 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
   };
 
   return {
-    async look(signal) {
-      const mountResult = await mounted.look(signal);
+    async check(signal) {
+      const mountResult = await mounted.check(signal);
       if (mountResult.reasonCode === 'no-mount-unit') await untilAborted(loadResourceOnce(), signal);
       return correctHint(mountResult);
     },
@@ -133,7 +138,7 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
  * Turns the state of the .mount unit into met, unmet or broken, without side effects. Even a failed mount is only
  * unmet, because somebody can still mount it by hand.
  */
-export function judgeMount(path: string): UnitRules {
+export function createMountUnitRules(path: string): UnitConditionRules {
   return {
     byState(state) {
       const { name, activeState } = state;
@@ -155,17 +160,21 @@ export function judgeMount(path: string): UnitRules {
   };
 }
 
-function explainUnmounted(path: string, details: UnitDetails, { starters, blockers }: UnitContext): Observation {
+function explainUnmounted(
+  path: string,
+  details: UnitDetails,
+  { starters, blockers }: UnitConditionContext,
+): Observation {
   const { name } = details;
   const absent = `${path} is not mounted`;
   const start = `systemctl start ${shellQuote(name)}`;
-  const device = blockers.find(isDevice);
-  if (startIsQueued(details) && device) {
+  const device = blockers.find(isDeviceUnit);
+  if (hasQueuedStartJob(details) && device) {
     const hint = 'systemd gives up after 90s, or after x-systemd.device-timeout=; see: lsblk';
-    return unmet(`${absent} yet, because its mount waits for the device ${pathOfUnit(device.name)}`, hint);
+    return unmet(`${absent} yet, because its mount waits for the device ${unitNameToPath(device.name)}`, hint);
   }
 
-  if (startIsQueued(details)) return unmet(`${absent} yet, because its mount is queued`, seeJobsBefore(name));
+  if (hasQueuedStartJob(details)) return unmet(`${absent} yet, because its mount is queued`, formatListJobsHint(name));
   if (details.activeState === 'failed') {
     const hint = `systemd does not try again; ${inspectUnitRemedy(name)}; then: systemctl restart ${shellQuote(name)}`;
     return unmet(`${path} could not be mounted`, hint);
@@ -174,10 +183,10 @@ function explainUnmounted(path: string, details: UnitDetails, { starters, blocke
   const automount = starters.find(starter => starter.endsWith('.automount'));
   if (automount) return unmet(absent, `${automount} mounts it only at the first access; to mount it now: ${start}`);
 
-  const skipped = unmetConditions(details) === '' ? undefined : whySkipped(details);
+  const skipped = formatUnmetConditions(details) === '' ? undefined : explainSkippedStart(details);
   if (skipped) return unmet(`${absent}, because ${name} ${skipped.fact}`, skipped.remedy);
 
-  const check = blockers.find(state => !isDevice(state));
+  const check = blockers.find(state => !isDeviceUnit(state));
   if (check) {
     const hint = `see why: journalctl -b -u ${shellQuote(check.name)}; after the repair: ${start}`;
     return unmet(`${absent}, because the check of its file system failed`, hint);
@@ -185,7 +194,7 @@ function explainUnmounted(path: string, details: UnitDetails, { starters, blocke
   if (!device) return unmet(absent, `${describeWhyUnmounted(details)}; to mount it: ${start}`);
 
   const hint = `systemd will not mount it by itself; once the device is there: ${start}`;
-  return unmet(`${absent}, because its device ${pathOfUnit(device.name)} is not there`, hint);
+  return unmet(`${absent}, because its device ${unitNameToPath(device.name)} is not there`, hint);
 }
 
 function describeWhyUnmounted({
@@ -206,7 +215,7 @@ function describeWhyUnmounted({
 }
 
 function judgeLoadFailure(path: string, unit: UnitState & { readonly loadError?: string }): Observation | undefined {
-  const problem = whyNotLoaded(unit.name, unit);
+  const problem = explainUnitNotLoaded(unit.name, unit);
   if (!problem) return undefined;
   const fstab = problem.code === 'unit-bad' ? '; if it comes from /etc/fstab, correct its line there' : '';
   return broken(`${path} is not mounted, because ${unit.name} ${problem.fact}`, problem.remedy + fstab);
@@ -217,17 +226,17 @@ function judgeLoadFailure(path: string, unit: UnitState & { readonly loadError?:
  * also after a remount, because systemd reports only whether the path is mounted.
  */
 function withTableCheck(wanted: Settings, mounted: Condition, { files, clock }: Ports): Condition {
-  const unreadable = asUnknown(`${wanted.mount} is mounted, but the table of mounts cannot be read`);
+  const unreadable = createErrorToUnknownHandler(`${wanted.mount} is mounted, but the table of mounts cannot be read`);
   const inspect = (mountResult: Observation) =>
     mountResult.status === 'met' ? judgeByTable(wanted, files).catch(unreadable) : Promise.resolve(mountResult);
-  let recheck: OneAtATime | undefined;
+  let recheck: CoalescedTask | undefined;
 
   return {
-    look: async signal => untilAborted(inspect(await mounted.look(signal)), signal),
+    check: async signal => untilAborted(inspect(await mounted.check(signal)), signal),
     watch(report, signal) {
       let mountResult: Observation | undefined;
       const check = async () => mountResult && (await inspect(mountResult));
-      const changed = checker({ check, report }, clock, signal);
+      const changed = createRecheckHandler({ check, report }, clock, signal);
 
       mounted.watch(observation => {
         mountResult = observation;
@@ -236,11 +245,14 @@ function withTableCheck(wanted: Settings, mounted: Condition, { files, clock }: 
       files.watchMounts(changed, signal);
       recheck = changed;
     },
-    catchUp: () => lookAgain(recheck),
+    catchUp: () => rerunAndWait(recheck),
   };
 }
 
-async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, files: Files): Promise<Observation> {
+async function judgeByTable(
+  { mount: path, options = [], ...wanted }: Settings,
+  files: FileSystemPort,
+): Promise<Observation> {
   const found = (await readMountTable(files)).findLast(mount => mount.path === path);
   if (!found) return unmet(`${path} is mounted, but not in the table of mounts`);
 

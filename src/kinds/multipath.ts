@@ -24,7 +24,7 @@ const deadStates = /^(offline|transport-offline|blocked|deleted|cancel|connectin
  * Returns the multipath map that a block device is, or that it lies entirely on, as a partition of the map does.
  * Returns undefined if there is none, or if muster cannot find out.
  */
-export async function multipathMapOf(path: string, ports: MapPorts): Promise<MultipathMap | undefined> {
+export async function findMultipathMap(path: string, ports: MapPorts): Promise<MultipathMap | undefined> {
   const { files } = ports;
   const read = async (file: string) => ((await files.read(`/sys/block/${file}`)) ?? '').trim();
 

@@ -2,18 +2,18 @@
 import * as z from 'zod/mini';
 import {
   combineConditions,
-  defineListKind,
-  notCheckedYetObservation,
-  partSchema,
-  type CombinedSettings,
+  defineCombinationKind,
+  nestedConditionSchema,
+  uncheckedPartObservation,
+  type CombinationSettings,
 } from './combinations.ts';
-import { met, unknown, unmet, type Kind, type Observation } from './condition.ts';
-import { mapped } from './fields.ts';
+import { met, unknown, unmet, type Observation, type PrerequisiteKind } from './condition.ts';
+import { transformSchema } from './fields.ts';
 
-export const notKind: Kind<CombinedSettings> = {
-  ...defineListKind('not', 'its part was checked and is not met', () => 1),
+export const notKind: PrerequisiteKind<CombinationSettings> = {
+  ...defineCombinationKind('not', 'its part was checked and is not met', () => 1),
   parts: { path: ['not'], form: 'one' },
-  schema: mapped(z.strictObject({ not: partSchema }), ({ not }) => ({ parts: [not] })),
+  schema: transformSchema(z.strictObject({ not: nestedConditionSchema }), ({ not }) => ({ parts: [not] })),
   condition: ({ parts }, { clock }, _polling, createPart) =>
     combineConditions(parts.map(createPart), invertObservation, clock),
 };
@@ -23,7 +23,7 @@ export const notKind: Kind<CombinedSettings> = {
  * met. A `broken` check will never be met, so it satisfies `not:`.
  */
 function invertObservation(observations: readonly Observation[]): Observation {
-  const { status, reason, hint } = observations[0] ?? notCheckedYetObservation;
+  const { status, reason, hint } = observations[0] ?? uncheckedPartObservation;
   if (status === 'unknown') return unknown(reason, hint);
   return status === 'met' ? unmet(`must not be met, but is: ${reason}`) : met(`not met, as required: ${reason}`);
 }

@@ -3,23 +3,23 @@
  * and at least that many matching paths must pass the check.
  */
 import * as z from 'zod/mini';
-import { noted } from '../lib/schema.ts';
-import type { Files } from '../ports.ts';
-import { asUnknown, met, unknown, unmet, type Observation } from './condition.ts';
+import { annotateSchema } from '../lib/schema.ts';
+import type { FileSystemPort } from '../ports.ts';
+import { createErrorToUnknownHandler, met, unknown, unmet, type Observation } from './condition.ts';
 
 /** muster considers at most this many paths that match a `*` pattern, because each needs its own inotify watch. */
-export const mostMatches = 5000;
+export const maxGlobMatches = 5000;
 
-export const countField = noted(z.optional(z.int().check(z.gte(1), z.lte(mostMatches))), {
+export const globCountField = annotateSchema(z.optional(z.int().check(z.gte(1), z.lte(maxGlobMatches))), {
   description: 'makes the path a pattern, in which `*` stands for any part of a name; at least this many must match',
 });
 
-export const needsPattern = 'needs a pattern: write `*` for the part of the name that differs';
+export const countNeedsGlobMessage = 'needs a pattern: write `*` for the part of the name that differs';
 
-export type Reader = Pick<Files, 'list' | 'type' | 'read'>;
+export type PathReader = Pick<FileSystemPort, 'list' | 'type' | 'read'>;
 
 /** Names a path, or a pattern with its count: `60 of /dev/mapper/*`. */
-export function describePattern(path: string, count: number | undefined): string {
+export function formatGlobWithCount(path: string, count: number | undefined): string {
   return count === undefined ? path : `${count} of ${path}`;
 }
 
@@ -38,20 +38,25 @@ interface PathChecker {
 
 type Observe = (path: string) => Promise<Observation>;
 
-export function pathsOf(pattern: string, count: number | undefined, files: Reader, observe: Observe): PathChecker {
-  const checkOne = (path: string) => observe(path).catch(asUnknown(`${path} cannot be checked`));
+export function createPathChecker(
+  pattern: string,
+  count: number | undefined,
+  files: PathReader,
+  observe: Observe,
+): PathChecker {
+  const checkOne = (path: string) => observe(path).catch(createErrorToUnknownHandler(`${path} cannot be checked`));
   if (count === undefined)
     return { check: () => checkOne(pattern), watchEach: (watchOne, signal) => watchOne(pattern, signal) };
 
   let updateWatches: ((paths: ReadonlySet<string>) => void) | undefined;
   const checkAll = async () => {
-    const { listed, matches } = await expand(pattern, files);
+    const { listed, matches } = await expandPathGlob(pattern, files);
     updateWatches?.(new Set([...listed, ...matches]));
     return judgeMatches(pattern, count, await Promise.all(matches.map(checkOne)));
   };
 
   return {
-    check: () => checkAll().catch(asUnknown(`${pattern} cannot be checked`)),
+    check: () => checkAll().catch(createErrorToUnknownHandler(`${pattern} cannot be checked`)),
     watchEach(watchOne, signal) {
       const watches = new Map<string, AbortController>();
       updateWatches = paths => {
@@ -74,9 +79,9 @@ export function pathsOf(pattern: string, count: number | undefined, files: Reade
   };
 }
 
-export async function expand(
+export async function expandPathGlob(
   pattern: string,
-  files: Pick<Files, 'list'>,
+  files: Pick<FileSystemPort, 'list'>,
 ): Promise<{ listed: string[]; matches: string[] }> {
   const listed: string[] = [];
   let matches = [''];
@@ -88,7 +93,7 @@ export async function expand(
       const names = (await files.list(folder || '/')) ?? [];
       return names.filter(name => matchesName(part, name)).map(name => `${folder}/${name}`);
     });
-    matches = (await Promise.all(below)).flat().sort().slice(0, mostMatches);
+    matches = (await Promise.all(below)).flat().sort().slice(0, maxGlobMatches);
   }
 
   return { listed, matches };

@@ -3,15 +3,29 @@
  * exist. muster follows inotify.
  */
 import * as z from 'zod/mini';
-import { lookAgain, timedOut, unlessStalled, type OneAtATime } from '../lib/async.ts';
+import { rerunAndWait, timedOut, withStallTimeout, type CoalescedTask } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { noted } from '../lib/schema.ts';
-import type { Files, Ports } from '../ports.ts';
-import { concealed, realOf } from './concealed.ts';
+import { annotateSchema } from '../lib/schema.ts';
+import type { FileSystemPort, Ports } from '../ports.ts';
+import { concealSecretSettings, revealSecretSettings } from './concealed.ts';
 import { met, unknown, unmet, type Condition, type Observation } from './condition.ts';
-import { checker, eventKind } from './event-driven.ts';
-import { absolutePath, containsField, matches, oneOf, optional, shorten, withRules } from './fields.ts';
-import { countField, describePattern, needsPattern, pathsOf, type Reader } from './path-pattern.ts';
+import { createRecheckHandler, defineEventDrivenKind } from './event-driven.ts';
+import {
+  addCrossFieldRules,
+  defineAbsolutePathField,
+  defineContainsField,
+  defineEnumField,
+  defineOptionalField,
+  matchesMultilineRegex,
+  truncateWithEllipsis,
+} from './fields.ts';
+import {
+  countNeedsGlobMessage,
+  createPathChecker,
+  formatGlobWithCount,
+  globCountField,
+  type PathReader,
+} from './path-pattern.ts';
 
 /** muster reads at most this many bytes of a file for `contains`. */
 const maxReadBytes = 1024 * 1024;
@@ -19,21 +33,21 @@ const maxReadBytes = 1024 * 1024;
 const stallTimeoutMs: Milliseconds = 5000;
 export const hangingPathHint = 'its disk or network file system hangs; see: findmnt; journalctl -k';
 
-const fileType = oneOf(['file', 'directory', 'socket', 'fifo', 'block', 'character']);
+const fileType = defineEnumField(['file', 'directory', 'socket', 'fifo', 'block', 'character']);
 const fields = z.strictObject({
-  path: absolutePath('/srv/data/.ready'),
-  absent: noted(z._default(z.boolean(), false), { description: '`true`: the path must not exist' }),
-  type: optional(fileType, 'what the path must be; muster follows links'),
-  contains: containsField('the text of the file', '^ready$'),
-  count: countField,
+  path: defineAbsolutePathField('/srv/data/.ready'),
+  absent: annotateSchema(z._default(z.boolean(), false), { description: '`true`: the path must not exist' }),
+  type: defineOptionalField(fileType, 'what the path must be; muster follows links'),
+  contains: defineContainsField('the text of the file', '^ready$'),
+  count: globCountField,
 });
 type Settings = z.infer<typeof fields>;
 
-export const pathKind = eventKind({
+export const pathKind = defineEventDrivenKind({
   key: 'path',
   metWhen: 'the path exists, or with `absent: true` does not',
-  schema: withRules(fields, ({ path, absent, type, contains, count }, refuse) => {
-    if (count !== undefined && !path.includes('*')) refuse('count', needsPattern);
+  schema: addCrossFieldRules(fields, ({ path, absent, type, contains, count }, refuse) => {
+    if (count !== undefined && !path.includes('*')) refuse('count', countNeedsGlobMessage);
     if (count !== undefined && absent)
       refuse('absent', 'does not work with `count`: write `not: { path: PATTERN, count: 1 }`');
     if (contains !== undefined && (absent || (type ?? 'file') !== 'file'))
@@ -41,14 +55,14 @@ export const pathKind = eventKind({
     if (absent && type) refuse('type', 'a path that must be absent has no type: leave out `type` or `absent`');
   }),
   describe({ path, absent, type, contains, count }) {
-    const words = ['path', describePattern(path, count)];
+    const words = ['path', formatGlobWithCount(path, count)];
     if (absent) words.push('absent');
     if (type) words.push(`(${type})`);
-    if (contains !== undefined) words.push(`with /${shorten(contains, 40)}/`);
+    if (contains !== undefined) words.push(`with /${truncateWithEllipsis(contains, 40)}/`);
     return words.join(' ');
   },
-  conceal: settings => (settings.contains === undefined ? settings : concealed(settings)),
-  rehearsed: ({ path, absent, type = 'file' }) =>
+  conceal: settings => (settings.contains === undefined ? settings : concealSecretSettings(settings)),
+  simulateResults: ({ path, absent, type = 'file' }) =>
     absent
       ? [`${path} does not exist`, unmet(`${path} still exists (${type})`)]
       : [`${path} exists (${type})`, unmet(`${path} does not exist`)],
@@ -58,14 +72,14 @@ export const pathKind = eventKind({
 function createPathCondition(settings: Settings, { files, clock }: Ports): Condition {
   /** The check that still hangs, as on a dead NFS server. A second one would only wait behind it. */
   let hanging: Promise<Observation> | undefined;
-  let recheck: OneAtATime | undefined;
+  let recheck: CoalescedTask | undefined;
   let answeredAt: Milliseconds = -Infinity;
   const reader = createNotifyingReader(files, () => (answeredAt = clock.now()));
-  const paths = pathsOf(settings.path, settings.count, reader, path => observe(path, settings, reader));
+  const paths = createPathChecker(settings.path, settings.count, reader, path => observe(path, settings, reader));
 
   const checkOnce = async (signal: AbortSignal): Promise<Observation> => {
     const checking = hanging ?? paths.check();
-    const observation = await unlessStalled(
+    const observation = await withStallTimeout(
       checking,
       { limit: stallTimeoutMs, progressAt: () => answeredAt },
       clock,
@@ -82,7 +96,7 @@ function createPathCondition(settings: Settings, { files, clock }: Ports): Condi
   };
 
   return {
-    look: checkOnce,
+    check: checkOnce,
     watch(report, signal) {
       let isFirst = true;
       const checkUnlessHanging = () => {
@@ -94,16 +108,16 @@ function createPathCondition(settings: Settings, { files, clock }: Ports): Condi
       };
 
       const needsRetry = ({ status }: Observation) => status === 'unknown' && !hanging;
-      const changed = checker({ check: checkUnlessHanging, report, needsRetry }, clock, signal);
+      const changed = createRecheckHandler({ check: checkUnlessHanging, report, needsRetry }, clock, signal);
       recheck = changed;
       paths.watchEach((path, until) => files.watch(path, changed, until), signal);
       recheck();
     },
-    catchUp: () => lookAgain(recheck),
+    catchUp: () => rerunAndWait(recheck),
   };
 }
 
-function createNotifyingReader(files: Files, onAnswer: () => void): Reader {
+function createNotifyingReader(files: FileSystemPort, onAnswer: () => void): PathReader {
   const notify = <Answer>(answer: Answer): Answer => {
     onAnswer();
     return answer;
@@ -115,7 +129,7 @@ function createNotifyingReader(files: Files, onAnswer: () => void): Reader {
   };
 }
 
-async function observe(path: string, settings: Settings, files: Reader): Promise<Observation> {
+async function observe(path: string, settings: Settings, files: PathReader): Promise<Observation> {
   const { absent, type, contains } = settings;
   const found = await files.type(path);
   if (found === undefined) return absent ? met(`${path} does not exist`) : unmet(`${path} does not exist`);
@@ -130,7 +144,7 @@ async function observe(path: string, settings: Settings, files: Reader): Promise
 
   const text = await files.read(path, maxReadBytes);
   if (text === undefined) return unmet(`${path} does not exist`);
-  if (matches(realOf(settings).contains ?? contains, text))
-    return met(`${path} exists and matches /${shorten(contains, 40)}/`);
-  return unmet(`${path} exists, but does not match /${shorten(contains, 40)}/`);
+  if (matchesMultilineRegex(revealSecretSettings(settings).contains ?? contains, text))
+    return met(`${path} exists and matches /${truncateWithEllipsis(contains, 40)}/`);
+  return unmet(`${path} exists, but does not match /${truncateWithEllipsis(contains, 40)}/`);
 }

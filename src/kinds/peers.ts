@@ -5,20 +5,25 @@
  */
 import * as z from 'zod/mini';
 import { readCib } from '../cluster/cib.ts';
-import { clusterNodes, readCorosyncConf, usualConf, type ClusterNode } from '../cluster/corosync-conf.ts';
-import { getCorosyncConf, installHints } from '../cluster/remedies.ts';
+import {
+  defaultCorosyncConfPath,
+  parseCorosyncNodes,
+  readCorosyncConf,
+  type CorosyncNode,
+} from '../cluster/corosync-conf.ts';
+import { missingCorosyncConfRemedy, packageInstallHints } from '../cluster/remedies.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isLoopback } from '../lib/ip-address.ts';
-import { noted } from '../lib/schema.ts';
-import { count, shortList } from '../lib/text.ts';
+import { annotateSchema } from '../lib/schema.ts';
+import { formatCount, formatShortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { asUnknown, met, unmet, type Observation } from './condition.ts';
-import { addressesOf, nodeByHostname } from './corosync-nodes.ts';
-import { watchConf } from './corosync-watch.ts';
-import { readLinks, cannotSee } from './ip.ts';
-import { echo } from './ping.ts';
-import { polledKind } from './polling.ts';
+import { createErrorToUnknownHandler, met, unmet, type Observation } from './condition.ts';
+import { findLocalNodeByHostname, resolveHostAddresses } from './corosync-nodes.ts';
+import { watchCorosyncConf } from './corosync-watch.ts';
+import { ipFailureToObservation, readNetworkLinks } from './ip.ts';
+import { pingHost } from './ping.ts';
+import { definePolledKind } from './polling.ts';
 
 const nameTimeout = 5000;
 const connectTimeout = 2000;
@@ -28,31 +33,33 @@ const badCount = 'must be `all` or a number of other nodes, such as `1`';
 const badPort = 'must be a TCP port from 1 to 65535';
 const peerCount = z.int().check(z.gte(1, badCount), z.lte(1000, badCount));
 
-export const peersKind = polledKind({
+export const peersKind = definePolledKind({
   key: 'peers',
   metWhen: 'that many other nodes of corosync.conf answer on one of their ring addresses',
   schema: z.strictObject({
-    peers: noted(z.union([z.literal('all'), peerCount], badCount), { examples: ['all', 1] }),
-    port: noted(z._default(z.int({ error: badPort }).check(z.gte(1, badPort), z.lte(65_535, badPort)), 2224), {
+    peers: annotateSchema(z.union([z.literal('all'), peerCount], badCount), { examples: ['all', 1] }),
+    port: annotateSchema(z._default(z.int({ error: badPort }).check(z.gte(1, badPort), z.lte(65_535, badPort)), 2224), {
       description: 'the TCP port to try before ping; a refused connection counts as an answer',
     }),
   }),
   describe: ({ peers }) => `peers ${peers}`,
-  rehearsed: () => ['enough other nodes answered', unmet('too few other nodes answered'), 2 * connectTimeout],
+  simulateResults: () => ['enough other nodes answered', unmet('too few other nodes answered'), 2 * connectTimeout],
   poll: ({ peers, port }, ports) => ({
     tryTimeout: 15_000,
-    subscribe: (recheck, signal) => watchConf(ports, recheck, signal),
-    async look(signal) {
-      const nodes = await readNodes(ports).catch(asUnknown(`${usualConf} cannot be read`));
+    subscribe: (recheck, signal) => watchCorosyncConf(ports, recheck, signal),
+    async check(signal) {
+      const nodes = await readNodes(ports).catch(
+        createErrorToUnknownHandler(`${defaultCorosyncConfPath} cannot be read`),
+      );
       if ('status' in nodes) return nodes;
 
-      const named = await nodeByHostname(nodes, ports);
+      const named = await findLocalNodeByHostname(nodes, ports);
       const unnamed = nodes.filter(node => node !== named);
-      const probes = await Promise.all(unnamed.map(node => probe(node, { port }, ports, signal)));
+      const probes = await Promise.all(unnamed.map(node => probePeer(node, { port }, ports, signal)));
       // muster reads its own addresses only after it has probed the nodes. Otherwise a local address that appeared
       // meanwhile would count as a peer that answered.
-      const reading = await readLinks(ports, signal);
-      if ('problem' in reading) return cannotSee(reading, 'network interfaces');
+      const reading = await readNetworkLinks(ports, signal);
+      if ('problem' in reading) return ipFailureToObservation(reading, 'network interfaces');
 
       const local = reading.links.flatMap(({ addresses }) => addresses.map(address => address.local));
       const isOwn = (address: string) => local.includes(address) || isLoopback(address);
@@ -62,20 +69,20 @@ export const peersKind = polledKind({
   }),
 });
 
-async function readNodes({ files }: Ports): Promise<readonly ClusterNode[] | Observation> {
+async function readNodes({ files }: Ports): Promise<readonly CorosyncNode[] | Observation> {
   const conf = await readCorosyncConf(files);
-  if (conf === undefined) return unmet(`${usualConf} does not exist`, getCorosyncConf);
-  const nodes = clusterNodes(conf);
+  if (conf === undefined) return unmet(`${defaultCorosyncConfPath} does not exist`, missingCorosyncConfRemedy);
+  const nodes = parseCorosyncNodes(conf);
   if (nodes.length > 0) return nodes;
   // With multicast, corosync.conf of corosync 2 lists no nodes, so muster takes their names from pacemaker's
   // configuration (CIB).
   const cibNodes = (await readCib(files).catch(logError))?.nodes ?? [];
   if (cibNodes.length > 0) return cibNodes.map(name => ({ name, names: [name], addresses: [name] }));
-  return unmet(`${usualConf} lists no nodes`, 'add a `nodelist`, because the nodes in it are the peers');
+  return unmet(`${defaultCorosyncConfPath} lists no nodes`, 'add a `nodelist`, because the nodes in it are the peers');
 }
 
 interface PeerProbeResult {
-  readonly node: ClusterNode;
+  readonly node: CorosyncNode;
   /** The IP addresses of this cluster node, resolved from its `ringX_addr` entries in corosync.conf. */
   readonly addresses: readonly string[];
   readonly answers: boolean;
@@ -86,13 +93,13 @@ interface PeerProbeResult {
  * Checks whether a cluster node answers on TCP or to ping. The time limit `limit` applies separately to the name
  * lookup, the TCP connection and the ping.
  */
-export async function probe(
-  node: ClusterNode,
+export async function probePeer(
+  node: CorosyncNode,
   { port, limit }: { readonly port: number; readonly limit?: Milliseconds },
   ports: Ports,
   signal: AbortSignal,
 ): Promise<PeerProbeResult> {
-  const resolve = (name: string) => addressesOf(name, limit ?? nameTimeout, ports, signal);
+  const resolve = (name: string) => resolveHostAddresses(name, limit ?? nameTimeout, ports, signal);
   const addresses = [...new Set((await Promise.all(node.addresses.map(resolve))).flat())];
   const connect = (host: string) => ports.network.connect({ host, port }, limit ?? connectTimeout, signal);
   const connections = await Promise.all(addresses.map(connect));
@@ -100,28 +107,28 @@ export async function probe(
     return { node, addresses, answers: true, withoutPing: false };
 
   // Each ping is a process, so only hosts that do not answer TCP get one.
-  const echoes = await Promise.all(addresses.map(host => echo(ports, host, signal, limit)));
+  const echoes = await Promise.all(addresses.map(host => pingHost(ports, host, signal, limit)));
   const statuses = echoes.map(({ status }) => status);
   return { node, addresses, answers: statuses.includes('met'), withoutPing: statuses.includes('broken') };
 }
 
 function judgePeers(wanted: number, others: readonly PeerProbeResult[]): Observation {
-  if (wanted === 0) return met(`${usualConf} has no other node`);
-  const all = count(others.length, 'other node');
+  if (wanted === 0) return met(`${defaultCorosyncConfPath} has no other node`);
+  const all = formatCount(others.length, 'other node');
   if (wanted > others.length) {
-    const reason = `${usualConf} has ${all}, but ${wanted} ${wanted === 1 ? 'is' : 'are'} needed`;
+    const reason = `${defaultCorosyncConfPath} has ${all}, but ${wanted} ${wanted === 1 ? 'is' : 'are'} needed`;
     return unmet(reason, 'correct `peers`, or add the nodes to the cluster');
   }
 
   const answering = others.filter(({ answers }) => answers).map(({ node }) => node.name);
   const summary = `${answering.length} of ${all} answered`;
-  if (answering.length >= wanted) return met(`${summary}: ${shortList(answering, mostNamed)}`);
+  if (answering.length >= wanted) return met(`${summary}: ${formatShortList(answering, mostNamed)}`);
 
   const missing = others.filter(({ answers }) => !answers);
   const names = missing.map(
     ({ node, addresses }) => `${node.name} (${addresses.join(', ') || 'name does not resolve'})`,
   );
-  const reason = `${summary}, ${wanted} needed; no answer from ${shortList(names, mostNamed)}`;
+  const reason = `${summary}, ${wanted} needed; no answer from ${formatShortList(names, mostNamed)}`;
   if (!missing.some(({ withoutPing }) => withoutPing)) return unmet(reason);
-  return unmet(reason, `muster tried only TCP, because ping is missing; ${installHints.ping}`);
+  return unmet(reason, `muster tried only TCP, because ping is missing; ${packageInstallHints.ping}`);
 }

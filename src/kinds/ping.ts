@@ -1,13 +1,13 @@
 /** `ping: HOST` is met when the host answers an ICMP echo. muster polls it. */
 import * as z from 'zod/mini';
-import { installHints } from '../cluster/remedies.ts';
+import { packageInstallHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { NetworkReasonCode } from '../lib/reason-code.ts';
 import type { Ports } from '../ports.ts';
 import { broken, met, unknown, unmet, type Observation } from './condition.ts';
-import { scopedIPv6, textField, tryTimeoutField } from './fields.ts';
-import { nameOrIPv4, noAnswer, unanswered } from './network.ts';
-import { polledKind } from './polling.ts';
+import { defineTextField, defineTryTimeoutField, parseScopedIPv6 } from './fields.ts';
+import { networkFailureToObservation, noAnswerFailure, parseHostnameOrIPv4 } from './network.ts';
+import { definePolledKind } from './polling.ts';
 
 /** `ping` waits this long for an answer. */
 const waitSeconds = 2;
@@ -20,9 +20,9 @@ const echoTimeout = 15_000;
 /**
  * The schema of the host in `ping: HOST`. It accepts a host name or an IP address, with IPv6 written without brackets.
  */
-const pingTarget = textField({
+const pingTarget = defineTextField({
   error: 'must be a host, such as `gateway.example.com` or `10.9.0.1`',
-  read: text => (text.includes(':') ? scopedIPv6(text) : nameOrIPv4(text)),
+  read: text => (text.includes(':') ? parseScopedIPv6(text) : parseHostnameOrIPv4(text)),
   explain(text, shown) {
     if (/^[a-z]+:\/\//i.test(text)) return 'is a URL: write the host alone, such as `gateway.example.com`';
     if (/^(\[.+\]|[^:]+):\d+$/.test(text))
@@ -34,15 +34,19 @@ const pingTarget = textField({
   examples: ['gateway.example.com', '10.9.0.1', 'fe80::1%eth1'],
 });
 
-export const pingKind = polledKind({
+export const pingKind = definePolledKind({
   key: 'ping',
   metWhen: 'the host answers `ping`',
-  schema: z.strictObject({ ping: pingTarget, tryTimeout: tryTimeoutField(echoTimeout) }),
+  schema: z.strictObject({ ping: pingTarget, tryTimeout: defineTryTimeoutField(echoTimeout) }),
   describe: ({ ping }) => `ping ${ping}`,
-  rehearsed: ({ ping, tryTimeout = 1000 * waitSeconds }) => [`${ping} answers`, unanswered(ping, noAnswer), tryTimeout],
+  simulateResults: ({ ping, tryTimeout = 1000 * waitSeconds }) => [
+    `${ping} answers`,
+    networkFailureToObservation(ping, noAnswerFailure),
+    tryTimeout,
+  ],
   poll: ({ ping, tryTimeout }, ports) => ({
     tryTimeout: tryTimeout ?? echoTimeout,
-    look: signal => echo(ports, ping, signal, tryTimeout),
+    check: signal => pingHost(ports, ping, signal, tryTimeout),
   }),
 });
 
@@ -65,7 +69,7 @@ const pingErrors: readonly (readonly [RegExp, string, NetworkReasonCode])[] = [
  * Sends one ICMP echo with the `ping` of iputils, and waits up to `timeoutMs` for the reply, or 2 s without it. The
  * result is `broken` if `ping` is not installed. Rejects only on abort.
  */
-export async function echo(
+export async function pingHost(
   ports: Ports,
   host: string,
   signal: AbortSignal,
@@ -77,10 +81,10 @@ export async function echo(
   const result = await ports.commands.run(argv, { timeout: timeoutMs ?? echoTimeout, signal, outside: true });
   const { exitCode, spawnError, stdout, stderr } = result;
   if (exitCode === 0) return met(`${host} answers`);
-  if (spawnError === 'ENOENT') return broken('ping is not installed', installHints.ping);
+  if (spawnError === 'ENOENT') return broken('ping is not installed', packageInstallHints.ping);
   if (spawnError !== undefined) return unknown(`${host}: ping could not be started (${spawnError})`);
 
-  const silent = unanswered(host, noAnswer);
+  const silent = networkFailureToObservation(host, noAnswerFailure);
   if (result.timedOut || exitCode === undefined) return silent;
 
   const icmpError = /^From \S+ icmp_seq=\d+ (.{1,80})$/m.exec(stdout)?.[1];
@@ -94,8 +98,8 @@ function judgePingError(host: string, exitCode: number, stderr: string): Observa
   if (/not permitted|Permission denied|cap_net_raw/.test(line)) return unknown(`${host}: ping is not permitted here`);
 
   const known = pingErrors.find(([pattern]) => pattern.test(line));
-  if (known) return unanswered(host, { reason: known[1], reasonCode: known[2] });
+  if (known) return networkFailureToObservation(host, { reason: known[1], reasonCode: known[2] });
 
   const reason = line.replace(/^ping6?: /, '').slice(0, 120) || `ping ended with ${exitCode}`;
-  return unanswered(host, { reason, reasonCode: undefined });
+  return networkFailureToObservation(host, { reason, reasonCode: undefined });
 }

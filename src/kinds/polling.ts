@@ -2,16 +2,23 @@
  * Serves the prerequisites that have no events. It checks at once, then repeats with growing pauses, and never runs two
  * checks at a time.
  */
-import { forThisNode } from '../cluster/remedies.ts';
+import { adaptCommandsToNode } from '../cluster/remedies.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { unknown, type Condition, type Kind, type Observation, type Observer, type Polling } from './condition.ts';
+import {
+  unknown,
+  type Condition,
+  type Observation,
+  type ObservationListener,
+  type PollingSchedule,
+  type PrerequisiteKind,
+} from './condition.ts';
 
 export interface PolledCheck {
   /** Checks the prerequisite once. If that takes longer than `tryTimeout`, muster soon stops waiting for the result. */
-  readonly look: (signal: AbortSignal) => Promise<Observation>;
+  readonly check: (signal: AbortSignal) => Promise<Observation>;
   readonly tryTimeout: Milliseconds;
   /**
    * The pause between checks while the prerequisite is met, for which the last result stays valid. It defaults to the
@@ -25,15 +32,15 @@ export interface PolledCheck {
   readonly subscribe?: (recheck: () => void, signal: AbortSignal) => void;
 }
 
-interface PolledKind<Settings> extends Omit<Kind<Settings>, 'polled' | 'condition'> {
+interface PolledKind<Settings> extends Omit<PrerequisiteKind<Settings>, 'polled' | 'condition'> {
   readonly poll: (settings: Settings, ports: Ports) => PolledCheck;
 }
 
-export function polledKind<Settings>({ poll, ...kind }: PolledKind<Settings>): Kind<Settings> {
+export function definePolledKind<Settings>({ poll, ...kind }: PolledKind<Settings>): PrerequisiteKind<Settings> {
   return {
     ...kind,
     polled: true,
-    condition: (settings, ports, polling) => pollingCondition(poll(settings, ports), polling, ports),
+    condition: (settings, ports, polling) => createPollingCondition(poll(settings, ports), polling, ports),
   };
 }
 
@@ -48,7 +55,7 @@ const maxCatchUpRounds = 5;
  */
 const graceMs = 1000;
 
-export function pollingCondition(poll: PolledCheck, polling: Polling, ports: Ports): Condition {
+export function createPollingCondition(poll: PolledCheck, polling: PollingSchedule, ports: Ports): Condition {
   const freshFor = poll.intervalWhenMet ?? polling.every;
   /**
    * Resolves when muster has checked the prerequisite again after the latest event, such as a change of corosync.conf,
@@ -56,7 +63,7 @@ export function pollingCondition(poll: PolledCheck, polling: Polling, ports: Por
    */
   let latestRecheck = Promise.resolve(undefined);
 
-  async function watch(report: Observer, signal: AbortSignal): Promise<void> {
+  async function watch(report: ObservationListener, signal: AbortSignal): Promise<void> {
     const planPoll = () => ({ wakeUp: new AbortController(), reported: Promise.withResolvers<undefined>() });
     let next = planPoll();
 
@@ -77,7 +84,7 @@ export function pollingCondition(poll: PolledCheck, polling: Polling, ports: Por
       // A met condition is checked at long intervals. If it is lost, the short intervals begin again.
       const isMet = observation.status === 'met';
       const wake = AbortSignal.any([signal, next.wakeUp.signal]);
-      const pauseMs = isMet ? freshFor : delayAfter(pollCount, polling, ports.random);
+      const pauseMs = isMet ? freshFor : computePollDelay(pollCount, polling, ports.random);
       await ports.clock.sleep(pauseMs, wake).catch(ignoreAbort(wake));
       pollCount = isMet || wake.aborted ? 0 : pollCount + 1;
     }
@@ -95,7 +102,7 @@ export function pollingCondition(poll: PolledCheck, polling: Polling, ports: Por
   }
 
   return {
-    look: signal => checkWithTimeout(poll, ports, signal),
+    check: signal => checkWithTimeout(poll, ports, signal),
     watch: (report, signal) => void watch(report, signal).catch(ignoreAbort(signal)),
     freshFor,
     catchUp: poll.subscribe && catchUp,
@@ -105,7 +112,7 @@ export function pollingCondition(poll: PolledCheck, polling: Polling, ports: Por
 /**
  * Returns the pause after poll number `pollCount` (from 0). Jitter only shortens it, so `every` is the longest pause.
  */
-export function delayAfter(pollCount: number, polling: Polling, random: () => number): Milliseconds {
+export function computePollDelay(pollCount: number, polling: PollingSchedule, random: () => number): Milliseconds {
   const delay = Math.min(polling.every, polling.initial * polling.factor ** pollCount);
   return polling.jitter ? delay * (1 - random() / 4) : delay;
 }
@@ -117,9 +124,9 @@ async function checkWithTimeout(poll: PolledCheck, ports: Ports, signal: AbortSi
   const timeout = ports.clock.sleep(poll.tryTimeout + graceMs, ending).then(describeTimeout);
 
   try {
-    const observation = await untilAborted(Promise.race([poll.look(ending), timeout]), signal);
+    const observation = await untilAborted(Promise.race([poll.check(ending), timeout]), signal);
     if (observation.hint === undefined) return observation;
-    return { ...observation, hint: await forThisNode(observation.hint, ports.files) };
+    return { ...observation, hint: await adaptCommandsToNode(observation.hint, ports.files) };
   } finally {
     finished.abort();
     timeout.catch(logError);

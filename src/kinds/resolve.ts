@@ -1,21 +1,36 @@
 /** `resolve: NAME` is met when a name resolves, with `to:` to that address. `server:` names the name server to ask. */
 import * as z from 'zod/mini';
-import { canonicalAddress } from '../lib/ip-address.ts';
-import { count } from '../lib/text.ts';
-import type { NameAnswer } from '../ports.ts';
+import { canonicalizeIpAddress } from '../lib/ip-address.ts';
+import { formatCount } from '../lib/text.ts';
+import type { DnsResult } from '../ports.ts';
 import { met, unmet, type Observation } from './condition.ts';
-import { addressPattern, firstOf, oneOf, optional, textField, tryTimeoutField, withRules } from './fields.ts';
-import { canonical } from './ip.ts';
-import { checkNames, hostAndPort, nameOrIPv4, nameServers, readHostAndPort, unanswered } from './network.ts';
-import { polledKind } from './polling.ts';
+import {
+  addCrossFieldRules,
+  defineEnumField,
+  defineOptionalField,
+  defineTextField,
+  defineTryTimeoutField,
+  ipAddressPattern,
+  joinFirstItems,
+} from './fields.ts';
+import { canonicalizeIpOrKeep } from './ip.ts';
+import {
+  formatHostAndPort,
+  nameResolutionHint,
+  nameServerHint,
+  networkFailureToObservation,
+  parseHostAndPort,
+  parseHostnameOrIPv4,
+} from './network.ts';
+import { definePolledKind } from './polling.ts';
 
 const resolveTimeout = 10_000;
 
-const hostName = textField({
+const hostName = defineTextField({
   error: 'must be a host name, such as `nas.example.com`',
-  read: text => (canonicalAddress(text) === undefined ? nameOrIPv4(text) : undefined),
+  read: text => (canonicalizeIpAddress(text) === undefined ? parseHostnameOrIPv4(text) : undefined),
   explain: (text, shown) =>
-    canonicalAddress(text) === undefined
+    canonicalizeIpAddress(text) === undefined
       ? `\`${shown}\` is not a host name: write one such as \`nas.example.com\``
       : `\`${shown}\` is an address, and only names are resolved: for addresses there are \`tcp\` and \`ping\``,
   pattern: '^[A-Za-z0-9_.-]{1,254}$',
@@ -23,40 +38,40 @@ const hostName = textField({
 });
 
 const badAddress = 'must be an IP address, such as `10.9.0.5`';
-const wantedAddress = textField({ error: badAddress, read: canonicalAddress, pattern: addressPattern });
+const wantedAddress = defineTextField({ error: badAddress, read: canonicalizeIpAddress, pattern: ipAddressPattern });
 
 /** The schema of `server:`. It adds port 53 if none is given, so the parsed value always looks like `10.0.0.53:53`. */
-const nameServer = textField({
+const nameServer = defineTextField({
   error: 'must be the IP address of a name server, with a port if it is not 53: `10.0.0.53` or `[fd00::53]:5353`',
   read(text) {
-    const { host, port } = readHostAndPort(text) ?? { host: text, port: 53 };
-    const address = canonicalAddress(host);
-    return address && hostAndPort({ host: address, port });
+    const { host, port } = parseHostAndPort(text) ?? { host: text, port: 53 };
+    const address = canonicalizeIpAddress(host);
+    return address && formatHostAndPort({ host: address, port });
   },
 });
 
-const recordType = oneOf(['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT']);
+const recordType = defineEnumField(['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT']);
 const getRecordType = (address: string) => (address.includes(':') ? 'AAAA' : 'A');
 
 const resolveFields = z.strictObject({
   resolve: hostName,
-  to: optional(wantedAddress, 'the expected address', { examples: ['10.9.0.5'] }),
-  server: optional(
+  to: defineOptionalField(wantedAddress, 'the expected address', { examples: ['10.9.0.5'] }),
+  server: defineOptionalField(
     nameServer,
     'the address of the name server to ask; without it, the resolver of the system, which corosync uses too',
     { examples: ['10.0.0.53', '[fd00::53]:5353'] },
   ),
-  type: optional(recordType, 'the record type; without it `A` or `AAAA`'),
-  tryTimeout: tryTimeoutField(resolveTimeout),
+  type: defineOptionalField(recordType, 'the record type; without it `A` or `AAAA`'),
+  tryTimeout: defineTryTimeoutField(resolveTimeout),
 });
 
 const otherType =
   'can only be an IPv4 address for `type: A` and an IPv6 address for `type: AAAA`, and none for other types';
 
-export const resolveKind = polledKind({
+export const resolveKind = definePolledKind({
   key: 'resolve',
   metWhen: 'the name resolves; with `to:`, that address is among the answers',
-  schema: withRules(resolveFields, ({ to, type }, refuse) => {
+  schema: addCrossFieldRules(resolveFields, ({ to, type }, refuse) => {
     if (to !== undefined && type !== undefined && type !== getRecordType(to)) refuse('to', otherType);
   }),
   describe({ resolve, to, server, type }) {
@@ -64,9 +79,9 @@ export const resolveKind = polledKind({
     const target = to === undefined ? '' : ` to ${to}`;
     return `resolve ${resolve}${record}${target}${formatServerSuffix(server)}`;
   },
-  rehearsed: settings => [
+  simulateResults: settings => [
     `${settings.resolve} resolves`,
-    unmet(`${settings.resolve}${formatServerSuffix(settings.server)}: the name server does not answer`, nameServers),
+    unmet(`${settings.resolve}${formatServerSuffix(settings.server)}: the name server does not answer`, nameServerHint),
     settings.tryTimeout ?? resolveTimeout,
   ],
   poll(settings, { network }) {
@@ -75,7 +90,7 @@ export const resolveKind = polledKind({
     // never answer for the other type.
     const type = settings.type ?? (server !== undefined && to !== undefined ? getRecordType(to) : undefined);
     const query = { name, type, server } as const;
-    return { tryTimeout, look: async signal => judgeName(settings, await network.resolve(query, tryTimeout, signal)) };
+    return { tryTimeout, check: async signal => judgeName(settings, await network.resolve(query, tryTimeout, signal)) };
   },
 });
 
@@ -83,20 +98,21 @@ function formatServerSuffix(server: string | undefined): string {
   return server === undefined ? '' : ` (server ${server.replace(/:53$/, '').replace(/^\[(.*)\]$/, '$1')})`;
 }
 
-function judgeName(
-  { resolve, to, server, type = 'A' }: z.infer<typeof resolveFields>,
-  answer: NameAnswer,
-): Observation {
+function judgeName({ resolve, to, server, type = 'A' }: z.infer<typeof resolveFields>, answer: DnsResult): Observation {
   const name = `${resolve}${formatServerSuffix(server)}`;
   if ('reason' in answer) {
-    if (server === undefined) return unanswered(name, answer);
+    if (server === undefined) return networkFailureToObservation(name, answer);
     return unmet(`${name}: ${answer.reason}`, undefined, answer.reasonCode);
   }
-  if (type !== 'A' && type !== 'AAAA') return met(`${name} has ${count(answer.answers.length, `${type} record`)}`);
+  if (type !== 'A' && type !== 'AAAA')
+    return met(`${name} has ${formatCount(answer.answers.length, `${type} record`)}`);
 
   // The addresses are sorted, so that the message stays the same when a name server rotates its answers.
-  const addresses = answer.answers.map(canonical).toSorted();
-  const shown = firstOf(addresses, 4);
+  const addresses = answer.answers.map(canonicalizeIpOrKeep).toSorted();
+  const shown = joinFirstItems(addresses, 4);
   if (to === undefined || addresses.includes(to)) return met(`${name} resolves to ${to ?? shown}`);
-  return unmet(`${name} resolves to ${shown}, not to ${to}`, server ? 'check the zone on that server' : checkNames);
+  return unmet(
+    `${name} resolves to ${shown}, not to ${to}`,
+    server ? 'check the zone on that server' : nameResolutionHint,
+  );
 }

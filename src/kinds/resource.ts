@@ -3,22 +3,28 @@
  * pacemaker, so only a service after pacemaker can wait for it.
  */
 import * as z from 'zod/mini';
-import { askCrmMon, askNodeName, withoutNumber, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
-import { allowAllResources } from '../cluster/remedies.ts';
-import { noted } from '../lib/schema.ts';
+import {
+  queryCrmMon,
+  queryLocalNodeName,
+  stripCloneInstanceNumber,
+  type ClusterResource,
+  type CrmMonStatus,
+} from '../cluster/crm-mon.ts';
+import { clearStopAllResourcesCommand } from '../cluster/remedies.ts';
+import { annotateSchema } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import { met, unmet, type Observation } from './condition.ts';
-import { textField } from './fields.ts';
-import { polledKind } from './polling.ts';
+import { defineTextField } from './fields.ts';
+import { definePolledKind } from './polling.ts';
 
 const resourceName = /^[A-Za-z_][A-Za-z0-9_.-]{0,254}$/;
 
-export const resourceKind = polledKind({
+export const resourceKind = definePolledKind({
   key: 'resource',
   metWhen:
     'pacemaker runs the resource on this node, and no part of it has failed or is blocked; only for a service after pacemaker',
   schema: z.strictObject({
-    resource: textField({
+    resource: defineTextField({
       error: 'must be the name of a cluster resource, such as `vip`',
       read: text => resourceName.exec(text)?.[0],
       explain: () =>
@@ -26,7 +32,7 @@ export const resourceKind = polledKind({
       pattern: resourceName.source,
       examples: ['vip', 'web-group', 'dlm-clone'],
     }),
-    anywhere: noted(z._default(z.boolean({ error: 'must be `true` or `false`' }), false), {
+    anywhere: annotateSchema(z._default(z.boolean({ error: 'must be `true` or `false`' }), false), {
       description: '`true`: it may run on any node',
     }),
   }),
@@ -36,16 +42,16 @@ export const resourceKind = polledKind({
     let localNode: string | undefined;
 
     const checkOnce = async (signal: AbortSignal): Promise<Observation> => {
-      const view = await askCrmMon(ports, signal);
+      const view = await queryCrmMon(ports, signal);
       if ('reason' in view) return { ...view, reason: `${resource}: ${view.reason}` };
       if (view.dc === undefined) return unmet(`${resource} is not started, because this node has not found a DC yet`);
-      if (!anywhere) localNode ??= await askNodeName(ports, signal);
-      if (anywhere || localNode !== undefined) return judgeResource(resource, view, localNode);
+      if (!anywhere) localNode ??= await queryLocalNodeName(ports, signal);
+      if (anywhere || localNode !== undefined) return judgeClusterResource(resource, view, localNode);
       return unmet(`${resource} cannot be checked, because pacemaker does not say which node this is`);
     };
 
     // The time limit of one check must allow for running crm_mon and then crm_node.
-    return { look: checkOnce, tryTimeout: 20_000 };
+    return { check: checkOnce, tryTimeout: 20_000 };
   },
 });
 
@@ -62,8 +68,8 @@ const isStarting: ResourcePredicate = ({ role }) => role === 'Starting';
 const isStarted: ResourcePredicate = instance => hasNodes(instance) && !isStarting(instance);
 
 /** Evaluates one resource. `localNode` is the name of this node in the cluster, or undefined if any node will do. */
-export function judgeResource(name: string, view: CrmView, localNode: string | undefined): Observation {
-  const isCalled = (id: string) => id === name || withoutNumber(id) === name;
+export function judgeClusterResource(name: string, view: CrmMonStatus, localNode: string | undefined): Observation {
+  const isCalled = (id: string) => id === name || stripCloneInstanceNumber(id) === name;
   /** Names a resource in a message: `vip`, or `vip in web` if the check asks for its group or clone `web`. */
   const formatTitle = ({ id }: ClusterResource) => (isCalled(id) ? name : `${id} in ${name}`);
   const formatNodes = ({ nodes }: ClusterResource) => (nodes.length > 0 ? ` on ${nodes.join(', ')}` : '');
@@ -116,7 +122,7 @@ export function judgeResource(name: string, view: CrmView, localNode: string | u
  * Returns a predicate: does a resource run on the node `localNode`, or on any node if `localNode` is undefined? For a
  * resource inside a bundle, the host of its container counts, because crm_mon shows the bundle's guest node.
  */
-function createLocationPredicate({ resources }: CrmView, localNode: string | undefined): ResourcePredicate {
+function createLocationPredicate({ resources }: CrmMonStatus, localNode: string | undefined): ResourcePredicate {
   const replicas = Map.groupBy(resources, ({ replica }) => replica);
   return ({ nodes, replica }) => {
     const places = replica === undefined ? nodes : (replicas.get(replica) ?? []).flatMap(instance => instance.nodes);
@@ -132,7 +138,7 @@ function findMissingInstances(all: readonly ClusterResource[], isHere: ResourceP
   const { plain = [], bundled = [] } = Object.groupBy(all, instance =>
     instance.replica === undefined ? 'plain' : 'bundled',
   );
-  const missing = [...Map.groupBy(plain, ({ id }) => withoutNumber(id)).values()].flatMap(instances => {
+  const missing = [...Map.groupBy(plain, ({ id }) => stripCloneInstanceNumber(id)).values()].flatMap(instances => {
     if (instances.some(instance => isStarted(instance) && isHere(instance))) return [];
     return instances.find(isStarting) ?? instances.find(hasNodes) ?? instances[0] ?? [];
   });
@@ -159,12 +165,12 @@ function findStopCause(
   stopped: ClusterResource,
   name: string,
   localNode: string | undefined,
-  view: CrmView,
+  view: CrmMonStatus,
 ): StopCause | undefined {
   const { id, managed, lockedTo } = stopped;
   const own = view.nodes.find(node => node.name === localNode);
 
-  if (view.stopsAll) return { reason: 'stop-all-resources is set', hint: `end it: ${allowAllResources}` };
+  if (view.stopsAll) return { reason: 'stop-all-resources is set', hint: `end it: ${clearStopAllResourcesCommand}` };
   if (view.maintenanceMode)
     return {
       reason: 'the cluster is in maintenance',
@@ -184,7 +190,8 @@ function findStopCause(
   }
 
   const failure = view.failures.findLast(
-    ({ resource, node }) => resource === withoutNumber(id) && (localNode === undefined || node === localNode),
+    ({ resource, node }) =>
+      resource === stripCloneInstanceNumber(id) && (localNode === undefined || node === localNode),
   );
   if (failure) {
     const detail = failure.reason === '' ? '' : `: ${failure.reason}`;

@@ -3,7 +3,7 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, SystemdError, type UnitState } from '../systemd/systemd.ts';
-import { unitType } from '../systemd/unit-name.ts';
+import { parseUnitType } from '../systemd/unit-name.ts';
 import { unmet } from './condition.ts';
 import type { UnitObservation } from './unit-condition.ts';
 import type { UnitHistory } from './unit-history.ts';
@@ -11,12 +11,12 @@ import type { UnitHistory } from './unit-history.ts';
 const uptimeAfterCrash: Milliseconds = 5000;
 
 /** False if muster need not ask systemd, as after a first start that it has watched. */
-export function mayHaveCrashed(state: UnitState, { failures }: UnitHistory): boolean {
-  return failures !== 'none' && unitType(state.id) === 'service' && isUp(state) && state.subState !== 'exited';
+export function mayServiceHaveCrashed(state: UnitState, { failures }: UnitHistory): boolean {
+  return failures !== 'none' && parseUnitType(state.id) === 'service' && isUp(state) && state.subState !== 'exited';
 }
 
 /** Returns undefined if the service has stayed up long enough, or if systemd gives no answer. */
-export async function checkUptime(
+export async function checkUptimeAfterCrash(
   unit: string,
   { failures }: UnitHistory,
   { systemd, clock }: Pick<Ports, 'systemd' | 'clock'>,

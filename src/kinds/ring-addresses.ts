@@ -2,17 +2,29 @@
  * Checks whether the ring addresses that corosync.conf gives to this node exist on its network interfaces, and
  * whether those have a carrier. muster finds this node in the file by its host name, or else by a local address.
  */
-import { bindNetworks, clusterNodes, confSections, readCorosyncConf } from '../cluster/corosync-conf.ts';
-import { correctHosts } from '../cluster/remedies.ts';
-import { scope, timedOut, within } from '../lib/async.ts';
+import {
+  parseBindNetAddresses,
+  parseCorosyncConfSections,
+  parseCorosyncNodes,
+  readCorosyncConf,
+} from '../cluster/corosync-conf.ts';
+import { loopbackHostsEntryRemedy } from '../cluster/remedies.ts';
+import { createAbortScope, timedOut, withTimeout } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
-import { joinNames, shortList } from '../lib/text.ts';
+import { canonicalizeIpAddress, isLoopback } from '../lib/ip-address.ts';
+import { formatShortList, joinNames } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { unmet, type Observation } from './condition.ts';
-import { addressesOf, nodeByHostname } from './corosync-nodes.ts';
-import { familyOf, isInNetwork, isUsable, readLinks, type Link, type LinkAddress } from './ip.ts';
+import { findLocalNodeByHostname, resolveHostAddresses } from './corosync-nodes.ts';
+import {
+  getIpFamily,
+  isAddressUsable,
+  isInSameSubnet,
+  readNetworkLinks,
+  type LinkAddress,
+  type NetworkLink,
+} from './ip.ts';
 
 /** A ring address as corosync.conf writes it, and the addresses that it resolves to. */
 interface Ring {
@@ -37,14 +49,14 @@ interface OwnRings {
   readonly candidates: readonly (readonly Ring[])[];
 }
 
-export async function resolveRings(text: string, ports: Ports, signal: AbortSignal): Promise<OwnRings> {
+export async function resolveLocalRingAddresses(text: string, ports: Ports, signal: AbortSignal): Promise<OwnRings> {
   const resolveRing = async (name: string): Promise<Ring> => ({
     name,
-    answers: await addressesOf(name, nameTimeout, ports, signal),
+    answers: await resolveHostAddresses(name, nameTimeout, ports, signal),
   });
 
-  const nodes = clusterNodes(text);
-  const named = await nodeByHostname(nodes, ports);
+  const nodes = parseCorosyncNodes(text);
+  const named = await findLocalNodeByHostname(nodes, ports);
   // If no node in corosync.conf has this host name, every node is a candidate, because corosync then finds its own by a
   // local address.
   const candidates = await Promise.all(
@@ -58,10 +70,10 @@ export async function resolveRings(text: string, ports: Ports, signal: AbortSign
  * muster cannot tell. The kernel derives the carrier of a bridge, a bond or a VLAN from the interfaces below it.
  */
 export function describeMissingCarrier(
-  links: readonly Link[],
+  links: readonly NetworkLink[],
   { nodeCount, candidates }: OwnRings,
 ): string | undefined {
-  const findLinks = (rings: readonly Ring[]): Link[] => {
+  const findLinks = (rings: readonly Ring[]): NetworkLink[] => {
     const wanted = rings.flatMap(({ answers }) => answers);
     return links.filter(({ up, addresses }) => up && addresses.some(({ local }) => wanted.includes(local)));
   };
@@ -77,15 +89,15 @@ const diagnosisTimeoutMs: Milliseconds = 1500;
 
 /** Reads the node for {@link describeMissingCarrier}. It never rejects, because it only adds to a diagnosis. */
 export async function findMissingCarrier(ports: Ports, signal: AbortSignal): Promise<string | undefined> {
-  using asking = scope(signal);
+  using asking = createAbortScope(signal);
   const ask = async (): Promise<string | undefined> => {
-    const reading = await readLinks(ports, asking.signal);
+    const reading = await readNetworkLinks(ports, asking.signal);
     if ('problem' in reading || reading.links.every(({ up, carrier }) => carrier || !up)) return undefined;
     const text = (await readCorosyncConf(ports.files)) ?? '';
-    return describeMissingCarrier(reading.links, await resolveRings(text, ports, asking.signal));
+    return describeMissingCarrier(reading.links, await resolveLocalRingAddresses(text, ports, asking.signal));
   };
 
-  const answer = await within(ask(), diagnosisTimeoutMs, ports.clock, signal).catch(logError);
+  const answer = await withTimeout(ask(), diagnosisTimeoutMs, ports.clock, signal).catch(logError);
   return answer === timedOut ? undefined : answer;
 }
 
@@ -94,12 +106,12 @@ export async function findMissingCarrier(ports: Ports, signal: AbortSignal): Pro
  * unknown. corosync 3 starts with one of its ring addresses, corosync 2 only with all.
  */
 export async function checkRingAddresses(
-  links: readonly Link[],
+  links: readonly NetworkLink[],
   { text, nodeCount, isNamed, candidates }: OwnRings,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Observation | undefined> {
-  const usable = links.flatMap(({ up, addresses }) => (up ? addresses.filter(isUsable) : []));
+  const usable = links.flatMap(({ up, addresses }) => (up ? addresses.filter(isAddressUsable) : []));
   if (nodeCount === 0) return checkBindAddresses(usable, text, ports, signal);
 
   const isLocal = (address: string | undefined) => usable.some(({ local }) => local === address);
@@ -124,16 +136,18 @@ export async function checkRingAddresses(
   if (nodeCount === 1 && wanted.every(isLoopback)) return undefined;
 
   const shown = missing.map(ring =>
-    canonicalAddress(ring.name) === undefined ? `${ring.name} (${pickAddress(ring) ?? 'does not resolve'})` : ring.name,
+    canonicalizeIpAddress(ring.name) === undefined
+      ? `${ring.name} (${pickAddress(ring) ?? 'does not resolve'})`
+      : ring.name,
   );
   const reason =
     isNamed || own
       ? `no interface has the ring address of this node: ${shown.join(' or ')}`
-      : `no interface has one of the ring addresses in corosync.conf: ${shortList(shown)}`;
+      : `no interface has one of the ring addresses in corosync.conf: ${formatShortList(shown)}`;
   if (wanted.every(isLoopback))
-    return unmet(reason, `peers cannot reach a loopback address; ${correctHosts}`, 'ring-loopback');
+    return unmet(reason, `peers cannot reach a loopback address; ${loopbackHostsEntryRemedy}`, 'ring-loopback');
   const unusedAddress = missing.flatMap(({ answers }) => answers).find(isLocal);
-  return unmet(reason, ringHint(unusedAddress, isVersion2), 'no-ring-address');
+  return unmet(reason, buildMissingRingAddressHint(unusedAddress, isVersion2), 'no-ring-address');
 }
 
 /**
@@ -146,7 +160,9 @@ async function checkBindAddresses(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Observation | undefined> {
-  const missing = bindNetworks(text).filter(network => !usable.some(address => isInNetwork(address, network)));
+  const missing = parseBindNetAddresses(text).filter(
+    network => !usable.some(address => isInSameSubnet(address, network)),
+  );
   if (missing.length === 0 || !(await isCorosync2(ports, signal))) return undefined;
 
   const reason = `no interface has an address in the network of bindnetaddr: ${missing.join(' or ')}`;
@@ -157,7 +173,7 @@ async function checkBindAddresses(
  * Returns the remedy for a missing ring address. `unusedAddress` is a local address to which the ring's host name also
  * resolves, but which corosync does not use.
  */
-export function ringHint(unusedAddress: string | undefined, isVersion2: boolean): string {
+export function buildMissingRingAddressHint(unusedAddress: string | undefined, isVersion2: boolean): string {
   if (unusedAddress !== undefined)
     return `the name also resolves to ${unusedAddress}, which corosync does not use; correct /etc/hosts, or set ip_version in corosync.conf`;
   return isVersion2
@@ -181,9 +197,10 @@ const familiesByIpVersion: Record<string, number[]> = { ipv4: [4], ipv6: [6], 'i
  * the first address of the preferred IP family (`ip_version`), or else of the other allowed family.
  */
 function createAddressPicker(text: string, isVersion2: boolean): (ring: Ring) => string | undefined {
-  const totem = confSections(text).filter(({ path }) => path === 'totem');
+  const totem = parseCorosyncConfSections(text).filter(({ path }) => path === 'totem');
   const value = (key: string) => totem.map(({ values }) => values.get(key)).findLast(Boolean) ?? '';
   const defaultFamilies = isVersion2 || value('transport') === 'udp' ? [4] : [6, 4];
   const families = familiesByIpVersion[value('ip_version')] ?? defaultFamilies;
-  return ({ answers }) => families.map(family => answers.find(address => familyOf(address) === family)).find(Boolean);
+  return ({ answers }) =>
+    families.map(family => answers.find(address => getIpFamily(address) === family)).find(Boolean);
 }

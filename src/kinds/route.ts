@@ -3,61 +3,80 @@
  * events.
  */
 import * as z from 'zod/mini';
-import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
-import { noted } from '../lib/schema.ts';
+import { canonicalizeIpAddress, computeNetworkAddress } from '../lib/ip-address.ts';
+import { annotateSchema } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
 import { met, unmet, type Observation } from './condition.ts';
-import { eventKind } from './event-driven.ts';
-import { addressPattern, firstOf, mapped, optional, prefixPattern, textField } from './fields.ts';
-import { askIp, canonical, familyOf, readLinks, subject, type IpProblem, type Subject } from './ip.ts';
-import { checkCarrier, interfaceName } from './links.ts';
+import { defineEventDrivenKind } from './event-driven.ts';
+import {
+  defineOptionalField,
+  defineTextField,
+  ipAddressPattern,
+  joinFirstItems,
+  routePrefixPattern,
+  transformSchema,
+} from './fields.ts';
+import {
+  canonicalizeIpOrKeep,
+  createNetworkStateSource,
+  getIpFamily,
+  readNetworkLinks,
+  runIpJsonCommand,
+  type IpCommandFailure,
+  type NetworkStateSource,
+} from './ip.ts';
+import { interfaceNameSchema, missingCarrierHint } from './links.ts';
 
 const defaultPrefix = { 4: '0.0.0.0/0', 6: '::/0' };
 const addressBits = { 4: 32, 6: 128 };
 
-const destination = textField({
+const destination = defineTextField({
   error: 'must be `default` or a prefix, such as `10.9.0.0/24` or `fd00:9::/64`',
   read(text) {
     if (text === 'default') return text;
     const { address, length } = splitPrefix(text);
-    const isNetwork = address !== undefined && length !== undefined && networkAddress(address, length) === address;
+    const isNetwork =
+      address !== undefined && length !== undefined && computeNetworkAddress(address, length) === address;
     return isNetwork ? `${address}/${length}` : undefined;
   },
   explain(text, shown) {
     const { address, length } = splitPrefix(text);
     if (address === undefined) return undefined;
-    const meant = length ?? (familyOf(address) === 6 ? 64 : 24);
-    const network = `${networkAddress(address, meant)}/${meant}`;
+    const meant = length ?? (getIpFamily(address) === 6 ? 64 : 24);
+    const network = `${computeNetworkAddress(address, meant)}/${meant}`;
     if (length !== undefined) return `\`${shown}\` has bits behind its length: write the network, \`${network}\``;
-    return `\`${shown}\` has no prefix length: write the network, such as \`${network}\`, or for a route to that host alone \`${address}/${addressBits[familyOf(address)]}\``;
+    return `\`${shown}\` has no prefix length: write the network, such as \`${network}\`, or for a route to that host alone \`${address}/${addressBits[getIpFamily(address)]}\``;
   },
-  pattern: prefixPattern,
+  pattern: routePrefixPattern,
   examples: ['default', '10.9.0.0/24', 'fd00:9::/64'],
 });
 
 /** Splits `ADDRESS/LENGTH`, and leaves out a part that is missing or impossible. */
 function splitPrefix(text: string): { readonly address?: string; readonly length?: number } {
   const [host = '', digits = '', ...more] = text.split('/');
-  const address = canonicalAddress(host);
+  const address = canonicalizeIpAddress(host);
   if (address === undefined || more.length > 0) return {};
-  const isLength = /^(0|[1-9]\d{0,2})$/.test(digits) && Number(digits) <= addressBits[familyOf(address)];
+  const isLength = /^(0|[1-9]\d{0,2})$/.test(digits) && Number(digits) <= addressBits[getIpFamily(address)];
   return isLength ? { address, length: Number(digits) } : { address };
 }
 
 const badGateway = 'must be an IP address, such as `10.9.0.254`';
-const gateway = textField({
+const gateway = defineTextField({
   error: badGateway,
-  read: canonicalAddress,
+  read: canonicalizeIpAddress,
   explain: text =>
-    interfaceName.safeParse(text).success ? `${badGateway}; an interface is named by \`dev\`` : undefined,
+    interfaceNameSchema.safeParse(text).success ? `${badGateway}; an interface is named by \`dev\`` : undefined,
   description: 'the gateway of the route, or one of its gateways',
-  pattern: addressPattern,
+  pattern: ipAddressPattern,
   examples: ['10.9.0.254', 'fd00:9::fe'],
 });
 
 const badTable = 'must be the name or the number of a routing table, as `ip route show table all` shows it';
 const tableNumber = z.int().check(z.gte(1, badTable), z.lte(4_294_967_295, badTable));
-const table = mapped(z.union([tableNumber, z.string().check(z.regex(/^[\w.-]{1,60}$/, badTable))], badTable), String);
+const table = transformSchema(
+  z.union([tableNumber, z.string().check(z.regex(/^[\w.-]{1,60}$/, badTable))], badTable),
+  String,
+);
 
 const routeFields = z.strictObject({
   /**
@@ -66,8 +85,8 @@ const routeFields = z.strictObject({
    */
   route: destination,
   via: z.optional(gateway),
-  dev: optional(interfaceName, 'the interface of the route'),
-  table: noted(z._default(table, 'main'), {
+  dev: defineOptionalField(interfaceNameSchema, 'the interface of the route'),
+  table: annotateSchema(z._default(table, 'main'), {
     description: 'the routing table',
     examples: ['san', 100],
     default: 'main',
@@ -75,14 +94,14 @@ const routeFields = z.strictObject({
 });
 export type RouteSettings = z.infer<typeof routeFields>;
 
-export const routeKind = eventKind({
+export const routeKind = defineEventDrivenKind({
   key: 'route',
   metWhen: 'the route exists and is usable: not unreachable, and its interface is up with a carrier',
-  schema: mapped(routeFields, withDefaultPrefix),
-  describe: settings => `route ${routeName(settings)}`,
-  rehearsed: settings => [`the route ${routeName(settings)} exists`, judgeRoute(settings, [])],
+  schema: transformSchema(routeFields, withDefaultPrefix),
+  describe: settings => `route ${formatRoute(settings)}`,
+  simulateResults: settings => [`the route ${formatRoute(settings)} exists`, judgeRoute(settings, [])],
   condition(settings, ports) {
-    const routes = (settings.dev === undefined ? plainRoutes : namedRoutes)[familyOf(settings.route)];
+    const routes = (settings.dev === undefined ? plainRoutes : namedRoutes)[getIpFamily(settings.route)];
     return routes.condition(ports, hops => judgeRoute(settings, hops));
   },
 });
@@ -93,16 +112,16 @@ export const routeKind = eventKind({
  */
 function withDefaultPrefix(settings: RouteSettings): RouteSettings {
   if (settings.route !== 'default') return settings;
-  return { ...settings, route: defaultPrefix[settings.via ? familyOf(settings.via) : 4] };
+  return { ...settings, route: defaultPrefix[settings.via ? getIpFamily(settings.via) : 4] };
 }
 
-export function goesThrough(hop: Hop, { via, dev }: Pick<RouteSettings, 'via' | 'dev'>): boolean {
+export function hopMatchesGatewayAndDevice(hop: Hop, { via, dev }: Pick<RouteSettings, 'via' | 'dev'>): boolean {
   const usesDevice = dev === undefined || hop.dev === dev || hop.devNames?.includes(dev) === true;
   return usesDevice && (via === undefined || hop.via === via);
 }
 
 /** Names a route as `ip` writes it. */
-export function routeName({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
+export function formatRoute({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
   const way = [via && `via ${via}`, dev && `dev ${dev}`, showsTable && `table ${table}`].filter(Boolean);
   return [route === defaultPrefix[4] ? 'default' : route, ...way].join(' ');
 }
@@ -111,14 +130,14 @@ function judgeRoute(settings: RouteSettings, hops: readonly Hop[]): Observation 
   const { route, table } = settings;
   const inAllTables = hops.filter(hop => hop.route === route);
   const inTable = inAllTables.filter(hop => hop.table === table);
-  const wanted = inTable.filter(hop => goesThrough(hop, settings));
+  const wanted = inTable.filter(hop => hopMatchesGatewayAndDevice(hop, settings));
   const usable = wanted.find(hop => forwardsPackets(hop) && describeWhyDown(hop) === undefined);
-  if (usable) return met(`the route ${routeName(usable, false)} exists`);
+  if (usable) return met(`the route ${formatRoute(usable, false)} exists`);
 
-  const name = `the route ${routeName(settings)}`;
+  const name = `the route ${formatRoute(settings)}`;
   const best = wanted.find(forwardsPackets) ?? wanted[0];
   if (!best) return unmet(`${name} does not exist`, buildMissingRouteHint(route, inTable, inAllTables));
-  if (forwardsPackets(best)) return unmet(`${name} exists, but ${describeWhyDown(best) ?? ''}`, checkCarrier);
+  if (forwardsPackets(best)) return unmet(`${name} exists, but ${describeWhyDown(best) ?? ''}`, missingCarrierHint);
 
   const hint = 'such a route drops packets on purpose; find out what sets it, and replace it';
   return unmet(`${name} exists, but has the type ${best.type}`, hint);
@@ -140,9 +159,9 @@ function describeWhyDown({ flags, dev = 'its interface' }: Hop): string | undefi
 
 function buildMissingRouteHint(prefix: string, inTable: readonly Hop[], inAllTables: readonly Hop[]): string {
   const ways = inTable.map(hop =>
-    forwardsPackets(hop) ? routeName(hop, false) : `${hop.type} ${routeName(hop, false)}`,
+    forwardsPackets(hop) ? formatRoute(hop, false) : `${hop.type} ${formatRoute(hop, false)}`,
   );
-  if (ways.length > 0) return `existing routes: ${firstOf(ways, 3)}`;
+  if (ways.length > 0) return `existing routes: ${joinFirstItems(ways, 3)}`;
   const other = inAllTables.find(({ table }) => table !== 'local')?.table;
   if (other !== undefined) return `the table ${other} has this route; to use it, set \`table: ${other}\``;
   const setters = `${prefix.endsWith('/0') ? 'DHCP, ' : ''}the network configuration or a routing daemon`;
@@ -190,18 +209,20 @@ const routeRow = z.extend(hopRow, {
 const plainRoutes = { 4: createRouteSource(4, false), 6: createRouteSource(6, false) };
 const namedRoutes = { 4: createRouteSource(4, true), 6: createRouteSource(6, true) };
 
-function createRouteSource(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
-  return subject<Hop[]>('routes', (ports, signal) => readRoutes(family, withNames, ports, signal));
+function createRouteSource(family: 4 | 6, withNames: boolean): NetworkStateSource<Hop[]> {
+  return createNetworkStateSource<Hop[]>('routes', (ports, signal) =>
+    readKernelRoutes(family, withNames, ports, signal),
+  );
 }
 
-export async function readRoutes(
+export async function readKernelRoutes(
   family: 4 | 6,
   withNames: boolean,
   ports: Ports,
   signal: AbortSignal,
-): Promise<Hop[] | IpProblem> {
-  const asking = askIp(`-${family} route show table all`, routeRow, ports.commands, signal);
-  const [rows, known] = await Promise.all([asking, withNames ? readLinks(ports, signal) : { links: [] }]);
+): Promise<Hop[] | IpCommandFailure> {
+  const asking = runIpJsonCommand(`-${family} route show table all`, routeRow, ports.commands, signal);
+  const [rows, known] = await Promise.all([asking, withNames ? readNetworkLinks(ports, signal) : { links: [] }]);
   if ('problem' in rows) return rows;
   const names = new Map('links' in known ? known.links.map(link => [link.name, link.names]) : []);
   return rows.flatMap(row => parseHops(row, family, names));
@@ -213,11 +234,11 @@ function parseHops(row: z.infer<typeof routeRow>, family: 4 | 6, names: Readonly
   if (dst === undefined) return [];
 
   const [address = '', length = addressBits[family]] = dst.split('/');
-  const route = dst === 'default' ? defaultPrefix[family] : `${canonical(address)}/${length}`;
+  const route = dst === 'default' ? defaultPrefix[family] : `${canonicalizeIpOrKeep(address)}/${length}`;
 
   return nexthops.map(({ dev, flags = [], ...hop }) => {
     const via = hop.gateway ?? hop.via?.host;
     const devNames = names.get(dev ?? '');
-    return { route, table: String(table), type, protocol, via: via && canonical(via), dev, flags, devNames };
+    return { route, table: String(table), type, protocol, via: via && canonicalizeIpOrKeep(via), dev, flags, devNames };
   });
 }

@@ -6,29 +6,38 @@
  * replaced.
  */
 import * as z from 'zod/mini';
-import { sbdDisksOf } from '../cluster/sbd.ts';
-import { sbds } from '../cluster/units.ts';
-import { count } from '../lib/text.ts';
+import { listSbdDisks } from '../cluster/sbd.ts';
+import { sbdUnits } from '../cluster/units.ts';
+import { formatCount } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { daemonSettings } from '../systemd/environment-file.ts';
-import { asUnknown, met, unmet, withHint, type Kind, type Observation, type PartSpec } from './condition.ts';
-import { pollingCondition } from './polling.ts';
+import { readDaemonEnvironmentFile } from '../systemd/environment-file.ts';
+import {
+  createErrorToUnknownHandler,
+  met,
+  toOptionalHintField,
+  unmet,
+  type NestedConditionSpec,
+  type Observation,
+  type PrerequisiteKind,
+} from './condition.ts';
+import { createPollingCondition } from './polling.ts';
 
-export const sbdKind: Kind<{ readonly sbd: 'disks' }> = {
+export const sbdKind: PrerequisiteKind<{ readonly sbd: 'disks' }> = {
   key: 'sbd',
   metWhen:
     'the disks that sbd needs are there: the only one of `SBD_DEVICE`, one of two, or two of three; or sbd is not enabled',
   polled: true,
   schema: z.strictObject({ sbd: z.literal('disks', { error: 'must be `disks`' }) }),
   describe: () => 'sbd disks',
-  rehearsed: () => ['sbd has its disks', unmet('sbd lacks its disks')],
+  simulateResults: () => ['sbd has its disks', unmet('sbd lacks its disks')],
   condition(_settings, ports, polling, createPart) {
     async function observe(signal: AbortSignal): Promise<Observation> {
-      const disks = await disksOf(ports);
-      return judgeDisks(await Promise.all(disks.map(disk => createPart(disk).look(signal))));
+      const disks = await readSbdDiskSpecs(ports);
+      return judgeDisks(await Promise.all(disks.map(disk => createPart(disk).check(signal))));
     }
-    const checkOnce = (signal: AbortSignal) => observe(signal).catch(asUnknown('the disks of sbd cannot be checked'));
-    return pollingCondition({ look: checkOnce, tryTimeout: 15_000 }, polling, ports);
+    const checkOnce = (signal: AbortSignal) =>
+      observe(signal).catch(createErrorToUnknownHandler('the disks of sbd cannot be checked'));
+    return createPollingCondition({ check: checkOnce, tryTimeout: 15_000 }, polling, ports);
   },
 };
 
@@ -36,32 +45,32 @@ export const sbdKind: Kind<{ readonly sbd: 'disks' }> = {
  * Returns a `device` or `path` check for each disk in SBD_DEVICE. The list is empty if sbd is not enabled on this node,
  * or uses only a watchdog.
  */
-export async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
+export async function readSbdDiskSpecs({ systemd, files }: Ports): Promise<NestedConditionSpec[]> {
   const [units, { values }] = await Promise.all([
-    Promise.all(sbds.map(unit => systemd.unit(unit))),
-    daemonSettings('sbd', files),
+    Promise.all(sbdUnits.map(unit => systemd.unit(unit))),
+    readDaemonEnvironmentFile('sbd', files),
   ]);
   if (!units.some(({ unitFileState }) => unitFileState.startsWith('enabled'))) return [];
 
   // sbd also accepts hand-made symlinks and single paths of a multipath map, for which systemd has no device unit. So
   // outside /dev/disk/by-id and /dev/mapper, muster checks only that the path exists.
   const hasDeviceUnit = /^\/dev\/(disk\/by-id|mapper)\/./;
-  return sbdDisksOf(values).map(path =>
+  return listSbdDisks(values).map(path =>
     hasDeviceUnit.test(path)
       ? { kind: 'device', settings: { device: path } }
       : { kind: 'path', settings: { path, absent: false } },
   );
 }
 
-export function neededOf(disks: number): number {
+export function countRequiredSbdDisks(disks: number): number {
   return Math.ceil(disks / 2);
 }
 
 function judgeDisks(disks: readonly Observation[]): Observation {
   if (disks.length === 0) return met('sbd uses no disk on this node');
   const missing = disks.filter(({ status }) => status !== 'met');
-  const summary = `sbd has ${disks.length - missing.length} of its ${count(disks.length, 'disk')}`;
+  const summary = `sbd has ${disks.length - missing.length} of its ${formatCount(disks.length, 'disk')}`;
   const reason = [summary, ...missing.map(disk => disk.reason)].join('; ');
-  if (disks.length - missing.length >= neededOf(disks.length)) return met(reason);
-  return { ...unmet(reason), ...withHint(missing[0]?.hint) };
+  if (disks.length - missing.length >= countRequiredSbdDisks(disks.length)) return met(reason);
+  return { ...unmet(reason), ...toOptionalHintField(missing[0]?.hint) };
 }

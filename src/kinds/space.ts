@@ -2,32 +2,35 @@
  * `space: PATH` is met when the file system that holds the path has as much space as `free:` asks for. muster polls it.
  */
 import * as z from 'zod/mini';
-import { noted } from '../lib/schema.ts';
-import type { Files } from '../ports.ts';
-import { asUnknown, met, unmet, type Observation } from './condition.ts';
-import { absolutePath } from './fields.ts';
-import { polledKind } from './polling.ts';
+import { annotateSchema } from '../lib/schema.ts';
+import type { FileSystemPort } from '../ports.ts';
+import { createErrorToUnknownHandler, met, unmet, type Observation } from './condition.ts';
+import { defineAbsolutePathField } from './fields.ts';
+import { definePolledKind } from './polling.ts';
 
 const amount = /^(\d{1,9}(?:\.\d{1,9})?) ?(?:%|([KMGTkmgt])([iI]?)([Bb]?))$/;
 const badAmount = 'must be a size such as `500MiB` or `2GB`, or a share below 100 such as `10%`';
 const isAmount = (text: string) => amount.test(text) && !(text.endsWith('%') && Number.parseFloat(text) >= 100);
 
-export const spaceKind = polledKind({
+export const spaceKind = definePolledKind({
   key: 'space',
   metWhen: 'the file system of the path has `free` space left for ordinary users, and a free inode',
   schema: z.strictObject({
-    space: absolutePath('/var/lib/pacemaker'),
-    free: noted(z.string({ error: badAmount }).check(z.refine(isAmount, badAmount)), {
+    space: defineAbsolutePathField('/var/lib/pacemaker'),
+    free: annotateSchema(z.string({ error: badAmount }).check(z.refine(isAmount, badAmount)), {
       description: 'a size, or a share such as `10%`; as in df, `M` and `MiB` count in 1024s, and `MB` in 1000s',
       pattern: amount.source,
       examples: ['500MiB', '10%'],
     }),
   }),
   describe: ({ space, free }) => `space ${space} with ${free} free`,
-  rehearsed: ({ space, free }) => [`${space} has at least ${free} free`, unmet(`${space} has less than ${free} free`)],
+  simulateResults: ({ space, free }) => [
+    `${space} has at least ${free} free`,
+    unmet(`${space} has less than ${free} free`),
+  ],
   poll: ({ space, free }, { files }) => ({
     tryTimeout: 5000,
-    look: () => observe(space, free, files).catch(asUnknown(`${space} cannot be checked`)),
+    check: () => observe(space, free, files).catch(createErrorToUnknownHandler(`${space} cannot be checked`)),
   }),
 });
 
@@ -35,7 +38,7 @@ export const spaceKind = polledKind({
  * Converts the value of `free:`, such as `500MiB` or `10%`, to bytes. A percentage refers to `size`, the size of the
  * file system.
  */
-export function bytesOf(free: string, size: number): number {
+export function parseFreeSpaceBytes(free: string, size: number): number {
   const [, number, prefix, binary, byte] = amount.exec(free) ?? [];
   if (prefix === undefined) return (Number(number) / 100) * size;
   const isDecimal = binary === '' && byte !== '';
@@ -43,13 +46,13 @@ export function bytesOf(free: string, size: number): number {
   return Number(number) * (isDecimal ? 1000 : 1024) ** exponent;
 }
 
-async function observe(path: string, free: string, files: Files): Promise<Observation> {
+async function observe(path: string, free: string, files: FileSystemPort): Promise<Observation> {
   const found = await files.space(path);
   if (found === undefined) return unmet(`${path} does not exist`);
   if (!found.hasInodes) return unmet(`${path} has no free inodes`, 'delete some files there; see: df -i');
   // When there is enough space, the message omits the actual amount. It changes all the time, and muster logs each
   // changed message to the journal.
-  if (found.free >= bytesOf(free, found.size)) return met(`${path} has at least ${free} free`);
+  if (found.free >= parseFreeSpaceBytes(free, found.size)) return met(`${path} has at least ${free} free`);
   const reason = `${path} has ${formatSize(found.free)} of ${formatSize(found.size)} free, ${free} needed`;
   return unmet(reason, 'free some space there; see: df -h');
 }

@@ -1,18 +1,24 @@
 /** `tcp: HOST:PORT` is met when a TCP connection opens. muster polls it. */
 import * as z from 'zod/mini';
-import { canonicalAddress } from '../lib/ip-address.ts';
+import { canonicalizeIpAddress } from '../lib/ip-address.ts';
 import { met } from './condition.ts';
-import { hostAndPortPattern, textField, tryTimeoutField } from './fields.ts';
-import { defaultConnectTimeoutMs, hostAndPort, noAnswer, readHostAndPort, unanswered } from './network.ts';
-import { polledKind } from './polling.ts';
+import { defineTextField, defineTryTimeoutField, hostAndPortPattern } from './fields.ts';
+import {
+  defaultConnectTimeoutMs,
+  formatHostAndPort,
+  networkFailureToObservation,
+  noAnswerFailure,
+  parseHostAndPort,
+} from './network.ts';
+import { definePolledKind } from './polling.ts';
 
-const tcpTarget = textField({
+const tcpTarget = defineTextField({
   error: 'must be a host and a port, such as `nas.example.com:2049` or `"[fd00::1]:3260"`',
-  read: readHostAndPort,
+  read: parseHostAndPort,
   explain(text, shown) {
     if (/^[a-z]+:\/\//i.test(text))
       return `\`${shown}\` is a URL: write the host and the port alone, such as \`nas.example.com:2049\``;
-    if (canonicalAddress(text)?.includes(':'))
+    if (canonicalizeIpAddress(text)?.includes(':'))
       return `\`${shown}\`: write an IPv6 address in brackets and then the port, all in quotes, such as \`"[fd00::1]:3260"\``;
     if (/^[^:\s]+\s+\d+$/.test(text))
       return `\`${shown}\`: a colon stands between host and port: \`${shown.replace(/\s+/, ':')}\``;
@@ -25,21 +31,23 @@ const tcpTarget = textField({
   examples: ['nas.example.com:2049', '10.9.0.1:3260', '[fd00::1]:3260'],
 });
 
-export const tcpKind = polledKind({
+export const tcpKind = definePolledKind({
   key: 'tcp',
   metWhen: 'a TCP connection to the host and port opens',
-  schema: z.strictObject({ tcp: tcpTarget, tryTimeout: tryTimeoutField(defaultConnectTimeoutMs) }),
-  describe: ({ tcp }) => `tcp ${hostAndPort(tcp)}`,
-  rehearsed: ({ tcp, tryTimeout = defaultConnectTimeoutMs }) => [
-    `${hostAndPort(tcp)} is open`,
-    unanswered(hostAndPort(tcp), noAnswer, tcp.host),
+  schema: z.strictObject({ tcp: tcpTarget, tryTimeout: defineTryTimeoutField(defaultConnectTimeoutMs) }),
+  describe: ({ tcp }) => `tcp ${formatHostAndPort(tcp)}`,
+  simulateResults: ({ tcp, tryTimeout = defaultConnectTimeoutMs }) => [
+    `${formatHostAndPort(tcp)} is open`,
+    networkFailureToObservation(formatHostAndPort(tcp), noAnswerFailure, tcp.host),
     tryTimeout,
   ],
   poll: ({ tcp, tryTimeout = defaultConnectTimeoutMs }, { network }) => ({
     tryTimeout,
-    async look(signal) {
+    async check(signal) {
       const connection = await network.connect(tcp, tryTimeout, signal);
-      return connection.open ? met(`${hostAndPort(tcp)} is open`) : unanswered(hostAndPort(tcp), connection, tcp.host);
+      return connection.open
+        ? met(`${formatHostAndPort(tcp)} is open`)
+        : networkFailureToObservation(formatHostAndPort(tcp), connection, tcp.host);
     },
   }),
 });

@@ -2,14 +2,20 @@
  * Watches a systemd unit for `unit:` and `mount:`. muster first judges the basic state that systemd reports, such as
  * `active`. It fetches the unit's other properties over D-Bus only if that is not enough.
  */
-import { askLastWords, logLeads } from '../cluster/logs.ts';
+import { logQuotePrefixes, readExitReasonFromLog } from '../cluster/logs.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { isDevice, isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { asUnknown, unknown, type Condition, type Observation, type Observer } from './condition.ts';
-import { askForReason } from './event-driven.ts';
-import { noHistory, updateHistory, type UnitHistory } from './unit-history.ts';
+import { isAutoRestartPending, isDeviceUnit, isUp, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
+import {
+  createErrorToUnknownHandler,
+  unknown,
+  type Condition,
+  type Observation,
+  type ObservationListener,
+} from './condition.ts';
+import { recheckUntilKnown } from './event-driven.ts';
+import { emptyUnitHistory, updateUnitHistory, type UnitHistory } from './unit-history.ts';
 
 export interface UnitObservation extends Observation {
   /** The time at which the result changes although the unit does not. */
@@ -18,16 +24,16 @@ export interface UnitObservation extends Observation {
   readonly dependsOn?: readonly string[];
 }
 
-export interface UnitRules {
+export interface UnitConditionRules {
   /**
    * Decides from the unit's basic state, such as `active` or `failed`, whether the prerequisite is met. Returns
    * undefined if `byDetails` must decide from further properties.
    */
   byState(state: UnitState, history: UnitHistory): Observation | Promise<UnitObservation> | undefined;
-  byDetails(details: UnitDetails, context: UnitContext): Observation | Promise<UnitObservation>;
+  byDetails(details: UnitDetails, context: UnitConditionContext): Observation | Promise<UnitObservation>;
 }
 
-export interface UnitContext extends UnitHistory {
+export interface UnitConditionContext extends UnitHistory {
   /**
    * The active units that can start the awaited unit later: a timer, path or socket unit, or a unit that names it in
    * Upholds=.
@@ -40,9 +46,9 @@ export interface UnitContext extends UnitHistory {
   readonly blockers: readonly UnitState[];
 }
 
-export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Condition {
+export function createUnitCondition(unit: string, rules: UnitConditionRules, ports: Ports): Condition {
   const { systemd, clock } = ports;
-  const onSystemdError = asUnknown(`${unit}: systemd did not answer`);
+  const onSystemdError = createErrorToUnknownHandler(`${unit}: systemd did not answer`);
   const listStates = async (names: string[]) => (names.length === 0 ? [] : await systemd.list(names));
 
   async function explain(history: UnitHistory, signal: AbortSignal): Promise<UnitObservation> {
@@ -55,26 +61,27 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
     const storageUnits = dependencies.filter(name => /^systemd-fsck@|\.device$/.test(name));
     const [triggers, needed] = await Promise.all([listStates([...triggeredBy, ...upheldBy]), listStates(storageUnits)]);
     const starters = triggers.filter(({ activeState }) => activeState === 'active').map(({ id }) => id);
-    const blockers = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
+    const blockers = needed.filter(state => (isDeviceUnit(state) ? !isUp(state) : state.activeState === 'failed'));
     const observation = await rules.byDetails(details, { ...history, starters, blockers });
 
-    const hasFailed = observation.status !== 'met' && (details.activeState === 'failed' || restartIsDue(details));
-    const lastLogLine = hasFailed ? await askLastWords(ports, details, signal) : undefined;
+    const hasFailed =
+      observation.status !== 'met' && (details.activeState === 'failed' || isAutoRestartPending(details));
+    const lastLogLine = hasFailed ? await readExitReasonFromLog(ports, details, signal) : undefined;
     return lastLogLine === undefined
       ? observation
-      : { ...observation, reason: `${observation.reason}; ${logLeads.unit}${lastLogLine}` };
+      : { ...observation, reason: `${observation.reason}; ${logQuotePrefixes.unit}${lastLogLine}` };
   }
 
   async function checkOnce(signal: AbortSignal): Promise<Observation> {
     const [state] = await systemd.list([unit]);
     if (!state) return unknown(`${unit}: systemd did not tell its state`);
-    const result = await (rules.byState(state, noHistory) ?? explain(noHistory, signal));
+    const result = await (rules.byState(state, emptyUnitHistory) ?? explain(emptyUnitHistory, signal));
     return toObservation(result);
   }
 
-  function watch(report: Observer, signal: AbortSignal): void {
+  function watch(report: ObservationListener, signal: AbortSignal): void {
     let latest: UnitState | undefined;
-    let history = noHistory;
+    let history = emptyUnitHistory;
     let latestCheck = 0;
     const watchedOthers = new Set<string>();
 
@@ -102,18 +109,18 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
       // outage, but not after a single lost D-Bus call.
       const checkDetails = () => (byState ?? explain(history, signal)).catch(onSystemdError);
       const isCurrent = () => thisCheck === latestCheck;
-      void askForReason({ check: checkDetails, report: publish, isCurrent }, clock, signal);
+      void recheckUntilKnown({ check: checkDetails, report: publish, isCurrent }, clock, signal);
     }
 
     const onStateChange = (state: UnitState): void => {
-      history = updateHistory(history, latest, state);
+      history = updateUnitHistory(history, latest, state);
       latest = state;
       recheck();
     };
     systemd.watch(unit, onStateChange, signal);
   }
 
-  return { look: signal => untilAborted(checkOnce(signal).catch(onSystemdError), signal), watch };
+  return { check: signal => untilAborted(checkOnce(signal).catch(onSystemdError), signal), watch };
 }
 
 function toObservation(result: UnitObservation): Observation {

@@ -1,5 +1,5 @@
 /** Remembers from a unit's signals what its present state no longer shows. */
-import { isInactive, isStopRequest, isUp, restartIsDue, type UnitState } from '../systemd/systemd.ts';
+import { isAutoRestartPending, isInactive, isStopRequest, isUp, type UnitState } from '../systemd/systemd.ts';
 
 export interface UnitHistory {
   /** True if muster has seen the unit run. systemd forgets that, because it unloads a unit that nothing refers to. */
@@ -10,13 +10,14 @@ export interface UnitHistory {
   readonly failures: 'none' | 'seen' | 'unknown';
 }
 
-export const noHistory: UnitHistory = { ran: false, wasStopped: false, failures: 'unknown' };
+export const emptyUnitHistory: UnitHistory = { ran: false, wasStopped: false, failures: 'unknown' };
 
 /** Returns the history after a change from the state `before`, which is undefined for the first state. */
-export function updateHistory(history: UnitHistory, before: UnitState | undefined, state: UnitState): UnitHistory {
+export function updateUnitHistory(history: UnitHistory, before: UnitState | undefined, state: UnitState): UnitHistory {
   const wasStopped = isStopRequest(before, state) || (history.wasStopped && !runsAgain(before, state));
   // systemd 239 does not signal the state `failed` before an automatic restart.
-  if (state.activeState === 'failed' || restartIsDue(state)) return { ran: false, wasStopped, failures: 'seen' };
+  if (state.activeState === 'failed' || isAutoRestartPending(state))
+    return { ran: false, wasStopped, failures: 'seen' };
 
   const isBeforeStart = before === undefined && state.activeState === 'inactive';
   return {

@@ -3,12 +3,26 @@
  * `inactive`. muster follows D-Bus signals.
  */
 import * as z from 'zod/mini';
-import { noted } from '../lib/schema.ts';
+import { annotateSchema } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { isInactive, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts';
-import { toPullIn, stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
+import {
+  hasQueuedStartJob,
+  isAutoRestartPending,
+  isInactive,
+  isUp,
+  type UnitDetails,
+  type UnitState,
+} from '../systemd/systemd.ts';
+import { addDefaultUnitSuffix, isUnitName, parseUnitType } from '../systemd/unit-name.ts';
+import {
+  explainServiceDown,
+  explainSkippedStart,
+  explainUnitNotLoaded,
+  formatUnitState,
+  formatUnmetConditions,
+  suggestFixForRefuseManualStart,
+} from '../systemd/failures.ts';
 import {
   broken,
   met,
@@ -18,23 +32,23 @@ import {
   type UnitToStart,
   type WaitingRun,
 } from './condition.ts';
-import { eventKind } from './event-driven.ts';
-import { optional, textField, unitPattern, withRules } from './fields.ts';
+import { defineEventDrivenKind } from './event-driven.ts';
+import { addCrossFieldRules, defineOptionalField, defineTextField, unitNameSchemaPattern } from './fields.ts';
 import { judgeIdleServiceAndRecordStop } from './idle-service.ts';
-import { checkUptime, mayHaveCrashed } from './restarted-service.ts';
-import { unitCondition, type UnitContext, type UnitRules } from './unit-condition.ts';
+import { checkUptimeAfterCrash, mayServiceHaveCrashed } from './restarted-service.ts';
+import { createUnitCondition, type UnitConditionContext, type UnitConditionRules } from './unit-condition.ts';
 
 /** The schema of a unit name in muster.yaml. It appends `.service` to a name without a suffix. */
-export const unitName = textField({
+export const unitNameSchema = defineTextField({
   error: 'must be the name of a systemd unit, such as `iscsid.service`',
-  read: text => (isUnitName(completeUnitName(text)) ? completeUnitName(text) : undefined),
+  read: text => (isUnitName(addDefaultUnitSuffix(text)) ? addDefaultUnitSuffix(text) : undefined),
   explain(text, shown) {
     if (text.startsWith('/')) return `\`${shown}\` is a path, not a unit: for a mount point write \`mount: ${shown}\``;
     if (/@(\.|$)/.test(text))
       return `\`${shown}\` is a template: name an instance of it, such as \`${shown.replace(/@(?=\.|$)/, '@NAME')}\``;
     return `\`${shown}\` cannot be the name of a unit: letters, digits and \`:_.\\@-\`, then a suffix such as \`.service\`, at most 255 in all`;
   },
-  pattern: unitPattern,
+  pattern: unitNameSchemaPattern,
   examples: ['iscsid.service', 'multipathd', 'drbd@r0.service'],
 });
 
@@ -42,8 +56,8 @@ const wantedState = z.enum(['active', 'finished', 'inactive'], 'must be `active`
 type WantedState = z.infer<typeof wantedState>;
 
 const fields = z.strictObject({
-  unit: unitName,
-  state: noted(z._default(wantedState, 'active'), {
+  unit: unitNameSchema,
+  state: annotateSchema(z._default(wantedState, 'active'), {
     description: 'the state to wait for',
     values: {
       active: 'it is in operation',
@@ -51,7 +65,7 @@ const fields = z.strictObject({
       inactive: 'the unit is not running',
     },
   }),
-  start: optional(
+  start: defineOptionalField(
     z.boolean(),
     '`true`: muster starts the unit as soon as its `after` is met, and at boot again after each failure',
     {
@@ -60,13 +74,13 @@ const fields = z.strictObject({
   ),
 });
 
-export const unitKind = eventKind({
+export const unitKind = defineEventDrivenKind({
   key: 'unit',
   metWhen: 'the unit is active, is a oneshot that has succeeded in this boot, or has run and its socket listens',
-  schema: withRules(fields, ({ unit, state, start }, refuse) => {
+  schema: addCrossFieldRules(fields, ({ unit, state, start }, refuse) => {
     if (start && state === 'inactive')
       refuse('start', 'a unit that must be inactive is not started: leave out `start` or `state`');
-    if (state === 'finished' && unitType(unit) !== 'service')
+    if (state === 'finished' && parseUnitType(unit) !== 'service')
       refuse('state', '`finished` is for services only: other units run nothing that could finish');
   }),
   describe({ unit, state, start }) {
@@ -77,10 +91,10 @@ export const unitKind = eventKind({
   condition({ unit, state, start }, ports, { startsAgain, isNegated, run }) {
     // Under `not:`, a service that is idle must not count, and one that has just restarted must.
     const isInOperation = state === 'active' && isNegated !== true;
-    const conditionWith = (rules: UnitRules): Condition =>
-      unitCondition(unit, isInOperation ? withServiceRules(rules, ports, run) : rules, ports);
+    const conditionWith = (rules: UnitConditionRules): Condition =>
+      createUnitCondition(unit, isInOperation ? withServiceRules(rules, ports, run) : rules, ports);
     const beforeStart = createUnitRules(state, true);
-    const toStart: UnitToStart = { unit, look: signal => unitCondition(unit, beforeStart, ports).look(signal) };
+    const toStart: UnitToStart = { unit, check: signal => createUnitCondition(unit, beforeStart, ports).check(signal) };
 
     if (start !== true) {
       const condition = conditionWith(createUnitRules(state));
@@ -88,17 +102,17 @@ export const unitKind = eventKind({
     }
     const afterStart = withManualStartHint(createUnitRules(state));
     const condition = conditionWith(startsAgain ? withRestartByMuster(afterStart) : afterStart);
-    return { ...condition, look: signal => conditionWith(beforeStart).look(signal), starts: [toStart] };
+    return { ...condition, check: signal => conditionWith(beforeStart).check(signal), starts: [toStart] };
   },
 });
 
 /** Extends `state: active`. A service that has just crashed is unmet, and one that runs on demand may be met. */
-function withServiceRules(rules: UnitRules, ports: Ports, run: WaitingRun | undefined): UnitRules {
+function withServiceRules(rules: UnitConditionRules, ports: Ports, run: WaitingRun | undefined): UnitConditionRules {
   return {
     byState(state, history) {
       const observation = rules.byState(state, history);
-      if (observation === undefined || !mayHaveCrashed(state, history)) return observation;
-      return checkUptime(state.name, history, ports).then(recentCrash => recentCrash ?? observation);
+      if (observation === undefined || !mayServiceHaveCrashed(state, history)) return observation;
+      return checkUptimeAfterCrash(state.name, history, ports).then(recentCrash => recentCrash ?? observation);
     },
     async byDetails(details, context) {
       const observation = await rules.byDetails(details, context);
@@ -127,12 +141,12 @@ function withFirstStart(condition: Condition, toStart: UnitToStart, run: Waiting
  * Returns the functions that judge a unit against the `state:` of its prerequisite. `isStartPending` is true if muster
  * will start the unit, but has not done so yet.
  */
-function createUnitRules(wanted: WantedState, isStartPending = false): UnitRules {
+function createUnitRules(wanted: WantedState, isStartPending = false): UnitConditionRules {
   if (wanted === 'inactive') return { byState: judgeInactiveByState, byDetails: observeInactive };
   return {
     byState(state) {
       if (!isUp(state)) return judgeDownState(state);
-      if (wanted === 'active' || state.subState === 'exited') return met(`${state.name} is ${stateOf(state)}`);
+      if (wanted === 'active' || state.subState === 'exited') return met(`${state.name} is ${formatUnitState(state)}`);
       return unmet(`${state.name} is still running`);
     },
     byDetails(details, context) {
@@ -143,14 +157,14 @@ function createUnitRules(wanted: WantedState, isStartPending = false): UnitRules
 
       // muster has yet to start this unit, so an earlier failure makes the prerequisite only unmet, not broken.
       if (isStartPending && !details.refuseManualStart && loadState === 'loaded' && isInactive(details))
-        return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster starts it in the next run');
+        return unmet(`${name} ${explainServiceDown(details).fact}`, 'muster starts it in the next run');
       return explainDown(details, context.starters);
     },
   };
 }
 
 /** Keeps muster from advising `start: true` for an entry that has it. */
-function withManualStartHint(rules: UnitRules): UnitRules {
+function withManualStartHint(rules: UnitConditionRules): UnitConditionRules {
   return {
     ...rules,
     async byDetails(details, context) {
@@ -165,14 +179,14 @@ function withManualStartHint(rules: UnitRules): UnitRules {
  * Changes how a unit is judged if muster restarts it after each failure (`start: true` at boot). A failed unit is then
  * unmet and not broken, and the message says that muster starts it again.
  */
-function withRestartByMuster(rules: UnitRules): UnitRules {
+function withRestartByMuster(rules: UnitConditionRules): UnitConditionRules {
   return {
     ...rules,
     byDetails(details, context) {
       const observation = rules.byDetails(details, context);
-      if (details.loadState !== 'loaded' || details.activeState !== 'failed' || restartIsDue(details))
+      if (details.loadState !== 'loaded' || details.activeState !== 'failed' || isAutoRestartPending(details))
         return observation;
-      const { fact, remedy } = whyServiceDown(details);
+      const { fact, remedy } = explainServiceDown(details);
       return unmet(`${details.name} ${fact}, and muster starts it again`, remedy, 'started-again');
     },
   };
@@ -190,18 +204,18 @@ function judgeDownState(state: UnitState): Observation | undefined {
   if (unusable) return unusable;
 
   // If systemd is about to restart the unit, muster fetches its full properties to report why it failed.
-  if (activeState === 'activating' && restartIsDue(state)) return undefined;
+  if (activeState === 'activating' && isAutoRestartPending(state)) return undefined;
 
   const seeUnit = `see what it is doing: systemctl status ${shellQuote(name)}`;
   if (activeState === 'activating')
     return unmet(`${name} is starting${subState === 'start' ? '' : ` (${subState})`}`, seeUnit);
   if (activeState === 'deactivating') return unmet(`${name} is stopping (${subState})`, seeUnit);
-  if (activeState === 'maintenance') return unmet(`${name} is ${stateOf(state)}`);
-  if (!isInactive(state) || !startIsQueued(state)) return undefined;
-  return unmet(`${name} is ${activeState}, and its start is queued`, seeJobsBefore(name));
+  if (activeState === 'maintenance') return unmet(`${name} is ${formatUnitState(state)}`);
+  if (!isInactive(state) || !hasQueuedStartJob(state)) return undefined;
+  return unmet(`${name} is ${activeState}, and its start is queued`, formatListJobsHint(name));
 }
 
-export function seeJobsBefore(unit: string): string {
+export function formatListJobsHint(unit: string): string {
   return `see what it waits for: systemctl list-jobs --before ${shellQuote(unit)}`;
 }
 
@@ -221,18 +235,22 @@ const distributionAliases = [
 function judgeMissingUnit(state: UnitState): Observation | undefined {
   const { name } = state;
   // Mount, swap, scope and device units can appear later without a unit file, so a missing one is unmet and not broken.
-  if (['mount', 'swap', 'scope', 'device'].includes(unitType(name) ?? ''))
+  if (['mount', 'swap', 'scope', 'device'].includes(parseUnitType(name) ?? ''))
     return unmet(`${name} does not exist`, 'no unit file creates it, so it exists only once something creates it');
   const alias = distributionAliases.find(names => names.includes(name))?.find(other => other !== name);
   return judgeLoadFailure(state, alias && `some distributions call it ${alias}; `);
 }
 
 function judgeLoadFailure(unit: UnitState & { readonly loadError?: string }, alias = ''): Observation | undefined {
-  const problem = whyNotLoaded(unit.name, unit);
+  const problem = explainUnitNotLoaded(unit.name, unit);
   return problem && broken(`${unit.name} ${problem.fact}`, alias + problem.remedy);
 }
 
-function hasFinished({ service, ...unit }: UnitDetails, { ran }: UnitContext, wanted: 'active' | 'finished'): boolean {
+function hasFinished(
+  { service, ...unit }: UnitDetails,
+  { ran }: UnitConditionContext,
+  wanted: 'active' | 'finished',
+): boolean {
   if (!service || unit.activeState !== 'inactive' || service.result !== 'success') return false;
   const isOneshot = service.type === 'oneshot' && !service.remainAfterExit;
   const wasReset = unit.stateChangeAt > unit.inactiveEnterAt;
@@ -243,17 +261,17 @@ function hasFinished({ service, ...unit }: UnitDetails, { ran }: UnitContext, wa
 function explainDown(details: UnitDetails, starterUnits: readonly string[]): Observation {
   const { name } = details;
   const starters = starterUnits.join(' and ');
-  const { fact, remedy } = whyServiceDown(details);
-  if (restartIsDue(details)) return unmet(`${name} ${fact}, and systemd starts it again`, remedy);
+  const { fact, remedy } = explainServiceDown(details);
+  if (isAutoRestartPending(details)) return unmet(`${name} ${fact}, and systemd starts it again`, remedy);
   if (details.activeState === 'failed') {
     const toRestart = `${remedy}; then: systemctl restart ${shellQuote(name)}`;
     if (starters === '') return broken(`${name} ${fact}, and nothing starts it again`, toRestart);
-    if (starterUnits.every(starter => unitType(starter) === 'socket'))
+    if (starterUnits.every(starter => parseUnitType(starter) === 'socket'))
       return unmet(`${name} ${fact}, and only a client would start it again`, toRestart);
     return unmet(`${name} ${fact}, and ${starters} starts it again`, remedy);
   }
 
-  const skipped = unmetConditions(details) === '' ? undefined : whySkipped(details);
+  const skipped = formatUnmetConditions(details) === '' ? undefined : explainSkippedStart(details);
   if (skipped) return unmet(`${name} ${skipped.fact}`, skipped.remedy);
   if (details.service?.result === 'exec-condition') return unmet(`${name} ${fact}`, remedy);
   if (starters !== '') return unmet(`${name} is inactive, and ${starters} will start it`);
@@ -261,7 +279,7 @@ function explainDown(details: UnitDetails, starterUnits: readonly string[]): Obs
 }
 
 function buildStartHint({ name, unitFileState, refuseManualStart }: UnitDetails): string {
-  if (refuseManualStart) return toPullIn(name);
+  if (refuseManualStart) return suggestFixForRefuseManualStart(name);
   const start = `systemctl start ${shellQuote(name)}`;
   if (unitFileState.startsWith('enabled'))
     return `it is enabled, so it was stopped or its target was not reached; to start it: ${start}`;
@@ -275,19 +293,19 @@ function judgeInactiveByState(state: UnitState): Observation | undefined {
   if (isUp(state)) {
     if (state.job?.type === 'stop') return unmet(`${name} is active, and its stop is queued`);
     return unmet(
-      `${name} is ${stateOf(state)}`,
+      `${name} is ${formatUnitState(state)}`,
       `no other unit stops it, so stop it: systemctl stop ${shellQuote(name)}`,
     );
   }
 
-  if (!isInactive(state)) return unmet(`${name} is ${stateOf(state)}`);
-  if (startIsQueued(state)) return unmet(`${name} is ${activeState}, and its start is queued`);
-  if (restartIsDue(state)) return unmet(`${name} is down, and systemd starts it again`);
+  if (!isInactive(state)) return unmet(`${name} is ${formatUnitState(state)}`);
+  if (hasQueuedStartJob(state)) return unmet(`${name} is ${activeState}, and its start is queued`);
+  if (isAutoRestartPending(state)) return unmet(`${name} is down, and systemd starts it again`);
   if (state.loadState === 'not-found') return met(`${name} does not exist, so it does not run`);
 
   // systemd 252 shows a service as failed or inactive for an instant before it restarts it. So muster asks for the
   // service's full properties before it believes that, because by then systemd has decided.
-  return unitType(state.id) === 'service' ? undefined : observeInactive(state);
+  return parseUnitType(state.id) === 'service' ? undefined : observeInactive(state);
 }
 
 function observeInactive({ name, activeState }: UnitState): Observation {

@@ -2,16 +2,16 @@
 import * as z from 'zod/mini';
 import { simplifyPath } from '../systemd/unit-name.ts';
 import { met, unknown, unmet } from './condition.ts';
-import { absolutePath, tryTimeoutField } from './fields.ts';
+import { defineAbsolutePathField, defineTryTimeoutField } from './fields.ts';
 import { defaultConnectTimeoutMs } from './network.ts';
 import { hangingPathHint } from './path.ts';
-import { polledKind } from './polling.ts';
+import { definePolledKind } from './polling.ts';
 
 /** The kernel has room for this many bytes of a socket path, without the NUL at the end. */
 const maxPathBytes = 107;
 const isTooLong = (text: string) => new TextEncoder().encode(simplifyPath(text)).length > maxPathBytes;
 
-const socketPath = absolutePath('/run/postgresql/.s.PGSQL.5432', {
+const socketPath = defineAbsolutePathField('/run/postgresql/.s.PGSQL.5432', {
   error: 'must be the path of a socket, such as `/run/postgresql/.s.PGSQL.5432`',
   read: text => (isTooLong(text) ? undefined : simplifyPath(text)),
   explain(text, shown) {
@@ -21,15 +21,15 @@ const socketPath = absolutePath('/run/postgresql/.s.PGSQL.5432', {
   },
 });
 
-export const unixKind = polledKind({
+export const unixKind = definePolledKind({
   key: 'unix',
   metWhen: 'a connection to the unix socket opens',
-  schema: z.strictObject({ unix: socketPath, tryTimeout: tryTimeoutField(defaultConnectTimeoutMs) }),
+  schema: z.strictObject({ unix: socketPath, tryTimeout: defineTryTimeoutField(defaultConnectTimeoutMs) }),
   describe: ({ unix }) => `unix ${unix}`,
-  rehearsed: ({ unix }) => [`${unix} is open`, unmet(`${unix}: connection refused`)],
+  simulateResults: ({ unix }) => [`${unix} is open`, unmet(`${unix}: connection refused`)],
   poll: ({ unix: path, tryTimeout = defaultConnectTimeoutMs }, { network }) => ({
     tryTimeout,
-    async look(signal) {
+    async check(signal) {
       const connection = await network.connect({ path }, tryTimeout, signal);
       if (connection.open) return met(`${path} is open`);
       if (connection.reasonCode === 'silent') return unknown(`${path}: ${connection.reason}`, hangingPathHint);

@@ -3,7 +3,7 @@
  * one text, such as `what to do: command; another command; what to do next`. A command extends to the next semicolon.
  */
 
-export interface AdviceStep {
+export interface RemedyStep {
   /** The explanation of the step, without its commands. It is empty if the commands need no explanation. */
   readonly text: string;
   /**
@@ -36,8 +36,8 @@ const command = new RegExp(String.raw`^${commandStart}(?:${inQuotes}|(?!; ).)*`,
 const sentenceMarks =
   /, |: (?![/|])| (?:is|are|was|has|did|does|cannot|could|would|and|or|the|this|its|which|still|only|for|with) /;
 
-export function stepsOf(remedy: string): AdviceStep[] {
-  const steps: AdviceStep[] = [];
+export function parseRemedySteps(remedy: string): RemedyStep[] {
+  const steps: RemedyStep[] = [];
   let rest = remedy;
   while (rest !== '') {
     const found = leadingCommand(rest);
@@ -72,15 +72,15 @@ function leadingProse(text: string): string {
   return text;
 }
 
-export function hasCommand(remedy: string): boolean {
-  return stepsOf(remedy).some(({ commands }) => commands.length > 0);
+export function remedyHasCommand(remedy: string): boolean {
+  return parseRemedySteps(remedy).some(({ commands }) => commands.length > 0);
 }
 
 /**
  * Returns the explanation to print above the commands of a step, ending in a colon. A step without commands gets no
  * colon, and one without explanation gets `run:`.
  */
-export function leadOf({ text, commands }: AdviceStep): string {
+export function formatStepIntro({ text, commands }: RemedyStep): string {
   return commands.length === 0 ? text : `${text || 'run'}:`;
 }
 
@@ -90,16 +90,16 @@ const remedyKeys = ['advice', 'remedy', 'hint'];
  * Returns a copy of a JSON document that adds `steps` beside each `advice`, `remedy` or `hint`. `steps` is that text
  * split into explanations and commands. Anything under `events` stays unchanged.
  */
-export function withSteps(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withSteps);
+export function addRemedyStepsToJson(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(addRemedyStepsToJson);
   if (typeof value !== 'object' || value === null) return value;
 
   const entries = Object.entries(value).flatMap(([key, inner]: [string, unknown]): [string, unknown][] => {
     if (key === 'events') return [[key, inner]];
-    if (!remedyKeys.includes(key) || typeof inner !== 'string') return [[key, withSteps(inner)]];
+    if (!remedyKeys.includes(key) || typeof inner !== 'string') return [[key, addRemedyStepsToJson(inner)]];
     return [
       [key, inner],
-      ['steps', stepsOf(inner)],
+      ['steps', parseRemedySteps(inner)],
     ];
   });
   return Object.fromEntries(entries);

@@ -15,7 +15,7 @@ const settled = new Error('settled');
  * Resolves like `promise`, or with `timedOut` if `timeoutMs` passes first. Rejects if `signal` aborts first. Leaves no
  * timer and no listener behind.
  */
-export async function within<T>(
+export async function withTimeout<T>(
   promise: Promise<T>,
   timeoutMs: Milliseconds,
   clock: Sleeper,
@@ -44,20 +44,20 @@ export async function within<T>(
 }
 
 /** Like `within`, but `timeoutMs` counts from the latest progress, so that slow work is not taken for work that hangs. */
-export async function unlessStalled<T>(
+export async function withStallTimeout<T>(
   promise: Promise<T>,
   { limit: timeoutMs, progressAt }: { readonly limit: Milliseconds; readonly progressAt: () => Milliseconds },
   clock: Sleeper & { now(): Milliseconds },
   signal: AbortSignal,
 ): Promise<T | typeof timedOut> {
   for (let remaining = timeoutMs; remaining > 0; remaining = Math.floor(progressAt() + timeoutMs - clock.now())) {
-    const result = await within(promise, remaining, clock, signal);
+    const result = await withTimeout(promise, remaining, clock, signal);
     if (result !== timedOut) return result;
   }
   return timedOut;
 }
 
-export interface OneAtATime {
+export interface CoalescedTask {
   (): void;
   /** Resolves once the wrapped function has served the triggers so far. Later ones may never stop, so they do not count. */
   served(): Promise<void>;
@@ -67,7 +67,7 @@ export interface OneAtATime {
  * Returns a trigger that calls `work`, but never twice at once. Triggers during a call cause one more call afterwards,
  * because the running call may have read outdated data.
  */
-export function oneAtATime(work: () => Promise<void>): OneAtATime {
+export function coalesceCalls(work: () => Promise<void>): CoalescedTask {
   const state = { running: false, wanted: false };
   let current = Promise.resolve();
   let latestCall = Promise.withResolvers<undefined>();
@@ -95,10 +95,10 @@ export function oneAtATime(work: () => Promise<void>): OneAtATime {
 }
 
 /**
- * Triggers one more call of a function wrapped by `oneAtATime`, and waits until it has ended. Does nothing if `work` is
+ * Triggers one more call of a function wrapped by `coalesceCalls`, and waits until it has ended. Does nothing if `work` is
  * undefined.
  */
-export async function lookAgain(work: OneAtATime | undefined): Promise<void> {
+export async function rerunAndWait(work: CoalescedTask | undefined): Promise<void> {
   work?.();
   await work?.served();
 }
@@ -117,7 +117,7 @@ export function untilAborted<Value>(promise: Promise<Value>, signal: AbortSignal
 }
 
 /** Waits for all promises. One that rejects goes to the debug log, and gives undefined. */
-export function settleAll<Value>(promises: readonly Promise<Value>[]): Promise<(Value | undefined)[]> {
+export function settleAllLoggingErrors<Value>(promises: readonly Promise<Value>[]): Promise<(Value | undefined)[]> {
   return Promise.all(promises.map(promise => promise.catch(logError)));
 }
 
@@ -131,7 +131,7 @@ export function ignoreAbort(signal: AbortSignal): (error: unknown) => undefined 
 }
 
 /** Returns a signal for a `using` declaration. It aborts at the end of the block, or earlier with one of `signals`. */
-export function scope(...signals: AbortSignal[]): Disposable & { readonly signal: AbortSignal } {
+export function createAbortScope(...signals: AbortSignal[]): Disposable & { readonly signal: AbortSignal } {
   const own = new AbortController();
   const signal = signals.length === 0 ? own.signal : AbortSignal.any([...signals, own.signal]);
   return { signal, [Symbol.dispose]: () => own.abort() };

@@ -2,7 +2,7 @@
 import { splitQuotedWords } from './quoted-words.ts';
 
 /** Splits a command line into words. It names a shell if the line needs one to mean the same. */
-export function wordsOfLine(line: string): string[] {
+export function commandLineToArgv(line: string): string[] {
   const text = line.trim();
   const outsideQuotes = text.replaceAll(/'[^']*'|"[^"$`\\]*"/g, 'x');
   const needsShell = /[|<>;&$`*?~(){}[\]\\'"!#\n]|^\w+=|^(cd|command|type|source|exit|\.) /.test(outsideQuotes);
@@ -12,7 +12,7 @@ export function wordsOfLine(line: string): string[] {
 }
 
 /** Returns the command of a Compose health check, which begins with `CMD` or `CMD-SHELL`. Other commands stay as they are. */
-export function withoutComposeWord(words: readonly string[]): string[] {
+export function composeHealthcheckToArgv(words: readonly string[]): string[] {
   const [first, ...rest] = words;
   if (first === 'CMD-SHELL') return ['sh', '-c', rest.join(' ')];
   return first === 'CMD' ? rest : [...words];

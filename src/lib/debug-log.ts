@@ -2,8 +2,8 @@
  * The debug log, which MUSTER_DEBUG=1 switches on. It is no port, because every `catch` needs it and nothing that muster
  * decides depends on it.
  */
-import { redact } from './redact.ts';
-import { printable } from './terminal-text.ts';
+import { redactSecrets } from './redact.ts';
+import { replaceControlCharacters } from './terminal-text.ts';
 
 interface DebugOutput {
   readonly write: (line: string) => void;
@@ -24,8 +24,8 @@ export function isDebugLogOn(): boolean {
 }
 
 /** Takes a function, so that a log that is off costs no text. */
-export function debug(message: () => string): void {
-  output?.write(printable(redact(message()).slice(0, maxLineLength)));
+export function logDebug(message: () => string): void {
+  output?.write(replaceControlCharacters(redactSecrets(message()).slice(0, maxLineLength)));
 }
 
 /** Returns a function that logs the result of an operation, with the time since this call. */
@@ -33,13 +33,13 @@ export function startDebugTimer(operation: () => string): (result: string) => vo
   if (output === undefined) return () => undefined;
   const { now } = output;
   const startedAt = now();
-  return result => debug(() => `${operation()}: ${result} after ${(now() - startedAt).toFixed(1)} ms`);
+  return result => logDebug(() => `${operation()}: ${result} after ${(now() - startedAt).toFixed(1)} ms`);
 }
 
 /** Handles an error that muster can go on without. A wait that muster itself has cancelled is no error. */
 export function logError(error: unknown): undefined {
   const isCancellation = error instanceof Error && error.name === 'AbortError';
-  if (!isCancellation) debug(() => `went on after ${describeError(error)}`);
+  if (!isCancellation) logDebug(() => `went on after ${describeError(error)}`);
   return undefined;
 }
 

@@ -48,7 +48,7 @@ export function formatDuration(duration: Milliseconds): string {
  * Formats a duration exactly, in the syntax of muster.yaml that {@link parseDuration} reads. It uses the largest unit
  * that needs no fraction, as in `90s` or `2min`.
  */
-export function writeDuration(duration: Milliseconds): string {
+export function formatExactDuration(duration: Milliseconds): string {
   if (duration === 0) return '0s';
   const [name, unit] = Object.entries(units).findLast(([, size]) => duration > 0 && duration % size === 0) ?? ['ms', 1];
   return `${duration / unit}${name}`;

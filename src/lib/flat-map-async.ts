@@ -1,5 +1,5 @@
 /** Works like `flatMap` for an asynchronous function, which it calls for all items in parallel. */
-export async function collect<Item, Mapped>(
+export async function flatMapAsync<Item, Mapped>(
   items: readonly Item[],
   map: (item: Item) => Promise<readonly Mapped[]>,
 ): Promise<Mapped[]> {

@@ -7,7 +7,7 @@ type Edges = ReadonlyMap<string, readonly string[]>;
  * Returns the depth of each name in a dependency graph: 0 if it depends on nothing, otherwise one more than its deepest
  * dependency. A name that is on a cycle or depends on one is left out.
  */
-export function layersOf(edges: Edges): ReadonlyMap<string, number> {
+export function computeTopologicalDepths(edges: Edges): ReadonlyMap<string, number> {
   const followers = new Map<string, { name: string; waitsFor: number }[]>([...edges.keys()].map(name => [name, []]));
   const layers = new Map<string, number>();
   for (const [name, after] of edges) {
@@ -25,13 +25,13 @@ export function layersOf(edges: Edges): ReadonlyMap<string, number> {
 }
 
 /** A path through the graph, as a list that is linked backwards from its last name. */
-export interface Chain {
+export interface LinkedGraphPath {
   readonly name: string;
-  readonly before: Chain | undefined;
+  readonly before: LinkedGraphPath | undefined;
   readonly length: number;
 }
 
-export function namesOf(chain: Chain | undefined): string[] {
+export function listNamesOnPath(chain: LinkedGraphPath | undefined): string[] {
   const names: string[] = [];
   for (let link = chain; link; link = link.before) names.push(link.name);
   return names.reverse();
@@ -45,7 +45,7 @@ export function findCycles(edges: Edges, limit: number): string[][] {
   if (limit === 0) return [];
   const untried = new Map(edges);
   // Drop all names that can be sorted topologically, because they cannot be on a cycle.
-  const trim = () => layersOf(untried).forEach((_, name) => untried.delete(name));
+  const trim = () => computeTopologicalDepths(untried).forEach((_, name) => untried.delete(name));
   trim();
 
   let shortest: string[] | undefined;
@@ -67,11 +67,11 @@ export function findCycles(edges: Edges, limit: number): string[][] {
  * Returns a shortest cycle through `start`, found breadth first. Returns undefined if no cycle is shorter than `limit`.
  */
 function cycleThrough(start: string, edges: Edges, limit: number): string[] | undefined {
-  const reached = new Map<string, Chain>([[start, { name: start, before: undefined, length: 1 }]]);
+  const reached = new Map<string, LinkedGraphPath>([[start, { name: start, before: undefined, length: 1 }]]);
   for (const chain of reached.values()) {
     if (chain.length >= limit) break;
     for (const name of edges.get(chain.name) ?? []) {
-      if (name === start) return namesOf(chain);
+      if (name === start) return listNamesOnPath(chain);
       if (!reached.has(name)) reached.set(name, { name, before: chain, length: chain.length + 1 });
     }
   }
@@ -82,18 +82,18 @@ function cycleThrough(start: string, edges: Edges, limit: number): string[] | un
  * The result of a search through unit dependencies. It maps each unit that was reached to the chain of units from a
  * starting unit to it, both included.
  */
-export type Ways = Map<string, readonly string[]>;
+export type DependencyPathsByUnit = Map<string, readonly string[]>;
 
 /**
  * Searches unit dependencies breadth first from `starts`, and returns the path to each unit. `next` returns the
  * neighbours of a whole level at once, so a level costs only one or two round trips to systemd.
  */
-export async function walk(
+export async function walkBreadthFirst(
   starts: readonly string[],
   next: (units: readonly string[]) => Promise<readonly (readonly string[])[]>,
-  isDone?: (paths: Ways) => boolean,
-): Promise<Ways> {
-  const paths: Ways = new Map(starts.map(start => [start, [start]]));
+  isDone?: (paths: DependencyPathsByUnit) => boolean,
+): Promise<DependencyPathsByUnit> {
+  const paths: DependencyPathsByUnit = new Map(starts.map(start => [start, [start]]));
   let level = [...paths];
   while (level.length > 0 && !isDone?.(paths)) {
     const neighbours = await next(level.map(([unit]) => unit));

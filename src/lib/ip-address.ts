@@ -2,7 +2,7 @@
  * Returns the canonical form of an IP address (RFC 5952 for IPv6). Returns undefined for anything else, including
  * names, zones and prefixes.
  */
-export function canonicalAddress(text: string): string | undefined {
+export function canonicalizeIpAddress(text: string): string | undefined {
   if (text.includes(':'))
     return /^[0-9a-fA-F:.]{2,45}$/.test(text) ? URL.parse(`http://[${text}]/`)?.hostname.slice(1, -1) : undefined;
   const isByte = (part: string) => String(Number(part)) === part && Number(part) < 256;
@@ -10,7 +10,7 @@ export function canonicalAddress(text: string): string | undefined {
 }
 
 /** Returns the network of an address, both in canonical form: `10.9.0.5` and 24 give `10.9.0.0`. */
-export function networkAddress(address: string, prefixLength: number): string {
+export function computeNetworkAddress(address: string, prefixLength: number): string {
   const isIpv6 = address.includes(':');
   const bits = isIpv6 ? 16 : 8;
   const groups = (isIpv6 ? parseIpv6Groups(address) : address.split('.').map(Number)).map((group, i) => {
@@ -19,7 +19,7 @@ export function networkAddress(address: string, prefixLength: number): string {
   });
   if (!isIpv6) return groups.join('.');
   const text = groups.map(group => group.toString(16)).join(':');
-  return canonicalAddress(text) ?? text;
+  return canonicalizeIpAddress(text) ?? text;
 }
 
 function parseIpv6Groups(address: string): number[] {

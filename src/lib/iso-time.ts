@@ -1,14 +1,14 @@
 /** Converts an ISO 8601 time to milliseconds since the epoch. Returns NaN for anything else. */
-export function millisecondsOf(time: string): number {
+export function isoTimeToEpochMs(time: string): number {
   return Date.parse(time);
 }
 
-export function dateOf(time: string): Date {
+export function isoTimeToDate(time: string): Date {
   return new Date(time);
 }
 
 /** Formats milliseconds since the epoch as an ISO 8601 time in UTC. */
-export function isoTime(milliseconds: number): string {
+export function epochMsToIsoTime(milliseconds: number): string {
   return new Date(milliseconds).toISOString();
 }
 
@@ -16,7 +16,7 @@ export function isoTime(milliseconds: number): string {
  * Formats an ISO 8601 time for people, as in `2026-03-01 03:12:09 +01:00`. It keeps the time zone, and writes `Z` as
  * `UTC`.
  */
-export function formatMoment(time: string): string {
+export function formatTimestamp(time: string): string {
   const match = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[+-]\d\d:?\d\d)$/.exec(time);
   return match ? `${match[1]} ${match[2]} ${match[3] === 'Z' ? 'UTC' : match[3]}` : time;
 }

@@ -1,7 +1,7 @@
 /**
  * Returns the candidate that a person most likely meant by `word`, or undefined if none is close enough for a guess.
  */
-export function nearest(word: string, candidates: readonly string[]): string | undefined {
+export function findClosestMatch(word: string, candidates: readonly string[]): string | undefined {
   const typed = word.slice(0, 64).toLowerCase();
   const limit = allowedTypos(typed);
 

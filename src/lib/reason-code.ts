@@ -65,7 +65,7 @@ type ClusterReasonCode =
  * Checks whether a network check failed before this node could even send its request, for example for lack of a route.
  * Such a failure says nothing about the remote host.
  */
-export function isBlind(code: ReasonCode | undefined): boolean {
+export function isLocalNetworkFailure(code: ReasonCode | undefined): boolean {
   return (
     code === 'unreachable' || code === 'network-down' || code === 'no-local-address' || code === 'name-server-silent'
   );

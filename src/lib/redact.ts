@@ -5,7 +5,7 @@ type Mask = (secret: string) => string;
 const hidden: Mask = () => '***';
 
 /** Masks a secret with stars of the same length and keeps its line ends, so that no position in the text moves. */
-export const sameLength: Mask = secret => secret.replace(/\S/gu, '*');
+export const maskKeepingLength: Mask = secret => secret.replace(/\S/gu, '*');
 
 // Matches names that announce a secret, such as `PGPASSWORD` or `api-key`. Repetitions in these patterns have upper
 // limits, so that no input makes matching take quadratic time.
@@ -52,7 +52,7 @@ const suspicious = /[="']|:\/\/|(?<![\w-])-|authorization|cookie|bearer|\bx-/i;
  * Replaces secrets with `***`. It hides the password and the query values of a URL, `Authorization`, cookies, and the
  * values of names such as `--password` and `TOKEN=`. Text that is already redacted stays unchanged.
  */
-export function redact(text: string, mask: Mask = hidden): string {
+export function redactSecrets(text: string, mask: Mask = hidden): string {
   if (!suspicious.test(text)) return text;
   return rules.reduce(
     (redacted, rule) =>
@@ -80,7 +80,7 @@ const header = /^(?:(?:proxy-)?authorization|(?:set-)?cookie|x-[\w-]*(?:key|toke
  * Hides the secrets in the arguments of a command. It finds more than `redact`, because it knows the program and where
  * each argument ends.
  */
-export function redactWords(words: readonly string[], mask: Mask = hidden): readonly string[] {
+export function redactArguments(words: readonly string[], mask: Mask = hidden): readonly string[] {
   const programOptions = shortOptions.filter(([program]) =>
     words.some(word => program.test(word.slice(word.lastIndexOf('/') + 1))),
   );
@@ -97,7 +97,7 @@ export function redactWords(words: readonly string[], mask: Mask = hidden): read
 
     const user = /^(-u|--user|--proxy-user)$/.test(before) ? /^[^:]*:(?=.)/.exec(word)?.[0] : undefined;
     const name = user ?? header.exec(word)?.[0];
-    return name === undefined ? redact(word, mask) : hideAfter(name, word);
+    return name === undefined ? redactSecrets(word, mask) : hideAfter(name, word);
   });
 }
 
@@ -116,13 +116,13 @@ const wordPatterns = [
  * Hides the secrets in a piece of muster.yaml, or in a message that quotes one. The piece may be a mistyped command or
  * URL.
  */
-export function redactFileText(text: string, mask: Mask = hidden): string {
+export function redactConfigText(text: string, mask: Mask = hidden): string {
   return wordPatterns.reduce(
     (left, word) => {
-      const words = redactWords(left.match(word) ?? [], mask).values();
+      const words = redactArguments(left.match(word) ?? [], mask).values();
       return left.replace(word, () => words.next().value ?? '');
     },
-    redact(text, mask).replace(userAndPassword, mask),
+    redactSecrets(text, mask).replace(userAndPassword, mask),
   );
 }
 
@@ -136,7 +136,7 @@ const shortestPiece = 4;
  * Masks each word of `text` that also occurs in `secrets`, or shares four consecutive characters with one. Unlike
  * `redact`, it does not rely on recognising options such as `--password`.
  */
-export function withoutPiecesOf(secrets: readonly string[], text: string): string {
+export function redactPartsOfSecrets(secrets: readonly string[], text: string): string {
   const all = secrets.join('\n');
   const whole = new Set(all.match(/[\p{L}\p{N}]+/gu));
   const isSecret = (word: string): boolean => {
@@ -151,13 +151,13 @@ export function withoutPiecesOf(secrets: readonly string[], text: string): strin
  * Redacts the output of a command like any text. It also hides the secrets of the command's arguments wherever they
  * appear.
  */
-export function redactOutput(text: string, words: readonly string[]): string {
+export function redactCommandOutput(text: string, words: readonly string[]): string {
   const secrets = new Set<string>();
-  redactWords(words, secret => {
+  redactArguments(words, secret => {
     // Secrets of fewer than four characters are not searched for in the output, because they would match parts of too
     // many harmless words.
     if (secret.length >= 4) secrets.add(secret);
     return secret;
   });
-  return redact([...secrets].reduce((left, secret) => left.replaceAll(secret, hidden), text));
+  return redactSecrets([...secrets].reduce((left, secret) => left.replaceAll(secret, hidden), text));
 }

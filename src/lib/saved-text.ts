@@ -129,7 +129,7 @@ interface EncodingFaultReport {
  * Returns the first fault that makes a program misread `file`. `text` is the file decoded as UTF-8, so other encodings
  * show as U+FFFD and NUL.
  */
-export function misreading(file: string, text: string): EncodingFaultReport | undefined {
+export function findEncodingFault(file: string, text: string): EncodingFaultReport | undefined {
   const reader = readers.find(({ files }) => files.test(file));
   if (!reader) return undefined;
   if (text.length >= maxFileBytes)
@@ -159,8 +159,8 @@ export function misreading(file: string, text: string): EncodingFaultReport | un
  * Returns the text as its author sees it in an editor, without a byte order mark, false spaces and the like. Later
  * checks then do not report one encoding fault as many mistakes.
  */
-export function asMeant<Text extends string | undefined>(file: string, text: Text): Text | string {
-  if (text === undefined || misreading(file, text) === undefined) return text;
+export function repairEncodingFaults<Text extends string | undefined>(file: string, text: Text): Text | string {
+  if (text === undefined || findEncodingFault(file, text) === undefined) return text;
   const letters = text.includes('\0') ? text.replace(/^\ufffd\ufffd|\0/g, '') : text;
   const lines = letters.includes('\n') ? letters : letters.replaceAll('\r', '\n');
   return lines.replace(/^\ufeff/, '').replace(new RegExp(`[${oddSpaces}]`, 'g'), ' ');

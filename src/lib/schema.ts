@@ -9,7 +9,7 @@ import { durationPattern, formatDuration, parseDuration, type Milliseconds } fro
  * The JSON Schema keywords of a field of muster.yaml, which editors use. They describe the value as the user writes it,
  * such as `30s`, not the parsed value.
  */
-export interface SchemaNote {
+export interface SchemaAnnotation {
   readonly description?: string;
   readonly examples?: readonly unknown[];
   readonly default?: unknown;
@@ -22,18 +22,18 @@ export interface SchemaNote {
   readonly values?: Readonly<Record<string, string>>;
 }
 
-const annotations = z.registry<SchemaNote>();
+const annotations = z.registry<SchemaAnnotation>();
 
 /**
  * Attaches JSON Schema keywords, such as a description, to a zod schema and returns that schema. A wrapper such as
  * `z.optional` inherits the keywords that it does not set itself.
  */
-export function noted<Schema extends z.core.$ZodType>(schema: Schema, annotation: SchemaNote): Schema {
-  (annotations as { add(schema: z.core.$ZodType, annotation: SchemaNote): unknown }).add(schema, annotation);
+export function annotateSchema<Schema extends z.core.$ZodType>(schema: Schema, annotation: SchemaAnnotation): Schema {
+  (annotations as { add(schema: z.core.$ZodType, annotation: SchemaAnnotation): unknown }).add(schema, annotation);
   return schema;
 }
 
-export function schemaNoteOf(schema: z.core.$ZodType): SchemaNote | undefined {
+export function getSchemaAnnotation(schema: z.core.$ZodType): SchemaAnnotation | undefined {
   return annotations.get(schema);
 }
 
@@ -41,13 +41,13 @@ export function schemaNoteOf(schema: z.core.$ZodType): SchemaNote | undefined {
  * No duration in muster.yaml may be longer than a week. That is far beyond any use, and far below what a timer can
  * hold.
  */
-export const longestDuration: Milliseconds = 7 * 24 * 3_600_000;
+export const maxConfigDurationMs: Milliseconds = 7 * 24 * 3_600_000;
 
 /**
  * Returns the schema of a duration of at least `minMs`. It reads a text or a number of seconds, and yields
  * milliseconds. Its messages are complete sentences for the user.
  */
-export function duration(minMs: Milliseconds = 1): z.ZodMiniType<Milliseconds> {
+export function durationSchema(minMs: Milliseconds = 1): z.ZodMiniType<Milliseconds> {
   const text = z.string({ error: 'must be a duration, such as `30s`' });
   const toMilliseconds = z.transform((value: string, context): Milliseconds => {
     const parsed = parseDuration(value);
@@ -55,7 +55,7 @@ export function duration(minMs: Milliseconds = 1): z.ZodMiniType<Milliseconds> {
     if (problem !== undefined) context.issues.push({ code: 'custom', message: problem, input: value });
     return parsed ?? 0;
   });
-  return z.pipe(noted(text, { pattern: durationPattern.source, examples: ['30s', '2min'] }), toMilliseconds);
+  return z.pipe(annotateSchema(text, { pattern: durationPattern.source, examples: ['30s', '2min'] }), toMilliseconds);
 }
 
 function explainUnparsable(value: string): string {
@@ -70,6 +70,6 @@ function explainUnparsable(value: string): string {
 function explainOutOfRange(value: string, parsed: Milliseconds, minMs: Milliseconds): string | undefined {
   if (parsed < minMs)
     return `\`${value}\` is too short: ${minMs <= 1 ? 'it must be longer than nothing' : `at least ${formatDuration(minMs)}`}`;
-  if (parsed > longestDuration) return `\`${value}\` is too long: at most ${formatDuration(longestDuration)}`;
+  if (parsed > maxConfigDurationMs) return `\`${value}\` is too long: at most ${formatDuration(maxConfigDurationMs)}`;
   return undefined;
 }

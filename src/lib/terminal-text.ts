@@ -11,17 +11,17 @@ const doubleWidth =
 /**
  * Replaces each character that could move the cursor, change colours, or hide or reorder text in a terminal by U+FFFD.
  */
-export function printable(text: string): string {
+export function replaceControlCharacters(text: string): string {
   return text.replace(unsafe, '\ufffd');
 }
 
 /** Works like `printable`, but keeps the line ends. */
-export function printableLines(text: string): string {
-  return text.split('\n').map(printable).join('\n');
+export function replaceControlCharactersPerLine(text: string): string {
+  return text.split('\n').map(replaceControlCharacters).join('\n');
 }
 
 /** Returns the number of columns that a terminal gives to one code point. */
-export function columnsOf(character: string): 0 | 1 | 2 {
+export function measureCharacterWidth(character: string): 0 | 1 | 2 {
   // ASCII, dashes, dots and arrows take one column and make up most texts. Returning early skips the regular
   // expressions for zero and double width, which are slow to compile.
   if (character < '\u0080' || /^[\u2010-\u2027\u2190-\u21ff]$/.test(character)) return 1;
@@ -33,7 +33,7 @@ export function columnsOf(character: string): 0 | 1 | 2 {
  * Puts text from the user in backticks, for use in a message. It replaces control characters and line breaks, and cuts
  * the text to `limit` characters.
  */
-export function quote(text: string, limit = 60): string {
-  const characters = Array.from(printable(text.slice(0, 4 * limit)));
+export function quoteForMessage(text: string, limit = 60): string {
+  const characters = Array.from(replaceControlCharacters(text.slice(0, 4 * limit)));
   return `\`${characters.length > limit ? `${characters.slice(0, limit - 1).join('')}…` : characters.join('')}\``;
 }

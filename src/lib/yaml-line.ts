@@ -1,11 +1,16 @@
 /** Writes a value as one line of YAML. */
 
-export type Value = string | number | boolean | readonly Value[] | { readonly [key: string]: Value };
+export type YamlFlowValue =
+  | string
+  | number
+  | boolean
+  | readonly YamlFlowValue[]
+  | { readonly [key: string]: YamlFlowValue };
 
-export function inOneLine(value: Value): string {
+export function formatYamlFlowValue(value: YamlFlowValue): string {
   if (typeof value !== 'object') return formatScalar(value);
-  if (Array.isArray(value)) return `[${value.map(inOneLine).join(', ')}]`;
-  const pairs = Object.entries(value).map(([key, inner]) => `${key}: ${inOneLine(inner)}`);
+  if (Array.isArray(value)) return `[${value.map(formatYamlFlowValue).join(', ')}]`;
+  const pairs = Object.entries(value).map(([key, inner]) => `${key}: ${formatYamlFlowValue(inner)}`);
   return `{ ${pairs.join(', ')} }`;
 }
 

@@ -2,13 +2,13 @@
 import { exitStatus } from './exit-status.ts';
 
 /** The explanation of a code in `muster explain` and docs/messages.md. It is plain text, with backticks around code. */
-export interface Explanation {
+export interface CodeExplanation {
   readonly cause: string;
   readonly remedy: string;
 }
 
 /** A code that is printed together with a short text. */
-export interface Coded extends Explanation {
+export interface ExplainedMessage extends CodeExplanation {
   readonly words: string;
 }
 
@@ -16,7 +16,7 @@ export interface Coded extends Explanation {
  * The definition of one message. A new message needs nothing else, because docs/messages.md and `muster explain` are
  * generated from it.
  */
-interface Entry<Words extends string> extends Explanation {
+interface Entry<Words extends string> extends CodeExplanation {
   /** The exit status of a command that ends with this message, or null if the command continues. */
   readonly exit: number | null;
   /**
@@ -28,10 +28,10 @@ interface Entry<Words extends string> extends Explanation {
 
 type MakeEntry = <Words extends string>(words: Words, cause: string, remedy: string) => Entry<Words>;
 
-export function exitsWith(exit: number | null): MakeEntry {
+export function defineMessageWithExit(exit: number | null): MakeEntry {
   return (words, cause, remedy) => ({ exit, words, cause, remedy });
 }
 
-export const failure = exitsWith(exitStatus.failure);
-export const misuse = exitsWith(exitStatus.usage);
-export const notice = exitsWith(null);
+export const defineFailureMessage = defineMessageWithExit(exitStatus.failure);
+export const defineUsageError = defineMessageWithExit(exitStatus.usage);
+export const defineNotice = defineMessageWithExit(null);

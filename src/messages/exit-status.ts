@@ -25,7 +25,7 @@ export const exitStatus = {
  * The exit statuses of `muster status --check`, which follow the convention of Nagios plugins and not muster's usual
  * statuses.
  */
-export const checkStatus = { OK: 0, WARNING: 1, CRITICAL: 2, UNKNOWN: 3 } as const;
+export const nagiosExitStatus = { OK: 0, WARNING: 1, CRITICAL: 2, UNKNOWN: 3 } as const;
 
 /** The meaning of each exit status. `muster --help`, the man page and docs/commands.md show this table. */
 export const exitStatusMeanings: readonly (readonly [status: string, meaning: string])[] = [

@@ -5,7 +5,7 @@
 import { exitStatus } from './exit-status.ts';
 
 /** The title and the introduction of each group of codes. */
-export const headings = {
+export const codeGroupHeadings = {
   messages: {
     title: 'Messages',
     intro: 'Printed on stderr and in the journal as `muster: CODE: …`.',
@@ -42,14 +42,14 @@ export const headings = {
  * The last step of the remedy that `muster explain` prints for a failure: how to start the node again. Two variants
  * begin with "if", because `muster explain` does not know which daemons run.
  */
-export const rerunSteps = {
+export const rerunInstructions = {
   up: 'then: muster up',
   restart: 'if pacemaker still runs, stop it after the usual checks: muster down; then: muster up',
   none: 'if the cluster is stopped on this node: muster up',
 };
 
 /** Maps the results that `systemctl status` shows to muster's codes for them. */
-export const codesOfSystemdResults: ReadonlyMap<string, string> = new Map([
+export const codesBySystemdResult: ReadonlyMap<string, string> = new Map([
   ['start-limit-hit', 'start-limit'],
   ['oom-kill', 'out-of-memory'],
   ['core-dump', 'crashed'],

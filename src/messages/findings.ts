@@ -8,7 +8,7 @@ import { runningClusterFindings } from './finding-topics/running-cluster.ts';
 
 /** The codes whose entry lists this severity. */
 type CodeWith<Wanted extends FindingSeverity> = {
-  [Code in FindingCode]: Wanted extends (typeof findings)[Code]['severities'][number] ? Code : never;
+  [Code in FindingCode]: Wanted extends (typeof findingCatalogue)[Code]['severities'][number] ? Code : never;
 }[FindingCode];
 
 export type WarningCode = CodeWith<'warning'>;
@@ -24,13 +24,13 @@ interface FindingText {
   readonly prerequisite?: string;
 }
 
-export type FindingCode = keyof typeof findings;
+export type FindingCode = keyof typeof findingCatalogue;
 
 /**
  * A problem that keeps a running cluster from doing its work. `muster status` and reports name it in their first line,
  * after `READY, but`.
  */
-export type Obstacle = Finding & {
+export type ClusterObstacle = Finding & {
   /** The words that follow `READY, but` in the first line of `muster status` or of a report. */
   readonly effect: string;
   /** True if this problem keeps pacemaker's resources from starting. */
@@ -52,7 +52,7 @@ export type Obstacle = Finding & {
  * Explains every problem that `muster plan` or a run can find on the node, by code. A new finding needs an entry in one
  * of these topics, because the type {@link FindingCode} is derived from these keys.
  */
-export const findings = {
+export const findingCatalogue = {
   ...configFileFindings,
   ...nodeSetupFindings,
   ...runFindings,

@@ -1,9 +1,9 @@
 /** Every reason why `muster down` and `muster up --recover` refuse to stop this node. */
-import type { Coded } from './entry.ts';
+import type { ExplainedMessage } from './entry.ts';
 
-export type ObjectionCode = keyof typeof objections;
+export type StopObjectionCode = keyof typeof stopObjectionCatalogue;
 
-export const objections = {
+export const stopObjectionCatalogue = {
   unmanaged: {
     words: 'resources that pacemaker does not manage are active here',
     cause:
@@ -54,4 +54,4 @@ export const objections = {
     remedy:
       'See `systemctl status corosync pacemaker`, and check what really runs here. If it may be stopped, add `--force`.',
   },
-} as const satisfies Readonly<Record<string, Coded>>;
+} as const satisfies Readonly<Record<string, ExplainedMessage>>;

@@ -1,13 +1,13 @@
 /** Explains the states, such as READY or FAILED, with which a report and `muster status` begin. */
-import type { Explanation } from './entry.ts';
+import type { CodeExplanation } from './entry.ts';
 import { exitStatus } from './exit-status.ts';
 
-export interface OutcomeEntry extends Explanation {
+export interface OutcomeExplanation extends CodeExplanation {
   readonly exit: number;
 }
 
 /** Every way in which a run can end. */
-export const outcomes = {
+export const runOutcomeCatalogue = {
   ready: {
     exit: exitStatus.success,
     cause: 'All services run, and muster has checked that each one works.',
@@ -52,10 +52,10 @@ export const outcomes = {
     cause: 'Ctrl-C, SIGTERM, `systemctl stop muster` or a shutdown ended the wait. No cluster was stopped.',
     remedy: '`muster up` starts again and keeps what is already done.',
   },
-} satisfies Record<string, OutcomeEntry>;
+} satisfies Record<string, OutcomeExplanation>;
 
 /** The words that `muster status` begins with if the outcome of the last run no longer describes the node. */
-export const nodeStates = {
+export const nodeStateCatalogue = {
   'in-progress': {
     cause: 'muster waits for a prerequisite or starts the services.',
     remedy: 'Follow it with `muster status --watch`.',
@@ -96,4 +96,4 @@ export const nodeStates = {
     cause: 'pacemaker runs without corosync, so it is in no cluster.',
     remedy: 'Find out why corosync stopped: `journalctl -b -u corosync.service`. Then run `muster up --recover`.',
   },
-} satisfies Record<string, Explanation>;
+} satisfies Record<string, CodeExplanation>;

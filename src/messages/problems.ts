@@ -1,7 +1,7 @@
-import type { Coded } from './entry.ts';
+import type { ExplainedMessage } from './entry.ts';
 
 /** Every kind of mistake that muster reports in a prerequisites file, by code. */
-export const problems = {
+export const configProblemCatalogue = {
   'unreadable-file': {
     words: 'the file does not exist or cannot be read',
     cause: 'The path is wrong, the disk is broken, or this user may not read the file.',
@@ -145,4 +145,4 @@ export const problems = {
     cause: 'The file has more than 100 problems, or there are more than 5,000 prerequisites.',
     remedy: 'Fix the first problems. Often that fixes others too.',
   },
-} as const satisfies Readonly<Record<string, Coded>>;
+} as const satisfies Readonly<Record<string, ExplainedMessage>>;

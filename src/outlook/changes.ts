@@ -1,5 +1,5 @@
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Clock, Files } from '../ports.ts';
+import type { Clock, FileSystemPort } from '../ports.ts';
 
 /**
  * The search for changed configuration files descends at most this many folder levels. That is enough for the deepest
@@ -11,32 +11,35 @@ const maxDepth = 3;
  * Returns when a file, or anything in a folder, was last changed or removed, on the wall clock. Returns 0 if the path
  * does not exist.
  */
-export async function lastChangeOf(
+export async function readLatestChangeTimeInTree(
   path: string,
-  files: Pick<Files, 'entry' | 'list'>,
+  files: Pick<FileSystemPort, 'entry' | 'list'>,
   depth = 0,
 ): Promise<Milliseconds> {
   const entry = await files.entry(path);
   if (entry?.type !== 'directory' || depth === maxDepth) return entry?.changedAt ?? 0;
   const names = (await files.list(path)) ?? [];
-  const below = await Promise.all(names.map(name => lastChangeOf(`${path}/${name}`, files, depth + 1)));
+  const below = await Promise.all(names.map(name => readLatestChangeTimeInTree(`${path}/${name}`, files, depth + 1)));
   return Math.max(entry.changedAt, ...below);
 }
 
 /** Converts a time since the boot to the wall clock, which the times of files follow. */
-export function wallTimeOf(sinceBoot: Milliseconds, clock: Clock): Milliseconds {
+export function monotonicToWallTime(sinceBoot: Milliseconds, clock: Clock): Milliseconds {
   return clock.wallTime().getTime() - (clock.now() - sinceBoot);
 }
 
 const backupName = /(~|\.(bak|old|orig|swp|dpkg-\w+|rpm(new|save)))$|^\./;
 
 /** Lists the files and links at or under these paths, without backups and without the scripts that wicked brings. */
-export async function filesBelow(paths: readonly string[], files: Pick<Files, 'entry' | 'list'>): Promise<string[]> {
+export async function listFilesRecursively(
+  paths: readonly string[],
+  files: Pick<FileSystemPort, 'entry' | 'list'>,
+): Promise<string[]> {
   const listing = paths.map(async path => {
     const entry = await files.entry(path);
     if (entry?.type !== 'directory') return entry ? [path] : [];
     const names = ((await files.list(path)) ?? []).filter(name => !backupName.test(name) && name !== 'scripts');
-    return filesBelow(
+    return listFilesRecursively(
       names.map(name => `${path}/${name}`),
       files,
     );

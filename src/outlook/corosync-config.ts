@@ -1,105 +1,129 @@
 /** Predicts whether corosync will accept corosync.conf and find its ring address after a reboot. */
 import { dirname } from 'node:path';
-import { bindNetworks, clusterNodes, confSections, corosyncConfPath } from '../cluster/corosync-conf.ts';
-import { installHints } from '../cluster/remedies.ts';
-import { broken, met } from '../kinds/condition.ts';
-import { briefLimit, isMadeBySystemd } from '../kinds/corosync-config.ts';
-import { addressesOf, nodeByHostname } from '../kinds/corosync-nodes.ts';
-import { logFilesOf, notInstalled, runWithoutLogs } from '../kinds/corosync-quiet.ts';
-import { invalid, reasonFrom, testCommand, type ConfFile, type Tested } from '../kinds/corosync-test.ts';
-import { isInNetwork } from '../kinds/ip.ts';
-import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
-import { filesBelow } from './changes.ts';
-import { cachedDaily } from './daily-cache.ts';
-import { linksNow } from './network/current-links.ts';
 import {
-  atLeastOf,
-  lost,
-  notKnown,
-  returns,
-  unlessLost,
-  type Outlook,
+  findCorosyncConfPath,
+  parseBindNetAddresses,
+  parseCorosyncConfSections,
+  parseCorosyncNodes,
+} from '../cluster/corosync-conf.ts';
+import { packageInstallHints } from '../cluster/remedies.ts';
+import { broken, met } from '../kinds/condition.ts';
+import { isCorosyncFolderCreatedBySystemd, shortCorosyncTestTimeoutMs } from '../kinds/corosync-config.ts';
+import { findLocalNodeByHostname, resolveHostAddresses } from '../kinds/corosync-nodes.ts';
+import { parseCorosyncLogPaths, programMissingExitCode, runCorosyncWithoutLogging } from '../kinds/corosync-quiet.ts';
+import {
+  buildCorosyncTestCommand,
+  explainFailedCorosyncTest,
+  extractCorosyncError,
+  type CorosyncConfFile,
+  type CorosyncTestResult,
+} from '../kinds/corosync-test.ts';
+import { isInSameSubnet } from '../kinds/ip.ts';
+import { canonicalizeIpAddress, isLoopback } from '../lib/ip-address.ts';
+import { listFilesRecursively } from './changes.ts';
+import { runWithDailyCache } from './daily-cache.ts';
+import { readCachedNetworkLinks } from './network/current-links.ts';
+import {
+  combineForecasts,
+  lostAfterReboot,
+  metAfterReboot,
+  setEffectIfUnmetNow,
+  unknownAfterReboot,
   type PartForecaster,
-  type RunningNode,
+  type PrerequisiteForecast,
+  type PrerequisiteForecastContext,
 } from './outlook.ts';
-import type { Asker } from './owners.ts';
+import type { ToolRunContext } from './owners.ts';
 
-export async function forecastCorosyncConfig(node: RunningNode, forecastPart: PartForecaster): Promise<Outlook> {
+export async function forecastCorosyncConfig(
+  node: PrerequisiteForecastContext,
+  forecastPart: PartForecaster,
+): Promise<PrerequisiteForecast> {
   const refusal = await forecastConfigError(node);
   const forecast = refusal ?? (await forecastRingAddress(node, forecastPart));
-  return unlessLost(forecast, 'harmless');
+  return setEffectIfUnmetNow(forecast, 'harmless');
 }
 
 /** Besides corosync.conf, a change to one of these paths can alter the result of `corosync -t`. */
 const testDependsOn = ['/etc/corosync', '/etc/hosts', '/etc/hostname', '/etc/nsswitch.conf', '/usr/sbin/corosync'];
 
 /** The daemon writes into its folders, so only their presence is an input. */
-async function testDaily(node: RunningNode): Promise<Tested> {
+async function testDaily(node: PrerequisiteForecastContext): Promise<CorosyncTestResult> {
   const { files } = node.ports;
-  const path = await corosyncConfPath(files);
+  const path = await findCorosyncConfPath(files);
   const text = (await files.read(path)) ?? '';
-  const settings = (key: string) => confSections(text).flatMap(({ values }) => values.get(key) ?? []);
-  const paths = await filesBelow([path, ...settings('keyfile'), ...testDependsOn], files);
+  const settings = (key: string) => parseCorosyncConfSections(text).flatMap(({ values }) => values.get(key) ?? []);
+  const paths = await listFilesRecursively([path, ...settings('keyfile'), ...testDependsOn], files);
 
-  const folders = ['/var/lib/corosync', ...settings('state_dir'), ...logFilesOf(text).map(dirname)];
+  const folders = ['/var/lib/corosync', ...settings('state_dir'), ...parseCorosyncLogPaths(text).map(dirname)];
   const values = [
     await Promise.all(folders.map(folder => files.type(folder))),
     await files.read('/proc/sys/kernel/hostname'),
     // DHCP clients write this file again at each renewal.
     await files.read('/etc/resolv.conf'),
   ];
-  return cachedDaily({ key: 'corosync -t', paths, values, isAlarm: ({ status }) => status !== 'met' }, node, () =>
+  return runWithDailyCache({ key: 'corosync -t', paths, values, isAlarm: ({ status }) => status !== 'met' }, node, () =>
     testConfigQuietly({ path, text }, node),
   );
 }
 
 /** Says why corosync would refuse corosync.conf at the next boot. Returns undefined if corosync would accept it. */
-async function forecastConfigError(node: RunningNode): Promise<Outlook | undefined> {
+async function forecastConfigError(node: PrerequisiteForecastContext): Promise<PrerequisiteForecast | undefined> {
   const { ports, signal } = node;
   const { status, reason, hint = '', isUnproved, missingFolder } = await testDaily(node);
   if (status === 'met') return undefined;
-  if (missingFolder !== undefined && (await isMadeBySystemd(missingFolder, ports, signal))) return undefined;
-  if (status === 'broken') return lost('program-missing', reason, hint);
+  if (missingFolder !== undefined && (await isCorosyncFolderCreatedBySystemd(missingFolder, ports, signal)))
+    return undefined;
+  if (status === 'broken') return lostAfterReboot('program-missing', reason, hint);
 
   // While the cluster is down, the network may be down too, as during an image build. A name or address that is missing
   // then says nothing about the next boot.
   const needsNetwork = /does not resolve|No valid name found|No interfaces defined/.test(reason);
-  if (isUnproved || (needsNetwork && !node.isClusterUp)) return notKnown(reason);
-  return lost('corosync-refuses', reason, hint);
+  if (isUnproved || (needsNetwork && !node.isClusterUp)) return unknownAfterReboot(reason);
+  return lostAfterReboot('corosync-refuses', reason, hint);
 }
 
 /** Predicts whether this node has a ring address after a reboot. One ring is enough. */
-async function forecastRingAddress(node: RunningNode, forecastPart: PartForecaster): Promise<Outlook> {
+async function forecastRingAddress(
+  node: PrerequisiteForecastContext,
+  forecastPart: PartForecaster,
+): Promise<PrerequisiteForecast> {
   const { ports, signal } = node;
-  const text = (await ports.files.read(await corosyncConfPath(ports.files))) ?? '';
-  const nodes = clusterNodes(text);
-  const localAddresses = (await linksNow(node)).flatMap(({ addresses }) => addresses);
+  const text = (await ports.files.read(await findCorosyncConfPath(ports.files))) ?? '';
+  const nodes = parseCorosyncNodes(text);
+  const localAddresses = (await readCachedNetworkLinks(node)).flatMap(({ addresses }) => addresses);
   const isLocal = (address: string | undefined) => localAddresses.some(({ local }) => local === address);
   const own =
-    (await nodeByHostname(nodes, ports)) ??
-    nodes.find(({ addresses }) => addresses.map(canonicalAddress).some(isLocal));
+    (await findLocalNodeByHostname(nodes, ports)) ??
+    nodes.find(({ addresses }) => addresses.map(canonicalizeIpAddress).some(isLocal));
 
-  const answers = await Promise.all((own?.addresses ?? []).map(name => addressesOf(name, briefLimit, ports, signal)));
+  const answers = await Promise.all(
+    (own?.addresses ?? []).map(name => resolveHostAddresses(name, shortCorosyncTestTimeoutMs, ports, signal)),
+  );
   const listed = answers.flatMap(addresses => addresses.find(isLocal) ?? addresses[0] ?? []);
   // If corosync.conf has no nodelist, corosync 2 uses as ring address the local address in the network of each
   // `bindnetaddr`.
-  const bound = bindNetworks(text).flatMap(
-    network => localAddresses.find(address => isInNetwork(address, network))?.local ?? [],
+  const bound = parseBindNetAddresses(text).flatMap(
+    network => localAddresses.find(address => isInSameSubnet(address, network))?.local ?? [],
   );
   const rings = nodes.length > 0 ? listed : bound;
 
-  if (rings.length === 0) return notKnown('muster cannot tell which ring address is that of this node');
-  if (rings.every(isLoopback)) return returns;
-  return atLeastOf(
+  if (rings.length === 0) return unknownAfterReboot('muster cannot tell which ring address is that of this node');
+  if (rings.every(isLoopback)) return metAfterReboot;
+  return combineForecasts(
     1,
     await Promise.all(rings.map(address => forecastPart({ kind: 'address', settings: { address } }))),
   );
 }
 
 /** Tests the file for a forecast. Throws if corosync gives no answer. */
-async function testConfigQuietly(conf: ConfFile, asker: Asker): Promise<Tested> {
-  const result = await runWithoutLogs(testCommand(conf), conf, asker);
+async function testConfigQuietly(conf: CorosyncConfFile, asker: ToolRunContext): Promise<CorosyncTestResult> {
+  const result = await runCorosyncWithoutLogging(buildCorosyncTestCommand(conf), conf, asker);
   if (result.exitCode === 0) return met(`${conf.path} is valid`);
-  if (result.exitCode === notInstalled) return broken('corosync is not installed', installHints.corosync);
-  return invalid(result, conf, { message: reasonFrom(`${result.stderr}\n${result.stdout}`), isFromLog: false });
+  if (result.exitCode === programMissingExitCode)
+    return broken('corosync is not installed', packageInstallHints.corosync);
+  return explainFailedCorosyncTest(result, conf, {
+    message: extractCorosyncError(`${result.stderr}\n${result.stdout}`),
+    isFromLog: false,
+  });
 }

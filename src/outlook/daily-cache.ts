@@ -2,10 +2,10 @@
 import { hash } from 'node:crypto';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Files } from '../ports.ts';
-import type { RunningNode } from './outlook.ts';
+import type { FileSystemPort } from '../ports.ts';
+import type { PrerequisiteForecastContext } from './outlook.ts';
 
-export interface DailyQuestion<Answer> {
+export interface DailyCacheRequest<Answer> {
   readonly key: string;
   /** The files that the program reads. A folder counts as changed when a name in it comes or goes. */
   readonly paths: readonly string[];
@@ -43,13 +43,13 @@ const packageDatabases = [
  * `run` returns JSON, or undefined for the time-out of a program that may never finish. Nothing is kept if it throws. A
  * thorough forecast always runs it, and so brings monitoring up to date.
  */
-export async function cachedDaily<Answer>(
-  { key, paths, values, isAlarm }: DailyQuestion<NonNullable<Answer>>,
-  { ports: { files, clock }, isThorough }: Pick<RunningNode, 'ports' | 'isThorough'>,
+export async function runWithDailyCache<Answer>(
+  { key, paths, values, isAlarm }: DailyCacheRequest<NonNullable<Answer>>,
+  { ports: { files, clock }, isThorough }: Pick<PrerequisiteForecastContext, 'ports' | 'isThorough'>,
   run: () => Promise<Answer>,
 ): Promise<Answer> {
   const path = `/run/muster/answer-${hash('sha256', key).slice(0, 16)}.json`;
-  const changes = await Promise.all([...paths, ...packageDatabases].map(input => changeTimeOf(input, files)));
+  const changes = await Promise.all([...paths, ...packageDatabases].map(input => readFileChangeTime(input, files)));
   const digest = hash('sha256', JSON.stringify([paths, changes, values]));
   const earlier = await readEntry<Answer>(path, files).catch(logError);
   const isSame = earlier?.digest === digest;
@@ -72,13 +72,13 @@ function computeLifetime({ wasAlarm, timeouts }: Pick<Entry<unknown>, 'wasAlarm'
   return wasAlarm ? Math.min(delay, maxDelayAfterAlarm) : delay;
 }
 
-async function readEntry<Answer>(path: string, files: Files): Promise<Entry<Answer> | undefined> {
+async function readEntry<Answer>(path: string, files: FileSystemPort): Promise<Entry<Answer> | undefined> {
   const text = await files.read(path);
   return text === undefined ? undefined : (JSON.parse(text) as Entry<Answer>);
 }
 
 /** Returns the time of the last change of a path or of its link's target, or 0 if it is missing. */
-export async function changeTimeOf(path: string, files: Files): Promise<Milliseconds> {
+export async function readFileChangeTime(path: string, files: FileSystemPort): Promise<Milliseconds> {
   const entry = await files.entry(path);
   if (entry?.type !== 'symlink') return entry?.changedAt ?? 0;
   const real = await files.realPath(path);

@@ -2,69 +2,70 @@
  * Says for each kind of prerequisite whether it is met again after a reboot. muster also checks the prerequisite now,
  * so a row needs to examine only the configuration.
  */
-import { timeDaemons } from '../cluster/units.ts';
-import { addressOutlook } from '../kinds/address-outlook.ts';
-import type { PartSpec } from '../kinds/condition.ts';
-import { activatedUnit } from '../kinds/dbus.ts';
-import { serverOf } from '../kinds/http.ts';
-import { disksOf, neededOf } from '../kinds/sbd.ts';
-import type { ConditionSpec, KindKey } from '../kinds/spec.ts';
+import { timeSyncDaemonUnits } from '../cluster/units.ts';
+import { forecastAddress } from '../kinds/address-outlook.ts';
+import type { NestedConditionSpec } from '../kinds/condition.ts';
+import { findDbusActivatedUnit } from '../kinds/dbus.ts';
+import { parseHttpHostAndPort } from '../kinds/http.ts';
+import { countRequiredSbdDisks, readSbdDiskSpecs } from '../kinds/sbd.ts';
+import type { ConditionSpec, PrerequisiteKindKey } from '../kinds/spec.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { pathOfUnit, unitType } from '../systemd/unit-name.ts';
+import { parseUnitType, unitNameToPath } from '../systemd/unit-name.ts';
 import { forecastCorosyncConfig } from './corosync-config.ts';
-import { deviceOutlook, forecastIscsiTarget } from './devices.ts';
-import { listenerOutlook, serverOutlook } from './listeners.ts';
-import { mountOutlook } from './mounts.ts';
-import { linksNow } from './network/current-links.ts';
-import { networkOutlook } from './network/network.ts';
-import { routeOutlook } from './network/route.ts';
+import { forecastDevice, forecastIscsiTarget } from './devices.ts';
+import { forecastSocketListener, forecastTcpServer } from './listeners.ts';
+import { forecastMount } from './mounts.ts';
+import { readCachedNetworkLinks } from './network/current-links.ts';
+import { forecastNetworkRequirement } from './network/network.ts';
+import { forecastRoute } from './network/route.ts';
 import {
-  atLeastOf,
-  byLastBoot,
-  notKnown,
-  returns,
-  unitFolder,
-  unlessLost,
-  type Outlook,
+  combineForecasts,
+  etcSystemdUnitFolder,
+  forecastFromLastBoot,
+  metAfterReboot,
+  setEffectIfUnmetNow,
+  unknownAfterReboot,
   type PartForecaster,
-  type RunningNode,
+  type PrerequisiteForecast,
+  type PrerequisiteForecastContext,
 } from './outlook.ts';
-import { matchesOutlook, pathOutlook } from './paths.ts';
-import { idleUnitOutlook, onDemandOutlook, startsAtBoot, unitOutlook } from './units.ts';
+import { forecastGlobMatches, forecastPath } from './paths.ts';
+import { forecastSocketActivatedUnit, forecastUnit, forecastUnitStaysInactive, isUnitPulledInAtBoot } from './units.ts';
 
 type SettingsByKind = { [Spec in ConditionSpec as Spec['kind']]: Spec['settings'] };
 type Forecaster<Settings> = (
   settings: Settings,
-  node: RunningNode,
+  node: PrerequisiteForecastContext,
   forecastPart: PartForecaster,
-) => Outlook | Promise<Outlook>;
+) => PrerequisiteForecast | Promise<PrerequisiteForecast>;
 
 /** A kind without a row here fails the type check. */
-const forecasters: { readonly [Key in KindKey]: Forecaster<SettingsByKind[Key]> } = {
+const forecasters: { readonly [Key in PrerequisiteKindKey]: Forecaster<SettingsByKind[Key]> } = {
   unit: forecastUnitKind,
   clock: forecastClock,
   dbus: forecastBusName,
-  command: (_settings, node) => byLastBoot(node, 'muster cannot tell what its command depends on', [unitFolder]),
+  command: (_settings, node) =>
+    forecastFromLastBoot(node, 'muster cannot tell what its command depends on', [etcSystemdUnitFolder]),
 
-  mount: mountOutlook,
+  mount: forecastMount,
   device: forecastDeviceKind,
   iscsi: ({ iscsi }, node) => forecastIscsiTarget(iscsi, node),
   path: forecastPathKind,
-  space: ({ space }, node) => pathOutlook(space, node),
+  space: ({ space }, node) => forecastPath(space, node),
 
   link: forecastLink,
-  address: ({ address }, node) => addressOutlook(address, node),
-  route: routeOutlook,
-  tcp: ({ tcp }, node) => serverOutlook(tcp, node),
-  unix: ({ unix: path }, node) => listenerOutlook({ path }, node),
-  http: (settings, node) => serverOutlook(serverOf(settings), node),
+  address: ({ address }, node) => forecastAddress(address, node),
+  route: forecastRoute,
+  tcp: ({ tcp }, node) => forecastTcpServer(tcp, node),
+  unix: ({ unix: path }, node) => forecastSocketListener({ path }, node),
+  http: (settings, node) => forecastTcpServer(parseHttpHostAndPort(settings), node),
 
   // A reboot of this node does not affect other machines.
-  resolve: () => returns,
-  ping: () => returns,
-  peers: () => returns,
+  resolve: () => metAfterReboot,
+  ping: () => metAfterReboot,
+  peers: () => metAfterReboot,
 
-  resource: ({ resource }) => notKnown(`the cluster decides where ${resource} runs`),
+  resource: ({ resource }) => unknownAfterReboot(`the cluster decides where ${resource} runs`),
   'corosync-config': (_settings, node, forecastPart) => forecastCorosyncConfig(node, forecastPart),
   sbd: (_settings, node, forecastPart) => forecastSbdDisks(node, forecastPart),
 
@@ -74,76 +75,96 @@ const forecasters: { readonly [Key in KindKey]: Forecaster<SettingsByKind[Key]> 
   not: (_settings, node) => forecastAbsence(node),
 };
 
-export function forecastPrerequisiteByKind<Key extends KindKey>(
+export function forecastPrerequisiteByKind<Key extends PrerequisiteKindKey>(
   spec: { readonly kind: Key; readonly settings: SettingsByKind[Key] },
-  node: RunningNode,
+  node: PrerequisiteForecastContext,
   forecastPart: PartForecaster,
-): Outlook | Promise<Outlook> {
+): PrerequisiteForecast | Promise<PrerequisiteForecast> {
   return forecasters[spec.kind](spec.settings, node, forecastPart);
 }
 
-function forecastUnitKind({ unit, state }: SettingsByKind['unit'], node: RunningNode): Promise<Outlook> {
-  if (state === 'inactive') return idleUnitOutlook(unit, node);
-  if (unitType(unit) === 'mount') return mountOutlook({ mount: pathOfUnit(unit) }, node);
-  if (unitType(unit) === 'device') return deviceOutlook(pathOfUnit(unit), node);
-  return state === 'active' ? onDemandOutlook(unit, node) : unitOutlook(unit, node);
+function forecastUnitKind(
+  { unit, state }: SettingsByKind['unit'],
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast> {
+  if (state === 'inactive') return forecastUnitStaysInactive(unit, node);
+  if (parseUnitType(unit) === 'mount') return forecastMount({ mount: unitNameToPath(unit) }, node);
+  if (parseUnitType(unit) === 'device') return forecastDevice(unitNameToPath(unit), node);
+  return state === 'active' ? forecastSocketActivatedUnit(unit, node) : forecastUnit(unit, node);
 }
 
-async function forecastClock({ daemon }: SettingsByKind['clock'], node: RunningNode): Promise<Outlook> {
-  const units = timeDaemons.filter(unit => unit.startsWith(daemon ?? ''));
-  const starts = await Promise.all(units.map(unit => startsAtBoot(unit, node)));
-  if (starts.includes(true)) return returns;
+async function forecastClock(
+  { daemon }: SettingsByKind['clock'],
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast> {
+  const units = timeSyncDaemonUnits.filter(unit => unit.startsWith(daemon ?? ''));
+  const starts = await Promise.all(units.map(unit => isUnitPulledInAtBoot(unit, node)));
+  if (starts.includes(true)) return metAfterReboot;
 
   const running = (await node.ports.systemd.list(units)).find(isUp);
-  if (running) return unitOutlook(running.id, node);
-  return byLastBoot(node, 'muster knows no time daemon that starts at boot', [unitFolder]);
+  if (running) return forecastUnit(running.id, node);
+  return forecastFromLastBoot(node, 'muster knows no time daemon that starts at boot', [etcSystemdUnitFolder]);
 }
 
-async function forecastBusName({ dbus: name }: SettingsByKind['dbus'], node: RunningNode): Promise<Outlook> {
-  const unit = await activatedUnit(name, node.ports.files);
+async function forecastBusName(
+  { dbus: name }: SettingsByKind['dbus'],
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast> {
+  const unit = await findDbusActivatedUnit(name, node.ports.files);
   if (unit !== undefined) {
     const { id } = await node.unit(unit);
-    if (await startsAtBoot(id, node)) return unitOutlook(unit, node);
+    if (await isUnitPulledInAtBoot(id, node)) return forecastUnit(unit, node);
   }
-  return byLastBoot(node, `muster knows no unit of the boot that takes the name ${name}`, [unitFolder]);
+  return forecastFromLastBoot(node, `muster knows no unit of the boot that takes the name ${name}`, [
+    etcSystemdUnitFolder,
+  ]);
 }
 
-function forecastDeviceKind({ device, count }: SettingsByKind['device'], node: RunningNode): Promise<Outlook> {
-  return count === undefined ? deviceOutlook(device, node) : matchesOutlook(device, count, node, deviceOutlook);
+function forecastDeviceKind(
+  { device, count }: SettingsByKind['device'],
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast> {
+  return count === undefined ? forecastDevice(device, node) : forecastGlobMatches(device, count, node, forecastDevice);
 }
 
 function forecastPathKind(
   { path, absent, count }: SettingsByKind['path'],
-  node: RunningNode,
-): Outlook | Promise<Outlook> {
+  node: PrerequisiteForecastContext,
+): PrerequisiteForecast | Promise<PrerequisiteForecast> {
   // With `absent: true`, a path that exists now raises no alarm for the next boot, because the running cluster may
   // have created it.
-  if (absent) return unlessLost(returns, 'doubtful');
-  return count === undefined ? pathOutlook(path, node) : matchesOutlook(path, count, node, pathOutlook);
+  if (absent) return setEffectIfUnmetNow(metAfterReboot, 'doubtful');
+  return count === undefined ? forecastPath(path, node) : forecastGlobMatches(path, count, node, forecastPath);
 }
 
-async function forecastLink({ link }: SettingsByKind['link'], node: RunningNode): Promise<Outlook> {
-  const links = await linksNow(node);
+async function forecastLink(
+  { link }: SettingsByKind['link'],
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast> {
+  const links = await readCachedNetworkLinks(node);
   const name = links.find(({ names }) => names.includes(link))?.name;
-  if (name === undefined) return notKnown(`${link} does not exist`);
-  return networkOutlook({ name, link: name, isConfiguredIn: () => true }, node);
+  if (name === undefined) return unknownAfterReboot(`${link} does not exist`);
+  return forecastNetworkRequirement({ name, link: name, isConfiguredIn: () => true }, node);
 }
 
-async function forecastSbdDisks(node: RunningNode, forecastPart: PartForecaster): Promise<Outlook> {
-  const disks = await disksOf(node.ports);
-  return forecastParts(neededOf(disks.length), disks, forecastPart);
+async function forecastSbdDisks(
+  node: PrerequisiteForecastContext,
+  forecastPart: PartForecaster,
+): Promise<PrerequisiteForecast> {
+  const disks = await readSbdDiskSpecs(node.ports);
+  return forecastParts(countRequiredSbdDisks(disks.length), disks, forecastPart);
 }
 
 async function forecastParts(
   needed: number,
-  parts: readonly PartSpec[],
+  parts: readonly NestedConditionSpec[],
   forecastPart: PartForecaster,
-): Promise<Outlook> {
-  return atLeastOf(needed, await Promise.all(parts.map(forecastPart)));
+): Promise<PrerequisiteForecast> {
+  return combineForecasts(needed, await Promise.all(parts.map(forecastPart)));
 }
 
 /** If the unwanted thing exists now, the running cluster may have created it. So muster does not warn. */
-async function forecastAbsence(node: RunningNode): Promise<Outlook> {
-  const forecast = await byLastBoot(node, 'a boot may bring what must be missing', [unitFolder]);
-  return unlessLost(forecast, 'doubtful');
+async function forecastAbsence(node: PrerequisiteForecastContext): Promise<PrerequisiteForecast> {
+  const forecast = await forecastFromLastBoot(node, 'a boot may bring what must be missing', [etcSystemdUnitFolder]);
+  return setEffectIfUnmetNow(forecast, 'doubtful');
 }

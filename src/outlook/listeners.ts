@@ -1,48 +1,69 @@
 /** Predicts whether the program behind a socket of this node starts at boot. */
-import { knownAddresses } from '../cluster/host-names.ts';
+import { resolveHostWithoutDns } from '../cluster/host-names.ts';
 import { isLoopback } from '../lib/ip-address.ts';
-import type { Commands } from '../ports.ts';
-import { unitOfProcess } from '../systemd/process-unit.ts';
-import { linksNow } from './network/current-links.ts';
-import { byLastBoot, lost, lostUnlessSeen, unitFolder, returns, type Outlook, type RunningNode } from './outlook.ts';
-import { unitOutlook } from './units.ts';
+import type { CommandRunner } from '../ports.ts';
+import { findUnitOfProcess } from '../systemd/process-unit.ts';
+import { readCachedNetworkLinks } from './network/current-links.ts';
+import {
+  etcSystemdUnitFolder,
+  forecastFromLastBoot,
+  forecastLossUnlessMetAtLastBoot,
+  lostAfterReboot,
+  metAfterReboot,
+  type PrerequisiteForecast,
+  type PrerequisiteForecastContext,
+} from './outlook.ts';
+import { forecastUnit } from './units.ts';
 
 type SocketEndpoint = { readonly path: string } | { readonly port: number };
 
-export async function listenerOutlook(socket: SocketEndpoint, node: RunningNode): Promise<Outlook> {
+export async function forecastSocketListener(
+  socket: SocketEndpoint,
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast> {
   const name = 'path' in socket ? socket.path : `port ${socket.port}`;
   const unit = await findListeningUnit(socket, node);
-  if (unit === undefined) return byLastBoot(node, `muster cannot tell which unit listens on ${name}`, [unitFolder]);
+  if (unit === undefined)
+    return forecastFromLastBoot(node, `muster cannot tell which unit listens on ${name}`, [etcSystemdUnitFolder]);
   if (/^(docker|containerd|podman)\b/.test(unit))
-    return byLastBoot(node, `a container listens on ${name}, and muster cannot tell whether it starts at boot`, [
-      unitFolder,
-    ]);
-  if (!unit.endsWith('.scope')) return unitOutlook(unit, node);
+    return forecastFromLastBoot(
+      node,
+      `a container listens on ${name}, and muster cannot tell whether it starts at boot`,
+      [etcSystemdUnitFolder],
+    );
+  if (!unit.endsWith('.scope')) return forecastUnit(unit, node);
 
   const reason = `the program that listens on ${name} does not belong to a service (${unit})`;
   // The listening process runs in a systemd scope, so muster cannot see what starts it. Unless the scope is a login
   // session, muster expects the same result as at the last boot.
-  if (!unit.startsWith('session-')) return byLastBoot(node, reason, [unitFolder]);
-  return lostUnlessSeen(node, lost('made-by-hand', reason, 'start it in a unit, and enable that'), [unitFolder]);
+  if (!unit.startsWith('session-')) return forecastFromLastBoot(node, reason, [etcSystemdUnitFolder]);
+  return forecastLossUnlessMetAtLastBoot(
+    node,
+    lostAfterReboot('made-by-hand', reason, 'start it in a unit, and enable that'),
+    [etcSystemdUnitFolder],
+  );
 }
 
-async function findListeningUnit(socket: SocketEndpoint, node: RunningNode): Promise<string | undefined> {
+async function findListeningUnit(
+  socket: SocketEndpoint,
+  node: PrerequisiteForecastContext,
+): Promise<string | undefined> {
   const pids = await findListeningPids(socket, node);
   if (pids.includes('1')) return findSocketUnit(socket, node);
-  return pids[0] === undefined ? undefined : unitOfProcess(pids[0], node.ports.files);
+  return pids[0] === undefined ? undefined : findUnitOfProcess(pids[0], node.ports.files);
 }
 
-async function findListeningPids(socket: SocketEndpoint, node: RunningNode): Promise<string[]> {
+async function findListeningPids(socket: SocketEndpoint, node: PrerequisiteForecastContext): Promise<string[]> {
   const family = 'path' in socket ? 'unix' : 'tcp';
-  const listeners = await node.once(`${family} listeners`, () =>
-    readListeners(family, failingOnTimeout(node.ports.commands), node.signal),
+  const listeners = await node.cached(`${family} listeners`, () =>
+    readListeningSockets(family, failingOnTimeout(node.ports.commands), node.signal),
   );
-  return listeners.filter(({ address }) => isAddressOf(socket, address)).flatMap(({ pids }) => pids);
+  return listeners.filter(({ address }) => matchesSocketAddress(socket, address)).flatMap(({ pids }) => pids);
 }
 
 /** The empty list of a program that has timed out would otherwise clear an alarm. */
-function failingOnTimeout(commands: Commands): Commands {
-  const run: Commands['run'] = async (argv, options) => {
+function failingOnTimeout(commands: CommandRunner): CommandRunner {
+  const run: CommandRunner['run'] = async (argv, options) => {
     const result = await commands.run(argv, options);
     if (result.timedOut) throw new Error(`${argv[0] ?? ''} gave no answer`);
     return result;
@@ -58,9 +79,9 @@ interface ListeningSocket {
   readonly pids: readonly string[];
 }
 
-export async function readListeners(
+export async function readListeningSockets(
   family: 'tcp' | 'unix',
-  commands: Commands,
+  commands: CommandRunner,
   signal: AbortSignal,
 ): Promise<ListeningSocket[]> {
   const argv = ['ss', '--no-header', '--listening', '--numeric', '--processes', `--${family}`];
@@ -80,14 +101,16 @@ export async function readListeners(
  */
 const listedProcess = /\(".{0,15}",pid=(\d+),fd=\d+\)/g;
 
-async function findSocketUnit(socket: SocketEndpoint, node: RunningNode): Promise<string | undefined> {
-  const rows = await node.once('socket units', () =>
+async function findSocketUnit(socket: SocketEndpoint, node: PrerequisiteForecastContext): Promise<string | undefined> {
+  const rows = await node.cached('socket units', () =>
     listSocketUnits(failingOnTimeout(node.ports.commands), node.signal),
   );
-  return rows.find(([address = '']) => isAddressOf(socket, address))?.find(word => /^[^/]+\.socket$/.test(word));
+  return rows
+    .find(([address = '']) => matchesSocketAddress(socket, address))
+    ?.find(word => /^[^/]+\.socket$/.test(word));
 }
 
-export function isAddressOf(socket: SocketEndpoint, address: string): boolean {
+export function matchesSocketAddress(socket: SocketEndpoint, address: string): boolean {
   const inRun = (path: string) => path.replace(/^\/var\/run\//, '/run/');
   return 'path' in socket ? inRun(address) === inRun(socket.path) : address.endsWith(`:${socket.port}`);
 }
@@ -95,7 +118,7 @@ export function isAddressOf(socket: SocketEndpoint, address: string): boolean {
 /**
  * Returns the words of a row for each address on which systemd listens: the address, its socket unit and its service.
  */
-export async function listSocketUnits(commands: Commands, signal: AbortSignal): Promise<string[][]> {
+export async function listSocketUnits(commands: CommandRunner, signal: AbortSignal): Promise<string[][]> {
   const argv = ['systemctl', 'list-sockets', '--no-legend', '--full'];
   const { stdout } = await commands.run(argv, { timeout: 10_000, signal });
   return stdout.split('\n').map(line => line.trim().split(/\s+/));
@@ -104,13 +127,13 @@ export async function listSocketUnits(commands: Commands, signal: AbortSignal): 
 /**
  * Predicts whether a server answers after a reboot. A reboot of this node does not change a server on another machine.
  */
-export async function serverOutlook(
+export async function forecastTcpServer(
   { host, port }: { host: string; port: number },
-  node: RunningNode,
-): Promise<Outlook> {
-  const hosts = await node.once('hosts', () => node.ports.files.read('/etc/hosts'));
-  const own = (await linksNow(node)).flatMap(({ addresses }) => addresses.map(({ local }) => local));
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast> {
+  const hosts = await node.cached('hosts', () => node.ports.files.read('/etc/hosts'));
+  const own = (await readCachedNetworkLinks(node)).flatMap(({ addresses }) => addresses.map(({ local }) => local));
   const isOwn = (address: string) => isLoopback(address) || own.includes(address);
-  const isHere = host === 'localhost' || knownAddresses(host, hosts ?? '').some(isOwn);
-  return isHere ? listenerOutlook({ port }, node) : returns;
+  const isHere = host === 'localhost' || resolveHostWithoutDns(host, hosts ?? '').some(isOwn);
+  return isHere ? forecastSocketListener({ port }, node) : metAfterReboot;
 }

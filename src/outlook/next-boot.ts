@@ -11,7 +11,7 @@ import type { Finding } from '../messages/findings.ts';
  */
 export const nextBootOutcomes = ['starts', 'unknown', 'waits', 'stays-down', 'disabled'] as const;
 
-export interface NextBoot {
+export interface NextBootVerdict {
   readonly outcome: (typeof nextBootOutcomes)[number];
   /** The prediction in words, such as `this node would stay down`. Reports print it after `After a reboot`. */
   readonly summary: string;
@@ -25,6 +25,8 @@ export interface NextBoot {
 }
 
 /** True if the cluster is enabled and would not start. */
-export function isAlarming(nextBoot: NextBoot | undefined): nextBoot is NextBoot & { outcome: 'waits' | 'stays-down' } {
+export function isNextBootAlarming(
+  nextBoot: NextBootVerdict | undefined,
+): nextBoot is NextBootVerdict & { outcome: 'waits' | 'stays-down' } {
   return nextBoot?.outcome === 'waits' || nextBoot?.outcome === 'stays-down';
 }

@@ -2,12 +2,12 @@
  * Defines the forecast of whether a prerequisite is met again at the next boot. The modules in this folder make
  * it for units, mounts, devices, paths and the network.
  */
-import type { PartSpec } from '../kinds/condition.ts';
+import type { NestedConditionSpec } from '../kinds/condition.ts';
 import type { WarningCode } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 
-export type Outlook = Returns | Unknown | Lost;
+export type PrerequisiteForecast = Returns | Unknown | LostAfterReboot;
 
 interface NotLost {
   /**
@@ -27,18 +27,26 @@ interface Unknown extends NotLost {
   readonly reason: string;
 }
 
-export interface Lost {
+export interface LostAfterReboot {
   readonly is: 'lost';
   readonly code: WarningCode;
   readonly reason: string;
   readonly remedy: string;
 }
 
-export const returns: Outlook = { is: 'returns' };
-export const notKnown = (reason: string): Outlook => ({ is: 'unknown', reason });
-export const lost = (code: WarningCode, reason: string, remedy: string): Lost => ({ is: 'lost', code, reason, remedy });
+export const metAfterReboot: PrerequisiteForecast = { is: 'returns' };
+export const unknownAfterReboot = (reason: string): PrerequisiteForecast => ({ is: 'unknown', reason });
+export const lostAfterReboot = (code: WarningCode, reason: string, remedy: string): LostAfterReboot => ({
+  is: 'lost',
+  code,
+  reason,
+  remedy,
+});
 
-export function unlessLost(forecast: Outlook, ifUnmetNow: NonNullable<NotLost['ifUnmetNow']>): Outlook {
+export function setEffectIfUnmetNow(
+  forecast: PrerequisiteForecast,
+  ifUnmetNow: NonNullable<NotLost['ifUnmetNow']>,
+): PrerequisiteForecast {
   return forecast.is === 'lost' ? forecast : { ...forecast, ifUnmetNow };
 }
 
@@ -46,18 +54,18 @@ export function unlessLost(forecast: Outlook, ifUnmetNow: NonNullable<NotLost['i
  * Combines several predictions for the next boot into one, where at least `needed` of the predicted things must be
  * there again.
  */
-export function atLeastOf(needed: number, parts: readonly Outlook[]): Outlook {
-  if (parts.filter(({ is }) => is === 'returns').length >= needed) return returns;
+export function combineForecasts(needed: number, parts: readonly PrerequisiteForecast[]): PrerequisiteForecast {
+  if (parts.filter(({ is }) => is === 'returns').length >= needed) return metAfterReboot;
   const gone = parts.filter(part => part.is === 'lost');
   if (gone[0] && parts.length - gone.length < needed) return gone[0];
-  return notKnown(parts.find(part => part.is === 'unknown')?.reason ?? '');
+  return unknownAfterReboot(parts.find(part => part.is === 'unknown')?.reason ?? '');
 }
 
 /**
  * Gives access to the current state of this node, from which muster predicts whether one prerequisite is met after a
  * reboot.
  */
-export interface RunningNode {
+export interface PrerequisiteForecastContext {
   readonly ports: Ports;
   readonly signal: AbortSignal;
   /** The name of the prerequisite. */
@@ -85,7 +93,7 @@ export interface RunningNode {
    * Caches the result of `ask` under `key`, so that the predictions for all prerequisites share one lookup, such as
    * reading /etc/fstab.
    */
-  once<Answer>(key: string, ask: () => Promise<Answer>): Promise<Answer>;
+  cached<Answer>(key: string, ask: () => Promise<Answer>): Promise<Answer>;
   /**
    * Returns the result of this prerequisite in the last recorded boot. `changed` means that it was met, but a
    * configuration file in `dependsOn` has changed since. `never` means that muster has no result for it from that boot.
@@ -94,7 +102,7 @@ export interface RunningNode {
   lastBoot(dependsOn: readonly string[]): Promise<'met' | 'changed' | 'late' | 'missed' | 'never'>;
 }
 
-export function orRemove(remedy: string, { toRemove }: RunningNode): string {
+export function appendRemovalAdvice(remedy: string, { toRemove }: PrerequisiteForecastContext): string {
   return toRemove === '' ? remedy : `${remedy}; or ${toRemove}`;
 }
 
@@ -102,10 +110,14 @@ export function orRemove(remedy: string, { toRemove }: RunningNode): string {
  * Predicts that a prerequisite is met again if it was met in the last boot, and no path of `dependsOn` has changed
  * since. Otherwise the prediction is unknown. It serves where muster cannot read what provides the prerequisite.
  */
-export async function byLastBoot(node: RunningNode, reason: string, dependsOn: readonly string[]): Promise<Outlook> {
+export async function forecastFromLastBoot(
+  node: PrerequisiteForecastContext,
+  reason: string,
+  dependsOn: readonly string[],
+): Promise<PrerequisiteForecast> {
   const lastResult = await node.lastBoot(dependsOn);
-  if (lastResult === 'met') return returns;
-  return notKnown(
+  if (lastResult === 'met') return metAfterReboot;
+  return unknownAfterReboot(
     lastResult === 'late' ? `${reason}; the last boot is no proof, because it may have had help` : reason,
   );
 }
@@ -114,30 +126,34 @@ export async function byLastBoot(node: RunningNode, reason: string, dependsOn: r
  * Predicts that a prerequisite is unmet after a reboot, because the configuration files in `settings` do not set it up.
  * If the last boot met it with the same files, something else must set it up, so muster goes by that boot instead.
  */
-export async function lostUnlessUnchanged(
-  node: RunningNode,
-  loss: Lost,
+export async function forecastLossUnlessConfigProved(
+  node: PrerequisiteForecastContext,
+  loss: LostAfterReboot,
   settings: readonly string[],
-): Promise<Outlook> {
+): Promise<PrerequisiteForecast> {
   const lastResult = await node.lastBoot(settings);
   if (lastResult !== 'met' && lastResult !== 'late') return loss;
-  return byLastBoot(node, loss.reason, [unitFolder]);
+  return forecastFromLastBoot(node, loss.reason, [etcSystemdUnitFolder]);
 }
 
 /**
  * Predicts that something apparently made by hand, such as a loop device, is gone after a reboot. If it was there at
  * the last boot, something may create it automatically, so muster goes by that boot instead.
  */
-export async function lostUnlessSeen(node: RunningNode, loss: Lost, dependsOn: readonly string[]): Promise<Outlook> {
+export async function forecastLossUnlessMetAtLastBoot(
+  node: PrerequisiteForecastContext,
+  loss: LostAfterReboot,
+  dependsOn: readonly string[],
+): Promise<PrerequisiteForecast> {
   const lastResult = await node.lastBoot([]);
-  return lastResult === 'never' || lastResult === 'missed' ? loss : byLastBoot(node, loss.reason, dependsOn);
+  return lastResult === 'never' || lastResult === 'missed' ? loss : forecastFromLastBoot(node, loss.reason, dependsOn);
 }
 
 /**
  * Enabling or disabling any unit changes this folder, so its change time shows whether the next boot may start other
  * units than the last.
  */
-export const unitFolder = '/etc/systemd/system';
+export const etcSystemdUnitFolder = '/etc/systemd/system';
 
 /** Predicts one inner check of a prerequisite, such as an entry of `any:` or a disk of sbd. */
-export type PartForecaster = (part: PartSpec) => Promise<Outlook>;
+export type PartForecaster = (part: NestedConditionSpec) => Promise<PrerequisiteForecast>;

@@ -2,7 +2,7 @@
  * Places times on the axis of a picture. Long waits without any change are drawn short, so that the rest can be read.
  */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { lengthOf, type Stretch } from '../report/critical-chain.ts';
+import { getIntervalLength, type TimeInterval } from '../report/critical-chain.ts';
 
 interface Tick {
   readonly at: Milliseconds;
@@ -13,11 +13,11 @@ interface Tick {
   readonly label: string;
 }
 
-export interface Axis {
+export interface TimeAxis {
   readonly until: Milliseconds;
   readonly ticks: readonly Tick[];
   /** The long waits that the time axis draws shorter than they were. Nothing began or ended during them. */
-  readonly breaks: readonly Stretch[];
+  readonly breaks: readonly TimeInterval[];
   /** Maps a time to its place, from 0 at the start of the run to 1 at `until`. Later times also map to 1. */
   readonly place: (at: Milliseconds) => number;
 }
@@ -35,16 +35,16 @@ const minUncompressedMs: Milliseconds = 1000;
  * Limits how the time axis compresses long waits. Only waits before the time `until` may be compressed. `waits` lists
  * the waits before corosync's start, so that no compressed wait is drawn narrower than a shorter one.
  */
-type CompressionLimits = Readonly<{ until: Milliseconds; waits: readonly Stretch[] }>;
+type CompressionLimits = Readonly<{ until: Milliseconds; waits: readonly TimeInterval[] }>;
 
 /** Builds an axis that ends at `until`. `changes` lists the times at which something began or ended. */
-export function axisOf(
+export function buildTimeAxis(
   until: Milliseconds,
   changes: readonly Milliseconds[],
   compression: CompressionLimits = { until, waits: [] },
-): Axis {
+): TimeAxis {
   const breaks = chooseBreaks(until, changes, compression.until);
-  const toScale = until - total(breaks);
+  const toScale = until - sumIntervalLengths(breaks);
   const breakWidth = computeBreakWidth(breaks, compression.waits, toScale);
   const share = 1 - breaks.length * breakWidth;
 
@@ -69,15 +69,15 @@ export function axisOf(
  * Chooses the waits to draw short. If a few waits fill a run, a linear axis squeezes the decisive events into its last
  * hundredth. So waits without any change are shortened if together they fill more than three quarters of the run.
  */
-function chooseBreaks(until: Milliseconds, changes: Iterable<Milliseconds>, shortUntil: Milliseconds): Stretch[] {
+function chooseBreaks(until: Milliseconds, changes: Iterable<Milliseconds>, shortUntil: Milliseconds): TimeInterval[] {
   const moments = [...new Set([0, ...changes, until])].filter(at => at >= 0 && at <= until).sort((a, b) => a - b);
   const quiet = moments
     .map((from, index) => ({ from, to: moments[index + 1] ?? from }))
     .filter(({ from, to }) => to <= shortUntil && to - from > until / (maxBreaks + 2))
-    .sort((a, b) => lengthOf(b) - lengthOf(a))
+    .sort((a, b) => getIntervalLength(b) - getIntervalLength(a))
     .slice(0, maxBreaks)
     .sort((a, b) => a.from - b.from);
-  const inAll = total(quiet);
+  const inAll = sumIntervalLengths(quiet);
   return inAll > 0.75 * until && until - inAll >= minUncompressedMs ? quiet : [];
 }
 
@@ -85,13 +85,17 @@ function chooseBreaks(until: Milliseconds, changes: Iterable<Milliseconds>, shor
  * Returns the fraction of the time axis that each compressed wait gets. That is at least the width of any uncompressed
  * wait before corosync's start, so that a longer wait never looks shorter.
  */
-function computeBreakWidth(breaks: readonly Stretch[], waits: readonly Stretch[], toScale: Milliseconds): number {
-  const isShort = (wait: Stretch) => breaks.some(({ from, to }) => from < wait.to && wait.from < to);
+function computeBreakWidth(
+  breaks: readonly TimeInterval[],
+  waits: readonly TimeInterval[],
+  toScale: Milliseconds,
+): number {
+  const isShort = (wait: TimeInterval) => breaks.some(({ from, to }) => from < wait.to && wait.from < to);
   const longest = Math.max(0, ...waits.map(wait => (isShort(wait) ? 0 : wait.to - wait.from)));
   return Math.max(minBreakShare, longest / (toScale + breaks.length * longest));
 }
 
-export function total(intervals: readonly Stretch[]): Milliseconds {
+export function sumIntervalLengths(intervals: readonly TimeInterval[]): Milliseconds {
   return intervals.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 

@@ -5,7 +5,7 @@ import { escapeXml } from '../report/text/layout.ts';
  * Text that can go into HTML or SVG without further escaping. Only {@link markup} and muster's style sheets create it,
  * so a log line in a report cannot inject tags.
  */
-export class Markup {
+export class EscapedMarkup {
   readonly #text: string;
   constructor(text: string) {
     this.#text = text;
@@ -15,21 +15,21 @@ export class Markup {
   }
 }
 
-type Part = string | number | Markup | readonly Markup[];
+type Part = string | number | EscapedMarkup | readonly EscapedMarkup[];
 
-export function markup(template: TemplateStringsArray, ...parts: readonly Part[]): Markup {
-  return new Markup(template.map((text, index) => text + formatPart(parts[index] ?? '')).join(''));
+export function markup(template: TemplateStringsArray, ...parts: readonly Part[]): EscapedMarkup {
+  return new EscapedMarkup(template.map((text, index) => text + formatPart(parts[index] ?? '')).join(''));
 }
 
-export const nothing = new Markup('');
+export const emptyMarkup = new EscapedMarkup('');
 
 function formatPart(part: Part): string {
   if (typeof part === 'number') return String(Math.round(part * 100) / 100);
-  if (typeof part === 'string') return escape(part);
-  return part instanceof Markup ? part.toString() : part.map(String).join('');
+  if (typeof part === 'string') return escapeMarkup(part);
+  return part instanceof EscapedMarkup ? part.toString() : part.map(String).join('');
 }
 
 /** Escapes one line for both HTML and XML. */
-export function escape(text: string): string {
+export function escapeMarkup(text: string): string {
   return escapeXml(text).replaceAll("'", '&#39;');
 }

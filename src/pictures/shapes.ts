@@ -2,38 +2,38 @@
  * Draws the small parts of the SVG timeline: labels, rectangles, status icons and fill patterns. muster cannot measure
  * text, so it estimates widths for the widest usual font.
  */
-import type { Tone } from '../report/text/layout.ts';
-import { cut, widthOf } from '../report/text/wrap.ts';
-import { markup, type Markup } from './markup.ts';
+import type { StatusTone } from '../report/text/layout.ts';
+import { displayWidth, truncateToWidth } from '../report/text/wrap.ts';
+import { markup, type EscapedMarkup } from './markup.ts';
 
 /** Returns an upper estimate of a label's width, in DejaVu Sans of 11 pixels. */
-export function labelWidth(label: string): number {
-  return widthOf(label) * 11 * 0.63;
+export function estimateLabelWidth(label: string): number {
+  return displayWidth(label) * 11 * 0.63;
 }
 
-export function fit(label: string, columns: number): string {
-  return cut(label, columns, { utf8: true });
+export function truncateLabel(label: string, columns: number): string {
+  return truncateToWidth(label, columns, { utf8: true });
 }
 
-export function text(x: number, y: number, cssClass: string, label: string): Markup {
+export function drawText(x: number, y: number, cssClass: string, label: string): EscapedMarkup {
   return markup`<text${cssClass && markup` class="${cssClass}"`} x="${x}" y="${y}">${label}</text>`;
 }
 
-export function rect(
+export function drawRect(
   cssClass: string,
   [x, width]: [number, number],
   [y, height]: [number, number],
   title?: string,
-): Markup {
+): EscapedMarkup {
   const end = title === undefined ? markup`/>` : markup`><title>${title}</title></rect>`;
   return markup`<rect class="${cssClass}" x="${x}" y="${y}" width="${width}" height="${height}"${end}`;
 }
 
-export function group(parts: readonly Markup[]): Markup {
+export function drawGroup(parts: readonly EscapedMarkup[]): EscapedMarkup {
   return markup`<g>${parts}</g>\n`;
 }
 
-export const shapes: Readonly<Record<Tone, string>> = {
+export const statusIconPaths: Readonly<Record<StatusTone, string>> = {
   good: 'M-5 0L-3 -2L-1.5 -0.5L3.5 -5L5 -3.5L-1.5 3Z',
   bad: 'M-5 -3.5L-3.5 -5L0 -1.5L3.5 -5L5 -3.5L1.5 0L5 3.5L3.5 5L0 1.5L-3.5 5L-5 3.5L-1.5 0Z',
   doubtful: 'M-1 -5.5H1L0.8 1.5H-0.8ZM-1 3H1V5H-1Z',
@@ -43,15 +43,15 @@ export const shapes: Readonly<Record<Tone, string>> = {
 /**
  * Draws a status icon: a tick for `good`, a cross for `bad`, an exclamation mark for `doubtful` or a dash for `none`.
  */
-export function sign(tone: Tone, x: number, y: number, size = 1): Markup {
-  return markup`<path class="${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shapes[tone]}"/>`;
+export function drawStatusIcon(tone: StatusTone, x: number, y: number, size = 1): EscapedMarkup {
+  return markup`<path class="${tone}" transform="translate(${x} ${y}) scale(${size})" d="${statusIconPaths[tone]}"/>`;
 }
 
 /**
  * The SVG definitions of the hatched and dotted fills of bars. Bars refer to them by id, so a document must contain
  * them exactly once.
  */
-export const patterns: Markup = markup`<defs>
+export const svgFillPatterns: EscapedMarkup = markup`<defs>
 <pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path class="hatch" d="M0 0V6"/></pattern>
 <pattern id="slant" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(-45)"><path class="slant" d="M0 0V6"/></pattern>
 <pattern id="cross" width="6" height="6" patternUnits="userSpaceOnUse"><path class="cross" d="M0 6L6 0M0 0L6 6"/></pattern>

@@ -1,11 +1,11 @@
 /** Defines the colours and the style sheets of the SVG timeline and of the HTML report. */
-import { Markup } from './markup.ts';
+import { EscapedMarkup } from './markup.ts';
 
 /**
  * The colours of the light scheme. The contrast to the background is at least 4.5:1 for text and 3:1 for bars. For
  * colour-blind readers, the hues follow the Okabe-Ito palette and bars also differ in pattern.
  */
-export const light = {
+export const lightPalette = {
   paper: '#ffffff',
   band: '#f4f6f8',
   ink: '#1b1f24',
@@ -20,9 +20,9 @@ export const light = {
   onBar: '#ffffff',
 };
 
-export type Palette = Readonly<typeof light>;
+export type Palette = Readonly<typeof lightPalette>;
 
-export const dark: Palette = {
+export const darkPalette: Palette = {
   paper: '#0f1419',
   band: '#171d24',
   ink: '#e8edf2',
@@ -40,13 +40,13 @@ export const dark: Palette = {
  * The style sheet of the SVG timeline. It spells out the rules for both light and dark colours, because some SVG
  * viewers do not support CSS variables.
  */
-export const svgStyle = new Markup(`
+export const svgStyleSheet = new EscapedMarkup(`
 text { font-family: system-ui, "Segoe UI", "DejaVu Sans", sans-serif; font-size: 12px }
 .word { font-size: 24px; font-weight: 700 } .strong { font-weight: 700; font-size: 13px } .small { font-size: 11px }
 .end { text-anchor: end } .middle { text-anchor: middle }
-${formatColourRules(light)}
+${formatColourRules(lightPalette)}
 @media screen and (prefers-color-scheme: dark) {
-${formatColourRules(dark)}
+${formatColourRules(darkPalette)}
 }
 `);
 
@@ -82,9 +82,9 @@ function formatColourRules({
 }
 
 /** The style sheet of the HTML page around the picture. */
-export const htmlStyle = new Markup(`
-:root { color-scheme: light dark; ${formatCssVariables(light)} }
-@media screen and (prefers-color-scheme: dark) { :root { ${formatCssVariables(dark)} } }
+export const htmlStyleSheet = new EscapedMarkup(`
+:root { color-scheme: light dark; ${formatCssVariables(lightPalette)} }
+@media screen and (prefers-color-scheme: dark) { :root { ${formatCssVariables(darkPalette)} } }
 * { box-sizing: border-box }
 body { margin: 0 auto; max-width: 76rem; padding: 1.25rem 1.25rem 3rem; background: var(--paper); color: var(--ink); font: 15px/1.45 system-ui, "Segoe UI", "DejaVu Sans", sans-serif; overflow-wrap: anywhere }
 h1 { display: flex; flex-wrap: wrap; align-items: baseline; gap: .2rem .9rem; font-size: 1.05rem; margin: 0 }

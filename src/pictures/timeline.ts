@@ -3,81 +3,104 @@
  * sequence of waits that delayed the run (the critical chain).
  */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { criticalChain, lengthOf, longestOf, type ChainSegment, type Stretch } from '../report/critical-chain.ts';
-import { gateWaitOf } from '../report/key-times.ts';
-import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import { hasFailed, spansOf, spanWords, type Span, type Spans } from '../report/spans.ts';
-import type { RecordedCluster } from '../report/recorded-events.ts';
-import { present, timed, type Tone } from '../report/text/layout.ts';
-import { describeCluster, endedWell, headingOf, stopMeaning, toneOf, type Heading } from '../report/phrases/outcome.ts';
 import {
-  attemptWords,
-  checkWords,
-  described,
-  isForCorosync,
-  marksOf,
-  noteOf,
-  serviceNote,
-  serviceTones,
-  settledAt,
-  phases,
-  toneOfPrerequisite,
-  type Phase,
+  findCriticalChain,
+  getIntervalLength,
+  rankWaitsByDuration,
+  type CriticalChainSegment,
+  type TimeInterval,
+} from '../report/critical-chain.ts';
+import { summarizePrerequisiteWait } from '../report/key-times.ts';
+import type { Report, ReportedPrerequisite } from '../report/report.ts';
+import {
+  buildPhaseSpans,
+  describePhaseSpan,
+  hasSpanFailed,
+  type PhaseSpan,
+  type RunPhaseSpans,
+} from '../report/spans.ts';
+import type { RecordedClusterState } from '../report/recorded-events.ts';
+import { dropEmpty, prefixDuration, type StatusTone } from '../report/text/layout.ts';
+import {
+  buildReportHeading,
+  describeClusterState,
+  getOutcomeTone,
+  hasRunSucceeded,
+  stopCauseDescriptions,
+  type ReportHeading,
+} from '../report/phrases/outcome.ts';
+import {
+  describeStartAttempt,
+  describeWhatIsChecked,
+  getPrerequisiteTone,
+  getWaitEndTime,
+  isAwaitedBeforeCorosync,
+  listPrerequisiteRemarks,
+  phaseDescriptions,
+  prependDescription,
+  summarizePrerequisiteResult,
+  summarizeServiceResult,
+  toneByServiceState,
+  type RunPhase,
 } from '../report/phrases/phase.ts';
-import type { ShownReport } from '../report/whole-boot.ts';
-import { axisOf, total, type Axis } from './axis.ts';
+import type { WholeBootReport } from '../report/whole-boot.ts';
+import { buildTimeAxis, sumIntervalLengths, type TimeAxis } from './axis.ts';
 
 export interface Timeline {
   /** The time axis. It ends with the run, or at the present moment. */
-  readonly axis: Axis;
-  readonly chain: readonly ChainSegment[];
+  readonly axis: TimeAxis;
+  readonly chain: readonly CriticalChainSegment[];
   /**
    * The sequence of waits that delayed the run, as the chart's top row draws it. Neighbouring waits that are too short
    * to see are merged.
    */
-  readonly drawnChain: readonly ChainSegment[];
+  readonly drawnChain: readonly CriticalChainSegment[];
   /**
    * The text above the chart. It is the report's outcome, reason and advice, plus lines for the longest wait and the
    * cluster's state.
    */
-  readonly heading: Heading;
+  readonly heading: ReportHeading;
   /**
    * The chart rows of the prerequisites. If there are too many, those in `hidden` are not drawn, and `caption` sums them
    * up, as in `270 more, all met within 40ms`.
    */
-  readonly prerequisites: Readonly<{ lanes: readonly Lane[]; hidden: readonly Lane[]; caption: string }>;
-  readonly services: readonly Lane[];
-  readonly cluster: readonly Lane[];
+  readonly prerequisites: Readonly<{
+    lanes: readonly TimelineLane[];
+    hidden: readonly TimelineLane[];
+    caption: string;
+  }>;
+  readonly services: readonly TimelineLane[];
+  readonly cluster: readonly TimelineLane[];
   /** All rows that are drawn, in their order. */
-  readonly lanes: readonly Lane[];
+  readonly lanes: readonly TimelineLane[];
   /**
    * Events that concern the whole run, such as the deadline or a reload of muster.yaml. Each is drawn as a vertical
    * line through all rows.
    */
-  readonly moments: readonly Mark<'gate' | 'limit' | 'event'>[];
+  readonly moments: readonly TimelineMarker<'gate' | 'limit' | 'event'>[];
 }
 
 /** One row of the picture, for a prerequisite, a service or a fact about the cluster. */
-export interface Lane {
+export interface TimelineLane {
   readonly name: string;
   /** The result in a few words, such as `met after 3.1s`. */
   readonly note: string;
-  readonly tone: Tone;
+  readonly tone: StatusTone;
   /** The details of this row as short texts, for its tooltip and for its entry on the HTML page. */
   readonly facts: readonly string[];
   /** The last journal lines of a service. */
   readonly log: readonly string[];
-  readonly bars: readonly Bar[];
-  readonly marks: readonly Mark[];
+  readonly bars: readonly TimelineBar[];
+  readonly marks: readonly TimelineMarker[];
   /**
    * The periods in which this prerequisite or service was the one thing that delayed the run. The chart underlines
    * them.
    */
-  readonly critical: readonly Stretch[];
+  readonly critical: readonly TimeInterval[];
 }
 
-export interface Bar extends Stretch {
-  readonly style: keyof typeof lookWords;
+export interface TimelineBar extends TimeInterval {
+  readonly style: keyof typeof legendByBarStyle;
   readonly caption: string;
 }
 
@@ -85,36 +108,36 @@ export interface Bar extends Stretch {
  * An icon at one point in time on the chart. `ready` means that a prerequisite is met or a service works, and `failed`
  * marks a failure.
  */
-export interface Mark<MarkerStyle = 'ready' | 'failed'> {
+export interface TimelineMarker<MarkerStyle = 'ready' | 'failed'> {
   readonly at: Milliseconds;
   readonly style: MarkerStyle;
   readonly caption: string;
 }
 
 /** The styles of bars with their meanings, in the order of the legend. Each has its own colour and pattern. */
-export const lookWords = {
-  wait: phases.prerequisite,
+export const legendByBarStyle = {
+  wait: phaseDescriptions.prerequisite,
   late: 'missing, broken or lost',
-  stable: phases.stable,
+  stable: phaseDescriptions.stable,
   held: 'met, works',
-  queued: phases.queued,
-  start: phases.start,
+  queued: phaseDescriptions.queued,
+  start: phaseDescriptions.start,
   failed: 'start failed',
   pause: 'pause',
-  readiness: phases.readiness,
-  stop: phases.stop,
+  readiness: phaseDescriptions.readiness,
+  stop: phaseDescriptions.stop,
   state: 'as the cluster reports it',
   doubt: 'not quorate, standby, maintenance',
 };
 
-export function lookOf(kind: Phase, failed: boolean): Bar['style'] {
+export function chooseBarStyle(kind: RunPhase, failed: boolean): TimelineBar['style'] {
   if (kind === 'prerequisite') return failed ? 'late' : 'wait';
   if (kind === 'start') return failed ? 'failed' : 'start';
   if (kind === 'stable' || kind === 'queued' || kind === 'readiness' || kind === 'stop') return kind;
   return borrowedBarStyles[kind] ?? 'pause';
 }
 
-const borrowedBarStyles: { [Kind in Phase]?: Bar['style'] } = {
+const borrowedBarStyles: { [Kind in RunPhase]?: TimelineBar['style'] } = {
   queue: 'queued',
   requires: 'wait',
   carrier: 'wait',
@@ -125,7 +148,7 @@ const borrowedBarStyles: { [Kind in Phase]?: Bar['style'] } = {
 const maxMoments = 12;
 const maxLogLines = 20;
 /** If a chart row has more bars than this, neighbouring bars are merged, because they would be too thin to see. */
-export const mostBars = 120;
+export const maxBarsPerLane = 120;
 /** The chart gives at most this many prerequisites a row of their own, because more rows are unreadable. */
 const maxLanes = 24;
 /**
@@ -134,9 +157,9 @@ const maxLanes = 24;
  */
 const maxIdenticalLanes = 3;
 
-export function timelineOf(report: ShownReport): Timeline {
-  const spans = spansOf(report);
-  const chain = criticalChain(report, spans);
+export function buildTimeline(report: WholeBootReport): Timeline {
+  const spans = buildPhaseSpans(report);
+  const chain = findCriticalChain(report, spans);
   const until = Math.max(1, report.durationMs);
   const prerequisites = hideSurplusLanes(buildPrerequisiteLanes(report, spans, chain), until);
   const [services, cluster] = [buildServiceLanes(report, spans, chain), buildClusterLanes(spans)];
@@ -150,18 +173,18 @@ export function timelineOf(report: ShownReport): Timeline {
   // The time axis compresses long waits, to make room for the start of the services. In a failed run it compresses only
   // waits before corosync's start. A later wait is what ended that run, so it stays to scale.
   const startAllowedAt = report.gateMs ?? long.at(-1)?.to ?? 0;
-  const starts = endedWell(report)
+  const starts = hasRunSucceeded(report)
     ? report.services.flatMap(service => service.attempts.map(attempt => attempt.requestedMs))
     : [];
   const shortening = {
     until: Math.max(startAllowedAt, ...starts),
     waits: chain.filter(({ to }) => to <= startAllowedAt),
   };
-  const axis = axisOf(until, [...changes, ...moments.map(({ at }) => at)], shortening);
+  const axis = buildTimeAxis(until, [...changes, ...moments.map(({ at }) => at)], shortening);
 
   // The heading of a failed run omits the longest wait, because the reader needs the cause of the failure instead.
-  const longest = toneOf(report.outcome) === 'bad' || long.length > 0 ? '' : describeLongestWait(chain, until);
-  const heading = headingOf(report, { Longest: longest, Cluster: describeCluster(report.cluster) });
+  const longest = getOutcomeTone(report.outcome) === 'bad' || long.length > 0 ? '' : describeLongestWait(chain, until);
+  const heading = buildReportHeading(report, { Longest: longest, Cluster: describeClusterState(report.cluster) });
   return {
     axis,
     chain,
@@ -175,16 +198,16 @@ export function timelineOf(report: ShownReport): Timeline {
   };
 }
 
-function describeLongestWait(chain: readonly ChainSegment[], until: Milliseconds): string {
-  const [first] = longestOf(chain);
+function describeLongestWait(chain: readonly CriticalChainSegment[], until: Milliseconds): string {
+  const [first] = rankWaitsByDuration(chain);
   if (!first) return '';
   const share = Math.round((100 * first.took) / until);
   const part = share >= 99 ? 'nearly all' : `${share} %`;
-  return `${present(first.name, formatDuration(first.took), part).join(', ')} of the time: ${first.caption}`;
+  return `${dropEmpty(first.name, formatDuration(first.took), part).join(', ')} of the time: ${first.caption}`;
 }
 
-function* listEventMoments(events: Spans['events']): Iterable<Timeline['moments'][number]> {
-  const stops = new Map(Object.entries(stopMeaning));
+function* listEventMoments(events: RunPhaseSpans['events']): Iterable<Timeline['moments'][number]> {
+  const stops = new Map(Object.entries(stopCauseDescriptions));
   for (const event of events) {
     const { at, type } = event;
     if (type === 'gate-passed') yield { at, style: 'gate', caption: `start allowed, ${formatDuration(at)}` };
@@ -196,10 +219,10 @@ function* listEventMoments(events: Spans['events']): Iterable<Timeline['moments'
   }
 }
 
-function* listMoments(report: Report, { events, end }: Spans): Iterable<Timeline['moments'][number]> {
-  const wait = gateWaitOf(report);
+function* listMoments(report: Report, { events, end }: RunPhaseSpans): Iterable<Timeline['moments'][number]> {
+  const wait = summarizePrerequisiteWait(report);
   if (wait?.optional.length)
-    yield { at: wait.requiredAt, style: 'gate', caption: timed('required met, ', wait.requiredAt) };
+    yield { at: wait.requiredAt, style: 'gate', caption: prefixDuration('required met, ', wait.requiredAt) };
 
   yield* listEventMoments(events);
 
@@ -214,47 +237,61 @@ function* listMoments(report: Report, { events, end }: Spans): Iterable<Timeline
 }
 
 /** Returns the rows of the prerequisites in the order in which they were met. Unmet ones come last. */
-function buildPrerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
+function buildPrerequisiteLanes(
+  report: Report,
+  spans: RunPhaseSpans,
+  chain: readonly CriticalChainSegment[],
+): TimelineLane[] {
   const { prerequisites, services, gateMs, durationMs } = report;
   const byName = Map.groupBy(spans.prerequisites, ({ name }) => name);
   const waitedUntil = gateMs ?? Math.min(durationMs, ...services.flatMap(({ requestedMs }) => requestedMs ?? []));
   const rank = (row: ReportedPrerequisite) => (['met', 'skipped'].includes(row.state) ? 0 : 1 + Number(row.required));
-  const sorted = prerequisites.toSorted((a, b) => rank(a) - rank(b) || settledAt(a) - settledAt(b));
+  const sorted = prerequisites.toSorted((a, b) => rank(a) - rank(b) || getWaitEndTime(a) - getWaitEndTime(b));
 
   return sorted.map(row => {
     const { name, detail, hint, requiredBy, timeoutMs, watchedMs, state } = row;
     const own = byName.get(name) ?? [];
-    const met = findHealthyIntervals(own, ({ end }) => end === 'done', isForCorosync(row) ? waitedUntil : durationMs);
-    const held = met.map((gap): Bar => ({
+    const met = findHealthyIntervals(
+      own,
+      ({ end }) => end === 'done',
+      isAwaitedBeforeCorosync(row) ? waitedUntil : durationMs,
+    );
+    const held = met.map((gap): TimelineBar => ({
       ...gap,
       style: 'held',
-      caption: `met for ${formatDuration(lengthOf(gap))}`,
+      caption: `met for ${formatDuration(getIntervalLength(gap))}`,
     }));
-    const limit = row.required && report.trigger !== 'manual' ? '' : timed('timeout ', timeoutMs);
-    const times = [(watchedMs ?? 0) >= 100 && timed('first checked after ', watchedMs), limit];
+    const limit = row.required && report.trigger !== 'manual' ? '' : prefixDuration('timeout ', timeoutMs);
+    const times = [(watchedMs ?? 0) >= 100 && prefixDuration('first checked after ', watchedMs), limit];
     return {
       name,
-      note: noteOf(row),
-      tone: toneOfPrerequisite(row),
-      facts: present(
-        described(row.description, checkWords(row)),
+      note: summarizePrerequisiteResult(row),
+      tone: getPrerequisiteTone(row),
+      facts: dropEmpty(
+        prependDescription(row.description, describeWhatIsChecked(row)),
         detail,
         state !== 'met' && hint,
         ...times,
-        ...marksOf({ requiredBy }),
+        ...listPrerequisiteRemarks({ requiredBy }),
       ),
       log: [],
       bars: mergeThinBars([...own.map(toBar), ...held]),
-      marks: own.filter(hasFailed).map(span => ({ at: span.to.at, style: 'failed', caption: spanWords(span) })),
+      marks: own
+        .filter(hasSpanFailed)
+        .map(span => ({ at: span.to.at, style: 'failed', caption: describePhaseSpan(span) })),
       critical: findCriticalIntervals(name, chain),
     };
   });
 }
 
-function buildServiceLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
+function buildServiceLanes(
+  report: Report,
+  spans: RunPhaseSpans,
+  chain: readonly CriticalChainSegment[],
+): TimelineLane[] {
   // Two phases can end with a working service: its readiness check after a start, and an outage (`lost`) that systemd
   // ended with a restart.
-  const endsReady = ({ kind, end }: Span) => (kind === 'readiness' || kind === 'lost') && end === 'done';
+  const endsReady = ({ kind, end }: PhaseSpan) => (kind === 'readiness' || kind === 'lost') && end === 'done';
   return report.services.map(service => {
     const { unit, state, detail, log, attempts, requestedMs: requested, activeMs: active, readyMs: ready } = service;
     const own = spans.services.filter(({ name }) => name === unit);
@@ -262,23 +299,27 @@ function buildServiceLanes(report: Report, spans: Spans, chain: readonly ChainSe
     const wasRolledBack = last?.kind === 'stop' && last.end === 'done' && before?.end !== 'failed';
     const works = findHealthyIntervals(own, endsReady, state === 'ready' ? report.durationMs : 0);
 
-    const times = Object.entries({ requested, active, ready }).map(([what, at]) => timed(`${what} after `, at));
+    const times = Object.entries({ requested, active, ready }).map(([what, at]) =>
+      prefixDuration(`${what} after `, at),
+    );
     const failures = attempts.map(
-      (attempt, index) => (attempt.jobResult ?? 'done') !== 'done' && attemptWords(attempt, index + 1),
+      (attempt, index) => (attempt.jobResult ?? 'done') !== 'done' && describeStartAttempt(attempt, index + 1),
     );
     return {
       name: unit,
-      note: serviceNote(service, wasRolledBack),
-      tone: serviceTones[state],
-      facts: present(detail, present(...times).join(', '), ...failures),
+      note: summarizeServiceResult(service, wasRolledBack),
+      tone: toneByServiceState[state],
+      facts: dropEmpty(detail, dropEmpty(...times).join(', '), ...failures),
       log: (log.length > 0 ? log : (attempts.at(-1)?.log ?? [])).slice(-maxLogLines),
       bars: mergeThinBars([
         ...own.map(toBar),
-        ...works.map((gap): Bar => ({ ...gap, style: 'held', caption: 'works' })),
+        ...works.map((gap): TimelineBar => ({ ...gap, style: 'held', caption: 'works' })),
       ]),
-      marks: own.flatMap((span): Mark[] => {
-        if (hasFailed(span)) return [{ at: span.to.at, style: 'failed', caption: span.caption || 'failed' }];
-        return endsReady(span) ? [{ at: span.to.at, style: 'ready', caption: timed('ready after ', span.to.at) }] : [];
+      marks: own.flatMap((span): TimelineMarker[] => {
+        if (hasSpanFailed(span)) return [{ at: span.to.at, style: 'failed', caption: span.caption || 'failed' }];
+        return endsReady(span)
+          ? [{ at: span.to.at, style: 'ready', caption: prefixDuration('ready after ', span.to.at) }]
+          : [];
       }),
       critical: findCriticalIntervals(unit, chain),
     };
@@ -290,21 +331,21 @@ function buildServiceLanes(report: Report, spans: Spans, chain: readonly ChainSe
  * or start in `spans` until the next one begins, or else until the time `until`.
  */
 function findHealthyIntervals(
-  spans: readonly Span[],
-  endsWell: (span: Span) => boolean,
+  spans: readonly PhaseSpan[],
+  endsWell: (span: PhaseSpan) => boolean,
   until: Milliseconds,
-): Stretch[] {
+): TimeInterval[] {
   return spans
     .flatMap((span, index) => (endsWell(span) ? { from: span.to.at, to: spans[index + 1]?.from.at ?? until } : []))
     .filter(({ from, to }) => to > from);
 }
 
-function toBar(span: Span): Bar {
-  const caption = `${formatDuration(span.to.at - span.from.at)}: ${spanWords(span)}`;
-  return { from: span.from.at, to: span.to.at, style: lookOf(span.kind, hasFailed(span)), caption };
+function toBar(span: PhaseSpan): TimelineBar {
+  const caption = `${formatDuration(span.to.at - span.from.at)}: ${describePhaseSpan(span)}`;
+  return { from: span.from.at, to: span.to.at, style: chooseBarStyle(span.kind, hasSpanFailed(span)), caption };
 }
 
-function findCriticalIntervals(name: string, chain: readonly ChainSegment[]): readonly Stretch[] {
+function findCriticalIntervals(name: string, chain: readonly CriticalChainSegment[]): readonly TimeInterval[] {
   const own = chain.filter(segment => segment.name === name).map(({ from, to }) => ({ from, to }));
   return mergeShortIntervals(own, chain.at(-1)?.to ?? 0);
 }
@@ -313,21 +354,21 @@ function findCriticalIntervals(name: string, chain: readonly ChainSegment[]): re
  * Maps each chart row about the cluster, such as `quorum` or `DC`, to a function that reads its text and colour from
  * the cluster's state. An empty text means that there is nothing to draw.
  */
-const clusterRows: Readonly<Record<string, (cluster: RecordedCluster) => [caption: string, tone: Tone]>> = {
+const clusterRows: Readonly<Record<string, (cluster: RecordedClusterState) => [caption: string, tone: StatusTone]>> = {
   quorum: ({ quorate, waitForAll }) => {
     if (quorate === false) return [waitForAll ? 'waits for all nodes' : 'not quorate', 'doubtful'];
     return [quorate ? 'quorate' : '', 'good'];
   },
   DC: ({ dc }) => [dc ?? '', 'none'],
-  'this node': node => [present(node.standby && 'standby', node.maintenance && 'maintenance').join(', '), 'doubtful'],
+  'this node': node => [dropEmpty(node.standby && 'standby', node.maintenance && 'maintenance').join(', '), 'doubtful'],
 };
 
 /** Returns the rows that show the cluster's state, each from the moment at which the cluster reported it. */
-function buildClusterLanes({ events, end }: Spans): Lane[] {
+function buildClusterLanes({ events, end }: RunPhaseSpans): TimelineLane[] {
   const views = events.filter(event => event.type === 'cluster-observed');
   return Object.entries(clusterRows).flatMap(([name, read]) => {
-    const bars: Bar[] = [];
-    let tone: Tone = 'none';
+    const bars: TimelineBar[] = [];
+    let tone: StatusTone = 'none';
     for (const [index, { at, cluster }] of views.entries()) {
       const [caption, now] = read(cluster);
       if (caption === '') continue;
@@ -347,24 +388,24 @@ function buildClusterLanes({ events, end }: Spans): Lane[] {
  * Merges neighbouring periods that are too short to see in the chart. The merged period keeps the description of its
  * longest part.
  */
-function mergeShortIntervals<Part extends Stretch>(parts: readonly Part[], until: Milliseconds): readonly Part[] {
-  if (parts.length <= mostBars) return parts;
+function mergeShortIntervals<Part extends TimeInterval>(parts: readonly Part[], until: Milliseconds): readonly Part[] {
+  if (parts.length <= maxBarsPerLane) return parts;
 
-  const joined: (Stretch & { longest: Part })[] = [];
+  const joined: (TimeInterval & { longest: Part })[] = [];
   for (const part of parts) {
-    const isNear = part.to - (joined.at(-1)?.from ?? -Infinity) <= until / mostBars;
+    const isNear = part.to - (joined.at(-1)?.from ?? -Infinity) <= until / maxBarsPerLane;
     const neighbour = isNear ? joined.pop() : undefined;
     const from = neighbour?.from ?? part.from;
     const longest = neighbour?.longest ?? part;
-    joined.push({ from, to: part.to, longest: lengthOf(part) > lengthOf(longest) ? part : longest });
+    joined.push({ from, to: part.to, longest: getIntervalLength(part) > getIntervalLength(longest) ? part : longest });
   }
   return joined.map(({ longest, ...stretch }) => ({ ...longest, ...stretch }));
 }
 
 /** Joins neighbouring bars of the same style if a row has too many bars to distinguish. */
-function mergeThinBars(bars: readonly Bar[]): readonly Bar[] {
-  if (bars.length <= mostBars) return bars;
-  const width = Math.max(...bars.map(({ to }) => to)) / mostBars;
+function mergeThinBars(bars: readonly TimelineBar[]): readonly TimelineBar[] {
+  if (bars.length <= maxBarsPerLane) return bars;
+  const width = Math.max(...bars.map(({ to }) => to)) / maxBarsPerLane;
   return Array.from(Map.groupBy(bars, ({ style, from }) => `${style} ${Math.floor(from / width)}`).values(), near =>
     near.reduce((first, { to }) => ({ ...first, to, caption: `${near.length} times in short` })),
   );
@@ -374,19 +415,21 @@ function mergeThinBars(bars: readonly Bar[]): readonly Bar[] {
  * Chooses which prerequisites get a chart row if there are too many. It keeps those that delayed the run, went wrong or
  * took longest, and sums up the others in one line.
  */
-function hideSurplusLanes(lanes: readonly Lane[], until: Milliseconds): Timeline['prerequisites'] {
+function hideSurplusLanes(lanes: readonly TimelineLane[], until: Milliseconds): Timeline['prerequisites'] {
   if (lanes.length <= maxLanes) return { lanes, hidden: [], caption: '' };
 
   // The chart keeps only a few of the rows that look alike. Rows look alike if their bars have the same style and the
   // same times, rounded to a hundredth of the run.
   const place = (at: Milliseconds) => Math.round((100 * at) / until);
-  const shapeOf = (lane: Lane) => lane.tone + lane.bars.map(bar => [bar.style, place(bar.from), place(bar.to)]).join();
+  const shapeOf = (lane: TimelineLane) =>
+    lane.tone + lane.bars.map(bar => [bar.style, place(bar.from), place(bar.to)]).join();
   const repeats = new Set([...Map.groupBy(lanes, shapeOf).values()].flatMap(same => same.slice(maxIdenticalLanes)));
 
-  const wasLost = ({ bars }: Lane) => bars.filter(({ style }) => style === 'wait' || style === 'late').length > 1;
-  const waitOf = ({ bars }: Lane) => total(bars.filter(({ style }) => style !== 'held'));
-  const matters = (lane: Lane) =>
-    lane.critical.some(part => lengthOf(part) >= until / 200) || lane.tone === 'bad' || wasLost(lane);
+  const wasLost = ({ bars }: TimelineLane) =>
+    bars.filter(({ style }) => style === 'wait' || style === 'late').length > 1;
+  const waitOf = ({ bars }: TimelineLane) => sumIntervalLengths(bars.filter(({ style }) => style !== 'held'));
+  const matters = (lane: TimelineLane) =>
+    lane.critical.some(part => getIntervalLength(part) >= until / 200) || lane.tone === 'bad' || wasLost(lane);
 
   const longest = lanes
     .filter(lane => lane.tone === 'good' || !repeats.has(lane))
@@ -396,7 +439,7 @@ function hideSurplusLanes(lanes: readonly Lane[], until: Milliseconds): Timeline
   return { lanes: lanes.filter(lane => kept.has(lane)), hidden, caption: summarizeHiddenLanes(hidden) };
 }
 
-function summarizeHiddenLanes(hidden: readonly Lane[]): string {
+function summarizeHiddenLanes(hidden: readonly TimelineLane[]): string {
   const met = hidden.filter(({ tone }) => tone === 'good');
   const unchecked = hidden.filter(({ tone, bars }) => tone === 'none' && bars.length === 0).length;
   const unmet = hidden.length - met.length - unchecked;
@@ -410,5 +453,5 @@ function summarizeHiddenLanes(hidden: readonly Lane[]): string {
   const within = last < 1 ? 'at once' : `within ${formatDuration(last)}`;
   if (met.length === hidden.length) return `${met.length} more, all met ${within}`;
   const others = [unmet > 0 && `${unmet} not met`, unchecked > 0 && `${unchecked} not looked at`];
-  return `${hidden.length} more: ${present(met.length > 0 && `${met.length} met ${within}`, ...others).join(', ')}`;
+  return `${hidden.length} more: ${dropEmpty(met.length > 0 && `${met.length} met ${within}`, ...others).join(', ')}`;
 }

@@ -4,26 +4,26 @@
  */
 import type { Config, Service } from '../config/config.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { longestDuration } from '../lib/schema.ts';
+import { maxConfigDurationMs } from '../lib/schema.ts';
 import type { Report } from '../report/report.ts';
-import { rehearse, type RehearsalOptions } from './rehearse.ts';
+import { simulateRun, type SimulatedRunOptions } from './rehearse.ts';
 import {
-  fairWeather,
-  flapping,
-  metAtOnce,
-  never,
-  usualCluster,
-  usualService,
-  type Course,
-  type Scenario,
-  type ServiceCourse,
+  createFlappingTimeline,
+  defaultServiceBehaviour,
+  faultFreeScenario,
+  healthyClusterState,
+  metAtOnceTimeline,
+  neverMetTimeline,
+  type PrerequisiteTimeline,
+  type RehearsalScenario,
+  type SimulatedServiceBehaviour,
 } from './scenario.ts';
-import { canFail, seededRandom } from './virtual-node.ts';
+import { createSeededRandom, waitsForRunningUnit } from './virtual-node.ts';
 
 /** The most simulated runs that muster spends on simplifying the scenario behind one outcome. */
 const maxShrinkRuns = 100;
 
-export interface Exploration {
+export interface ScenarioExplorationResult {
   readonly runs: number;
   /** The distinct ways in which the simulated runs ended, the most frequent first. */
   readonly endings: readonly ExploredOutcome[];
@@ -31,7 +31,7 @@ export interface Exploration {
    * The slowest simulated run that still brought the node up, with the outcome `ready` or `degraded`. It is undefined
    * if none did.
    */
-  readonly longest: { readonly scenario: Scenario; readonly durationMs: Milliseconds } | undefined;
+  readonly longest: { readonly scenario: RehearsalScenario; readonly durationMs: Milliseconds } | undefined;
 }
 
 interface ExploredOutcome {
@@ -40,25 +40,25 @@ interface ExploredOutcome {
   /** muster's explanation of this outcome, taken from the report of the simplest scenario that causes it. */
   readonly reason: string;
   readonly count: number;
-  readonly scenario: Scenario;
+  readonly scenario: RehearsalScenario;
 }
 
 /**
  * Simulates `muster up` under `count` random scenarios, generated from `seed`. Returns each distinct outcome with the
  * simplest scenario found that causes it.
  */
-export async function explore(
+export async function exploreRandomScenarios(
   config: Config,
   { count, seed }: { readonly count: number; readonly seed: number },
-  options: RehearsalOptions,
-): Promise<Exploration> {
-  const play = async (scenario: Scenario) => (await rehearse(config, scenario, options)).report;
-  const random = seededRandom(seed);
+  options: SimulatedRunOptions,
+): Promise<ScenarioExplorationResult> {
+  const play = async (scenario: RehearsalScenario) => (await simulateRun(config, scenario, options)).report;
+  const random = createSeededRandom(seed);
 
-  const found = new Map<string, { count: number; scenario: Scenario }>();
-  let longest: Exploration['longest'];
+  const found = new Map<string, { count: number; scenario: RehearsalScenario }>();
+  let longest: ScenarioExplorationResult['longest'];
   for (let index = 0; index < count; index += 1) {
-    const scenario = randomScenario(config, random);
+    const scenario = generateRandomScenario(config, random);
     const report = await play(scenario);
     const key = getOutcomeKey(report);
     const before = found.get(key);
@@ -98,11 +98,14 @@ function oneOrSeveral(names: readonly string[]): readonly string[] {
  * Removes and simplifies the failures of a scenario for as long as the simulated run still ends the same way. Gives up
  * after `maxShrinkRuns` runs.
  */
-async function shrink(scenario: Scenario, endsTheSame: (scenario: Scenario) => Promise<boolean>): Promise<Scenario> {
+async function shrink(
+  scenario: RehearsalScenario,
+  endsTheSame: (scenario: RehearsalScenario) => Promise<boolean>,
+): Promise<RehearsalScenario> {
   let smallest = scenario;
   let tries = 0;
   search: for (;;) {
-    for (const simpler of simplerScenarios(smallest)) {
+    for (const simpler of generateSimplerScenarios(smallest)) {
       tries += 1;
       if (tries > maxShrinkRuns) return smallest;
       if (!(await endsTheSame(simpler))) continue;
@@ -119,36 +122,36 @@ type Random = () => number;
  * The upper limit for random times in a generated scenario. It is a minute below the maximum of a scenario file, so
  * that an event shortly after such a time is still valid.
  */
-const longest: Milliseconds = longestDuration - 60_000;
+const longest: Milliseconds = maxConfigDurationMs - 60_000;
 
 /**
  * Makes a random scenario of delays and failures for the prerequisites and services in `config`. Usually one or two
  * things go wrong, and sometimes many.
  */
-export function randomScenario(config: Config, random: Random): Scenario {
+export function generateRandomScenario(config: Config, random: Random): RehearsalScenario {
   const badness = random() ** 2;
   const chance = (probability: number) => random() < probability;
   const { prerequisites, services, deadline } = config;
   const time = (most: Milliseconds) => Math.round(Math.min(most, longest) * random() ** 3);
 
   const courses = prerequisites
-    .map(({ name, spec }): [string, Course] => [
+    .map(({ name, spec }): [string, PrerequisiteTimeline] => [
       name,
-      chance(badness) ? randomTimeline(random, time(1.2 * deadline), canFail(spec)) : metAtOnce,
+      chance(badness) ? randomTimeline(random, time(1.2 * deadline), waitsForRunningUnit(spec)) : metAtOnceTimeline,
     ])
-    .filter(([, course]) => course !== metAtOnce);
+    .filter(([, course]) => course !== metAtOnceTimeline);
   const serviceCourses = services
-    .map((service): [string, ServiceCourse] => [
+    .map((service): [string, SimulatedServiceBehaviour] => [
       service.unit,
-      chance(badness / 2) ? randomService(service, random) : usualService,
+      chance(badness / 2) ? randomService(service, random) : defaultServiceBehaviour,
     ])
-    .filter(([, course]) => course !== usualService);
+    .filter(([, course]) => course !== defaultServiceBehaviour);
 
   const quorate = !chance(badness / 8);
   return {
     prerequisites: new Map(courses),
     services: new Map(serviceCourses),
-    cluster: quorate ? usualCluster : { ...usualCluster, quorate, waitForAll: chance(0.5) },
+    cluster: quorate ? healthyClusterState : { ...healthyClusterState, quorate, waitForAll: chance(0.5) },
     shutdownAt: chance(badness / 16) ? time(deadline) : undefined,
     interruptAt: chance(badness / 16) ? time(deadline) : undefined,
     bus: chance(badness / 16) ? randomGap(time(deadline), random) : undefined,
@@ -156,10 +159,10 @@ export function randomScenario(config: Config, random: Random): Scenario {
   };
 }
 
-function randomTimeline(random: Random, at: Milliseconds, hasUnit: boolean): Course {
+function randomTimeline(random: Random, at: Milliseconds, hasUnit: boolean): PrerequisiteTimeline {
   const kind = random();
-  if (kind < 0.1) return never;
-  if (kind < 0.25) return flapping(100 + Math.round(random() * 10_000));
+  if (kind < 0.1) return neverMetTimeline;
+  if (kind < 0.25) return createFlappingTimeline(100 + Math.round(random() * 10_000));
   if (kind < 0.35)
     return [
       { at: 0, met: true },
@@ -169,13 +172,13 @@ function randomTimeline(random: Random, at: Milliseconds, hasUnit: boolean): Cou
   return [{ at, met: true }];
 }
 
-function randomService({ readyTimeout }: Service, random: Random): ServiceCourse {
+function randomService({ readyTimeout }: Service, random: Random): SimulatedServiceBehaviour {
   const kind = random();
-  if (kind < 0.1) return { ...usualService, fails: Infinity };
-  if (kind < 0.5) return { ...usualService, fails: 1 + Math.floor(random() * 3) };
-  if (kind < 0.6) return { ...usualService, takes: Math.round(random() * 120_000) };
-  if (kind < 0.7) return { ...usualService, dies: 1 + Math.round(random() * 10_000) };
-  return { ...usualService, ready: Math.round(random() * Math.min(longest, 1.2 * readyTimeout)) };
+  if (kind < 0.1) return { ...defaultServiceBehaviour, fails: Infinity };
+  if (kind < 0.5) return { ...defaultServiceBehaviour, fails: 1 + Math.floor(random() * 3) };
+  if (kind < 0.6) return { ...defaultServiceBehaviour, takes: Math.round(random() * 120_000) };
+  if (kind < 0.7) return { ...defaultServiceBehaviour, dies: 1 + Math.round(random() * 10_000) };
+  return { ...defaultServiceBehaviour, ready: Math.round(random() * Math.min(longest, 1.2 * readyTimeout)) };
 }
 
 function randomGap(
@@ -189,7 +192,7 @@ function randomGap(
  * Yields simpler variants of a scenario, the simplest first. It tries no fault at all, each fault alone, all faults but
  * one, and then a simpler form of each fault.
  */
-export function* simplerScenarios(scenario: Scenario): Generator<Scenario> {
+export function* generateSimplerScenarios(scenario: RehearsalScenario): Generator<RehearsalScenario> {
   const faults = listFaults(scenario);
   if (faults.length > 0) yield compose([]);
   if (faults.length > 1) {
@@ -202,17 +205,25 @@ export function* simplerScenarios(scenario: Scenario): Generator<Scenario> {
 
 /** One thing that goes wrong in a scenario, or otherwise differs from the default. */
 type Fault =
-  | { readonly of: 'prerequisite'; readonly name: string; readonly course: Course }
-  | { readonly of: 'service'; readonly unit: string; readonly course: ServiceCourse }
-  | { readonly of: 'node'; readonly what: Partial<Scenario> };
+  | { readonly of: 'prerequisite'; readonly name: string; readonly course: PrerequisiteTimeline }
+  | { readonly of: 'service'; readonly unit: string; readonly course: SimulatedServiceBehaviour }
+  | { readonly of: 'node'; readonly what: Partial<RehearsalScenario> };
 
-function listFaults({ prerequisites, services, cluster, shutdownAt, interruptAt, bus, seed }: Scenario): Fault[] {
-  const node: Partial<Scenario>[] = [
-    ...(cluster === fairWeather.cluster ? [] : [{ cluster }]),
+function listFaults({
+  prerequisites,
+  services,
+  cluster,
+  shutdownAt,
+  interruptAt,
+  bus,
+  seed,
+}: RehearsalScenario): Fault[] {
+  const node: Partial<RehearsalScenario>[] = [
+    ...(cluster === faultFreeScenario.cluster ? [] : [{ cluster }]),
     ...(shutdownAt === undefined ? [] : [{ shutdownAt }]),
     ...(interruptAt === undefined ? [] : [{ interruptAt }]),
     ...(bus ? [{ bus }] : []),
-    ...(seed === fairWeather.seed ? [] : [{ seed }]),
+    ...(seed === faultFreeScenario.seed ? [] : [{ seed }]),
   ];
   return [
     ...[...prerequisites].map(([name, course]): Fault => ({ of: 'prerequisite', name, course })),
@@ -221,12 +232,12 @@ function listFaults({ prerequisites, services, cluster, shutdownAt, interruptAt,
   ];
 }
 
-function compose(faults: readonly Fault[]): Scenario {
+function compose(faults: readonly Fault[]): RehearsalScenario {
   const scenario = Object.assign(
     {},
-    fairWeather,
+    faultFreeScenario,
     ...faults.map(fault => (fault.of === 'node' ? fault.what : {})),
-  ) as Scenario;
+  ) as RehearsalScenario;
   return {
     ...scenario,
     prerequisites: new Map(faults.flatMap(fault => (fault.of === 'prerequisite' ? [[fault.name, fault.course]] : []))),
@@ -249,7 +260,7 @@ function* simplerFaults(fault: Fault): Generator<Fault> {
   }
 }
 
-function* simplerTimelines(course: Course): Generator<Course> {
+function* simplerTimelines(course: PrerequisiteTimeline): Generator<PrerequisiteTimeline> {
   if (course.length > 0) yield [];
   if (course.length > 2) yield course.slice(course[course.length - 2]?.met === true ? -2 : -1);
   if (course.length > 1) yield course.slice(0, -1);
@@ -258,7 +269,7 @@ function* simplerTimelines(course: Course): Generator<Course> {
       if (at > (course[index - 1]?.at ?? -1)) yield course.with(index, { ...turn, at });
 }
 
-function* simplerServices(course: ServiceCourse): Generator<ServiceCourse> {
+function* simplerServices(course: SimulatedServiceBehaviour): Generator<SimulatedServiceBehaviour> {
   for (const key of ['takes', 'ready', 'dies'] as const)
     if (course[key] !== undefined) yield { ...course, [key]: undefined };
   if (course.fails > 0) yield { ...course, fails: 0 };

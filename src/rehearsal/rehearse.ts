@@ -3,47 +3,51 @@
  * clock, so waiting takes no real time.
  */
 import type { Config } from '../config/config.ts';
-import type { EventSink } from '../engine/event.ts';
-import { run } from '../engine/run.ts';
-import { apply, initialState, type RunState } from '../engine/state.ts';
-import type { Stop } from '../engine/stop-signal.ts';
+import type { RunEventListener } from '../engine/event.ts';
+import { runStartup } from '../engine/run.ts';
+import { applyRunEvent, initialRunState, type RunState } from '../engine/state.ts';
+import type { RunStopController } from '../engine/stop-signal.ts';
 import type { Report } from '../report/report.ts';
-import { toReport } from '../report/to-report.ts';
-import type { Scenario } from './scenario.ts';
-import { scripted } from './script.ts';
-import { createStage, type FakePorts, type VirtualNode } from './virtual-node.ts';
-import type { VirtualRequest } from './virtual/systemd.ts';
+import { buildReport } from '../report/to-report.ts';
+import type { RehearsalScenario } from './scenario.ts';
+import { createScenarioFakes } from './script.ts';
+import { buildVirtualNode, type SimulatedRunFakes, type VirtualNode } from './virtual-node.ts';
+import type { RecordedSystemdRequest } from './virtual/systemd.ts';
 
-export interface Rehearsal {
+export interface SimulatedRunResult {
   readonly report: Report;
   readonly state: RunState;
   readonly exitCode: number;
   /** The requests, such as starts and stops, that muster sent to the simulated systemd, with their times. */
-  readonly requests: readonly VirtualRequest[];
+  readonly requests: readonly RecordedSystemdRequest[];
   /** The services that are active when the run has ended. */
   readonly active: readonly string[];
 }
 
-export interface RehearsalOptions {
+export interface SimulatedRunOptions {
   readonly host: string;
   readonly version: string;
   /** The time on the wall clock at which the rehearsed run begins. */
   readonly startedAt: Date;
-  readonly sinks?: readonly EventSink[];
+  readonly sinks?: readonly RunEventListener[];
   /**
    * Creates the fake files, network, commands and checks for the simulated run. By default they answer as the scenario
    * prescribes.
    */
-  readonly createFakes?: (virtualNode: VirtualNode) => FakePorts;
+  readonly createFakes?: (virtualNode: VirtualNode) => SimulatedRunFakes;
 }
 
 /**
  * Simulates one `muster up` under a scenario of delays and failures, without touching the real node. The same
  * configuration, scenario and options give the same result.
  */
-export async function rehearse(config: Config, scenario: Scenario, options: RehearsalOptions): Promise<Rehearsal> {
-  const { host, version, startedAt, sinks = [], createFakes = scripted } = options;
-  const virtualNode = createStage(config, scenario, startedAt);
+export async function simulateRun(
+  config: Config,
+  scenario: RehearsalScenario,
+  options: SimulatedRunOptions,
+): Promise<SimulatedRunResult> {
+  const { host, version, startedAt, sinks = [], createFakes = createScenarioFakes } = options;
+  const virtualNode = buildVirtualNode(config, scenario, startedAt);
   const { clock, systemd } = virtualNode;
   const fakes = createFakes(virtualNode);
 
@@ -53,22 +57,22 @@ export async function rehearse(config: Config, scenario: Scenario, options: Rehe
     clock.schedule(scenario.bus.backAt, () => systemd.restoreBus());
   }
 
-  let state = initialState;
-  let stop: Stop | undefined;
+  let state = initialRunState;
+  let stop: RunStopController | undefined;
   if (scenario.interruptAt !== undefined) clock.schedule(scenario.interruptAt, () => stop?.request('SIGTERM'));
   const { exitCode } = await clock.run(
-    run({
+    runStartup({
       ...fakes,
       identity: { host, bootId: 'rehearsal', trigger: 'rehearsal', pid: 0, version },
       dryRun: false,
-      sinks: [event => (state = apply(state, event)), ...sinks],
+      sinks: [event => (state = applyRunEvent(state, event)), ...sinks],
       onBegin: runStop => (stop = runStop),
     }),
   );
 
   const active = systemd.activeUnits(config.services.map(({ unit }) => unit));
   systemd.close();
-  const report = toReport(state);
+  const report = buildReport(state);
   if (report === undefined) throw new Error('the run told nothing of itself');
   return { report, state, exitCode, requests: systemd.requests, active };
 }

@@ -2,12 +2,12 @@
  * Defines the schema of a scenario file, the YAML that says which delays and failures occur in a simulated `muster up`.
  */
 import * as z from 'zod/mini';
-import { duration, noted } from '../lib/schema.ts';
+import { annotateSchema, durationSchema } from '../lib/schema.ts';
 
 const always = 'always';
 const never = 'never';
 
-const time = duration(0);
+const time = durationSchema(0);
 /** Accepts a time, or `never` for something that does not happen. */
 const timeOrNever = z.union([z.literal(never), time], { error: 'must be a time such as `30s`, or `never`' });
 
@@ -15,7 +15,7 @@ const turn = z.union([z.strictObject({ met: time }), z.strictObject({ lost: time
   error: 'must be `{ met: TIME }`, `{ lost: TIME }` or `{ fails: TIME }`',
 });
 
-const course = noted(
+const course = annotateSchema(
   z.union([timeOrNever, z.array(turn).check(z.minLength(1))], {
     error: 'must be a time such as `30s`, `never`, or a list such as `[{ met: 1s }, { lost: 5s }, { met: 8s }]`',
   }),
@@ -26,10 +26,10 @@ const course = noted(
 );
 
 const flag = (description: string, usual: boolean) =>
-  noted(z.optional(z.boolean({ error: 'must be `true` or `false`' })), { description, default: usual });
+  annotateSchema(z.optional(z.boolean({ error: 'must be `true` or `false`' })), { description, default: usual });
 
 const service = z.strictObject({
-  fails: noted(
+  fails: annotateSchema(
     z.optional(
       z.union([z.literal(always), z.int().check(z.gte(0), z.lte(1000))], {
         error: 'must be a number of starts, or `always`',
@@ -37,22 +37,24 @@ const service = z.strictObject({
     ),
     { description: 'how many starts fail before one succeeds', default: 0, examples: [2, always] },
   ),
-  takes: noted(z.optional(timeOrNever), { description: 'how long each start takes' }),
-  ready: noted(z.optional(timeOrNever), { description: 'from active until it works' }),
-  dies: noted(z.optional(time), { description: 'its process is killed this long after it became active, each time' }),
+  takes: annotateSchema(z.optional(timeOrNever), { description: 'how long each start takes' }),
+  ready: annotateSchema(z.optional(timeOrNever), { description: 'from active until it works' }),
+  dies: annotateSchema(z.optional(time), {
+    description: 'its process is killed this long after it became active, each time',
+  }),
 });
 
-export const scenarioFields = z.strictObject({
-  scenario: noted(z.literal(1, { error: 'must be `1`: this muster knows no other version of scenarios' }), {
+export const scenarioFileSchema = z.strictObject({
+  scenario: annotateSchema(z.literal(1, { error: 'must be `1`: this muster knows no other version of scenarios' }), {
     description: 'the version of this format',
   }),
-  prerequisites: noted(z.optional(z.record(z.string(), course)), {
+  prerequisites: annotateSchema(z.optional(z.record(z.string(), course)), {
     description: 'by name or unit; those that are not listed are met at once',
   }),
-  services: noted(z.optional(z.record(z.string(), service)), {
+  services: annotateSchema(z.optional(z.record(z.string(), service)), {
     description: 'by name; those that are not listed start and work as usual',
   }),
-  cluster: noted(
+  cluster: annotateSchema(
     z.optional(
       z.strictObject({
         quorate: flag('this node has quorum', true),
@@ -64,9 +66,11 @@ export const scenarioFields = z.strictObject({
     ),
     { description: 'the state of the cluster' },
   ),
-  shutdown: noted(z.optional(time), { description: 'when the system starts to shut down' }),
-  interrupt: noted(z.optional(time), { description: 'when muster is told to stop, as by `systemctl stop muster`' }),
-  bus: noted(
+  shutdown: annotateSchema(z.optional(time), { description: 'when the system starts to shut down' }),
+  interrupt: annotateSchema(z.optional(time), {
+    description: 'when muster is told to stop, as by `systemctl stop muster`',
+  }),
+  bus: annotateSchema(
     z.optional(
       z.strictObject({ lost: time, back: timeOrNever }).check(
         z.refine(({ lost, back }) => back === never || back > lost, {
@@ -77,9 +81,9 @@ export const scenarioFields = z.strictObject({
     ),
     { description: 'D-Bus goes away and comes back', examples: [{ lost: '5s', back: '9s' }] },
   ),
-  seed: noted(z.optional(z.int().check(z.gte(0), z.lte(4_294_967_295))), {
+  seed: annotateSchema(z.optional(z.int().check(z.gte(0), z.lte(4_294_967_295))), {
     description: 'random seed; the same seed repeats the run',
     default: 1,
   }),
 });
-export type ScenarioFields = z.infer<typeof scenarioFields>;
+export type ScenarioFileFields = z.infer<typeof scenarioFileSchema>;

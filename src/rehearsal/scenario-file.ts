@@ -4,93 +4,116 @@
  */
 import { isMap, isSeq } from 'yaml';
 import type { Config } from '../config/config.ts';
-import type { Diagnostic } from '../config/diagnostic.ts';
-import { asNamed, createNameResolver, type NameResolver } from '../config/names.ts';
-import { Source, startOfFile, type SourceText } from '../config/source-text.ts';
-import { didYouMean, validate } from '../config/validate.ts';
-import { entriesOf, entryOf, nameOf, parseYaml, textOf, type MapNode, type Node } from '../config/yaml.ts';
-import { parseDuration, writeDuration, type Milliseconds } from '../lib/duration.ts';
-import { nearest } from '../lib/nearest.ts';
-import { quote } from '../lib/terminal-text.ts';
-import { completeUnitName } from '../systemd/unit-name.ts';
-import { scenarioFields, type ScenarioFields } from './scenario-fields.ts';
-import { canFail } from './virtual-node.ts';
+import type { ConfigDiagnostic } from '../config/diagnostic.ts';
+import { createPrerequisiteNameResolver, pickNameAndUnit, type PrerequisiteNameResolver } from '../config/names.ts';
+import { SourceWithDiagnostics, startOfFileSpan, type ConfigFileText } from '../config/source-text.ts';
+import { formatDidYouMean, validateYamlMapping } from '../config/validate.ts';
 import {
-  fairWeather,
-  usualCluster,
-  usualService,
-  type Course,
-  type Scenario,
-  type ServiceCourse,
-  type Turn,
+  describeYamlType,
+  findYamlEntry,
+  getScalarText,
+  listYamlEntries,
+  parseYaml,
+  type YamlMapNode,
+  type YamlNode,
+} from '../config/yaml.ts';
+import { formatExactDuration, parseDuration, type Milliseconds } from '../lib/duration.ts';
+import { findClosestMatch } from '../lib/nearest.ts';
+import { quoteForMessage } from '../lib/terminal-text.ts';
+import { addDefaultUnitSuffix } from '../systemd/unit-name.ts';
+import { scenarioFileSchema, type ScenarioFileFields } from './scenario-fields.ts';
+import { waitsForRunningUnit } from './virtual-node.ts';
+import {
+  defaultServiceBehaviour,
+  faultFreeScenario,
+  healthyClusterState,
+  type PrerequisiteTimeline,
+  type PrerequisiteTransition,
+  type RehearsalScenario,
+  type SimulatedServiceBehaviour,
 } from './scenario.ts';
 
 // Parsing a scenario file gives either the scenario, or all mistakes with their positions in the file.
 
 type ScenarioResult =
-  | { readonly scenario: Scenario; readonly diagnostics?: never }
-  | { readonly scenario?: never; readonly diagnostics: readonly Diagnostic[] };
+  | { readonly scenario: RehearsalScenario; readonly diagnostics?: never }
+  | { readonly scenario?: never; readonly diagnostics: readonly ConfigDiagnostic[] };
 
 /**
  * Parses the YAML of a scenario. The scenario may name only prerequisites and services of `config`, the muster.yaml
  * whose start is simulated.
  */
-export function readScenario(text: SourceText, config: Config): ScenarioResult {
-  const source = new Source(text);
+export function parseScenario(text: ConfigFileText, config: Config): ScenarioResult {
+  const source = new SourceWithDiagnostics(text);
   const map = readMap(source);
-  const fields = map && validate(scenarioFields, map, source, { advise: () => ({}) });
-  const resolve = createNameResolver(config.prerequisites.map(asNamed));
+  const fields = map && validateYamlMapping(scenarioFileSchema, map, source, { advise: () => ({}) });
+  const resolve = createPrerequisiteNameResolver(config.prerequisites.map(pickNameAndUnit));
   if (map) checkNames(map, config, resolve, source);
   const diagnostics = source.diagnostics();
   return fields && diagnostics.length === 0 ? { scenario: toScenario(fields, resolve) } : { diagnostics };
 }
 
-function readMap(source: Source): MapNode | null {
+function readMap(source: SourceWithDiagnostics): YamlMapNode | null {
   const root = parseYaml(source);
   if (!root || isMap(root)) return root;
-  const message = `a scenario must be a mapping of keys to values, and this is ${root === 'empty' ? root : nameOf(root)}`;
-  return source.report(startOfFile, 'wrong-type', message, { hint: 'begin with the line `scenario: 1`' });
+  const message = `a scenario must be a mapping of keys to values, and this is ${root === 'empty' ? root : describeYamlType(root)}`;
+  return source.report(startOfFileSpan, 'wrong-type', message, { hint: 'begin with the line `scenario: 1`' });
 }
 
-function checkNames(map: MapNode, { prerequisites, services }: Config, resolve: NameResolver, source: Source): void {
+function checkNames(
+  map: YamlMapNode,
+  { prerequisites, services }: Config,
+  resolve: PrerequisiteNameResolver,
+  source: SourceWithDiagnostics,
+): void {
   const names = prerequisites.map(({ name }) => name);
   const described = new Set<string>();
-  for (const { key, value } of entriesOf(entryOf(map, 'prerequisites')?.value)) {
+  for (const { key, value } of listYamlEntries(findYamlEntry(map, 'prerequisites')?.value)) {
     const meant = resolve(key.source);
     if (meant.length === 0) reportUnknown(key, 'prerequisite', names, source);
     for (const name of meant) {
-      if (described.has(name)) source.report(key, 'duplicate-key', `the prerequisite ${quote(name)} is already listed`);
+      if (described.has(name))
+        source.report(key, 'duplicate-key', `the prerequisite ${quoteForMessage(name)} is already listed`);
       described.add(name);
     }
-    const hasUnit = prerequisites.filter(({ name }) => meant.includes(name)).every(({ spec }) => canFail(spec));
+    const hasUnit = prerequisites
+      .filter(({ name }) => meant.includes(name))
+      .every(({ spec }) => waitsForRunningUnit(spec));
     if (isSeq(value)) checkTimeline(value.items, hasUnit, source);
   }
 
   const units = services.map(({ unit }) => unit.replace(/\.service$/, ''));
   const listed = new Set<string>();
-  for (const { key } of entriesOf(entryOf(map, 'services')?.value)) {
+  for (const { key } of listYamlEntries(findYamlEntry(map, 'services')?.value)) {
     const unit = key.source.replace(/\.service$/, '');
     if (!units.includes(unit)) reportUnknown(key, 'service', units, source);
     else if (listed.has(unit))
-      source.report(key, 'duplicate-service', `${quote(key.source)} is already listed as ${quote(unit)}`);
+      source.report(
+        key,
+        'duplicate-service',
+        `${quoteForMessage(key.source)} is already listed as ${quoteForMessage(unit)}`,
+      );
     listed.add(unit);
   }
 }
 
-function reportUnknown(key: Node, what: string, allowed: readonly string[], source: Source): void {
-  const message = `the prerequisites file has no ${what} ${quote(textOf(key))}`;
-  source.report(key, 'unknown-prerequisite', message, { allowed, hint: didYouMean(nearest(textOf(key), allowed)) });
+function reportUnknown(key: YamlNode, what: string, allowed: readonly string[], source: SourceWithDiagnostics): void {
+  const message = `the prerequisites file has no ${what} ${quoteForMessage(getScalarText(key))}`;
+  source.report(key, 'unknown-prerequisite', message, {
+    allowed,
+    hint: formatDidYouMean(findClosestMatch(getScalarText(key), allowed)),
+  });
 }
 
 /**
  * Validates a prerequisite's timeline in a scenario file, such as `[{ met: 1s }, { lost: 5s }]`. `met` and `lost` must
  * alternate, and the times must rise.
  */
-function checkTimeline(turns: readonly Node[], hasUnit: boolean, source: Source): void {
+function checkTimeline(turns: readonly YamlNode[], hasUnit: boolean, source: SourceWithDiagnostics): void {
   let before: { readonly what: string; readonly at: Milliseconds } | undefined;
   for (const turn of turns) {
-    const [entry] = entriesOf(turn);
-    const [what, at] = [textOf(entry?.key), parseDuration(textOf(entry?.value))];
+    const [entry] = listYamlEntries(turn);
+    const [what, at] = [getScalarText(entry?.key), parseDuration(getScalarText(entry?.value))];
     if (at === undefined) return;
 
     if (what === 'fails' && !hasUnit)
@@ -102,21 +125,21 @@ function checkTimeline(turns: readonly Node[], hasUnit: boolean, source: Source)
   }
 }
 
-function toScenario(fields: ScenarioFields, resolve: NameResolver): Scenario {
+function toScenario(fields: ScenarioFileFields, resolve: PrerequisiteNameResolver): RehearsalScenario {
   const { prerequisites = {}, services = {}, cluster = {}, bus } = fields;
   return {
     prerequisites: new Map(
       Object.entries(prerequisites).flatMap(([word, field]) => resolve(word).map(name => [name, toTimeline(field)])),
     ),
     services: new Map(
-      Object.entries(services).map(([name, field]) => [completeUnitName(name), toServiceBehaviour(field)]),
+      Object.entries(services).map(([name, field]) => [addDefaultUnitSuffix(name), toServiceBehaviour(field)]),
     ),
     cluster: {
-      quorate: cluster.quorate ?? usualCluster.quorate,
-      waitForAll: cluster.waitForAll ?? usualCluster.waitForAll,
-      standby: cluster.standby ?? usualCluster.standby,
-      maintenance: cluster.maintenance ?? usualCluster.maintenance,
-      unclean: cluster.unclean ?? usualCluster.unclean,
+      quorate: cluster.quorate ?? healthyClusterState.quorate,
+      waitForAll: cluster.waitForAll ?? healthyClusterState.waitForAll,
+      standby: cluster.standby ?? healthyClusterState.standby,
+      maintenance: cluster.maintenance ?? healthyClusterState.maintenance,
+      unclean: cluster.unclean ?? healthyClusterState.unclean,
     },
     shutdownAt: fields.shutdown,
     interruptAt: fields.interrupt,
@@ -125,10 +148,10 @@ function toScenario(fields: ScenarioFields, resolve: NameResolver): Scenario {
   };
 }
 
-type TimelineField = NonNullable<ScenarioFields['prerequisites']>[string];
-type ServiceField = NonNullable<ScenarioFields['services']>[string];
+type TimelineField = NonNullable<ScenarioFileFields['prerequisites']>[string];
+type ServiceField = NonNullable<ScenarioFileFields['services']>[string];
 
-function toTimeline(field: TimelineField): Course {
+function toTimeline(field: TimelineField): PrerequisiteTimeline {
   if (field === 'never') return [];
   if (typeof field === 'number') return [{ at: field, met: true }];
   return field.map(turn => {
@@ -137,9 +160,9 @@ function toTimeline(field: TimelineField): Course {
   });
 }
 
-function toServiceBehaviour({ fails = 0, takes, ready, dies }: ServiceField): ServiceCourse {
+function toServiceBehaviour({ fails = 0, takes, ready, dies }: ServiceField): SimulatedServiceBehaviour {
   return {
-    ...usualService,
+    ...defaultServiceBehaviour,
     fails: fails === 'always' ? Infinity : fails,
     takes: takes === undefined ? undefined : toMilliseconds(takes),
     ready: ready === undefined ? undefined : toMilliseconds(ready),
@@ -152,12 +175,14 @@ function toMilliseconds(field: Milliseconds | 'never'): Milliseconds {
 }
 
 /**
- * Returns a scenario as YAML that `readScenario` can parse. It lists only what differs from a run in which all goes
+ * Returns a scenario as YAML that `parseScenario` can parse. It lists only what differs from a run in which all goes
  * well.
  */
-export function writeScenario(scenario: Scenario): string {
+export function formatScenarioYaml(scenario: RehearsalScenario): string {
   const { prerequisites, services, cluster, shutdownAt, interruptAt, bus, seed } = scenario;
-  const differs = Object.entries(cluster).filter(([key, value]) => value !== usualCluster[key as keyof typeof cluster]);
+  const differs = Object.entries(cluster).filter(
+    ([key, value]) => value !== healthyClusterState[key as keyof typeof cluster],
+  );
   const lines = [
     'scenario: 1',
     ...section(
@@ -175,7 +200,7 @@ export function writeScenario(scenario: Scenario): string {
     shutdownAt !== undefined && `shutdown: ${formatTime(shutdownAt)}`,
     interruptAt !== undefined && `interrupt: ${formatTime(interruptAt)}`,
     bus && `bus: { lost: ${formatTime(bus.lostAt)}, back: ${formatTime(bus.backAt)} }`,
-    seed !== fairWeather.seed && `seed: ${seed}`,
+    seed !== faultFreeScenario.seed && `seed: ${seed}`,
   ];
   return `${lines.filter(line => typeof line === 'string').join('\n')}\n`;
 }
@@ -184,19 +209,19 @@ function section(name: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [`${name}:`, ...lines.map(line => `  ${line}`)];
 }
 
-function formatTimeline(course: Course): string {
+function formatTimeline(course: PrerequisiteTimeline): string {
   const [first, ...more] = course;
   if (first === undefined) return 'never';
   if (first.met && more.length === 0) return formatTime(first.at);
   return `[${course.map(formatTransition).join(', ')}]`;
 }
 
-function formatTransition({ at, met, fails }: Turn): string {
+function formatTransition({ at, met, fails }: PrerequisiteTransition): string {
   const loss = fails ? 'fails' : 'lost';
   return `{ ${met ? 'met' : loss}: ${formatTime(at)} }`;
 }
 
-function formatService({ fails, takes, ready, dies }: ServiceCourse): string {
+function formatService({ fails, takes, ready, dies }: SimulatedServiceBehaviour): string {
   const fields = [
     fails > 0 && `fails: ${fails === Infinity ? 'always' : fails}`,
     takes !== undefined && `takes: ${formatTime(takes)}`,
@@ -208,5 +233,5 @@ function formatService({ fails, takes, ready, dies }: ServiceCourse): string {
 }
 
 function formatTime(time: Milliseconds): string {
-  return time === Infinity ? 'never' : writeDuration(Math.round(time));
+  return time === Infinity ? 'never' : formatExactDuration(Math.round(time));
 }

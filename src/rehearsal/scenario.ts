@@ -5,11 +5,11 @@
 import type { Milliseconds } from '../lib/duration.ts';
 
 /** The delays and failures of one simulated `muster up`. All times count from the start of that run. */
-export interface Scenario {
+export interface RehearsalScenario {
   /** When each prerequisite becomes met or unmet, by the prerequisite's name. */
-  readonly prerequisites: ReadonlyMap<string, Course>;
+  readonly prerequisites: ReadonlyMap<string, PrerequisiteTimeline>;
   /** How each service behaves when started (delays, failures), by its full unit name such as `corosync.service`. */
-  readonly services: ReadonlyMap<string, ServiceCourse>;
+  readonly services: ReadonlyMap<string, SimulatedServiceBehaviour>;
   readonly cluster: SimulatedClusterState;
   /** The time at which the system begins to shut down. */
   readonly shutdownAt: Milliseconds | undefined;
@@ -24,9 +24,9 @@ export interface Scenario {
 }
 
 /** The times at which a simulated prerequisite becomes met or unmet, in order. It is unmet before the first entry. */
-export type Course = readonly Turn[];
+export type PrerequisiteTimeline = readonly PrerequisiteTransition[];
 
-export interface Turn {
+export interface PrerequisiteTransition {
   readonly at: Milliseconds;
   readonly met: boolean;
   /**
@@ -36,7 +36,7 @@ export interface Turn {
   readonly fails?: true;
 }
 
-export interface ServiceCourse {
+export interface SimulatedServiceBehaviour {
   /** The number of starts that fail before one succeeds. With Infinity, every start fails. */
   readonly fails: number;
   /**
@@ -62,12 +62,17 @@ interface SimulatedClusterState {
   readonly unclean: boolean;
 }
 
-export const metAtOnce: Course = [{ at: 0, met: true }];
-export const never: Course = [];
+export const metAtOnceTimeline: PrerequisiteTimeline = [{ at: 0, met: true }];
+export const neverMetTimeline: PrerequisiteTimeline = [];
 
-export const usualService: ServiceCourse = { fails: 0, takes: undefined, ready: undefined, dies: undefined };
+export const defaultServiceBehaviour: SimulatedServiceBehaviour = {
+  fails: 0,
+  takes: undefined,
+  ready: undefined,
+  dies: undefined,
+};
 
-export const usualCluster: SimulatedClusterState = {
+export const healthyClusterState: SimulatedClusterState = {
   quorate: true,
   waitForAll: false,
   standby: false,
@@ -76,10 +81,10 @@ export const usualCluster: SimulatedClusterState = {
 };
 
 /** The scenario in which everything goes well. */
-export const fairWeather: Scenario = {
+export const faultFreeScenario: RehearsalScenario = {
   prerequisites: new Map(),
   services: new Map(),
-  cluster: usualCluster,
+  cluster: healthyClusterState,
   shutdownAt: undefined,
   interruptAt: undefined,
   bus: undefined,
@@ -90,6 +95,6 @@ export const fairWeather: Scenario = {
  * Returns the timeline of an unstable prerequisite, which changes after each `period`: met, unmet, met, unmet and
  * finally met.
  */
-export function flapping(period: Milliseconds): Course {
+export function createFlappingTimeline(period: Milliseconds): PrerequisiteTimeline {
   return [1, 2, 3, 4, 5].map(turn => ({ at: turn * period, met: turn % 2 === 1 }));
 }

@@ -4,21 +4,39 @@
  * simulated systemd.
  */
 import { corosync, pacemaker, pacemakerRemote, pcsd } from '../cluster/units.ts';
-import { diagnose } from '../diagnose/diagnosis.ts';
-import { withoutQuorum } from '../checks/cluster/missing-peers.ts';
-import type { Probes } from '../engine/probes.ts';
-import { met, unmet, type Condition, type Observation, type Polling } from '../kinds/condition.ts';
-import { pollingCondition } from '../kinds/polling.ts';
-import { conditionOf, describeSpec, filtered, kindOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
-import type { Files, Ports } from '../ports.ts';
-import { asMember } from '../services/corosync.ts';
-import { pcsdSocket } from '../services/pcsd.ts';
-import { readinessOf } from '../services/known-services.ts';
-import { judgeNode } from '../services/pacemaker.ts';
-import type { ReadinessLook } from '../services/readiness.ts';
-import { fencing, noNodes, unseen } from '../services/stop-objections.ts';
+import { diagnoseFailure } from '../diagnose/diagnosis.ts';
+import { simulateNoQuorumWarning } from '../checks/cluster/missing-peers.ts';
+import type { RunProbes } from '../engine/probes.ts';
+import { met, unmet, type Condition, type Observation, type PollingSchedule } from '../kinds/condition.ts';
+import { createPollingCondition } from '../kinds/polling.ts';
+import {
+  createCondition,
+  describeConditionSpec,
+  getPrerequisiteKind,
+  listChildSpecs,
+  mapObservations,
+  type ConditionSpec,
+} from '../kinds/spec.ts';
+import type { FileSystemPort, Ports } from '../ports.ts';
+import { describeMemberReadiness } from '../services/corosync.ts';
+import { pcsdSocketPath } from '../services/pcsd.ts';
+import { createBuiltInReadinessCheck } from '../services/known-services.ts';
+import { evaluateNodeReadiness } from '../services/pacemaker.ts';
+import type { ReadinessResult } from '../services/readiness.ts';
+import {
+  createUnknownStateObjection,
+  findPendingFencingObjection,
+  pacemakerKnowsNoNodesReason,
+} from '../services/stop-objections.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
-import { playCourses, unitSwitch, whileActive, type FakePorts, type VirtualNode, type Switch } from './virtual-node.ts';
+import {
+  createUnitPrerequisiteSetter,
+  schedulePrerequisiteTimelines,
+  setMetWhileUnitActive,
+  type SetPrerequisiteMet,
+  type SimulatedRunFakes,
+  type VirtualNode,
+} from './virtual-node.ts';
 
 /** The time from pacemaker being active until its node is online, unless the scenario says otherwise. */
 const defaultJoinMs = 2000;
@@ -44,30 +62,30 @@ interface ScriptedNode extends VirtualNode {
   readonly works: Map<string, boolean>;
 }
 
-export function scripted(virtualNode: VirtualNode): FakePorts {
+export function createScenarioFakes(virtualNode: VirtualNode): SimulatedRunFakes {
   const { clock, systemd, random, config, scenario } = virtualNode;
   const ports = { ...emptyHost, clock, systemd, random };
   const scriptedNode: ScriptedNode = { ...virtualNode, ports, things: new Map(), works: new Map() };
 
-  const findObstacles: FakePorts['advisor']['findObstacles'] = async ({ units }, _, signal) => {
+  const findObstacles: SimulatedRunFakes['advisor']['findObstacles'] = async ({ units }, _, signal) => {
     if (scenario.cluster.quorate || !units.includes(corosync)) return [];
     const answers = [...scriptedNode.things].some(([key, { isThere }]) => key.startsWith('peers ') && isThere);
     // If the simulated peer does not answer, let one second pass, because a real `muster up` waits that long for its
     // reply.
     if (!answers) await clock.sleep(1000, signal).catch(nothing);
-    return signal.aborted ? [] : withoutQuorum({ name: 'n2', answers }, scenario.cluster.waitForAll);
+    return signal.aborted ? [] : simulateNoQuorumWarning({ name: 'n2', answers }, scenario.cluster.waitForAll);
   };
 
   const probes = { condition: scriptedConditions(scriptedNode), ...scriptedCluster(scriptedNode) };
-  return { config, ports, probes, advisor: { diagnose, findObstacles } };
+  return { config, ports, probes, advisor: { diagnose: diagnoseFailure, findObstacles } };
 }
 
-function scriptedConditions(scriptedNode: ScriptedNode): Probes['condition'] {
+function scriptedConditions(scriptedNode: ScriptedNode): RunProbes['condition'] {
   const bySettings = new Map<unknown, Switchable['condition']>();
-  playCourses(scriptedNode, function switchOf(spec): Switch {
-    if (spec.kind === 'unit') return unitSwitch(spec.settings, scriptedNode);
+  schedulePrerequisiteTimelines(scriptedNode, function switchOf(spec): SetPrerequisiteMet {
+    if (spec.kind === 'unit') return createUnitPrerequisiteSetter(spec.settings, scriptedNode);
     if (spec.kind === 'dbus') return isMet => scriptedNode.systemd.names.set(spec.settings.dbus, isMet);
-    const parts = partsOf(spec).map(switchOf);
+    const parts = listChildSpecs(spec).map(switchOf);
     if (spec.kind === 'not') return isMet => parts.forEach(part => part(!isMet));
     if (parts.length > 0) return (isMet, fails) => parts.forEach(part => part(isMet, fails));
     const { set, condition } = createFakeCheck(spec, scriptedNode);
@@ -75,8 +93,8 @@ function scriptedConditions(scriptedNode: ScriptedNode): Probes['condition'] {
     return set;
   });
   return (spec, polling) =>
-    filtered(
-      conditionOf(spec, polling, scriptedNode.ports, part => bySettings.get(part.settings)?.(polling)),
+    mapObservations(
+      createCondition(spec, polling, scriptedNode.ports, part => bySettings.get(part.settings)?.(polling)),
       withoutAdviceToEnable,
     );
 }
@@ -87,8 +105,8 @@ function withoutAdviceToEnable(seen: Observation): Observation {
 }
 
 interface Switchable {
-  readonly set: Switch;
-  readonly condition: (polling: Polling) => Condition;
+  readonly set: SetPrerequisiteMet;
+  readonly condition: (polling: PollingSchedule) => Condition;
 }
 
 /**
@@ -104,13 +122,16 @@ function createFakeCheck(spec: ConditionSpec, { systemd, clock, ports, things, w
   // A mount prerequisite is simulated through its .mount unit, because the real check asks systemd and so sees no
   // change while D-Bus is down.
   const unit = spec.kind === 'mount' ? mountUnitName(spec.settings.mount) : undefined;
-  const kind = kindOf(spec);
-  const plain = [`${describeSpec(spec)}: met`, unmet(`${describeSpec(spec)}: not met in this scenario`)] as const;
-  const [reason, missing, silence = 0] = kind.rehearsed?.(spec.settings) ?? plain;
+  const kind = getPrerequisiteKind(spec);
+  const plain = [
+    `${describeConditionSpec(spec)}: met`,
+    unmet(`${describeConditionSpec(spec)}: not met in this scenario`),
+  ] as const;
+  const [reason, missing, silence = 0] = kind.simulateResults?.(spec.settings) ?? plain;
   const isMet = () => thing.isThere !== absent && (spec.kind !== 'resource' || works.get(pacemaker) !== false);
   const seen = () => (isMet() ? met(reason) : missing);
 
-  const look: Condition['look'] = async signal =>
+  const look: Condition['check'] = async signal =>
     !isMet() && silence > 0 ? clock.sleep(silence, signal).then(() => missing) : seen();
   const watch: Condition['watch'] = (report, signal) => {
     thing.addEventListener('change', () => report(seen()), { signal });
@@ -124,7 +145,7 @@ function createFakeCheck(spec: ConditionSpec, { systemd, clock, ports, things, w
   const isPolled = kind.polled === true && spec.kind !== 'corosync-config';
   return {
     condition: polling =>
-      isPolled ? pollingCondition({ look, tryTimeout: silence }, polling, ports) : { look, watch },
+      isPolled ? createPollingCondition({ check: look, tryTimeout: silence }, polling, ports) : { check: look, watch },
     set(wanted) {
       thing.isThere = wanted !== absent;
       if (unit) {
@@ -141,7 +162,7 @@ function createFakeCheck(spec: ConditionSpec, { systemd, clock, ports, things, w
  * Fakes muster's queries to corosync, pacemaker and pcsd. The simulated node is called n1, is the only cluster member,
  * and runs no resources.
  */
-function scriptedCluster(scriptedNode: ScriptedNode): Omit<Probes, 'condition'> {
+function scriptedCluster(scriptedNode: ScriptedNode): Omit<RunProbes, 'condition'> {
   const { config, scenario, systemd, ports, works } = scriptedNode;
   const { quorate, waitForAll, ...flags } = scenario.cluster;
   const node = { name: 'n1', pending: false, ...flags };
@@ -152,29 +173,34 @@ function scriptedCluster(scriptedNode: ScriptedNode): Omit<Probes, 'condition'> 
     // Only pacemaker and pacemaker_remote can be active before they work, so the scenario's `ready:` delay applies only
     // to them. For other services it is ignored, except that `ready: never` makes pcsd never answer.
     const delay = unit === pacemaker || unit === pacemakerRemote || (unit === pcsd && ready === Infinity) ? ready : 0;
-    whileActive(unit, delay, isMet => works.set(unit, isMet), scriptedNode);
+    setMetWhileUnitActive(unit, delay, isMet => works.set(unit, isMet), scriptedNode);
   }
 
-  const checkService = (unit: string, requireQuorum: boolean): ReadinessLook => {
+  const checkService = (unit: string, requireQuorum: boolean): ReadinessResult => {
     const online = works.get(unit) === true;
     if (unit === pacemaker) {
       const nodes = systemd.activeUnits([corosync]).map(() => ({ ...node, online }));
-      return judgeNode({ dc: online ? node.name : undefined, maintenanceMode: false, nodes }, node.name);
+      return evaluateNodeReadiness({ dc: online ? node.name : undefined, maintenanceMode: false, nodes }, node.name);
     }
     if (!online) return unmet('it does not answer in this scenario');
-    if (unit === corosync) return asMember(1, { quorate, waitForAll: waits }, requireQuorum);
-    return met(unit === pcsd ? `answers on ${pcsdSocket}` : 'answers');
+    if (unit === corosync) return describeMemberReadiness(1, { quorate, waitForAll: waits }, requireQuorum);
+    return met(unit === pcsd ? `answers on ${pcsdSocketPath}` : 'answers');
   };
 
   return {
     readiness(unit, options) {
-      const real = readinessOf(unit, ports, options);
-      return real && { every: real.every, look: () => Promise.resolve(checkService(unit, options.requireQuorum)) };
+      const real = createBuiltInReadinessCheck(unit, ports, options);
+      return real && { every: real.every, check: () => Promise.resolve(checkService(unit, options.requireQuorum)) };
     },
     waitsForAll: () => Promise.resolve(waits && works.get(corosync) === true),
     objectionToStop() {
       const toBeFenced = node.unclean ? [node.name] : [];
-      return Promise.resolve((works.get(corosync) === false ? unseen(noNodes) : fencing({ toBeFenced }))?.message);
+      return Promise.resolve(
+        (works.get(corosync) === false
+          ? createUnknownStateObjection(pacemakerKnowsNoNodesReason)
+          : findPendingFencingObjection({ toBeFenced })
+        )?.message,
+      );
     },
     leaveStandby() {
       if (!node.standby) return nothing();
@@ -188,7 +214,7 @@ const nothing = (): Promise<undefined> => Promise.resolve(undefined);
 const refuse = (): Promise<never> => Promise.reject(new Error('a rehearsal touches nothing real'));
 const noOutput = { exitCode: 0, signal: undefined, timedOut: false, spawnError: undefined, stdout: '', stderr: '' };
 
-export const noFiles: Files = {
+export const emptyFileSystem: FileSystemPort = {
   ...{ read: nothing, type: nothing, list: nothing, entry: nothing, space: nothing, digest: nothing },
   ...{ realPath: nothing, watch: () => undefined, watchMounts: () => undefined },
   ...{ write: refuse, copy: refuse, remove: refuse, removeFolder: refuse, syncFolder: refuse },
@@ -199,7 +225,7 @@ export const noFiles: Files = {
  * simulated failure.
  */
 const emptyHost: Pick<Ports, 'files' | 'commands' | 'network'> = {
-  files: noFiles,
+  files: emptyFileSystem,
   commands: { run: () => Promise.resolve(noOutput), follow: refuse },
   network: { connect: refuse, probeUdp: refuse, getLocal: refuse, get: refuse, resolve: refuse },
 };

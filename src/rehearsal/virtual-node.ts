@@ -3,18 +3,23 @@
  * or unmet.
  */
 import type { Config, Service } from '../config/config.ts';
-import type { RunRequest } from '../engine/begin-run.ts';
-import { leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
+import type { StartupRunOptions } from '../engine/begin-run.ts';
+import { listChildSpecs, listLeafSpecs, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
-import { metAtOnce, usualService, type Course, type Scenario } from './scenario.ts';
+import {
+  defaultServiceBehaviour,
+  metAtOnceTimeline,
+  type PrerequisiteTimeline,
+  type RehearsalScenario,
+} from './scenario.ts';
 import { createVirtualClock, type VirtualClock } from './virtual/clock.ts';
 import { createVirtualSystemd, type VirtualSystemd } from './virtual/systemd.ts';
-import type { StartScript, VirtualUnit } from './virtual/unit.ts';
+import type { VirtualStartBehaviour, VirtualUnitDefinition } from './virtual/unit.ts';
 
 export interface VirtualNode {
   readonly config: Config;
-  readonly scenario: Scenario;
+  readonly scenario: RehearsalScenario;
   readonly clock: VirtualClock;
   readonly systemd: VirtualSystemd;
   readonly random: () => number;
@@ -24,20 +29,20 @@ export interface VirtualNode {
  * The configuration for a simulated `muster up`, and the fakes that replace the real machine, its checks and its
  * diagnosis.
  */
-export type FakePorts = Pick<RunRequest, 'config' | 'ports' | 'probes' | 'advisor'>;
+export type SimulatedRunFakes = Pick<StartupRunOptions, 'config' | 'ports' | 'probes' | 'advisor'>;
 
 /**
  * A function that makes a simulated prerequisite met or unmet. With `fails`, the units that the prerequisite waits for
  * fail instead of stopping.
  */
-export type Switch = (met: boolean, fails?: boolean) => void;
+export type SetPrerequisiteMet = (met: boolean, fails?: boolean) => void;
 
 type UnitSettings = Extract<ConditionSpec, { kind: 'unit' }>['settings'];
 
-export function createStage(config: Config, scenario: Scenario, startedAt: Date): VirtualNode {
+export function buildVirtualNode(config: Config, scenario: RehearsalScenario, startedAt: Date): VirtualNode {
   const clock = createVirtualClock(startedAt);
   const units = [
-    ...clusterTargets,
+    ...virtualClusterTargets,
     ...config.prerequisites.flatMap(({ name, spec }) => buildAwaitedUnits(spec, scenario.prerequisites.get(name))),
     ...config.services.flatMap(({ ready }) => (ready ? buildAwaitedUnits(ready) : [])),
     ...config.services.map(service => buildServiceUnit(service, scenario)),
@@ -45,15 +50,15 @@ export function createStage(config: Config, scenario: Scenario, startedAt: Date)
   // If a unit is both a prerequisite and a service that muster starts, the simulation uses the service's definition,
   // which comes later in the list.
   const systemd = createVirtualSystemd(clock, [...new Map(units.map(unit => [unit.name, unit])).values()]);
-  return { config, scenario, clock, systemd, random: seededRandom(scenario.seed) };
+  return { config, scenario, clock, systemd, random: createSeededRandom(scenario.seed) };
 }
 
-export type Daemon = 'corosync' | 'pacemaker' | 'pcsd';
+export type VirtualDaemonName = 'corosync' | 'pacemaker' | 'pcsd';
 
 /**
  * The simulated units of corosync, pacemaker and pcsd, as Debian's packages define them, with rounded start durations.
  */
-export const daemons: Readonly<Record<Daemon, VirtualUnit>> = {
+export const virtualDaemonUnits: Readonly<Record<VirtualDaemonName, VirtualUnitDefinition>> = {
   corosync: {
     name: 'corosync.service',
     starts: [{ takes: 300 }],
@@ -73,15 +78,17 @@ export const daemons: Readonly<Record<Daemon, VirtualUnit>> = {
 };
 
 /** The simulated systemd targets that corosync, pacemaker and pcsd pull in or are ordered after. */
-export const clusterTargets: readonly VirtualUnit[] = [
+export const virtualClusterTargets: readonly VirtualUnitDefinition[] = [
   { name: 'network-online.target', initially: 'active' },
   { name: 'resource-agents-deps.target', initially: 'active' },
   { name: 'time-sync.target' },
 ];
 
-function buildServiceUnit({ unit }: Service, scenario: Scenario): VirtualUnit {
-  const known: VirtualUnit = Object.values(daemons).find(({ name }) => name === unit) ?? { name: unit };
-  const { fails, takes, dies } = scenario.services.get(unit) ?? usualService;
+function buildServiceUnit({ unit }: Service, scenario: RehearsalScenario): VirtualUnitDefinition {
+  const known: VirtualUnitDefinition = Object.values(virtualDaemonUnits).find(({ name }) => name === unit) ?? {
+    name: unit,
+  };
+  const { fails, takes, dies } = scenario.services.get(unit) ?? defaultServiceBehaviour;
   const usual = known.starts?.[0] ?? {};
   const start = {
     ...usual,
@@ -98,8 +105,8 @@ function buildServiceUnit({ unit }: Service, scenario: Scenario): VirtualUnit {
  * Returns the simulated systemd units that a prerequisite waits for. With `start: true`, the unit's start takes until
  * the time at which the scenario makes the prerequisite met.
  */
-function buildAwaitedUnits(spec: ConditionSpec, course = metAtOnce): VirtualUnit[] {
-  return leavesOf(spec).flatMap(({ kind, settings }): VirtualUnit[] => {
+function buildAwaitedUnits(spec: ConditionSpec, course = metAtOnceTimeline): VirtualUnitDefinition[] {
+  return listLeafSpecs(spec).flatMap(({ kind, settings }): VirtualUnitDefinition[] => {
     const mount = kind === 'mount' && mountUnitName(settings.mount);
     if (kind !== 'unit') return mount ? [{ name: mount }] : [];
     const { unit: name, state, start } = settings;
@@ -113,17 +120,20 @@ function buildAwaitedUnits(spec: ConditionSpec, course = metAtOnce): VirtualUnit
  * True if a prerequisite waits for a systemd unit to run. Only such a prerequisite can have a `fails:` entry in a
  * scenario.
  */
-export function canFail(spec: ConditionSpec): boolean {
+export function waitsForRunningUnit(spec: ConditionSpec): boolean {
   if (spec.kind === 'unit') return spec.settings.state !== 'inactive';
-  return spec.kind !== 'not' && partsOf(spec).some(canFail);
+  return spec.kind !== 'not' && listChildSpecs(spec).some(waitsForRunningUnit);
 }
 
-function buildFirstStart([first]: Course): StartScript {
+function buildFirstStart([first]: PrerequisiteTimeline): VirtualStartBehaviour {
   if (first?.fails) return { takes: first.at, ends: { exitStatus: 1 } };
   return first === undefined ? { ends: 'never' } : { takes: first.at };
 }
 
-export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pick<VirtualNode, 'systemd'>): Switch {
+export function createUnitPrerequisiteSetter(
+  { unit, state, start }: UnitSettings,
+  { systemd }: Pick<VirtualNode, 'systemd'>,
+): SetPrerequisiteMet {
   let untouched = start === true;
   return (met, fails = false) => {
     // With `start: true`, the simulation leaves the unit's first start to muster, as on a real node.
@@ -141,11 +151,14 @@ export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pi
  * Schedules when each prerequisite, and each service's `ready:` check, becomes met or unmet, as the scenario
  * prescribes.
  */
-export function playCourses(node: VirtualNode, createSetter: (spec: ConditionSpec) => Switch): void {
+export function schedulePrerequisiteTimelines(
+  node: VirtualNode,
+  createSetter: (spec: ConditionSpec) => SetPrerequisiteMet,
+): void {
   const { config, scenario, clock } = node;
   for (const { name, spec } of config.prerequisites) {
     const set = createSetter(spec);
-    const course = scenario.prerequisites.get(name) ?? metAtOnce;
+    const course = scenario.prerequisites.get(name) ?? metAtOnceTimeline;
     // A prerequisite begins as unmet, unless the scenario has an entry for it at time 0.
     if (course[0]?.at !== 0) set(false);
     for (const { at, met, fails } of course) {
@@ -155,11 +168,16 @@ export function playCourses(node: VirtualNode, createSetter: (spec: ConditionSpe
   }
 
   for (const { unit, ready } of config.services)
-    if (ready) whileActive(unit, scenario.services.get(unit)?.ready ?? 0, createSetter(ready), node);
+    if (ready) setMetWhileUnitActive(unit, scenario.services.get(unit)?.ready ?? 0, createSetter(ready), node);
 }
 
 /** Makes a simulated check succeed from `delay` after the unit becomes active until the unit goes down. */
-export function whileActive(unit: string, delay: Milliseconds, set: Switch, { clock, systemd }: VirtualNode): void {
+export function setMetWhileUnitActive(
+  unit: string,
+  delay: Milliseconds,
+  set: SetPrerequisiteMet,
+  { clock, systemd }: VirtualNode,
+): void {
   let cancel: (() => void) | undefined;
   const follow = (isActive: boolean) => {
     if (!isActive) {
@@ -175,7 +193,7 @@ export function whileActive(unit: string, delay: Milliseconds, set: Switch, { cl
 }
 
 /** Returns a generator (mulberry32) of numbers in [0, 1), which repeat for the same seed. Do not use it for secrets. */
-export function seededRandom(seed: number): () => number {
+export function createSeededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;

@@ -1,8 +1,8 @@
 /** V8 compiles a function at its first call. A snapshot that is taken after a simulated start has that work done. */
-import { readConfig } from '../config/read-config.ts';
-import { dateOf } from '../lib/iso-time.ts';
-import { rehearse, type Rehearsal } from './rehearse.ts';
-import { fairWeather } from './scenario.ts';
+import { parseConfig } from '../config/read-config.ts';
+import { isoTimeToDate } from '../lib/iso-time.ts';
+import { simulateRun, type SimulatedRunResult } from './rehearse.ts';
+import { faultFreeScenario } from './scenario.ts';
 
 const text = `# A comment.
 version: 1
@@ -15,8 +15,12 @@ services: [corosync, pacemaker, pcsd]
 `;
 
 /** It reads nothing of this machine, so that nothing of it gets into the snapshot. */
-export function warmUp(): Promise<Rehearsal> {
-  const { config } = readConfig([{ file: 'muster.yaml', text }]);
+export function warmUpWithSimulatedRun(): Promise<SimulatedRunResult> {
+  const { config } = parseConfig([{ file: 'muster.yaml', text }]);
   if (config === undefined) throw new Error('the file of the warm-up is invalid');
-  return rehearse(config, fairWeather, { host: 'n1', version: '', startedAt: dateOf('1970-01-01T00:00:00Z') });
+  return simulateRun(config, faultFreeScenario, {
+    host: 'n1',
+    version: '',
+    startedAt: isoTimeToDate('1970-01-01T00:00:00Z'),
+  });
 }

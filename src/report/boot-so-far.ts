@@ -2,14 +2,14 @@
  * Adds up the runs of a boot. Each run hands the sum to the next one, so the sum needs neither the stored runs, of which
  * only some are kept, nor the wall clock, which may jump.
  */
-import { restartStatus } from '../engine/ending.ts';
-import type { BootSoFar, BootWait } from '../engine/event.ts';
-import { guardUnit } from '../engine/guard.ts';
+import { exitCodeForSystemdRestart } from '../engine/ending.ts';
+import type { BootDelayPeriod, BootRunsSummary } from '../engine/event.ts';
+import { rejoinGuardUnit } from '../engine/guard.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isForCorosync, settledAt, shortestWait } from './phrases/phase.ts';
-import { logRemover } from './private-logs.ts';
+import { getWaitEndTime, isAwaitedBeforeCorosync, minReportedWaitMs } from './phrases/phase.ts';
+import { createLogQuoteRedactor } from './private-logs.ts';
 import type { Report, ReportedPrerequisite } from './report.ts';
-import { endingOf, isSettled } from './wait-ending.ts';
+import { describeWhatEndedWait, isMetOrSkipped } from './wait-ending.ts';
 
 /** A prerequisite that passed its first check counts only from this length on, so that a slow check is no wait. */
 const longWaitMs: Milliseconds = 60_000;
@@ -19,26 +19,26 @@ const maxHandOverMs: Milliseconds = 10_000;
 const maxWaits = 50;
 
 /** Returns what the boot had done before this run. Reports of 0.1.0 to 0.3.0 have only the time and the last outcome. */
-export function earlierOf({ earlier, attempt, prerequisites }: Report): BootSoFar | undefined {
+export function getBootSummaryBeforeRun({ earlier, attempt, prerequisites }: Report): BootRunsSummary | undefined {
   if (earlier || !attempt) return earlier ?? undefined;
   const names = attempt.last.split(/: |, | and /).slice(1);
   const waits = prerequisites
     .filter(({ name }) => names.includes(name))
-    .map(({ name }): BootWait => ({ kind: 'prerequisite', name, detail: '', fromMs: 0, toMs: attempt.triedMs }));
+    .map(({ name }): BootDelayPeriod => ({ kind: 'prerequisite', name, detail: '', fromMs: 0, toMs: attempt.triedMs }));
   return { tookMs: attempt.triedMs, isOver: false, waits, endedBy: '' };
 }
 
 /** True if the run continues a boot that had not started the cluster yet. */
-export function continuesBoot(report: Report): boolean {
-  return earlierOf(report)?.isOver === false;
+export function continuesUnfinishedBoot(report: Report): boolean {
+  return getBootSummaryBeforeRun(report)?.isOver === false;
 }
 
 /**
  * Sums up the boot with this run, and with the `pauseMs` that has passed since the run's last record. Returns undefined if
  * muster.service has not run in this boot.
  */
-export function bootOf(report: Report, pauseMs: Milliseconds = 0): BootSoFar | undefined {
-  const earlier = earlierOf(report);
+export function summarizeBoot(report: Report, pauseMs: Milliseconds = 0): BootRunsSummary | undefined {
+  const earlier = getBootSummaryBeforeRun(report);
   if (earlier?.isOver) return earlier;
   if (!earlier && report.trigger !== 'boot') return undefined;
 
@@ -54,21 +54,21 @@ export function bootOf(report: Report, pauseMs: Milliseconds = 0): BootSoFar | u
   );
   const optional = isOver ? listOptionalWaits(report, began) : [];
   const all = halt ? addHalt(waits, { ...halt, fromMs: end, toMs: tookMs }, began) : [...waits, ...optional];
-  return { tookMs, isOver, waits: keepLongestWaits(all), endedBy: endingOf(report, earlier) };
+  return { tookMs, isOver, waits: keepLongestWaits(all), endedBy: describeWhatEndedWait(report, earlier) };
 }
 
 type Times = Readonly<Record<'began' | 'until', Milliseconds>>;
 
 function addPrerequisiteWait(
-  waits: readonly BootWait[],
+  waits: readonly BootDelayPeriod[],
   row: ReportedPrerequisite,
   { events }: Report,
   { began, until }: Times,
-): readonly BootWait[] {
+): readonly BootDelayPeriod[] {
   const { name, required, seen, watchedMs, waitedMs } = row;
   const ongoing = waits.find(wait => wait.kind === 'prerequisite' && wait.name === name && wait.toMs >= began);
   // An edit may have made the prerequisite optional, and its timeout then ends the wait.
-  const isMissing = required ? !isSettled(row) : row.state === 'unmet';
+  const isMissing = required ? !isMetOrSkipped(row) : row.state === 'unmet';
   const isCause = required && seen !== null && (isMissing || hasDelayed(row, events));
   if (!ongoing && !isCause) return waits;
 
@@ -80,31 +80,31 @@ function addPrerequisiteWait(
 
 function hasDelayed(row: ReportedPrerequisite, events: Report['events']): boolean {
   const { name, waitedMs } = row;
-  if (waitedMs < shortestWait) return false;
+  if (waitedMs < minReportedWaitMs) return false;
   const wasUp = events.some(event => event.type === 'stack-found' && event.when !== 'during-wait');
-  if (wasUp && isForCorosync(row)) return false;
+  if (wasUp && isAwaitedBeforeCorosync(row)) return false;
 
   const first = events.filter(event => event.type === 'prerequisite-observed').find(event => event.name === name);
   return waitedMs >= longWaitMs || first?.status !== 'met';
 }
 
 /** An optional prerequisite delays the boot only in the run that starts the cluster, and only after the required ones. */
-function listOptionalWaits({ prerequisites, events }: Report, began: Milliseconds): BootWait[] {
-  const rows = prerequisites.filter(isForCorosync);
-  const requiredAt = Math.max(0, ...rows.filter(({ required }) => required).map(settledAt));
-  const later = rows.filter(row => settledAt(row) - requiredAt >= shortestWait && hasDelayed(row, events));
+function listOptionalWaits({ prerequisites, events }: Report, began: Milliseconds): BootDelayPeriod[] {
+  const rows = prerequisites.filter(isAwaitedBeforeCorosync);
+  const requiredAt = Math.max(0, ...rows.filter(({ required }) => required).map(getWaitEndTime));
+  const later = rows.filter(row => getWaitEndTime(row) - requiredAt >= minReportedWaitMs && hasDelayed(row, events));
   return later.map(row => ({
     kind: 'prerequisite',
     name: row.name,
     detail: findWaitReason(row, events),
     fromMs: began + Math.max(requiredAt, row.watchedMs ?? 0),
-    toMs: began + settledAt(row),
+    toMs: began + getWaitEndTime(row),
   }));
 }
 
 /** The last reason before a prerequisite is met, such as `is starting`, shows only the recovery and not the cause. */
 function findWaitReason(row: ReportedPrerequisite, events: Report['events'], known = ''): string {
-  if (!isSettled(row) && row.seen !== null) return row.detail;
+  if (!isMetOrSkipped(row) && row.seen !== null) return row.detail;
   if (known !== '') return known;
   const observed = events.filter(event => event.type === 'prerequisite-observed');
   return observed.find(({ name, status }) => name === row.name && status !== 'met')?.reason ?? '';
@@ -113,15 +113,15 @@ function findWaitReason(row: ReportedPrerequisite, events: Report['events'], kno
 /** Everybody can read the next report, and it has no logs by which muster could recognise a quotation. */
 function describeFailurePublicly({ reason, services, diagnosis }: Report): string {
   const logs = services.flatMap(({ log, attempts }) => [log, ...attempts.map(attempt => attempt.log)]);
-  return diagnosis?.cause?.message ?? logRemover(logs)(reason);
+  return diagnosis?.cause?.message ?? createLogQuoteRedactor(logs)(reason);
 }
 
 /** Says why the cluster stays down after this run, unless muster just continues to wait. */
-function findHalt(report: Report, pauseMs: Milliseconds): Omit<BootWait, 'fromMs' | 'toMs'> | undefined {
+function findHalt(report: Report, pauseMs: Milliseconds): Omit<BootDelayPeriod, 'fromMs' | 'toMs'> | undefined {
   const { outcome, reason, exitCode, services, events } = report;
-  if (outcome === null || (report.trigger === 'boot' && exitCode === restartStatus)) return undefined;
+  if (outcome === null || (report.trigger === 'boot' && exitCode === exitCodeForSystemdRestart)) return undefined;
   if (outcome === 'held') {
-    const isGuard = events.some(event => event.type === 'run-ended' && event.heldBy === guardUnit);
+    const isGuard = events.some(event => event.type === 'run-ended' && event.heldBy === rejoinGuardUnit);
     return { kind: isGuard ? 'held' : 'stopped', name: '', detail: reason };
   }
 
@@ -132,12 +132,16 @@ function findHalt(report: Report, pauseMs: Milliseconds): Omit<BootWait, 'fromMs
   return { kind: 'stopped', name: '', detail: outcome === 'interrupted' ? 'muster was told to stop' : reason };
 }
 
-function addHalt(waits: readonly BootWait[], halt: BootWait, began: Milliseconds): readonly BootWait[] {
+function addHalt(
+  waits: readonly BootDelayPeriod[],
+  halt: BootDelayPeriod,
+  began: Milliseconds,
+): readonly BootDelayPeriod[] {
   const ongoing = waits.find(({ kind, name, toMs }) => kind === halt.kind && name === halt.name && toMs >= began);
   return [...waits.filter(wait => wait !== ongoing), { ...halt, fromMs: ongoing?.fromMs ?? halt.fromMs }];
 }
 
-function keepLongestWaits(waits: readonly BootWait[]): BootWait[] {
+function keepLongestWaits(waits: readonly BootDelayPeriod[]): BootDelayPeriod[] {
   const longestFirst = waits.toSorted((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs));
   return longestFirst.slice(0, maxWaits).sort((a, b) => a.fromMs - b.fromMs);
 }

@@ -1,28 +1,36 @@
 /** Chooses which of the stored runs `muster report` shows or compares. */
-import { isoTime, millisecondsOf } from '../lib/iso-time.ts';
-import { count, joinNames } from '../lib/text.ts';
+import { epochMsToIsoTime, isoTimeToEpochMs } from '../lib/iso-time.ts';
+import { formatCount, joinNames } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { continuesBoot } from './boot-so-far.ts';
-import { compare, isLike, standsFor, type Comparison } from './compare.ts';
-import { mostRuns, type BootRecord } from './history.ts';
-import { describeBoot, findBoots, readBootName, runsOf, type KeptBoot, type KeptRun } from './kept-runs.ts';
-import { startedSomething } from './key-times.ts';
-import { describeTrigger, endedWell } from './phrases/outcome.ts';
+import { continuesUnfinishedBoot } from './boot-so-far.ts';
+import { areRunsComparable, compareRuns, pickRepresentativeRun, type RunComparison } from './compare.ts';
+import { maxStoredRunsPerBoot, type BootRecord } from './history.ts';
+import {
+  describeBootOffset,
+  findMatchingBoots,
+  listNumberedRuns,
+  parseBootSelector,
+  type StoredBoot,
+  type StoredRun,
+} from './kept-runs.ts';
+import { hasStartedAnyService } from './key-times.ts';
+import { describeRunTrigger, hasRunSucceeded } from './phrases/outcome.ts';
 import type { Report } from './report.ts';
-import { wholeBoot } from './whole-boot.ts';
+import { buildWholeBootReport } from './whole-boot.ts';
 
 /** The boots of this node whose runs muster has stored, the newest first. */
-export type Boots = readonly KeptBoot[];
+export type StoredBoots = readonly StoredBoot[];
 
 /**
  * Returns the run that started the cluster in this boot, because later runs that found everything running say little.
  * Returns the boot's latest run (`last`) instead if that start failed, or if the latest run shows a new problem.
  */
-export function realStart(boot: KeptBoot, last: KeptRun): KeptRun {
-  const isIdle = ({ report }: KeptRun) => endedWell(report) && !startedSomething(report) && !continuesBoot(report);
-  const start = runsOf(boot).findLast(run => !isIdle(run));
-  if (!start || !endedWell(start.report)) return last;
+export function findRunThatStartedCluster(boot: StoredBoot, last: StoredRun): StoredRun {
+  const isIdle = ({ report }: StoredRun) =>
+    hasRunSucceeded(report) && !hasStartedAnyService(report) && !continuesUnfinishedBoot(report);
+  const start = listNumberedRuns(boot).findLast(run => !isIdle(run));
+  if (!start || !hasRunSucceeded(start.report)) return last;
 
   const { outcome, findings } = last.report;
   const isWorse = outcome === 'degraded' && start.report.outcome === 'ready';
@@ -33,26 +41,26 @@ export function realStart(boot: KeptBoot, last: KeptRun): KeptRun {
  * Corrects the report's `startedAt` if the system clock was set after the run began, so that the time no longer fits
  * this boot. The new value is the present time minus the run's duration.
  */
-export function startedByToday(report: Report, clock: Ports['clock']): Report {
+export function correctStartTimeAfterClockJump(report: Report, clock: Ports['clock']): Report {
   const now = clock.wallTime().getTime();
   const [earliest, latest] = [now - clock.now(), now - report.durationMs];
-  const started = millisecondsOf(report.startedAt);
-  return started < earliest || started > latest ? { ...report, startedAt: isoTime(latest) } : report;
+  const started = isoTimeToEpochMs(report.startedAt);
+  return started < earliest || started > latest ? { ...report, startedAt: epochMsToIsoTime(latest) } : report;
 }
 
 /**
  * Returns the stored boot that the user names with an offset such as `-1` or the beginning of a boot id. Throws if the
  * name is invalid or ambiguous, or if that boot is not stored.
  */
-export function chooseBoot(boots: Boots, selector: string): KeptBoot {
-  const name = readBootName(selector);
+export function selectStoredBoot(boots: StoredBoots, selector: string): StoredBoot {
+  const name = parseBootSelector(selector);
   if (!name) {
     const back = /^\+?\d+$/.test(selector) ? '; boots are counted back, -1 is the one before this one' : '';
     const takes = '0, -1, -2 and so on, or at least 4 characters of a boot id';
     throw new UserError('boot-name', { name: selector, what: `${takes}${back}` });
   }
 
-  const [boot, ...more] = findBoots(boots, name);
+  const [boot, ...more] = findMatchingBoots(boots, name);
   if (more.length > 0) throw new UserError('boot-ambiguous', { name: selector, count: String(more.length + 1) });
   if (boot) return boot;
   if ('prefix' in name)
@@ -65,13 +73,18 @@ export function chooseBoot(boots: Boots, selector: string): KeptBoot {
 }
 
 /** Returns the run with the number `runNumber`, counted from 1, or the last run if no number is given. */
-export function chooseRun(boot: KeptBoot, runNumber: string | undefined): KeptRun {
-  const runs = runsOf(boot);
-  if (runNumber === undefined) return runs.at(-1) as KeptRun;
-  if (!/^[1-9]\d{0,3}$/.test(runNumber)) throw new UserError('run-name', { name: runNumber, most: String(mostRuns) });
+export function selectStoredRun(boot: StoredBoot, runNumber: string | undefined): StoredRun {
+  const runs = listNumberedRuns(boot);
+  if (runNumber === undefined) return runs.at(-1) as StoredRun;
+  if (!/^[1-9]\d{0,3}$/.test(runNumber))
+    throw new UserError('run-name', { name: runNumber, most: String(maxStoredRunsPerBoot) });
   const run = runs[Number(runNumber) - 1];
   if (run) return run;
-  throw new UserError('run-not-kept', { name: runNumber, boot: describeBoot(boot), has: count(runs.length, 'run') });
+  throw new UserError('run-not-kept', {
+    name: runNumber,
+    boot: describeBootOffset(boot),
+    has: formatCount(runs.length, 'run'),
+  });
 }
 
 /**
@@ -79,7 +92,7 @@ export function chooseRun(boot: KeptBoot, runNumber: string | undefined): KeptRu
  * read-only. Adds nothing if the list already has that run or a later one, as when a full /run left state.json
  * outdated.
  */
-export function addIfNotKept(records: readonly BootRecord[], report: Report): readonly BootRecord[] {
+export function includeUnstoredRun(records: readonly BootRecord[], report: Report): readonly BootRecord[] {
   const record = records.find(({ bootId }) => bootId === report.bootId);
   if (record?.runs.some(run => run.startedAt >= report.startedAt)) return records;
 
@@ -89,8 +102,10 @@ export function addIfNotKept(records: readonly BootRecord[], report: Report): re
 }
 
 /** Makes the runs of a boot count from its first invocation. A run by hand that continued the boot counts as part of it. */
-export function asWhole(boot: KeptBoot): KeptBoot {
-  const runs = boot.runs.map((run): Report => (continuesBoot(run) ? { ...wholeBoot(run), trigger: 'boot' } : run));
+export function rebaseRunsToBootStart(boot: StoredBoot): StoredBoot {
+  const runs = boot.runs.map((run): Report =>
+    continuesUnfinishedBoot(run) ? { ...buildWholeBootReport(run), trigger: 'boot' } : run,
+  );
   return { ...boot, runs };
 }
 
@@ -98,38 +113,40 @@ export function asWhole(boot: KeptBoot): KeptBoot {
  * Builds the comparison for `muster report --compare`. `against` is `true` for the previous boot, `all` for all stored
  * boots, or else the offset or id of one boot.
  */
-export function comparisonOf(
-  boots: Boots,
-  boot: KeptBoot,
+export function compareWithOtherBoots(
+  boots: StoredBoots,
+  boot: StoredBoot,
   runNumber: string | undefined,
   against: string | true,
-): Comparison {
-  const run = runNumber === undefined ? standsFor(boot, 'boot') : chooseRun(boot, runNumber);
-  const others = boots.filter(other => other !== boot).map(other => standsFor(other, run.report.trigger));
-  const comparable = others.filter(candidate => isLike(candidate, run));
+): RunComparison {
+  const run = runNumber === undefined ? pickRepresentativeRun(boot, 'boot') : selectStoredRun(boot, runNumber);
+  const others = boots.filter(other => other !== boot).map(other => pickRepresentativeRun(other, run.report.trigger));
+  const comparable = others.filter(candidate => areRunsComparable(candidate, run));
 
   if (against === 'all') {
     const [newest, ...more] = comparable;
     if (!newest) throw new UserError('nothing-to-compare', { why: explainNoneAlike(run, others) });
-    return compare(run, [newest, ...more], { leftOut: others.filter(candidate => !isLike(candidate, run)) });
+    return compareRuns(run, [newest, ...more], {
+      leftOut: others.filter(candidate => !areRunsComparable(candidate, run)),
+    });
   }
 
-  const chosen = against === true ? boots[boots.indexOf(boot) + 1] : chooseBoot(boots, against);
-  const name = describeBoot(boot);
+  const chosen = against === true ? boots[boots.indexOf(boot) + 1] : selectStoredBoot(boots, against);
+  const name = describeBootOffset(boot);
   if (chosen === boot) throw new UserError('compared-with-itself', { boot: name });
 
   const other = others.find(candidate => candidate.boot.bootId === chosen?.bootId);
-  if (other) return compare(run, [other], { spreadFrom: comparable });
+  if (other) return compareRuns(run, [other], { spreadFrom: comparable });
   const reason = boots.length === 1 ? `only ${name} is kept` : `${name} is the oldest one that is kept`;
   throw new UserError('nothing-to-compare', { why: reason });
 }
 
-function explainNoneAlike({ boot, number, report }: KeptRun, others: readonly KeptRun[]): string {
+function explainNoneAlike({ boot, number, report }: StoredRun, others: readonly StoredRun[]): string {
   if (others.length === 0) return 'no other boot is kept';
-  const name = `run ${number} of ${describeBoot(boot)}`;
+  const name = `run ${number} of ${describeBootOffset(boot)}`;
   if (others.every(other => other.report.trigger !== report.trigger))
-    return `${name} was begun ${describeTrigger(report)}, and none of another boot was`;
-  return startedSomething(report)
+    return `${name} was begun ${describeRunTrigger(report)}, and none of another boot was`;
+  return hasStartedAnyService(report)
     ? `${name} started services, and none of another boot that was begun the same way did`
     : `${name} started nothing, and those of all other boots that were begun the same way did`;
 }

@@ -1,30 +1,30 @@
 /** Compares a run with others. It finds what became slower or faster than usual, and what else has changed. */
-import type { Outcome, Trigger } from '../engine/event.ts';
+import type { RunOutcome, RunTrigger } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { differencesOf, inCodes, type Difference } from './differences.ts';
-import { runsOf, type KeptBoot, type KeptRun } from './kept-runs.ts';
-import { between, readyAfter, startedSomething } from './key-times.ts';
-import { isUsual, quartilesOf, type Quartiles } from './quartiles.ts';
+import { listRunDifferences, machineReadableWording, type RunDifference } from './differences.ts';
+import { listNumberedRuns, type StoredBoot, type StoredRun } from './kept-runs.ts';
+import { getDurationBetween, getTimeUntilReady, hasStartedAnyService } from './key-times.ts';
+import { computeQuartiles, isWithinUsualRange, type Quartiles } from './quartiles.ts';
 import type { Report } from './report.ts';
-import type { ShownReport } from './whole-boot.ts';
+import type { WholeBootReport } from './whole-boot.ts';
 
-export interface Comparison {
-  readonly run: KeptRun;
+export interface RunComparison {
+  readonly run: StoredRun;
   /** The runs that `run` is compared with, the newest first. */
-  readonly against: readonly [KeptRun, ...KeptRun[]];
+  readonly against: readonly [StoredRun, ...StoredRun[]];
   /**
    * The runs that the comparison excludes, because their durations are not comparable. For example, they were started
    * by hand instead of at boot, or found all services running.
    */
-  readonly leftOut: readonly KeptRun[];
-  readonly measures: readonly Compared[];
+  readonly leftOut: readonly StoredRun[];
+  readonly measures: readonly ComparedDuration[];
   /**
    * What changed apart from durations, such as a new prerequisite, since the newest of the runs that `run` is compared
    * with.
    */
-  readonly differences: readonly Difference[];
+  readonly differences: readonly RunDifference[];
   /** Counts the other runs of the comparison by outcome, such as `ready` or `failed`. */
-  readonly outcomes: Readonly<Partial<Record<Outcome, number>>>;
+  readonly outcomes: Readonly<Partial<Record<RunOutcome, number>>>;
   /**
    * True if this run took unusually long or short until all services were ready. It is null if there are too few other
    * runs to tell.
@@ -32,7 +32,7 @@ export interface Comparison {
   readonly outlier: boolean | null;
 }
 
-export interface Compared extends Measure {
+export interface ComparedDuration extends Measure {
   /**
    * How long this step took in the other run, or its median if there are several. It is null if no other run measured
    * the step.
@@ -58,22 +58,22 @@ export interface Compared extends Measure {
  */
 const noiseThreshold = { duration: 1000, part: 0.2 };
 /** muster needs a step's duration from at least this many runs before it computes a usual range for that step. */
-export const fewest = 5;
+export const minRunsForQuartiles = 5;
 
 /**
  * Compares the durations of `run` with those of the runs in `against`. The runs in `spreadFrom` show how much each
  * duration normally varies, so even a comparison of two runs can ignore normal variation.
  */
-export function compare(
-  run: KeptRun,
-  against: readonly [KeptRun, ...KeptRun[]],
-  { spreadFrom = against, leftOut = [] }: { spreadFrom?: readonly KeptRun[]; leftOut?: readonly KeptRun[] } = {},
-): Comparison {
+export function compareRuns(
+  run: StoredRun,
+  against: readonly [StoredRun, ...StoredRun[]],
+  { spreadFrom = against, leftOut = [] }: { spreadFrom?: readonly StoredRun[]; leftOut?: readonly StoredRun[] } = {},
+): RunComparison {
   const [valuesOf, spreadOf] = [indexDurations(against), indexDurations(spreadFrom)];
-  const measures = listMeasures(run.report).map((measure): Compared => {
+  const measures = listMeasures(run.report).map((measure): ComparedDuration => {
     const [values, spread] = [valuesOf(measure), spreadOf(measure)];
-    const usual = quartilesOf(values)?.median ?? null;
-    const quartiles = spread.length >= fewest ? (quartilesOf(spread) ?? null) : null;
+    const usual = computeQuartiles(values)?.median ?? null;
+    const quartiles = spread.length >= minRunsForQuartiles ? (computeQuartiles(spread) ?? null) : null;
     const change = measure.took === null || usual === null ? null : classifyChange(measure.took, usual, quartiles);
     return { ...measure, usual, quartiles, samples: values.length, change };
   });
@@ -81,10 +81,10 @@ export function compare(
   const [ready] = measures;
   const outlier = against.length > 1 && ready?.change && ready.quartiles ? ready.change !== 'same' : null;
 
-  const outcomes: Partial<Record<Outcome, number>> = {};
+  const outcomes: Partial<Record<RunOutcome, number>> = {};
   for (const { report } of against) if (report.outcome) outcomes[report.outcome] = (outcomes[report.outcome] ?? 0) + 1;
 
-  const differences = differencesOf(run.report, against[0].report, inCodes);
+  const differences = listRunDifferences(run.report, against[0].report, machineReadableWording);
   return { run, against, leftOut, measures, differences, outcomes, outlier };
 }
 
@@ -92,9 +92,9 @@ export function compare(
  * Picks the one run of a boot to use in a comparison. It prefers the last run that began in the given way (at boot or
  * by hand) and started a service.
  */
-export function standsFor(boot: KeptBoot, trigger: Trigger): KeptRun {
-  const runs = runsOf(boot).toReversed();
-  const isAlike = ({ report }: KeptRun) => report.trigger === trigger;
+export function pickRepresentativeRun(boot: StoredBoot, trigger: RunTrigger): StoredRun {
+  const runs = listNumberedRuns(boot).toReversed();
+  const isAlike = ({ report }: StoredRun) => report.trigger === trigger;
   const found = runs.find(run => isAlike(run) && isStart(run.report)) ?? runs.find(isAlike) ?? runs[0];
   if (!found) throw new Error('a boot without a run');
   return found;
@@ -104,13 +104,13 @@ export function standsFor(boot: KeptBoot, trigger: Trigger): KeptRun {
  * True if the durations of two runs are comparable. Both must have begun in the same way (at boot or by hand), and both
  * or neither must have started a service.
  */
-export function isLike(run: KeptRun, other: KeptRun): boolean {
+export function areRunsComparable(run: StoredRun, other: StoredRun): boolean {
   return run.report.trigger === other.report.trigger && isStart(run.report) === isStart(other.report);
 }
 
 /** A whole boot counts as a start even if somebody else has started its services. */
-function isStart(report: ShownReport): boolean {
-  return startedSomething(report) || report.lastRunMs !== undefined;
+function isStart(report: WholeBootReport): boolean {
+  return hasStartedAnyService(report) || report.lastRunMs !== undefined;
 }
 
 /**
@@ -124,12 +124,13 @@ function classifyChange(
 ): 'slower' | 'faster' | 'same' {
   const isSmall =
     Math.abs(now - before) < Math.max(noiseThreshold.duration, noiseThreshold.part * Math.min(now, before));
-  if (isSmall || (quartiles && isUsual(now, quartiles) && isUsual(before, quartiles))) return 'same';
+  if (isSmall || (quartiles && isWithinUsualRange(now, quartiles) && isWithinUsualRange(before, quartiles)))
+    return 'same';
   return now > before ? 'slower' : 'faster';
 }
 
 /** Returns a function that lists how long the same step took in each of the runs that have it. */
-function indexDurations(runs: readonly KeptRun[]): (measure: Measure) => Milliseconds[] {
+function indexDurations(runs: readonly StoredRun[]): (measure: Measure) => Milliseconds[] {
   const keyOf = ({ phase, name }: Measure) => `${phase} ${name}`;
   const tables = runs.map(({ report }) => new Map(listMeasures(report).map(measure => [keyOf(measure), measure.took])));
   return measure => tables.flatMap(table => table.get(keyOf(measure)) ?? []);
@@ -155,14 +156,14 @@ interface Measure {
  */
 function listMeasures(report: Report): Measure[] {
   return [
-    { phase: 'ready', name: '', took: readyAfter(report) },
+    { phase: 'ready', name: '', took: getTimeUntilReady(report) },
     { phase: 'gate', name: '', took: report.gateMs },
     ...report.prerequisites.map(({ name, state, waitedMs }): Measure => {
       return { phase: 'wait', name, took: state === 'met' ? waitedMs : null };
     }),
     ...report.services.flatMap(({ unit, requestedMs, activeMs, readyMs }): Measure[] => [
-      { phase: 'start', name: unit, took: between(requestedMs, activeMs) },
-      { phase: 'verify', name: unit, took: between(activeMs, readyMs) },
+      { phase: 'start', name: unit, took: getDurationBetween(requestedMs, activeMs) },
+      { phase: 'verify', name: unit, took: getDurationBetween(activeMs, readyMs) },
     ]),
   ];
 }

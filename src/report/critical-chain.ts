@@ -2,23 +2,28 @@
  * Finds the critical chain of a run, which is the sequence of waits that explains its duration. For each moment, the
  * chain names the one prerequisite, service or other cause that delayed the run.
  */
-import type { BootWait } from '../engine/event.ts';
+import type { BootDelayPeriod } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { prefixed } from './text/layout.ts';
-import type { ShownReport } from './whole-boot.ts';
-import { causesOf } from './phrases/boot.ts';
-import { hasFailed, spansOf, spanWords, type Span, type Spans } from './spans.ts';
-import type { Moment, RecordedEvent, RecordedPrerequisite } from './recorded-events.ts';
-import { isForCorosync, queueWords, phases, type Phase } from './phrases/phase.ts';
+import { prefixIfPresent } from './text/layout.ts';
+import type { WholeBootReport } from './whole-boot.ts';
+import { findCriticalBootWaits } from './phrases/boot.ts';
+import { buildPhaseSpans, describePhaseSpan, hasSpanFailed, type PhaseSpan, type RunPhaseSpans } from './spans.ts';
+import type { EventPosition, RecordedEvent, RecordedPrerequisite } from './recorded-events.ts';
+import {
+  describeWaitForJobsAhead,
+  isAwaitedBeforeCorosync,
+  phaseDescriptions,
+  type RunPhase,
+} from './phrases/phase.ts';
 
 /** A stretch of time, counted from the start of the run. */
-export interface Stretch {
+export interface TimeInterval {
   readonly from: Milliseconds;
   readonly to: Milliseconds;
 }
 
-export interface ChainSegment extends Stretch {
-  readonly kind: Phase;
+export interface CriticalChainSegment extends TimeInterval {
+  readonly kind: RunPhase;
   /** The name of the prerequisite or unit. It is empty if the run waited for something else. */
   readonly name: string;
   /** The description of the wait, which is printed after the name, such as `not met: connection refused`. */
@@ -27,31 +32,35 @@ export interface ChainSegment extends Stretch {
   readonly failed: boolean;
 }
 
-export function lengthOf({ from, to }: Stretch): Milliseconds {
+export function getIntervalLength({ from, to }: TimeInterval): Milliseconds {
   return to - from;
 }
 
 /**
  * Returns what delayed the run at each moment, as segments in order of time. They cover the whole run without a gap.
  */
-export function criticalChain(report: ShownReport, spans = spansOf(report)): ChainSegment[] {
+export function findCriticalChain(report: WholeBootReport, spans = buildPhaseSpans(report)): CriticalChainSegment[] {
   const isGatePassed = spans.events.some(({ type }) => type === 'gate-passed');
   const walk: Walk = { ...spans, isGatePassed, segments: [], cursor: spans.end };
-  let next: Span | undefined;
+  let next: PhaseSpan | undefined;
   while (walk.cursor.index > runStart.index) next = stepBack(walk, next);
   return prependEarlierRuns(walk.segments.reverse(), report);
 }
 
 /** Replaces the beginning of the chain by the waits that began in earlier runs of the boot, each as one segment. */
-function prependEarlierRuns(chain: ChainSegment[], { boot, lastRunMs }: ShownReport): ChainSegment[] {
+function prependEarlierRuns(
+  chain: CriticalChainSegment[],
+  { boot, lastRunMs }: WholeBootReport,
+): CriticalChainSegment[] {
   if (!boot || lastRunMs === undefined) return chain;
-  const segments: ChainSegment[] = [];
+  const segments: CriticalChainSegment[] = [];
   const fillUpTo = (to: Milliseconds): void => {
     const from = segments.at(-1)?.to ?? 0;
-    if (to > from) segments.push({ from, to, kind: 'earlier', name: '', caption: phases.earlier, failed: false });
+    if (to > from)
+      segments.push({ from, to, kind: 'earlier', name: '', caption: phaseDescriptions.earlier, failed: false });
   };
 
-  for (const wait of causesOf(boot.waits.filter(({ fromMs }) => fromMs < lastRunMs))) {
+  for (const wait of findCriticalBootWaits(boot.waits.filter(({ fromMs }) => fromMs < lastRunMs))) {
     fillUpTo(wait.fromMs);
     segments.push(toSegment(wait));
   }
@@ -63,37 +72,49 @@ function prependEarlierRuns(chain: ChainSegment[], { boot, lastRunMs }: ShownRep
   ];
 }
 
-function toSegment({ kind, name, detail, fromMs: from, toMs: to }: BootWait): ChainSegment {
-  if (kind === 'prerequisite') return { from, to, kind, name, caption: detail || phases.prerequisite, failed: false };
+function toSegment({ kind, name, detail, fromMs: from, toMs: to }: BootDelayPeriod): CriticalChainSegment {
+  if (kind === 'prerequisite')
+    return { from, to, kind, name, caption: detail || phaseDescriptions.prerequisite, failed: false };
   const phase = kind === 'held' ? 'held' : 'down';
-  return { from, to, kind: phase, name, caption: phases[phase] + prefixed(': ', detail), failed: kind === 'failed' };
+  return {
+    from,
+    to,
+    kind: phase,
+    name,
+    caption: phaseDescriptions[phase] + prefixIfPresent(': ', detail),
+    failed: kind === 'failed',
+  };
 }
 
 /**
  * Returns what the run waited for, longest first. Waits of the same kind for the same prerequisite or unit are added
  * up, and keep the description of the longest.
  */
-export function longestOf(chain: readonly ChainSegment[]): (ChainSegment & { readonly took: Milliseconds })[] {
+export function rankWaitsByDuration(
+  chain: readonly CriticalChainSegment[],
+): (CriticalChainSegment & { readonly took: Milliseconds })[] {
   return Array.from(Map.groupBy(chain, ({ kind, name }) => `${kind} ${name}`).values(), segments => ({
-    ...segments.reduce((longest, segment) => (lengthOf(longest) > lengthOf(segment) ? longest : segment)),
-    took: segments.reduce((sum, segment) => sum + lengthOf(segment), 0),
+    ...segments.reduce((longest, segment) =>
+      getIntervalLength(longest) > getIntervalLength(segment) ? longest : segment,
+    ),
+    took: segments.reduce((sum, segment) => sum + getIntervalLength(segment), 0),
   })).sort((a, b) => b.took - a.took);
 }
 
-const runStart: Moment = { at: 0, index: -1 };
+const runStart: EventPosition = { at: 0, index: -1 };
 
 /**
  * The working state while muster builds the critical chain. It moves a cursor from the end of the run back to its
  * start, and records what the run waited for at each time.
  */
-interface Walk extends Spans {
+interface Walk extends RunPhaseSpans {
   readonly isGatePassed: boolean;
   /** The waits found so far, the latest first. They cover the time from `cursor` to the end of the run. */
-  readonly segments: ChainSegment[];
-  cursor: Moment;
+  readonly segments: CriticalChainSegment[];
+  cursor: EventPosition;
 }
 
-type Cause = Pick<ChainSegment, 'kind'> & Partial<Pick<ChainSegment, 'name' | 'caption' | 'failed'>>;
+type Cause = Pick<CriticalChainSegment, 'kind'> & Partial<Pick<CriticalChainSegment, 'name' | 'caption' | 'failed'>>;
 
 /**
  * Moves `walk.cursor` back to `from`, and records what the run waited for in between. Neighbouring periods with the
@@ -101,8 +122,8 @@ type Cause = Pick<ChainSegment, 'kind'> & Partial<Pick<ChainSegment, 'name' | 'c
  */
 function recordBackTo(
   walk: Walk,
-  from: Moment,
-  { kind, name = '', caption = phases[kind], failed = false }: Cause,
+  from: EventPosition,
+  { kind, name = '', caption = phaseDescriptions[kind], failed = false }: Cause,
 ): void {
   const { segments, cursor } = walk;
   walk.cursor = from;
@@ -112,8 +133,8 @@ function recordBackTo(
   segments.push({ from: from.at, to: same?.to ?? cursor.at, kind, name, caption, failed });
 }
 
-function toCause(span: Span, required = true): Cause {
-  return { kind: span.kind, name: span.name, caption: spanWords(span, required), failed: hasFailed(span) };
+function toCause(span: PhaseSpan, required = true): Cause {
+  return { kind: span.kind, name: span.name, caption: describePhaseSpan(span, required), failed: hasSpanFailed(span) };
 }
 
 /**
@@ -121,7 +142,7 @@ function toCause(span: Span, required = true): Cause {
  * start, it records and returns the phase that this one waited for. `next` is undefined in the first step, and the
  * result is undefined if no service's phase came before.
  */
-function stepBack(walk: Walk, next: Span | undefined): Span | undefined {
+function stepBack(walk: Walk, next: PhaseSpan | undefined): PhaseSpan | undefined {
   const floor = findLastEventBefore(walk, 'stack-retry', walk.cursor) ?? runStart;
   const settling = next ? undefined : findLastEventBefore(walk, 'stack-settling', walk.cursor);
   const span = next ? findPredecessor(walk, next, floor) : findLastEnded(walk.services, walk.cursor, floor);
@@ -131,7 +152,7 @@ function stepBack(walk: Walk, next: Span | undefined): Span | undefined {
     return undefined;
   }
   if (!span) {
-    walkBackThroughWait(walk, floor, isForCorosync, to => walkBackThroughStartDelays(walk, to));
+    walkBackThroughWait(walk, floor, isAwaitedBeforeCorosync, to => walkBackThroughStartDelays(walk, to));
     return undefined;
   }
 
@@ -141,12 +162,12 @@ function stepBack(walk: Walk, next: Span | undefined): Span | undefined {
 }
 
 /** Says what the run did after the last phase of its services: diagnosing a failure, or just finishing. */
-function getFinishCause({ events }: Walk, { to }: Span): Cause {
+function getFinishCause({ events }: Walk, { to }: PhaseSpan): Cause {
   const isDiagnosed = events.some(({ type, index }) => index > to.index && type === 'diagnosis');
   return isDiagnosed ? { kind: 'finish', caption: 'diagnosis' } : { kind: 'finish' };
 }
 
-function walkBackThroughService(walk: Walk, span: Span): void {
+function walkBackThroughService(walk: Walk, span: PhaseSpan): void {
   const { kind, name, from, to } = span;
   if (kind === 'lost') {
     // If a service stops working while others are still starting or being checked, those others delay the run. So the
@@ -168,8 +189,13 @@ function walkBackThroughService(walk: Walk, span: Span): void {
  * Returns the service phase that had to end before the given phase could begin. For example, corosync's start precedes
  * pacemaker's start.
  */
-function findPredecessor({ services }: Walk, { name, kind, from, attempt }: Span, floor: Moment): Span | undefined {
-  const last = (fits: (candidate: Span) => boolean, after = floor) => findLastEnded(services.filter(fits), from, after);
+function findPredecessor(
+  { services }: Walk,
+  { name, kind, from, attempt }: PhaseSpan,
+  floor: EventPosition,
+): PhaseSpan | undefined {
+  const last = (fits: (candidate: PhaseSpan) => boolean, after = floor) =>
+    findLastEnded(services.filter(fits), from, after);
   // The readiness check of a service follows its own start. A service that was already running (attempt 0) has no
   // start, so its check follows the services before it.
   if (kind === 'readiness' && attempt > 0)
@@ -186,17 +212,24 @@ function findPredecessor({ services }: Walk, { name, kind, from, attempt }: Span
  * given one. In a tie, an outage of a service (`lost`) ranks last. Among the others, a failed phase wins, then the
  * longest.
  */
-function findLastEnded(spans: readonly Span[], { index }: Moment, floor: Moment): Span | undefined {
+function findLastEnded(
+  spans: readonly PhaseSpan[],
+  { index }: EventPosition,
+  floor: EventPosition,
+): PhaseSpan | undefined {
   const ended = spans.filter(({ from, to }) => from.index < index && to.index <= index && to.index > floor.index);
-  return pickLatest(ended, span => [span.to.at, (span.kind === 'lost' ? 0 : 2) + Number(hasFailed(span))]);
+  return pickLatest(ended, span => [span.to.at, (span.kind === 'lost' ? 0 : 2) + Number(hasSpanFailed(span))]);
 }
 
 /**
  * Returns the period that ends last, according to the time that the callback `weigh` gives each one. `weigh` also gives
  * a rank, and the higher rank wins a tie. If that ties too, the period that began first wins.
  */
-function pickLatest(spans: readonly Span[], weigh: (span: Span) => [at: number, rank: number]): Span | undefined {
-  let best: { span: Span; at: number; rank: number } | undefined;
+function pickLatest(
+  spans: readonly PhaseSpan[],
+  weigh: (span: PhaseSpan) => [at: number, rank: number],
+): PhaseSpan | undefined {
+  let best: { span: PhaseSpan; at: number; rank: number } | undefined;
   for (const span of spans) {
     const [at, rank] = weigh(span);
     if (!best || (at - best.at || rank - best.rank || best.span.from.index - span.from.index) > 0)
@@ -214,28 +247,28 @@ type PrerequisiteFilter = (prerequisite: RecordedPrerequisite) => boolean;
  */
 function walkBackThroughWait(
   walk: Walk,
-  floor: Moment,
+  floor: EventPosition,
   isAwaited: PrerequisiteFilter,
-  backWhileMet: (to: Moment) => void,
+  backWhileMet: (to: EventPosition) => void,
 ): void {
   const names = new Set([...walk.planned.values()].filter(isAwaited).map(({ name }) => name));
   const awaited = walk.prerequisites.filter(({ name, to }) => names.has(name) && to.index > floor.index);
   const byName = [...Map.groupBy(awaited, ({ name }) => name).values()];
 
-  const isRequired = ({ name }: Span) => walk.planned.get(name)?.required !== false;
+  const isRequired = ({ name }: PhaseSpan) => walk.planned.get(name)?.required !== false;
   // A required prerequisite that was late or broken ended the whole wait. So it counts as the cause up to the end, even
   // if others were still unmet or unchecked.
-  const decided = (span: Span) => hasFailed(span) && isRequired(span) && !walk.isGatePassed;
-  const endOf = (span: Span) => (decided(span) || span.to.index > walk.cursor.index ? walk.cursor : span.to);
+  const decided = (span: PhaseSpan) => hasSpanFailed(span) && isRequired(span) && !walk.isGatePassed;
+  const endOf = (span: PhaseSpan) => (decided(span) || span.to.index > walk.cursor.index ? walk.cursor : span.to);
 
-  let mayPrecede: (candidate: Span) => boolean = () => true;
+  let mayPrecede: (candidate: PhaseSpan) => boolean = () => true;
   while (walk.cursor.index > floor.index) {
     // The chain is built backwards in time, so waits that began after the cursor are no longer needed and are dropped.
     for (const spans of byName) while ((spans.at(-1)?.from.index ?? -1) >= walk.cursor.index) spans.pop();
     const candidates = byName.flatMap(spans => spans.at(-1) ?? []).filter(mayPrecede);
     const span = pickLatest(candidates, candidate => [
       endOf(candidate).at,
-      (hasFailed(candidate) ? 2 : 0) + Number(isRequired(candidate)),
+      (hasSpanFailed(candidate) ? 2 : 0) + Number(isRequired(candidate)),
     ]);
 
     backWhileMet(span ? endOf(span) : floor);
@@ -250,7 +283,10 @@ function walkBackThroughWait(
  * prerequisites in its `after` list qualify. Any wait qualifies if the prerequisite had been met and lost again, or if
  * muster.yaml was reloaded.
  */
-function createPredecessorFilter(walk: Walk, { name, kind, wasLost, from }: Span): (candidate: Span) => boolean {
+function createPredecessorFilter(
+  walk: Walk,
+  { name, kind, wasLost, from }: PhaseSpan,
+): (candidate: PhaseSpan) => boolean {
   if (kind === 'stable') return candidate => candidate.name === name;
   if (wasLost || findLastEventBefore(walk, 'config-reloaded', from)) return () => true;
   const after = walk.planned.get(name)?.after ?? [];
@@ -261,7 +297,7 @@ function createPredecessorFilter(walk: Walk, { name, kind, wasLost, from }: Span
  * Adds to the critical chain what delayed corosync's start after all prerequisites were met, such as other systemd jobs
  * or a pause after a crash.
  */
-function walkBackThroughStartDelays(walk: Walk, allMet: Moment): void {
+function walkBackThroughStartDelays(walk: Walk, allMet: EventPosition): void {
   for (const event of walk.events.slice(0, walk.cursor.index).reverse()) {
     const delay = findDelayAfter(event, allMet);
     if (delay) recordBackTo(walk, pickLater(event, allMet), delay);
@@ -269,9 +305,10 @@ function walkBackThroughStartDelays(walk: Walk, allMet: Moment): void {
   recordBackTo(walk, allMet, { kind: allMet === runStart ? 'prepare' : 'gate' });
 }
 
-function findDelayAfter(event: RecordedEvent, allMet: Moment): Cause | undefined {
+function findDelayAfter(event: RecordedEvent, allMet: EventPosition): Cause | undefined {
   const { type } = event;
-  if (type === 'gate-blocked' && event.jobs.length > 0) return { kind: 'queue', caption: queueWords(event.jobs) };
+  if (type === 'gate-blocked' && event.jobs.length > 0)
+    return { kind: 'queue', caption: describeWaitForJobsAhead(event.jobs) };
   if (type === 'stack-paused' && event.at + event.delay > allMet.at) return { kind: 'pause' };
   if (type === 'carrier-awaited') return { kind: 'carrier', caption: event.reason };
   if (type === 'stack-staggered') return { kind: 'stagger' };
@@ -280,10 +317,14 @@ function findDelayAfter(event: RecordedEvent, allMet: Moment): Cause | undefined
     : undefined;
 }
 
-function findLastEventBefore({ events }: Walk, type: RecordedEvent['type'], { index }: Moment): Moment | undefined {
+function findLastEventBefore(
+  { events }: Walk,
+  type: RecordedEvent['type'],
+  { index }: EventPosition,
+): EventPosition | undefined {
   return events.findLast(event => event.index < index && event.type === type);
 }
 
-function pickLater(moment: Moment, other: Moment): Moment {
+function pickLater(moment: EventPosition, other: EventPosition): EventPosition {
   return moment.index > other.index ? moment : other;
 }

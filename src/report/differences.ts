@@ -1,12 +1,12 @@
 /** Finds what has changed between two runs, apart from their durations. */
-import { count, times } from '../lib/text.ts';
-import { outcomeWords } from './phrases/outcome.ts';
-import { stateWord } from './phrases/phase.ts';
+import { formatCount, formatTimes } from '../lib/text.ts';
+import { formatOutcomeLabel } from './phrases/outcome.ts';
+import { formatPrerequisiteState } from './phrases/phase.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
-import { present } from './text/layout.ts';
+import { dropEmpty } from './text/layout.ts';
 
 /** A change between two runs that is not a duration, such as a new prerequisite or another outcome. */
-export interface Difference {
+export interface RunDifference {
   readonly change: 'new' | 'gone' | 'changed';
   readonly what: 'run' | 'prerequisite' | 'service' | 'finding';
   /**
@@ -24,29 +24,29 @@ interface Wording {
 }
 
 /** The JSON has codes, and the text has an administrator's words for them. */
-export const inCodes: Wording = { outcome: ({ outcome }) => outcome ?? '', state: ({ state }) => state };
-export const inWords: Wording = { outcome: outcomeWords, state: stateWord };
+export const machineReadableWording: Wording = { outcome: ({ outcome }) => outcome ?? '', state: ({ state }) => state };
+export const humanReadableWording: Wording = { outcome: formatOutcomeLabel, state: formatPrerequisiteState };
 
-export function differencesOf(now: Report, before: Report, { outcome, state }: Wording): Difference[] {
+export function listRunDifferences(now: Report, before: Report, { outcome, state }: Wording): RunDifference[] {
   /**
    * Lists the prerequisites, services or other items that are new, changed or gone since the earlier run. For an item
    * in both runs, the callback `changes` describes the differences.
    */
   function diffItems<Item>(
-    what: Difference['what'],
+    what: RunDifference['what'],
     listItems: (report: Report) => (readonly [name: string, detail: string, item: Item])[],
     changes: (now: Item, before: Item) => string[] = () => [],
-  ): Difference[] {
+  ): RunDifference[] {
     const earlier = new Map(listItems(before).map(([name, , item]) => [name, item]));
     const names = new Set(listItems(now).map(([name]) => name));
     const gone = listItems(before).filter(([name]) => !names.has(name));
 
-    const others = listItems(now).flatMap(([name, detail, item]): Difference[] => {
+    const others = listItems(now).flatMap(([name, detail, item]): RunDifference[] => {
       const old = earlier.get(name);
       if (old === undefined) return [{ change: 'new', what, name, detail }];
       return changes(item, old).map(detail => ({ change: 'changed', what, name, detail }));
     });
-    return [...others, ...gone.map(([name, detail]): Difference => ({ change: 'gone', what, name, detail }))];
+    return [...others, ...gone.map(([name, detail]): RunDifference => ({ change: 'gone', what, name, detail }))];
   }
 
   const keys = ['trigger', 'version', 'host'] as const;
@@ -72,15 +72,21 @@ export function differencesOf(now: Report, before: Report, { outcome, state }: W
 
 function diffPrerequisite(now: ReportedPrerequisite, before: ReportedPrerequisite, state: Wording['state']): string[] {
   const need = now.required !== before.required && (now.required ? 'now required' : 'no longer required');
-  const losses = now.lost !== before.lost && `lost ${times(now.lost)}, before ${before.lost}`;
-  return present(...describeChange(now.text, before.text), need, ...describeChange(state(now), state(before)), losses);
+  const losses = now.lost !== before.lost && `lost ${formatTimes(now.lost)}, before ${before.lost}`;
+  return dropEmpty(
+    ...describeChange(now.text, before.text),
+    need,
+    ...describeChange(state(now), state(before)),
+    losses,
+  );
 }
 
 function diffService(now: ReportedService, before: ReportedService): string[] {
   const [starts, earlier] = [now.attempts.length, before.attempts.length];
-  const attempts = starts !== earlier && starts + earlier >= 2 && `${count(starts, 'attempt')}, before ${earlier}`;
+  const attempts =
+    starts !== earlier && starts + earlier >= 2 && `${formatCount(starts, 'attempt')}, before ${earlier}`;
   const how = ({ foundActive }: ReportedService) => (foundActive ? 'found running' : 'not found running');
-  return present(...describeChange(now.state, before.state), ...describeChange(how(now), how(before)), attempts);
+  return dropEmpty(...describeChange(now.state, before.state), ...describeChange(how(now), how(before)), attempts);
 }
 
 function describeChange(now: string, before: string): string[] {

@@ -2,14 +2,14 @@
  * Stores the runs of this boot and of earlier ones. Each boot has one file, `<boot id>.json`, in muster's own folder.
  */
 import * as z from 'zod/mini';
-import { messageOf } from '../lib/text.ts';
-import type { Message } from '../messages/catalogue.ts';
-import type { Files } from '../ports.ts';
-import { privatePathOf, readReports, writeReports } from './private-logs.ts';
-import { parseJson, reportSchema, type Report } from './report.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import type { MessageCodeAndValues } from '../messages/catalogue.ts';
+import type { FileSystemPort } from '../ports.ts';
+import { getPrivateCopyPath, readReportFile, writeReportFile } from './private-logs.ts';
+import { parseJsonOrUndefined, reportSchema, type Report } from './report.ts';
 
 /** muster keeps this many of the newest runs of a boot, and this many of the newest boots. */
-export const mostRuns = 20;
+export const maxStoredRunsPerBoot = 20;
 const maxStoredBoots = 50;
 
 export interface BootRecord {
@@ -34,18 +34,18 @@ const bootIdPattern = /^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/;
 /** Matches the name of the temporary file that muster leaves behind if it is killed while it stores a report. */
 const temporaryPattern = /^\..*\.json\.\d+\.\d+\.tmp$/;
 
-export interface History {
-  readonly files: Pick<Files, 'list' | 'entry' | 'read' | 'write' | 'remove'>;
+export interface RunHistoryStore {
+  readonly files: Pick<FileSystemPort, 'list' | 'entry' | 'read' | 'write' | 'remove'>;
   readonly folder: string;
   /** Warns the user that a stored report cannot be read, written or removed. muster then continues without it. */
-  readonly notice: (...message: Message) => void;
+  readonly notice: (...message: MessageCodeAndValues) => void;
 }
 
 /**
  * Appends a finished run to the file of its boot, and removes the oldest runs and boots beyond the limits. If the run
  * cannot be stored, it warns and returns false.
  */
-export async function addRun(history: History, report: Report): Promise<boolean> {
+export async function appendRunToHistory(history: RunHistoryStore, report: Report): Promise<boolean> {
   const { files, folder, notice } = history;
   const { bootId } = report;
   if (!bootIdPattern.test(bootId)) {
@@ -57,12 +57,12 @@ export async function addRun(history: History, report: Report): Promise<boolean>
   // The new run is appended, so that a retry or a manual `muster up` does not replace the first run of the boot. The
   // earlier runs are not validated here, because validating twenty large reports takes 100 MB of memory.
   const earlier = (await readUnvalidatedRecord(history, name))?.runs ?? [];
-  const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-mostRuns) };
+  const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-maxStoredRunsPerBoot) };
 
   try {
-    await writeReports(files, `${folder}/${name}`, record);
+    await writeReportFile(files, `${folder}/${name}`, record);
   } catch (error) {
-    notice('report-not-kept', { reason: `${name} cannot be written: ${messageOf(error)}` });
+    notice('report-not-kept', { reason: `${name} cannot be written: ${getErrorMessage(error)}` });
     return false;
   }
 
@@ -71,7 +71,7 @@ export async function addRun(history: History, report: Report): Promise<boolean>
 }
 
 /** Returns the newest of all stored runs. */
-export async function readLastRun(history: History): Promise<Report | undefined> {
+export async function readLastRun(history: RunHistoryStore): Promise<Report | undefined> {
   for (const name of (await listNewestFirst(history)).filter(isRecordName)) {
     const record = await readRecord(history, name);
     if (record) return record.runs.at(-1);
@@ -80,7 +80,7 @@ export async function readLastRun(history: History): Promise<Report | undefined>
 }
 
 /** Reads the last boot in which muster.service ran. Returns its run that started the cluster, or else its last run. */
-export async function readLastBootRun(history: History): Promise<Report | undefined> {
+export async function readLastBootRun(history: RunHistoryStore): Promise<Report | undefined> {
   for (const name of (await listNewestFirst(history)).filter(isRecordName)) {
     const runs = (await readRecord(history, name))?.runs.filter(({ trigger }) => trigger === 'boot') ?? [];
     // Prefer the boot's first run that got as far as starting corosync. A later `systemctl restart muster` says less
@@ -91,13 +91,13 @@ export async function readLastBootRun(history: History): Promise<Report | undefi
 }
 
 /** Returns all stored boots, the newest first. */
-export async function readBoots(history: History): Promise<BootRecord[]> {
+export async function readStoredBoots(history: RunHistoryStore): Promise<BootRecord[]> {
   const names = (await listNewestFirst(history)).filter(isRecordName);
   const records = await Promise.all(names.map(name => readRecord(history, name)));
   return records.filter(record => record !== undefined);
 }
 
-async function readRecord(history: History, name: string): Promise<BootRecord | undefined> {
+async function readRecord(history: RunHistoryStore, name: string): Promise<BootRecord | undefined> {
   const file = await readUnvalidatedRecord(history, name);
   if (!file) return undefined;
 
@@ -109,36 +109,39 @@ async function readRecord(history: History, name: string): Promise<BootRecord | 
 }
 
 /** Reads the file of a boot without validating its runs, so any of them may be damaged. */
-async function readUnvalidatedRecord(history: History, name: string): Promise<z.output<typeof schema> | undefined> {
+async function readUnvalidatedRecord(
+  history: RunHistoryStore,
+  name: string,
+): Promise<z.output<typeof schema> | undefined> {
   const skip = (reason: string) => history.notice('record-skipped', { file: name, reason });
-  const reading = readReports(history.files, `${history.folder}/${name}`);
-  const text = await reading.catch((error: unknown) => skip(messageOf(error)));
+  const reading = readReportFile(history.files, `${history.folder}/${name}`);
+  const text = await reading.catch((error: unknown) => skip(getErrorMessage(error)));
   if (text === undefined) return undefined;
 
-  const file = schema.safeParse(parseJson(text));
+  const file = schema.safeParse(parseJsonOrUndefined(text));
   if (!file.success) skip(invalidRecordReason);
   return file.data;
 }
 
 const invalidRecordReason = "it is not a record of muster's (schema muster.boot/1), or damaged";
 
-async function removeOldBoots(history: History, justWritten: string): Promise<void> {
+async function removeOldBoots(history: RunHistoryStore, justWritten: string): Promise<void> {
   const names = await listNewestFirst(history);
   const others = names.filter(name => isRecordName(name) && name !== justWritten);
   const halfWritten = names.filter(name => temporaryPattern.test(name));
   const old = others.slice(maxStoredBoots - 1);
-  const copies = old.map(privatePathOf).filter(name => names.includes(name));
+  const copies = old.map(getPrivateCopyPath).filter(name => names.includes(name));
   for (const name of [...copies, ...old, ...halfWritten]) {
     try {
       await history.files.remove(`${history.folder}/${name}`);
     } catch (error) {
-      history.notice('record-not-removed', { file: name, reason: messageOf(error) });
+      history.notice('record-not-removed', { file: name, reason: getErrorMessage(error) });
     }
   }
 }
 
 /** Lists the names of the files in the folder of stored runs, the most recently modified first. */
-async function listNewestFirst({ files, folder, notice }: History): Promise<string[]> {
+async function listNewestFirst({ files, folder, notice }: RunHistoryStore): Promise<string[]> {
   try {
     const found = ((await files.list(folder)) ?? []).map(async name => {
       const entry = await files.entry(`${folder}/${name}`);
@@ -147,7 +150,7 @@ async function listNewestFirst({ files, folder, notice }: History): Promise<stri
     const all = (await Promise.all(found)).flat();
     return all.sort((a, b) => b.modifiedMs - a.modifiedMs).map(({ name }) => name);
   } catch (error) {
-    notice('records-unlisted', { reason: messageOf(error) });
+    notice('records-unlisted', { reason: getErrorMessage(error) });
     return [];
   }
 }

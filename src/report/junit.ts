@@ -4,12 +4,12 @@
  * `<testsuites>` has no attributes. Only the `type` of a skipped case departs from Ant's schema.
  */
 import type { Milliseconds } from '../lib/duration.ts';
-import { between } from './key-times.ts';
+import { getDurationBetween } from './key-times.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
-import { escapeXml, prefixed, present, safeLine } from './text/layout.ts';
-import { logSteps } from './text/steps.ts';
-import { endedWell, meaningOf } from './phrases/outcome.ts';
-import { isUnseen, toneOfPrerequisite } from './phrases/phase.ts';
+import { dropEmpty, escapeXml, prefixIfPresent, sanitizeLine } from './text/layout.ts';
+import { formatAdviceForLog } from './text/steps.ts';
+import { explainRunOutcome, hasRunSucceeded } from './phrases/outcome.ts';
+import { getPrerequisiteTone, wasNeverChecked } from './phrases/phase.ts';
 
 interface Case {
   readonly name: string;
@@ -30,7 +30,7 @@ interface Case {
 
 type Suite = readonly [name: string, tookMs: Milliseconds, cases: readonly Case[]];
 
-export function renderJunit(report: Report): string {
+export function renderJunitReport(report: Report): string {
   const { durationMs, gateMs, prerequisites, services, findings } = report;
   const suites: Suite[] = [
     ['muster.run', durationMs, [buildRunCase(report)]],
@@ -45,9 +45,9 @@ export function renderJunit(report: Report): string {
 function buildRunCase(report: Report): Case {
   const { outcome, reason, advice, durationMs, diagnosis } = report;
   const cause = diagnosis?.cause;
-  const body = present(reason, cause && `${cause.message}; ${cause.why}`, logSteps(advice).join('\n'));
-  const element = endedWell(report) ? undefined : 'failure';
-  const note = outcome ? `${outcome}: ${meaningOf(outcome, report)}` : '';
+  const body = dropEmpty(reason, cause && `${cause.message}; ${cause.why}`, formatAdviceForLog(advice).join('\n'));
+  const element = hasRunSucceeded(report) ? undefined : 'failure';
+  const note = outcome ? `${outcome}: ${explainRunOutcome(outcome, report)}` : '';
   return { name: 'muster up', tookMs: durationMs, element, type: outcome ?? 'unknown', message: reason, body, note };
 }
 
@@ -59,9 +59,9 @@ const elementByTone = { good: undefined, bad: 'failure', doubtful: 'skipped', no
  */
 function buildPrerequisiteCase(prerequisite: ReportedPrerequisite): Case {
   const { name, description, text, state, waitedMs, detail, hint } = prerequisite;
-  const element = elementByTone[toneOfPrerequisite(prerequisite)];
-  const message = isUnseen(prerequisite) ? `not checked: ${text}` : detail || text;
-  const body = [description, text, detail, ...logSteps(hint)];
+  const element = elementByTone[getPrerequisiteTone(prerequisite)];
+  const message = wasNeverChecked(prerequisite) ? `not checked: ${text}` : detail || text;
+  const body = [description, text, detail, ...formatAdviceForLog(hint)];
   return { name, tookMs: waitedMs, element, type: state, message, body, note: `${state}: ${message}` };
 }
 
@@ -72,9 +72,9 @@ function buildServiceCase(service: ReportedService, report: Report): Case {
   );
   // If the run ended well although this service is not ready, the service was optional. Its test case is then skipped
   // instead of failed.
-  const missing = state === 'skipped' || endedWell(report) ? 'skipped' : 'failure';
+  const missing = state === 'skipped' || hasRunSucceeded(report) ? 'skipped' : 'failure';
   const element = state === 'ready' ? undefined : missing;
-  const tookMs = between(requestedMs, readyMs) ?? 0;
+  const tookMs = getDurationBetween(requestedMs, readyMs) ?? 0;
   const note = [`${state}: ${detail}`, ...failed].join('\n');
   return {
     name: unit,
@@ -93,7 +93,15 @@ function buildFindingCases(findings: Report['findings']): Case[] {
     const before = findings.slice(0, index).filter(other => other.code === code).length;
     const name = before === 0 ? code : `${code} (${before + 1})`;
     const element = severity === 'error' ? 'failure' : 'skipped';
-    return { name, tookMs: 0, element, type: severity, message, body: [message, ...logSteps(remedy)], note: '' };
+    return {
+      name,
+      tookMs: 0,
+      element,
+      type: severity,
+      message,
+      body: [message, ...formatAdviceForLog(remedy)],
+      note: '',
+    };
   });
 }
 
@@ -115,7 +123,7 @@ function renderSuite([name, tookMs, cases]: Suite, id: number, report: Report): 
     ...properties.map(([name, value]) => `      <property${xmlAttributes({ name, value: value ?? '' })}/>`),
     '    </properties>',
     ...cases.map(testCase => renderCase(testCase, name)),
-    `    <system-out>${renderContent(cases.map(testCase => prefixed(`${testCase.name}: `, testCase.note)))}</system-out>`,
+    `    <system-out>${renderContent(cases.map(testCase => prefixIfPresent(`${testCase.name}: `, testCase.note)))}</system-out>`,
     '    <system-err></system-err>\n  </testsuite>\n',
   ].join('\n');
 }
@@ -143,7 +151,7 @@ function renderContent(lines: readonly string[]): string {
 
 /** Trims a name and collapses its blanks, as the JUnit XML schemas demand for host names and test names. */
 function toXmlToken(text: string): string {
-  return safeLine(text).trim().replace(/ +/g, ' ');
+  return sanitizeLine(text).trim().replace(/ +/g, ' ');
 }
 
 function formatSeconds(duration: Milliseconds): string {

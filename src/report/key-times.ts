@@ -1,18 +1,18 @@
 /** Computes the key times of a run: how long it took, and what it waited for. */
 import type { RunEvent } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { criticalChain, longestOf } from './critical-chain.ts';
+import { findCriticalChain, rankWaitsByDuration } from './critical-chain.ts';
 import type { Report, ReportedPrerequisite } from './report.ts';
-import { endedWell } from './phrases/outcome.ts';
-import { isForCorosync } from './phrases/phase.ts';
+import { hasRunSucceeded } from './phrases/outcome.ts';
+import { isAwaitedBeforeCorosync } from './phrases/phase.ts';
 
 /** Returns the time at which the last service became ready, or null if the run did not end well. */
-export function readyAfter(report: Report): Milliseconds | null {
+export function getTimeUntilReady(report: Report): Milliseconds | null {
   const times = report.services.flatMap(({ readyMs }) => readyMs ?? []);
-  return endedWell(report) && times.length > 0 ? Math.max(...times) : null;
+  return hasRunSucceeded(report) && times.length > 0 ? Math.max(...times) : null;
 }
 
-export function between(from: Milliseconds | null, to: Milliseconds | null): Milliseconds | null {
+export function getDurationBetween(from: Milliseconds | null, to: Milliseconds | null): Milliseconds | null {
   return from === null || to === null ? null : to - from;
 }
 
@@ -23,12 +23,12 @@ const minWaitMs: Milliseconds = 100;
  * Returns the prerequisite that kept the run waiting longest. Returns undefined if none did, or if the run waited
  * longer for other jobs in systemd's queue.
  */
-export function longestWait(report: Report): ReportedPrerequisite | undefined {
+export function findSlowestPrerequisite(report: Report): ReportedPrerequisite | undefined {
   // If required prerequisites were late or broken, the longest wait is chosen among them alone. They ended the run,
   // whereas the other unmet ones might still have been met.
   const decisive = report.prerequisites.filter(row => row.required && (row.state === 'late' || row.state === 'broken'));
   if (decisive.length > 0) return pickSlowest(decisive, minWaitMs);
-  return pickSlowest(report.prerequisites, queueWait(report) ?? minWaitMs);
+  return pickSlowest(report.prerequisites, measureWaitForJobsAhead(report) ?? minWaitMs);
 }
 
 function pickSlowest(
@@ -43,17 +43,18 @@ function pickSlowest(
  * Returns how long only other jobs in systemd's queue delayed corosync's start. Returns undefined if that delay was
  * negligible.
  */
-export function queueWait(report: Report): Milliseconds | undefined {
-  return longestOf(criticalChain(report)).find(({ kind, took }) => kind === 'queue' && took >= minWaitMs)?.took;
+export function measureWaitForJobsAhead(report: Report): Milliseconds | undefined {
+  return rankWaitsByDuration(findCriticalChain(report)).find(({ kind, took }) => kind === 'queue' && took >= minWaitMs)
+    ?.took;
 }
 
 /** True if muster asked systemd to start a service, and false if it found everything running. */
-export function startedSomething({ services }: Report): boolean {
+export function hasStartedAnyService({ services }: Report): boolean {
   return services.some(({ requestedMs }) => requestedMs !== null);
 }
 
 /** The result of the wait for one prerequisite of corosync: whether it was met or skipped, and when. */
-export interface Settled {
+export interface PrerequisiteWaitResult {
   readonly name: string;
   readonly required: boolean;
   readonly met: boolean;
@@ -78,7 +79,7 @@ interface PrerequisiteWaitSummary {
  * Computes when the required prerequisites were all met, and how much longer the optional ones took. Returns undefined
  * if a required one is neither met nor skipped.
  */
-export function gateWait(results: readonly Settled[]): PrerequisiteWaitSummary | undefined {
+export function summarizeWaitResults(results: readonly PrerequisiteWaitResult[]): PrerequisiteWaitSummary | undefined {
   if (results.some(({ required, met, skipped }) => required && !met && !skipped)) return undefined;
 
   const requiredAt = Math.max(0, ...results.flatMap(({ required, at }) => (required ? at : [])));
@@ -95,16 +96,20 @@ export function gateWait(results: readonly Settled[]): PrerequisiteWaitSummary |
  * Sums up a run's wait for corosync's prerequisites. Returns undefined if the run never got as far as starting
  * corosync.
  */
-export function gateWaitOf(report: Report): PrerequisiteWaitSummary | undefined {
-  const settled = settledAtGate(report);
-  return settled && gateWait(settled);
+export function summarizePrerequisiteWait(report: Report): PrerequisiteWaitSummary | undefined {
+  const settled = listWaitResultsAtClusterStart(report);
+  return settled && summarizeWaitResults(settled);
 }
 
 /**
  * Returns the state of corosync's prerequisites at the moment when corosync was last allowed to start, or undefined if
  * it never was. Their final state can differ, because they may be lost and met again while corosync fails to start.
  */
-export function settledAtGate({ prerequisites, gateMs, events }: Report): Settled[] | undefined {
+export function listWaitResultsAtClusterStart({
+  prerequisites,
+  gateMs,
+  events,
+}: Report): PrerequisiteWaitResult[] | undefined {
   if (gateMs === null) return undefined;
 
   const startAllowedIndex = events.findLastIndex(({ type }) => type === 'gate-passed');
@@ -115,7 +120,7 @@ export function settledAtGate({ prerequisites, gateMs, events }: Report): Settle
       settledBy.set(event.name, event);
   }
 
-  return prerequisites.filter(isForCorosync).map(({ name, required, watchedMs, waitedMs }) => {
+  return prerequisites.filter(isAwaitedBeforeCorosync).map(({ name, required, watchedMs, waitedMs }) => {
     const event = settledBy.get(name);
     const type = event?.type;
     const at = event?.at ?? (watchedMs ?? 0) + waitedMs;

@@ -1,48 +1,65 @@
 /** Prints `muster plan --format dot`: a Graphviz graph of what `muster up` would wait for and start. */
-import type { Plan, PlannedPrerequisite } from '../config/plan.ts';
-import { count } from '../lib/text.ts';
+import type { PlannedPrerequisite, WorstCaseRunPlan } from '../config/plan.ts';
+import { formatCount } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
-import { byHand, flagsOf, limitOf, longestWords, startPhrases, textOf } from './plan.ts';
-import { present, safeLine } from './text/layout.ts';
-import { wrapWhole } from './text/wrap.ts';
-import { bySeverity } from './phrases/outcome.ts';
-import { isForCorosync } from './phrases/phase.ts';
+import {
+  describeManualRunDeadline,
+  describePlannedPrerequisite,
+  describePlannedStart,
+  describeWaitLimit,
+  describeWorstCaseDuration,
+  listPlannedPrerequisiteRemarks,
+} from './plan.ts';
+import { dropEmpty, sanitizeLine } from './text/layout.ts';
+import { wrapBreakingLongWords } from './text/wrap.ts';
+import { groupFindingsBySeverity } from './phrases/outcome.ts';
+import { isAwaitedBeforeCorosync } from './phrases/phase.ts';
 
 /**
  * Returns the plan in Graphviz's DOT language. An arrow from A to B means that B waits for A. The nodes are
  * `prerequisite NAME`, `service UNIT` and `gate`, the point at which all of corosync's prerequisites are met.
  */
-export function planDot({ prerequisites, services, deadline, longest }: Plan, findings: readonly Finding[]): string {
+export function renderPlanAsGraphviz(
+  { prerequisites, services, deadline, longest }: WorstCaseRunPlan,
+  findings: readonly Finding[],
+): string {
   const prerequisiteId = (name: string) => quoteId(`prerequisite ${name}`);
   const serviceId = (unit: string) => quoteId(`service ${unit}`);
   const formatNode = (planned: PlannedPrerequisite) => {
     const isNeeded =
-      isForCorosync(planned) ||
+      isAwaitedBeforeCorosync(planned) ||
       services.some(dependent => dependent.required && planned.requiredBy.includes(dependent.unit));
-    const limit = limitOf({ ...planned, required: planned.required && isNeeded }, deadline);
-    const text = formatLabel(planned.name, textOf(planned), ...present(flagsOf(planned, deadline).join(', ')), limit);
+    const limit = describeWaitLimit({ ...planned, required: planned.required && isNeeded }, deadline);
+    const text = formatLabel(
+      planned.name,
+      describePlannedPrerequisite(planned),
+      ...dropEmpty(listPlannedPrerequisiteRemarks(planned, deadline).join(', ')),
+      limit,
+    );
     return `${prerequisiteId(planned.name)} [label=${text}${planned.required ? '' : ', style=dashed'}];`;
   };
 
-  const beforeCorosync = prerequisites.filter(isForCorosync);
+  const beforeCorosync = prerequisites.filter(isAwaitedBeforeCorosync);
   const waitedFor = new Set(beforeCorosync.flatMap(({ after }) => after));
   const order = services.map(({ unit }) => serviceId(unit));
-  const counts = bySeverity(findings).flatMap(([severity, { length }]) => (length > 0 ? count(length, severity) : []));
+  const counts = groupFindingsBySeverity(findings).flatMap(([severity, { length }]) =>
+    length > 0 ? formatCount(length, severity) : [],
+  );
   const found = counts.length === 0 ? 'No findings' : `Findings: ${counts.join(', ')} (muster plan)`;
 
   const lines = [
     'rankdir=LR;',
-    `label=${formatLabel(`By hand, ${longestWords(longest)}`, found)};`,
+    `label=${formatLabel(`By hand, ${describeWorstCaseDuration(longest)}`, found)};`,
     'fontname="sans-serif"; node [shape=box, fontname="sans-serif"]; edge [fontname="sans-serif"];',
     'subgraph cluster_prerequisites {',
-    `  label=${formatLabel('Wait for all of these', byHand(deadline))}; style=rounded;`,
+    `  label=${formatLabel('Wait for all of these', describeManualRunDeadline(deadline))}; style=rounded;`,
     ...beforeCorosync.map(planned => `  ${formatNode(planned)}`),
     '}',
     'gate [shape=diamond, label="all are met together"];',
-    ...prerequisites.filter(planned => !isForCorosync(planned)).map(formatNode),
+    ...prerequisites.filter(planned => !isAwaitedBeforeCorosync(planned)).map(formatNode),
     ...services.map(
       planned =>
-        `${serviceId(planned.unit)} [shape=component, label=${formatLabel(planned.unit, ...startPhrases(planned))}];`,
+        `${serviceId(planned.unit)} [shape=component, label=${formatLabel(planned.unit, ...describePlannedStart(planned))}];`,
     ),
     ...prerequisites.flatMap(planned =>
       planned.after.map(before => `${prerequisiteId(before)} -> ${prerequisiteId(planned.name)};`),
@@ -61,7 +78,7 @@ const maxLabelColumns = 64;
 
 /** Wraps and escapes the lines of a label. In a label, `&` begins an entity and a backslash begins an escape. */
 function formatLabel(...lines: readonly string[]): string {
-  const wrapped = lines.flatMap(line => wrapWhole(safeLine(line), maxLabelColumns, { utf8: true }));
+  const wrapped = lines.flatMap(line => wrapBreakingLongWords(sanitizeLine(line), maxLabelColumns, { utf8: true }));
   const safe = wrapped.map(line => line.replaceAll(/[\\"]/g, '\\$&').replaceAll('&', '&amp;'));
   return `"${safe.join(String.raw`\n`)}"`;
 }
@@ -70,5 +87,5 @@ function formatLabel(...lines: readonly string[]): string {
  * Quotes the name of a node. Graphviz takes a quoted name literally, so only quotes and a final backslash are escaped.
  */
 function quoteId(name: string): string {
-  return `"${safeLine(name).replaceAll(/"|\\$/g, '\\$&')}"`;
+  return `"${sanitizeLine(name).replaceAll(/"|\\$/g, '\\$&')}"`;
 }

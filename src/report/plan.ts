@@ -1,56 +1,68 @@
 /** Prints the result of `muster plan` as text or as JSON. */
-import type { Plan, PlannedPrerequisite, PlannedService } from '../config/plan.ts';
+import type { PlannedPrerequisite, PlannedService, WorstCaseRunPlan } from '../config/plan.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Finding } from '../messages/findings.ts';
-import type { NextBoot } from '../outlook/next-boot.ts';
-import { clean, Page, prefixed, present, type Style } from './text/layout.ts';
-import { addNextBoot } from './text/next-boot.ts';
-import { addFindings } from './text/report.ts';
-import { cut, padEnd, widthOf, wrap, wrapWhole } from './text/wrap.ts';
-import { checkWords, described, inBrackets, isForCorosync, noLimit } from './phrases/phase.ts';
+import type { NextBootVerdict } from '../outlook/next-boot.ts';
+import { dropEmpty, prefixIfPresent, sanitizeLineForCharset, TerminalPage, type TerminalStyle } from './text/layout.ts';
+import { addNextBootSection } from './text/next-boot.ts';
+import { addFindingsSection } from './text/report.ts';
+import { displayWidth, padEnd, truncateToWidth, wrapBreakingLongWords, wrapText } from './text/wrap.ts';
+import {
+  describeWhatIsChecked,
+  formatInParentheses,
+  isAwaitedBeforeCorosync,
+  noTimeLimitText,
+  prependDescription,
+} from './phrases/phase.ts';
 
 /**
  * Returns the output of `muster plan` as text. `nextBoot` predicts whether the node starts after a reboot. The caller
  * must leave that prediction's reasons out of `findings`, or they would be printed twice.
  */
-export function renderPlan(plan: Plan, findings: readonly Finding[], style: Style, nextBoot?: NextBoot): string {
-  const page = new Page(style);
-  if (nextBoot) addNextBoot(page, nextBoot);
+export function renderPlan(
+  plan: WorstCaseRunPlan,
+  findings: readonly Finding[],
+  style: TerminalStyle,
+  nextBoot?: NextBootVerdict,
+): string {
+  const page = new TerminalPage(style);
+  if (nextBoot) addNextBootSection(page, nextBoot);
 
   const { pause, deadline, prerequisites, stopAfterPacemaker } = plan;
-  if (pause > 0) page.section('Pause', ` until ${formatDuration(pause)} after the boot, only after a crash or fencing`);
-  page.section('Wait', ` for all of these; ${byHand(deadline)}`);
-  if (prerequisites.some(isForCorosync))
-    addTable(page, buildTreeRows(prerequisites.filter(isForCorosync), deadline, style));
+  if (pause > 0)
+    page.addSection('Pause', ` until ${formatDuration(pause)} after the boot, only after a crash or fencing`);
+  page.addSection('Wait', ` for all of these; ${describeManualRunDeadline(deadline)}`);
+  if (prerequisites.some(isAwaitedBeforeCorosync))
+    addTable(page, buildTreeRows(prerequisites.filter(isAwaitedBeforeCorosync), deadline, style));
   else page.add('  nothing');
 
   addServices(page, plan);
   if (stopAfterPacemaker.length > 0) {
-    page.section('Stop', ' these after pacemaker, like the units and mounts above');
-    page.add(...wrap('  ', stopAfterPacemaker.join(', '), style.columns));
+    page.addSection('Stop', ' these after pacemaker, like the units and mounts above');
+    page.add(...wrapText('  ', stopAfterPacemaker.join(', '), style.columns));
   }
 
   addWorstCase(page, plan);
-  addFindings(page, findings);
+  addFindingsSection(page, findings);
   if (findings.length === 0) page.add('', nextBoot?.reasons.length ? 'No other findings' : 'No findings');
   return String(page);
 }
 
-export function byHand(deadline: Milliseconds): string {
+export function describeManualRunDeadline(deadline: Milliseconds): string {
   return `a run by hand gives up after ${formatDuration(deadline)}`;
 }
 
-function addServices(page: Page, plan: Plan): void {
-  page.section('Start', ' these in order, once all prerequisites are met');
-  const units = Math.min(30, Math.max(18, ...plan.services.map(({ unit }) => widthOf(unit))));
+function addServices(page: TerminalPage, plan: WorstCaseRunPlan): void {
+  page.addSection('Start', ' these in order, once all prerequisites are met');
+  const units = Math.min(30, Math.max(18, ...plan.services.map(({ unit }) => displayWidth(unit))));
   for (const [index, service] of plan.services.entries()) {
-    const [start, ...rest] = startPhrases(service);
+    const [start, ...rest] = describePlannedStart(service);
     const steps = `${start}${service.ownStartTimeout ? ' (TimeoutStartSec)' : ''}, then ${rest.join('; ')}`;
-    page.say(`  ${index + 1}. ${padEnd(service.unit, units)}  `, describeRequires(service, plan) + steps);
+    page.addWrapped(`  ${index + 1}. ${padEnd(service.unit, units)}  `, describeRequires(service, plan) + steps);
   }
 }
 
-export function startPhrases({
+export function describePlannedStart({
   attempts,
   startTimeout,
   ready,
@@ -59,37 +71,41 @@ export function startPhrases({
 }: PlannedService): [string, ...string[]] {
   const start = `${attempts === 1 ? 'one attempt' : `${attempts} attempts`} of ${formatDuration(startTimeout)}`;
   const verify = `${ready === undefined ? 'ready' : `${ready} met`} within ${formatDuration(readyTimeout)}`;
-  return [start, verify, ...present(evenIfHeld && 'starts even if the cluster does not')];
+  return [start, verify, ...dropEmpty(evenIfHeld && 'starts even if the cluster does not')];
 }
 
 /**
  * Returns the `waits for …` text of a service that has its own prerequisites. Those that corosync also needs appear by
  * name only, because the plan's table of prerequisites already describes them.
  */
-function describeRequires(service: PlannedService, { prerequisites }: Plan): string {
+function describeRequires(service: PlannedService, { prerequisites }: WorstCaseRunPlan): string {
   const { requires, longestRequired } = service;
   if (requires.length === 0) return '';
   const required = prerequisites.filter(({ name }) => requires.includes(name));
   const described = required.map(prerequisite => {
-    const after = prefixed('after ', prerequisite.after.join(', '));
+    const after = prefixIfPresent('after ', prerequisite.after.join(', '));
     return (
       prerequisite.name +
-      inBrackets(
-        present(!isForCorosync(prerequisite) && checkWords(prerequisite), !prerequisite.required && 'optional', after),
+      formatInParentheses(
+        dropEmpty(
+          !isAwaitedBeforeCorosync(prerequisite) && describeWhatIsChecked(prerequisite),
+          !prerequisite.required && 'optional',
+          after,
+        ),
       )
     );
   });
   const isEndless = service.required && required.some(prerequisite => prerequisite.required);
-  return `waits for ${described.join(' and ')}, ${isEndless ? noLimit : `at most ${formatDuration(longestRequired)}`}; then `;
+  return `waits for ${described.join(' and ')}, ${isEndless ? noTimeLimitText : `at most ${formatDuration(longestRequired)}`}; then `;
 }
 
-export function longestWords({ total }: Plan['longest']): string {
+export function describeWorstCaseDuration({ total }: WorstCaseRunPlan['longest']): string {
   return `muster up ends within ${formatDuration(total)}, even if every step is slow`;
 }
 
-function addWorstCase(page: Page, { longest, criticalPath, ...plan }: Plan): void {
-  page.section();
-  page.say('By hand        ', longestWords(longest), 'By hand');
+function addWorstCase(page: TerminalPage, { longest, criticalPath, ...plan }: WorstCaseRunPlan): void {
+  page.addSection();
+  page.addWrapped('By hand        ', describeWorstCaseDuration(longest), 'By hand');
 
   // The line "Critical path" names the slowest chain of prerequisites that wait for each other through `after`. It is
   // printed only if their timeouts end that chain before the run's deadline does.
@@ -97,9 +113,9 @@ function addWorstCase(page: Page, { longest, criticalPath, ...plan }: Plan): voi
   if (!last || last.latest >= plan.deadline || criticalPath.length < 2) return;
 
   const title = 'Critical path  ';
-  const fits = criticalPath.every(name => title.length + widthOf(name) + 2 <= page.style.columns);
+  const fits = criticalPath.every(name => title.length + displayWidth(name) + 2 <= page.style.columns);
   if (!fits) page.add(page.paint('Critical path', 'bold'));
-  page.say(fits ? title : '  ', criticalPath.join(' > '), 'Critical path');
+  page.addWrapped(fits ? title : '  ', criticalPath.join(' > '), 'Critical path');
 }
 
 /**
@@ -118,7 +134,11 @@ const maxIndent = 17;
  * Arranges the prerequisites as a tree by their `after` lists. One that comes after several others stands below the one
  * that can take longest, and names the rest.
  */
-function buildTreeRows(prerequisites: readonly PlannedPrerequisite[], deadline: Milliseconds, style: Style): Row[] {
+function buildTreeRows(
+  prerequisites: readonly PlannedPrerequisite[],
+  deadline: Milliseconds,
+  style: TerminalStyle,
+): Row[] {
   const [fork, corner, trunk] = style.utf8 ? ['├─ ', '└─ ', '│  '] : ['|- ', '`- ', '|  '];
   const latest = new Map(prerequisites.map(prerequisite => [prerequisite.name, prerequisite.latest]));
   const latestFirst = (a: string, b: string) => (latest.get(b) ?? 0) - (latest.get(a) ?? 0);
@@ -136,16 +156,19 @@ function buildTreeRows(prerequisites: readonly PlannedPrerequisite[], deadline: 
     const { prerequisite, parent, indent, isFlat, isLast } = next;
     const deeper = indent + (isLast ? '   ' : trunk);
     const others = prerequisite.after.filter(name => isFlat || name !== parent).join(', ');
-    const flags = inBrackets(
-      present(...flagsOf(prerequisite, deadline), prefixed(isFlat ? 'after ' : 'also after ', others)),
+    const flags = formatInParentheses(
+      dropEmpty(
+        ...listPlannedPrerequisiteRemarks(prerequisite, deadline),
+        prefixIfPresent(isFlat ? 'after ' : 'also after ', others),
+      ),
     ).trimStart();
-    const label = clean(indent + (isLast ? corner : fork) + prerequisite.name, style);
+    const label = sanitizeLineForCharset(indent + (isLast ? corner : fork) + prerequisite.name, style);
     rows.push({
       label,
       under: deeper + (below.has(prerequisite.name) ? trunk : ''),
-      text: textOf(prerequisite),
+      text: describePlannedPrerequisite(prerequisite),
       flags,
-      limit: limitOf(prerequisite, deadline),
+      limit: describeWaitLimit(prerequisite, deadline),
     });
     stack.push(
       ...(indent.length < maxIndent
@@ -156,20 +179,23 @@ function buildTreeRows(prerequisites: readonly PlannedPrerequisite[], deadline: 
   return rows;
 }
 
-export function textOf(prerequisite: PlannedPrerequisite): string {
+export function describePlannedPrerequisite(prerequisite: PlannedPrerequisite): string {
   return prerequisite.implicit
-    ? checkWords(prerequisite)
-    : described(prerequisite.description, checkWords(prerequisite));
+    ? describeWhatIsChecked(prerequisite)
+    : prependDescription(prerequisite.description, describeWhatIsChecked(prerequisite));
 }
 
 /** Says how long a boot waits for a prerequisite. Only an optional one has a limit, which is a figure of the file. */
-export function limitOf({ required, timeout = Infinity }: PlannedPrerequisite, deadline: Milliseconds): string {
-  return required ? noLimit : `at most ${formatDuration(Math.min(timeout, deadline))}`;
+export function describeWaitLimit(
+  { required, timeout = Infinity }: PlannedPrerequisite,
+  deadline: Milliseconds,
+): string {
+  return required ? noTimeLimitText : `at most ${formatDuration(Math.min(timeout, deadline))}`;
 }
 
-export function flagsOf(prerequisite: PlannedPrerequisite, deadline: Milliseconds): string[] {
+export function listPlannedPrerequisiteRemarks(prerequisite: PlannedPrerequisite, deadline: Milliseconds): string[] {
   const { required, implicit, stable, timeout = Infinity } = prerequisite;
-  return present(
+  return dropEmpty(
     !required && 'optional',
     implicit && 'added by muster',
     stable > 0 && `stable for ${formatDuration(stable)}`,
@@ -185,35 +211,38 @@ const minTextWidth = 12;
  * Prints the tree of prerequisites with columns for name, description and time limit. A name that is too long for its
  * column gets its own line instead of being cut, because people type it.
  */
-function addTable(page: Page, rows: readonly Row[]): void {
+function addTable(page: TerminalPage, rows: readonly Row[]): void {
   const { style } = page;
   // The column of names is as wide as its widest entry. A name that is too long gets its own line, so only the tree's
   // indent counts for it.
   const labelWidth = Math.max(
-    ...rows.map(({ label, under }) => widthOf(widthOf(label) <= maxLabelWidth ? label : under)),
+    ...rows.map(({ label, under }) => displayWidth(displayWidth(label) <= maxLabelWidth ? label : under)),
   );
   const wholeWidth = style.columns - labelWidth - 2;
   const textWidth = wholeWidth - Math.max(...rows.map(({ limit }) => limit.length)) - 2;
-  const fit = (text: string, width: number) => padEnd(cut(text, width, style), width);
+  const fit = (text: string, width: number) => padEnd(truncateToWidth(text, width, style), width);
 
   for (const { label, under, text, flags, limit } of rows) {
-    const whole = page.clean(`${text} ${flags}`);
+    const whole = page.sanitize(`${text} ${flags}`);
     if (textWidth < minTextWidth) {
       // The terminal is too narrow for a table, so the prerequisite's description and time limit go below its name.
-      const room = Math.max(minTextWidth, style.columns - widthOf(under) - 2);
-      page.add(label, ...[whole, limit].flatMap(fact => wrapWhole(fact, room, style)).map(line => `${under}  ${line}`));
+      const room = Math.max(minTextWidth, style.columns - displayWidth(under) - 2);
+      page.add(
+        label,
+        ...[whole, limit].flatMap(fact => wrapBreakingLongWords(fact, room, style)).map(line => `${under}  ${line}`),
+      );
       continue;
     }
 
     const below = fit(style.utf8 ? under.trimEnd() : under, labelWidth);
     const [first = '', ...more] =
-      widthOf(whole) <= textWidth ? [whole] : wrapDescription(text, textWidth, wholeWidth, style);
-    if (whole !== first && flags !== '') more.push(...wrap('', page.clean(flags), wholeWidth));
+      displayWidth(whole) <= textWidth ? [whole] : wrapDescription(text, textWidth, wholeWidth, style);
+    if (whole !== first && flags !== '') more.push(...wrapText('', page.sanitize(flags), wholeWidth));
 
-    const isLong = widthOf(label) > labelWidth;
-    if (isLong) page.add(cut(label, style.columns, style));
+    const isLong = displayWidth(label) > labelWidth;
+    if (isLong) page.add(truncateToWidth(label, style.columns, style));
     page.add(`${isLong ? below : fit(label, labelWidth)}  ${fit(first, textWidth)}  ${limit}`);
-    for (const line of more) page.add(`${below}  ${cut(line, wholeWidth, style)}`.trimEnd());
+    for (const line of more) page.add(`${below}  ${truncateToWidth(line, wholeWidth, style)}`.trimEnd());
   }
 }
 
@@ -221,11 +250,11 @@ function addTable(page: Page, rows: readonly Row[]): void {
  * Wraps the description of a prerequisite. The first line is narrower, because the column with the time limit stands
  * beside it.
  */
-function wrapDescription(text: string, firstWidth: number, width: number, style: Style): string[] {
-  const words = clean(text, style).replaceAll(/ +/g, ' ');
-  const [first = ''] = wrapWhole(words, firstWidth, style);
+function wrapDescription(text: string, firstWidth: number, width: number, style: TerminalStyle): string[] {
+  const words = sanitizeLineForCharset(text, style).replaceAll(/ +/g, ' ');
+  const [first = ''] = wrapBreakingLongWords(words, firstWidth, style);
   const rest = words.slice(first.length).trimStart();
-  return rest === '' ? [first] : [first, ...wrapWhole(rest, width, style)];
+  return rest === '' ? [first] : [first, ...wrapBreakingLongWords(rest, width, style)];
 }
 
 type Durations<Key extends string> = Readonly<Record<`${Key}Ms`, Milliseconds>>;
@@ -239,7 +268,7 @@ type ServiceJson = Pick<PlannedService, 'unit' | 'requires' | 'attempts' | 'even
 interface PlanJson extends Durations<'deadline' | 'pause' | 'longestWait'> {
   readonly schema: string;
   readonly ok: boolean;
-  readonly nextBoot: NextBoot | null;
+  readonly nextBoot: NextBootVerdict | null;
   readonly stopAfterPacemaker: readonly string[];
   readonly prerequisites: readonly PrerequisiteJson[];
   readonly gate: { readonly after: readonly string[]; readonly deadlineMs: Milliseconds };
@@ -253,7 +282,12 @@ interface PlanJson extends Durations<'deadline' | 'pause' | 'longestWait'> {
  * Builds the JSON of `muster plan`. Keys may be added, but never renamed or removed. Durations are milliseconds. `ok`
  * is true if the exit status is 0.
  */
-export function planDocument(plan: Plan, findings: readonly Finding[], ok: boolean, nextBoot?: NextBoot): PlanJson {
+export function buildPlanJson(
+  plan: WorstCaseRunPlan,
+  findings: readonly Finding[],
+  ok: boolean,
+  nextBoot?: NextBootVerdict,
+): PlanJson {
   const { deadline, prerequisites, services, longest, criticalPath } = plan;
   return {
     schema: 'muster.plan/1',
@@ -265,7 +299,7 @@ export function planDocument(plan: Plan, findings: readonly Finding[], ok: boole
     prerequisites: prerequisites.map(({ description = '', stable, timeout, latest, ...rest }) => {
       return { ...rest, description, stableMs: stable, timeoutMs: timeout ?? null, latestMs: latest };
     }),
-    gate: { after: prerequisites.filter(isForCorosync).map(({ name }) => name), deadlineMs: deadline },
+    gate: { after: prerequisites.filter(isAwaitedBeforeCorosync).map(({ name }) => name), deadlineMs: deadline },
     services: services.map(({ unit, requires, longestRequired, attempts, startTimeout, longestStart, ...rest }) => ({
       unit,
       requires,

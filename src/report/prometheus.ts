@@ -4,13 +4,13 @@
  * that the number of time series stays bounded.
  */
 import type { Milliseconds } from '../lib/duration.ts';
-import { millisecondsOf } from '../lib/iso-time.ts';
-import { bootOf } from './boot-so-far.ts';
-import { between, gateWaitOf, readyAfter } from './key-times.ts';
+import { isoTimeToEpochMs } from '../lib/iso-time.ts';
+import { summarizeBoot } from './boot-so-far.ts';
+import { getDurationBetween, getTimeUntilReady, summarizePrerequisiteWait } from './key-times.ts';
 import type { Report } from './report.ts';
-import { prefixed, safeLine } from './text/layout.ts';
-import { bySeverity, outcomeMeaning } from './phrases/outcome.ts';
-import { isUnseen } from './phrases/phase.ts';
+import { prefixIfPresent, sanitizeLine } from './text/layout.ts';
+import { groupFindingsBySeverity, outcomeDescriptions } from './phrases/outcome.ts';
+import { wasNeverChecked } from './phrases/phase.ts';
 
 /** The help text of each metric, in the order of the output. */
 const helpTexts = {
@@ -45,34 +45,35 @@ const helpTexts = {
 };
 
 /** One value of a metric. Null and NaN mean that the value is unknown, and such a sample is left out. */
-export type Sample = readonly [
+export type MetricSample = readonly [
   name: keyof typeof helpTexts,
   value: number | boolean | null,
   labels?: Record<string, string>,
 ];
 
-export function renderPrometheus(report: Report): string {
-  return exposition(listSamples(report));
+export function renderPrometheusReport(report: Report): string {
+  return formatPrometheusSamples(listSamples(report));
 }
 
-function* listSamples(report: Report): Iterable<Sample> {
+function* listSamples(report: Report): Iterable<MetricSample> {
   const seconds = (duration: Milliseconds | null) => (duration === null ? null : Number((duration / 1000).toFixed(6)));
-  const started = millisecondsOf(report.startedAt);
+  const started = isoTimeToEpochMs(report.startedAt);
 
   yield ['run_info', 1, { version: report.version, trigger: report.trigger }];
-  for (const outcome of Object.keys(outcomeMeaning)) yield ['run_outcome', outcome === report.outcome, { outcome }];
+  for (const outcome of Object.keys(outcomeDescriptions))
+    yield ['run_outcome', outcome === report.outcome, { outcome }];
   yield ['run_exit_code', report.exitCode];
   yield ['run_start_time_seconds', started / 1000];
   yield ['run_end_time_seconds', seconds(started + report.durationMs)];
   yield ['run_duration_seconds', seconds(report.durationMs)];
-  yield ['run_required_seconds', seconds(gateWaitOf(report)?.requiredAt ?? null)];
+  yield ['run_required_seconds', seconds(summarizePrerequisiteWait(report)?.requiredAt ?? null)];
   yield ['run_gate_seconds', seconds(report.gateMs)];
-  yield ['run_ready_seconds', seconds(readyAfter(report))];
-  yield ['boot_duration_seconds', seconds(bootOf(report)?.tookMs ?? null)];
+  yield ['run_ready_seconds', seconds(getTimeUntilReady(report))];
+  yield ['boot_duration_seconds', seconds(summarizeBoot(report)?.tookMs ?? null)];
 
   for (const prerequisite of report.prerequisites) {
     const labels = { name: prerequisite.name, kind: prerequisite.kind, required: String(prerequisite.required) };
-    if (!isUnseen(prerequisite)) yield ['prerequisite_met', prerequisite.state === 'met', labels];
+    if (!wasNeverChecked(prerequisite)) yield ['prerequisite_met', prerequisite.state === 'met', labels];
     if (prerequisite.watchedMs !== null) yield ['prerequisite_wait_seconds', seconds(prerequisite.waitedMs), labels];
     yield ['prerequisite_losses', prerequisite.lost, labels];
   }
@@ -80,27 +81,30 @@ function* listSamples(report: Report): Iterable<Sample> {
   for (const { unit, state, attempts, requestedMs, activeMs, readyMs } of report.services) {
     yield ['service_ready', state === 'ready', { unit }];
     yield ['service_start_attempts', attempts.length, { unit }];
-    yield ['service_start_seconds', seconds(between(requestedMs, activeMs)), { unit }];
-    yield ['service_verify_seconds', seconds(between(activeMs, readyMs)), { unit }];
+    yield ['service_start_seconds', seconds(getDurationBetween(requestedMs, activeMs)), { unit }];
+    yield ['service_verify_seconds', seconds(getDurationBetween(activeMs, readyMs)), { unit }];
   }
 
-  for (const [severity, found] of bySeverity(report.findings)) yield ['findings', found.length, { severity }];
+  for (const [severity, found] of groupFindingsBySeverity(report.findings))
+    yield ['findings', found.length, { severity }];
   yield ['cluster_quorate', report.cluster?.quorate ?? null];
 }
 
-export function exposition(samples: Iterable<Sample>): string {
+export function formatPrometheusSamples(samples: Iterable<MetricSample>): string {
   const known = [...samples].filter(([, value]) => value !== null && !Number.isNaN(value));
   const gauges = Object.entries(helpTexts).map(([name, help]) => {
     // The map keeps one sample for each set of labels, because a duplicate would make the whole metrics file invalid.
     const own = new Map(known.filter(([of]) => of === name).map(([, value, labels]) => [formatLabels(labels), value]));
     const lines = Array.from(own, ([labels, value]) => `muster_${name}${labels} ${Number(value)}\n`);
     // A metric without samples gets no HELP and TYPE lines, because they would announce a metric that is not there.
-    return prefixed(`# HELP muster_${name} ${help}\n# TYPE muster_${name} gauge\n`, lines.join(''));
+    return prefixIfPresent(`# HELP muster_${name} ${help}\n# TYPE muster_${name} gauge\n`, lines.join(''));
   });
   return gauges.join('');
 }
 
 function formatLabels(labels: Record<string, string> = {}): string {
-  const pairs = Object.entries(labels).map(([name, text]) => `${name}="${safeLine(text).replace(/[\\"]/g, '\\$&')}"`);
+  const pairs = Object.entries(labels).map(
+    ([name, text]) => `${name}="${sanitizeLine(text).replace(/[\\"]/g, '\\$&')}"`,
+  );
   return pairs.length > 0 ? `{${pairs.join(',')}}` : '';
 }

@@ -8,7 +8,7 @@ export interface Quartiles {
 }
 
 /** Computes the quartiles by interpolating between values. Returns undefined if there are no values. */
-export function quartilesOf(values: readonly number[]): Quartiles | undefined {
+export function computeQuartiles(values: readonly number[]): Quartiles | undefined {
   const sorted = values.toSorted((a, b) => a - b);
   const at = (part: number) => {
     const place = (sorted.length - 1) * part;
@@ -20,7 +20,7 @@ export function quartilesOf(values: readonly number[]): Quartiles | undefined {
 }
 
 /** True if the value is no outlier by Tukey's rule, so it lies within 1.5 interquartile ranges of the quartiles. */
-export function isUsual(value: number, { lower, upper }: Quartiles): boolean {
+export function isWithinUsualRange(value: number, { lower, upper }: Quartiles): boolean {
   const margin = 1.5 * (upper - lower);
   return value >= lower - margin && value <= upper + margin;
 }

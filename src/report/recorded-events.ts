@@ -7,7 +7,7 @@ import type { Report } from './report.ts';
  * A point in a run, given by its time and by its position in the list of events. The position orders events that have
  * the same time.
  */
-export interface Moment {
+export interface EventPosition {
   readonly at: Milliseconds;
   /** The position of the event in the run's list of events. It orders events that have the same time. */
   readonly index: number;
@@ -81,14 +81,14 @@ const eventSchema = z.discriminatedUnion('type', [
 ]);
 
 export type RecordedPrerequisite = z.infer<typeof planned>;
-export type RecordedCluster = z.infer<typeof cluster>;
-export type RecordedEvent = z.infer<typeof eventSchema> & Moment;
+export type RecordedClusterState = z.infer<typeof cluster>;
+export type RecordedEvent = z.infer<typeof eventSchema> & EventPosition;
 
 /**
  * Returns the report's events in their order, without unknown and damaged ones. Their times are clamped, so that they
  * never decrease or exceed the run's duration.
  */
-export function recordedEvents({ events, durationMs }: Report): RecordedEvent[] {
+export function parseRecordedEvents({ events, durationMs }: Report): RecordedEvent[] {
   let at: Milliseconds = 0;
   const known = events.flatMap(recorded => eventSchema.safeParse(recorded).data ?? []);
   return known.map((recorded, index) => {

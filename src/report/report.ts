@@ -4,11 +4,11 @@
  */
 import * as z from 'zod/mini';
 import type { RunEvent } from '../engine/event.ts';
-import { withSteps } from '../lib/advice.ts';
+import { addRemedyStepsToJson } from '../lib/advice.ts';
 import { logError } from '../lib/debug-log.ts';
 
 /** The report of one run. All its times count from the start of the run. */
-export type Report = Known<z.infer<typeof reportSchema>>;
+export type Report = WithoutUnknownKeys<z.infer<typeof reportSchema>>;
 export type ReportedPrerequisite = Report['prerequisites'][number];
 export type ReportedService = Report['services'][number];
 export type ReportedAttempt = ReportedService['attempts'][number];
@@ -18,9 +18,9 @@ export type ReportedCluster = NonNullable<Report['cluster']>;
  * Turns the type that a zod schema infers into a read-only type with only the declared keys. The schemas accept unknown
  * keys in a report file, but code should not use them.
  */
-export type Known<Value> = Value extends readonly (infer Item)[]
-  ? readonly Known<Item>[]
-  : { readonly [Key in keyof Value as string extends Key ? never : Key]: Known<Value[Key]> };
+export type WithoutUnknownKeys<Value> = Value extends readonly (infer Item)[]
+  ? readonly WithoutUnknownKeys<Item>[]
+  : { readonly [Key in keyof Value as string extends Key ? never : Key]: WithoutUnknownKeys<Value[Key]> };
 
 const text = z.string();
 const number = z.number();
@@ -195,13 +195,13 @@ export const reportSchema = z.looseObject({
  * Returns the report as JSON with a final line feed. Keys are in the schema's order, and those of a newer version come
  * last.
  */
-export function renderJson(report: Report): string {
+export function renderJsonReport(report: Report): string {
   const inOrder = Object.fromEntries(Object.keys(reportSchema.shape).map(key => [key, undefined]));
-  return `${JSON.stringify(withSteps({ ...inOrder, ...report }), null, 2)}\n`;
+  return `${JSON.stringify(addRemedyStepsToJson({ ...inOrder, ...report }), null, 2)}\n`;
 }
 
 /** Parses JSON, and returns undefined if the text is not JSON. */
-export function parseJson(json: string): unknown {
+export function parseJsonOrUndefined(json: string): unknown {
   try {
     return JSON.parse(json) as unknown;
   } catch (error) {

@@ -3,9 +3,9 @@
  * they are for. Unlike a socket, a file needs no server, and only root can write there.
  */
 import * as z from 'zod/mini';
-import { parseJson, type Known } from './report.ts';
+import { parseJsonOrUndefined, type WithoutUnknownKeys } from './report.ts';
 
-export const skipFileName = 'skip.json';
+export const skipRequestFileName = 'skip.json';
 
 /** Identifies a run within this boot, so that an old `muster skip` request never acts on a later run. */
 export interface RunKey {
@@ -13,7 +13,7 @@ export interface RunKey {
   readonly startedAt: string;
 }
 
-type SkipRequest = Known<z.infer<typeof skipSchema>>['requests'][number];
+type SkipRequest = WithoutUnknownKeys<z.infer<typeof skipSchema>>['requests'][number];
 
 const skipSchema = z.looseObject({
   schema: z.literal('muster.skip/1'),
@@ -22,7 +22,7 @@ const skipSchema = z.looseObject({
   requests: z.array(z.looseObject({ name: z.string(), by: z.string() })),
 });
 
-export function writeSkips({ pid, startedAt }: RunKey, requests: readonly SkipRequest[]): string {
+export function serializeSkipRequests({ pid, startedAt }: RunKey, requests: readonly SkipRequest[]): string {
   return `${JSON.stringify({ schema: 'muster.skip/1', pid, startedAt, requests })}\n`;
 }
 
@@ -30,7 +30,7 @@ export function writeSkips({ pid, startedAt }: RunKey, requests: readonly SkipRe
  * Parses skip.json and returns the `muster skip` requests for this run. There are none if the file is for another run
  * or cannot be parsed.
  */
-export function parseSkips(text: string | undefined, { pid, startedAt }: RunKey): readonly SkipRequest[] {
-  const found = text === undefined ? undefined : skipSchema.safeParse(parseJson(text)).data;
+export function parseSkipRequests(text: string | undefined, { pid, startedAt }: RunKey): readonly SkipRequest[] {
+  const found = text === undefined ? undefined : skipSchema.safeParse(parseJsonOrUndefined(text)).data;
   return found?.pid === pid && found.startedAt === startedAt ? found.requests : [];
 }

@@ -4,18 +4,23 @@
  */
 import { corosync } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { recordedEvents, type Moment, type RecordedEvent, type RecordedPrerequisite } from './recorded-events.ts';
+import {
+  parseRecordedEvents,
+  type EventPosition,
+  type RecordedEvent,
+  type RecordedPrerequisite,
+} from './recorded-events.ts';
 import type { Report } from './report.ts';
-import { prefixed } from './text/layout.ts';
-import { isForCorosync, phases, type Phase } from './phrases/phase.ts';
+import { prefixIfPresent } from './text/layout.ts';
+import { isAwaitedBeforeCorosync, phaseDescriptions, type RunPhase } from './phrases/phase.ts';
 
 /** A period that a prerequisite or a service spent in one phase, such as unmet, queued or starting. */
-export interface Span {
-  readonly kind: Phase;
+export interface PhaseSpan {
+  readonly kind: RunPhase;
   /** The name of the prerequisite or unit. */
   readonly name: string;
-  readonly from: Moment;
-  readonly to: Moment;
+  readonly from: EventPosition;
+  readonly to: EventPosition;
   /**
    * How the wait or start ended. `skipped` means that muster abandoned it, as after `muster skip`. `open` means that it
    * had no result when the run ended, or is still going on.
@@ -35,22 +40,22 @@ export interface Span {
   readonly attempt: number;
 }
 
-export interface Spans {
+export interface RunPhaseSpans {
   /**
    * The latest settings of each prerequisite, by name. Prerequisites that were removed from muster.yaml during the run
    * are included.
    */
   readonly planned: ReadonlyMap<string, RecordedPrerequisite>;
-  readonly prerequisites: readonly Span[];
-  readonly services: readonly Span[];
+  readonly prerequisites: readonly PhaseSpan[];
+  readonly services: readonly PhaseSpan[];
   readonly events: readonly RecordedEvent[];
   /** The end of the run, or the present moment if the run is in progress. */
-  readonly end: Moment;
+  readonly end: EventPosition;
 }
 
-export function spansOf(report: Report): Spans {
-  const events = recordedEvents(report);
-  const end: Moment = { at: report.durationMs, index: events.length };
+export function buildPhaseSpans(report: Report): RunPhaseSpans {
+  const events = parseRecordedEvents(report);
+  const end: EventPosition = { at: report.durationMs, index: events.length };
   const plans = events.filter(event => event.type === 'run-started' || event.type === 'config-reloaded');
   const planned = new Map(
     plans.flatMap(plan => plan.prerequisites).map(prerequisite => [prerequisite.name, prerequisite]),
@@ -64,30 +69,30 @@ export function spansOf(report: Report): Spans {
   };
 }
 
-export function hasFailed({ end }: Span): boolean {
+export function hasSpanFailed({ end }: PhaseSpan): boolean {
   return end === 'failed' || end === 'late' || end === 'broken';
 }
 
 /**
  * Describes a period of waiting or starting together with what muster last saw, as in `not met: connection refused`.
  */
-export function spanWords(span: Span, required = true): string {
+export function describePhaseSpan(span: PhaseSpan, required = true): string {
   const { kind, end, attempt, caption } = span;
   if (kind === 'prerequisite') return describeUnmetSpan(span, required);
 
-  const seen = prefixed(': ', caption);
+  const seen = prefixIfPresent(': ', caption);
   if (kind === 'start' && end === 'failed') return `start failed, attempt ${attempt}${seen}`;
-  if (kind === 'start') return `${phases.start}${attempt > 1 ? `, attempt ${attempt}` : ''}`;
+  if (kind === 'start') return `${phaseDescriptions.start}${attempt > 1 ? `, attempt ${attempt}` : ''}`;
   if ((kind === 'readiness' || kind === 'lost') && end === 'failed') return `does not work${seen}`;
-  return `${kind === 'readiness' && attempt === 0 ? 'already running, being checked' : phases[kind]}${seen}`;
+  return `${kind === 'readiness' && attempt === 0 ? 'already running, being checked' : phaseDescriptions[kind]}${seen}`;
 }
 
-function describeUnmetSpan({ end, wasLost, caption }: Span, required: boolean): string {
-  const seen = prefixed(': ', caption);
+function describeUnmetSpan({ end, wasLost, caption }: PhaseSpan, required: boolean): string {
+  const seen = prefixIfPresent(': ', caption);
   if (end === 'done') return wasLost ? `lost${seen}` : caption || 'first check';
 
   const rest = `${required ? '' : ' (optional)'}${seen}`;
-  if (end === 'open') return `${wasLost ? 'lost' : phases.prerequisite}${rest}`;
+  if (end === 'open') return `${wasLost ? 'lost' : phaseDescriptions.prerequisite}${rest}`;
   return `${end === 'late' ? 'not met in time' : end}${rest}`;
 }
 
@@ -103,7 +108,7 @@ const minStablePhaseMs: Milliseconds = 100;
 const minQueuedPhaseMs: Milliseconds = 50;
 
 /** A wait or start that has not ended yet. If the last check found the prerequisite met, `metFrom` says since when. */
-type OpenSpan = Omit<Span, 'to' | 'end'> & { readonly metFrom?: Moment | undefined };
+type OpenSpan = Omit<PhaseSpan, 'to' | 'end'> & { readonly metFrom?: EventPosition | undefined };
 
 /**
  * Collects the phases (spans) of prerequisites or services, in the order in which they end. Beginning a phase ends the
@@ -111,9 +116,9 @@ type OpenSpan = Omit<Span, 'to' | 'end'> & { readonly metFrom?: Moment | undefin
  */
 class SpanRecorder {
   readonly open = new Map<string, OpenSpan>();
-  readonly #spans: Span[] = [];
+  readonly #spans: PhaseSpan[] = [];
 
-  begin(name: string, kind: Phase, from: Moment, more?: Partial<OpenSpan>): void {
+  begin(name: string, kind: RunPhase, from: EventPosition, more?: Partial<OpenSpan>): void {
     this.close(name, from, 'done');
     this.open.set(name, { kind, name, from, caption: '', wasLost: false, attempt: 0, ...more });
   }
@@ -123,7 +128,7 @@ class SpanRecorder {
     if (span) this.open.set(name, { ...span, ...change });
   }
 
-  close(name: string, to: Moment, end: Span['end'], caption?: string): void {
+  close(name: string, to: EventPosition, end: PhaseSpan['end'], caption?: string): void {
     const open = this.open.get(name);
     if (!open) return;
     this.open.delete(name);
@@ -133,7 +138,7 @@ class SpanRecorder {
       this.#spans.push({ ...span, to: metFrom, end: 'done' }, { ...span, kind: 'stable', from: metFrom, caption: '' });
   }
 
-  finish(end: Moment): Span[] {
+  finish(end: EventPosition): PhaseSpan[] {
     for (const name of this.open.keys()) this.close(name, end, 'open');
     return this.#spans;
   }
@@ -166,7 +171,7 @@ function getSpanKey({ from, name }: OpenSpan): string {
 }
 
 /** Returns the spans in which each prerequisite was unmet while the run waited for it. */
-function buildPrerequisiteSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
+function buildPrerequisiteSpans(events: readonly RecordedEvent[], end: EventPosition): PhaseSpan[] {
   const waits: Waits = { spans: new SpanRecorder(), met: new Set(), reasons: new ReasonTimes() };
   const { spans, met } = waits;
   let forLaterServices = new Set<string>();
@@ -174,7 +179,7 @@ function buildPrerequisiteSpans(events: readonly RecordedEvent[], end: Moment): 
   for (const event of events) {
     if (event.type === 'run-started' || event.type === 'config-reloaded')
       forLaterServices = new Set(
-        event.prerequisites.flatMap(prerequisite => (isForCorosync(prerequisite) ? [] : prerequisite.name)),
+        event.prerequisites.flatMap(prerequisite => (isAwaitedBeforeCorosync(prerequisite) ? [] : prerequisite.name)),
       );
     if (event.type === 'stack-retry') met.clear();
     // Once the cluster begins to start, the waits for corosync's prerequisites end. Only the waits for prerequisites of
@@ -229,7 +234,7 @@ function recordPrerequisite({ spans, met, reasons }: Waits, event: Extract<Recor
   }
 }
 
-function buildServiceSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
+function buildServiceSpans(events: readonly RecordedEvent[], end: EventPosition): PhaseSpan[] {
   const spans = new SpanRecorder();
   const attempts = new Map<string, number>();
   for (const event of events) {

@@ -3,16 +3,16 @@
  * it. Each write replaces the whole file.
  */
 import * as z from 'zod/mini';
-import type { EventSink } from '../engine/event.ts';
-import { apply, initialState } from '../engine/state.ts';
+import type { RunEventListener } from '../engine/event.ts';
+import { applyRunEvent, initialRunState } from '../engine/state.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
-import type { Message } from '../messages/catalogue.ts';
-import type { Clock, Files } from '../ports.ts';
-import { writeReports } from './private-logs.ts';
-import { parseJson, reportSchema, type Known } from './report.ts';
-import { toReport } from './to-report.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import type { MessageCodeAndValues } from '../messages/catalogue.ts';
+import type { Clock, FileSystemPort } from '../ports.ts';
+import { writeReportFile } from './private-logs.ts';
+import { parseJsonOrUndefined, reportSchema, type WithoutUnknownKeys } from './report.ts';
+import { buildReport } from './to-report.ts';
 
 export const stateFileName = 'state.json';
 
@@ -27,24 +27,24 @@ const schema = z.looseObject({
   report: reportSchema,
 });
 
-export type StateDocument = Known<z.infer<typeof schema>>;
+export type StateFileContent = WithoutUnknownKeys<z.infer<typeof schema>>;
 
 /** Parses a state file. Returns undefined if the text is not a state file of this version. */
-export function parseState(json: string): StateDocument | undefined {
-  return schema.safeParse(parseJson(json)).data;
+export function parseStateFile(json: string): StateFileContent | undefined {
+  return schema.safeParse(parseJsonOrUndefined(json)).data;
 }
 
 interface StateFileOptions {
-  readonly files: Pick<Files, 'write'>;
+  readonly files: Pick<FileSystemPort, 'write'>;
   readonly folder: string;
   readonly clock: Clock;
   readonly pid: number;
   /** Warns, only once, that state.json cannot be written. The run continues without the file. */
-  readonly notice: (...message: Message) => void;
+  readonly notice: (...message: MessageCodeAndValues) => void;
 }
 
 interface StateFileWriter {
-  readonly sink: EventSink;
+  readonly sink: RunEventListener;
   /** Writes the pending changes to state.json at once. Resolves when the last write has finished. */
   close(): Promise<void>;
 }
@@ -53,8 +53,8 @@ interface StateFileWriter {
  * Keeps /run/muster/state.json up to date with the run's events. It writes at once when the run starts and ends, and at
  * most four times a second in between. Writes never overlap, and no timer runs while nothing happens.
  */
-export function createStateFile({ files, folder, clock, pid, notice }: StateFileOptions): StateFileWriter {
-  let state = initialState;
+export function createStateFileWriter({ files, folder, clock, pid, notice }: StateFileOptions): StateFileWriter {
+  let state = initialRunState;
   let isDirty = false;
   let isErrorReported = false;
   let clockOffset: Milliseconds = 0;
@@ -62,13 +62,13 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
   const throttle = new AbortController();
 
   const write = async () => {
-    const report = toReport(state, clock.now() - clockOffset);
+    const report = buildReport(state, clock.now() - clockOffset);
     if (!report) return;
-    const document: StateDocument = { schema: 'muster.state/1', pid, writtenAtMs: clock.now(), report };
+    const document: StateFileContent = { schema: 'muster.state/1', pid, writtenAtMs: clock.now(), report };
     try {
-      await writeReports(files, `${folder}/${stateFileName}`, document);
+      await writeReportFile(files, `${folder}/${stateFileName}`, document);
     } catch (error) {
-      if (!isErrorReported) notice('state-unwritable', { file: stateFileName, reason: messageOf(error) });
+      if (!isErrorReported) notice('state-unwritable', { file: stateFileName, reason: getErrorMessage(error) });
       isErrorReported = true;
     }
   };
@@ -86,7 +86,7 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
 
   return {
     sink(event) {
-      state = apply(state, event);
+      state = applyRunEvent(state, event);
       if (event.type === 'run-started') clockOffset = clock.now() - event.at;
       if (event.type === 'run-ended') throttle.abort();
       isDirty = true;

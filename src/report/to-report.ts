@@ -1,18 +1,24 @@
 /** Builds the report from the state of a run. */
 import { corosync } from '../cluster/units.ts';
-import type { Identity } from '../engine/event.ts';
-import { eventsOf, waitBeginOf, type PrerequisiteState, type RunState, type ServiceState } from '../engine/state.ts';
+import type { RunIdentity } from '../engine/event.ts';
+import {
+  getWaitStartTime,
+  listRunEvents,
+  type PrerequisiteState,
+  type RunState,
+  type ServiceState,
+} from '../engine/state.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite, ReportedService } from './report.ts';
-import { prefixed } from './text/layout.ts';
-import { describeNow } from './phrases/run.ts';
-import { detailOf, settledAt } from './phrases/phase.ts';
+import { prefixIfPresent } from './text/layout.ts';
+import { describeCurrentActivity } from './phrases/run.ts';
+import { describePrerequisiteDetail, getWaitEndTime } from './phrases/phase.ts';
 
 /**
  * Builds the report of a finished run, or of a run in progress at the time `now`. `now` uses the same clock as the
  * run's events. Returns undefined before the run begins.
  */
-export function toReport(state: RunState, now: Milliseconds = state.at): Report | undefined {
+export function buildReport(state: RunState, now: Milliseconds = state.at): Report | undefined {
   const { run, end } = state;
   if (!run) return undefined;
 
@@ -31,7 +37,7 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
     durationMs: round(until - run.at),
     outcome: end?.outcome ?? null,
     exitCode: end?.exitCode ?? null,
-    reason: end?.reason ?? describeNow(state),
+    reason: end?.reason ?? describeCurrentActivity(state),
     advice: end?.advice ?? '',
     deadlineMs: run.deadline,
     gateMs: toRunTime(state.gatePassedAt),
@@ -41,20 +47,20 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
     findings: state.findings,
     diagnosis: state.diagnosis ?? null,
     defects: [],
-    events: eventsOf(state).map(event => (run.at === 0 ? event : { ...event, at: round(event.at - run.at) })),
+    events: listRunEvents(state).map(event => (run.at === 0 ? event : { ...event, at: round(event.at - run.at) })),
   };
 }
 
 /** Adds the time since the report of a run in progress was written, to the run and to the waits that still go on. */
-export function advanced(report: Report, elapsed: Milliseconds): Report {
+export function addElapsedTime(report: Report, elapsed: Milliseconds): Report {
   const prerequisites = report.prerequisites.map(row => {
-    const isAwaited = row.state === 'unmet' && row.watchedMs !== null && report.durationMs - settledAt(row) < 1;
+    const isAwaited = row.state === 'unmet' && row.watchedMs !== null && report.durationMs - getWaitEndTime(row) < 1;
     return isAwaited ? { ...row, waitedMs: row.waitedMs + elapsed } : row;
   });
   return { ...report, durationMs: report.durationMs + elapsed, prerequisites };
 }
 
-function getBootFields({ attempt, earlier }: Identity): Pick<Report, 'attempt' | 'earlier'> {
+function getBootFields({ attempt, earlier }: RunIdentity): Pick<Report, 'attempt' | 'earlier'> {
   return { attempt: attempt ?? null, earlier: earlier ?? null };
 }
 
@@ -69,7 +75,7 @@ function buildPrerequisiteEntry(
   until: Milliseconds,
 ): ReportedPrerequisite {
   const { planned, observation, status } = row;
-  const watchedAt = waitBeginOf(row);
+  const watchedAt = getWaitStartTime(row);
   const isUnmet = status === 'pending' || status === 'watched' || status === 'lost';
   // The wait for corosync's prerequisites ends before corosync starts. A prerequisite that only later services need
   // (`requiredBy`) may be awaited until the run ends, so its waiting time counts until then.
@@ -90,7 +96,7 @@ function buildPrerequisiteEntry(
     watchedMs: toRunTime(watchedAt),
     metMs: status === 'met' ? toRunTime(row.metAt) : null,
     seen: observation?.status ?? null,
-    detail: detailOf(row, state),
+    detail: describePrerequisiteDetail(row, state),
     hint: observation?.hint ?? '',
     lost: row.lost,
   };
@@ -119,7 +125,7 @@ function buildServiceEntry(row: ServiceState, toRunTime: ToRunTime, hasRunEnded:
     requestedMs: toRunTime(row.requestedAt),
     activeMs: toRunTime(row.activeAt),
     readyMs: toRunTime(row.readyAt),
-    detail: isLeftToRun ? `requested and not cancelled${prefixed(': ', row.detail)}` : row.detail,
+    detail: isLeftToRun ? `requested and not cancelled${prefixIfPresent(': ', row.detail)}` : row.detail,
     log: row.log,
   };
 }

@@ -1,19 +1,19 @@
 /** Says what has ended the wait of a boot. */
-import { clusterDaemons } from '../cluster/units.ts';
-import type { BootSoFar, BootWait } from '../engine/event.ts';
-import { describeBypass, startedOutside } from '../engine/outside-start.ts';
-import { clauses, joinNames, listing, mostNamed } from '../lib/text.ts';
-import { isForCorosync, settledAt } from './phrases/phase.ts';
+import { clusterDaemonUnits } from '../cluster/units.ts';
+import type { BootDelayPeriod, BootRunsSummary } from '../engine/event.ts';
+import { describeBypassedPrerequisites, startedExternallyMessage } from '../engine/outside-start.ts';
+import { formatLabelledList, joinClauses, joinNames, maxListedNames } from '../lib/text.ts';
+import { getWaitEndTime, isAwaitedBeforeCorosync } from './phrases/phase.ts';
 import type { Report, ReportedPrerequisite } from './report.ts';
 
-export const startedWithoutMuster = `${startedOutside}, as with systemctl start`;
+export const startedWithoutMusterText = `${startedExternallyMessage}, as with systemctl start`;
 
-export function isSettled({ state }: ReportedPrerequisite): boolean {
+export function isMetOrSkipped({ state }: ReportedPrerequisite): boolean {
   return state === 'met' || state === 'skipped';
 }
 
 /** Returns the prerequisites that were not met, and that muster gave up only because the cluster was running. */
-export function unmetWhileUp({ prerequisites, events, gateMs }: Report): ReportedPrerequisite[] {
+export function listBypassedPrerequisites({ prerequisites, events, gateMs }: Report): ReportedPrerequisite[] {
   if (gateMs !== null) return [];
   const onPurpose = events.flatMap(event => {
     if (event.type === 'config-reloaded') return event.removed;
@@ -25,15 +25,15 @@ export function unmetWhileUp({ prerequisites, events, gateMs }: Report): Reporte
 }
 
 /** The text is empty while the wait goes on, and if a first invocation ended it without anybody's help. */
-export function endingOf(report: Report, earlier: BootSoFar | undefined): string {
+export function describeWhatEndedWait(report: Report, earlier: BootRunsSummary | undefined): string {
   const { gateMs, services, prerequisites, events } = report;
-  const daemons = services.filter(({ unit }) => clusterDaemons.includes(unit));
+  const daemons = services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
   const isStarted = daemons.some(({ foundActive, requestedMs }) => foundActive || requestedMs !== null);
   if (gateMs === null && !isStarted) return '';
 
   const outside = describeOutsideStart(report);
   if (outside !== '') return outside;
-  if (prerequisites.some(row => row.required && row.seen !== null && !isSettled(row))) return '';
+  if (prerequisites.some(row => row.required && row.seen !== null && !isMetOrSkipped(row))) return '';
 
   const ongoingWaits = earlier?.waits.filter(({ toMs }) => toMs >= earlier.tookMs) ?? [];
   // An earlier run has ended the wait, and was killed or stopped afterwards.
@@ -42,31 +42,32 @@ export function endingOf(report: Report, earlier: BootSoFar | undefined): string
   const { awaited, edited } = findAwaitedAndEdited(report, ongoingWaits);
   const skips = events.filter(event => event.type === 'prerequisite-skipped');
   const byHand = skips.flatMap(({ name, by, reason }) => (by === undefined ? [] : `${name} was skipped: ${reason}`));
-  const interventions = clauses(
+  const interventions = joinClauses(
     describeManualRestart(report, ongoingWaits),
-    ...byHand.slice(0, mostNamed),
-    listing('somebody edited the file for', edited),
+    ...byHand.slice(0, maxListedNames),
+    formatLabelledList('somebody edited the file for', edited),
   );
   const last = describeLastWaitEnd(prerequisites.filter(({ name }) => awaited.has(name)));
-  if (interventions !== '') return clauses(interventions, last);
+  if (interventions !== '') return joinClauses(interventions, last);
   if (!earlier) return '';
   return last === '' ? 'muster continued by itself' : `${last}, and muster continued by itself`;
 }
 
 function describeOutsideStart(report: Report): string {
   const when = report.events.find(event => event.type === 'stack-found')?.when;
-  const unmet = unmetWhileUp(report).filter(isForCorosync);
+  const unmet = listBypassedPrerequisites(report).filter(isAwaitedBeforeCorosync);
   // Reports up to 0.4.0 do not say when the cluster was started.
-  if (when === undefined) return unmet.length > 0 ? startedWithoutMuster : '';
+  if (when === undefined) return unmet.length > 0 ? startedWithoutMusterText : '';
   if (when === 'earlier') return '';
 
   const bypassed = unmet.filter(({ required }) => required).map(({ name }) => name);
-  if (bypassed.length > 0) return `${describeBypass(when, bypassed)}; \`muster plan\` looks for start scripts`;
-  return when === 'during-wait' ? startedWithoutMuster : '';
+  if (bypassed.length > 0)
+    return `${describeBypassedPrerequisites(when, bypassed)}; \`muster plan\` looks for start scripts`;
+  return when === 'during-wait' ? startedWithoutMusterText : '';
 }
 
 /** Names the command that began this run, unless the run has only taken over a wait. */
-function describeManualRestart({ trigger, events }: Report, ongoingWaits: readonly BootWait[]): string {
+function describeManualRestart({ trigger, events }: Report, ongoingWaits: readonly BootDelayPeriod[]): string {
   const halt = ongoingWaits.find(({ kind }) => kind !== 'prerequisite');
   if (trigger === 'manual') {
     const hasWaited = events.some(event => event.type === 'prerequisite-observed' && event.status !== 'met');
@@ -81,7 +82,7 @@ function describeManualRestart({ trigger, events }: Report, ongoingWaits: readon
 /** Returns the prerequisites that the run has waited for as they are now, and those that were edited while unmet. */
 function findAwaitedAndEdited(
   { events, prerequisites }: Report,
-  ongoingWaits: readonly BootWait[],
+  ongoingWaits: readonly BootDelayPeriod[],
 ): { readonly awaited: ReadonlySet<string>; readonly edited: readonly string[] } {
   const awaited = new Set(ongoingWaits.filter(({ kind }) => kind === 'prerequisite').map(({ name }) => name));
   const unmet = new Set(awaited);
@@ -102,11 +103,11 @@ function findAwaitedAndEdited(
 
 /** Says how the last of these waits has ended. The text is empty if that was a skip. */
 function describeLastWaitEnd(awaited: readonly ReportedPrerequisite[]): string {
-  const endedAt = Math.max(...awaited.map(settledAt));
-  const last = awaited.filter(row => settledAt(row) === endedAt && row.state !== 'skipped');
+  const endedAt = Math.max(...awaited.map(getWaitEndTime));
+  const last = awaited.filter(row => getWaitEndTime(row) === endedAt && row.state !== 'skipped');
   const givenUp = last.filter(({ state }) => state !== 'met').map(({ name }) => name);
-  if (givenUp.length > 0) return `the wait for ${joinNames(givenUp, mostNamed)} (optional) was given up`;
+  if (givenUp.length > 0) return `the wait for ${joinNames(givenUp, maxListedNames)} (optional) was given up`;
 
   const met = last.map(({ name }) => name);
-  return met.length === 0 ? '' : `${joinNames(met, mostNamed)} ${met.length === 1 ? 'was' : 'were'} met`;
+  return met.length === 0 ? '' : `${joinNames(met, maxListedNames)} ${met.length === 1 ? 'was' : 'were'} met`;
 }

@@ -1,33 +1,33 @@
 /** Turns the report of one run into that of its whole boot, which is what people are shown. */
-import type { BootSoFar, BootWait, RunEvent } from '../engine/event.ts';
+import type { BootDelayPeriod, BootRunsSummary, RunEvent } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isoTime, millisecondsOf } from '../lib/iso-time.ts';
-import { bootOf, earlierOf } from './boot-so-far.ts';
+import { epochMsToIsoTime, isoTimeToEpochMs } from '../lib/iso-time.ts';
+import { getBootSummaryBeforeRun, summarizeBoot } from './boot-so-far.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
 
 /** A report for people. It is never stored, and never printed as JSON. */
-export interface ShownReport extends Report {
+export interface WholeBootReport extends Report {
   /** The summary of the boot. It is missing if muster.service has not run in this boot. */
-  readonly boot?: BootSoFar;
+  readonly boot?: BootRunsSummary;
   /** Set if all times count from the boot's first invocation. It is the time at which the last run began. */
   readonly lastRunMs?: Milliseconds;
 }
 
 /** Makes all times count from the boot's first invocation, if the run continues that boot. */
-export function wholeBoot(report: Report): ShownReport {
-  const [earlier, boot] = [earlierOf(report), bootOf(report)];
+export function buildWholeBootReport(report: Report): WholeBootReport {
+  const [earlier, boot] = [getBootSummaryBeforeRun(report), summarizeBoot(report)];
   if (!boot) return report;
   if (!earlier || earlier.isOver) return { ...report, boot };
 
   const offset = earlier.tookMs;
   const shifts = computeTimeShifts(report, boot.waits, offset);
-  const started = millisecondsOf(report.startedAt) - offset;
+  const started = isoTimeToEpochMs(report.startedAt) - offset;
   return {
     ...report,
     boot,
     lastRunMs: offset,
     // The clock of the last run is the most likely to be right, because a boot may set the clock.
-    startedAt: Number.isNaN(started) ? report.startedAt : isoTime(started),
+    startedAt: Number.isNaN(started) ? report.startedAt : epochMsToIsoTime(started),
     durationMs: report.durationMs + offset,
     gateMs: shiftTime(report.gateMs, offset),
     prerequisites: report.prerequisites.map(row => shiftPrerequisite(row, shifts.get(row.name) ?? { delay: offset })),
@@ -39,13 +39,13 @@ export function wholeBoot(report: Report): ShownReport {
 /** Places a prerequisite in the boot. `delay` is added to its times, and its `wait` began in an earlier run. */
 interface TimeShift {
   readonly delay: Milliseconds;
-  readonly wait?: BootWait | undefined;
+  readonly wait?: BootDelayPeriod | undefined;
 }
 
 /** Each invocation checks all prerequisites again, but one that was met before keeps its earlier place. */
 function computeTimeShifts(
   report: Report,
-  waits: readonly BootWait[],
+  waits: readonly BootDelayPeriod[],
   offset: Milliseconds,
 ): ReadonlyMap<string, TimeShift> {
   const planned = report.events.find(event => event.type === 'run-started')?.prerequisites ?? [];

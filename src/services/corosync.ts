@@ -1,33 +1,44 @@
 /** Checks whether corosync is ready, by asking its tools about the membership and the quorum of this node. */
-import type { Tools } from '../cluster/crm-mon.ts';
-import { addQuorumProvider, installHints } from '../cluster/remedies.ts';
+import type { CommandRunnerPorts } from '../cluster/crm-mon.ts';
+import { addQuorumProviderRemedy, packageInstallHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { count } from '../lib/text.ts';
+import { formatCount } from '../lib/text.ts';
 import type { CommandResult } from '../ports.ts';
-import { notReady, type ClusterFacts, type Readiness, type ReadinessLook, type ReadinessOptions } from './readiness.ts';
+import {
+  createNotReadyResult,
+  type ReadinessCheck,
+  type ReadinessClusterFacts,
+  type ReadinessOptions,
+  type ReadinessResult,
+} from './readiness.ts';
 
 const timeout: Milliseconds = 5000;
 
 /** corosync is ready when this node is in the membership. Quorum is reported, and needed only with `requireQuorum`. */
-export function corosyncReadiness(ports: Tools, { requireQuorum }: ReadinessOptions): Readiness {
-  const check: Readiness['look'] = async signal => {
-    const answer = await quorumLook(ports, signal);
-    const isWaitingForAll = answer.exitCode === notQuorate && (await waitsForAll(ports, signal));
-    const membership = judgeQuorum(answer, requireQuorum, isWaitingForAll);
+export function createCorosyncReadinessCheck(
+  ports: CommandRunnerPorts,
+  { requireQuorum }: ReadinessOptions,
+): ReadinessCheck {
+  const check: ReadinessCheck['check'] = async signal => {
+    const answer = await runQuorumTool(ports, signal);
+    const isWaitingForAll =
+      answer.exitCode === notQuorateExitCode && (await isCorosyncWaitingForAllNodes(ports, signal));
+    const membership = evaluateQuorumToolOutput(answer, requireQuorum, isWaitingForAll);
 
     const { cluster, reasonCode } = membership;
-    const isAlone = cluster !== undefined && reasonCode !== 'not-member' && numberIn(answer.stdout, 'Nodes') === 1;
+    const isAlone =
+      cluster !== undefined && reasonCode !== 'not-member' && parseNumberAfterKey(answer.stdout, 'Nodes') === 1;
     if (!isAlone || !(await hasNoLink(ports, signal))) return membership;
 
     const reason = 'corosync could not open its ring address at its start, so it has no link to its peers';
     return { status: 'broken', reason, cluster };
   };
 
-  return { every: 250, look: check };
+  return { every: 250, check };
 }
 
 /** Returns the value of a line such as `Nodes: 3`. */
-export function numberIn(output: string, key: string): number | undefined {
+export function parseNumberAfterKey(output: string, key: string): number | undefined {
   const found = new RegExp(`^${key}:\\s*(\\d+)`, 'm').exec(output);
   return found ? Number(found[1]) : undefined;
 }
@@ -36,7 +47,7 @@ export function numberIn(output: string, key: string): number | undefined {
  * True if corosync runs but `corosync-cfgtool -s` lists no knet link, so it can reach no peer. corosync 3.1.7 may do
  * that if its port is taken or its ring address is missing; 3.1.9 exits instead.
  */
-async function hasNoLink({ commands }: Tools, signal: AbortSignal): Promise<boolean> {
+async function hasNoLink({ commands }: CommandRunnerPorts, signal: AbortSignal): Promise<boolean> {
   const { exitCode, stdout } = await commands.run(['corosync-cfgtool', '-s'], { timeout, signal });
   return exitCode === 0 && /\btransport knet\b/.test(stdout) && !/^LINK ID \d/m.test(stdout);
 }
@@ -45,7 +56,10 @@ async function hasNoLink({ commands }: Tools, signal: AbortSignal): Promise<bool
  * True if corosync still withholds quorum until it has seen all nodes once (wait_for_all). muster reads corosync's
  * runtime status, because the option also stays set in a cluster that had quorum and lost it.
  */
-export async function waitsForAll({ commands }: Tools, signal: AbortSignal): Promise<boolean> {
+export async function isCorosyncWaitingForAllNodes(
+  { commands }: CommandRunnerPorts,
+  signal: AbortSignal,
+): Promise<boolean> {
   const argv = ['corosync-cmapctl', '-g', 'runtime.votequorum.wait_for_all_status'];
   const { stdout } = await commands.run(argv, { timeout, signal });
   return /= 1\s*$/.test(stdout);
@@ -55,27 +69,31 @@ export async function waitsForAll({ commands }: Tools, signal: AbortSignal): Pro
  * True if `corosync-quorumtool -s` shows the flag WaitForAll. With it, a starting corosync gets quorum only after it
  * has seen all nodes.
  */
-export function hasWaitForAll({ stdout }: CommandResult): boolean {
+export function hasWaitForAllFlag({ stdout }: CommandResult): boolean {
   return /^Flags:.*\bWaitForAll\b/m.test(stdout);
 }
 
 /** `corosync-quorumtool -s` exits with this status if the node has no quorum. */
-export const notQuorate = 2;
+export const notQuorateExitCode = 2;
 
 /**
  * The command that shows quorum and members. `-i`, which old versions have too, prints addresses and so avoids DNS
  * lookups. Those can take 10 s for each node without `name:` in corosync.conf.
  */
-export const quorumStatus = ['corosync-quorumtool', '-s', '-i'] as const;
+export const quorumStatusCommand = ['corosync-quorumtool', '-s', '-i'] as const;
 
 /**
  * Runs `corosync-quorumtool -s`. It corrects the exit status of versions before 3.0.2, where a quorate node has 1 and
  * one without quorum 0.
  */
-export async function quorumLook({ commands }: Tools, signal: AbortSignal, limit = timeout): Promise<CommandResult> {
-  const result = await commands.run(quorumStatus, { timeout: limit, signal });
+export async function runQuorumTool(
+  { commands }: CommandRunnerPorts,
+  signal: AbortSignal,
+  limit = timeout,
+): Promise<CommandResult> {
+  const result = await commands.run(quorumStatusCommand, { timeout: limit, signal });
   const quorate = /^Quorate:\s*(Yes|No)\b/m.exec(result.stdout)?.[1];
-  return quorate === undefined ? result : { ...result, exitCode: quorate === 'Yes' ? 0 : notQuorate };
+  return quorate === undefined ? result : { ...result, exitCode: quorate === 'Yes' ? 0 : notQuorateExitCode };
 }
 
 /**
@@ -83,27 +101,38 @@ export async function quorumLook({ commands }: Tools, signal: AbortSignal, limit
  * Exit status 0 means quorate, 2 not quorate, and any other that corosync did not answer. `isWaitingForAll` is true if
  * wait_for_all still withholds quorum.
  */
-export function judgeQuorum(result: CommandResult, requireQuorum: boolean, isWaitingForAll: boolean): ReadinessLook {
+export function evaluateQuorumToolOutput(
+  result: CommandResult,
+  requireQuorum: boolean,
+  isWaitingForAll: boolean,
+): ReadinessResult {
   const { spawnError, timedOut, exitCode, stdout, stderr } = result;
-  if (spawnError !== undefined) return cannotRun('corosync-quorumtool', spawnError, installHints.corosync);
-  if (timedOut) return notReady('corosync-quorumtool did not answer within 5s, so corosync hangs or is stopped');
+  if (spawnError !== undefined)
+    return createToolNotRunnableResult('corosync-quorumtool', spawnError, packageInstallHints.corosync);
+  if (timedOut)
+    return createNotReadyResult('corosync-quorumtool did not answer within 5s, so corosync hangs or is stopped');
 
   // CS_ERR_BAD_HANDLE means that corosync runs without votequorum. Waiting cannot help, because corosync reads its
   // quorum provider only when it starts.
   if (stderr.includes('votequorum') && stderr.includes('CS_ERR_BAD_HANDLE')) {
     const reason = 'corosync runs without votequorum, which pacemaker needs';
-    return { status: 'broken', reason, hint: addQuorumProvider };
+    return { status: 'broken', reason, hint: addQuorumProviderRemedy };
   }
-  if (exitCode !== 0 && exitCode !== notQuorate) return noAnswer('corosync', firstLine(stderr) || firstLine(stdout));
+  if (exitCode !== 0 && exitCode !== notQuorateExitCode)
+    return createNoAnswerResult('corosync', getFirstOutputLine(stderr) || getFirstOutputLine(stdout));
 
   const cluster = { quorate: exitCode === 0, waitForAll: isWaitingForAll };
   if (!/\(local\)\s*$/m.test(stdout))
-    return notReady('this node is not in the membership', { reasonCode: 'not-member', cluster });
-  return asMember(numberIn(stdout, 'Nodes'), cluster, requireQuorum);
+    return createNotReadyResult('this node is not in the membership', { reasonCode: 'not-member', cluster });
+  return describeMemberReadiness(parseNumberAfterKey(stdout, 'Nodes'), cluster, requireQuorum);
 }
 
-export function asMember(nodes: number | undefined, cluster: ClusterFacts, requireQuorum: boolean): ReadinessLook {
-  const membership = `in the membership (${nodes === undefined ? '? nodes' : count(nodes, 'node')})`;
+export function describeMemberReadiness(
+  nodes: number | undefined,
+  cluster: ReadinessClusterFacts,
+  requireQuorum: boolean,
+): ReadinessResult {
+  const membership = `in the membership (${nodes === undefined ? '? nodes' : formatCount(nodes, 'node')})`;
   if (cluster.quorate) return { status: 'met', reason: `${membership}, quorate`, cluster };
   const status = requireQuorum ? 'unmet' : 'met';
   if (!cluster.waitForAll) return { status, reason: `${membership}, not quorate`, reasonCode: 'not-quorate', cluster };
@@ -111,14 +140,14 @@ export function asMember(nodes: number | undefined, cluster: ClusterFacts, requi
   return { status, reason, reasonCode: 'waits-for-all', cluster };
 }
 
-export function cannotRun(tool: string, error: string, hint: string): ReadinessLook {
+export function createToolNotRunnableResult(tool: string, error: string, hint: string): ReadinessResult {
   return { status: 'unknown', reason: `${tool} cannot be run (${error})`, hint };
 }
 
-export function noAnswer(daemon: string, message: string): ReadinessLook {
-  return notReady(`${daemon} does not answer${message === '' ? '' : `: ${message}`}`);
+export function createNoAnswerResult(daemon: string, message: string): ReadinessResult {
+  return createNotReadyResult(`${daemon} does not answer${message === '' ? '' : `: ${message}`}`);
 }
 
-export function firstLine(text: string): string {
+export function getFirstOutputLine(text: string): string {
   return text.trim().split('\n')[0] ?? '';
 }

@@ -1,13 +1,13 @@
 /** Checks whether pacemaker_remote is ready, by reading the sockets and processes of this node. */
 import { pacemakerRemote } from '../cluster/units.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
-import type { Files, Ports } from '../ports.ts';
-import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
-import { notReady, type Readiness } from './readiness.ts';
-import { processesOf, readable } from './unit-processes.ts';
+import type { FileSystemPort, Ports } from '../ports.ts';
+import { emptyDaemonEnvironment, readDaemonEnvironmentFile } from '../systemd/environment-file.ts';
+import { createNotReadyResult, type ReadinessCheck } from './readiness.ts';
+import { listUnitProcessIds, readFilesSkippingUnreadable } from './unit-processes.ts';
 
 interface RemotePorts {
-  readonly files: Files;
+  readonly files: FileSystemPort;
   readonly systemd: Pick<Ports['systemd'], 'details'>;
 }
 
@@ -30,35 +30,35 @@ const states = { established: '01', listening: '0A' };
  * reports whether a node has connected, because that is up to the cluster. muster reads the kernel's socket table,
  * because a test connection would log a TLS error each time.
  */
-export function pacemakerRemoteReadiness({ files, systemd }: RemotePorts): Readiness {
-  const check: Readiness['look'] = async () => {
+export function createPacemakerRemoteReadinessCheck({ files, systemd }: RemotePorts): ReadinessCheck {
+  const check: ReadinessCheck['check'] = async () => {
     const { settings, port, sockets } = await readSockets(files);
     if (sockets === undefined)
       return { status: 'unknown', reason: 'muster cannot read the sockets of this node (/proc/net/tcp)' };
 
     const listeners = sockets.filter(({ state }) => state === states.listening);
-    if (listeners.length === 0) return notReady(`pacemaker_remote does not listen on port ${port} yet`);
+    if (listeners.length === 0) return createNotReadyResult(`pacemaker_remote does not listen on port ${port} yet`);
 
     const [own, key] = await Promise.all([
       readDaemonSocketInodes({ files, systemd }).catch(logError),
       findMissingKey(settings, files),
     ]);
     if (own !== undefined && !listeners.some(({ inode }) => own.has(inode)))
-      return notReady(`another program listens on port ${port}, so pacemaker_remote cannot`);
+      return createNotReadyResult(`another program listens on port ${port}, so pacemaker_remote cannot`);
     if (key !== undefined) {
       const reason = `it listens on port ${port}, but ${key} is missing, so the cluster cannot connect`;
-      return notReady(reason, { reasonCode: 'no-remote-key', hint: `copy ${key} from a cluster node` });
+      return createNotReadyResult(reason, { reasonCode: 'no-remote-key', hint: `copy ${key} from a cluster node` });
     }
 
     const connected = sockets.some(isEstablished) ? 'is connected' : 'has not connected yet';
     return { status: 'met', reason: `listens on port ${port}; the cluster ${connected}` };
   };
 
-  return { every: 250, look: check };
+  return { every: 250, check };
 }
 
 /** True if a cluster node is connected. Returns undefined if the sockets cannot be read. */
-export async function isRemoteConnected(files: Files): Promise<boolean | undefined> {
+export async function isPacemakerRemoteConnected(files: FileSystemPort): Promise<boolean | undefined> {
   return (await readSockets(files)).sockets?.some(isEstablished);
 }
 
@@ -79,12 +79,14 @@ interface Sockets {
   readonly sockets: readonly Socket[] | undefined;
 }
 
-async function readSockets(files: Files): Promise<Sockets> {
-  const { values: settings } = await daemonSettings('pacemaker', files).catch(logErrorAndUse(noSettings));
+async function readSockets(files: FileSystemPort): Promise<Sockets> {
+  const { values: settings } = await readDaemonEnvironmentFile('pacemaker', files).catch(
+    logErrorAndUse(emptyDaemonEnvironment),
+  );
   // Like pacemaker, muster reads the leading digits of PCMK_remote_port and ignores what follows, such as a comment.
   const port = Number.parseInt(settings.get('PCMK_remote_port') ?? '', 10) || defaultPort;
   // Any user can fill these tables with sockets, so a limit could cut off those of pacemaker_remote.
-  const tables = await readable(['/proc/net/tcp', '/proc/net/tcp6'], files, Infinity);
+  const tables = await readFilesSkippingUnreadable(['/proc/net/tcp', '/proc/net/tcp6'], files, Infinity);
   return { settings, port, sockets: tables.length > 0 ? parseSocketsOnPort(port, tables.join('\n')) : undefined };
 }
 
@@ -107,7 +109,10 @@ function parseSocketsOnPort(port: number, table: string): Socket[] {
  * Returns the expected path of pacemaker_remote's authkey if that file is missing. Returns undefined if it exists, or
  * if TLS certificates replace it.
  */
-async function findMissingKey(settings: ReadonlyMap<string, string>, files: Files): Promise<string | undefined> {
+async function findMissingKey(
+  settings: ReadonlyMap<string, string>,
+  files: FileSystemPort,
+): Promise<string | undefined> {
   if (certificates.every(name => settings.has(name))) return undefined;
   const named = settings.get('PCMK_authkey_location');
   const places = [...(named === undefined ? [] : [named]), ...defaultKeyPaths];
@@ -125,7 +130,7 @@ async function readDaemonSocketInodes({ files, systemd }: RemotePorts): Promise<
   // which sockets pacemaker_remote owns.
   if ((await files.type('/proc/1')) === undefined) return undefined;
 
-  const pids = await processesOf(pacemakerRemote, files);
+  const pids = await listUnitProcessIds(pacemakerRemote, files);
   // If the unit has no processes under system.slice, a drop-in may have moved it to another slice. muster then asks
   // systemd for its main PID.
   if (pids.length === 0) pids.push(String((await systemd.details(pacemakerRemote)).service?.mainPid ?? 0));

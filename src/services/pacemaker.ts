@@ -1,9 +1,14 @@
 /** Checks whether pacemaker is ready, by asking crm_mon about this node. */
-import { askCrmMon, askNodeName, type CrmView } from '../cluster/crm-mon.ts';
+import { queryCrmMon, queryLocalNodeName, type CrmMonStatus } from '../cluster/crm-mon.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { notReady, type ClusterFacts, type Readiness, type ReadinessLook } from './readiness.ts';
+import {
+  createNotReadyResult,
+  type ReadinessCheck,
+  type ReadinessClusterFacts,
+  type ReadinessResult,
+} from './readiness.ts';
 
 /**
  * A working pacemaker-controld answers `crm_node` within this time, so the first check waits no longer for the node's
@@ -21,11 +26,11 @@ const maxCacheAgeMs: Milliseconds = 2000;
  * crm_mon's XML. Neither the state active, nor exit status 0 of crm_mon, nor `crmadmin -P` proves that. The name of the
  * node comes from crm_node, because it may differ from the host name.
  */
-export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'files'>): Readiness {
+export function createPacemakerReadinessCheck(ports: Pick<Ports, 'clock' | 'commands' | 'files'>): ReadinessCheck {
   let nodeName: string | undefined;
   let nodes = 0;
   let isFirst = true;
-  let last: { readonly at: Milliseconds; readonly result: ReadinessLook } | undefined;
+  let last: { readonly at: Milliseconds; readonly result: ReadinessResult } | undefined;
   const isLogUnchanged = createLogChangeTracker(ports);
 
   return {
@@ -37,26 +42,26 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
     get every() {
       return Math.max(minIntervalMs, Math.min(nodes * intervalPerNodeMs, maxIntervalMs));
     },
-    async look(signal) {
+    async check(signal) {
       const at = ports.clock.now();
       if ((await isLogUnchanged()) && last && at - last.at < maxCacheAgeMs) return last.result;
       last = undefined;
 
       // The first check runs crm_mon and crm_node in parallel, to finish quickly if pacemaker already works. If
       // crm_node does not answer, muster asks it again once crm_mon lists nodes.
-      const querying = askCrmMon(ports, signal);
+      const querying = queryCrmMon(ports, signal);
       const [view, name] = await Promise.all([
         querying,
-        isFirst ? askNodeName(ports, signal, nodeNameTimeoutMs) : undefined,
+        isFirst ? queryLocalNodeName(ports, signal, nodeNameTimeoutMs) : undefined,
       ]);
       isFirst = false;
       nodeName ??= name;
       if ('reason' in view) return view;
 
       nodes = view.nodes.length;
-      if (nodes > 0) nodeName ??= await askNodeName(ports, signal);
+      if (nodes > 0) nodeName ??= await queryLocalNodeName(ports, signal);
 
-      const result: ReadinessLook = { ...judgeNode(view, nodeName), view, node: nodeName };
+      const result: ReadinessResult = { ...evaluateNodeReadiness(view, nodeName), view, node: nodeName };
       // muster reuses a result of crm_mon while pacemaker.log is unchanged, but only a result that includes this node's
       // state. An unresponsive pacemaker may begin to answer without logging anything.
       if (result.cluster !== undefined) last = { at, result };
@@ -84,30 +89,32 @@ function createLogChangeTracker({ files }: Pick<Ports, 'files'>): () => Promise<
 }
 
 type Flag = 'online' | 'pending' | 'unclean' | 'standby' | 'maintenance';
-type NodeState = Pick<CrmView['nodes'][number], 'name' | 'health' | Flag>;
+type NodeState = Pick<CrmMonStatus['nodes'][number], 'name' | 'health' | Flag>;
 
-interface NodesView extends Pick<CrmView, 'dc' | 'maintenanceMode'> {
+interface NodesView extends Pick<CrmMonStatus, 'dc' | 'maintenanceMode'> {
   readonly nodes: readonly NodeState[];
 }
 
-export function judgeNode(view: NodesView, name?: string): ReadinessLook {
+export function evaluateNodeReadiness(view: NodesView, name?: string): ReadinessResult {
   const { dc, maintenanceMode, nodes } = view;
   if (nodes.length === 0)
-    return notReady('the controller of pacemaker has not joined yet, so pacemaker knows no nodes', {
+    return createNotReadyResult('the controller of pacemaker has not joined yet, so pacemaker knows no nodes', {
       reasonCode: 'no-nodes',
     });
-  if (name === undefined) return notReady('pacemaker-controld does not answer, so this node has not joined');
+  if (name === undefined)
+    return createNotReadyResult('pacemaker-controld does not answer, so this node has not joined');
 
   const node = nodes.find(candidate => candidate.name === name);
-  if (node === undefined) return notReady(`pacemaker does not list this node (${name})`, { reasonCode: 'not-listed' });
+  if (node === undefined)
+    return createNotReadyResult(`pacemaker does not list this node (${name})`, { reasonCode: 'not-listed' });
 
   // muster tests `pending` before it reads `standby`, because pacemaker also reports a joining node as standby.
   if (node.pending && !node.unclean)
-    return notReady(`node ${name} is still joining (pending)`, { reasonCode: 'pending' });
+    return createNotReadyResult(`node ${name} is still joining (pending)`, { reasonCode: 'pending' });
 
   const { standby } = node;
   const maintenance = maintenanceMode || node.maintenance;
-  const cluster: ClusterFacts = { standby, maintenance, ...(dc === undefined ? {} : { dc }) };
+  const cluster: ReadinessClusterFacts = { standby, maintenance, ...(dc === undefined ? {} : { dc }) };
   // Without a DC, the state of the node means nothing. Before the first election, crm_mon calls every node unclean, and
   // just after it a node can be online for some milliseconds before the CIB has a DC.
   if (dc === undefined) {
@@ -115,12 +122,15 @@ export function judgeNode(view: NodesView, name?: string): ReadinessLook {
     // The message says that this node has not found a coordinator (DC), because the peers may well have one. A newly
     // started node shows no DC until that DC has answered it.
     const reason = `node ${name} is ${state}, and has not found a DC yet (election after dc-deadtime, 20s by default)`;
-    return notReady(reason, { reasonCode: 'no-dc', cluster });
+    return createNotReadyResult(reason, { reasonCode: 'no-dc', cluster });
   }
 
   if (node.unclean)
-    return notReady(`node ${name} is UNCLEAN, and its peers want to fence it`, { reasonCode: 'unclean', cluster });
-  if (!node.online) return notReady(`node ${name} is OFFLINE`, { reasonCode: 'offline', cluster });
+    return createNotReadyResult(`node ${name} is UNCLEAN, and its peers want to fence it`, {
+      reasonCode: 'unclean',
+      cluster,
+    });
+  if (!node.online) return createNotReadyResult(`node ${name} is OFFLINE`, { reasonCode: 'offline', cluster });
   return { status: 'met', reason: `node ${name} is ${describeOnline(node, maintenance)}; DC is ${dc}`, cluster };
 }
 

@@ -1,10 +1,10 @@
 /** Checks whether pcsd is ready, by sending it an HTTP request. */
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
-import type { Files, Ports } from '../ports.ts';
-import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
-import { notReady, type Readiness } from './readiness.ts';
+import type { FileSystemPort, Ports } from '../ports.ts';
+import { emptyDaemonEnvironment, readDaemonEnvironmentFile } from '../systemd/environment-file.ts';
+import { createNotReadyResult, type ReadinessCheck } from './readiness.ts';
 
-export const pcsdSocket = '/run/pcsd.socket';
+export const pcsdSocketPath = '/run/pcsd.socket';
 const defaultPort = 2224;
 const timeout = 5000;
 
@@ -13,26 +13,26 @@ const timeout = 5000;
  * authorised" counts. muster avoids `pcs status pcsd`, which reports a working pcsd as offline if pcs has no
  * known-hosts file.
  */
-export function pcsdReadiness({ files, network }: Pick<Ports, 'files' | 'network'>): Readiness {
-  const check: Readiness['look'] = async signal => {
-    const hasSocket = (await files.type(pcsdSocket).catch(logError)) === 'socket';
-    const target = hasSocket ? { socket: pcsdSocket } : await readEndpoint(files);
-    const where = 'socket' in target ? pcsdSocket : `port ${target.tlsPort}`;
+export function createPcsdReadinessCheck({ files, network }: Pick<Ports, 'files' | 'network'>): ReadinessCheck {
+  const check: ReadinessCheck['check'] = async signal => {
+    const hasSocket = (await files.type(pcsdSocketPath).catch(logError)) === 'socket';
+    const target = hasSocket ? { socket: pcsdSocketPath } : await readEndpoint(files);
+    const where = 'socket' in target ? pcsdSocketPath : `port ${target.tlsPort}`;
     const answer = await network.getLocal(target, '/remote/check_auth', timeout, signal);
-    if ('reason' in answer) return notReady(`pcsd does not answer on ${where}: ${answer.reason}`);
-    if (answer.status >= 500) return notReady(`pcsd answers on ${where} with HTTP status ${answer.status}`);
+    if ('reason' in answer) return createNotReadyResult(`pcsd does not answer on ${where}: ${answer.reason}`);
+    if (answer.status >= 500) return createNotReadyResult(`pcsd answers on ${where} with HTTP status ${answer.status}`);
     return { status: 'met', reason: `answers on ${where}` };
   };
 
-  return { every: 250, look: check };
+  return { every: 250, check };
 }
 
 /**
  * Returns the address and TLS port on which pcsd listens, from PCSD_BIND_ADDR and PCSD_PORT. muster needs them if pcsd
  * has no unix socket, as before pcs 0.11.
  */
-async function readEndpoint(files: Files): Promise<{ readonly tlsPort: number; readonly host: string }> {
-  const { values } = await daemonSettings('pcsd', files).catch(logErrorAndUse(noSettings));
+async function readEndpoint(files: FileSystemPort): Promise<{ readonly tlsPort: number; readonly host: string }> {
+  const { values } = await readDaemonEnvironmentFile('pcsd', files).catch(logErrorAndUse(emptyDaemonEnvironment));
   const [address = ''] = /^[\da-f.:]+(?=[,\s]|$)/i.exec(values.get('PCSD_BIND_ADDR')?.trim() ?? '') ?? [];
   const [port] = /^\d+/.exec(values.get('PCSD_PORT') ?? '') ?? [];
   return { tlsPort: Number(port ?? defaultPort), host: loopbackByWildcard[address] ?? address };

@@ -2,11 +2,17 @@
  * Finds out whether corosync runs on another node, by sending a packet to its UDP port. No firewall blocks that port,
  * because the cluster itself needs it.
  */
-import { clusterNodes, confSections, ringEndsOf, type ClusterNode, type RingEnd } from '../cluster/corosync-conf.ts';
-import { familyOf } from '../kinds/ip.ts';
-import { addressesOf, nodeByHostname } from '../kinds/corosync-nodes.ts';
+import {
+  listRingEndpoints,
+  parseCorosyncConfSections,
+  parseCorosyncNodes,
+  type CorosyncNode,
+  type RingEndpoint,
+} from '../cluster/corosync-conf.ts';
+import { getIpFamily } from '../kinds/ip.ts';
+import { findLocalNodeByHostname, resolveHostAddresses } from '../kinds/corosync-nodes.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
+import { canonicalizeIpAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
 
 /**
@@ -14,7 +20,7 @@ import type { Ports } from '../ports.ts';
  * `may-run`: no reply, which fits both a running corosync and a host that is off behind a router. `unknown`: this node
  * cannot send the probe yet.
  */
-export type PeerCorosync = 'not-running' | 'may-run' | 'unknown';
+export type PeerCorosyncState = 'not-running' | 'may-run' | 'unknown';
 
 const timeout: Milliseconds = 1000;
 
@@ -25,45 +31,49 @@ interface Source {
 }
 
 /** Asks on all rings whether corosync runs on the other nodes, with one result for each. Rejects only on abort. */
-export async function askPeers(conf: string, ports: Ports, signal: AbortSignal): Promise<PeerCorosync[]> {
-  const nodes = clusterNodes(conf);
+export async function probeCorosyncOnPeers(
+  conf: string,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<PeerCorosyncState[]> {
+  const nodes = parseCorosyncNodes(conf);
   // With multicast, corosync.conf of corosync 2 may list no nodes. With `knet_transport: sctp`, corosync has no UDP
   // port. muster cannot probe any peer then, so it assumes that one runs.
-  const usesSctp = confSections(conf).some(({ values }) => values.get('knet_transport') === 'sctp');
+  const usesSctp = parseCorosyncConfSections(conf).some(({ values }) => values.get('knet_transport') === 'sctp');
   if (nodes.length === 0 || usesSctp) return ['may-run'];
 
   // If no node has this host name, corosync finds its own by a local address. So muster tries those of all nodes.
-  const own = await nodeByHostname(nodes, ports);
-  const ownEnds = (own ? [own] : nodes).flatMap(node => ringEndsOf(node, conf));
+  const own = await findLocalNodeByHostname(nodes, ports);
+  const ownEnds = (own ? [own] : nodes).flatMap(node => listRingEndpoints(node, conf));
   const sources = (await Promise.all(ownEnds.map(end => resolveSources(end, ports, signal)))).flat();
   const peers = nodes.filter(node => node !== own);
-  return Promise.all(peers.map(peer => probePeer(ringEndsOf(peer, conf), sources, ports, signal)));
+  return Promise.all(peers.map(peer => probePeer(listRingEndpoints(peer, conf), sources, ports, signal)));
 }
 
-async function resolveSources({ ring, host }: RingEnd, ports: Ports, signal: AbortSignal): Promise<Source[]> {
-  const addresses = await addressesOf(host, timeout, ports, signal);
+async function resolveSources({ ring, host }: RingEndpoint, ports: Ports, signal: AbortSignal): Promise<Source[]> {
+  const addresses = await resolveHostAddresses(host, timeout, ports, signal);
   return addresses.map(address => ({ ring, address }));
 }
 
 async function probePeer(
-  ends: readonly RingEnd[],
+  ends: readonly RingEndpoint[],
   sources: readonly Source[],
   ports: Ports,
   signal: AbortSignal,
-): Promise<PeerCorosync> {
+): Promise<PeerCorosyncState> {
   const rings = await Promise.all(ends.map(end => probeRing(end, sources, ports, signal)));
   if (rings.includes('may-run')) return 'may-run';
   return rings.includes('not-running') ? 'not-running' : 'unknown';
 }
 
 async function probeRing(
-  { ring, host, port }: RingEnd,
+  { ring, host, port }: RingEndpoint,
   sources: readonly Source[],
   ports: Ports,
   signal: AbortSignal,
-): Promise<PeerCorosync> {
+): Promise<PeerCorosyncState> {
   const own = sources.filter(source => source.ring === ring);
-  const addresses = await addressesOf(host, timeout, ports, signal);
+  const addresses = await resolveHostAddresses(host, timeout, ports, signal);
   const answers = await Promise.all(addresses.map(address => probeFrom(own, { address, port }, ports, signal)));
   const silent = addresses.filter((_, index) => answers[index] === 'silent');
 
@@ -83,7 +93,7 @@ async function probeFrom(
   signal: AbortSignal,
 ): Promise<'silent' | 'refused' | 'unknown'> {
   for (const { address: from } of sources) {
-    if (familyOf(from) !== familyOf(target.address)) continue;
+    if (getIpFamily(from) !== getIpFamily(target.address)) continue;
     const { reasonCode } = await network.probeUdp({ ...target, from }, timeout, signal);
     if (reasonCode === 'silent' || reasonCode === 'refused') return reasonCode;
   }
@@ -94,7 +104,7 @@ async function probeFrom(
 async function listUnreachableNeighbours({ commands }: Ports, signal: AbortSignal): Promise<string[]> {
   const argv = ['ip', 'neighbour', 'show', 'nud', 'incomplete', 'nud', 'failed'];
   const { stdout } = await commands.run(argv, { timeout, signal });
-  return stdout.split('\n').flatMap(line => canonicalAddress(line.split(' ')[0] ?? '') ?? []);
+  return stdout.split('\n').flatMap(line => canonicalizeIpAddress(line.split(' ')[0] ?? '') ?? []);
 }
 
 /**
@@ -103,13 +113,13 @@ async function listUnreachableNeighbours({ commands }: Ports, signal: AbortSigna
  * times within two seconds.
  */
 export async function isRingPortClosed(
-  node: ClusterNode,
+  node: CorosyncNode,
   conf: string,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const [{ host, port } = { host: '', port: 0 }] = ringEndsOf(node, conf);
-  const addresses = await addressesOf(host, timeout, ports, signal);
+  const [{ host, port } = { host: '', port: 0 }] = listRingEndpoints(node, conf);
+  const addresses = await resolveHostAddresses(host, timeout, ports, signal);
   const probe = (address: string) => ports.network.probeUdp({ address, port, every: 40 }, 2.2 * timeout, signal);
   const answers = await Promise.all(addresses.map(probe));
   return answers.some(({ reasonCode }) => reasonCode === 'refused');

@@ -1,8 +1,8 @@
 /** Decides from `corosync-quorumtool -s` whether the other nodes keep quorum when this one leaves. */
 import type { CommandResult } from '../ports.ts';
-import { notQuorate, numberIn } from './corosync.ts';
+import { notQuorateExitCode, parseNumberAfterKey } from './corosync.ts';
 
-export interface QuorumAfter {
+export interface VotesAfterLeaving {
   /** The corosync ids of the other nodes in the membership, which remain when this node leaves. */
   readonly staying: readonly number[];
   readonly own: number;
@@ -26,9 +26,12 @@ export interface QuorumAfter {
  * orderly stop costs as many votes as a crash, because quorum depends on the expected votes, which `last_man_standing`
  * lowers only later. The quorum device counts only if it votes for every remaining node.
  */
-export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumAfter | undefined {
-  if (exitCode !== 0 && exitCode !== notQuorate) return undefined;
-  const [expectedVotes, quorum] = [numberIn(stdout, 'Expected votes'), numberIn(stdout, 'Quorum')];
+export function countVotesAfterLeaving({ exitCode, stdout }: CommandResult): VotesAfterLeaving | undefined {
+  if (exitCode !== 0 && exitCode !== notQuorateExitCode) return undefined;
+  const [expectedVotes, quorum] = [
+    parseNumberAfterKey(stdout, 'Expected votes'),
+    parseNumberAfterKey(stdout, 'Quorum'),
+  ];
 
   const rows = [...stdout.matchAll(/^\s*(\d+)\s+(\d+)\s+(\S+).*$/gm)].map(([row, id, votes, flags = '']) => ({
     id: Number(id),
@@ -49,7 +52,7 @@ export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumA
     staying: staying.map(({ id }) => id),
     own: own.id,
     address: /([^\s,]+)(?:, ?[^\s,]+)* \(local\)/.exec(stdout)?.[1] ?? '',
-    totalVotes: numberIn(stdout, 'Total votes') ?? 0,
+    totalVotes: parseNumberAfterKey(stdout, 'Total votes') ?? 0,
     remainingVotes: [...staying, ...device].reduce((sum, { votes }) => sum + votes, 0),
     expectedVotes,
     quorum,
@@ -62,7 +65,7 @@ export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumA
  * True if the other nodes lose quorum when this one leaves. `tieBreakerId` is the id of the node whose half wins a tie
  * (auto_tie_breaker). If it is undefined, a tie counts as lost quorum.
  */
-export function losesQuorum(after: QuorumAfter, tieBreakerId: number | undefined): boolean {
+export function wouldPeersLoseQuorum(after: VotesAfterLeaving, tieBreakerId: number | undefined): boolean {
   const { staying, own, remainingVotes, expectedVotes, quorum, isQuorateNow, hasTieBreaker } = after;
   if (!isQuorateNow || staying.length === 0 || remainingVotes >= quorum) return false;
   const isTie = hasTieBreaker && remainingVotes === Math.floor(expectedVotes / 2);
@@ -74,7 +77,10 @@ export function losesQuorum(after: QuorumAfter, tieBreakerId: number | undefined
  * `quorum.auto_tie_breaker_node`. That setting picks the lowest id, the highest id, or the first listed node among the
  * current members. This node still counts as a member, because corosync decides by the membership before it leaves.
  */
-export function tieBreakerOf({ staying, own }: QuorumAfter, cmapResult: CommandResult): number | undefined {
+export function findTieBreakerNodeId(
+  { staying, own }: VotesAfterLeaving,
+  cmapResult: CommandResult,
+): number | undefined {
   const members = [...staying, own];
   const value = cmapResult.exitCode === 0 ? /=\s*(.*\S)/.exec(cmapResult.stdout)?.[1] : undefined;
   // muster recognises an unset key by the error text, because corosync-cmapctl before 3.1 always exits with 0.

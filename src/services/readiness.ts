@@ -2,7 +2,7 @@
  * Defines the check of whether a daemon really works. systemd's state `active` does not prove that, because pacemaker
  * is already active 0.03 s after its fork.
  */
-import type { CrmView } from '../cluster/crm-mon.ts';
+import type { CrmMonStatus } from '../cluster/crm-mon.ts';
 import type { Observation } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
@@ -10,7 +10,7 @@ import type { Milliseconds } from '../lib/duration.ts';
  * What muster learns about the cluster while it checks whether corosync or pacemaker is ready, such as quorum and the
  * DC.
  */
-export interface ClusterFacts {
+export interface ReadinessClusterFacts {
   readonly quorate?: boolean;
   readonly waitForAll?: boolean;
   readonly dc?: string;
@@ -18,21 +18,24 @@ export interface ClusterFacts {
   readonly maintenance?: boolean;
 }
 
-export interface ReadinessLook extends Observation {
-  readonly cluster?: ClusterFacts;
+export interface ReadinessResult extends Observation {
+  readonly cluster?: ReadinessClusterFacts;
   /** The complete answer of crm_mon. */
-  readonly view?: CrmView;
+  readonly view?: CrmMonStatus;
   /** The name of this node in that answer. */
   readonly node?: string | undefined;
 }
 
-export function notReady(reason: string, more?: Pick<ReadinessLook, 'reasonCode' | 'hint' | 'cluster'>): ReadinessLook {
+export function createNotReadyResult(
+  reason: string,
+  more?: Pick<ReadinessResult, 'reasonCode' | 'hint' | 'cluster'>,
+): ReadinessResult {
   return { status: 'unmet', reason, ...more };
 }
 
-export interface Readiness {
+export interface ReadinessCheck {
   /** Checks the daemon once, within a time limit. Rejects only on abort. */
-  look(signal: AbortSignal): Promise<ReadinessLook>;
+  check(signal: AbortSignal): Promise<ReadinessResult>;
   /** The pause between two checks of whether the daemon is ready. */
   readonly every: Milliseconds;
 }

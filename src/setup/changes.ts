@@ -2,7 +2,7 @@
  * Words the output of `muster install` and `muster uninstall`: `write FILE` for a planned change, and `wrote FILE` for
  * a finished one.
  */
-import { count, joinNames } from '../lib/text.ts';
+import { formatCount, joinNames } from '../lib/text.ts';
 
 const pastTense = {
   write: 'wrote',
@@ -16,7 +16,7 @@ const pastTense = {
   try: 'tried',
 };
 
-export interface Change {
+export interface InstallChange {
   readonly verb: keyof typeof pastTense;
   /** The thing that changes: a path, a unit or a short description. */
   readonly object: string;
@@ -32,11 +32,11 @@ export interface Change {
   readonly isNotable?: boolean;
 }
 
-export function asPlanned({ verb, object, rest = '' }: Change): string {
+export function describePlannedChange({ verb, object, rest = '' }: InstallChange): string {
   return `${verb} ${object}${rest}`;
 }
 
-export function asDone({ verb, object, rest = '' }: Change): string {
+export function describeFinishedChange({ verb, object, rest = '' }: InstallChange): string {
   return `${pastTense[verb]} ${object}${rest}`;
 }
 
@@ -44,9 +44,9 @@ export function asDone({ verb, object, rest = '' }: Change): string {
  * Summarises an installation with one line each for the files written, files removed, units enabled and units disabled.
  * Changes marked `isNotable` get their own lines.
  */
-export function summariseChanges(changes: readonly Change[]): string[] {
+export function summariseChanges(changes: readonly InstallChange[]): string[] {
   const usual = changes.filter(({ isNotable }) => !isNotable);
-  const line = (verb: Change['verb'], describe: (objects: string[]) => string): string[] => {
+  const line = (verb: InstallChange['verb'], describe: (objects: string[]) => string): string[] => {
     const objects = usual.filter(change => change.verb === verb).map(({ object }) => object);
     return objects.length === 0 ? [] : [`${pastTense[verb]} ${describe(objects)}`];
   };
@@ -56,14 +56,14 @@ export function summariseChanges(changes: readonly Change[]): string[] {
     ...line('remove', describeFiles),
     ...line('enable', describeUnits),
     ...line('disable', describeUnits),
-    ...changes.filter(({ isNotable }) => isNotable).map(asDone),
+    ...changes.filter(({ isNotable }) => isNotable).map(describeFinishedChange),
   ];
 }
 
 function describeFiles(paths: readonly string[]): string {
   if (paths.length <= 2) return joinNames(paths);
   const folders = new Set(paths.map(path => path.split('/', 3).join('/')));
-  return `${count(paths.length, 'file')} under ${joinNames([...folders])}`;
+  return `${formatCount(paths.length, 'file')} under ${joinNames([...folders])}`;
 }
 
 function describeUnits(units: readonly string[]): string {

@@ -4,36 +4,36 @@
  * them, so /var/lib/muster/install.json does not list them.
  */
 import {
-  bootUnit,
   catchUpUnit,
   fallbackUnit,
   gateUnit,
-  generatedDropIn,
+  generatedDropInPath,
+  musterServiceUnit,
   stopOrderTarget,
   stopOrderUnit,
   unparkUnit,
 } from '../gate/units.ts';
 import {
-  behindTheCluster,
-  clusterDaemons,
+  clusterDaemonUnits,
   corosync,
-  lastOfTheCluster,
-  managerOf,
+  findLastClusterDaemon,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
   pacemaker,
   qdevice,
 } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { guardUnit, usesGuard } from '../engine/guard.ts';
-import { collect } from '../lib/flat-map-async.ts';
-import { look, type NodeFacts } from '../checks/node-facts.ts';
-import { waysFrom } from '../checks/unit-order.ts';
-import { unitsToStopLater } from '../checks/file/stop-order.ts';
-import type { Files } from '../ports.ts';
+import { isRejoinGuardConfigured, rejoinGuardUnit } from '../engine/guard.ts';
+import { flatMapAsync } from '../lib/flat-map-async.ts';
+import { createNodeFacts, type NodeFacts } from '../checks/node-facts.ts';
+import { findUnitsOrderedAfter } from '../checks/unit-order.ts';
+import { findUnitsToStopAfterPacemaker } from '../checks/file/stop-order.ts';
+import type { FileSystemPort } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { byHand } from './layout.ts';
-import { reloadStep, runSteps, type InstallContext, type Step } from './steps.ts';
+import { manualInstallPaths } from './layout.ts';
+import { planDaemonReload, runInstallSteps, type InstallContext, type InstallStep } from './steps.ts';
 
-export interface DropIn {
+export interface GeneratedUnitDropIn {
   readonly unit: string;
   /** Describes the file in the output of `muster install`. */
   readonly what: string;
@@ -42,12 +42,12 @@ export interface DropIn {
 
 const head = '# muster writes this file from /etc/muster/muster.yaml. Put lines of your own in another file.';
 
-export async function dropInsOf(node: NodeFacts): Promise<DropIn[]> {
-  const [gated, stopLater] = await Promise.all([findServicesToGate(node), unitsToStopLater(node)]);
+export async function generateDropIns(node: NodeFacts): Promise<GeneratedUnitDropIn[]> {
+  const [gated, stopLater] = await Promise.all([findServicesToGate(node), findUnitsToStopAfterPacemaker(node)]);
   const gate = renderSection('Unit', 'Before', gated);
   return [
     { unit: gateUnit, what: 'the other services wait for muster too', lines: gate },
-    ...dropInsWithoutSystemd(node.config, stopLater),
+    ...generateDropInsOffline(node.config, stopLater),
     ...(await orderLaterServices(gated, node)),
   ];
 }
@@ -56,14 +56,17 @@ export async function dropInsOf(node: NodeFacts): Promise<DropIn[]> {
  * Returns the drop-ins that muster can generate without querying systemd, so that a package upgrade can write them even
  * in a chroot.
  */
-export function dropInsWithoutSystemd({ fallback, rejoin, services }: Config, stopLater: readonly string[]): DropIn[] {
+export function generateDropInsOffline(
+  { fallback, rejoin, services }: Config,
+  stopLater: readonly string[],
+): GeneratedUnitDropIn[] {
   const holds = [
     ...(fallback === 'hold' ? ['always'] : []),
     ...(rejoin.afterUncleanShutdown === 'hold' ? ['crash'] : []),
     ...(rejoin.maxUncleanBoots === undefined ? [] : ['loop']),
   ];
   const holding = holds.length > 0 ? [`"MUSTER_HOLDS=${holds.join(' ')}"`] : [];
-  const isCorosyncAlone = lastOfTheCluster(services.map(({ unit }) => unit)) === corosync;
+  const isCorosyncAlone = findLastClusterDaemon(services.map(({ unit }) => unit)) === corosync;
   const cluster = isCorosyncAlone ? [`MUSTER_CLUSTER=${corosync}`] : [];
 
   return [
@@ -83,9 +86,9 @@ export function dropInsWithoutSystemd({ fallback, rejoin, services }: Config, st
       lines: renderSection('Service', 'Environment', cluster),
     },
     {
-      unit: guardUnit,
+      unit: rejoinGuardUnit,
       what: 'without rejoin settings, corosync does not wait for the guard',
-      lines: renderSection('Service', 'Type', usesGuard(rejoin) ? [] : ['simple']),
+      lines: renderSection('Service', 'Type', isRejoinGuardConfigured(rejoin) ? [] : ['simple']),
     },
     { unit: stopOrderTarget, what: 'the stop order', lines: renderSection('Unit', 'After', stopLater) },
   ];
@@ -101,11 +104,11 @@ function renderSection(section: string, key: string, values: readonly string[]):
  */
 async function findServicesToGate(node: NodeFacts): Promise<string[]> {
   const others = node.config.services.filter(
-    service => !service.evenIfHeld && ![...clusterDaemons, qdevice].includes(service.unit),
+    service => !service.evenIfHeld && ![...clusterDaemonUnits, qdevice].includes(service.unit),
   );
-  return collect(others, async ({ unit }) => {
+  return flatMapAsync(others, async ({ unit }) => {
     const isAfterBasic = (await node.unit(unit)).after.includes('basic.target');
-    const comesBeforeMuster = (await waysFrom([unit], [bootUnit], node)).size > 0;
+    const comesBeforeMuster = (await findUnitsOrderedAfter([unit], [musterServiceUnit], node)).size > 0;
     return isAfterBasic && !comesBeforeMuster ? [unit] : [];
   });
 }
@@ -114,16 +117,18 @@ async function findServicesToGate(node: NodeFacts): Promise<string[]> {
  * Returns After= drop-ins for the entries of `services:` that follow pacemaker. They make systemd stop those services
  * in reverse order, and before the cluster.
  */
-async function orderLaterServices(gated: readonly string[], node: NodeFacts): Promise<DropIn[]> {
-  const last = lastOfTheCluster(node.services);
-  const later = behindTheCluster(node.config.services).flatMap(({ unit }) => (gated.includes(unit) ? [unit] : []));
+async function orderLaterServices(gated: readonly string[], node: NodeFacts): Promise<GeneratedUnitDropIn[]> {
+  const last = findLastClusterDaemon(node.services);
+  const later = listServicesAfterDaemons(node.config.services).flatMap(({ unit }) =>
+    gated.includes(unit) ? [unit] : [],
+  );
 
   const planned = new Map<string, readonly string[]>(last === undefined ? [] : [[last, []]]);
-  const dropIns: DropIn[] = [];
+  const dropIns: GeneratedUnitDropIn[] = [];
   for (const unit of later) {
     // If the unit files already order two services the other way round than `services:` does, keep their order. Adding
     // the opposite After= would make a cycle.
-    const behind = await findUnitsOrderedAfter([unit], planned, node);
+    const behind = await includeServicesOrderedAfter([unit], planned, node);
     const after = [...planned.keys()].filter(other => !behind.includes(other));
     dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: renderSection('Unit', 'After', after) });
     planned.set(unit, after);
@@ -135,39 +140,42 @@ async function orderLaterServices(gated: readonly string[], node: NodeFacts): Pr
  * Returns the given units plus all services that systemd would start after them. It considers both the existing unit
  * files and `planned`, the After= lines that muster is about to write.
  */
-async function findUnitsOrderedAfter(
+async function includeServicesOrderedAfter(
   firsts: readonly string[],
   planned: ReadonlyMap<string, readonly string[]>,
   node: NodeFacts,
 ): Promise<readonly string[]> {
   const others = [...planned.keys()].filter(unit => !firsts.includes(unit));
-  const ways = await waysFrom(firsts, others, node);
+  const ways = await findUnitsOrderedAfter(firsts, others, node);
   const found = others.filter(unit => ways.has(unit) || planned.get(unit)?.some(earlier => firsts.includes(earlier)));
-  return found.length === 0 ? firsts : findUnitsOrderedAfter([...firsts, ...found], planned, node);
+  return found.length === 0 ? firsts : includeServicesOrderedAfter([...firsts, ...found], planned, node);
 }
 
 /**
  * Plans the steps that write the given systemd drop-ins and delete any others that muster generated earlier. An empty
  * drop-in gets no file.
  */
-export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Promise<Step[]> {
+export async function planDropInSteps(
+  dropIns: readonly GeneratedUnitDropIn[],
+  files: FileSystemPort,
+): Promise<InstallStep[]> {
   const wanted = dropIns.filter(({ lines }) => lines.length > 0);
-  const writing = await collect(wanted, async ({ unit, what, lines }): Promise<Step[]> => {
-    const [path, text] = [generatedDropIn(unit), `${[head, ...lines].join('\n')}\n`];
+  const writing = await flatMapAsync(wanted, async ({ unit, what, lines }): Promise<InstallStep[]> => {
+    const [path, text] = [generatedDropInPath(unit), `${[head, ...lines].join('\n')}\n`];
     if ((await files.read(path)) === text) return [];
     return [{ change: { verb: 'write', object: path, rest: ` (${what})` }, run: () => files.write(path, text, 0o644) }];
   });
 
-  const folders = ((await files.list(byHand.unitFolder)) ?? []).filter(name => name.endsWith('.d'));
+  const folders = ((await files.list(manualInstallPaths.unitFolder)) ?? []).filter(name => name.endsWith('.d'));
   const others = folders
     .map(name => name.slice(0, -'.d'.length))
     .filter(unit => !wanted.some(dropIn => dropIn.unit === unit));
-  const removing = await collect(others, async (unit): Promise<Step[]> => {
-    const path = generatedDropIn(unit);
+  const removing = await flatMapAsync(others, async (unit): Promise<InstallStep[]> => {
+    const path = generatedDropInPath(unit);
     if (!(await files.read(path))?.startsWith(head)) return [];
     const run = async () => {
       await files.remove(path);
-      await files.removeFolder(`${byHand.unitFolder}/${unit}.d`);
+      await files.removeFolder(`${manualInstallPaths.unitFolder}/${unit}.d`);
     };
     return [{ change: { verb: 'remove', object: path }, run }];
   });
@@ -178,8 +186,8 @@ export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Pro
  * Starts muster-stop-order.service if pacemaker already runs without it, because pacemaker pulls it in only when
  * starting. While that unit is active, systemd stops storage and network after pacemaker at shutdown.
  */
-export async function enforceStopOrder(config: Config, { systemd }: InstallContext): Promise<void> {
-  const [manager, own] = await systemd.list([managerOf(config), stopOrderUnit]);
+export async function startStopOrderUnitIfNeeded(config: Config, { systemd }: InstallContext): Promise<void> {
+  const [manager, own] = await systemd.list([getResourceManagerUnit(config), stopOrderUnit]);
   const isMissing = own?.loadState === 'loaded' && own.activeState === 'inactive' && own.job === undefined;
   if (isMissing && isUp(manager) && manager?.job === undefined) await systemd.start(stopOrderUnit);
 }
@@ -188,8 +196,8 @@ export async function enforceStopOrder(config: Config, { systemd }: InstallConte
  * True if muster maintains drop-ins on this node. The sign is that `muster install` or `muster plan --fix` has enabled
  * muster-stop-order.service.
  */
-export async function hasDropIns(files: Files): Promise<boolean> {
-  return (await files.entry(`${byHand.unitFolder}/${pacemaker}.wants/${stopOrderUnit}`)) !== undefined;
+export async function areDropInsManaged(files: FileSystemPort): Promise<boolean> {
+  return (await files.entry(`${manualInstallPaths.unitFolder}/${pacemaker}.wants/${stopOrderUnit}`)) !== undefined;
 }
 
 /**
@@ -198,9 +206,12 @@ export async function hasDropIns(files: Files): Promise<boolean> {
  */
 export async function refreshDropIns(config: Config, context: InstallContext): Promise<void> {
   // After `muster plan --fix` alone, the node has no guard.
-  const hasGuard = (await context.files.entry(`${byHand.unitFolder}/${corosync}.wants/${guardUnit}`)) !== undefined;
-  const dropIns = (await dropInsOf(look(config, context))).filter(({ unit }) => hasGuard || unit !== guardUnit);
-  const steps = await dropInSteps(dropIns, context.files);
-  await runSteps(steps.length > 0 ? [...steps, reloadStep(context)] : [], context);
-  await enforceStopOrder(config, context);
+  const hasGuard =
+    (await context.files.entry(`${manualInstallPaths.unitFolder}/${corosync}.wants/${rejoinGuardUnit}`)) !== undefined;
+  const dropIns = (await generateDropIns(createNodeFacts(config, context))).filter(
+    ({ unit }) => hasGuard || unit !== rejoinGuardUnit,
+  );
+  const steps = await planDropInSteps(dropIns, context.files);
+  await runInstallSteps(steps.length > 0 ? [...steps, planDaemonReload(context)] : [], context);
+  await startStopOrderUnitIfNeeded(config, context);
 }

@@ -2,21 +2,21 @@
  * Lists the files that `muster install` writes: the program, its systemd units, and settings for other tools such as
  * needrestart.
  */
-import { enabledMark } from '../gate/enabled.ts';
-import { bootUnit, gateUnit, stopOrderUnit, unparkUnit } from '../gate/units.ts';
+import { daemonsEnabledFlagPath } from '../gate/enabled.ts';
+import { gateUnit, musterServiceUnit, stopOrderUnit, unparkUnit } from '../gate/units.ts';
 import { pcsd } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { guardUnit } from '../engine/guard.ts';
-import { collect } from '../lib/flat-map-async.ts';
-import type { Files } from '../ports.ts';
-import { schemas, units, unitScripts } from './embedded.ts';
-import { byHand, filled, manFolder, scriptPath } from './layout.ts';
+import { rejoinGuardUnit } from '../engine/guard.ts';
+import { flatMapAsync } from '../lib/flat-map-async.ts';
+import type { FileSystemPort } from '../ports.ts';
+import { jsonSchemaTexts, unitFileTemplates, unitShellScripts } from './embedded.ts';
+import { fillUnitTemplate, getScriptInstallPath, manPageFolder, manualInstallPaths } from './layout.ts';
 import {
+  buildTextFileToInstall,
   InstallError,
-  textFile,
-  type DesiredFile,
-  type FileRecord,
+  type FileToInstall,
   type InstallContext,
+  type InstalledFileRecord,
   type InstallRecord,
 } from './steps.ts';
 
@@ -24,57 +24,66 @@ import {
  * The units that `muster install` enables, in this order. muster-gate.service comes last, because it makes the cluster
  * daemons wait for muster at boot.
  */
-export const unitsToEnable = [guardUnit, unparkUnit, stopOrderUnit, bootUnit, gateUnit];
+export const musterUnitsToEnable = [rejoinGuardUnit, unparkUnit, stopOrderUnit, musterServiceUnit, gateUnit];
 
-const bundlePath = `${byHand.folder}/muster.mjs`;
-const runtimePath = `${byHand.folder}/node`;
+const bundlePath = `${manualInstallPaths.folder}/muster.mjs`;
+const runtimePath = `${manualInstallPaths.folder}/node`;
 const distributionRuntime = '/usr/bin/node';
 
 /**
  * Lists the program, man pages, scripts and units that `muster install` writes when no package provides them.
  * muster.service comes after the files that it needs. Throws InstallError.
  */
-export async function programFiles(context: InstallContext): Promise<DesiredFile[]> {
-  const scripts = Object.entries(unitScripts).map(([name, text]) =>
-    textFile(scriptPath(name), 'a script of the units', text, 0o755),
+export async function listProgramFilesToInstall(context: InstallContext): Promise<FileToInstall[]> {
+  const scripts = Object.entries(unitShellScripts).map(([name, text]) =>
+    buildTextFileToInstall(getScriptInstallPath(name), 'a script of the units', text, 0o755),
   );
   // Write muster.service last, because it may already be enabled, and a reboot half-way must find the other units that
   // it needs.
 
-  const names = [...Object.keys(units).filter(name => name !== bootUnit), bootUnit];
+  const names = [...Object.keys(unitFileTemplates).filter(name => name !== musterServiceUnit), musterServiceUnit];
   return [
     ...(await commandFiles(context)),
-    textFile(byHand.schema, 'the JSON Schema of the prerequisites file, for editors', schemas.file),
+    buildTextFileToInstall(
+      manualInstallPaths.schema,
+      'the JSON Schema of the prerequisites file, for editors',
+      jsonSchemaTexts.file,
+    ),
     ...(await manPageFiles(context)),
     ...scripts,
-    ...names.map(unitFile),
+    ...names.map(buildUnitFileToInstall),
   ];
 }
 
 /** Leaves out a page whose path is a link, because `npm install -g` has then put the page there. */
-async function manPageFiles(context: InstallContext): Promise<DesiredFile[]> {
+async function manPageFiles(context: InstallContext): Promise<FileToInstall[]> {
   const manPages = await context.manPages();
   const pages = [
-    textFile(`${manFolder}/man8/muster.8`, 'the man page of muster', manPages.command),
-    textFile(`${manFolder}/man5/muster.yaml.5`, 'the man page of the prerequisites file', manPages.file),
+    buildTextFileToInstall(`${manPageFolder}/man8/muster.8`, 'the man page of muster', manPages.command),
+    buildTextFileToInstall(
+      `${manPageFolder}/man5/muster.yaml.5`,
+      'the man page of the prerequisites file',
+      manPages.file,
+    ),
   ];
-  return collect(pages, async page => ((await context.files.entry(page.path))?.type === 'symlink' ? [] : [page]));
+  return flatMapAsync(pages, async page => ((await context.files.entry(page.path))?.type === 'symlink' ? [] : [page]));
 }
 
-export function unitFile(name: string): DesiredFile {
-  const text = filled(units[name] ?? '', byHand);
-  const what = name === bootUnit ? 'the boot unit' : 'a unit of muster';
-  return { ...textFile(`${byHand.unitFolder}/${name}`, what, text), mayBeEdited: true };
+export function buildUnitFileToInstall(name: string): FileToInstall {
+  const text = fillUnitTemplate(unitFileTemplates[name] ?? '', manualInstallPaths);
+  const what = name === musterServiceUnit ? 'the boot unit' : 'a unit of muster';
+  return { ...buildTextFileToInstall(`${manualInstallPaths.unitFolder}/${name}`, what, text), mayBeEdited: true };
 }
 
-async function commandFiles({ files, program }: InstallContext): Promise<DesiredFile[]> {
+async function commandFiles({ files, program }: InstallContext): Promise<FileToInstall[]> {
   const copyOf = async (from: string, path: string, what: string, mode: number) => {
     const source = await files.digest(from);
     if (!source) throw new InstallError('program-gone', { file: from });
     return { path, what, mode, sha256: source.sha256, content: { copyOf: from } };
   };
   if (program.form === 'source') throw new InstallError('not-built');
-  if (program.form === 'executable') return [await copyOf(program.executable, byHand.command, 'the program', 0o755)];
+  if (program.form === 'executable')
+    return [await copyOf(program.executable, manualInstallPaths.command, 'the program', 0o755)];
 
   const runtime = (await files.realPath(program.runtime)) ?? program.runtime;
   // If muster runs on /usr/bin/node, keep using that, because it gets security updates. Install a private copy of any
@@ -84,7 +93,7 @@ async function commandFiles({ files, program }: InstallContext): Promise<Desired
   return [
     await copyOf(program.bundle, bundlePath, 'the program', 0o644),
     ...(shared ? [] : [await copyOf(runtime, runtimePath, 'Node.js', 0o755)]),
-    textFile(byHand.command, 'the command', launcher, 0o755),
+    buildTextFileToInstall(manualInstallPaths.command, 'the command', launcher, 0o755),
   ];
 }
 
@@ -92,7 +101,8 @@ async function commandFiles({ files, program }: InstallContext): Promise<Desired
 
 const installedHead = '# Written by muster install: put lines of your own in another file.\n';
 
-const nodeFile = (path: string, what: string, text: string): DesiredFile => textFile(path, what, installedHead + text);
+const nodeFile = (path: string, what: string, text: string): FileToInstall =>
+  buildTextFileToInstall(path, what, installedHead + text);
 
 /**
  * A systemd preset file that keeps muster's units enabled. On RHEL and SUSE, `systemctl preset` disables every unit
@@ -101,7 +111,7 @@ const nodeFile = (path: string, what: string, text: string): DesiredFile => text
 const presets = nodeFile(
   '/etc/systemd/system-preset/50-muster.preset',
   'keeps presets from disabling muster',
-  unitsToEnable.map(unit => `enable ${unit}\n`).join(''),
+  musterUnitsToEnable.map(unit => `enable ${unit}\n`).join(''),
 );
 
 /**
@@ -119,7 +129,7 @@ const needrestart = nodeFile(
  * boot, so a restarted pcsd would not answer.
  */
 const pcsdRuby = nodeFile(
-  `${byHand.unitFolder}/${pcsd}.d/50-muster.conf`,
+  `${manualInstallPaths.unitFolder}/${pcsd}.d/50-muster.conf`,
   `${pcsd} starts pcsd-ruby.service too`,
   '[Unit]\nWants=pcsd-ruby.service\n',
 );
@@ -128,9 +138,9 @@ const pcsdRuby = nodeFile(
  * A drop-in that switches off the sandbox in an administrator's copy of an old muster.service. That sandbox hides
  * /home, /tmp and devices, which muster must see to check prerequisites.
  */
-export const withoutNamespace = nodeFile(
-  `${byHand.unitFolder}/${bootUnit}.d/40-sandbox.conf`,
-  `your copy of an earlier ${bootUnit} hides no files from muster`,
+export const sandboxDisablingDropIn = nodeFile(
+  `${manualInstallPaths.unitFolder}/${musterServiceUnit}.d/40-sandbox.conf`,
+  `your copy of an earlier ${musterServiceUnit} hides no files from muster`,
   `[Service]
 ProtectSystem=no
 ProtectHome=no
@@ -143,8 +153,8 @@ BindReadOnlyPaths=
 `,
 );
 
-export const enabledMarkFile = nodeFile(
-  enabledMark,
+export const clusterEnabledMarkerFile = nodeFile(
+  daemonsEnabledFlagPath,
   'muster starts the cluster as long as it is enabled',
   '# muster install has enabled the cluster. While this file exists, muster does not start a disabled cluster at boot.\n',
 );
@@ -161,10 +171,12 @@ export function isWrittenByMuster(text: string | undefined): boolean {
  * Adds files with muster's header to the list of installed files (install.json) if they are missing there. Otherwise
  * muster would treat them as the administrator's and never remove them.
  */
-export async function withUnrecorded(record: InstallRecord, files: Files): Promise<InstallRecord> {
-  const paths = [presets, needrestart, pcsdRuby, withoutNamespace, enabledMarkFile].map(({ path }) => path);
+export async function addUnrecordedFiles(record: InstallRecord, files: FileSystemPort): Promise<InstallRecord> {
+  const paths = [presets, needrestart, pcsdRuby, sandboxDisablingDropIn, clusterEnabledMarkerFile].map(
+    ({ path }) => path,
+  );
   const unknown = paths.filter(path => !record.files.some(known => known.path === path));
-  const found = await collect(unknown, async (path): Promise<FileRecord[]> => {
+  const found = await flatMapAsync(unknown, async (path): Promise<InstalledFileRecord[]> => {
     const digest = isWrittenByMuster(await files.read(path)) ? await files.digest(path) : undefined;
     return digest ? [{ path, sha256: [digest.sha256], replaced: null }] : [];
   });
@@ -173,8 +185,8 @@ export async function withUnrecorded(record: InstallRecord, files: Files): Promi
 
 /**
  * Returns the configuration files that `muster install` writes for systemd presets, needrestart and pcsd.
- * `enabledMarkFile` is not among them, because it is written only after the daemons are enabled.
+ * `clusterEnabledMarkerFile` is not among them, because it is written only after the daemons are enabled.
  */
-export function nodeFiles({ services }: Pick<Config, 'services'>): DesiredFile[] {
+export function listSystemConfigFilesToInstall({ services }: Pick<Config, 'services'>): FileToInstall[] {
   return [presets, needrestart, ...(services.some(({ unit }) => unit === pcsd) ? [pcsdRuby] : [])];
 }

@@ -10,90 +10,110 @@
  * A package already has the program and its units, so only the node's own files are written. An earlier installation by
  * hand is removed: first its units, so that those of the package take effect, and then its program.
  */
-import { earlierStartsTarget, enabledMark } from '../gate/enabled.ts';
-import { bootUnit, runFolder, stopOrderTarget, stopOrderUnit } from '../gate/units.ts';
-import { behindTheCluster, clusterDaemons } from '../cluster/units.ts';
+import { daemonsEnabledFlagPath, legacyStartsTarget } from '../gate/enabled.ts';
+import { musterRunFolder, musterServiceUnit, stopOrderTarget, stopOrderUnit } from '../gate/units.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { guardUnit } from '../engine/guard.ts';
-import { daemonTriggers } from '../checks/node/autostart.ts';
-import { collect } from '../lib/flat-map-async.ts';
-import { loadEnabled, look, type NodeFacts } from '../checks/node-facts.ts';
-import { checkVersions } from '../checks/node/programs.ts';
-import { unitsToStopLater } from '../checks/file/stop-order.ts';
-import { checkDeadlock, checkServiceUnits } from '../checks/file/units.ts';
+import { rejoinGuardUnit } from '../engine/guard.ts';
+import { findUnitsTriggeringDaemons } from '../checks/node/autostart.ts';
+import { flatMapAsync } from '../lib/flat-map-async.ts';
+import { createNodeFacts, loadEnabledUnits, type NodeFacts } from '../checks/node-facts.ts';
+import { checkMinimumVersions } from '../checks/node/programs.ts';
+import { findUnitsToStopAfterPacemaker } from '../checks/file/stop-order.ts';
+import { checkServiceUnitsLoad, checkStartOrderDeadlocks } from '../checks/file/units.ts';
 import { joinNames } from '../lib/text.ts';
-import type { Files } from '../ports.ts';
-import type { Change } from './changes.ts';
-import { dropInsOf, enforceStopOrder, refreshDropIns } from './drop-ins.ts';
-import { planStopOrderRemoval } from './earlier-versions.ts';
-import { example, units } from './embedded.ts';
-import { programFiles, unitFile, withUnrecorded } from './files.ts';
-import { byHand, configPath, layoutOf, packaged, recordPath, starterFile, type Layout } from './layout.ts';
-import { observeOldBoot, oldBootSteps } from './old-boot.ts';
+import type { FileSystemPort } from '../ports.ts';
+import type { InstallChange } from './changes.ts';
+import { generateDropIns, refreshDropIns, startStopOrderUnitIfNeeded } from './drop-ins.ts';
+import { planLegacyStopOrderRemoval } from './earlier-versions.ts';
+import { exampleConfigText, unitFileTemplates } from './embedded.ts';
+import { addUnrecordedFiles, buildUnitFileToInstall, listProgramFilesToInstall } from './files.ts';
 import {
-  emptyRecord,
+  configPath,
+  detectInstallPaths,
+  installRecordPath,
+  manualInstallPaths,
+  packageInstallPaths,
+  renderExampleConfig,
+  type InstallPaths,
+} from './layout.ts';
+import { detectPreInstallBoot, planSavingPreInstallBoot } from './old-boot.ts';
+import {
+  collectFileChangeSteps,
+  emptyInstallRecord,
   InstallError,
-  planFile,
-  planRemoval,
-  readRecord,
-  recordSteps,
-  reloadStep,
-  runSteps,
-  fileSteps,
+  planDaemonReload,
+  planFileRemoval,
+  planFileWrite,
+  planInstallRecordWrites,
+  readInstallRecord,
+  runInstallSteps,
   type InstallContext,
   type InstallRecord,
-  type Step,
+  type InstallStep,
 } from './steps.ts';
-import { planTakeover } from './takeover.ts';
-import { unitFilesOnline, unitStep } from './unit-files.ts';
+import { planBootTakeover } from './takeover.ts';
+import { createOnlineUnitEnabler, planEnableOrDisable } from './unit-files.ts';
 
-const { unitFolder } = byHand;
+const { unitFolder } = manualInstallPaths;
 
 /**
  * Implements `muster install`, and changes nothing if muster is installed already. `config` is the node's muster.yaml,
  * or the example file if the node has none. `toSwitchOn` is the advice for its start scripts, which `muster uninstall`
  * prints. Throws InstallError.
  */
-export async function install(
+export async function installMuster(
   config: Config,
   context: InstallContext,
   toSwitchOn: readonly string[] = [],
 ): Promise<void> {
   const { files, systemd, printProgress } = context;
-  const node = look(config, context);
+  const node = createNodeFacts(config, context);
   await refuseDeadlock(node);
   await noteOldVersions(node, context);
 
-  const layout = await layoutOf(files, context.program);
-  const known = await withUnrecorded((await readRecord(files)) ?? { ...emptyRecord, complete: false }, files);
+  const layout = await detectInstallPaths(files, context.program);
+  const known = await addUnrecordedFiles(
+    (await readInstallRecord(files)) ?? { ...emptyInstallRecord, complete: false },
+    files,
+  );
   await refuseMixedInstallation(layout, known, files);
-  if ((await files.type(enabledMark)) === undefined) await refuseUnusable(config, context);
+  if ((await files.type(daemonsEnabledFlagPath)) === undefined) await refuseUnusable(config, context);
 
-  await loadEnabled(systemd);
+  await loadEnabledUnits(systemd);
   const triggers = await findEnabledTriggers(config, context);
-  const disabled = new Set([...known.units.filter(unit => unit !== earlierStartsTarget), ...triggers]);
+  const disabled = new Set([...known.units.filter(unit => unit !== legacyStartsTarget), ...triggers]);
   const record = { ...known, complete: true, units: [...disabled] };
 
-  const unitFiles = unitFilesOnline(context);
-  const oldBoot = await observeOldBoot(node, record, toSwitchOn);
-  const options = { record, oldBoot, dropIns: await dropInsOf(node), unitFiles, writesUnits: layout !== packaged };
-  const takeover = await planTakeover(config, options, context);
+  const unitFiles = createOnlineUnitEnabler(context);
+  const oldBoot = await detectPreInstallBoot(node, record, toSwitchOn);
+  const options = {
+    record,
+    oldBoot,
+    dropIns: await generateDropIns(node),
+    unitFiles,
+    writesUnits: layout !== packageInstallPaths,
+  };
+  const takeover = await planBootTakeover(config, options, context);
 
-  const desired = layout === packaged ? [] : await programFiles(context);
+  const desired = layout === packageInstallPaths ? [] : await listProgramFilesToInstall(context);
   const isPlanned = (path: string) => [...desired, ...takeover.changes].some(file => file.path === path);
   const obsolete = record.files.filter(({ path }) => !isPlanned(path)).reverse();
   const program = await Promise.all([
-    ...desired.map(file => planFile(files, file, record)),
-    ...obsolete.map(file => planRemoval(files, file)),
+    ...desired.map(file => planFileWrite(files, file, record)),
+    ...obsolete.map(file => planFileRemoval(files, file)),
   ]);
   const changes = [...program, ...takeover.changes];
 
-  const disabling = triggers.map(unit => unitStep('disable', unit, unitFiles, 'it starts the cluster without muster'));
-  const trial = fileSteps(program).length + takeover.steps.length > 0 ? [planProgramTest(layout, context)] : [];
+  const disabling = triggers.map(unit =>
+    planEnableOrDisable('disable', unit, unitFiles, 'it starts the cluster without muster'),
+  );
+  const trial =
+    collectFileChangeSteps(program).length + takeover.steps.length > 0 ? [planProgramTest(layout, context)] : [];
   const preparation = [
     ...(await planLeftoverRemoval(files)),
     ...(await planExampleConfig(layout, files)),
-    ...fileSteps(program),
+    ...collectFileChangeSteps(program),
     ...trial,
   ];
 
@@ -108,15 +128,17 @@ export async function install(
     return;
   }
 
-  const [begin, end] = recordSteps(files, record, changes, [...new Set([...takeover.keptDisabled, ...triggers])]);
+  const [begin, end] = planInstallRecordWrites(files, record, changes, [
+    ...new Set([...takeover.keptDisabled, ...triggers]),
+  ]);
   const newTriggers = triggers.filter(unit => !known.units.includes(unit));
   const first = announceTriggers(begin, newTriggers);
-  const finishing = [reloadStep(context), { run: () => enforceStopOrder(config, context) }];
+  const finishing = [planDaemonReload(context), { run: () => startStopOrderUnitIfNeeded(config, context) }];
   const proof = { run: () => refuseLeftovers(config, context) };
-  await runSteps(
+  await runInstallSteps(
     [
       first,
-      ...oldBootSteps(oldBoot, files),
+      ...planSavingPreInstallBoot(oldBoot, files),
       ...preparation,
       acceptance,
       ...takeover.steps,
@@ -134,7 +156,7 @@ export async function install(
  * its present, working way to start the cluster.
  */
 async function refuseDeadlock(node: NodeFacts): Promise<void> {
-  const deadlock = (await checkDeadlock(node)).find(({ severity }) => severity === 'error');
+  const deadlock = (await checkStartOrderDeadlocks(node)).find(({ severity }) => severity === 'error');
   if (deadlock) throw new InstallError('install-deadlock', { deadlock: deadlock.message, remedy: deadlock.remedy });
 }
 
@@ -143,7 +165,7 @@ async function refuseDeadlock(node: NodeFacts): Promise<void> {
  * whether systemd really accepts muster's units.
  */
 async function noteOldVersions(node: NodeFacts, { commands, printProgress }: InstallContext): Promise<void> {
-  const tooOld = await checkVersions(node, commands, new AbortController().signal);
+  const tooOld = await checkMinimumVersions(node, commands, new AbortController().signal);
   for (const { message, remedy } of tooOld) printProgress(`note: ${message}; ${remedy}`);
 }
 
@@ -151,9 +173,9 @@ async function noteOldVersions(node: NodeFacts, { commands, printProgress }: Ins
  * Makes the step that writes install.json print which timer, path and socket units it records as enabled. muster is
  * about to disable those units, because they start the cluster.
  */
-function announceTriggers(recording: Step, triggers: readonly string[]): Step {
+function announceTriggers(recording: InstallStep, triggers: readonly string[]): InstallStep {
   if (triggers.length === 0) return recording;
-  const object = `in ${recordPath} that ${joinNames(triggers)} ${triggers.length === 1 ? 'is' : 'are'} enabled`;
+  const object = `in ${installRecordPath} that ${joinNames(triggers)} ${triggers.length === 1 ? 'is' : 'are'} enabled`;
   return { ...recording, change: { verb: 'record', object } };
 }
 
@@ -162,25 +184,31 @@ function announceTriggers(recording: Step, triggers: readonly string[]): Step {
  * them. It skips units that a link under /usr pulls in, because `muster uninstall` must not enable those later.
  */
 async function findEnabledTriggers(config: Config, context: InstallContext): Promise<string[]> {
-  const node = look(config, context);
-  const triggers = await daemonTriggers(node);
-  return collect(triggers, async unit => ((await node.unit(unit)).unitFileState === 'enabled' ? [unit] : []));
+  const node = createNodeFacts(config, context);
+  const triggers = await findUnitsTriggeringDaemons(node);
+  return flatMapAsync(triggers, async unit => ((await node.unit(unit)).unitFileState === 'enabled' ? [unit] : []));
 }
 
 /**
  * Implements `muster plan --fix`: writes the drop-in that makes systemd stop storage and network after pacemaker.
  * Without `muster install`, it first installs muster-stop-order.service and its target.
  */
-export async function fixStopOrder(config: Config, context: InstallContext): Promise<void> {
+export async function installStopOrderDropIns(config: Config, context: InstallContext): Promise<void> {
   const { files, systemd } = context;
   const { loadState, unitFileState } = await systemd.unit(stopOrderUnit);
-  if (unitFileState !== 'enabled' && (await unitsToStopLater(look(config, context))).length > 0) {
-    const record = (await readRecord(files)) ?? emptyRecord;
-    const missing = loadState === 'not-found' ? [stopOrderTarget, stopOrderUnit].map(unitFile) : [];
-    const changes = await Promise.all(missing.map(file => planFile(files, file, record)));
-    const [begin, end] = recordSteps(files, record, changes);
-    const enabling = unitStep('enable', stopOrderUnit, unitFilesOnline(context));
-    await runSteps([begin, ...fileSteps(changes), enabling, { run: () => systemd.reload() }, end], context);
+  if (
+    unitFileState !== 'enabled' &&
+    (await findUnitsToStopAfterPacemaker(createNodeFacts(config, context))).length > 0
+  ) {
+    const record = (await readInstallRecord(files)) ?? emptyInstallRecord;
+    const missing = loadState === 'not-found' ? [stopOrderTarget, stopOrderUnit].map(buildUnitFileToInstall) : [];
+    const changes = await Promise.all(missing.map(file => planFileWrite(files, file, record)));
+    const [begin, end] = planInstallRecordWrites(files, record, changes);
+    const enabling = planEnableOrDisable('enable', stopOrderUnit, createOnlineUnitEnabler(context));
+    await runInstallSteps(
+      [begin, ...collectFileChangeSteps(changes), enabling, { run: () => systemd.reload() }, end],
+      context,
+    );
   }
 
   await refreshDropIns(config, context);
@@ -192,30 +220,30 @@ export async function fixStopOrder(config: Config, context: InstallContext): Pro
  * it could block the shutdown once a listed unit becomes a cluster resource.
  */
 async function removeEarlierStopOrder(context: InstallContext): Promise<void> {
-  const record = await readRecord(context.files);
-  const changes = await planStopOrderRemoval(record ?? emptyRecord, context.files);
-  const removing = fileSteps(changes);
+  const record = await readInstallRecord(context.files);
+  const changes = await planLegacyStopOrderRemoval(record ?? emptyInstallRecord, context.files);
+  const removing = collectFileChangeSteps(changes);
   if (removing.length === 0) return;
-  const [, end] = recordSteps(context.files, record ?? emptyRecord, changes);
-  await runSteps([...removing, reloadStep(context), ...(record ? [end] : [])], context);
+  const [, end] = planInstallRecordWrites(context.files, record ?? emptyInstallRecord, changes);
+  await runInstallSteps([...removing, planDaemonReload(context), ...(record ? [end] : [])], context);
 }
 
 /**
  * Plans writing an example muster.yaml if the node has none. That file belongs to the administrator, so `muster
  * uninstall` never removes it.
  */
-async function planExampleConfig(layout: Layout, files: Files): Promise<Step[]> {
+async function planExampleConfig(layout: InstallPaths, files: FileSystemPort): Promise<InstallStep[]> {
   if ((await files.type(configPath)) !== undefined) return [];
   const rest = ' (a starter file; muster init writes one from the configuration of this node)';
-  const change: Change = { verb: 'write', object: configPath, rest, isNotable: true };
-  return [{ change, run: () => files.write(configPath, starterFile(example, layout), 0o644) }];
+  const change: InstallChange = { verb: 'write', object: configPath, rest, isNotable: true };
+  return [{ change, run: () => files.write(configPath, renderExampleConfig(exampleConfigText, layout), 0o644) }];
 }
 
 /**
  * Returns a step that runs the installed `muster --version`, so that the installation fails before the boot depends on
  * a broken program.
  */
-function planProgramTest({ command }: Layout, { commands }: InstallContext): Step {
+function planProgramTest({ command }: InstallPaths, { commands }: InstallContext): InstallStep {
   const run = async () => {
     const limits = { timeout: 10_000, signal: new AbortController().signal };
     const { exitCode, stderr, spawnError } = await commands.run([command, '--version'], limits);
@@ -225,9 +253,9 @@ function planProgramTest({ command }: Layout, { commands }: InstallContext): Ste
 }
 
 /** A removal during a wait leaves copies of muster's units in /run. They would hide the units of a package. */
-async function planLeftoverRemoval(files: Files): Promise<Step[]> {
-  if ((await files.type(`${runFolder}/muster-fallback`)) === undefined) return [];
-  return collect(Object.keys(units), async (name): Promise<Step[]> => {
+async function planLeftoverRemoval(files: FileSystemPort): Promise<InstallStep[]> {
+  if ((await files.type(`${musterRunFolder}/muster-fallback`)) === undefined) return [];
+  return flatMapAsync(Object.keys(unitFileTemplates), async (name): Promise<InstallStep[]> => {
     const path = `/run/systemd/system/${name}`;
     if ((await files.type(path)) !== 'file') return [];
     return [{ change: { verb: 'remove', object: path }, run: () => files.remove(path) }];
@@ -238,8 +266,8 @@ async function planLeftoverRemoval(files: Files): Promise<Step[]> {
  * Returns a step that checks that systemd can load muster's units, which an old systemd or a drop-in may prevent. If it
  * cannot, the step restores the previous unit files and throws.
  */
-async function planUnitLoadTest({ systemd, files }: InstallContext): Promise<Step> {
-  const ownUnits = Object.keys(units);
+async function planUnitLoadTest({ systemd, files }: InstallContext): Promise<InstallStep> {
+  const ownUnits = Object.keys(unitFileTemplates);
   const paths = ownUnits.map(name => `${unitFolder}/${name}`);
   const before = await Promise.all(paths.map(async path => ({ path, text: await files.read(path) })));
 
@@ -262,11 +290,11 @@ async function planUnitLoadTest({ systemd, files }: InstallContext): Promise<Ste
  * throw while no cluster daemon is enabled, so that a system image can get muster first.
  */
 async function refuseUnusable(config: Config, context: InstallContext): Promise<void> {
-  const later = behindTheCluster(config.services);
+  const later = listServicesAfterDaemons(config.services);
   const needed = { ...config, services: config.services.filter(service => !later.includes(service)) };
-  const node = look(needed, context);
-  const missing = (await checkServiceUnits(node)).find(({ severity }) => severity === 'error');
-  const daemons = await Promise.all(clusterDaemons.map(node.unit));
+  const node = createNodeFacts(needed, context);
+  const missing = (await checkServiceUnitsLoad(node)).find(({ severity }) => severity === 'error');
+  const daemons = await Promise.all(clusterDaemonUnits.map(node.unit));
   if (missing && daemons.some(({ unitFileState }) => unitFileState === 'enabled'))
     throw new InstallError('install-unusable', { missing: missing.message, remedy: missing.remedy });
 }
@@ -276,7 +304,7 @@ async function refuseUnusable(config: Config, context: InstallContext): Promise<
  * disable` does not remove a link under /usr.
  */
 async function refuseLeftovers(config: Config, context: InstallContext): Promise<void> {
-  const left = await daemonTriggers(look(config, context));
+  const left = await findUnitsTriggeringDaemons(createNodeFacts(config, context));
   if (left.length > 0) throw new InstallError('still-enabled', { units: joinNames(left) });
 }
 
@@ -284,21 +312,25 @@ async function refuseLeftovers(config: Config, context: InstallContext): Promise
  * Throws if a packaged muster and one installed without a package are mixed, because the next boot would then run the
  * wrong one.
  */
-async function refuseMixedInstallation(layout: Layout, record: InstallRecord, files: Files): Promise<void> {
-  if (layout !== packaged) {
-    const file = `${packaged.unitFolder}/${bootUnit}`;
+async function refuseMixedInstallation(
+  layout: InstallPaths,
+  record: InstallRecord,
+  files: FileSystemPort,
+): Promise<void> {
+  if (layout !== packageInstallPaths) {
+    const file = `${packageInstallPaths.unitFolder}/${musterServiceUnit}`;
     if ((await files.type(file)) === undefined) return;
-    throw new InstallError('package-here', { file, command: `${packaged.command} install` });
+    throw new InstallError('package-here', { file, command: `${packageInstallPaths.command} install` });
   }
 
   // A copy of muster's units in /etc/systemd/system overrides the packaged ones. Accept such a copy only if it runs the
   // packaged program.
-  for (const unit of [guardUnit, bootUnit]) {
+  for (const unit of [rejoinGuardUnit, musterServiceUnit]) {
     const file = `${unitFolder}/${unit}`;
     const known = record.files.find(({ path }) => path === file);
-    if (known?.replaced === null && !(await planRemoval(files, known)).kept) continue;
+    if (known?.replaced === null && !(await planFileRemoval(files, known)).kept) continue;
     const text = await files.read(known?.replaced?.backup ?? file);
-    const runs = unit === bootUnit ? packaged.command : packaged.folder;
+    const runs = unit === musterServiceUnit ? packageInstallPaths.command : packageInstallPaths.folder;
     // Search the whole Exec…= line for the packaged program's path. Current units run that program through a shell, but
     // an older muster.service runs it directly.
     const isRun = new RegExp(`^Exec\\w+=(?:.* )?${runs}`, 'm');

@@ -3,9 +3,9 @@
  * package.
  */
 import { createHash } from 'node:crypto';
-import type { Files, Program } from '../ports.ts';
+import type { FileSystemPort, RunningProgramFiles } from '../ports.ts';
 
-export interface Layout {
+export interface InstallPaths {
   readonly command: string;
   /** The folder with muster's internal files, such as the shell scripts that its units run. */
   readonly folder: string;
@@ -23,7 +23,7 @@ export interface Layout {
 }
 
 /** The paths without a package, where `muster install` itself copies the program and writes the units. */
-export const byHand: Layout = {
+export const manualInstallPaths: InstallPaths = {
   command: '/usr/local/sbin/muster',
   folder: '/usr/local/lib/muster',
   fallback: '/etc/systemd/muster-fallback',
@@ -32,7 +32,7 @@ export const byHand: Layout = {
 };
 
 /** The paths that the .deb and .rpm use. The package provides these files, so `muster install` copies nothing. */
-export const packaged: Layout = {
+export const packageInstallPaths: InstallPaths = {
   command: '/usr/sbin/muster',
   folder: '/usr/lib/muster',
   fallback: '/usr/lib/muster/muster-fallback',
@@ -41,30 +41,34 @@ export const packaged: Layout = {
 };
 
 /**
- * Returns the `packaged` paths if the running program is /usr/sbin/muster, and the `byHand` paths otherwise. An npm
+ * Returns the `packaged` paths if the running program is /usr/sbin/muster, and the `manualInstallPaths` paths otherwise. An npm
  * module under /usr does not count as packaged.
  */
-export async function layoutOf(files: Pick<Files, 'realPath'>, program: Program): Promise<Layout> {
-  const isPackaged = program.form === 'executable' && program.executable === (await files.realPath(packaged.command));
-  return isPackaged ? packaged : byHand;
+export async function detectInstallPaths(
+  files: Pick<FileSystemPort, 'realPath'>,
+  program: RunningProgramFiles,
+): Promise<InstallPaths> {
+  const isPackaged =
+    program.form === 'executable' && program.executable === (await files.realPath(packageInstallPaths.command));
+  return isPackaged ? packageInstallPaths : manualInstallPaths;
 }
 
 /**
  * Returns the path at which `muster install` puts one of the units' shell scripts if muster does not come from a
  * package.
  */
-export function scriptPath(name: string): string {
-  return name === 'muster-fallback' ? byHand.fallback : `${byHand.folder}/${name}`;
+export function getScriptInstallPath(name: string): string {
+  return name === 'muster-fallback' ? manualInstallPaths.fallback : `${manualInstallPaths.folder}/${name}`;
 }
 
 /** Replaces `@command@`, `@folder@` and `@fallback@` in the text of a unit file with the paths of this installation. */
-export function filled(unit: string, layout: Layout): string {
+export function fillUnitTemplate(unit: string, layout: InstallPaths): string {
   return unit.replace(/@(command|folder|fallback)@/g, (_, field: 'command' | 'folder' | 'fallback') => layout[field]);
 }
 
 /** Returns the example muster.yaml for a node that has none, with its schema path adjusted to this installation. */
-export function starterFile(example: string, layout: Layout): string {
-  return example.replace(byHand.schema, layout.schema);
+export function renderExampleConfig(example: string, layout: InstallPaths): string {
+  return example.replace(manualInstallPaths.schema, layout.schema);
 }
 
 /**
@@ -74,16 +78,16 @@ export function starterFile(example: string, layout: Layout): string {
 const earlierStarter = 'bfd19debe467c359e45a7b12d5af62d643e581f9afacec3793f5a3c05258f661';
 
 /** True if the text is the unedited example muster.yaml that `muster install` of any version writes. */
-export function isStarterFile(text: string, example: string): boolean {
-  const asExample = text.replace(packaged.schema, byHand.schema);
+export function isUneditedExampleConfig(text: string, example: string): boolean {
+  const asExample = text.replace(packageInstallPaths.schema, manualInstallPaths.schema);
   return asExample === example || createHash('sha256').update(asExample).digest('hex') === earlierStarter;
 }
 
 /** The paths of muster.yaml and of the installation's records are the same with and without a package. */
-export { defaultFile as configPath } from '../config/load-config.ts';
+export { defaultConfigPath as configPath } from '../config/load-config.ts';
 
 /** The folder for muster's man pages if muster does not come from a package. */
-export const manFolder = '/usr/local/share/man';
-export const recordPath = '/var/lib/muster/install.json';
+export const manPageFolder = '/usr/local/share/man';
+export const installRecordPath = '/var/lib/muster/install.json';
 /** `muster install` keeps a backup of each file that it overwrites here, so that `muster uninstall` can restore it. */
-export const replacedFolder = '/var/lib/muster/replaced';
+export const replacedFilesBackupFolder = '/var/lib/muster/replaced';

@@ -3,33 +3,43 @@
  * the upgrade may run in a chroot without systemd. muster's next run writes the drop-ins for which it must query
  * systemd.
  */
-import { bootLink, earlierStartsTarget } from '../gate/enabled.ts';
-import { bootUnit } from '../gate/units.ts';
+import { enablementSymlinkPath, legacyStartsTarget } from '../gate/enabled.ts';
+import { musterServiceUnit } from '../gate/units.ts';
 import type { Config } from '../config/config.ts';
-import { writtenStopOrder } from '../checks/file/stop-order.ts';
-import { dropInsWithoutSystemd } from './drop-ins.ts';
-import { earlierStopOrder, hasStartsTarget, isOfEarlierVersion } from './earlier-versions.ts';
-import { withUnrecorded } from './files.ts';
-import { emptyRecord, readRecord, recordSteps, runSteps, type OfflineContext } from './steps.ts';
-import { planTakeover } from './takeover.ts';
-import { unitFilesOffline } from './unit-files.ts';
+import { readInstalledStopOrder } from '../checks/file/stop-order.ts';
+import { generateDropInsOffline } from './drop-ins.ts';
+import { hasLegacyStartsTarget, needsMigration, readLegacyStopOrder } from './earlier-versions.ts';
+import { addUnrecordedFiles } from './files.ts';
+import {
+  emptyInstallRecord,
+  planInstallRecordWrites,
+  readInstallRecord,
+  runInstallSteps,
+  type OfflineInstallContext,
+} from './steps.ts';
+import { planBootTakeover } from './takeover.ts';
+import { createOfflineUnitEnabler } from './unit-files.ts';
 
 /**
  * Converts the units and drop-ins of an earlier muster version to the current ones. It does nothing if the node does
  * not use muster, or is already converted.
  */
-export async function migrate(config: Config, context: OfflineContext): Promise<void> {
+export async function migrateInstallation(config: Config, context: OfflineInstallContext): Promise<void> {
   const { files, printProgress } = context;
-  const recorded = await readRecord(files);
-  if (!recorded && !(await hasStartsTarget(files))) return;
-  if ((await files.entry(bootLink(bootUnit))) === undefined) return;
-  const known = await withUnrecorded(recorded ?? emptyRecord, files);
-  if (!(await isOfEarlierVersion(known, files))) return;
+  const recorded = await readInstallRecord(files);
+  if (!recorded && !(await hasLegacyStartsTarget(files))) return;
+  if ((await files.entry(enablementSymlinkPath(musterServiceUnit))) === undefined) return;
+  const known = await addUnrecordedFiles(recorded ?? emptyInstallRecord, files);
+  if (!(await needsMigration(known, files))) return;
 
-  const record = { ...known, complete: true, units: known.units.filter(unit => unit !== earlierStartsTarget) };
-  const stopLater = new Set([...(await earlierStopOrder(files)), ...(await writtenStopOrder(files))]);
-  const dropIns = dropInsWithoutSystemd(config, [...stopLater]);
-  const takeover = await planTakeover(config, { record, dropIns, unitFiles: unitFilesOffline(context) }, context);
-  const [begin, end] = recordSteps(files, record, takeover.changes, takeover.keptDisabled);
-  await runSteps([begin, ...takeover.steps, end], { dryRun: false, printProgress });
+  const record = { ...known, complete: true, units: known.units.filter(unit => unit !== legacyStartsTarget) };
+  const stopLater = new Set([...(await readLegacyStopOrder(files)), ...(await readInstalledStopOrder(files))]);
+  const dropIns = generateDropInsOffline(config, [...stopLater]);
+  const takeover = await planBootTakeover(
+    config,
+    { record, dropIns, unitFiles: createOfflineUnitEnabler(context) },
+    context,
+  );
+  const [begin, end] = planInstallRecordWrites(files, record, takeover.changes, takeover.keptDisabled);
+  await runInstallSteps([begin, ...takeover.steps, end], { dryRun: false, printProgress });
 }

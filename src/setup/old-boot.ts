@@ -3,18 +3,18 @@
  * install.json, because earlier versions refuse that file if it has an unknown key.
  */
 import * as z from 'zod/mini';
-import { collect } from '../lib/flat-map-async.ts';
+import { flatMapAsync } from '../lib/flat-map-async.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
-import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
-import { enabledMark } from '../gate/enabled.ts';
-import { bootUnit } from '../gate/units.ts';
+import { clusterDaemonUnits, findLastClusterDaemon } from '../cluster/units.ts';
+import { daemonsEnabledFlagPath } from '../gate/enabled.ts';
+import { musterServiceUnit } from '../gate/units.ts';
 import { shellLine } from '../lib/shell.ts';
 import { joinNames } from '../lib/text.ts';
-import type { Files } from '../ports.ts';
-import { recordPath } from './layout.ts';
-import type { InstallContext, InstallRecord, Step } from './steps.ts';
+import type { FileSystemPort } from '../ports.ts';
+import { installRecordPath } from './layout.ts';
+import type { InstallContext, InstallRecord, InstallStep } from './steps.ts';
 
-export const oldBootPath = '/var/lib/muster/old-boot.json';
+export const preInstallBootRecordPath = '/var/lib/muster/old-boot.json';
 
 const schema = z.object({
   /** The services that were disabled. The package's removal script reads this list too. */
@@ -22,12 +22,12 @@ const schema = z.object({
   /** The advice for each start script. No search finds a script once it is switched off. */
   toSwitchOn: z.array(z.string()),
 });
-export type OldBoot = z.infer<typeof schema>;
+export type PreInstallBootRecord = z.infer<typeof schema>;
 
 /** A damaged file counts as none, because it only serves advice. */
-async function readOldBoot(files: Files): Promise<OldBoot | undefined> {
+async function readOldBoot(files: FileSystemPort): Promise<PreInstallBootRecord | undefined> {
   try {
-    return schema.safeParse(JSON.parse((await files.read(oldBootPath)) ?? 'null')).data;
+    return schema.safeParse(JSON.parse((await files.read(preInstallBootRecordPath)) ?? 'null')).data;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;
@@ -35,15 +35,15 @@ async function readOldBoot(files: Files): Promise<OldBoot | undefined> {
 }
 
 /** Returns undefined once muster has taken over, because the node then no longer shows its old boot. */
-export async function observeOldBoot(
+export async function detectPreInstallBoot(
   node: NodeFacts,
   record: InstallRecord,
   toSwitchOn: readonly string[],
-): Promise<OldBoot | undefined> {
+): Promise<PreInstallBootRecord | undefined> {
   const { files } = node;
-  if ((await files.type(enabledMark)) !== undefined) return undefined;
-  const interrupted = (await files.type(recordPath)) === undefined ? undefined : await readOldBoot(files);
-  if (!interrupted && (await node.unit(bootUnit)).unitFileState === 'enabled') return undefined;
+  if ((await files.type(daemonsEnabledFlagPath)) !== undefined) return undefined;
+  const interrupted = (await files.type(installRecordPath)) === undefined ? undefined : await readOldBoot(files);
+  if (!interrupted && (await node.unit(musterServiceUnit)).unitFileState === 'enabled') return undefined;
 
   const services = node.services.filter(unit => !record.units.includes(unit));
   const disabled = await filterByUnitFileState('disabled', services, node);
@@ -53,8 +53,11 @@ export async function observeOldBoot(
   };
 }
 
-export function oldBootSteps(oldBoot: OldBoot | undefined, files: Files): Step[] {
-  return oldBoot ? [{ run: () => files.write(oldBootPath, `${JSON.stringify(oldBoot)}\n`, 0o644) }] : [];
+export function planSavingPreInstallBoot(
+  oldBoot: PreInstallBootRecord | undefined,
+  files: FileSystemPort,
+): InstallStep[] {
+  return oldBoot ? [{ run: () => files.write(preInstallBootRecordPath, `${JSON.stringify(oldBoot)}\n`, 0o644) }] : [];
 }
 
 function filterByUnitFileState(
@@ -62,13 +65,16 @@ function filterByUnitFileState(
   units: readonly string[],
   systemd: Pick<NodeFacts, 'unit'>,
 ): Promise<string[]> {
-  return collect(units, async unit => ((await systemd.unit(unit)).unitFileState === state ? [unit] : []));
+  return flatMapAsync(units, async unit => ((await systemd.unit(unit)).unitFileState === state ? [unit] : []));
 }
 
 /** Returns the last lines of `muster uninstall`. The script comes first, so that the node is never without a starter. */
-export async function describeWayBack(wasTakenOver: boolean, { files, systemd }: InstallContext): Promise<string[]> {
+export async function explainRestoringPreInstallBoot(
+  wasTakenOver: boolean,
+  { files, systemd }: InstallContext,
+): Promise<string[]> {
   const oldBoot = await readOldBoot(files);
-  const daemons = await filterByUnitFileState('enabled', clusterDaemons, systemd);
+  const daemons = await filterByUnitFileState('enabled', clusterDaemonUnits, systemd);
   if (!oldBoot) {
     if (!wasTakenOver || daemons.length === 0) return [];
     return [
@@ -81,7 +87,7 @@ export async function describeWayBack(wasTakenOver: boolean, { files, systemd }:
   if (enabled.length === 0) return oldBoot.toSwitchOn;
   const fact = `${joinNames(enabled)} ${enabled.length === 1 ? 'was disabled before muster, but stays' : 'were disabled before muster, but stay'} enabled`;
   const command = `to restore the old boot: systemctl disable ${shellLine(enabled)}`;
-  if (!enabled.includes(lastOfTheCluster(daemons) ?? '')) return [fact, ...oldBoot.toSwitchOn, command];
+  if (!enabled.includes(findLastClusterDaemon(daemons) ?? '')) return [fact, ...oldBoot.toSwitchOn, command];
 
   const scripts =
     oldBoot.toSwitchOn.length > 0 ? oldBoot.toSwitchOn : ['if you had a start script, switch it on again'];

@@ -6,18 +6,18 @@ import { createHash } from 'node:crypto';
 import * as z from 'zod/mini';
 import type { NodeFactsPorts } from '../checks/node-facts.ts';
 import { logError } from '../lib/debug-log.ts';
-import { messageOf } from '../lib/text.ts';
+import { getErrorMessage } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
-import type { Commands, Files, Program } from '../ports.ts';
+import type { CommandRunner, FileSystemPort, RunningProgramFiles } from '../ports.ts';
 import type { Systemd } from '../systemd/systemd.ts';
-import { asPlanned, type Change } from './changes.ts';
-import { manFolder, recordPath, replacedFolder } from './layout.ts';
+import { describePlannedChange, type InstallChange } from './changes.ts';
+import { installRecordPath, manPageFolder, replacedFilesBackupFolder } from './layout.ts';
 
 export interface InstallContext {
   readonly systemd: NodeFactsPorts['systemd'] & Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload' | 'start'>;
-  readonly files: Files;
-  readonly commands: Commands;
-  readonly program: Program;
+  readonly files: FileSystemPort;
+  readonly commands: CommandRunner;
+  readonly program: RunningProgramFiles;
   /** Returns the texts of muster(8) and muster.yaml(5), in roff. */
   readonly manPages: () => Promise<{ readonly command: string; readonly file: string }>;
   readonly dryRun: boolean;
@@ -25,15 +25,15 @@ export interface InstallContext {
    * Prints one line for the administrator. If the line describes an installation step, `change` holds the same
    * information as data.
    */
-  readonly printProgress: (line: string, change?: Change) => void;
+  readonly printProgress: (line: string, change?: InstallChange) => void;
 }
 
 /** What an installation step may use in a chroot, where systemd does not run: files, commands and output. */
-export type OfflineContext = Pick<InstallContext, 'files' | 'commands' | 'printProgress'>;
+export type OfflineInstallContext = Pick<InstallContext, 'files' | 'commands' | 'printProgress'>;
 
-export interface Step {
+export interface InstallStep {
   /** What the step changes, for the output. It is undefined for a silent step, such as updating install.json. */
-  readonly change?: Change | undefined;
+  readonly change?: InstallChange | undefined;
   readonly run: () => Promise<void>;
 }
 
@@ -43,8 +43,8 @@ export class InstallError extends UserError {
 }
 
 /** Runs the installation steps in order, and prints each change once it is made. A dry run only prints the changes. */
-export async function runSteps(
-  steps: readonly Step[],
+export async function runInstallSteps(
+  steps: readonly InstallStep[],
   context: Pick<InstallContext, 'dryRun' | 'printProgress'>,
 ): Promise<void> {
   for (const { change, run } of steps) {
@@ -52,19 +52,21 @@ export async function runSteps(
       if (!context.dryRun) await run();
     } catch (error) {
       if (error instanceof InstallError) throw error;
-      const reason = messageOf(error);
-      throw new InstallError('install-unfinished', { failure: change ? `${asPlanned(change)}: ${reason}` : reason });
+      const reason = getErrorMessage(error);
+      throw new InstallError('install-unfinished', {
+        failure: change ? `${describePlannedChange(change)}: ${reason}` : reason,
+      });
     }
-    if (change) context.printProgress(asPlanned(change), change);
+    if (change) context.printProgress(describePlannedChange(change), change);
   }
 }
 
-export function reloadStep({ systemd }: InstallContext): Step {
+export function planDaemonReload({ systemd }: InstallContext): InstallStep {
   return { change: { verb: 'reload', object: 'the unit files of systemd' }, run: () => systemd.reload() };
 }
 
 /** A file that `muster install` writes. */
-export interface DesiredFile {
+export interface FileToInstall {
   readonly path: string;
   /** Describes the file in the output of `muster install`. */
   readonly what: string;
@@ -75,29 +77,33 @@ export interface DesiredFile {
   readonly mayBeEdited?: boolean;
 }
 
-export function textFile(path: string, what: string, text: string, mode = 0o644): DesiredFile {
+export function buildTextFileToInstall(path: string, what: string, text: string, mode = 0o644): FileToInstall {
   return { path, what, mode, sha256: createHash('sha256').update(text).digest('hex'), content: { text } };
 }
 
-export interface FileChange {
+export interface PlannedFileChange {
   readonly path: string;
   /**
    * The file's entry in install.json while the change is under way, or undefined if the file does not belong to muster.
    */
-  readonly intent: FileRecord | undefined;
+  readonly intent: InstalledFileRecord | undefined;
   /** The file's entry in install.json after the change, or undefined if it no longer has one. */
-  readonly result?: FileRecord | undefined;
-  readonly step?: Step;
+  readonly result?: InstalledFileRecord | undefined;
+  readonly step?: InstallStep;
   /** True if the administrator has edited the file, so muster neither overwrites nor removes it. */
   readonly kept?: boolean;
 }
 
-export function fileSteps(changes: readonly FileChange[]): Step[] {
+export function collectFileChangeSteps(changes: readonly PlannedFileChange[]): InstallStep[] {
   return changes.flatMap(({ step }) => step ?? []);
 }
 
 /** Plans the writing of a file. The step first saves an older file, so that `muster uninstall` can restore it. */
-export async function planFile(files: Files, desired: DesiredFile, record: InstallRecord): Promise<FileChange> {
+export async function planFileWrite(
+  files: FileSystemPort,
+  desired: FileToInstall,
+  record: InstallRecord,
+): Promise<PlannedFileChange> {
   const { path, mode, sha256, mayBeEdited } = desired;
   const recorded = record.files.find(file => file.path === path);
   const onDisk = await files.digest(path);
@@ -117,21 +123,25 @@ export async function planFile(files: Files, desired: DesiredFile, record: Insta
   return { path, intent, result, step: writeStep(files, desired, toBackUp) };
 }
 
-type Replaced = FileRecord['replaced'];
+type Replaced = InstalledFileRecord['replaced'];
 
 /** Describes the file that was at `path` before muster, or returns null if there was none. */
 function replacedBy(
   path: string,
-  recorded: FileRecord | undefined,
+  recorded: InstalledFileRecord | undefined,
   onDisk: { sha256: string; mode: number } | undefined,
 ): Replaced {
   if (recorded) return recorded.replaced;
   if (!onDisk) return null;
-  const backup = `${replacedFolder}/${path.slice(1).replaceAll('/', '-')}`;
+  const backup = `${replacedFilesBackupFolder}/${path.slice(1).replaceAll('/', '-')}`;
   return { backup, sha256: onDisk.sha256, mode: onDisk.mode };
 }
 
-function writeStep(files: Files, { path, what, mode, content }: DesiredFile, toBackUp: Replaced): Step {
+function writeStep(
+  files: FileSystemPort,
+  { path, what, mode, content }: FileToInstall,
+  toBackUp: Replaced,
+): InstallStep {
   const run = async () => {
     if (toBackUp) await files.copy(path, toBackUp.backup, toBackUp.mode);
     if ('text' in content) await files.write(path, content.text, mode);
@@ -139,30 +149,34 @@ function writeStep(files: Files, { path, what, mode, content }: DesiredFile, toB
   };
 
   const aside = toBackUp ? `; the previous file is kept in ${toBackUp.backup}` : '';
-  const change: Change = { verb: 'write', object: path, rest: ` (${what})${aside}`, isNotable: aside !== '' };
+  const change: InstallChange = { verb: 'write', object: path, rest: ` (${what})${aside}`, isNotable: aside !== '' };
   return { change, run };
 }
 
 /**
  * Plans to remove a file that `muster install` wrote, or to restore the file that it replaced. An edited file stays.
  */
-export async function planRemoval(files: Files, recorded: FileRecord): Promise<FileChange> {
+export async function planFileRemoval(
+  files: FileSystemPort,
+  recorded: InstalledFileRecord,
+): Promise<PlannedFileChange> {
   const { path, replaced } = recorded;
   // muster writes no links. npm may have put one in place of a man page.
-  if (path.startsWith(manFolder) && (await files.entry(path))?.type === 'symlink') return { path, intent: recorded };
+  if (path.startsWith(manPageFolder) && (await files.entry(path))?.type === 'symlink')
+    return { path, intent: recorded };
   const onDisk = await files.digest(path);
   if (onDisk && isEdited(recorded, onDisk)) return { path, intent: recorded, kept: true };
   // Nothing needs undoing if the original file is already back, or if there was no original and muster's file is gone.
   if (onDisk?.sha256 === replaced?.sha256) return { path, intent: recorded };
 
-  const restoring: Change = { verb: 'restore', object: path, rest: ' as it was before muster', isNotable: true };
-  const step: Step = replaced
+  const restoring: InstallChange = { verb: 'restore', object: path, rest: ' as it was before muster', isNotable: true };
+  const step: InstallStep = replaced
     ? { change: restoring, run: () => files.copy(replaced.backup, path, replaced.mode) }
     : { change: { verb: 'remove', object: path }, run: () => files.remove(path) };
   return { path, intent: recorded, step };
 }
 
-function isEdited({ sha256, replaced }: FileRecord, onDisk: { readonly sha256: string }): boolean {
+function isEdited({ sha256, replaced }: InstalledFileRecord, onDisk: { readonly sha256: string }): boolean {
   return !sha256.includes(onDisk.sha256) && replaced?.sha256 !== onDisk.sha256;
 }
 
@@ -189,29 +203,29 @@ const schema = z.strictObject({
   files: z.array(fileRecord),
 });
 
-export type FileRecord = z.infer<typeof fileRecord>;
+export type InstalledFileRecord = z.infer<typeof fileRecord>;
 export type InstallRecord = z.infer<typeof schema>;
 
 /** The content of install.json for a node on which muster has changed nothing. */
-export const emptyRecord: InstallRecord = { schema: 'muster.install/1', complete: true, units: [], files: [] };
+export const emptyInstallRecord: InstallRecord = { schema: 'muster.install/1', complete: true, units: [], files: [] };
 
 /**
  * Reads install.json, the list of what `muster install` changed. Returns undefined if there is none, and throws
  * InstallError if it is damaged.
  */
-export async function readRecord(files: Files): Promise<InstallRecord | undefined> {
-  const text = await files.read(recordPath, Infinity);
+export async function readInstallRecord(files: FileSystemPort): Promise<InstallRecord | undefined> {
+  const text = await files.read(installRecordPath, Infinity);
   if (text === undefined) return undefined;
   try {
     return schema.parse(JSON.parse(text));
   } catch (error) {
     logError(error);
-    throw new InstallError('install-record', { file: recordPath });
+    throw new InstallError('install-record', { file: installRecordPath });
   }
 }
 
-async function writeInstallRecord(files: Files, record: InstallRecord): Promise<void> {
-  await files.write(recordPath, `${JSON.stringify(record, null, 2)}\n`, 0o644);
+async function writeInstallRecord(files: FileSystemPort, record: InstallRecord): Promise<void> {
+  await files.write(installRecordPath, `${JSON.stringify(record, null, 2)}\n`, 0o644);
 }
 
 /**
@@ -219,12 +233,12 @@ async function writeInstallRecord(files: Files, record: InstallRecord): Promise<
  * installation as incomplete, so that an interruption shows. The second lists `keptDisabled` as the units that muster
  * has disabled.
  */
-export function recordSteps(
-  files: Files,
+export function planInstallRecordWrites(
+  files: FileSystemPort,
   record: InstallRecord,
-  changes: readonly FileChange[],
+  changes: readonly PlannedFileChange[],
   keptDisabled: readonly string[] = record.units,
-): [Step, Step] {
+): [InstallStep, InstallStep] {
   const others = record.files.filter(file => !changes.some(({ path }) => path === file.path));
   const filesAt = (stage: 'intent' | 'result') => [...others, ...changes.flatMap(change => change[stage] ?? [])];
   const during = { ...record, complete: false, files: filesAt('intent') };

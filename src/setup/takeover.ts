@@ -3,28 +3,40 @@
  * muster's units, then the daemons, and last writes the file that makes muster obey `pcs cluster disable`. In this
  * order, an interruption at any step leaves a node that still starts its whole cluster.
  */
-import { bootLink, enabledMark } from '../gate/enabled.ts';
-import { enableCluster, forThisNode } from '../cluster/remedies.ts';
-import { clusterDaemons, corosync, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
+import { daemonsEnabledFlagPath, enablementSymlinkPath } from '../gate/enabled.ts';
+import { adaptCommandsToNode, buildEnableClusterCommand } from '../cluster/remedies.ts';
+import { clusterDaemonUnits, corosync, findLastClusterDaemon, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { guardUnit } from '../engine/guard.ts';
+import { rejoinGuardUnit } from '../engine/guard.ts';
 import { logError } from '../lib/debug-log.ts';
-import { unitFolder } from '../outlook/outlook.ts';
-import { collect } from '../lib/flat-map-async.ts';
-import { dropInSteps, type DropIn } from './drop-ins.ts';
-import { keepsEarlierSandbox, onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
-import { enabledMarkFile, nodeFiles, unitsToEnable, withoutNamespace } from './files.ts';
-import type { OldBoot } from './old-boot.ts';
-import { planFile, fileSteps, type FileChange, type InstallRecord, type OfflineContext, type Step } from './steps.ts';
-import { unitStep, type UnitFiles } from './unit-files.ts';
+import { etcSystemdUnitFolder } from '../outlook/outlook.ts';
+import { flatMapAsync } from '../lib/flat-map-async.ts';
+import { planDropInSteps, type GeneratedUnitDropIn } from './drop-ins.ts';
+import { isClusterDaemonTrigger, keepsLegacySandboxedUnit, planLegacyCleanup } from './earlier-versions.ts';
+import {
+  clusterEnabledMarkerFile,
+  listSystemConfigFilesToInstall,
+  musterUnitsToEnable,
+  sandboxDisablingDropIn,
+} from './files.ts';
+import type { PreInstallBootRecord } from './old-boot.ts';
+import {
+  collectFileChangeSteps,
+  planFileWrite,
+  type InstallRecord,
+  type InstallStep,
+  type OfflineInstallContext,
+  type PlannedFileChange,
+} from './steps.ts';
+import { planEnableOrDisable, type UnitEnabler } from './unit-files.ts';
 
 interface BootTakeoverPlan {
-  readonly steps: readonly Step[];
+  readonly steps: readonly InstallStep[];
   /**
    * The files that the steps write or remove. The caller lists them in install.json, so that `muster uninstall` can
    * undo the changes.
    */
-  readonly changes: readonly FileChange[];
+  readonly changes: readonly PlannedFileChange[];
   /** Units that muster has disabled, and that stay so until `muster uninstall`. */
   readonly keptDisabled: readonly string[];
   readonly notes: readonly string[];
@@ -33,9 +45,9 @@ interface BootTakeoverPlan {
 interface TakeoverOptions {
   readonly record: InstallRecord;
   /** Only a first installation knows this. */
-  readonly oldBoot?: OldBoot | undefined;
-  readonly dropIns: readonly DropIn[];
-  readonly unitFiles: UnitFiles;
+  readonly oldBoot?: PreInstallBootRecord | undefined;
+  readonly dropIns: readonly GeneratedUnitDropIn[];
+  readonly unitFiles: UnitEnabler;
   /**
    * True if `muster install` writes the unit files itself, because there is no package. It then also replaces unit
    * files that install.json does not list.
@@ -47,55 +59,59 @@ interface TakeoverOptions {
  * Returns the steps that enable muster's units and the cluster daemons, and that undo the setup of earlier versions. It
  * runs none of them.
  */
-export async function planTakeover(
+export async function planBootTakeover(
   config: Config,
   options: TakeoverOptions,
-  context: OfflineContext,
+  context: OfflineInstallContext,
 ): Promise<BootTakeoverPlan> {
   const { record, dropIns, unitFiles, writesUnits = false } = options;
   const { files } = context;
-  const isFirst = (await files.type(enabledMark)) === undefined;
-  const last = lastOfTheCluster(config.services.map(({ unit }) => unit));
+  const isFirst = (await files.type(daemonsEnabledFlagPath)) === undefined;
+  const last = findLastClusterDaemon(config.services.map(({ unit }) => unit));
   const lastState = last === undefined ? '' : await unitFiles.stateOf(last);
   const isLastUsable = !/^(|not-found|masked.*|bad)$/.test(lastState);
   const isLastMissing = isFirst && !isLastUsable;
 
-  const ownUnits = await collect(unitsToEnable, async unit => {
+  const ownUnits = await flatMapAsync(musterUnitsToEnable, async unit => {
     const state = await unitFiles.stateOf(unit);
     // Do not fail if an administrator has masked muster-guard.service, which detects crashes. The boot works without
     // it.
-    const isRefused = unit === guardUnit && state.startsWith('masked');
+    const isRefused = unit === rejoinGuardUnit && state.startsWith('masked');
     return state === 'enabled' || isRefused ? [] : [unit];
   });
 
-  const forEarlierUnit = (await keepsEarlierSandbox(record, writesUnits, files)) ? [withoutNamespace] : [];
+  const forEarlierUnit = (await keepsLegacySandboxedUnit(record, writesUnits, files)) ? [sandboxDisablingDropIn] : [];
   const written = await Promise.all(
-    [...nodeFiles(config), ...forEarlierUnit].map(file => planFile(files, file, record)),
+    [...listSystemConfigFilesToInstall(config), ...forEarlierUnit].map(file => planFileWrite(files, file, record)),
   );
-  const mark = isLastMissing ? [] : [await planFile(files, enabledMarkFile, record)];
-  const { removals, relinking, unlinking } = await planUndoing(record, unitFiles, context);
+  const mark = isLastMissing ? [] : [await planFileWrite(files, clusterEnabledMarkerFile, record)];
+  const { removals, relinking, unlinking } = await planLegacyCleanup(record, unitFiles, context);
 
-  const keptDisabled = await collect(record.units, async unit => ((await onlyStartsDaemon(unit, files)) ? [unit] : []));
+  const keptDisabled = await flatMapAsync(record.units, async unit =>
+    (await isClusterDaemonTrigger(unit, files)) ? [unit] : [],
+  );
   const services = isFirst ? await servicesToEnable(config, options) : [];
   const wanted = listUnitsToEnable(services, record, isFirst && isLastUsable).filter(
     unit => !keptDisabled.includes(unit),
   );
-  const disabled = await collect(wanted, async unit => ((await unitFiles.stateOf(unit)) === 'disabled' ? [unit] : []));
+  const disabled = await flatMapAsync(wanted, async unit =>
+    (await unitFiles.stateOf(unit)) === 'disabled' ? [unit] : [],
+  );
   const enable = (unit: string) =>
-    unitStep('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
+    planEnableOrDisable('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
 
-  const linksOnDisk: Step = { run: () => files.syncFolder(bootLink('')) };
-  const marking = fileSteps(mark).flatMap(step => [linksOnDisk, step]);
+  const linksOnDisk: InstallStep = { run: () => files.syncFolder(enablementSymlinkPath('')) };
+  const marking = collectFileChangeSteps(mark).flatMap(step => [linksOnDisk, step]);
   const isClusterDisabled = !isFirst && lastState === 'disabled' && !relinking.some(({ unit }) => unit === last);
 
   const steps = [
-    ...ownUnits.map(unit => unitStep('enable', unit, unitFiles)),
-    ...fileSteps(written),
-    ...(await dropInSteps(dropIns, files)),
+    ...ownUnits.map(unit => planEnableOrDisable('enable', unit, unitFiles)),
+    ...collectFileChangeSteps(written),
+    ...(await planDropInSteps(dropIns, files)),
     // If the administrator has disabled the cluster, first overwrite the drop-in with which muster 0.2.0 then kept
     // muster.service from running. muster.service must run at boot to hold back the units that the next steps enable.
     ...(isClusterDisabled ? marking : []),
-    ...fileSteps(removals),
+    ...collectFileChangeSteps(removals),
     ...relinking,
     ...disabled.map(enable),
     ...(isClusterDisabled ? [] : marking),
@@ -103,21 +119,23 @@ export async function planTakeover(
   ];
 
   const problem = isLastMissing && last !== undefined ? await explainUnusable(last, lastState, context) : undefined;
-  const notes = await Promise.all(buildNotes(config, isClusterDisabled, problem).map(note => forThisNode(note, files)));
+  const notes = await Promise.all(
+    buildNotes(config, isClusterDisabled, problem).map(note => adaptCommandsToNode(note, files)),
+  );
   notes.push(...(await notesOnDisabled(config, disabled, unitFiles)));
   // muster 0.1.0 disabled the cluster daemons. While pacemaker is missing or masked, install.json keeps listing them,
   // so that they are enabled later.
-  const notYet = isLastMissing ? record.units.filter(isOfTheCluster) : [];
+  const notYet = isLastMissing ? record.units.filter(isClusterOrPcsdUnit) : [];
   return { steps, changes: [...written, ...removals, ...mark], keptDisabled: [...keptDisabled, ...notYet], notes };
 }
 
 /** systemd runs a unit with a broken drop-in, but then cannot say whether it is enabled. */
-async function explainUnusable(unit: string, state: string, { files }: OfflineContext): Promise<string> {
+async function explainUnusable(unit: string, state: string, { files }: OfflineInstallContext): Promise<string> {
   if (state.startsWith('masked')) return `${unit} is masked`;
 
-  const folder = `${unitFolder}/${unit}.d`;
+  const folder = `${etcSystemdUnitFolder}/${unit}.d`;
   const dropIns = ((await files.list(folder)) ?? []).filter(name => name.endsWith('.conf'));
-  for (const path of [`${unitFolder}/${unit}`, ...dropIns.map(name => `${folder}/${name}`)]) {
+  for (const path of [`${etcSystemdUnitFolder}/${unit}`, ...dropIns.map(name => `${folder}/${name}`)]) {
     const lines = ((await files.read(path).catch(logError)) ?? '').split('\n').map(line => line.trim());
     const index = lines.findIndex(line => line.startsWith('[') && !line.endsWith(']'));
     if (index >= 0) return `systemd cannot read ${path}:${index + 1}, where a [Section] needs a line of its own`;
@@ -129,7 +147,7 @@ function buildNotes({ services }: Config, isClusterDisabled: boolean, daemonProb
   const notes: string[] = [];
   if (isClusterDisabled)
     notes.push(
-      `the cluster is disabled on this node, so muster does not start it at boot; to enable it: ${enableCluster(services)}`,
+      `the cluster is disabled on this node, so muster does not start it at boot; to enable it: ${buildEnableClusterCommand(services)}`,
     );
   if (daemonProblem !== undefined)
     notes.push(
@@ -142,7 +160,7 @@ function buildNotes({ services }: Config, isClusterDisabled: boolean, daemonProb
 async function notesOnDisabled(
   { services }: Config,
   enabling: readonly string[],
-  unitFiles: UnitFiles,
+  unitFiles: UnitEnabler,
 ): Promise<string[]> {
   const staysDisabled = async (unit: string) =>
     !enabling.includes(unit) && (await unitFiles.stateOf(unit)) === 'disabled';
@@ -163,8 +181,8 @@ function mayPcsdStartFirst(services: Config['services']): boolean {
  * True for the cluster daemons, corosync-qdevice and pcsd. If one is disabled after the first `muster install`, muster
  * takes that as the administrator's choice and leaves it.
  */
-export function isOfTheCluster(unit: string): boolean {
-  return [...clusterDaemons, qdevice, pcsd].includes(unit);
+export function isClusterOrPcsdUnit(unit: string): boolean {
+  return [...clusterDaemonUnits, qdevice, pcsd].includes(unit);
 }
 
 /**
@@ -172,7 +190,7 @@ export function isOfTheCluster(unit: string): boolean {
  * first installation.
  */
 function listUnitsToEnable(services: readonly string[], record: InstallRecord, isFirst: boolean): string[] {
-  if (!isFirst) return record.units.filter(unit => !isOfTheCluster(unit));
+  if (!isFirst) return record.units.filter(unit => !isClusterOrPcsdUnit(unit));
   // Enable pacemaker before corosync. If only corosync were enabled, a package upgrade could restart it without
   // pacemaker.
   return [...new Set([...services, ...record.units])].sort((a, b) => Number(b === pacemaker) - Number(a === pacemaker));
@@ -185,7 +203,7 @@ function listUnitsToEnable(services: readonly string[], record: InstallRecord, i
  */
 async function servicesToEnable({ services }: Config, { unitFiles, oldBoot }: TakeoverOptions): Promise<string[]> {
   const units = services.map(({ unit }) => unit).filter(unit => unit !== pcsd);
-  const last = lastOfTheCluster(units);
+  const last = findLastClusterDaemon(units);
   const kept = new Set<string>();
   const pulledIn = new Set<string>();
   for (const unit of new Set([last ?? [], units.toReversed()].flat())) {

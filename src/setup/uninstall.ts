@@ -3,78 +3,87 @@
  * node can always start its cluster. It deletes its list of changes (install.json) last, so that an interrupted
  * uninstall can be repeated.
  */
-import { earlierStartsTarget, enabledMark } from '../gate/enabled.ts';
-import { readParked, readWaited } from '../gate/parked-list.ts';
+import { daemonsEnabledFlagPath, legacyStartsTarget } from '../gate/enabled.ts';
+import { readParkedUnits, readUnitsThatWaited } from '../gate/parked-list.ts';
 import { removeLoginMessage } from '../gate/pointers.ts';
 import { gateUnit } from '../gate/units.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { goodStartPath } from '../checks/boot/start-note.ts';
-import { lastValidPath } from '../config/last-valid.ts';
-import { guardFiles, guardFolder } from '../engine/guard.ts';
+import { goodStartRecordPath } from '../checks/boot/start-note.ts';
+import { lastValidConfigPath } from '../config/last-valid.ts';
+import { rejoinGuardFileNames, rejoinGuardFolder } from '../engine/guard.ts';
 import { shellQuote } from '../lib/shell.ts';
-import type { Files } from '../ports.ts';
+import type { FileSystemPort } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
-import { dropInSteps } from './drop-ins.ts';
-import { dependsOnPacemaker, planUndoing } from './earlier-versions.ts';
-import { unitsToEnable, withUnrecorded } from './files.ts';
-import { byHand, layoutOf, recordPath, replacedFolder } from './layout.ts';
-import { describeWayBack, oldBootPath } from './old-boot.ts';
-import type { InstallContext, InstallRecord, Step } from './steps.ts';
-import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, fileSteps } from './steps.ts';
-import { isOfTheCluster } from './takeover.ts';
-import { unitFilesOnline, unitStep } from './unit-files.ts';
+import { planDropInSteps } from './drop-ins.ts';
+import { hasLegacyPacemakerCondition, planLegacyCleanup } from './earlier-versions.ts';
+import { addUnrecordedFiles, musterUnitsToEnable } from './files.ts';
+import { detectInstallPaths, installRecordPath, manualInstallPaths, replacedFilesBackupFolder } from './layout.ts';
+import { explainRestoringPreInstallBoot, preInstallBootRecordPath } from './old-boot.ts';
+import type { InstallContext, InstallRecord, InstallStep } from './steps.ts';
+import {
+  collectFileChangeSteps,
+  emptyInstallRecord,
+  planDaemonReload,
+  planFileRemoval,
+  readInstallRecord,
+  runInstallSteps,
+} from './steps.ts';
+import { isClusterOrPcsdUnit } from './takeover.ts';
+import { createOnlineUnitEnabler, planEnableOrDisable } from './unit-files.ts';
 
 /**
  * Uninstalls muster, and starts and stops nothing. Returns false if a unit could not be enabled again. Throws
  * InstallError.
  */
-export async function uninstall(context: InstallContext): Promise<boolean> {
+export async function uninstallMuster(context: InstallContext): Promise<boolean> {
   const { files, systemd, printProgress } = context;
-  const unitFiles = unitFilesOnline(context);
+  const unitFiles = createOnlineUnitEnabler(context);
   const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => systemd.unit(unit)));
 
-  const known = await readRecord(files);
-  const record = await withUnrecorded(known ?? emptyRecord, files);
-  const own = (await readUnits(unitsToEnable.toReversed())).filter(({ unitFileState }) => unitFileState === 'enabled');
-  const earlier = await planUndoing(record, unitFiles, context);
-  const generated = await dropInSteps([], files);
+  const known = await readInstallRecord(files);
+  const record = await addUnrecordedFiles(known ?? emptyInstallRecord, files);
+  const own = (await readUnits(musterUnitsToEnable.toReversed())).filter(
+    ({ unitFileState }) => unitFileState === 'enabled',
+  );
+  const earlier = await planLegacyCleanup(record, unitFiles, context);
+  const generated = await planDropInSteps([], files);
   if (!known && own.length + record.files.length + earlier.removals.length + generated.length === 0) {
-    printProgress(`nothing to do, because muster is not installed (there is no ${recordPath})`);
+    printProgress(`nothing to do, because muster is not installed (there is no ${installRecordPath})`);
     return true;
   }
 
   // The drop-in 50-enabled.conf shows that `muster install` has enabled the daemons. Look in install.json too, because
   // an interrupted uninstall may have removed the drop-in.
-  const wasMarked = record.complete && record.files.some(({ path }) => path === enabledMark);
-  const hasEnabledDaemons = wasMarked || (await files.type(enabledMark)) !== undefined;
+  const wasMarked = record.complete && record.files.some(({ path }) => path === daemonsEnabledFlagPath);
+  const hasEnabledDaemons = wasMarked || (await files.type(daemonsEnabledFlagPath)) !== undefined;
   if (!known && !hasEnabledDaemons)
-    printProgress(`there is no ${recordPath}, so enable by hand whatever started the cluster before muster`);
+    printProgress(`there is no ${installRecordPath}, so enable by hand whatever started the cluster before muster`);
 
   const linked = earlier.relinking.map(({ unit }) => unit);
   const { toEnable, toRelink } = await chooseUnitsToRestore(record, linked, hasEnabledDaemons, context);
   const others = record.files.filter(file => !earlier.removals.some(({ path }) => path === file.path));
-  const removals = await Promise.all(others.map(file => planRemoval(files, file)));
+  const removals = await Promise.all(others.map(file => planFileRemoval(files, file)));
 
-  const wayBack = await describeWayBack(hasEnabledDaemons && linked.length === 0, context);
+  const wayBack = await explainRestoringPreInstallBoot(hasEnabledDaemons && linked.length === 0, context);
 
-  const steps: Step[] = [
+  const steps: InstallStep[] = [
     { run: () => handBackParkedUnits(context) },
-    ...fileSteps(earlier.removals),
+    ...collectFileChangeSteps(earlier.removals),
     ...earlier.relinking.filter(({ unit }) => toRelink.includes(unit)),
-    ...toEnable.map(unit => unitStep('enable', unit, unitFiles)),
-    ...own.map(({ name }) => unitStep('disable', name, unitFiles)),
+    ...toEnable.map(unit => planEnableOrDisable('enable', unit, unitFiles)),
+    ...own.map(({ name }) => planEnableOrDisable('disable', name, unitFiles)),
     ...earlier.unlinking,
     { run: () => removeRunRecords(files) },
     { run: () => removeLoginMessage(context) },
     ...generated,
-    ...fileSteps(removals),
-    reloadStep(context),
+    ...collectFileChangeSteps(removals),
+    planDaemonReload(context),
     {
-      change: { verb: 'delete', object: `the record of the installation (${recordPath})` },
+      change: { verb: 'delete', object: `the record of the installation (${installRecordPath})` },
       run: () => removeInstallRecord(record, files),
     },
   ];
-  await runSteps(steps, context);
+  await runInstallSteps(steps, context);
 
   for (const { path, kept } of [...earlier.removals, ...removals])
     if (kept) printProgress(`${path} stays, because it was edited`);
@@ -98,10 +107,10 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
  * parked units with the cluster. Its failure must not prevent the removal.
  */
 async function handBackParkedUnits({ files, systemd, commands, program }: InstallContext): Promise<void> {
-  const [gate, parked] = await Promise.all([systemd.unit(gateUnit), readParked({ files, systemd })]);
-  const waited = await readWaited({ files, systemd });
+  const [gate, parked] = await Promise.all([systemd.unit(gateUnit), readParkedUnits({ files, systemd })]);
+  const waited = await readUnitsThatWaited({ files, systemd });
   if (gate.job === undefined && parked.length + waited.length === 0) return;
-  const { fallback } = await layoutOf(files, program);
+  const { fallback } = await detectInstallPaths(files, program);
   await commands.run(['sh', fallback, 'hand-back'], { timeout: 120_000, signal: new AbortController().signal });
 }
 
@@ -138,15 +147,15 @@ async function chooseUnitsToRestore(
       return `as it is: it is masked; after you have unmasked it: systemctl enable ${shellQuote(name)}`;
     if (loadState === 'not-found') return 'as it is: it is not installed';
     const isChosen =
-      hasEnabledDaemons && isOfTheCluster(name) && unitFileState === 'disabled' && !linked.includes(name);
+      hasEnabledDaemons && isClusterOrPcsdUnit(name) && unitFileState === 'disabled' && !linked.includes(name);
     return isChosen ? 'disabled, because it was disabled after muster was installed' : undefined;
   };
 
-  const names = [...new Set([...record.units, ...linked])].filter(unit => unit !== earlierStartsTarget);
+  const names = [...new Set([...record.units, ...linked])].filter(unit => unit !== legacyStartsTarget);
   // Enable pacemaker first, because it pulls in corosync. Even after an interruption, the node then starts its whole
   // cluster without muster.
   names.sort((a, b) => Number(b === pacemaker) - Number(a === pacemaker));
-  const hasManager = names.includes(pacemaker) || (await dependsOnPacemaker(files));
+  const hasManager = names.includes(pacemaker) || (await hasLegacyPacemakerCondition(files));
   const lacksManager = hasManager && reasonToLeave(await systemd.unit(pacemaker)) !== undefined;
 
   const toEnable: string[] = [];
@@ -172,19 +181,25 @@ async function chooseUnitsToRestore(
  * Removes the crash records and the saved last valid configuration. An old crash record must not keep this node out of
  * the cluster after a new installation.
  */
-async function removeRunRecords(files: Files): Promise<void> {
-  for (const name of guardFiles) await files.remove(`${guardFolder}/${name}`);
-  await files.remove(lastValidPath);
-  await files.remove(goodStartPath);
+async function removeRunRecords(files: FileSystemPort): Promise<void> {
+  for (const name of rejoinGuardFileNames) await files.remove(`${rejoinGuardFolder}/${name}`);
+  await files.remove(lastValidConfigPath);
+  await files.remove(goodStartRecordPath);
 }
 
-async function removeInstallRecord(record: InstallRecord, files: Files): Promise<void> {
+async function removeInstallRecord(record: InstallRecord, files: FileSystemPort): Promise<void> {
   for (const { replaced } of record.files) if (replaced) await files.remove(replaced.backup);
   const parents = record.files.map(({ path }) => path.slice(0, path.lastIndexOf('/')));
   const dropIns = parents.filter(folder => folder.endsWith('.d') || folder.endsWith('/system-preset'));
   // Remove the folders that muster has created, but only those that are empty.
-  for (const folder of [guardFolder, replacedFolder, byHand.folder, ...dropIns, '/etc/needrestart'])
+  for (const folder of [
+    rejoinGuardFolder,
+    replacedFilesBackupFolder,
+    manualInstallPaths.folder,
+    ...dropIns,
+    '/etc/needrestart',
+  ])
     await files.removeFolder(folder);
-  await files.remove(oldBootPath);
-  await files.remove(recordPath);
+  await files.remove(preInstallBootRecordPath);
+  await files.remove(installRecordPath);
 }

@@ -1,9 +1,9 @@
 /** Enables and disables units, through a running systemd or in a chroot. */
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { CommandResult } from '../ports.ts';
-import type { InstallContext, OfflineContext, Step } from './steps.ts';
+import type { InstallContext, InstallStep, OfflineInstallContext } from './steps.ts';
 
-export interface UnitFiles {
+export interface UnitEnabler {
   /** Returns the state of the unit file, as `systemctl is-enabled` prints it. */
   stateOf(unit: string): Promise<string>;
   /** Returns the units that a start of this one starts too. */
@@ -14,7 +14,7 @@ export interface UnitFiles {
   disable(unit: string): Promise<void>;
 }
 
-export function unitFilesOnline({ systemd }: InstallContext): UnitFiles {
+export function createOnlineUnitEnabler({ systemd }: InstallContext): UnitEnabler {
   return {
     stateOf: async unit => (await systemd.unit(unit)).unitFileState,
     async pulledInBy(unit) {
@@ -32,7 +32,7 @@ export function unitFilesOnline({ systemd }: InstallContext): UnitFiles {
   };
 }
 
-export function unitFilesOffline({ commands }: OfflineContext): UnitFiles {
+export function createOfflineUnitEnabler({ commands }: OfflineInstallContext): UnitEnabler {
   // With --root=/, systemctl works on files alone and needs no running systemd. SYSTEMCTL_SKIP_SYSV keeps it from
   // handling SysV init scripts too.
   const systemctl = (verb: string, unit: string): Promise<CommandResult> => {
@@ -54,7 +54,12 @@ export function unitFilesOffline({ commands }: OfflineContext): UnitFiles {
   };
 }
 
-export function unitStep(verb: 'enable' | 'disable', unit: string, unitFiles: UnitFiles, reason = ''): Step {
+export function planEnableOrDisable(
+  verb: 'enable' | 'disable',
+  unit: string,
+  unitFiles: UnitEnabler,
+  reason = '',
+): InstallStep {
   return {
     change: { verb, object: unit, rest: reason && `, because ${reason}`, isNotable: reason !== '' },
     run: () => unitFiles[verb](unit),

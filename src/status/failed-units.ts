@@ -1,7 +1,7 @@
 /** Lists the units that have failed in this boot, which `muster status` shows beside a problem. */
-import { askLastWords } from '../cluster/logs.ts';
-import { otherFailedUnits } from '../checks/cluster/node-evidence.ts';
-import type { Inspection } from './inspection.ts';
+import { readExitReasonFromLog } from '../cluster/logs.ts';
+import { listOtherFailedUnits } from '../checks/cluster/node-evidence.ts';
+import type { StatusCheckContext } from './inspection.ts';
 
 export interface FailedUnit {
   readonly unit: string;
@@ -10,16 +10,16 @@ export interface FailedUnit {
 }
 
 /** muster reads the journal of this many units, because each takes a process. */
-export const mostFailed = 10;
+export const maxFailedUnitsShown = 10;
 
-export async function failedUnits(
+export async function inspectOtherFailedUnits(
   shown: readonly string[],
-  { ports, signal, isBrief }: Pick<Inspection, 'ports' | 'signal' | 'isBrief'>,
+  { ports, signal, isBrief }: Pick<StatusCheckContext, 'ports' | 'signal' | 'isBrief'>,
 ): Promise<FailedUnit[]> {
   const found: FailedUnit[] = [];
-  for (const unit of await otherFailedUnits(shown, ports)) {
-    const isRead = !isBrief && found.length < mostFailed;
-    const lastLine = isRead ? await askLastWords(ports, await ports.systemd.details(unit), signal) : undefined;
+  for (const unit of await listOtherFailedUnits(shown, ports)) {
+    const isRead = !isBrief && found.length < maxFailedUnitsShown;
+    const lastLine = isRead ? await readExitReasonFromLog(ports, await ports.systemd.details(unit), signal) : undefined;
     found.push({ unit, lastLine: lastLine ?? null });
   }
   return found;

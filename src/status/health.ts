@@ -1,33 +1,33 @@
 /** Computes the Nagios level and the one-line output of `muster status --check`. */
 import type { Milliseconds } from '../lib/duration.ts';
-import { shortList } from '../lib/text.ts';
-import type { checkStatus } from '../messages/exit-status.ts';
-import { isAlarming } from '../outlook/next-boot.ts';
-import { bootOf, continuesBoot } from '../report/boot-so-far.ts';
+import { formatShortList } from '../lib/text.ts';
+import type { nagiosExitStatus } from '../messages/exit-status.ts';
+import { isNextBootAlarming } from '../outlook/next-boot.ts';
+import { continuesUnfinishedBoot, summarizeBoot } from '../report/boot-so-far.ts';
 import type { Report } from '../report/report.ts';
-import { prefixed, present, safeLine, timed } from '../report/text/layout.ts';
-import { cut } from '../report/text/wrap.ts';
-import { describeCluster } from '../report/phrases/outcome.ts';
-import { firstWordOf, headlineOf, type Headline } from './headline.ts';
-import { wordOf, type NodeState } from './node-state.ts';
-import { crashesOf, isUnchecked, notWorking, type StatusView } from './view.ts';
+import { dropEmpty, prefixDuration, prefixIfPresent, sanitizeLine } from '../report/text/layout.ts';
+import { truncateToWidth } from '../report/text/wrap.ts';
+import { describeClusterState } from '../report/phrases/outcome.ts';
+import { buildStatusHeadline, formatHeadlineState, type StatusHeadline } from './headline.ts';
+import { formatNodeState, type NodeState } from './node-state.ts';
+import { findRepeatedCrashWarning, isReadinessUnknown, listNonWorkingDaemons, type StatusView } from './view.ts';
 
 /** The four levels of Nagios plugins. */
-export type Level = keyof typeof checkStatus;
+export type NagiosLevel = keyof typeof nagiosExitStatus;
 
 interface Health {
-  readonly level: Level;
+  readonly level: NagiosLevel;
   readonly state: NodeState;
   readonly text: string;
   /** The command that repairs the first problem that keeps the running cluster from working. */
   readonly command?: string | undefined;
 }
 
-export function healthOf(view: StatusView): Health {
+export function assessNodeHealth(view: StatusView): Health {
   const { daemons, running, report } = view;
   if (!view.sawSystemd) return { level: 'UNKNOWN', state: 'unknown', text: 'systemd does not answer' };
 
-  const unchecked = daemons.find(isUnchecked);
+  const unchecked = daemons.find(isReadinessUnknown);
   if (unchecked && !isRequiredServiceDown(view) && !running)
     return { level: 'UNKNOWN', state: 'unknown', text: `${unchecked.unit}: ${unchecked.detail}` };
 
@@ -35,34 +35,36 @@ export function healthOf(view: StatusView): Health {
     // A starting node is only WARNING during the first invocation of muster.service, so monitoring wakes nobody before the
     // deadline has passed once.
     const level = report.attempt && isRequiredServiceDown(view) ? 'CRITICAL' : 'WARNING';
-    const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', describeBootWait(report, running.sinceWritten))}`;
+    const text = `${formatNodeState('in-progress')}: ${report.reason}${prefixIfPresent('; ', describeBootWait(report, running.sinceWritten))}`;
     return { level, state: 'in-progress', text: [text, ...describeEvidence(view)].join('; ') };
   }
 
-  const head = headlineOf(view);
+  const head = buildStatusHeadline(view);
   const level = chooseLevel(view, head);
   return { level, state: head.state, text: describe(view, head, level), command: view.obstacles[0]?.command };
 }
 
 function describeBootWait(report: Report, sinceWritten: Milliseconds): string {
-  return continuesBoot(report) ? timed('the boot has waited ', bootOf(report, sinceWritten)?.tookMs) : '';
+  return continuesUnfinishedBoot(report)
+    ? prefixDuration('the boot has waited ', summarizeBoot(report, sinceWritten)?.tookMs)
+    : '';
 }
 
 const healthyStates: ReadonlySet<NodeState> = new Set<NodeState>(['ready', 'working', 'no-run']);
 
-function chooseLevel(view: StatusView, head: Headline): Level {
+function chooseLevel(view: StatusView, head: StatusHeadline): NagiosLevel {
   const { obstacles, file } = view;
   if (isRequiredServiceDown(view) || head.state === 'failed') return 'CRITICAL';
   if (obstacles.some(({ blocks }) => blocks)) return 'CRITICAL';
 
   if (!healthyStates.has(head.state) || head.isOutOfDate || head.tone === 'bad') return 'WARNING';
-  if (file.is === 'invalid' || obstacles.length > 0 || isAlarming(view.nextBoot)) return 'WARNING';
-  if (notWorking(view).length > 0 || stillMissing(view).length > 0) return 'WARNING';
+  if (file.is === 'invalid' || obstacles.length > 0 || isNextBootAlarming(view.nextBoot)) return 'WARNING';
+  if (listNonWorkingDaemons(view).length > 0 || stillMissing(view).length > 0) return 'WARNING';
   return 'OK';
 }
 
 function isRequiredServiceDown(view: StatusView): boolean {
-  return notWorking(view).some(({ unit }) => !view.optional.includes(unit));
+  return listNonWorkingDaemons(view).some(({ unit }) => !view.optional.includes(unit));
 }
 
 /** Returns the prerequisites that were not met in the last run and are still not met. */
@@ -70,22 +72,22 @@ function stillMissing({ rechecks }: StatusView): string[] {
   return rechecks.filter(({ isResolved }) => !isResolved).flatMap(({ name }) => name ?? []);
 }
 
-function describe(view: StatusView, head: Headline, level: Level): string {
+function describe(view: StatusView, head: StatusHeadline, level: NagiosLevel): string {
   const { file, cluster, nextBoot } = view;
-  const word = firstWordOf(head);
+  const word = formatHeadlineState(head);
   // After a failed run, monitoring gets the specific reason. The headline's `message` would only say what an outcome
   // such as FAILED means in general.
   const summary = level === 'CRITICAL' && head.isOfRun && head.reason ? head.reason : head.message;
-  const down = notWorking(view).map(({ unit }) => unit);
+  const down = listNonWorkingDaemons(view).map(({ unit }) => unit);
 
-  const parts = present(
+  const parts = dropEmpty(
     head.isImpeded ? `${word}, but ${head.message}` : `${word}: ${summary}`,
     head.isImpeded && view.obstacles[0]?.command !== undefined && view.obstacles[0].message,
-    head.state === 'working' && prefixed('missing: ', stillMissing(view).join(', ')),
-    head.state === 'no-run' && prefixed('not working: ', down.join(', ')),
+    head.state === 'working' && prefixIfPresent('missing: ', stillMissing(view).join(', ')),
+    head.state === 'no-run' && prefixIfPresent('not working: ', down.join(', ')),
     file.is === 'invalid' && `the file has ${file.problem}`,
-    isAlarming(nextBoot) && `after a reboot ${nextBoot.summary}; see: muster plan`,
-    level === 'OK' && describeCluster(cluster),
+    isNextBootAlarming(nextBoot) && `after a reboot ${nextBoot.summary}; see: muster plan`,
+    level === 'OK' && describeClusterState(cluster),
     level === 'OK' && describeUnchecked(view),
     ...describeEvidence(view),
   );
@@ -94,16 +96,19 @@ function describe(view: StatusView, head: Headline, level: Level): string {
 
 function describeUnchecked({ unchecked = [], nextBoot }: StatusView): string {
   const isForecastIncomplete = nextBoot?.outcome === 'unknown' || nextBoot?.unfinished !== undefined;
-  const subjects = present(...unchecked.map(({ subject }) => subject), isForecastIncomplete && 'part of the next boot');
-  return prefixed('not checked: ', subjects.join(', '));
+  const subjects = dropEmpty(
+    ...unchecked.map(({ subject }) => subject),
+    isForecastIncomplete && 'part of the next boot',
+  );
+  return prefixIfPresent('not checked: ', subjects.join(', '));
 }
 
 function describeEvidence(view: StatusView): string[] {
   const failed = view.failedUnits?.map(({ unit }) => unit) ?? [];
-  return present(
+  return dropEmpty(
     view.isStoppedOnPurpose && 'stopped on purpose',
-    crashesOf(view)?.message,
-    prefixed('failed units: ', shortList(failed, 3)),
+    findRepeatedCrashWarning(view)?.message,
+    prefixIfPresent('failed units: ', formatShortList(failed, 3)),
   );
 }
 
@@ -113,11 +118,11 @@ const maxLineLength = 240;
  * Formats the one line of `muster status --check`. It is kept short and free of `|`, because NRPE cuts at 1024 bytes
  * and Nagios reads performance data after `|`.
  */
-export function checkLine({ level, text, command }: Omit<Health, 'state'>): string {
-  const line = safeLine(`MUSTER ${level} - ${text}`).replaceAll('|', '/');
-  const toDo = prefixed('; to do: ', safeLine(command ?? ''));
+export function formatNagiosLine({ level, text, command }: Omit<Health, 'state'>): string {
+  const line = sanitizeLine(`MUSTER ${level} - ${text}`).replaceAll('|', '/');
+  const toDo = prefixIfPresent('; to do: ', sanitizeLine(command ?? ''));
   // Omit the suggested command if it is too long or contains `|`, because a shortened or altered command would be
   // wrong.
   const tail = toDo.length <= maxLineLength / 2 && !toDo.includes('|') ? toDo : '';
-  return `${cut(line, maxLineLength - tail.length, { utf8: false })}${tail}\n`;
+  return `${truncateToWidth(line, maxLineLength - tail.length, { utf8: false })}${tail}\n`;
 }

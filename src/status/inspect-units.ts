@@ -1,53 +1,56 @@
 /** Checks the current state of the cluster daemons and of muster.service, for `muster status`. */
-import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../gate/units.ts';
-import { abandonedLockspace } from '../cluster/dlm.ts';
-import { askLastWords } from '../cluster/logs.ts';
+import { fallbackReasonPath, fallbackUnit, musterServiceUnit } from '../gate/units.ts';
+import { findAbandonedDlmLockspace } from '../cluster/dlm.ts';
+import { readExitReasonFromLog } from '../cluster/logs.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { surroundings } from '../config/load-config.ts';
-import { chooseRole } from '../checks/file/unlisted-daemons.ts';
+import { detectOptionalServices } from '../config/load-config.ts';
+import { mixedNodeRolesRemedy } from '../checks/file/unlisted-daemons.ts';
 import { findCrashLoops } from '../checks/node/crash-loops.ts';
-import { examineRunningNode } from '../checks/run.ts';
-import { standingObstacles } from '../checks/standing-alarms.ts';
-import { enabledButUnlisted } from '../gate/enabled.ts';
+import { checkRunningNode } from '../checks/run.ts';
+import { storeAndCarryOverObstacles } from '../checks/standing-alarms.ts';
+import { findEnabledUnlistedDaemons } from '../gate/enabled.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
-import type { Obstacle } from '../messages/findings.ts';
+import type { ClusterObstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { readinessOf } from '../services/known-services.ts';
-import type { ClusterFacts, ReadinessLook } from '../services/readiness.ts';
-import { endOf, whyServiceDown } from '../systemd/failures.ts';
+import { createBuiltInReadinessCheck } from '../services/known-services.ts';
+import type { ReadinessClusterFacts, ReadinessResult } from '../services/readiness.ts';
+import { explainServiceDown, extractUnitExitInfo } from '../systemd/failures.ts';
 import type { UnitDetails } from '../systemd/properties.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { runCheckWithTimeout } from '../checks/time-limit.ts';
-import type { Inspection } from './inspection.ts';
-import type { BootFailure, BootUnit, LiveDaemon, StatusView } from './view.ts';
+import type { StatusCheckContext } from './inspection.ts';
+import type { DaemonStatus, MusterServiceFailure, MusterServiceStatus, StatusView } from './view.ts';
 
-export type UnitsView = Pick<
+export type DaemonsStatus = Pick<
   StatusView,
   'daemons' | 'finished' | 'cluster' | 'bootUnit' | 'obstacles' | 'choices' | 'failCounts' | 'dc'
 > &
   Required<Pick<StatusView, 'unchecked'>>;
 
 interface DaemonCheck {
-  readonly daemon: LiveDaemon;
+  readonly daemon: DaemonStatus;
   /** True for a oneshot service that has ended well. */
   readonly isFinished?: boolean;
-  readonly answer?: ReadinessLook;
-  readonly cluster?: ClusterFacts | undefined;
+  readonly answer?: ReadinessResult;
+  readonly cluster?: ReadinessClusterFacts | undefined;
 }
 
 /** Checks all units in parallel. */
-export async function inspectUnits(config: Config | undefined, inspection: Inspection): Promise<UnitsView> {
+export async function inspectDaemons(
+  config: Config | undefined,
+  inspection: StatusCheckContext,
+): Promise<DaemonsStatus> {
   const { caller, ports, signal } = inspection;
   const isUser = caller.bus === 'user';
   const listed = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
   const isListComplete = isUser || [corosync, pacemaker].every(daemon => listed.includes(daemon));
-  const units = isListComplete ? listed : [...listed, ...(await enabledButUnlisted(listed, ports.systemd))];
+  const units = isListComplete ? listed : [...listed, ...(await findEnabledUnlistedDaemons(listed, ports.systemd))];
   const [bootUnit, failedUnitObstacles, lockspace, crashLoops, ...checks] = await Promise.all([
     isUser ? undefined : inspectBootUnit(ports),
     isUser ? [] : inspectFailedUnits(units, ports),
-    isUser ? undefined : abandonedLockspace(ports.files),
+    isUser ? undefined : findAbandonedDlmLockspace(ports.files),
     config ? findCrashLoops(config, ports) : [],
     ...units.map(unit => inspectDaemon(unit, config, inspection)),
   ]);
@@ -61,8 +64,10 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
     byCheck,
     failures = [],
     ...resources
-  } = await examineRunningNode({ units: answering, view, node, quotesLogs: true }, ports, signal);
-  const standing = mayUpdateAlarms(checks, inspection) ? await standingObstacles('cluster', byCheck, ports.files) : [];
+  } = await checkRunningNode({ units: answering, view, node, quotesLogs: true }, ports, signal);
+  const standing = mayUpdateAlarms(checks, inspection)
+    ? await storeAndCarryOverObstacles('cluster', byCheck, ports.files)
+    : [];
 
   return {
     ...resources,
@@ -80,7 +85,7 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
  * list of services from muster.yaml.
  */
 async function installedDaemons({ files }: Pick<Ports, 'files'>): Promise<string[]> {
-  const { pcsd: hasPcsd } = await surroundings(files);
+  const { pcsd: hasPcsd } = await detectOptionalServices(files);
   return ['corosync.service', 'pacemaker.service', ...(hasPcsd ? ['pcsd.service'] : [])];
 }
 
@@ -94,7 +99,7 @@ function isResponsive({ daemon, cluster }: DaemonCheck): boolean {
 }
 
 /** The checks skip a daemon that does not answer, so their result must not clear a stored alarm then. */
-function mayUpdateAlarms(checks: readonly DaemonCheck[], { caller }: Inspection): boolean {
+function mayUpdateAlarms(checks: readonly DaemonCheck[], { caller }: StatusCheckContext): boolean {
   return caller.isPrivileged && caller.bus === 'system' && !checks.some(isSilentDaemon);
 }
 
@@ -111,12 +116,12 @@ function mergeClusterFacts(checks: readonly DaemonCheck[]): StatusView['cluster'
   const facts = checks.flatMap(({ cluster }) => cluster ?? []);
   if (facts.length === 0) return undefined;
 
-  const known = Object.assign({}, ...facts) as ClusterFacts;
+  const known = Object.assign({}, ...facts) as ReadinessClusterFacts;
   const { quorate = null, waitForAll = null, dc = null, standby = null, maintenance = null } = known;
   return { quorate, waitForAll, dc, standby, maintenance };
 }
 
-async function inspectFailedUnits(shown: readonly string[], ports: Ports): Promise<Obstacle[]> {
+async function inspectFailedUnits(shown: readonly string[], ports: Ports): Promise<ClusterObstacle[]> {
   const [fallback, remote] = await ports.systemd.list([fallbackUnit, pacemakerRemote]);
   const hasRemoteFailed = remote?.activeState === 'failed' && !shown.includes(pacemakerRemote);
   return [
@@ -126,19 +131,19 @@ async function inspectFailedUnits(shown: readonly string[], ports: Ports): Promi
 }
 
 /** A remote node that boots into its former cluster looks sound, although its real cluster has lost it. */
-async function inspectSecondRole({ systemd }: Ports): Promise<Obstacle[]> {
+async function inspectSecondRole({ systemd }: Ports): Promise<ClusterObstacle[]> {
   if ((await systemd.unit(pacemakerRemote)).unitFileState !== 'enabled') return [];
   const effect = `${pacemakerRemote} has failed`;
   const message = `${pacemakerRemote} is enabled, but cannot run beside ${pacemaker}`;
-  return [{ code: 'conflict', severity: 'warning', effect, blocks: false, message, remedy: chooseRole }];
+  return [{ code: 'conflict', severity: 'warning', effect, blocks: false, message, remedy: mixedNodeRolesRemedy }];
 }
 
 /**
  * Returns the warning that muster-fallback.service had to start the cluster in place of muster. That unit then stays failed
  * until the next start of muster.service.
  */
-async function inspectFallback({ files }: Ports): Promise<Obstacle[]> {
-  const noted = await readFallbackNote(files);
+async function inspectFallback({ files }: Ports): Promise<ClusterObstacle[]> {
+  const noted = await readFallbackStartWarning(files);
   return noted.length > 0 ? noted : describeFallbackStart(`${fallbackUnit} has failed`);
 }
 
@@ -146,18 +151,18 @@ async function inspectFallback({ files }: Ports): Promise<Obstacle[]> {
  * Reads the file in which muster-fallback.service notes why it started the cluster in place of muster. This works
  * without D-Bus, whose absence may be that very reason.
  */
-export async function readFallbackNote(files: Pick<Ports['files'], 'read'>): Promise<Obstacle[]> {
-  const note = (await files.read(fallbackNote).catch(logError))?.trim();
+export async function readFallbackStartWarning(files: Pick<Ports['files'], 'read'>): Promise<ClusterObstacle[]> {
+  const note = (await files.read(fallbackReasonPath).catch(logError))?.trim();
   return note ? describeFallbackStart(note) : [];
 }
 
-function describeFallbackStart(message: string): Obstacle[] {
+function describeFallbackStart(message: string): ClusterObstacle[] {
   const remedy = 'see why: journalctl -b -u muster -u muster-fallback; repair that; then: systemctl restart muster';
   return [{ code: 'fell-back', severity: 'warning', effect: 'muster could not run', blocks: false, message, remedy }];
 }
 
-async function inspectBootUnit({ systemd }: Pick<Ports, 'systemd'>): Promise<BootUnit> {
-  const details = await systemd.details(bootUnitName);
+async function inspectBootUnit({ systemd }: Pick<Ports, 'systemd'>): Promise<MusterServiceStatus> {
+  const details = await systemd.details(musterServiceUnit);
   const { loadState, unitFileState, activeState, subState, job } = details;
   const isQueued = job !== undefined && activeState !== 'active';
 
@@ -170,15 +175,19 @@ async function inspectBootUnit({ systemd }: Pick<Ports, 'systemd'>): Promise<Boo
   };
 }
 
-function describeFailure(details: UnitDetails): BootFailure {
+function describeFailure(details: UnitDetails): MusterServiceFailure {
   return {
-    exitStatus: endOf(details).exitStatus || undefined,
-    how: whyServiceDown(details).fact,
+    exitStatus: extractUnitExitInfo(details).exitStatus || undefined,
+    how: explainServiceDown(details).fact,
     at: details.inactiveEnterAt,
   };
 }
 
-async function inspectDaemon(unit: string, config: Config | undefined, inspection: Inspection): Promise<DaemonCheck> {
+async function inspectDaemon(
+  unit: string,
+  config: Config | undefined,
+  inspection: StatusCheckContext,
+): Promise<DaemonCheck> {
   const { ports } = inspection;
   const state = await ports.systemd.unit(unit);
   const enabled = state.unitFileState || state.loadState;
@@ -192,13 +201,13 @@ async function inspectDaemon(unit: string, config: Config | undefined, inspectio
   }
 
   if (state.activeState === 'failed') {
-    const lastWords = await askLastWords(ports, await ports.systemd.details(unit), inspection.signal);
+    const lastWords = await readExitReasonFromLog(ports, await ports.systemd.details(unit), inspection.signal);
     return { daemon: { ...daemon, ...(lastWords !== undefined && { lastWords }) } };
   }
 
   const readiness = isUp(state) ? builtInReadiness(unit, config, ports) : undefined;
   if (readiness === undefined) return { daemon };
-  const answer = await runCheckWithTimeout(inspection, ({ signal }) => readiness.look(signal));
+  const answer = await runCheckWithTimeout(inspection, ({ signal }) => readiness.check(signal));
   return withReadiness(daemon, answer, inspection);
 }
 
@@ -206,16 +215,24 @@ async function inspectDaemon(unit: string, config: Config | undefined, inspectio
  * Returns muster's built-in check of whether a unit works, or undefined if muster.yaml gives the unit its own `ready`
  * check.
  */
-function builtInReadiness(unit: string, config: Config | undefined, ports: Ports): ReturnType<typeof readinessOf> {
+function builtInReadiness(
+  unit: string,
+  config: Config | undefined,
+  ports: Ports,
+): ReturnType<typeof createBuiltInReadinessCheck> {
   // `muster status` never runs a `ready` check from muster.yaml, because that check is meant only for the service's
   // start. It may test a pacemaker resource that has moved to another node since, or run an expensive command.
   const hasOwn = config?.services.find(service => service.unit === unit)?.ready !== undefined;
   if (hasOwn) return undefined;
-  return readinessOf(unit, ports, { requireQuorum: config?.stack.requireQuorum ?? false });
+  return createBuiltInReadinessCheck(unit, ports, { requireQuorum: config?.stack.requireQuorum ?? false });
 }
 
 /** Adds the answer of a readiness check to the daemon. `answer` is undefined if the check took too long. */
-function withReadiness(daemon: LiveDaemon, answer: ReadinessLook | undefined, inspection: Inspection): DaemonCheck {
+function withReadiness(
+  daemon: DaemonStatus,
+  answer: ReadinessResult | undefined,
+  inspection: StatusCheckContext,
+): DaemonCheck {
   const { caller, timeoutMs } = inspection;
   const cluster = answer?.cluster;
   const reason = answer?.reason ?? `no answer within ${formatDuration(timeoutMs)}: it hangs, or this node is too busy`;

@@ -1,31 +1,31 @@
 /** Gathers everything that `muster status` shows about this node. */
 import { isClusterDisabled } from '../gate/enabled.ts';
-import { enableCluster, forThisNode, seeLastBoot } from '../cluster/remedies.ts';
-import { lastOfTheCluster } from '../cluster/units.ts';
+import { adaptCommandsToNode, buildEnableClusterCommand, previousBootLogCommand } from '../cluster/remedies.ts';
+import { findLastClusterDaemon } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { summarise } from '../config/diagnostic.ts';
-import { readLastValid } from '../config/last-valid.ts';
-import { defaultFile, type LoadResult } from '../config/load-config.ts';
+import { summarizeConfigDiagnostics } from '../config/diagnostic.ts';
+import { readLastValidConfig } from '../config/last-valid.ts';
+import { defaultConfigPath, type LoadConfigResult } from '../config/load-config.ts';
 import { countCrashes } from '../engine/guard.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { NextBoot } from '../outlook/next-boot.ts';
+import type { NextBootVerdict } from '../outlook/next-boot.ts';
 import { readLastRun } from '../report/history.ts';
 import type { Report } from '../report/report.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
-import { failedUnits } from './failed-units.ts';
-import { healthOf } from './health.ts';
-import { inspectUnits, readFallbackNote, type UnitsView } from './inspect-units.ts';
-import type { Inspection } from './inspection.ts';
-import { readLiveRun, statePath } from './live-run.ts';
-import { inspectNeeds } from './needs/inspect-needs.ts';
-import { askNextBoot } from './next-boot.ts';
-import { load } from './node-files.ts';
-import type { Observer } from './observer.ts';
-import { isStoppedOnPurpose } from './on-purpose.ts';
-import { diagnoseLaterFailure, recheck } from './recheck.ts';
-import type { FileView, StatusView } from './view.ts';
-import { inspectWaitingUnits, nothingWaits, warnOfLeftDown } from './waiting-units.ts';
+import { inspectOtherFailedUnits } from './failed-units.ts';
+import { assessNodeHealth } from './health.ts';
+import { inspectDaemons, readFallbackStartWarning, type DaemonsStatus } from './inspect-units.ts';
+import type { StatusCheckContext } from './inspection.ts';
+import { getStateFilePath, readLatestRunOfBoot } from './live-run.ts';
+import { checkUnitsNeededByResources } from './needs/inspect-needs.ts';
+import { forecastNextBootIfPermitted } from './next-boot.ts';
+import { loadCallerConfig } from './node-files.ts';
+import type { ReadOnlyCommandContext } from './observer.ts';
+import { isClusterStoppedOnPurpose } from './on-purpose.ts';
+import { diagnoseFailureAfterRun, recheckLastRunProblems } from './recheck.ts';
+import type { ConfigFileStatus, StatusView } from './view.ts';
+import { describeUnitsLeftDown, inspectWaitingUnits, noWaitingUnits } from './waiting-units.ts';
 
 /** How long `muster status` waits for a daemon's answer. A busy daemon must not count as one that hangs. */
 const timeoutMs: Milliseconds = 5000;
@@ -34,15 +34,15 @@ const timeoutMs: Milliseconds = 5000;
  * Gathers the node's status once, and reports on stderr what it cannot see. Pass `forecast` to reuse a recent
  * prediction of the next boot.
  */
-export async function inspectNode(
-  caller: Observer,
+export async function gatherNodeStatus(
+  caller: ReadOnlyCommandContext,
   signal: AbortSignal,
-  options: Pick<Inspection, 'isBrief'>,
-  forecast?: NextBoot,
+  options: Pick<StatusCheckContext, 'isBrief'>,
+  forecast?: NextBootVerdict,
 ): Promise<StatusView> {
   const { host, bootId } = caller.system.identity();
-  const [lastRun, loaded] = await Promise.all([readRun(caller), load(caller)]);
-  const config = loaded.config ?? (caller.usesBootFile ? await readLastValid(caller.host.files) : undefined);
+  const [lastRun, loaded] = await Promise.all([readRun(caller), loadCallerConfig(caller)]);
+  const config = loaded.config ?? (caller.usesBootFile ? await readLastValidConfig(caller.host.files) : undefined);
   // Only root checks again what the last run was missing, because other users may lack the rights to see a
   // prerequisite.
   const ended = caller.isPrivileged ? endedInBoot(lastRun.report, bootId) : undefined;
@@ -51,8 +51,8 @@ export async function inspectNode(
   const count = caller.bus === 'system' ? await countCrashes(caller.host.files) : 0;
   const crashes = { count, most: config?.rejoin.maxUncleanBoots };
   const commands = {
-    enable: await forThisNode(enableCluster(config?.services ?? []), caller.host.files),
-    lastBoot: await forThisNode(seeLastBoot, caller.host.files),
+    enable: await adaptCommandsToNode(buildEnableClusterCommand(config?.services ?? []), caller.host.files),
+    lastBoot: await adaptCommandsToNode(previousBootLogCommand, caller.host.files),
   };
   const stored = {
     host,
@@ -67,12 +67,12 @@ export async function inspectNode(
   const gathering = caller.withReadOnlyPorts(async ports => {
     const inspection = { caller, ports, signal, timeoutMs, ...options };
     const [units, rechecks, nextBoot, { waiting, stopped, leftDown }] = await Promise.all([
-      inspectUnits(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
-      ended && config ? recheck(ended, config, inspection) : [],
+      inspectDaemons(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
+      ended && config ? recheckLastRunProblems(ended, config, inspection) : [],
       config && !lastRun.running ? forecastIfRunning(config, inspection, forecast) : undefined,
-      caller.bus === 'system' ? inspectWaitingUnits(ports) : nothingWaits,
+      caller.bus === 'system' ? inspectWaitingUnits(ports) : noWaitingUnits,
     ]);
-    const laterFailure = ended && (await diagnoseLaterFailure(ended, units.daemons, inspection));
+    const laterFailure = ended && (await diagnoseFailureAfterRun(ended, units.daemons, inspection));
     const disabled = config && caller.usesBootFile && (await isClusterDisabled(config, ports));
     const live = {
       ...units,
@@ -84,14 +84,14 @@ export async function inspectNode(
       sawSystemd: true,
     };
     // A run in progress may still request the units.
-    const obstacles = [...units.obstacles, ...warnOfLeftDown(lastRun.running ? [] : leftDown)];
+    const obstacles = [...units.obstacles, ...describeUnitsLeftDown(lastRun.running ? [] : leftDown)];
     return withEvidence({ ...stored, ...live, obstacles, stoppedUnits: stopped }, inspection);
   });
 
   return gathering.catch(async (error: unknown) => {
     if (!(error instanceof SystemdError)) throw error;
     caller.notice('daemons-unseen', { reason: error.message });
-    const obstacles = await readFallbackNote(caller.host.files);
+    const obstacles = await readFallbackStartWarning(caller.host.files);
     const unseen = { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, rechecks: [] };
     return { ...stored, ...unseen, obstacles, sawSystemd: false };
   });
@@ -99,25 +99,28 @@ export async function inspectNode(
 
 /** Adds what the resources lack on a node that has joined its cluster. */
 async function withNeeds(
-  units: UnitsView,
-  { config, sources: [source] }: LoadResult,
-  inspection: Inspection,
-): Promise<UnitsView> {
+  units: DaemonsStatus,
+  { config, sources: [source] }: LoadConfigResult,
+  inspection: StatusCheckContext,
+): Promise<DaemonsStatus> {
   const { isPrivileged, bus } = inspection.caller;
   // A check that did not finish names no DC either.
   const mayHaveJoined = units.dc !== undefined || units.unchecked.length > 0;
   if (!config || !source || !mayHaveJoined || !isPrivileged || bus === 'user') return units;
-  const { obstacles, unchecked = [] } = await inspectNeeds({ config, source, obstacles: units.obstacles }, inspection);
+  const { obstacles, unchecked = [] } = await checkUnitsNeededByResources(
+    { config, source, obstacles: units.obstacles },
+    inspection,
+  );
   return { ...units, obstacles, unchecked: [...units.unchecked, ...unchecked] };
 }
 
 /** Adds the failed units, and whether a stop was intended. muster skips these queries on a node that is OK. */
-async function withEvidence(view: StatusView, inspection: Inspection): Promise<StatusView> {
-  if (healthOf(view).level === 'OK') return { ...view, failCounts: [] };
+async function withEvidence(view: StatusView, inspection: StatusCheckContext): Promise<StatusView> {
+  if (assessNodeHealth(view).level === 'OK') return { ...view, failCounts: [] };
   const shown = view.daemons.map(({ unit }) => unit);
   const [failed, isStopped] = await Promise.all([
-    failedUnits(shown, inspection),
-    isStoppedOnPurpose(view, inspection.ports),
+    inspectOtherFailedUnits(shown, inspection),
+    isClusterStoppedOnPurpose(view, inspection.ports),
   ]);
   return { ...view, failedUnits: failed, isStoppedOnPurpose: isStopped };
 }
@@ -133,29 +136,36 @@ function endedInBoot(report: Report | undefined, bootId: string): Report | undef
  */
 async function forecastIfRunning(
   config: Config,
-  { caller, ports, signal }: Inspection,
-  recent?: NextBoot,
-): Promise<NextBoot | undefined> {
-  const last = lastOfTheCluster(config.services.map(({ unit }) => unit));
+  { caller, ports, signal }: StatusCheckContext,
+  recent?: NextBootVerdict,
+): Promise<NextBootVerdict | undefined> {
+  const last = findLastClusterDaemon(config.services.map(({ unit }) => unit));
   if (last === undefined || !caller.isPrivileged) return undefined;
 
   const [state] = await ports.systemd.list([last]);
   if (!isUp(state)) return undefined;
-  return recent ?? askNextBoot(caller, config, { ports, signal, isThorough: false });
+  return recent ?? forecastNextBootIfPermitted(caller, config, { ports, signal, isThorough: false });
 }
 
-async function readRun(caller: Observer): Promise<Pick<StatusView, 'report' | 'running' | 'writtenAtMs' | 'isUnseen'>> {
-  const live = await readLiveRun(caller);
+async function readRun(
+  caller: ReadOnlyCommandContext,
+): Promise<Pick<StatusView, 'report' | 'running' | 'writtenAtMs' | 'isUnseen'>> {
+  const live = await readLatestRunOfBoot(caller);
   if (live) return { ...live, isUnseen: false };
 
   const report = await readLastRun(caller.history);
-  const isUnseen = await caller.host.files.read(statePath(caller), Infinity).then(() => false, logErrorAndUse(true));
+  const isUnseen = await caller.host.files
+    .read(getStateFilePath(caller), Infinity)
+    .then(() => false, logErrorAndUse(true));
   return { report, running: undefined, writtenAtMs: undefined, isUnseen };
 }
 
-async function inspectConfigFile(caller: Observer, { diagnostics }: LoadResult): Promise<FileView> {
+async function inspectConfigFile(
+  caller: ReadOnlyCommandContext,
+  { diagnostics }: LoadConfigResult,
+): Promise<ConfigFileStatus> {
   if (!diagnostics) return { is: 'valid' };
-  const path = caller.givenFile ?? defaultFile;
+  const path = caller.givenFile ?? defaultConfigPath;
   const isMissing = (await caller.host.files.type(path).catch(logErrorAndUse('unreadable'))) === undefined;
-  return isMissing ? { is: 'missing', path } : { is: 'invalid', problem: summarise(diagnostics) };
+  return isMissing ? { is: 'missing', path } : { is: 'invalid', problem: summarizeConfigDiagnostics(diagnostics) };
 }

@@ -1,13 +1,13 @@
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import type { Observer } from './observer.ts';
+import type { ReadOnlyCommandContext } from './observer.ts';
 
 /**
  * What all checks of one `muster status` share: the command's rights and options, its access to the machine, an abort
  * signal and a time limit.
  */
-export interface Inspection {
-  readonly caller: Observer;
+export interface StatusCheckContext {
+  readonly caller: ReadOnlyCommandContext;
   readonly ports: Ports;
   readonly signal: AbortSignal;
   /** How long to wait for a service before it counts as hanging. */

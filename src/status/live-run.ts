@@ -4,40 +4,44 @@
  */
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
-import { readReports } from '../report/private-logs.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import { readReportFile } from '../report/private-logs.ts';
 import type { Report } from '../report/report.ts';
-import { parseState, stateFileName, type StateDocument } from '../report/state-file.ts';
-import type { Observer } from './observer.ts';
+import { parseStateFile, stateFileName, type StateFileContent } from '../report/state-file.ts';
+import type { ReadOnlyCommandContext } from './observer.ts';
 import type { StatusView } from './view.ts';
 
-export interface LiveRun {
+export interface LatestRunOfBoot {
   readonly report: Report;
   /** The process of `muster up`, if it still runs. If it is gone and the report has no outcome, the run was killed. */
   readonly running: StatusView['running'];
   readonly writtenAtMs: Milliseconds;
 }
 
-type StateReader = Pick<Observer, 'runtime' | 'host' | 'notice'>;
+type StateReader = Pick<ReadOnlyCommandContext, 'runtime' | 'host' | 'notice'>;
 
-export const statePath = ({ runtime }: Pick<Observer, 'runtime'>): string => `${runtime}/${stateFileName}`;
+export const getStateFilePath = ({ runtime }: Pick<ReadOnlyCommandContext, 'runtime'>): string =>
+  `${runtime}/${stateFileName}`;
 
 /** Returns the content of the state file, or undefined if there is none or it cannot be read. */
-export async function readState(caller: StateReader, notice = caller.notice): Promise<StateDocument | undefined> {
-  const file = statePath(caller);
-  const reportUnreadable = (error: unknown) => notice('run-unseen', { reason: messageOf(error) });
-  const text = await readReports(caller.host.files, file).catch(reportUnreadable);
+export async function readRunStateFile(
+  caller: StateReader,
+  notice = caller.notice,
+): Promise<StateFileContent | undefined> {
+  const file = getStateFilePath(caller);
+  const reportUnreadable = (error: unknown) => notice('run-unseen', { reason: getErrorMessage(error) });
+  const text = await readReportFile(caller.host.files, file).catch(reportUnreadable);
   if (text === undefined) return undefined;
 
-  const state = parseState(text);
+  const state = parseStateFile(text);
   if (!state) notice('record-skipped', { file, reason: 'it is damaged, or of another version of muster' });
   return state;
 }
 
 /** Returns the latest run of this boot, whether it has ended or not. */
-export async function readLiveRun(caller: StateReader): Promise<LiveRun | undefined> {
+export async function readLatestRunOfBoot(caller: StateReader): Promise<LatestRunOfBoot | undefined> {
   const { files, clock } = caller.host;
-  const state = await readState(caller);
+  const state = await readRunStateFile(caller);
   if (!state) return undefined;
 
   const { report, pid, writtenAtMs } = state;

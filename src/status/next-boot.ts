@@ -1,14 +1,14 @@
 /** Runs the forecast and the other checks, as far as the rights and the options of the caller allow. */
 import type { Config } from '../config/config.ts';
 import { createRejoinGuard } from '../engine/guard.ts';
-import type { BootQuestion } from '../checks/boot/boot-node.ts';
-import { forecast, type Forecast, type ForecastQuestion } from '../checks/forecast.ts';
-import { look } from '../checks/node-facts.ts';
-import { findingsByHand } from '../checks/run.ts';
-import { cannotTell } from '../checks/verdict.ts';
-import type { NextBoot } from '../outlook/next-boot.ts';
+import type { NextBootInputs } from '../checks/boot/boot-node.ts';
+import { forecastNextBoot, type ForecastRequest, type NextBootForecast } from '../checks/forecast.ts';
+import { createNodeFacts } from '../checks/node-facts.ts';
+import { runUnprivilegedChecks } from '../checks/run.ts';
+import { createUnknownVerdict } from '../checks/verdict.ts';
+import type { NextBootVerdict } from '../outlook/next-boot.ts';
 import type { Ports } from '../ports.ts';
-import { readLastBootRun, type History } from '../report/history.ts';
+import { readLastBootRun, type RunHistoryStore } from '../report/history.ts';
 
 interface CheckCaller {
   readonly host: Omit<Ports, 'systemd'>;
@@ -16,42 +16,45 @@ interface CheckCaller {
   readonly isPrivileged: boolean;
   /** False with `--config` or `--user`. */
   readonly usesBootFile: boolean;
-  readonly history: History;
+  readonly history: RunHistoryStore;
 }
 
-type ForecastOptions = Pick<BootQuestion, 'ports' | 'signal' | 'isThorough'>;
+type ForecastOptions = Pick<NextBootInputs, 'ports' | 'signal' | 'isThorough'>;
 
 /**
  * Predicts whether the node would start its cluster after a reboot. Returns undefined with `--user`, because muster
  * then talks to a user's own systemd manager.
  */
-export async function askNextBoot(
+export async function forecastNextBootIfPermitted(
   caller: CheckCaller,
   config: Config,
   options: ForecastOptions,
-): Promise<NextBoot | undefined> {
+): Promise<NextBootVerdict | undefined> {
   if (caller.bus === 'user') return undefined;
   // Only root gets a prediction, because other users may lack the rights to see a prerequisite and would take it for
   // missing.
-  if (!caller.isPrivileged) return cannotTell('only root can check what comes back');
-  return (await forecast(buildForecastInput(caller, config, options), 'verdict')).nextBoot;
+  if (!caller.isPrivileged) return createUnknownVerdict('only root can check what comes back');
+  return (await forecastNextBoot(buildForecastInput(caller, config, options), 'verdict')).nextBoot;
 }
 
 /** Runs every check that this caller may run. */
-export async function checkEverything(
+export async function runAllPermittedChecks(
   caller: CheckCaller,
   config: Config,
   { ports, signal }: Omit<ForecastOptions, 'isThorough'>,
-): Promise<Pick<Forecast, 'findings'> & { readonly nextBoot: NextBoot | undefined }> {
+): Promise<Pick<NextBootForecast, 'findings'> & { readonly nextBoot: NextBootVerdict | undefined }> {
   const options = { ports, signal, isThorough: true };
   if (caller.bus === 'system' && caller.isPrivileged)
-    return forecast(buildForecastInput(caller, config, options), 'everything');
+    return forecastNextBoot(buildForecastInput(caller, config, options), 'everything');
 
-  const findings = await findingsByHand(look(config, ports, { signal, network: ports.network }), { ...ports, signal });
-  return { findings, nextBoot: await askNextBoot(caller, config, options) };
+  const findings = await runUnprivilegedChecks(createNodeFacts(config, ports, { signal, network: ports.network }), {
+    ...ports,
+    signal,
+  });
+  return { findings, nextBoot: await forecastNextBootIfPermitted(caller, config, options) };
 }
 
-function buildForecastInput(caller: CheckCaller, config: Config, options: ForecastOptions): ForecastQuestion {
+function buildForecastInput(caller: CheckCaller, config: Config, options: ForecastOptions): ForecastRequest {
   // Use a made-up boot id, so that the prediction ignores a `muster release --once`, which is valid only in the current
   // boot.
   const guard = createRejoinGuard({ ...caller.host, bootId: 'the next one', rejoin: config.rejoin });

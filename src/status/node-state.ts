@@ -1,11 +1,11 @@
-import type { Outcome } from '../engine/event.ts';
+import type { RunOutcome } from '../engine/event.ts';
 
 /**
  * The state that `muster status` reports. It is the outcome of the last run while that still applies, or else one of
  * the other values. Each value is also a Prometheus label.
  */
 export type NodeState =
-  | Outcome
+  | RunOutcome
   | 'in-progress'
   /** Every service works, although the last run did not end well. */
   | 'working'
@@ -23,6 +23,6 @@ export type NodeState =
   | 'unknown';
 
 /** Returns the state as people read it, such as `NO RUN`. Code must decide by the state, never by this word. */
-export function wordOf(state: NodeState): string {
+export function formatNodeState(state: NodeState): string {
   return state.toUpperCase().replaceAll('-', ' ');
 }

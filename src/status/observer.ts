@@ -1,12 +1,12 @@
-import type { Identity } from '../engine/event.ts';
-import type { Message } from '../messages/catalogue.ts';
+import type { RunIdentity } from '../engine/event.ts';
+import type { MessageCodeAndValues } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import type { History } from '../report/history.ts';
+import type { RunHistoryStore } from '../report/history.ts';
 
 /** What a verb that only reads, such as `muster status`, needs from its process: rights, options and ports. */
-export interface Observer {
+export interface ReadOnlyCommandContext {
   readonly host: Omit<Ports, 'systemd'>;
-  readonly system: { readonly userId: number; identity(): Identity };
+  readonly system: { readonly userId: number; identity(): RunIdentity };
   /** The systemd manager to talk to: that of the system, or the user's own. */
   readonly bus: 'system' | 'user';
   /** True for root, and for a user with their own systemd manager. Others can change nothing, and see less. */
@@ -20,9 +20,9 @@ export interface Observer {
   readonly givenFile: string | undefined;
   /** The folder of the state file and the lock. */
   readonly runtime: string;
-  readonly history: History;
+  readonly history: RunHistoryStore;
   /** Prints a message with its code on stderr. In the journal it gets the priority `warning`. */
-  readonly notice: (...message: Message) => void;
+  readonly notice: (...message: MessageCodeAndValues) => void;
   /**
    * Runs `work` with a connection to systemd, and then closes the connection. It waits only 5 seconds for systemd to
    * answer.

@@ -1,17 +1,20 @@
 /** Decides whether somebody has stopped the cluster on this node. Without proof of that, it counts as failed. */
-import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
-import { guardUnit, isMarkedAsRunning } from '../engine/guard.ts';
+import { clusterDaemonUnits, findLastClusterDaemon } from '../cluster/units.ts';
+import { hasClusterRunningMarker, rejoinGuardUnit } from '../engine/guard.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Ports } from '../ports.ts';
-import { endedWell } from '../report/phrases/outcome.ts';
+import { hasRunSucceeded } from '../report/phrases/outcome.ts';
 import { isUp, type UnitDetails } from '../systemd/systemd.ts';
 import type { StatusView } from './view.ts';
 
 type Facts = Pick<StatusView, 'daemons' | 'report' | 'bootId' | 'running' | 'writtenAtMs' | 'bootUnit' | 'isDisabled'>;
 
-export async function isStoppedOnPurpose(facts: Facts, ports: Pick<Ports, 'systemd' | 'files'>): Promise<boolean> {
-  const stack = facts.daemons.filter(({ unit }) => clusterDaemons.includes(unit));
-  const last = lastOfTheCluster(stack.map(({ unit }) => unit));
+export async function isClusterStoppedOnPurpose(
+  facts: Facts,
+  ports: Pick<Ports, 'systemd' | 'files'>,
+): Promise<boolean> {
+  const stack = facts.daemons.filter(({ unit }) => clusterDaemonUnits.includes(unit));
+  const last = findLastClusterDaemon(stack.map(({ unit }) => unit));
   const isDown = stack.some(({ unit, active }) => unit === last && ['inactive', 'deactivating'].includes(active));
   if (!isDown || facts.running || facts.bootUnit?.isStarting) return false;
 
@@ -35,14 +38,14 @@ function hasEndedBadly({ activeState, service }: UnitDetails): boolean {
 /** True if the last start of the cluster went well, which rules out a rollback by muster. */
 function hasWorked({ report, bootId, writtenAtMs = Infinity }: Facts, startedAt: number): boolean {
   if (report?.bootId !== bootId) return startedAt > 0;
-  return endedWell(report) || startedAt > writtenAtMs;
+  return hasRunSucceeded(report) || startedAt > writtenAtMs;
 }
 
 /** True if a person has ended or prevented the start. The rejoin guard holds a node because it has crashed. */
 function isKeptDown({ report, bootId, bootUnit, isDisabled }: Facts): boolean {
   if (report?.bootId !== bootId) return isDisabled === true;
   if (report.outcome === 'held')
-    return report.events.findLast(event => event.type === 'run-ended')?.heldBy !== guardUnit;
+    return report.events.findLast(event => event.type === 'run-ended')?.heldBy !== rejoinGuardUnit;
   // muster.service tries again after a late run, until somebody stops it.
   if (report.outcome === 'late') return report.trigger === 'boot' && bootUnit?.active === 'inactive';
   return report.outcome === 'interrupted';
@@ -52,7 +55,7 @@ function isKeptDown({ report, bootId, bootUnit, isDisabled }: Facts): boolean {
 async function hasLostDependency(units: readonly UnitDetails[], { systemd }: Pick<Ports, 'systemd'>): Promise<boolean> {
   const bound = units.flatMap(({ bindsTo }) => bindsTo);
   const needed = [...bound, ...units.flatMap(({ requires }) => requires)].filter(
-    unit => !clusterDaemons.includes(unit),
+    unit => !clusterDaemonUnits.includes(unit),
   );
   const down = (await systemd.list(needed)).filter(state => !isUp(state));
   return down.some(
@@ -62,7 +65,7 @@ async function hasLostDependency(units: readonly UnitDetails[], { systemd }: Pic
 
 /** The guard remembers a bad end even after `systemctl reset-failed`, or after systemd has unloaded the unit. */
 async function hasGuardSeenCrash({ systemd, files }: Pick<Ports, 'systemd' | 'files'>): Promise<boolean> {
-  const { activeState, unitFileState } = await systemd.unit(guardUnit);
+  const { activeState, unitFileState } = await systemd.unit(rejoinGuardUnit);
   if (activeState !== 'inactive' || unitFileState !== 'enabled') return false;
-  return isMarkedAsRunning(files).catch(logErrorAndUse(false));
+  return hasClusterRunningMarker(files).catch(logErrorAndUse(false));
 }

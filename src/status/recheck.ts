@@ -2,22 +2,22 @@
 import { isClusterDisabled } from '../gate/enabled.ts';
 import { corosync } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { defaults } from '../config/fields.ts';
-import { diagnose } from '../diagnose/diagnosis.ts';
-import { heldByDisable } from '../engine/disabled-cluster.ts';
-import { guardUnit } from '../engine/guard.ts';
-import { isFull } from '../checks/node/space.ts';
-import { conditionOf } from '../kinds/spec.ts';
+import { configDefaults } from '../config/fields.ts';
+import { diagnoseFailure } from '../diagnose/diagnosis.ts';
+import { heldByValueForDisabledCluster } from '../engine/disabled-cluster.ts';
+import { rejoinGuardUnit } from '../engine/guard.ts';
+import { isFileSystemFull } from '../checks/node/space.ts';
+import { createCondition } from '../kinds/spec.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { dateOf } from '../lib/iso-time.ts';
-import { missedPrerequisites } from '../report/phrases/outcome.ts';
+import { isoTimeToDate } from '../lib/iso-time.ts';
+import { listMissedPrerequisites } from '../report/phrases/outcome.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { runCheckWithTimeout } from '../checks/time-limit.ts';
-import type { Inspection } from './inspection.ts';
-import { guardOf } from './node-files.ts';
-import type { Recheck, StatusView } from './view.ts';
+import type { StatusCheckContext } from './inspection.ts';
+import { createCallerRejoinGuard } from './node-files.ts';
+import type { RecheckResult, StatusView } from './view.ts';
 
 const timeoutMs: Milliseconds = 3000;
 
@@ -25,11 +25,15 @@ const timeoutMs: Milliseconds = 3000;
  * Checks again the prerequisites that the last run missed, or else the cause of its failure. Returns an empty list if
  * only another start can show whether the cause is gone.
  */
-export async function recheck(report: Report, config: Config, inspection: Inspection): Promise<Recheck[]> {
-  const tryCheck = (check: (bounded: Inspection) => Promise<Recheck | undefined>) =>
+export async function recheckLastRunProblems(
+  report: Report,
+  config: Config,
+  inspection: StatusCheckContext,
+): Promise<RecheckResult[]> {
+  const tryCheck = (check: (bounded: StatusCheckContext) => Promise<RecheckResult | undefined>) =>
     runCheckWithTimeout({ ...inspection, timeoutMs }, check).catch(logError);
 
-  const checks = missedPrerequisites(report).map(async missed => {
+  const checks = listMissedPrerequisites(report).map(async missed => {
     const seen = await tryCheck(bounded => recheckPrerequisite(missed, config, bounded));
     const fact = `${missed.name} gave no answer now, and was not met in the last run: ${missed.detail}`;
     return { name: missed.name, ...(seen ?? { isResolved: false, fact }) };
@@ -45,8 +49,8 @@ export async function recheck(report: Report, config: Config, inspection: Inspec
 async function recheckPrerequisite(
   missed: ReportedPrerequisite,
   config: Config,
-  { ports, signal }: Inspection,
-): Promise<Recheck> {
+  { ports, signal }: StatusCheckContext,
+): Promise<RecheckResult> {
   const { name } = missed;
   const current = config.prerequisites.find(prerequisite => prerequisite.name === name);
   if (!current) return { isResolved: true, fact: `${name} is no longer in the file` };
@@ -54,19 +58,23 @@ async function recheckPrerequisite(
   if (current.spec.kind === 'corosync-config' && isUp(await ports.systemd.unit(corosync)))
     return { isResolved: true, fact: 'corosync runs now' };
 
-  const { status, reason, hint } = await conditionOf(current.spec, current.polling, ports).look(signal);
+  const { status, reason, hint } = await createCondition(current.spec, current.polling, ports).check(signal);
   if (status === 'met') return { isResolved: true, fact: `${name} is met now` };
   return { isResolved: false, fact: reason === missed.detail ? '' : `${name} is not met: ${reason}`, hint };
 }
 
-async function recheckHold({ events }: Report, config: Config, { caller, ports }: Inspection): Promise<Recheck> {
+async function recheckHold(
+  { events }: Report,
+  config: Config,
+  { caller, ports }: StatusCheckContext,
+): Promise<RecheckResult> {
   const heldBy = events.findLast(event => event.type === 'run-ended')?.heldBy;
-  if (heldBy === guardUnit) {
-    const guard = await guardOf(caller, config)?.look();
+  if (heldBy === rejoinGuardUnit) {
+    const guard = await createCallerRejoinGuard(caller, config)?.previewDecision();
     return resolvedIf(guard?.held === undefined, 'the rejoin guard no longer holds this node');
   }
 
-  if (heldBy === heldByDisable)
+  if (heldBy === heldByValueForDisabledCluster)
     return resolvedIf(!(await isClusterDisabled(config, ports)), 'the cluster is enabled again');
 
   // The node was kept out of the cluster by `nocluster` on the kernel command line or by `pcs cluster stop`. Both last
@@ -83,8 +91,8 @@ const foldersByCause: Readonly<Record<string, readonly string[]>> = {
 async function recheckFailure(
   { diagnosis }: Report,
   config: Config,
-  { ports, signal }: Inspection,
-): Promise<Recheck | undefined> {
+  { ports, signal }: StatusCheckContext,
+): Promise<RecheckResult | undefined> {
   const culprit = diagnosis?.units.find(({ unit }) => unit === diagnosis.culprit);
   if (culprit && ['masked', 'not-found', 'bad-setting', 'error'].includes(culprit.loadState)) {
     const { loadState } = await ports.systemd.unit(culprit.unit);
@@ -93,17 +101,17 @@ async function recheckFailure(
 
   const ready = config.services.find(service => service.unit === culprit?.unit)?.ready;
   if (ready && culprit?.activeState === 'active') {
-    const { status } = await conditionOf(ready, defaults.polling, ports).look(signal);
+    const { status } = await createCondition(ready, configDefaults.polling, ports).check(signal);
     return resolvedIf(status === 'met', `${culprit.unit} is ready now`);
   }
 
   const folders = foldersByCause[diagnosis?.cause?.code ?? ''];
   if (folders === undefined) return undefined;
-  const full = await Promise.all(folders.map(folder => isFull(folder, ports.files)));
+  const full = await Promise.all(folders.map(folder => isFileSystemFull(folder, ports.files)));
   return resolvedIf(!full.includes(true), 'there is free space now');
 }
 
-function resolvedIf(isResolved: boolean, fact: string): Recheck {
+function resolvedIf(isResolved: boolean, fact: string): RecheckResult {
   return { isResolved, fact: isResolved ? fact : '' };
 }
 
@@ -111,17 +119,17 @@ function resolvedIf(isResolved: boolean, fact: string): Recheck {
  * Finds out why a service has failed after a successful run. This can happen within seconds, for example if pacemaker
  * learns late that this node was fenced.
  */
-export async function diagnoseLaterFailure(
+export async function diagnoseFailureAfterRun(
   report: Report,
   daemons: StatusView['daemons'],
-  { ports, signal }: Inspection,
+  { ports, signal }: StatusCheckContext,
 ): Promise<StatusView['laterFailure']> {
   const worked = report.services.filter(({ state }) => state === 'ready').map(({ unit }) => unit);
   const culprit = daemons.find(({ unit, active }) => active === 'failed' && worked.includes(unit))?.unit;
   if (culprit === undefined || report.exitCode !== 0) return undefined;
 
-  const question = { reason: '', culprit, services: worked, since: dateOf(report.startedAt) };
-  const { diagnosis, repair } = await diagnose(ports, question, signal);
+  const question = { reason: '', culprit, services: worked, since: isoTimeToDate(report.startedAt) };
+  const { diagnosis, repair } = await diagnoseFailure(ports, question, signal);
   const { cause } = diagnosis;
   return cause && repair ? { reason: `${cause.message} [${cause.code}]`, remedy: repair.remedy } : undefined;
 }

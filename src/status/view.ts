@@ -1,14 +1,14 @@
 /** The facts about a node from which `muster status` makes its answer. */
-import type { Unchecked } from '../checks/result.ts';
-import type { FailCount } from '../cluster/crm-mon.ts';
-import { describeCrashes } from '../checks/cluster/node-evidence.ts';
-import type { Choice } from '../checks/cluster/resources/choices.ts';
+import type { UnfinishedCheck } from '../checks/result.ts';
+import type { ResourceFailCount } from '../cluster/crm-mon.ts';
+import { describeRepeatedCrashes } from '../checks/cluster/node-evidence.ts';
+import type { AdminRestriction } from '../checks/cluster/resources/choices.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Finding, Obstacle } from '../messages/findings.ts';
-import type { NextBoot } from '../outlook/next-boot.ts';
+import type { ClusterObstacle, Finding } from '../messages/findings.ts';
+import type { NextBootVerdict } from '../outlook/next-boot.ts';
 import type { Report, ReportedCluster } from '../report/report.ts';
 import type { FailedUnit } from './failed-units.ts';
-import type { WaitingUnit } from './waiting-units.ts';
+import type { UnitWaitingForCluster } from './waiting-units.ts';
 
 export interface StatusView {
   readonly host: string;
@@ -27,24 +27,24 @@ export interface StatusView {
   /** The process of the run in progress and the age of its report, if there is such a run. */
   readonly running: { readonly pid: number; readonly sinceWritten: Milliseconds } | undefined;
   /** The state of muster.service. It is undefined if systemd cannot be asked, or for a user's own manager. */
-  readonly bootUnit: BootUnit | undefined;
-  readonly file: FileView;
+  readonly bootUnit: MusterServiceStatus | undefined;
+  readonly file: ConfigFileStatus;
   /** True if systemd answered. Otherwise nothing is known about the daemons and muster.service. */
   readonly sawSystemd: boolean;
-  readonly daemons: readonly LiveDaemon[];
+  readonly daemons: readonly DaemonStatus[];
   /** The oneshot services that have done their work and ended well. */
   readonly finished: readonly string[];
   /** The state of the cluster as the daemons report it now, if any of them answers. */
   readonly cluster: ReportedCluster | undefined;
   /** The services that muster.yaml marks as not required. */
   readonly optional: readonly string[];
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly ClusterObstacle[];
   /** The checks of the running node that did not finish. */
-  readonly unchecked?: readonly Unchecked[];
+  readonly unchecked?: readonly UnfinishedCheck[];
   /** What an administrator has chosen to stop or keep away. */
-  readonly choices?: readonly Choice[];
+  readonly choices?: readonly AdminRestriction[];
   /** The evidence beside a problem. Both are empty on a node that is OK. */
-  readonly failCounts?: readonly FailCount[];
+  readonly failCounts?: readonly ResourceFailCount[];
   readonly dc?: string | undefined;
   readonly failedUnits?: readonly FailedUnit[];
   /** The number of crashes since the last orderly stop, and the limit of the file. */
@@ -54,9 +54,9 @@ export interface StatusView {
   /** The cause and the remedy, if a service has failed since a run that went well. */
   readonly laterFailure?: { readonly reason: string; readonly remedy: string } | undefined;
   /** Whether the node would start after a reboot. muster predicts that only while the cluster runs on this node. */
-  readonly nextBoot?: NextBoot | undefined;
+  readonly nextBoot?: NextBootVerdict | undefined;
   /** The units that wait for the cluster. */
-  readonly waiting?: readonly WaitingUnit[];
+  readonly waiting?: readonly UnitWaitingForCluster[];
   /** The units that have waited for the cluster, and stay down because of a stop or a conflict. */
   readonly stoppedUnits?: readonly string[];
   /** The commands that enable the cluster and show the log of the last boot on this node. */
@@ -64,10 +64,10 @@ export interface StatusView {
   /** True if the cluster is disabled on this node, as after `pcs cluster disable`. */
   readonly isDisabled?: boolean;
   /** The results of checking again the prerequisites that this boot's last run missed, or the cause of its failure. */
-  readonly rechecks: readonly Recheck[];
+  readonly rechecks: readonly RecheckResult[];
 }
 
-export interface Recheck {
+export interface RecheckResult {
   /** The name of the prerequisite, if a prerequisite was checked. */
   readonly name?: string;
   readonly isResolved: boolean;
@@ -80,7 +80,7 @@ export interface Recheck {
 }
 
 /** The state of muster.service, as systemd reports it now. */
-export interface BootUnit {
+export interface MusterServiceStatus {
   readonly isInstalled: boolean;
   readonly isEnabled: boolean;
   /** systemd's ActiveState. */
@@ -88,10 +88,10 @@ export interface BootUnit {
   /** True if a start of the unit runs, is queued, or will follow by itself. */
   readonly isStarting: boolean;
   /** The details of the failure, if the unit has failed. */
-  readonly failure: BootFailure | undefined;
+  readonly failure: MusterServiceFailure | undefined;
 }
 
-export interface BootFailure {
+export interface MusterServiceFailure {
   /** The exit status of the main process, if that exited with an error. */
   readonly exitStatus: number | undefined;
   /** How the unit failed, as words to print after "muster.service", such as `failed (exit status 78)`. */
@@ -100,14 +100,14 @@ export interface BootFailure {
   readonly at: Milliseconds;
 }
 
-export type FileView =
+export type ConfigFileStatus =
   | { readonly is: 'valid' }
   | { readonly is: 'missing'; readonly path: string }
   /** muster.yaml is invalid. `problem` says how many mistakes it has, and names the first with its position. */
   | { readonly is: 'invalid'; readonly problem: string };
 
 /** The state of a daemon, as systemd reports it now. */
-export interface LiveDaemon {
+export interface DaemonStatus {
   readonly unit: string;
   /** systemd's ActiveState: `active`, `inactive`, `failed`, ... */
   readonly active: string;
@@ -120,24 +120,24 @@ export interface LiveDaemon {
   readonly lastWords?: string;
 }
 
-export function crashesOf({ crashes, commands }: StatusView): Finding | undefined {
-  return crashes && describeCrashes(crashes.count, crashes.most, commands?.lastBoot);
+export function findRepeatedCrashWarning({ crashes, commands }: StatusView): Finding | undefined {
+  return crashes && describeRepeatedCrashes(crashes.count, crashes.most, commands?.lastBoot);
 }
 
-export function needsReboot({ obstacles }: StatusView): Obstacle | undefined {
+export function findObstacleRequiringReboot({ obstacles }: StatusView): ClusterObstacle | undefined {
   return obstacles.find(({ code }) => code === 'lockspace-abandoned');
 }
 
-export function notWorking({ daemons, finished }: StatusView): LiveDaemon[] {
-  return daemons.filter(daemon => !works(daemon) && !finished.includes(daemon.unit));
+export function listNonWorkingDaemons({ daemons, finished }: StatusView): DaemonStatus[] {
+  return daemons.filter(daemon => !isDaemonWorking(daemon) && !finished.includes(daemon.unit));
 }
 
 /** True if the daemon works. If muster could not check it, for example without root, systemd's state counts. */
-export function works({ active, ready }: LiveDaemon): boolean {
+export function isDaemonWorking({ active, ready }: DaemonStatus): boolean {
   return active === 'active' && ready !== false;
 }
 
 /** True if the daemon runs, but muster could not ask it, for example without root. */
-export function isUnchecked({ ready, detail }: LiveDaemon): boolean {
+export function isReadinessUnknown({ ready, detail }: DaemonStatus): boolean {
   return ready === undefined && detail !== '';
 }

@@ -1,26 +1,26 @@
 /** Finds the units that wait for the cluster, or have waited in vain, for `muster status`. */
-import { judgeBoundUnits } from '../gate/bound-units.ts';
-import { findOwed, hasFailed, isSwitchedOff } from '../gate/owed.ts';
-import { isInThisBoot, readParked, readWaited, type ParkedUnit } from '../gate/parked-list.ts';
-import { findStops } from '../gate/stops.ts';
-import { catchUpUnit, runFolder } from '../gate/units.ts';
-import { clusterDaemons, qdevice } from '../cluster/units.ts';
+import { classifyBoundUnitStops } from '../gate/bound-units.ts';
+import { findUnitsNeedingStart, hasUnitFailed, isMaskedOrNewlyDisabled } from '../gate/owed.ts';
+import { isInThisBoot, readParkedUnits, readUnitsThatWaited, type ParkedUnit } from '../gate/parked-list.ts';
+import { findDeliberatelyStoppedUnits } from '../gate/stops.ts';
+import { catchUpUnit, musterRunFolder } from '../gate/units.ts';
+import { clusterDaemonUnits, qdevice } from '../cluster/units.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { shortList } from '../lib/text.ts';
-import type { Obstacle } from '../messages/findings.ts';
+import { formatShortList } from '../lib/text.ts';
+import type { ClusterObstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { isInactive, isUp, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
 
-export interface WaitingUnit {
+export interface UnitWaitingForCluster {
   readonly unit: string;
   /** True while systemd still has the unit's job. Otherwise the unit is requested when the cluster starts. */
   readonly queued: boolean;
 }
 
 interface WaitingView {
-  readonly waiting: readonly WaitingUnit[];
+  readonly waiting: readonly UnitWaitingForCluster[];
   /** The units that have waited, and stay down because of a stop or a conflict. */
   readonly stopped: readonly string[];
   /** The other units that have waited, and are down although the cluster runs. */
@@ -29,7 +29,7 @@ interface WaitingView {
 
 type WaitingPorts = Pick<Ports, 'files' | 'systemd'>;
 
-export const nothingWaits: WaitingView = { waiting: [], stopped: [], leftDown: [] };
+export const noWaitingUnits: WaitingView = { waiting: [], stopped: [], leftDown: [] };
 /** A unit that has stayed active this long has come up. Its later failure has nothing to do with the wait. */
 const minUptimeMs: Milliseconds = 60_000;
 /** systemd keeps only the times of the last start. One that is later than this says nothing about the first. */
@@ -37,21 +37,21 @@ const firstStartWindowMs: Milliseconds = 600_000;
 
 export async function inspectWaitingUnits(ports: WaitingPorts): Promise<WaitingView> {
   // Most boots leave no list, and then systemd is not asked.
-  const names = await ports.files.list(runFolder).catch(logError);
-  if (!names?.some(name => /^(parked|waited)\./.test(name))) return nothingWaits;
+  const names = await ports.files.list(musterRunFolder).catch(logError);
+  if (!names?.some(name => /^(parked|waited)\./.test(name))) return noWaitingUnits;
 
-  const [parked, waited] = await Promise.all([readParked(ports), readWaited(ports)]);
-  const daemons = clusterDaemons.filter(daemon => [...parked, ...waited].some(({ unit }) => unit === daemon));
+  const [parked, waited] = await Promise.all([readParkedUnits(ports), readUnitsThatWaited(ports)]);
+  const daemons = clusterDaemonUnits.filter(daemon => [...parked, ...waited].some(({ unit }) => unit === daemon));
   const isClusterUp = daemons.length > 0 && (await ports.systemd.list(daemons)).every(isUp);
   return isClusterUp ? inspectAfterStart(waited, ports) : inspectBeforeStart(parked, ports);
 }
 
 async function inspectBeforeStart(listed: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
-  const others = listed.filter(({ unit }) => !clusterDaemons.includes(unit));
-  const { stoppedIndirectly } = await judgeBoundUnits(listed, ports);
+  const others = listed.filter(({ unit }) => !clusterDaemonUnits.includes(unit));
+  const { stoppedIndirectly } = await classifyBoundUnitStops(listed, ports);
   const [{ stopped }, pendingLines, states] = await Promise.all([
-    findStops(listed, ports, stoppedIndirectly),
-    findOwed(others, ports.systemd),
+    findDeliberatelyStoppedUnits(listed, ports, stoppedIndirectly),
+    findUnitsNeedingStart(others, ports.systemd),
     ports.systemd.list(others.map(({ unit }) => unit)),
   ]);
   const pending = pendingLines.map(({ unit }) => unit);
@@ -65,9 +65,12 @@ async function inspectAfterStart(waited: readonly ParkedUnit[], ports: WaitingPo
   // The status has rows of their own for the services of muster.yaml.
   const others = waited.filter(({ unit, role }) => role !== 'own' && unit !== qdevice);
   const down = await findNeverUp(others, ports.systemd);
-  if (down.length === 0) return nothingWaits;
+  if (down.length === 0) return noWaitingUnits;
 
-  const [{ stopped }, [catchUp]] = await Promise.all([findStops(waited, ports), ports.systemd.list([catchUpUnit])]);
+  const [{ stopped }, [catchUp]] = await Promise.all([
+    findDeliberatelyStoppedUnits(waited, ports),
+    ports.systemd.list([catchUpUnit]),
+  ]);
   const leftDown = catchUp?.job ? [] : down.filter(unit => !stopped.has(unit));
   return { waiting: [], stopped: down.filter(unit => stopped.has(unit)), leftDown };
 }
@@ -77,7 +80,7 @@ async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Prom
   const down = lines.filter((_, index) => isInactive(states[index]) && states[index]?.job === undefined);
   const found = down.map(async (line): Promise<string[]> => {
     const facts = await systemd.unit(line.unit);
-    if (facts.loadState !== 'loaded' || isSwitchedOff(line, facts)) return [];
+    if (facts.loadState !== 'loaded' || isMaskedOrNewlyDisabled(line, facts)) return [];
     return (await mayHaveComeUp(facts, systemd)) ? [] : [line.unit];
   });
   return (await Promise.all(found)).flat();
@@ -85,19 +88,19 @@ async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Prom
 
 /** A unit that has ended well, or that its own condition has skipped, counts too. */
 async function mayHaveComeUp(facts: UnitFacts, systemd: Systemd): Promise<boolean> {
-  if (!hasFailed(facts)) return isInThisBoot(Math.max(facts.conditionAt, facts.inactiveExitAt), systemd);
+  if (!hasUnitFailed(facts)) return isInThisBoot(Math.max(facts.conditionAt, facts.inactiveExitAt), systemd);
   if (facts.activeEnterAt === 0 && facts.triggeredBy.length === 0) return false;
   if (facts.activeExitAt - facts.activeEnterAt >= minUptimeMs) return true;
-  const daemons = await Promise.all(clusterDaemons.map(daemon => systemd.unit(daemon)));
+  const daemons = await Promise.all(clusterDaemonUnits.map(daemon => systemd.unit(daemon)));
   return daemons.every(({ activeEnterAt }) => facts.inactiveExitAt > activeEnterAt + firstStartWindowMs);
 }
 
-export function warnOfLeftDown(units: readonly string[]): Obstacle[] {
+export function describeUnitsLeftDown(units: readonly string[]): ClusterObstacle[] {
   if (units.length === 0) return [];
   const names = units.map(unit => shellQuote(unit)).join(' ');
   const command = `systemctl start ${names}`;
-  const effect = `${shortList(units, 3)} did not come up`;
-  const message = `${shortList(units)} waited for the cluster at boot, but did not come up with it`;
+  const effect = `${formatShortList(units, 3)} did not come up`;
+  const message = `${formatShortList(units)} waited for the cluster at boot, but did not come up with it`;
   const remedy = `see why: systemctl status ${names}; then: ${command}; or, to end this warning: systemctl stop ${names}`;
   return [{ code: 'unit-left-down', severity: 'warning', effect, blocks: false, message, remedy, command }];
 }

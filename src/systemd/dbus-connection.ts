@@ -7,8 +7,8 @@ import type { Duplex } from 'node:stream';
 import { Message, MessageType, sessionBus } from 'dbus-next';
 import { startDebugTimer } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/text.ts';
-import { SystemdError, type Patience, type Refusal } from './systemd.ts';
+import { getErrorMessage } from '../lib/text.ts';
+import { SystemdError, type BusCallTimeouts, type SystemdRefusal } from './systemd.ts';
 
 export type BusCall = Pick<Message, 'destination' | 'path' | 'interface' | 'member' | 'signature' | 'body'>;
 export type BusSignal = Pick<Message, 'sender' | 'path' | 'interface' | 'member' | 'body'>;
@@ -18,12 +18,12 @@ type MessageBus = ReturnType<typeof sessionBus>;
  * The outcome of a D-Bus method call. `lost` means that the connection or systemd went away before the answer, so the
  * call may or may not have been carried out.
  */
-export type CallEnd =
+export type BusCallResult =
   | { readonly kind: 'reply'; readonly sender: string; readonly body: readonly unknown[] }
-  | { readonly kind: 'error'; readonly sender: string; readonly refused: Refusal }
+  | { readonly kind: 'error'; readonly sender: string; readonly refused: SystemdRefusal }
   | { readonly kind: 'lost' | 'timeout' | 'closed' | 'withdrawn'; readonly error: Error };
 
-export interface SendOptions {
+export interface BusSendOptions {
   /**
    * True if the D-Bus call is sent at once, ahead of queued calls and regardless of the limit on unanswered calls. If
    * the connection drops before the answer, muster repeats ordinary calls but not urgent ones.
@@ -37,9 +37,9 @@ export interface SendOptions {
   readonly isExpensive?: boolean;
 }
 
-interface PendingCall extends SendOptions {
+interface PendingCall extends BusSendOptions {
   readonly call: BusCall;
-  readonly settle: (end: CallEnd) => void;
+  readonly settle: (end: BusCallResult) => void;
   readonly logEnd: (result: string) => void;
   readonly expiry: NodeJS.Timeout;
   resend?: NodeJS.Timeout;
@@ -65,7 +65,7 @@ const systemdAbsentPattern =
  */
 export abstract class BusConnection {
   readonly #socket: string;
-  readonly #timeouts: Patience;
+  readonly #timeouts: BusCallTimeouts;
   readonly #pending = new Set<PendingCall>();
   /** The calls that wait for their answer, by serial number. */
   readonly #sent = new Map<number, PendingCall>();
@@ -81,7 +81,7 @@ export abstract class BusConnection {
   #lastFailure = 'no answer yet';
   #closed = false;
 
-  constructor(socket: string, timeouts: Patience) {
+  constructor(socket: string, timeouts: BusCallTimeouts) {
     this.#socket = socket;
     this.#timeouts = timeouts;
   }
@@ -101,8 +101,8 @@ export abstract class BusConnection {
     const bus = sessionBus({ busAddress: `unix:path=${this.#socket}`, authMethods: ['EXTERNAL'] });
     this.#bus = bus;
     this.#answered = false;
-    bus.on('error' as 'connect', (error?: unknown) => this.#onConnectionLost(bus, messageOf(error)));
-    bus.on('message', message => contain(() => this.#receive(bus, message)));
+    bus.on('error' as 'connect', (error?: unknown) => this.#onConnectionLost(bus, getErrorMessage(error)));
+    bus.on('message', message => runAndRethrowAsync(() => this.#receive(bus, message)));
     void this.#watchStream(bus);
     this.onOpen();
     this.#flush();
@@ -112,7 +112,7 @@ export abstract class BusConnection {
    * Sends a D-Bus call, and calls `settle` once with its outcome. The call is written synchronously if the connection
    * is up and no other call is queued before it.
    */
-  submit(call: BusCall, options: SendOptions, settle: (end: CallEnd) => void): void {
+  submit(call: BusCall, options: BusSendOptions, settle: (end: BusCallResult) => void): void {
     const timeout = this.#timeouts[this.#everAnswered ? 'later' : 'first'] * (options.isExpensive ? 4 : 1);
     const expiry = setTimeout(() => this.#expire(pending, timeout), timeout);
     const logEnd = startDebugTimer(() => describeCall(call));
@@ -199,7 +199,10 @@ export abstract class BusConnection {
     else if (systemdAbsentPattern.test(errorName))
       this.#onSystemdAbsent(pending, /\.(NoReply|Disconnected)$/.test(errorName));
     else {
-      const refused = { error: errorWord(errorName), message: typeof body[0] === 'string' ? body[0] : errorName };
+      const refused = {
+        error: shortenBusErrorName(errorName),
+        message: typeof body[0] === 'string' ? body[0] : errorName,
+      };
       this.#finish(pending, { kind: 'error', sender, refused });
     }
     this.#flush();
@@ -254,7 +257,7 @@ export abstract class BusConnection {
     this.#finish(pending, { kind, error: new SystemdError(kind === 'lost' ? 'bus-lost' : 'bus-closed') });
   }
 
-  #finish(pending: PendingCall, end: CallEnd): void {
+  #finish(pending: PendingCall, end: BusCallResult): void {
     clearTimeout(pending.expiry);
     clearTimeout(pending.resend);
     if (!this.#pending.delete(pending)) return;
@@ -277,7 +280,7 @@ export function lacksSystemd(socket: string): boolean {
 }
 
 /** Returns the last part of an error name, such as `NoSuchUnit` for `org.freedesktop.systemd1.NoSuchUnit`. */
-export function errorWord(name: string): string {
+export function shortenBusErrorName(name: string): string {
   const word = name.slice(name.lastIndexOf('.') + 1);
   return word === 'InteractiveAuthorizationRequired' ? 'AccessDenied' : word;
 }
@@ -286,7 +289,7 @@ export function errorWord(name: string): string {
  * Calls an event listener, and rethrows any exception later in a microtask, so that the remaining listeners still run.
  * Without this, dbus-next would catch the exception and send it to the message's sender, which would hide the bug.
  */
-export function contain(work: () => void): void {
+export function runAndRethrowAsync(work: () => void): void {
   try {
     work();
   } catch (error) {

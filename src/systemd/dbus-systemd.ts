@@ -1,36 +1,50 @@
 /** Talks to systemd over one D-Bus connection, without a `systemctl` process and without polling. */
 import { basename } from 'node:path';
-import { lacksSystemd, systemBusSocket, type CallEnd } from './dbus-connection.ts';
-import { Jobs } from './jobs.ts';
-import { getProperty, interfaces, ManagerClient, managerPath, toBus, toManager } from './manager.ts';
-import { decodeDetails, decodeRow, decodeSettings, decodeUnit, impossibleUnit, settingNames } from './properties.ts';
-import { SystemdError, type Patience, type Refusal, type Systemd } from './systemd.ts';
-import { isUnitName, unitPath, unitType } from './unit-name.ts';
-import { NameWatch, UnitWatch } from './watch.ts';
+import { lacksSystemd, systemBusSocket, type BusCallResult } from './dbus-connection.ts';
+import { SystemdJobTracker } from './jobs.ts';
+import {
+  buildBusDaemonCall,
+  buildGetPropertyCall,
+  buildManagerCall,
+  dbusInterfaces,
+  managerObjectPath,
+  SystemdManagerClient,
+} from './manager.ts';
+import {
+  createNotFoundUnitState,
+  decodeServiceSettings,
+  decodeUnit,
+  decodeUnitDetails,
+  decodeUnitListRow,
+  serviceSettingProperties,
+} from './properties.ts';
+import { SystemdError, type BusCallTimeouts, type Systemd, type SystemdRefusal } from './systemd.ts';
+import { isUnitName, parseUnitType, unitBusObjectPath } from './unit-name.ts';
+import { BusNameWatcher, UnitStateWatcher } from './watch.ts';
 
-export type Bus = 'system' | 'user';
+export type BusType = 'system' | 'user';
 
 /** The default timeouts of D-Bus calls to systemd, which are the same as systemctl's. */
-const defaultTimeouts: Patience = { first: 25_000, later: 25_000 };
+const defaultTimeouts: BusCallTimeouts = { first: 25_000, later: 25_000 };
 /**
  * Very short D-Bus timeouts for a system where systemd is not running, such as a chroot, because no answer will ever
  * come.
  */
-const timeoutsWithoutSystemd: Patience = { first: 100, later: 100 };
+const timeoutsWithoutSystemd: BusCallTimeouts = { first: 100, later: 100 };
 
 /**
  * Returns a systemd client at once; its calls wait until D-Bus is connected. The client reconnects after every loss of
  * the connection, until close(). Throws SystemdError if the address of the bus is unknown.
  */
-export function connectSystemd(options: { bus: Bus; address?: string; timeouts?: Patience }): Systemd {
-  const socket = busSocket(options.bus, options.address, process.env);
-  const manager = new ManagerClient(
+export function connectSystemd(options: { bus: BusType; address?: string; timeouts?: BusCallTimeouts }): Systemd {
+  const socket = resolveBusSocketPath(options.bus, options.address, process.env);
+  const manager = new SystemdManagerClient(
     socket,
     lacksSystemd(socket) ? timeoutsWithoutSystemd : (options.timeouts ?? defaultTimeouts),
   );
-  const unitWatch = new UnitWatch(manager);
-  const nameWatch = new NameWatch(manager);
-  const jobs = new Jobs(manager);
+  const unitWatch = new UnitStateWatcher(manager);
+  const nameWatch = new BusNameWatcher(manager);
+  const jobs = new SystemdJobTracker(manager);
   manager.open();
 
   async function readProperty<Value>(
@@ -39,16 +53,16 @@ export function connectSystemd(options: { bus: Bus; address?: string; timeouts?:
     interfaceName: string,
     name: string,
   ): Promise<Value> {
-    return (await manager.ask<{ value: Value }>(purpose, getProperty(path, interfaceName, name))).value;
+    return (await manager.ask<{ value: Value }>(purpose, buildGetPropertyCall(path, interfaceName, name))).value;
   }
 
   /**
    * Asks systemd to queue a start or stop job, and does not wait for the job's end. So muster need not subscribe to the
    * unit's signals or keep the unit loaded.
    */
-  async function queueJob(method: string, unit: string, mode: string): Promise<Refusal | undefined> {
-    const call = toManager(method, 'ss', requireUnitName(unit), mode);
-    const end = await new Promise<CallEnd>(resolve => manager.send(call, resolve));
+  async function queueJob(method: string, unit: string, mode: string): Promise<SystemdRefusal | undefined> {
+    const call = buildManagerCall(method, 'ss', requireUnitName(unit), mode);
+    const end = await new Promise<BusCallResult>(resolve => manager.send(call, resolve));
     if (end.kind === 'reply') return undefined;
     if (end.kind === 'error') return end.refused;
     throw end.error;
@@ -59,39 +73,45 @@ export function connectSystemd(options: { bus: Bus; address?: string; timeouts?:
     watchName: (name, listener, signal) => nameWatch.add(name, listener, signal),
     async name(name) {
       const [owned, activatable] = await Promise.all([
-        manager.ask<boolean>(`tell whether ${name} has an owner`, toBus('NameHasOwner', 's', name)),
-        manager.ask<string[]>('list the names that can be activated', toBus('ListActivatableNames')),
+        manager.ask<boolean>(`tell whether ${name} has an owner`, buildBusDaemonCall('NameHasOwner', 's', name)),
+        manager.ask<string[]>('list the names that can be activated', buildBusDaemonCall('ListActivatableNames')),
       ]);
       return { owned, activatable: activatable.includes(name) };
     },
     async list(units) {
       const validNames = units.filter(isUnitName);
-      const call = toManager('ListUnitsByNames', 'as', validNames);
+      const call = buildManagerCall('ListUnitsByNames', 'as', validNames);
       const rows = validNames.length === 0 ? [] : await manager.ask<unknown[]>(`list ${validNames.length} units`, call);
       if (rows.length !== validNames.length) {
         const answer = `${rows.length} units when asked for ${validNames.length}: ${validNames.join(' ')}`;
         throw new SystemdError('systemd-strange', { answer });
       }
 
-      const states = new Map(validNames.map((name, i) => [name, decodeRow(name, rows[i]).state]));
-      return units.map(name => states.get(name) ?? impossibleUnit(name));
+      const states = new Map(validNames.map((name, i) => [name, decodeUnitListRow(name, rows[i]).state]));
+      return units.map(name => states.get(name) ?? createNotFoundUnitState(name));
     },
-    details: async unit => decodeDetails(unit, ...(await manager.readUnit(requireUnitName(unit)))),
-    unit: async unit => decodeUnit(unit, await manager.readAll(requireUnitName(unit), interfaces.unit)),
+    details: async unit => decodeUnitDetails(unit, ...(await manager.readUnit(requireUnitName(unit)))),
+    unit: async unit => decodeUnit(unit, await manager.readAll(requireUnitName(unit), dbusInterfaces.unit)),
     async settings(unit) {
-      if (unitType(requireUnitName(unit)) !== 'service') return undefined;
-      const read = (name: string) => readProperty(`tell ${name} of ${unit}`, unitPath(unit), interfaces.service, name);
-      const values = await Promise.all(manager.batch(() => settingNames.map(read)));
-      return decodeSettings(Object.fromEntries(settingNames.map((name, i) => [name, values[i]])));
+      if (parseUnitType(requireUnitName(unit)) !== 'service') return undefined;
+      const read = (name: string) =>
+        readProperty(`tell ${name} of ${unit}`, unitBusObjectPath(unit), dbusInterfaces.service, name);
+      const values = await Promise.all(manager.batch(() => serviceSettingProperties.map(read)));
+      return decodeServiceSettings(Object.fromEntries(serviceSettingProperties.map((name, i) => [name, values[i]])));
     },
     restarts: async service =>
-      readProperty(`tell NRestarts of ${service}`, unitPath(requireUnitName(service)), interfaces.service, 'NRestarts'),
+      readProperty(
+        `tell NRestarts of ${service}`,
+        unitBusObjectPath(requireUnitName(service)),
+        dbusInterfaces.service,
+        'NRestarts',
+      ),
     async order(unit, direction) {
       const name = direction === 'after' ? 'After' : 'Before';
       return readProperty(
         `tell what ${unit} is ordered ${direction}`,
-        unitPath(requireUnitName(unit)),
-        interfaces.unit,
+        unitBusObjectPath(requireUnitName(unit)),
+        dbusInterfaces.unit,
         name,
       );
     },
@@ -103,45 +123,48 @@ export function connectSystemd(options: { bus: Bus; address?: string; timeouts?:
     startAlone: unit => queueJob('StartUnit', unit, 'ignore-requirements'),
     startAtOnce: unit => queueJob('StartUnit', unit, 'ignore-dependencies'),
     cancel: async id =>
-      (await manager.ask<unknown>(`cancel job ${id}`, toManager('CancelJob', 'u', id), jobMayBeGone)) !== null,
+      (await manager.ask<unknown>(`cancel job ${id}`, buildManagerCall('CancelJob', 'u', id), jobMayBeGone)) !== null,
     async resetFailed(unit) {
-      const call = toManager('ResetFailedUnit', 's', unit);
+      const call = buildManagerCall('ResetFailedUnit', 's', unit);
       await manager.ask(`reset the failure of ${unit}`, call, { expectedError: 'NoSuchUnit' });
     },
     async jobsBefore(id) {
-      const call = toManager('GetJobBefore', 'u', id);
+      const call = buildManagerCall('GetJobBefore', 'u', id);
       const rows = await manager.ask<JobRow[] | null>(`tell what job ${id} waits for`, call, jobMayBeGone);
       return (rows ?? []).map(([, unit, type]) => `${unit}/${type}`);
     },
     async jobsAfter(jobId) {
-      const call = toManager('GetJobAfter', 'u', jobId);
+      const call = buildManagerCall('GetJobAfter', 'u', jobId);
       const rows = await manager.ask<JobRow[] | null>(`tell what waits for job ${jobId}`, call, jobMayBeGone);
       return (rows ?? []).map(([id, unit, type]) => ({ id, unit, type }));
     },
-    systemState: () => readProperty('tell its SystemState', managerPath, interfaces.manager, 'SystemState'),
-    version: () => readProperty('tell its Version', managerPath, interfaces.manager, 'Version'),
+    systemState: () => readProperty('tell its SystemState', managerObjectPath, dbusInterfaces.manager, 'SystemState'),
+    version: () => readProperty('tell its Version', managerObjectPath, dbusInterfaces.manager, 'Version'),
     async failedUnits() {
       const rows = await manager.ask<[name: string][]>(
         'list the failed units',
-        toManager('ListUnitsFiltered', 'as', ['failed']),
+        buildManagerCall('ListUnitsFiltered', 'as', ['failed']),
       );
       return rows.map(([name]) => name);
     },
     async unitFiles() {
       // ListUnitFiles gets a longer timeout, because systemd reads all unit files from disk. Version 252 takes 3 s for
       // 200 files on a busy two-core machine.
-      const rows = await manager.ask<FileRow[]>('list its unit files', toManager('ListUnitFiles'), {
+      const rows = await manager.ask<FileRow[]>('list its unit files', buildManagerCall('ListUnitFiles'), {
         isExpensive: true,
       });
       return rows.map(([path, state]) => ({ name: basename(path), path, state }));
     },
     async enable(units) {
-      await manager.ask(`enable ${units.join(' ')}`, toManager('EnableUnitFiles', 'asbb', [...units], false, false));
+      await manager.ask(
+        `enable ${units.join(' ')}`,
+        buildManagerCall('EnableUnitFiles', 'asbb', [...units], false, false),
+      );
     },
     async disable(units) {
-      await manager.ask(`disable ${units.join(' ')}`, toManager('DisableUnitFiles', 'asb', [...units], false));
+      await manager.ask(`disable ${units.join(' ')}`, buildManagerCall('DisableUnitFiles', 'asb', [...units], false));
     },
-    reload: () => manager.ask('reload its units', toManager('Reload')),
+    reload: () => manager.ask('reload its units', buildManagerCall('Reload')),
     close: () => [unitWatch, nameWatch, jobs, manager].forEach(part => part.close()),
   };
 }
@@ -159,7 +182,11 @@ function requireUnitName(unit: string): string {
  * Returns the path of the D-Bus socket from `address` or the environment (`unix:path=/…`), or else the default path.
  * Throws SystemdError if no path is known, or if the address is not a Unix socket path.
  */
-export function busSocket(bus: Bus, address: string | undefined, environment: NodeJS.ProcessEnv): string {
+export function resolveBusSocketPath(
+  bus: BusType,
+  address: string | undefined,
+  environment: NodeJS.ProcessEnv,
+): string {
   const variable = bus === 'system' ? 'DBUS_SYSTEM_BUS_ADDRESS' : 'DBUS_SESSION_BUS_ADDRESS';
   const configured = address ?? environment[variable];
   if (configured) return parseSocketPath(configured, address === undefined ? `$${variable}` : 'the bus address');

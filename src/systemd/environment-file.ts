@@ -2,22 +2,25 @@
  * Reads the settings of a daemon from /etc/default (Debian, Ubuntu) or /etc/sysconfig, as systemd reads an
  * EnvironmentFile=.
  */
-import type { Files } from '../ports.ts';
+import type { FileSystemPort } from '../ports.ts';
 
-export interface DaemonSettings {
+export interface DaemonEnvironmentFile {
   /** The path of the file, or undefined if the daemon has none. */
   readonly file: string | undefined;
   /** The variables of the file. Empty ones are left out, because the daemons treat them as unset. */
   readonly values: ReadonlyMap<string, string>;
 }
 
-export const noSettings: DaemonSettings = { file: undefined, values: new Map() };
+export const emptyDaemonEnvironment: DaemonEnvironmentFile = { file: undefined, values: new Map() };
 
-export async function daemonSettings(name: string, files: Pick<Files, 'read'>): Promise<DaemonSettings> {
+export async function readDaemonEnvironmentFile(
+  name: string,
+  files: Pick<FileSystemPort, 'read'>,
+): Promise<DaemonEnvironmentFile> {
   const paths = [`/etc/default/${name}`, `/etc/sysconfig/${name}`];
   const texts = await Promise.all(paths.map(path => files.read(path)));
   const found = texts.findIndex(text => text !== undefined);
-  return { file: paths[found], values: variables(texts[found] ?? '') };
+  return { file: paths[found], values: parseEnvironmentFile(texts[found] ?? '') };
 }
 
 /**
@@ -27,7 +30,7 @@ export async function daemonSettings(name: string, files: Pick<Files, 'read'>): 
 const assignment =
   /^[ \t]*(?![#;])([^=\s]+)[ \t]*=[ \t]*((?:(?:"(?:\\[^]|[^"\\])*"|'[^']*')[ \t]*)*)((?:\\[^]|[^\r\n\\])*)/gm;
 
-export function variables(text: string): ReadonlyMap<string, string> {
+export function parseEnvironmentFile(text: string): ReadonlyMap<string, string> {
   const found = [...text.replaceAll('\r', '\n').matchAll(assignment)];
   const all = found.map(([, name = '', quoted = '', rest = '']) => [name, parseValue(quoted, rest)] as const);
   return new Map(all.filter(([, value]) => value !== ''));

@@ -4,17 +4,17 @@
  */
 import { splitQuotedWords } from '../lib/quoted-words.ts';
 import { shellQuote } from '../lib/shell.ts';
-import type { Files } from '../ports.ts';
+import type { FileSystemPort } from '../ports.ts';
 import type { FailedCommand, UnitCondition, UnitDetails, UnitFacts } from './properties.ts';
-import { isUp, type JobEnd, type Refusal } from './systemd.ts';
+import { isUp, type FinishedJob, type SystemdRefusal } from './systemd.ts';
 
-interface UnitDownReason<Code = DownCode> {
+interface UnitDownReason<Code = UnitDownCode> {
   readonly code: Code;
   readonly fact: string;
   readonly remedy: string;
 }
 
-export type DownCode = keyof typeof downs;
+export type UnitDownCode = keyof typeof unitDownReasons;
 
 const seeWhy = 'see why: systemctl status {unit}; journalctl -b -u {unit}';
 
@@ -22,7 +22,7 @@ const seeWhy = 'see why: systemctl status {unit}; journalctl -b -u {unit}';
  * The reasons why a unit can be down, by code, each with its text and remedy. Findings and causes use some of the same
  * codes.
  */
-export const downs = {
+export const unitDownReasons = {
   'unit-masked': { fact: 'is masked', remedy: 'find out who masked it and why; to unmask it: systemctl unmask {unit}' },
   'unit-missing': {
     fact: 'does not exist',
@@ -121,7 +121,7 @@ export function inspectUnitRemedy(unit: string): string {
 }
 
 /** Explains why systemd could not load a unit. Returns undefined if it could. */
-export function whyNotLoaded(
+export function explainUnitNotLoaded(
   name: string,
   { loadState, loadError = '' }: { readonly loadState: string; readonly loadError?: string },
 ): UnitDownReason<'unit-masked' | 'unit-missing' | 'unit-bad'> | undefined {
@@ -133,28 +133,28 @@ export function whyNotLoaded(
 }
 
 /** Returns the words that follow a unit's name in a failure report, such as "is active (running)" or "is masked". */
-export function factOf(unit: UnitExitInfo & { readonly unit: string; readonly loadState: string }): string {
+export function describeUnitStatus(unit: UnitExitInfo & { readonly unit: string; readonly loadState: string }): string {
   if (unit.loadState === 'unknown') return 'is in an unknown state, because systemd does not answer';
-  if (isUp(unit)) return `is ${stateOf(unit)}`;
-  return (whyNotLoaded(unit.unit, unit) ?? whyDown(unit.unit, unit)).fact;
+  if (isUp(unit)) return `is ${formatUnitState(unit)}`;
+  return (explainUnitNotLoaded(unit.unit, unit) ?? explainUnitDown(unit.unit, unit)).fact;
 }
 
-export function whyServiceDown(unit: UnitDetails): UnitDownReason {
-  return explainFatalExit(unit) ?? whyDown(unit.name, endOf(unit));
+export function explainServiceDown(unit: UnitDetails): UnitDownReason {
+  return explainFatalExit(unit) ?? explainUnitDown(unit.name, extractUnitExitInfo(unit));
 }
 
 /**
  * Extracts a unit's state, and the exit status or signal of its main process. systemd's ExecMainCode is 1 for an exit,
  * and higher for a death by signal.
  */
-export function endOf({ activeState, subState, service }: UnitDetails): UnitExitInfo {
+export function extractUnitExitInfo({ activeState, subState, service }: UnitDetails): UnitExitInfo {
   const { result = '', mainExitCode = 0, mainExitStatus = 0, failedCommand } = service ?? {};
   const exitStatus = mainExitCode === 1 ? mainExitStatus : null;
   return { activeState, subState, result, exitStatus, signal: mainExitCode > 1 ? mainExitStatus : null, failedCommand };
 }
 
 /** Formats the state of a unit, as in `active (running)` or `inactive`. */
-export function stateOf({ activeState, subState }: Pick<UnitExitInfo, 'activeState' | 'subState'>): string {
+export function formatUnitState({ activeState, subState }: Pick<UnitExitInfo, 'activeState' | 'subState'>): string {
   const isSubStateUseful = subState !== '' && subState !== activeState && subState !== 'dead';
   return isSubStateUseful ? `${activeState} (${subState})` : activeState;
 }
@@ -187,7 +187,7 @@ const exitStatuses: Readonly<Record<number, string>> = {
  * Explains why a unit is down, from the way its last process ended. It tries the most specific explanations first, and
  * returns the first that fits.
  */
-export function whyDown(name: string, end: UnitExitInfo): UnitDownReason {
+export function explainUnitDown(name: string, end: UnitExitInfo): UnitDownReason {
   if (end.result === '' || end.result === 'success') return explainDownWithoutError(name, end);
   return explainUnableToRun(name, end) ?? explainTermination(name, end) ?? explainOtherFailure(name, end);
 }
@@ -210,7 +210,7 @@ function explainDownWithoutError(name: string, end: UnitExitInfo): UnitDownReaso
   const status = describeExit(end);
   if (end.activeState === 'failed') return createReason('unit-failed', name);
   if (status !== '' && end.activeState === 'inactive') return createReason('unit-ended', name, status);
-  return { ...createReason('unit-down', name), fact: `is ${stateOf(end)}` };
+  return { ...createReason('unit-down', name), fact: `is ${formatUnitState(end)}` };
 }
 
 /** Explains a unit that lacked memory, its program or something else that it needs to run. */
@@ -251,26 +251,26 @@ function explainOtherFailure(name: string, { result, exitStatus, failedCommand }
 }
 
 /** Explains why a start did not bring the unit up, from the result of its job and the unit's state right after it. */
-export function whyNotStarted({ result, unit }: JobEnd): UnitDownReason {
+export function explainFailedStartJob({ result, unit }: FinishedJob): UnitDownReason {
   const { name, activeState } = unit;
   if (result === 'canceled') return createReason('start-cancelled', name);
 
   // systemd reports ConditionResult and AssertResult as false before a unit's first start too. So they count only if
   // systemd has really evaluated the conditions.
   const tested = (result === 'done' || result === 'lost') && activeState === 'inactive' && unit.conditionAt > 0;
-  if (result === 'assert' || (tested && !(unit.conditionResult && unit.assertResult))) return whySkipped(unit);
+  if (result === 'assert' || (tested && !(unit.conditionResult && unit.assertResult))) return explainSkippedStart(unit);
 
   if (unit.service?.result === 'exec-condition') return createReason('exec-condition', name);
   if (result === 'dependency') return explainFatalExit(unit) ?? createReason('dependency-down', name);
   if (result === 'timeout') return explainFatalExit(unit) ?? createReason('queue-timeout', name);
-  return whyServiceDown(unit);
+  return explainServiceDown(unit);
 }
 
 /**
  * Explains why systemd refused to start a unit. The explanation quotes systemd's message, because the cause may be
  * another unit that this one requires.
  */
-export function whyRefused(name: string, { error, message }: Refusal): UnitDownReason {
+export function explainRefusedStart(name: string, { error, message }: SystemdRefusal): UnitDownReason {
   switch (error) {
     case 'UnitMasked':
       return { ...createReason('unit-masked', name), fact: `is masked, or requires a unit that is: ${message}` };
@@ -289,10 +289,10 @@ export function whyRefused(name: string, { error, message }: Refusal): UnitDownR
 }
 
 /** Explains which Condition…= or Assert…= kept the unit from starting. */
-export function whySkipped(unit: UnitFacts): UnitDownReason {
+export function explainSkippedStart(unit: UnitFacts): UnitDownReason {
   const kernel = unit.conditions.find(({ type, result }) => type === kernelCondition && result === 'unmet');
-  if (kernel && !unit.conditionResult) return whyKeptByKernel(kernel);
-  return createReason('condition-unmet', unit.name, unmetConditions(unit));
+  if (kernel && !unit.conditionResult) return explainKernelCondition(kernel);
+  return createReason('condition-unmet', unit.name, formatUnmetConditions(unit));
 }
 
 const kernelCondition = 'ConditionKernelCommandLine';
@@ -301,9 +301,9 @@ const kernelCondition = 'ConditionKernelCommandLine';
  * Returns the ConditionKernelCommandLine= that keeps a unit from starting in this boot, if any. It evaluates the
  * conditions as systemd does. Throws if the command line cannot be read.
  */
-export async function unmetKernelCondition(
+export async function findUnmetKernelCondition(
   { conditions }: Pick<UnitFacts, 'conditions'>,
-  files: Pick<Files, 'read' | 'type'>,
+  files: Pick<FileSystemPort, 'read' | 'type'>,
 ): Promise<UnitCondition | undefined> {
   if (!conditions.some(({ type }) => type === kernelCondition)) return undefined;
 
@@ -330,7 +330,7 @@ function matches(word: string, parameter: string): boolean {
  * Returns the words of the kernel command line. In a container it returns the arguments of process 1 instead, as
  * systemd's proc_cmdline() does.
  */
-async function readKernelArguments(files: Pick<Files, 'read' | 'type'>): Promise<string[]> {
+async function readKernelArguments(files: Pick<FileSystemPort, 'read' | 'type'>): Promise<string[]> {
   const inContainer = (await files.type('/run/systemd/container')) !== undefined;
   if (inContainer) return ((await files.read('/proc/1/cmdline')) ?? '').split('\0').filter(word => word !== '');
   const commandLine = (await files.read('/proc/cmdline')) ?? '';
@@ -341,7 +341,7 @@ async function readKernelArguments(files: Pick<Files, 'read' | 'type'>): Promise
  * Explains an unmet condition on the kernel command line. Most often that is `nocluster`, which keeps a node out of its
  * cluster for one boot.
  */
-export function whyKeptByKernel(condition: UnitCondition): UnitDownReason {
+export function explainKernelCondition(condition: UnitCondition): UnitDownReason {
   const { negated, parameter } = condition;
   const which = negated ? parameter : `the lack of ${parameter}`;
   return {
@@ -356,7 +356,7 @@ export function whyKeptByKernel(condition: UnitCondition): UnitDownReason {
  * empty if none did. After a daemon-reload systemd no longer knows which of them it was, so the text names all possible
  * ones.
  */
-export function unmetConditions(unit: UnitFacts): string {
+export function formatUnmetConditions(unit: UnitFacts): string {
   const evaluated = [
     ...(unit.conditionAt > 0 && !unit.conditionResult ? unit.conditions : []),
     ...(unit.assertResult ? [] : unit.asserts),
@@ -370,8 +370,8 @@ function formatCondition({ type, triggering, negated, parameter }: UnitCondition
   return `${type}=${triggering ? '|' : ''}${negated ? '!' : ''}${parameter}`;
 }
 
-function createReason<Code extends DownCode>(code: Code, unit: string, detail = ''): UnitDownReason<Code> {
-  const { fact, remedy } = downs[code];
+function createReason<Code extends UnitDownCode>(code: Code, unit: string, detail = ''): UnitDownReason<Code> {
+  const { fact, remedy } = unitDownReasons[code];
   return {
     code,
     fact: detail === '' ? fact : `${fact} (${detail})`,
@@ -388,7 +388,7 @@ function appendSystemdMessage<Code>(reason: UnitDownReason<Code>, words: string)
  * A queued systemd job that conflicts with a start or stop that muster requests, such as an administrator's stop of the
  * same unit.
  */
-export interface JobInTheWay {
+export interface ConflictingJob {
   readonly unit: string;
   /** The type of the job, such as `stop` or `start`. */
   readonly type: string;
@@ -398,14 +398,14 @@ export interface JobInTheWay {
  * Returns the queued job because of which systemd refused a request with TransactionIsDestructive. It parses the error
  * message, whose wording is the same in systemd 239 to 257. Returns undefined for another error or another wording.
  */
-export function jobInTheWay({ error, message }: Refusal): JobInTheWay | undefined {
+export function parseConflictingJob({ error, message }: SystemdRefusal): ConflictingJob | undefined {
   if (error !== 'TransactionIsDestructive') return undefined;
   const { unit, type } = /\((?<unit>\S+) has '(?<type>[\w-]+)' job queued, but '/.exec(message)?.groups ?? {};
   return unit === undefined || type === undefined ? undefined : { unit, type };
 }
 
 /** The advice for a unit with RefuseManualStart=, which neither muster nor an administrator can start. */
-export function toPullIn(name: string): string {
+export function suggestFixForRefuseManualStart(name: string): string {
   if (name === 'time-sync.target') return 'replace it with this prerequisite: { clock: synchronised }';
   return `only another unit can start ${name}, so wait for the service that does the work instead`;
 }

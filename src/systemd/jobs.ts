@@ -1,9 +1,16 @@
 import { logError } from '../lib/debug-log.ts';
-import type { CallEnd } from './dbus-connection.ts';
-import { getProperty, interfaces, managerPath, signalsOf, toManager, type ManagerClient } from './manager.ts';
-import { decodeDetails, decodeJob, time, type Properties } from './properties.ts';
-import { SystemdError, type Job, type JobEnd, type JobRequest } from './systemd.ts';
-import { isUnitName, unitPath } from './unit-name.ts';
+import type { BusCallResult } from './dbus-connection.ts';
+import {
+  buildGetPropertyCall,
+  buildManagerCall,
+  dbusInterfaces,
+  managerObjectPath,
+  signalMatchRules,
+  type SystemdManagerClient,
+} from './manager.ts';
+import { createTimePropertyReader, decodeJob, decodeUnitDetails, type BusProperties } from './properties.ts';
+import { SystemdError, type FinishedJob, type JobRequestResult, type SystemdJob } from './systemd.ts';
+import { isUnitName, unitBusObjectPath } from './unit-name.ts';
 
 /**
  * The record of one start or stop request to systemd. It exists from before the request is sent until muster has read
@@ -14,19 +21,19 @@ interface TrackedJob {
   readonly path: string;
   /** The time of the request, on systemd's clock. */
   readonly requestedAt: number;
-  readonly ended: PromiseWithResolvers<JobEnd>;
+  readonly ended: PromiseWithResolvers<FinishedJob>;
   /**
    * The unit's properties that D-Bus signals have reported since the request, by D-Bus interface. They are the only
    * record of the result if systemd unloads the unit when it ends.
    */
-  readonly changes: Record<string, Properties>;
+  readonly changes: Record<string, BusProperties>;
   jobId?: number;
   hasEnded?: true;
 }
 
-/** The methods of the D-Bus client for systemd (`ManagerClient`) that the class `Jobs` uses. */
-export type JobManager = Pick<
-  ManagerClient,
+/** The methods of the D-Bus client for systemd (`SystemdManagerClient`) that the class `SystemdJobTracker` uses. */
+export type JobTrackerBusClient = Pick<
+  SystemdManagerClient,
   'events' | 'isConnected' | 'batch' | 'send' | 'ask' | 'readUnit' | 'addMatch' | 'removeMatch'
 >;
 
@@ -36,8 +43,8 @@ const timestamps = ['ConditionTimestampMonotonic', 'AssertTimestampMonotonic', '
  * Asks systemd to start or stop units, and waits for these jobs to end. systemd's JobRemoved signal gives the result,
  * which is `lost` if D-Bus was disconnected at that moment.
  */
-export class Jobs {
-  readonly #manager: JobManager;
+export class SystemdJobTracker {
+  readonly #manager: JobTrackerBusClient;
   readonly #tracked = new Set<TrackedJob>();
   /**
    * The units that muster expects to start. They stay subscribed and loaded in systemd until `close`, so that starting
@@ -54,7 +61,7 @@ export class Jobs {
    */
   readonly #removed = new Map<number, string>();
 
-  constructor(manager: JobManager) {
+  constructor(manager: JobTrackerBusClient) {
     this.#manager = manager;
     manager.events.on('renewed', rulesLost => this.#renew(rulesLost));
     manager.events.on('jobRemoved', (id, result) => {
@@ -82,7 +89,7 @@ export class Jobs {
    * Asks systemd to start or stop a unit, and sends the request synchronously if D-Bus is connected. It uses
    * `--job-mode=fail`, so it never replaces somebody else's conflicting job.
    */
-  async request(method: 'StartUnit' | 'StopUnit', unit: string, signal?: AbortSignal): Promise<JobRequest> {
+  async request(method: 'StartUnit' | 'StopUnit', unit: string, signal?: AbortSignal): Promise<JobRequestResult> {
     if (!isUnitName(unit)) return { refused: { error: 'InvalidArgs', message: `"${unit}" is not the name of a unit` } };
     return this.#track(unit, tracked => {
       if (!this.#referenced.has(unit)) this.#manager.addMatch(buildMatchRule(unit));
@@ -95,10 +102,10 @@ export class Jobs {
   }
 
   /** Follows the current job of a unit, no matter who requested it. */
-  follow(unit: string): Promise<Job> {
+  follow(unit: string): Promise<SystemdJob> {
     return this.#track(unit, async tracked => {
       this.#reference(unit);
-      const call = getProperty(tracked.path, interfaces.unit, 'Job');
+      const call = buildGetPropertyCall(tracked.path, dbusInterfaces.unit, 'Job');
       return this.#accept(tracked, decodeJobId(await this.#manager.ask<unknown>(`tell the job of ${unit}`, call)));
     });
   }
@@ -116,7 +123,7 @@ export class Jobs {
     const requestedAt = Number(process.hrtime.bigint() / 1_000_000n);
     const tracked: TrackedJob = {
       unit,
-      path: unitPath(unit),
+      path: unitBusObjectPath(unit),
       requestedAt,
       ended: Promise.withResolvers(),
       changes: {},
@@ -132,17 +139,17 @@ export class Jobs {
     }
   }
 
-  async #send(tracked: TrackedJob, method: string, signal: AbortSignal | undefined): Promise<JobRequest> {
-    const { promise, resolve, reject } = Promise.withResolvers<JobRequest | 'lost'>();
+  async #send(tracked: TrackedJob, method: string, signal: AbortSignal | undefined): Promise<JobRequestResult> {
+    const { promise, resolve, reject } = Promise.withResolvers<JobRequestResult | 'lost'>();
     // The job's id is recorded synchronously in this reply callback. After an `await`, muster might already have
     // handled systemd's JobRemoved signal for that job.
-    const settle = (end: CallEnd) => {
+    const settle = (end: BusCallResult) => {
       if (end.kind === 'reply') resolve({ job: this.#accept(tracked, parseJobPath(end.body[0])) });
       else if (end.kind === 'error') resolve({ refused: end.refused });
       else if (end.kind === 'lost') resolve('lost');
       else reject(end.error);
     };
-    this.#manager.send(toManager(method, 'ss', tracked.unit, 'fail'), settle, signal);
+    this.#manager.send(buildManagerCall(method, 'ss', tracked.unit, 'fail'), settle, signal);
 
     const answer = await promise;
     if (answer !== 'lost') return answer;
@@ -152,7 +159,7 @@ export class Jobs {
     // meanwhile looks unchanged, and may run twice.
     const [unit] = await this.#manager.readUnit(tracked.unit);
     const job = decodeJob(unit['Job']);
-    const hasChanged = timestamps.some(key => time(key)(unit) >= tracked.requestedAt);
+    const hasChanged = timestamps.some(key => createTimePropertyReader(key)(unit) >= tracked.requestedAt);
     return job || hasChanged ? { job: this.#accept(tracked, job?.id) } : this.#send(tracked, method, signal);
   }
 
@@ -160,7 +167,7 @@ export class Jobs {
    * Records the job id that systemd gave a request, so that muster recognises the job's JobRemoved signal. Without an
    * id the job is already over, and its result is `lost`.
    */
-  #accept(tracked: TrackedJob, id = 0): Job {
+  #accept(tracked: TrackedJob, id = 0): SystemdJob {
     tracked.jobId = id;
     const result = id === 0 ? 'lost' : this.#removed.get(id);
     if (![...this.#tracked].some(({ jobId }) => jobId === undefined)) this.#removed.clear();
@@ -179,7 +186,7 @@ export class Jobs {
     }
     for (const tracked of this.#tracked) {
       if (tracked.hasEnded || tracked.jobId === undefined) continue;
-      this.#manager.send(getProperty(tracked.path, interfaces.unit, 'Job'), end => {
+      this.#manager.send(buildGetPropertyCall(tracked.path, dbusInterfaces.unit, 'Job'), end => {
         // A job that ended normally would have sent its JobRemoved signal before this reply. So if the unit no longer
         // has the job, muster missed that signal and records the result as `lost` (unknown).
         if (end.kind === 'reply' && decodeJobId(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
@@ -195,15 +202,19 @@ export class Jobs {
       .finally(() => this.#forget(tracked));
   }
 
-  async #readAfterJob({ unit: name, changes, jobId }: TrackedJob): Promise<JobEnd['unit']> {
+  async #readAfterJob({ unit: name, changes, jobId }: TrackedJob): Promise<FinishedJob['unit']> {
     let [unit, service] = await this.#manager.readUnit(name);
     // systemd may have unloaded the unit after the job, and then reports it without its last result. muster fills in
     // the values that earlier signals reported.
-    if (timestamps.some(key => time(key)(unit) < time(key)(changes[interfaces.unit] ?? {}))) {
-      unit = { ...unit, ...changes[interfaces.unit] };
-      service &&= { ...service, ...changes[interfaces.service] };
+    if (
+      timestamps.some(
+        key => createTimePropertyReader(key)(unit) < createTimePropertyReader(key)(changes[dbusInterfaces.unit] ?? {}),
+      )
+    ) {
+      unit = { ...unit, ...changes[dbusInterfaces.unit] };
+      service &&= { ...service, ...changes[dbusInterfaces.service] };
     }
-    const details = decodeDetails(name, unit, service);
+    const details = decodeUnitDetails(name, unit, service);
     return details.job?.id === jobId ? { ...details, job: undefined } : details;
   }
 
@@ -218,7 +229,7 @@ export class Jobs {
     if (!isListening) this.#manager.addMatch(buildMatchRule(unit));
     // If D-Bus is disconnected, muster skips RefUnit, because it repeats that call for all these units when it
     // reconnects.
-    if (this.#manager.isConnected) this.#manager.send(toManager('RefUnit', 's', unit));
+    if (this.#manager.isConnected) this.#manager.send(buildManagerCall('RefUnit', 's', unit));
   }
 
   #forget(tracked: TrackedJob): void {
@@ -228,7 +239,7 @@ export class Jobs {
     if (isWanted || !this.#referenced.delete(unit)) return;
     this.#manager.batch(() => {
       this.#manager.removeMatch(buildMatchRule(unit));
-      if (this.#manager.isConnected) this.#manager.send(toManager('UnrefUnit', 's', unit));
+      if (this.#manager.isConnected) this.#manager.send(buildManagerCall('UnrefUnit', 's', unit));
     });
   }
 }
@@ -238,7 +249,7 @@ export class Jobs {
  * (arg0), because the Result comes on an interface such as Service, just before the state comes on Unit.
  */
 function buildMatchRule(unit: string): string {
-  return `${signalsOf.properties},path='${unitPath(unit)}'`;
+  return `${signalMatchRules.properties},path='${unitBusObjectPath(unit)}'`;
 }
 
 function decodeJobId(variant: unknown): number | undefined {
@@ -246,7 +257,8 @@ function decodeJobId(variant: unknown): number | undefined {
 }
 
 function parseJobPath(jobPath: unknown): number {
-  const id = typeof jobPath === 'string' && jobPath.startsWith(managerPath) ? Number(jobPath.split('/').at(-1)) : NaN;
+  const id =
+    typeof jobPath === 'string' && jobPath.startsWith(managerObjectPath) ? Number(jobPath.split('/').at(-1)) : NaN;
   if (Number.isInteger(id)) return id;
   throw new SystemdError('systemd-strange', { answer: `${String(jobPath)}, which is not the path of a job` });
 }

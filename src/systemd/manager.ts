@@ -1,16 +1,22 @@
 /** Sends D-Bus calls to systemd's Manager object, and turns systemd's D-Bus signals into Node events. */
 import { EventEmitter } from 'node:events';
-import { BusConnection, type BusCall, type BusSignal, type CallEnd, type SendOptions } from './dbus-connection.ts';
-import { unwrap, type Properties } from './properties.ts';
+import {
+  BusConnection,
+  type BusCall,
+  type BusCallResult,
+  type BusSendOptions,
+  type BusSignal,
+} from './dbus-connection.ts';
+import { unwrapVariants, type BusProperties } from './properties.ts';
 import { SystemdError } from './systemd.ts';
-import { unitPath, unitType } from './unit-name.ts';
+import { parseUnitType, unitBusObjectPath } from './unit-name.ts';
 
 const systemdName = 'org.freedesktop.systemd1';
-export const managerPath = '/org/freedesktop/systemd1';
+export const managerObjectPath = '/org/freedesktop/systemd1';
 const busName = 'org.freedesktop.DBus';
 const busPath = '/org/freedesktop/DBus';
 
-export const interfaces = {
+export const dbusInterfaces = {
   manager: `${systemdName}.Manager`,
   unit: `${systemdName}.Unit`,
   service: `${systemdName}.Service`,
@@ -18,28 +24,37 @@ export const interfaces = {
 };
 
 /** The common prefixes of the D-Bus match rules with which muster subscribes to signals of systemd and of the bus. */
-export const signalsOf = {
-  manager: `sender='${systemdName}',path='${managerPath}',interface='${interfaces.manager}'`,
-  properties: `sender='${systemdName}',interface='${interfaces.properties}',member='PropertiesChanged'`,
+export const signalMatchRules = {
+  manager: `sender='${systemdName}',path='${managerObjectPath}',interface='${dbusInterfaces.manager}'`,
+  properties: `sender='${systemdName}',interface='${dbusInterfaces.properties}',member='PropertiesChanged'`,
   owners: `sender='${busName}',path='${busPath}',interface='${busName}',member='NameOwnerChanged'`,
 };
 
-export function toManager(member: string, signature = '', ...body: unknown[]): BusCall {
-  return { destination: systemdName, path: managerPath, interface: interfaces.manager, member, signature, body };
+export function buildManagerCall(member: string, signature = '', ...body: unknown[]): BusCall {
+  return {
+    destination: systemdName,
+    path: managerObjectPath,
+    interface: dbusInterfaces.manager,
+    member,
+    signature,
+    body,
+  };
 }
 
-export function toBus(member: string, signature = '', ...body: unknown[]): BusCall {
+export function buildBusDaemonCall(member: string, signature = '', ...body: unknown[]): BusCall {
   return { destination: busName, path: busPath, interface: busName, member, signature, body };
 }
 
 /** Builds the call that reads one property. Without a name, the call reads all properties of the interface. */
-export function getProperty(path: string, interfaceName: string, name?: string): BusCall {
+export function buildGetPropertyCall(path: string, interfaceName: string, name?: string): BusCall {
   const call =
-    name === undefined ? toManager('GetAll', 's', interfaceName) : toManager('Get', 'ss', interfaceName, name);
-  return { ...call, path, interface: interfaces.properties };
+    name === undefined
+      ? buildManagerCall('GetAll', 's', interfaceName)
+      : buildManagerCall('Get', 'ss', interfaceName, name);
+  return { ...call, path, interface: dbusInterfaces.properties };
 }
 
-export interface ManagerEvents {
+export interface SystemdManagerEvents {
   /**
    * Fires when muster may have missed D-Bus signals, because systemd has re-executed itself or the connection is new. A
    * new connection has also lost its subscriptions (`rulesLost`).
@@ -50,17 +65,17 @@ export interface ManagerEvents {
   /** systemd has queued a job. No other signal reports a job that does not change the state of its unit. */
   jobNew: [id: number, unit: string];
   jobRemoved: [id: number, result: string, unit: string];
-  unitChanged: [path: string, interfaceName: string, changed: Properties];
+  unitChanged: [path: string, interfaceName: string, changed: BusProperties];
   /** A program has taken or released a D-Bus name. The event fires only for names that muster has subscribed to. */
   ownerChanged: [name: string, owned: boolean];
 }
 
-export class ManagerClient extends BusConnection {
-  readonly events = new EventEmitter<ManagerEvents>();
+export class SystemdManagerClient extends BusConnection {
+  readonly events = new EventEmitter<SystemdManagerEvents>();
   /** systemd's unique name on the bus. Signals of others are dropped: any local user may send ones like systemd's. */
   #owner: string | undefined;
 
-  override submit(call: BusCall, options: SendOptions, settle: (end: CallEnd) => void): void {
+  override submit(call: BusCall, options: BusSendOptions, settle: (end: BusCallResult) => void): void {
     super.submit(call, options, end => {
       if ('sender' in end && end.sender.startsWith(':')) this.#owner = end.sender;
       settle(end);
@@ -71,7 +86,7 @@ export class ManagerClient extends BusConnection {
    * Sends a D-Bus call at once, ahead of queued calls. The callback `settle` gets the answer before muster handles any
    * signal that arrived after it.
    */
-  send(call: BusCall, settle: (end: CallEnd) => void = () => undefined, signal?: AbortSignal): void {
+  send(call: BusCall, settle: (end: BusCallResult) => void = () => undefined, signal?: AbortSignal): void {
     this.submit(call, { isUrgent: true, signal }, settle);
   }
 
@@ -84,7 +99,7 @@ export class ManagerClient extends BusConnection {
     call: BusCall,
     { expectedError = '', isExpensive = false } = {},
   ): Promise<Value> {
-    const end = await new Promise<CallEnd>(resolve => this.submit(call, { isExpensive }, resolve));
+    const end = await new Promise<BusCallResult>(resolve => this.submit(call, { isExpensive }, resolve));
     if (end.kind === 'reply') return end.body[0] as Value;
     if (end.kind !== 'error') throw end.error;
     const { error, message } = end.refused;
@@ -93,16 +108,19 @@ export class ManagerClient extends BusConnection {
   }
 
   /** Reads all properties of one interface of a unit. systemd loads the unit if necessary. */
-  async readAll(unit: string, interfaceName: string): Promise<Properties> {
-    return unwrap(await this.ask<unknown>(`tell about ${unit}`, getProperty(unitPath(unit), interfaceName)));
+  async readAll(unit: string, interfaceName: string): Promise<BusProperties> {
+    return unwrapVariants(
+      await this.ask<unknown>(`tell about ${unit}`, buildGetPropertyCall(unitBusObjectPath(unit), interfaceName)),
+    );
   }
 
   /**
    * Reads a unit's properties on the D-Bus interfaces Unit and Service. Both calls go out in one write to the socket.
    */
-  readUnit(unit: string): Promise<[unit: Properties, service: Properties | undefined]> {
-    const readService = () => (unitType(unit) === 'service' ? this.readAll(unit, interfaces.service) : undefined);
-    return this.batch(() => Promise.all([this.readAll(unit, interfaces.unit), readService()]));
+  readUnit(unit: string): Promise<[unit: BusProperties, service: BusProperties | undefined]> {
+    const readService = () =>
+      parseUnitType(unit) === 'service' ? this.readAll(unit, dbusInterfaces.service) : undefined;
+    return this.batch(() => Promise.all([this.readAll(unit, dbusInterfaces.unit), readService()]));
   }
 
   /**
@@ -110,11 +128,11 @@ export class ManagerClient extends BusConnection {
    * ignores the reply, because it subscribes again on every new connection.
    */
   addMatch(rule: string): void {
-    this.send(toBus('AddMatch', 's', `type='signal',${rule}`));
+    this.send(buildBusDaemonCall('AddMatch', 's', `type='signal',${rule}`));
   }
 
   removeMatch(rule: string): void {
-    this.send(toBus('RemoveMatch', 's', `type='signal',${rule}`));
+    this.send(buildBusDaemonCall('RemoveMatch', 's', `type='signal',${rule}`));
   }
 
   /**
@@ -123,8 +141,9 @@ export class ManagerClient extends BusConnection {
    */
   protected onOpen(): void {
     this.#owner = undefined;
-    this.addMatch(`${signalsOf.owners},arg0='${systemdName}'`);
-    for (const name of ['JobNew', 'JobRemoved', 'Reloading']) this.addMatch(`${signalsOf.manager},member='${name}'`);
+    this.addMatch(`${signalMatchRules.owners},arg0='${systemdName}'`);
+    for (const name of ['JobNew', 'JobRemoved', 'Reloading'])
+      this.addMatch(`${signalMatchRules.manager},member='${name}'`);
     this.#subscribe(true);
   }
 
@@ -134,11 +153,11 @@ export class ManagerClient extends BusConnection {
       this.#onOwnerChanged(String(name), String(newOwner));
     }
     if (sender !== this.#owner) return;
-    if (interfaceName === interfaces.properties && member === 'PropertiesChanged') {
+    if (interfaceName === dbusInterfaces.properties && member === 'PropertiesChanged') {
       const [changedInterface, changed] = body;
-      this.events.emit('unitChanged', path, String(changedInterface), unwrap(changed));
+      this.events.emit('unitChanged', path, String(changedInterface), unwrapVariants(changed));
     }
-    if (interfaceName === interfaces.manager) this.#onManagerSignal(member, body);
+    if (interfaceName === dbusInterfaces.manager) this.#onManagerSignal(member, body);
   }
 
   #onManagerSignal(member: string, body: readonly unknown[]): void {
@@ -165,7 +184,7 @@ export class ManagerClient extends BusConnection {
   }
 
   #subscribe(rulesLost: boolean): void {
-    this.send(toManager('Subscribe'));
+    this.send(buildManagerCall('Subscribe'));
     this.events.emit('renewed', rulesLost);
   }
 }

@@ -1,8 +1,8 @@
 /** Finds the unit that a process belongs to. */
-import type { Files } from '../ports.ts';
+import type { FileSystemPort } from '../ports.ts';
 
 /** Returns the service or scope of the process, or undefined if the process has ended. */
-export async function unitOfProcess(pid: string, files: Pick<Files, 'read'>): Promise<string | undefined> {
+export async function findUnitOfProcess(pid: string, files: Pick<FileSystemPort, 'read'>): Promise<string | undefined> {
   const groups = (await files.read(`/proc/${pid}/cgroup`)) ?? '';
   return /^\d+:(?:name=systemd)?:.*?\/([^/]+\.(?:service|scope))(?:\/|$)/m.exec(groups)?.[1];
 }

@@ -1,6 +1,6 @@
 /** Decodes what systemd says about a unit. Only this file knows the D-Bus types of its properties. */
 import type { Milliseconds } from '../lib/duration.ts';
-import { redactWords } from '../lib/redact.ts';
+import { redactArguments } from '../lib/redact.ts';
 
 export type LoadState = 'loaded' | 'not-found' | 'masked' | 'bad-setting' | 'error' | 'stub' | 'merged';
 export type ActiveState =
@@ -50,14 +50,14 @@ export interface FailedCommand {
 }
 
 /** Maps the name of a property to its plain value. 64-bit numbers are BigInts, and byte arrays are Buffers. */
-export type Properties = Readonly<Record<string, unknown>>;
-type Reader<Value> = (from: Properties) => Value;
+export type BusProperties = Readonly<Record<string, unknown>>;
+type Reader<Value> = (from: BusProperties) => Value;
 type Read<Fields> = { readonly [Name in keyof Fields]: Fields[Name] extends Reader<infer Value> ? Value : never };
 
-const text = (key: string) => (from: Properties) => (from[key] ?? '') as string;
-const flag = (key: string) => (from: Properties) => from[key] === true;
-const count = (key: string) => (from: Properties) => Number(from[key] ?? 0);
-const list = (key: string) => (from: Properties) => (from[key] ?? []) as readonly string[];
+const text = (key: string) => (from: BusProperties) => (from[key] ?? '') as string;
+const flag = (key: string) => (from: BusProperties) => from[key] === true;
+const count = (key: string) => (from: BusProperties) => Number(from[key] ?? 0);
+const list = (key: string) => (from: BusProperties) => (from[key] ?? []) as readonly string[];
 
 /**
  * The readers for the D-Bus properties that units of every type have. Times are milliseconds on the monotonic clock
@@ -67,10 +67,10 @@ const unitFields = {
   description: text('Description'),
   unitFileState: text('UnitFileState'),
   fragmentPath: text('FragmentPath'),
-  invocationId: (unit: Properties) => Buffer.from((unit['InvocationID'] ?? []) as Uint8Array).toString('hex'),
-  loadError: (unit: Properties) => list('LoadError')(unit)[1] ?? '',
+  invocationId: (unit: BusProperties) => Buffer.from((unit['InvocationID'] ?? []) as Uint8Array).toString('hex'),
+  loadError: (unit: BusProperties) => list('LoadError')(unit)[1] ?? '',
   conditionResult: flag('ConditionResult'),
-  conditionAt: time('ConditionTimestampMonotonic'),
+  conditionAt: createTimePropertyReader('ConditionTimestampMonotonic'),
   conditions: conditions('Conditions'),
   asserts: conditions('Asserts'),
   assertResult: flag('AssertResult'),
@@ -94,27 +94,34 @@ const unitFields = {
   dropInPaths: list('DropInPaths'),
   refuseManualStart: flag('RefuseManualStart'),
   stopWhenUnneeded: flag('StopWhenUnneeded'),
-  inactiveExitAt: time('InactiveExitTimestampMonotonic'),
-  activeEnterAt: time('ActiveEnterTimestampMonotonic'),
-  activeExitAt: time('ActiveExitTimestampMonotonic'),
-  inactiveEnterAt: time('InactiveEnterTimestampMonotonic'),
+  inactiveExitAt: createTimePropertyReader('InactiveExitTimestampMonotonic'),
+  activeEnterAt: createTimePropertyReader('ActiveEnterTimestampMonotonic'),
+  activeExitAt: createTimePropertyReader('ActiveExitTimestampMonotonic'),
+  inactiveEnterAt: createTimePropertyReader('InactiveEnterTimestampMonotonic'),
   /**
    * The time of the unit's last change of state. After `systemctl reset-failed` it is later than the unit's other
    * timestamps, and the unit is inactive with Result=success.
    */
-  stateChangeAt: time('StateChangeTimestampMonotonic'),
+  stateChangeAt: createTimePropertyReader('StateChangeTimestampMonotonic'),
 };
 
 /**
  * The D-Bus properties that muster requests from systemd to learn a service's settings. The list must match what
  * `settingFields` decodes.
  */
-export const settingNames = ['Type', 'TimeoutStartUSec', 'TimeoutStopUSec', 'NotifyAccess', 'ExecStartPre', 'Restart'];
+export const serviceSettingProperties = [
+  'Type',
+  'TimeoutStartUSec',
+  'TimeoutStopUSec',
+  'NotifyAccess',
+  'ExecStartPre',
+  'Restart',
+];
 
 const settingFields = {
   type: text('Type'),
-  timeoutStartMs: time('TimeoutStartUSec'),
-  timeoutStopMs: time('TimeoutStopUSec'),
+  timeoutStartMs: createTimePropertyReader('TimeoutStartUSec'),
+  timeoutStopMs: createTimePropertyReader('TimeoutStopUSec'),
   /** The processes whose sd_notify(3) systemd accepts: `none`, `main`, `exec` or `all`. */
   notifyAccess: text('NotifyAccess'),
   /** The ExecStartPre= commands without the prefix `-`. If one of them fails, the service does not start. */
@@ -154,21 +161,21 @@ export type ServiceSettings = Read<typeof settingFields>;
  */
 export type ServiceDetails = Read<typeof serviceFields> & { readonly failedCommand?: FailedCommand | undefined };
 
-function read<Fields extends Record<string, Reader<unknown>>>(fields: Fields, from: Properties): Read<Fields> {
+function read<Fields extends Record<string, Reader<unknown>>>(fields: Fields, from: BusProperties): Read<Fields> {
   return Object.fromEntries(Object.entries(fields).map(([name, reader]) => [name, reader(from)])) as Read<Fields>;
 }
 
-export function decodeUnit(name: string, unit: Properties): UnitFacts {
+export function decodeUnit(name: string, unit: BusProperties): UnitFacts {
   const { Id: id = name, LoadState: loadState = '', ActiveState: activeState = '', SubState: subState = '' } = unit;
   const state = { name, id, loadState, activeState, subState, job: decodeJob(unit['Job']) } as UnitState;
   return { ...state, ...read(unitFields, unit) };
 }
 
-export function decodeSettings(service: Properties): ServiceSettings {
+export function decodeServiceSettings(service: BusProperties): ServiceSettings {
   return read(settingFields, service);
 }
 
-export function decodeDetails(name: string, unit: Properties, service: Properties | undefined): UnitDetails {
+export function decodeUnitDetails(name: string, unit: BusProperties, service: BusProperties | undefined): UnitDetails {
   return { ...decodeUnit(name, unit), service: service && decodeService(service) };
 }
 
@@ -176,7 +183,7 @@ export function decodeDetails(name: string, unit: Properties, service: Propertie
  * systemd 239 does not forget how the processes of a service ended when it starts the service again. So this leaves out
  * those of earlier starts.
  */
-function decodeService(service: Properties): ServiceDetails {
+function decodeService(service: BusProperties): ServiceDetails {
   const commands = ['ExecCondition', 'ExecStartPre', 'ExecStart'].flatMap(key => decodeCommands(service, key));
   const lastSpawn = Math.max(0, ...commands.map(({ startedAtUs }) => startedAtUs));
   const failedCommand =
@@ -211,7 +218,7 @@ type UnitRow = [
  * Decodes one row of systemd's ListUnitsByNames reply into a unit's state and the D-Bus path that its signals come
  * from. For an alias, that is the path of the real unit.
  */
-export function decodeRow(name: string, row: unknown): { readonly state: UnitState; readonly path: string } {
+export function decodeUnitListRow(name: string, row: unknown): { readonly state: UnitState; readonly path: string } {
   const [id, , loadState, activeState, subState, , path, jobId, type] = row as UnitRow;
   const job = jobId === 0 ? undefined : { id: jobId, type };
   return { path, state: { name, id, loadState, activeState, subState, job } };
@@ -221,26 +228,26 @@ export function decodeRow(name: string, row: unknown): { readonly state: UnitSta
  * Returns the state `not-found` for an invalid unit name. muster never sends such a name in ListUnitsByNames, because
  * systemd would skip it or refuse the whole list.
  */
-export function impossibleUnit(name: string): UnitState {
+export function createNotFoundUnitState(name: string): UnitState {
   return { name, id: name, loadState: 'not-found', activeState: 'inactive', subState: 'dead', job: undefined };
 }
 
 /** Returns a unit's state, updated with the properties that a PropertiesChanged signal from systemd reports. */
-export function applyChange(state: UnitState, changed: Properties): UnitState {
+export function applyChangedProperties(state: UnitState, changed: BusProperties): UnitState {
   const activeState = (changed['ActiveState'] ?? state.activeState) as ActiveState;
   const subState = (changed['SubState'] ?? state.subState) as string;
   const starts = state.activeState === 'inactive' && (activeState === 'active' || activeState === 'activating');
   // A `not-found` unit that starts counts as loaded, because mount and device units appear without a daemon-reload.
   const loadState = state.loadState === 'not-found' && starts ? 'loaded' : state.loadState;
   const after = { ...state, loadState, activeState, subState };
-  return 'Job' in changed ? withJob(after, decodeJob(changed['Job'])?.id) : after;
+  return 'Job' in changed ? withQueuedJob(after, decodeJob(changed['Job'])?.id) : after;
 }
 
 /**
  * Returns a copy of a unit's state with job `id` as its queued job. D-Bus signals give a job's id but not its type
  * (start or stop), so a known job keeps its type.
  */
-export function withJob(state: UnitState, id: number | undefined): UnitState {
+export function withQueuedJob(state: UnitState, id: number | undefined): UnitState {
   if (id === state.job?.id) return state;
   return { ...state, job: id === undefined ? undefined : { id, type: undefined } };
 }
@@ -249,19 +256,19 @@ export function withJob(state: UnitState, id: number | undefined): UnitState {
  * Compares two states of a unit. It ignores the type of the queued job (start or stop), because ListUnitsByNames
  * reports that type and D-Bus signals do not.
  */
-export function isSameState(a: UnitState, b: UnitState): boolean {
+export function isSameUnitState(a: UnitState, b: UnitState): boolean {
   const keys = ['id', 'loadState', 'activeState', 'subState'] as const;
   return keys.every(key => a[key] === b[key]) && a.job?.id === b.job?.id;
 }
 
 /** Takes the values out of a dictionary of variants (`a{sv}`). */
-export function unwrap(dictionary: unknown): Properties {
+export function unwrapVariants(dictionary: unknown): BusProperties {
   const entries = Object.entries((dictionary ?? {}) as Record<string, { readonly value: unknown }>);
   return Object.fromEntries(entries.map(([key, variant]) => [key, variant.value]));
 }
 
 /** Reads a time in microseconds (`t`) as milliseconds. A value with all bits set is systemd's "infinity". */
-export function time(key: string): Reader<Milliseconds> {
+export function createTimePropertyReader(key: string): Reader<Milliseconds> {
   return ({ [key]: value = 0 }) => (value === 0xffff_ffff_ffff_ffffn ? Infinity : Number(value) / 1000);
 }
 
@@ -308,7 +315,7 @@ interface ExecCommand {
 /** CLD_EXITED of waitid(2). */
 const exitedCode = 1;
 
-function decodeCommands(service: Properties, key: string): ExecCommand[] {
+function decodeCommands(service: BusProperties, key: string): ExecCommand[] {
   const rows = (service[key] ?? []) as CommandRow[];
   return rows.map(([, argv, mayFail, , startMonotonic, , , , code, status]) => ({
     argv,
@@ -326,9 +333,9 @@ function preStartCommands(isWanted: (command: ExecCommand) => boolean): Reader<r
       .map(({ argv }) => argv);
 }
 
-function findFailedCommand(service: Properties, key: string, sinceUs: number): FailedCommand | undefined {
+function findFailedCommand(service: BusProperties, key: string, sinceUs: number): FailedCommand | undefined {
   const recent = decodeCommands(service, key).filter(({ startedAtUs }) => startedAtUs >= sinceUs);
   const failed = recent.find(({ mayFail, hasExited, status }) => !mayFail && hasExited && status !== 0);
   if (!failed) return undefined;
-  return { line: `${key}=${redactWords(failed.argv).join(' ')}`, exitStatus: failed.status };
+  return { line: `${key}=${redactArguments(failed.argv).join(' ')}`, exitStatus: failed.status };
 }

@@ -9,7 +9,7 @@ import type { ServiceSettings, UnitDetails, UnitFacts, UnitState } from './prope
 export type * from './properties.ts';
 
 /** The timeouts of a D-Bus call to systemd. They include any time spent reconnecting. */
-export interface Patience {
+export interface BusCallTimeouts {
   /**
    * The timeout of D-Bus calls before systemd has answered for the first time, while muster does not know whether
    * systemd runs at all.
@@ -19,7 +19,7 @@ export interface Patience {
 }
 
 /** The end of a job, which consists of systemd's result and the unit's state right after it. */
-export interface JobEnd {
+export interface FinishedJob {
   /**
    * systemd's result, such as `done`, `failed`, `dependency`, `timeout`, `canceled`, `assert`, `skipped` or
    * `collected`. It is `lost` if the bus was away at that moment, and then only `unit` shows what happened.
@@ -36,18 +36,18 @@ export interface JobEnd {
  * A systemd job whose end muster waits for. `ended` resolves whatever the job's result, and rejects if muster closes
  * the D-Bus connection first.
  */
-export interface Job {
+export interface SystemdJob {
   readonly id: number;
-  readonly ended: Promise<JobEnd>;
+  readonly ended: Promise<FinishedJob>;
 }
 
 /** A refusal by systemd. `error` is the D-Bus error name without its prefix, such as `UnitMasked` or `NoSuchUnit`. */
-export interface Refusal {
+export interface SystemdRefusal {
   readonly error: string;
   readonly message: string;
 }
 
-export type JobRequest = { readonly job: Job } | { readonly refused: Refusal };
+export type JobRequestResult = { readonly job: SystemdJob } | { readonly refused: SystemdRefusal };
 
 /** A job in systemd's queue, as `systemctl list-jobs` shows it, no matter who requested it. */
 export interface ListedJob {
@@ -76,7 +76,7 @@ export class SystemdError extends UserError {
   override readonly name = 'SystemdError';
 
   /** True if systemd had no time to answer, as in a reload, and may answer later. Any other error would come again. */
-  get mayPass(): boolean {
+  get isTransient(): boolean {
     return ['systemd-silent', 'systemd-late', 'bus-silent', 'bus-lost'].includes(this.code);
   }
 }
@@ -117,30 +117,30 @@ export interface Systemd {
    * Requests a start with `--job-mode=fail`, and resolves as soon as systemd has queued the job. While D-Bus is
    * disconnected the request waits. If `signal` aborts meanwhile, the request is not sent and the promise rejects.
    */
-  start(unit: string, signal?: AbortSignal): Promise<JobRequest>;
+  start(unit: string, signal?: AbortSignal): Promise<JobRequestResult>;
   /**
    * Lets the caller await the unit's current job, even if somebody else requested it. If the job has already ended, its
    * result is `lost`, which means unknown.
    */
-  follow(unit: string): Promise<Job>;
+  follow(unit: string): Promise<SystemdJob>;
   /** Asks systemd to stop a unit with `--job-mode=fail`, so systemd refuses if a conflicting job is queued. */
-  stop(unit: string): Promise<JobRequest>;
+  stop(unit: string): Promise<JobRequestResult>;
   /**
    * Stops a unit with `--job-mode=ignore-dependencies`, which replaces its queued job. Unlike cancelling that job, this
    * neither fails the jobs of units that require it nor triggers OnFailure=. Resolves with systemd's refusal, if there
    * is one.
    */
-  stopAlone(unit: string): Promise<Refusal | undefined>;
+  stopAlone(unit: string): Promise<SystemdRefusal | undefined>;
   /**
    * Queues a start with `--job-mode=ignore-requirements`. systemd respects After= and Before=, but does not start the
    * units that this one wants or requires.
    */
-  startAlone(unit: string): Promise<Refusal | undefined>;
+  startAlone(unit: string): Promise<SystemdRefusal | undefined>;
   /**
    * Starts a unit with `--job-mode=ignore-dependencies`, so it neither waits for other units nor pulls them in. A start
    * job that the unit has already stops waiting.
    */
-  startAtOnce(unit: string): Promise<Refusal | undefined>;
+  startAtOnce(unit: string): Promise<SystemdRefusal | undefined>;
   /** Cancels a job. Returns false if the job is already gone. */
   cancel(jobId: number): Promise<boolean>;
   /** Resets a failure and the start-limit counter. A unit that is not loaded has neither, and causes no error. */
@@ -184,7 +184,7 @@ export function isStopRequest(before: UnitState | undefined, { job }: UnitState)
   return !isInactive(before) || before.job !== undefined;
 }
 
-export function isDevice({ name }: UnitState): boolean {
+export function isDeviceUnit({ name }: UnitState): boolean {
   return name.endsWith('.device');
 }
 
@@ -192,7 +192,7 @@ export function isDevice({ name }: UnitState): boolean {
  * Checks whether a unit waits in the delay of Restart=. systemd 254 and newer pass through `failed-before-auto-restart`
  * and similar states on the way.
  */
-export function restartIsDue({ subState }: Pick<UnitState, 'subState'>): boolean {
+export function isAutoRestartPending({ subState }: Pick<UnitState, 'subState'>): boolean {
   return subState.startsWith('auto-restart') || subState.endsWith('-before-auto-restart');
 }
 
@@ -200,16 +200,16 @@ export function restartIsDue({ subState }: Pick<UnitState, 'subState'>): boolean
  * Checks whether a start job is queued for a unit that is down. D-Bus signals omit a job's type, so a job of unknown
  * type counts as a start, because there is nothing to stop.
  */
-export function startIsQueued({ job }: UnitState): boolean {
+export function hasQueuedStartJob({ job }: UnitState): boolean {
   return job !== undefined && job.type !== 'stop' && job.type !== 'nop';
 }
 
 /** Returns the units that pull this one in or trigger it. */
-export function startersOf({ wantedBy, requiredBy, boundBy, upheldBy, triggeredBy }: UnitFacts): string[] {
+export function listUnitsThatStart({ wantedBy, requiredBy, boundBy, upheldBy, triggeredBy }: UnitFacts): string[] {
   return [...wantedBy, ...requiredBy, ...boundBy, ...upheldBy, ...triggeredBy];
 }
 
 /** Returns the sockets that start a service on demand. The main one comes first, because it has the shortest name. */
-export function socketsOf({ triggeredBy }: UnitFacts): string[] {
+export function listActivatingSockets({ triggeredBy }: UnitFacts): string[] {
   return triggeredBy.filter(unit => unit.endsWith('.socket')).toSorted((first, second) => first.length - second.length);
 }

@@ -1,10 +1,10 @@
 /** Follows dependencies between units, with one query for each unit. */
-import { walk } from '../lib/graph.ts';
+import { walkBreadthFirst } from '../lib/graph.ts';
 import type { Systemd, UnitFacts } from './systemd.ts';
 
-export type FactsOf = (unit: string) => Promise<UnitFacts>;
+export type UnitFactsReader = (unit: string) => Promise<UnitFacts>;
 
-export function askOnce(systemd: Pick<Systemd, 'unit'>): FactsOf {
+export function createCachedUnitReader(systemd: Pick<Systemd, 'unit'>): UnitFactsReader {
   const cache = new Map<string, Promise<UnitFacts>>();
   return unit => {
     const facts = cache.get(unit) ?? systemd.unit(unit);
@@ -17,11 +17,13 @@ export function askOnce(systemd: Pick<Systemd, 'unit'>): FactsOf {
  * Follows the dependencies that `next` selects, transitively from the units in `starts`. Returns all units reached,
  * including `starts`.
  */
-export async function reach(
+export async function findReachableUnits(
   starts: readonly string[],
-  readUnit: FactsOf,
+  readUnit: UnitFactsReader,
   next: (facts: UnitFacts) => readonly string[],
 ): Promise<ReadonlySet<string>> {
-  const paths = await walk(starts, level => Promise.all(level.map(async unit => next(await readUnit(unit)))));
+  const paths = await walkBreadthFirst(starts, level =>
+    Promise.all(level.map(async unit => next(await readUnit(unit)))),
+  );
   return new Set(paths.keys());
 }

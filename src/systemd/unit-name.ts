@@ -18,14 +18,14 @@ type UnitType = (typeof unitTypes)[number];
 const maxNameLength = 255;
 
 /** Returns the part after the last dot, or undefined if that is not a unit type. */
-export function unitType(name: string): UnitType | undefined {
+export function parseUnitType(name: string): UnitType | undefined {
   const suffix = name.slice(name.lastIndexOf('.') + 1);
   return name.includes('.') ? unitTypes.find(type => type === suffix) : undefined;
 }
 
 /** Adds `.service` to a name without a unit type, as systemctl does. */
-export function completeUnitName(name: string): string {
-  return unitType(name) ? name : `${name}.service`;
+export function addDefaultUnitSuffix(name: string): string {
+  return parseUnitType(name) ? name : `${name}.service`;
 }
 
 /**
@@ -35,7 +35,7 @@ export function completeUnitName(name: string): string {
 export function isUnitName(name: string): boolean {
   const prefix = name.slice(0, name.lastIndexOf('.'));
   const hasValidPrefix = /^[\w:.\\-][\w:.\\@-]*$/.test(prefix) && !prefix.endsWith('@');
-  return hasValidPrefix && unitType(name) !== undefined && name.length <= maxNameLength;
+  return hasValidPrefix && parseUnitType(name) !== undefined && name.length <= maxNameLength;
 }
 
 /**
@@ -65,7 +65,7 @@ export function deviceUnitName(path: string): string | undefined {
 }
 
 /** Returns the path that a .device or .mount unit stands for. */
-export function pathOfUnit(name: string): string {
+export function unitNameToPath(name: string): string {
   const prefix = name.slice(0, name.lastIndexOf('.'));
   const path = prefix === '-' ? '/' : `/${prefix.replaceAll('-', '/')}`;
   return path.replaceAll(/(\\x[0-9a-f]{2})+/g, run => Buffer.from(run.replaceAll('\\x', ''), 'hex').toString());
@@ -78,7 +78,7 @@ function nameFromPath(path: string, type: UnitType): string | undefined {
 }
 
 /** Returns the D-Bus object path of a unit, as sd_bus_path_encode() makes it. */
-export function unitPath(name: string): string {
+export function unitBusObjectPath(name: string): string {
   return `/org/freedesktop/systemd1/unit/${name.replace(/^\d|[^A-Za-z0-9]/gu, character => escapeAsHex(character, '_'))}`;
 }
 

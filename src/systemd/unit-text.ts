@@ -1,18 +1,21 @@
 /** Reads files in the syntax of systemd from the disk, with their drop-ins. systemd knows them only as of its last reload. */
-import type { Files } from '../ports.ts';
+import type { FileSystemPort } from '../ports.ts';
 
-export interface Section {
+export interface UnitFileSection {
   readonly name: string;
   readonly settings: (readonly [key: string, value: string])[];
 }
 
 /** Of two files with one name, that of the earlier folder counts. /run is left out, because a reboot empties it. */
-export function foldersOf(kind: 'system' | 'network'): string[] {
+export function listSystemdConfigFolders(kind: 'system' | 'network'): string[] {
   return ['/etc', '/usr/local/lib', '/usr/lib', '/lib'].map(root => `${root}/systemd/${kind}`);
 }
 
 /** Maps each name in these folders to the path that counts, in the order of the names. */
-export async function pathsIn(folders: readonly string[], files: Pick<Files, 'list'>): Promise<Map<string, string>> {
+export async function findEffectiveFilesByName(
+  folders: readonly string[],
+  files: Pick<FileSystemPort, 'list'>,
+): Promise<Map<string, string>> {
   const listed = await Promise.all(
     folders.map(async folder => ((await files.list(folder)) ?? []).map(name => [name, `${folder}/${name}`] as const)),
   );
@@ -24,12 +27,18 @@ export async function pathsIn(folders: readonly string[], files: Pick<Files, 'li
   );
 }
 
-export async function dropInsIn(folders: readonly string[], files: Pick<Files, 'list'>): Promise<string[]> {
-  return [...(await pathsIn(folders, files)).values()].filter(path => path.endsWith('.conf'));
+export async function listDropInPaths(
+  folders: readonly string[],
+  files: Pick<FileSystemPort, 'list'>,
+): Promise<string[]> {
+  return [...(await findEffectiveFilesByName(folders, files)).values()].filter(path => path.endsWith('.conf'));
 }
 
-export async function readSections(paths: readonly string[], files: Pick<Files, 'read'>): Promise<Section[]> {
-  return (await Promise.all(paths.map(path => files.read(path)))).flatMap((text = '') => sectionsOf(text));
+export async function readUnitFileSections(
+  paths: readonly string[],
+  files: Pick<FileSystemPort, 'read'>,
+): Promise<UnitFileSection[]> {
+  return (await Promise.all(paths.map(path => files.read(path)))).flatMap((text = '') => parseUnitFileSections(text));
 }
 
 const assignment = /^([\w-]+)\s*=\s*(.*)$/;
@@ -47,7 +56,7 @@ function logicalLines(text: string): Map<number, string> {
   return new Map([...lines].map(([number, line]) => [number, line.trim()]));
 }
 
-export interface PlacedSetting {
+export interface LocatedUnitSetting {
   readonly file: string;
   readonly line: number;
   readonly key: string;
@@ -55,15 +64,15 @@ export interface PlacedSetting {
 }
 
 /** Returns the settings of all sections, each with its place. */
-export function placedSettings(file: string, text: string): PlacedSetting[] {
+export function parseLocatedUnitSettings(file: string, text: string): LocatedUnitSetting[] {
   return [...logicalLines(text)].flatMap(([line, content]) => {
     const [, key, value = ''] = assignment.exec(content) ?? [];
     return key === undefined ? [] : [{ file, line, key, value }];
   });
 }
 
-export function sectionsOf(text: string): Section[] {
-  const sections: Section[] = [];
+export function parseUnitFileSections(text: string): UnitFileSection[] {
+  const sections: UnitFileSection[] = [];
   for (const line of logicalLines(text).values()) {
     const name = /^\[([\w-]+)\]$/.exec(line)?.[1];
     const [, key, value = ''] = assignment.exec(line) ?? [];
@@ -73,13 +82,16 @@ export function sectionsOf(text: string): Section[] {
   return sections;
 }
 
-export function settingsIn(sections: readonly Section[], section: string): Section['settings'] {
+export function listSectionSettings(
+  sections: readonly UnitFileSection[],
+  section: string,
+): UnitFileSection['settings'] {
   return sections.filter(({ name }) => name === section).flatMap(({ settings }) => settings);
 }
 
 /** Returns all values of a key. An empty value clears the earlier ones. */
-export function valuesOf(sections: readonly Section[], section: string, key: string): string[] {
-  const all = settingsIn(sections, section)
+export function listSettingValues(sections: readonly UnitFileSection[], section: string, key: string): string[] {
+  const all = listSectionSettings(sections, section)
     .filter(([name]) => name === key)
     .map(([, value]) => value);
   return all.slice(all.lastIndexOf('') + 1);

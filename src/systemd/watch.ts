@@ -2,10 +2,24 @@
  * Tracks the states of systemd units and the owners of D-Bus names through D-Bus signals. muster subscribes before it
  * reads the initial state, so it misses no change.
  */
-import { contain, type CallEnd } from './dbus-connection.ts';
-import { interfaces, managerPath, signalsOf, toBus, toManager, type ManagerClient } from './manager.ts';
-import { applyChange, decodeRow, impossibleUnit, isSameState, withJob, type UnitState } from './properties.ts';
-import { isUnitName, unitPath } from './unit-name.ts';
+import { runAndRethrowAsync, type BusCallResult } from './dbus-connection.ts';
+import {
+  buildBusDaemonCall,
+  buildManagerCall,
+  dbusInterfaces,
+  managerObjectPath,
+  signalMatchRules,
+  type SystemdManagerClient,
+} from './manager.ts';
+import {
+  applyChangedProperties,
+  createNotFoundUnitState,
+  decodeUnitListRow,
+  isSameUnitState,
+  withQueuedJob,
+  type UnitState,
+} from './properties.ts';
+import { isUnitName, unitBusObjectPath } from './unit-name.ts';
 
 interface Watched<State> {
   readonly name: string;
@@ -26,13 +40,13 @@ const retryDelay = 1000;
  * and then only when the state changes.
  */
 abstract class Watch<State> {
-  protected readonly manager: ManagerClient;
+  protected readonly manager: SystemdManagerClient;
   protected readonly all = new Map<string, Watched<State>>();
   protected readonly rules = new Set<string>();
   protected hasRuleForAll = false;
   #retryTimer: NodeJS.Timeout | undefined;
 
-  constructor(manager: ManagerClient) {
+  constructor(manager: SystemdManagerClient) {
     this.manager = manager;
     manager.events.on('renewed', rulesLost => {
       if (!rulesLost) return;
@@ -76,10 +90,10 @@ abstract class Watch<State> {
     const before = watched.state;
     watched.state = state;
     if (before !== undefined && this.isSame(before, state)) return;
-    for (const listener of [...watched.listeners.values()]) contain(() => listener(state));
+    for (const listener of [...watched.listeners.values()]) runAndRethrowAsync(() => listener(state));
   }
 
-  protected retry({ kind }: CallEnd): void {
+  protected retry({ kind }: BusCallResult): void {
     // A query that failed because the connection was lost needs no retry. muster reads all watched states again when
     // systemd or D-Bus returns.
     if (kind === 'lost' || kind === 'closed') return;
@@ -107,16 +121,16 @@ const ownLoadDelayMs = 50;
  * How many milliseconds after a JobRemoved signal muster reads the unit again. Most jobs need no such read, because
  * systemd has reported the unit's new state by then.
  */
-export const endedJobDelay = 50;
-const changedRule = `${signalsOf.properties},arg0='${interfaces.unit}'`;
-const loadedRule = `${signalsOf.manager},member='UnitNew'`;
+export const rereadAfterJobDelayMs = 50;
+const changedRule = `${signalMatchRules.properties},arg0='${dbusInterfaces.unit}'`;
+const loadedRule = `${signalMatchRules.manager},member='UnitNew'`;
 
 /**
  * Watches the states of systemd units. It reads any number of units in one D-Bus call, so more units cost no more round
  * trips.
  */
-export class UnitWatch extends Watch<UnitState> {
-  protected isSame = isSameState;
+export class UnitStateWatcher extends Watch<UnitState> {
+  protected isSame = isSameUnitState;
   readonly #byPath = new Map<string, Set<WatchedUnit>>();
   readonly #unread: WatchedUnit[] = [];
   /**
@@ -129,23 +143,24 @@ export class UnitWatch extends Watch<UnitState> {
   readonly #endedJobs = new Set<number>();
   #endedTimer: NodeJS.Timeout | undefined;
 
-  constructor(manager: ManagerClient) {
+  constructor(manager: SystemdManagerClient) {
     super(manager);
     manager.events.on('renewed', () => this.read());
     manager.events.on('reloaded', () => this.read());
     manager.events.on('jobNew', (id, unit) => {
-      for (const [watched, state] of this.#knownAt(unitPath(unit))) this.settle(watched, withJob(state, id));
+      for (const [watched, state] of this.#knownAt(unitBusObjectPath(unit)))
+        this.settle(watched, withQueuedJob(state, id));
     });
     manager.events.on('jobRemoved', (id, _result, unit) => {
-      if (![...this.#knownAt(unitPath(unit))].some(([, { job }]) => job?.id === id)) return;
+      if (![...this.#knownAt(unitBusObjectPath(unit))].some(([, { job }]) => job?.id === id)) return;
       this.#endedJobs.add(id);
-      this.#endedTimer ??= setTimeout(() => this.#readAfterJobs(), endedJobDelay);
+      this.#endedTimer ??= setTimeout(() => this.#readAfterJobs(), rereadAfterJobDelayMs);
     });
     manager.events.on('unitChanged', (path, interfaceName, changed) => {
-      if (interfaceName !== interfaces.unit) return;
+      if (interfaceName !== dbusInterfaces.unit) return;
       for (const [watched, state] of this.#knownAt(path)) {
         const wasAbsent = state.loadState === 'not-found' && state.activeState === 'inactive';
-        this.settle(watched, applyChange(state, changed));
+        this.settle(watched, applyChangedProperties(state, changed));
         if (wasAbsent && watched.state?.activeState !== 'inactive') this.read([watched]);
       }
     });
@@ -167,7 +182,7 @@ export class UnitWatch extends Watch<UnitState> {
   }
 
   protected begin(watched: WatchedUnit): void {
-    this.#indexByPath(watched, unitPath(watched.name));
+    this.#indexByPath(watched, unitBusObjectPath(watched.name));
     this.#unread.push(watched);
     if (this.#unread.length > 1) return;
     setImmediate(() => this.read(this.#unread.splice(0).filter(fresh => this.all.get(fresh.name) === fresh)));
@@ -184,14 +199,15 @@ export class UnitWatch extends Watch<UnitState> {
   }
 
   protected read(units = [...this.all.values()]): void {
-    for (const watched of units) if (!isUnitName(watched.name)) this.settle(watched, impossibleUnit(watched.name));
+    for (const watched of units)
+      if (!isUnitName(watched.name)) this.settle(watched, createNotFoundUnitState(watched.name));
     const valid = units.filter(({ name }) => isUnitName(name));
     if (valid.length === 0) return;
 
     const names = valid.map(({ name }) => name);
     this.manager.batch(() => {
       this.#subscribe();
-      this.manager.send(toManager('ListUnitsByNames', 'as', names), end => {
+      this.manager.send(buildManagerCall('ListUnitsByNames', 'as', names), end => {
         if (extractRows(end).length === names.length) this.#applyRows(valid, extractRows(end));
         else this.retry(end);
       });
@@ -204,7 +220,7 @@ export class UnitWatch extends Watch<UnitState> {
     for (const path of unsubscribed) this.rules.add(path);
     this.hasRuleForAll = this.rules.size > maxRules;
     const rules = this.hasRuleForAll
-      ? [`${changedRule},path_namespace='${managerPath}/unit'`, loadedRule]
+      ? [`${changedRule},path_namespace='${managerObjectPath}/unit'`, loadedRule]
       : unsubscribed.flatMap(path => [`${changedRule},path='${path}'`, `${loadedRule},arg1path='${path}'`]);
     for (const rule of rules) this.manager.addMatch(rule);
   }
@@ -213,7 +229,7 @@ export class UnitWatch extends Watch<UnitState> {
     const aliases: WatchedUnit[] = [];
     for (const [i, watched] of units.entries()) {
       if (this.all.get(watched.name) !== watched) continue;
-      const { state, path } = decodeRow(watched.name, rows[i]);
+      const { state, path } = decodeUnitListRow(watched.name, rows[i]);
       watched.readAt = performance.now();
       if (path === watched.path || this.hasRuleForAll) this.settle(watched, state);
       else aliases.push(watched);
@@ -238,8 +254,8 @@ export class UnitWatch extends Watch<UnitState> {
     // Unit names serve as glob patterns without escaping, because systemd takes a backslash in a pattern literally
     // (FNM_NOESCAPE).
     const patterns = loaded.size > maxPatterns ? [] : [...loaded];
-    this.manager.send(toManager('ListUnitsByPatterns', 'asas', [], patterns), end => {
-      for (const { state, path } of extractRows(end).map(row => decodeRow('', row))) {
+    this.manager.send(buildManagerCall('ListUnitsByPatterns', 'asas', [], patterns), end => {
+      for (const { state, path } of extractRows(end).map(row => decodeUnitListRow('', row))) {
         if (!loaded.has(state.id)) continue;
         for (const watched of this.#byPath.get(path) ?? []) this.settle(watched, { ...state, name: watched.name });
       }
@@ -273,7 +289,7 @@ export class UnitWatch extends Watch<UnitState> {
   }
 }
 
-function extractRows(end: CallEnd): readonly unknown[] {
+function extractRows(end: BusCallResult): readonly unknown[] {
   return end.kind === 'reply' ? (end.body[0] as readonly unknown[]) : [];
 }
 
@@ -281,10 +297,10 @@ function extractRows(end: CallEnd): readonly unknown[] {
  * Watches whether programs own given D-Bus names, using NameHasOwner, which starts no service. It avoids GetNameOwner,
  * whose error for an unowned name looks to muster as if systemd had left the bus.
  */
-export class NameWatch extends Watch<boolean> {
+export class BusNameWatcher extends Watch<boolean> {
   protected isSame = Object.is;
 
-  constructor(manager: ManagerClient) {
+  constructor(manager: SystemdManagerClient) {
     super(manager);
     manager.events.on('renewed', rulesLost => {
       if (rulesLost) this.read();
@@ -300,14 +316,14 @@ export class NameWatch extends Watch<boolean> {
   }
 
   protected end({ name }: { name: string }): void {
-    if (this.rules.delete(name)) this.manager.removeMatch(`${signalsOf.owners},arg0='${name}'`);
+    if (this.rules.delete(name)) this.manager.removeMatch(`${signalMatchRules.owners},arg0='${name}'`);
   }
 
   protected read(names = [...this.all.values()]): void {
     this.manager.batch(() => {
       for (const watched of names) {
         this.#subscribe(watched.name);
-        this.manager.send(toBus('NameHasOwner', 's', watched.name), end => {
+        this.manager.send(buildBusDaemonCall('NameHasOwner', 's', watched.name), end => {
           if (end.kind === 'reply') this.settle(watched, end.body[0] === true);
           else this.retry(end);
         });
@@ -318,7 +334,7 @@ export class NameWatch extends Watch<boolean> {
   #subscribe(name: string): void {
     if (this.hasRuleForAll || this.rules.has(name)) return;
     this.hasRuleForAll = this.all.size > maxRules;
-    this.manager.addMatch(this.hasRuleForAll ? signalsOf.owners : `${signalsOf.owners},arg0='${name}'`);
+    this.manager.addMatch(this.hasRuleForAll ? signalMatchRules.owners : `${signalMatchRules.owners},arg0='${name}'`);
     if (this.hasRuleForAll) for (const name of this.rules) this.end({ name });
     else this.rules.add(name);
   }

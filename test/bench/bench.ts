@@ -20,7 +20,7 @@ export interface Scale {
   runs(full: number): number;
 }
 
-export function scaleOf(quick: boolean): Scale {
+export function chooseScale(quick: boolean): Scale {
   return { quick, runs: full => (quick ? Math.max(2, Math.ceil(full / 5)) : full) };
 }
 
@@ -35,7 +35,7 @@ export interface Turns {
 }
 
 /** All contestants once, then all once more, and so on: what disturbs the machine disturbs them alike. */
-export async function inTurn(rounds: number, contestants: Contestants): Promise<Turns> {
+export async function measureAlternately(rounds: number, contestants: Contestants): Promise<Turns> {
   const measured = new Map<string, Map<string, number[]>>();
   for (let round = 0; round < rounds; round++) {
     for (const [name, measure] of Object.entries(contestants)) {

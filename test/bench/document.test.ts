@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Measured } from './bench.ts';
-import { documentOf, entryOf, failedEntry, type BenchEntry } from './document.ts';
+import { createBenchDocument, createBenchEntry, failedEntry, type BenchEntry } from './document.ts';
 import { formatFigure, renderEnd, renderEntry } from './render.ts';
 
 const machine = {
@@ -26,11 +26,11 @@ const measured: Measured = {
   ],
 };
 const documentWith = (...benches: readonly BenchEntry[]) =>
-  documentOf({ version: '1.2.3', machine, quick: false, seconds: 90, benches });
+  createBenchDocument({ version: '1.2.3', machine, quick: false, seconds: 90, benches });
 
 describe('the document of a benchmark', () => {
   it('has these keys and no others', () => {
-    expect(documentWith(entryOf(bench, measured))).toEqual({
+    expect(documentWith(createBenchEntry(bench, measured))).toEqual({
       schema: 'muster.bench/1',
       version: '1.2.3',
       machine,
@@ -59,10 +59,10 @@ describe('the document of a benchmark', () => {
   });
 
   it('passes only if every benchmark finished within its budgets', () => {
-    const kept = entryOf(bench, { series: [], checks: measured.checks.slice(0, 1) });
+    const kept = createBenchEntry(bench, { series: [], checks: measured.checks.slice(0, 1) });
     const broken = failedEntry(bench, new Error('the node did not boot'));
     expect(documentWith(kept).passed).toBe(true);
-    expect(documentWith(kept, entryOf(bench, measured)).passed).toBe(false);
+    expect(documentWith(kept, createBenchEntry(bench, measured)).passed).toBe(false);
     expect(documentWith(kept, broken).passed).toBe(false);
     expect(documentWith().passed).toBe(false);
     expect(broken).toMatchObject({ error: 'the node did not boot', series: [], checks: [] });
@@ -71,7 +71,7 @@ describe('the document of a benchmark', () => {
 
 describe('the table of a benchmark', () => {
   it('shows the contestants by what was measured, then the budgets', () => {
-    expect(renderEntry(entryOf(bench, measured))).toBe(`
+    expect(renderEntry(createBenchEntry(bench, measured))).toBe(`
 reaction: how soon
                                                                   median       p99      runs
   requested
@@ -86,7 +86,7 @@ reaction: how soon
   });
 
   it('says on which machine, how busy that was, and how many budgets were kept', () => {
-    expect(renderEnd(documentWith(entryOf(bench, measured), failedEntry(bench, 'no'))).trim()).toBe(
+    expect(renderEnd(documentWith(createBenchEntry(bench, measured), failedEntry(bench, 'no'))).trim()).toBe(
       [
         'muster 1.2.3 on 2 cores (A CPU), 24 GiB',
         'Linux 6.1, Debian, Node 24.0.0; load at the start: 0.5',

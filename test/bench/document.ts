@@ -1,5 +1,5 @@
 import type { Measured } from './bench.ts';
-import { isKept, summarise, type Summary, type Unit } from './figures.ts';
+import { isWithinBudget, summarise, type Summary, type Unit } from './figures.ts';
 import type { Machine } from './machine.ts';
 
 /** What `--json` prints. Keys are only added. */
@@ -32,7 +32,10 @@ export interface BenchEntry {
   }[];
 }
 
-export function entryOf(bench: { readonly name: string; readonly title: string }, measured: Measured): BenchEntry {
+export function createBenchEntry(
+  bench: { readonly name: string; readonly title: string },
+  measured: Measured,
+): BenchEntry {
   const { name, title } = bench;
   const series = measured.series.map(samples => ({
     of: samples.of,
@@ -46,7 +49,7 @@ export function entryOf(bench: { readonly name: string; readonly title: string }
     unit,
     atMost: limits.atMost ?? null,
     atLeast: limits.atLeast ?? null,
-    passed: isKept({ what, value, unit, ...limits }) ?? null,
+    passed: isWithinBudget({ what, value, unit, ...limits }) ?? null,
   }));
   return { name, title, passed: checks.every(check => check.passed !== false), error: null, series, checks };
 }
@@ -60,7 +63,7 @@ export function failedEntry(
   return { name, title, passed: false, error: reason, series: [], checks: [] };
 }
 
-export function documentOf(facts: Omit<BenchDocument, 'schema' | 'passed'>): BenchDocument {
+export function createBenchDocument(facts: Omit<BenchDocument, 'schema' | 'passed'>): BenchDocument {
   const { version, machine, quick, seconds, benches } = facts;
   const passed = benches.length > 0 && benches.every(bench => bench.passed);
   return { schema: 'muster.bench/1', version, machine, quick, seconds, passed, benches };

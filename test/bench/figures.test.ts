@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { inTurn, scaleOf } from './bench.ts';
-import { isKept, medianOf, pairedDifference, ratio, summarise, type Series } from './figures.ts';
+import { chooseScale, measureAlternately } from './bench.ts';
+import { isWithinBudget, medianOf, pairedDifference, ratio, summarise, type Series } from './figures.ts';
 
 const series = (values: readonly number[], unit: Series['unit'] = 'ms'): Series => ({
   of: 'one',
@@ -53,7 +53,7 @@ describe('a paired difference', () => {
 });
 
 describe('a budget', () => {
-  const check = (value: number, limits: object) => isKept({ what: 'w', unit: 'ms', value, ...limits });
+  const check = (value: number, limits: object) => isWithinBudget({ what: 'w', unit: 'ms', value, ...limits });
 
   it.each([
     [2, { atMost: 2 }, true],
@@ -77,7 +77,7 @@ describe('contestants', () => {
       order.push(name);
       return Promise.resolve(figures[round] ?? {});
     };
-    const turns = await inTurn(2, {
+    const turns = await measureAlternately(2, {
       a: contestant('a', [
         { wall: 1, cpu: 10 },
         { wall: 2, cpu: 20 },
@@ -96,7 +96,7 @@ describe('contestants', () => {
   });
 
   it('have as many rounds as asked for, a fifth of them when it has to be quick, and never only one', () => {
-    expect([50, 8, 3].map(full => scaleOf(false).runs(full))).toEqual([50, 8, 3]);
-    expect([50, 8, 3].map(full => scaleOf(true).runs(full))).toEqual([10, 2, 2]);
+    expect([50, 8, 3].map(full => chooseScale(false).runs(full))).toEqual([50, 8, 3]);
+    expect([50, 8, 3].map(full => chooseScale(true).runs(full))).toEqual([10, 2, 2]);
   });
 });

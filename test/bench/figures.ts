@@ -63,7 +63,7 @@ export function pairedDifference(series: Series, baseline: Series): number {
 }
 
 /** Undefined where there is no limit. What is no number keeps no budget. */
-export function isKept({ value, atMost, atLeast }: Check): boolean | undefined {
+export function isWithinBudget({ value, atMost, atLeast }: Check): boolean | undefined {
   if (atMost === undefined && atLeast === undefined) return undefined;
   return value <= (atMost ?? Infinity) && value >= (atLeast ?? -Infinity);
 }

@@ -5,9 +5,9 @@
 import { readFile } from 'node:fs/promises';
 import { exit, stderr, stdout } from 'node:process';
 import { parseArgs } from 'node:util';
-import { scaleOf, type Bench } from './bench.ts';
+import { chooseScale, type Bench } from './bench.ts';
 import { benches } from './benches.ts';
-import { documentOf, entryOf, failedEntry, type BenchEntry } from './document.ts';
+import { createBenchDocument, createBenchEntry, failedEntry, type BenchEntry } from './document.ts';
 import { thisMachine } from './machine.ts';
 import { renderEnd, renderEntry } from './render.ts';
 
@@ -26,14 +26,14 @@ const { version } = JSON.parse(await readFile(`${import.meta.dirname}/../../pack
   version: string;
 };
 const seconds = Math.round((performance.now() - beganAt) / 1000);
-const document = documentOf({ version, machine, quick, seconds, benches: entries });
+const document = createBenchDocument({ version, machine, quick, seconds, benches: entries });
 stdout.write(json ? `${JSON.stringify(document, null, 2)}\n` : renderEnd(document), () =>
   exit(document.passed ? 0 : 1),
 );
 
 async function measure(bench: Bench): Promise<BenchEntry> {
   try {
-    return entryOf(bench, await bench.run(scaleOf(quick)));
+    return createBenchEntry(bench, await bench.run(chooseScale(quick)));
   } catch (error) {
     return failedEntry(bench, error);
   }

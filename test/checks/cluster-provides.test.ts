@@ -1,14 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath, readCib } from '../../src/cluster/cib.ts';
-import { clusterProvides, drbdSection, isBelow, readDrbd, type Provided } from '../../src/checks/cluster-provides.ts';
+import {
+  findDrbdSection,
+  isPathProvidedBy,
+  listProvidedByResources,
+  readDrbdConfigs,
+  type ProvidedByResource,
+} from '../../src/checks/cluster-provides.ts';
 import { cib, primitive } from './support/cib.ts';
 import { files } from './support/node.ts';
 
 type Parameters = Record<string, string>;
 
-async function providedBy(agent: string, parameters: Parameters = {}, drbd?: readonly string[]): Promise<Provided> {
+async function providedBy(
+  agent: string,
+  parameters: Parameters = {},
+  drbd?: readonly string[],
+): Promise<ProvidedByResource> {
   const read = await readCib(files({ [cibPath]: cib(primitive('r', agent, parameters)) }));
-  return clusterProvides(read, drbd)[0]!;
+  return listProvidedByResources(read, drbd)[0]!;
 }
 
 it.each<[string, Parameters, string[], string[]]>([
@@ -18,7 +28,7 @@ it.each<[string, Parameters, string[], string[]]>([
   ['ZFS', { pool: 'tank' }, ['/tank/db', '/dev/zvol/tank/vm'], ['/tanker']],
 ])('a resource %s with %j provides its own paths and no others', async (type, parameters, own, others) => {
   const provided = await providedBy(`ocf:heartbeat:${type}`, parameters);
-  expect([...own, ...others].filter(path => isBelow(path, provided))).toEqual(own);
+  expect([...own, ...others].filter(path => isPathProvidedBy(path, provided))).toEqual(own);
 });
 
 it.each(['Filesystem', 'Raid1', 'LVM-activate', 'drbd', 'crypt', 'rbd', 'ZFS', 'IPaddr2', 'Dummy'])(
@@ -29,7 +39,7 @@ it.each(['Filesystem', 'Raid1', 'LVM-activate', 'drbd', 'crypt', 'rbd', 'ZFS', '
   },
 );
 
-it.each<[string, Parameters, Partial<Provided>]>([
+it.each<[string, Parameters, Partial<ProvidedByResource>]>([
   ['ocf:heartbeat:iface-bridge', { bridge_name: 'br0' }, { links: ['br0'] }],
   ['ocf:heartbeat:iface-vlan', { vlan_interface: 'eth0', vlan_id: '7' }, { links: ['eth0.7'] }],
   ['ocf:heartbeat:nfsserver', {}, { units: ['nfs-server.service'] }],
@@ -44,7 +54,9 @@ describe('a DRBD resource', () => {
   const devices = ['/dev/drbd0', '/dev/drbd1', '/dev/drbd12', '/dev/drbd_r0'];
   const devicesOf = async (text: string): Promise<string[]> => {
     const provided = await providedBy('ocf:linbit:drbd', { drbd_resource: 'r0' }, [text]);
-    return [...devices, '/dev/drbd', '/dev/drbd0.img', '/srv/dev/drbd0'].filter(path => isBelow(path, provided));
+    return [...devices, '/dev/drbd', '/dev/drbd0.img', '/srv/dev/drbd0'].filter(path =>
+      isPathProvidedBy(path, provided),
+    );
   };
 
   it.each([
@@ -70,12 +82,12 @@ resource z { device minor 12; }`;
   });
 
   it('keeps its settings if the closing brace is missing', () => {
-    expect(drbdSection(['resource a { x; }\nresource r0 { y;'], 'resource', 'r0')).toBe(' y;');
+    expect(findDrbdSection(['resource a { x; }\nresource r0 { y;'], 'resource', 'r0')).toBe(' y;');
   });
 
   it('has no settings if its files cannot be read', async () => {
     const denied = files({ '/etc/drbd.d/r0.res': new Error('EACCES') });
-    expect(await readDrbd(denied)).toEqual([]);
-    expect(await readDrbd({ ...denied, list: () => Promise.reject(new Error('EACCES')) })).toEqual([]);
+    expect(await readDrbdConfigs(denied)).toEqual([]);
+    expect(await readDrbdConfigs({ ...denied, list: () => Promise.reject(new Error('EACCES')) })).toEqual([]);
   });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../src/cluster/cib.ts';
-import { usualConf } from '../../src/cluster/corosync-conf.ts';
+import { defaultCorosyncConfPath } from '../../src/cluster/corosync-conf.ts';
 import { createRejoinGuard } from '../../src/engine/guard.ts';
-import { forecast } from '../../src/checks/forecast.ts';
-import { alarmsPath } from '../../src/checks/standing-alarms.ts';
-import type { NextBoot } from '../../src/outlook/next-boot.ts';
+import { forecastNextBoot } from '../../src/checks/forecast.ts';
+import { getStoredAlarmsPath } from '../../src/checks/standing-alarms.ts';
+import type { NextBootVerdict } from '../../src/outlook/next-boot.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../harnesses/simulation/systemd.ts';
-import { answerOf, askNode, nextBootOf, quorum, up, type Setup } from '../outlook/support/running-node.ts';
+import { askNode, forecastCode, forecastSetup, quorum, up, type Setup } from '../outlook/support/running-node.ts';
 import { cib, primitive } from './support/cib.ts';
 import { config } from './support/node.ts';
 
@@ -66,11 +66,11 @@ it.each<[string, string, string, Setup]>([
     { it: 'path: /gone', enabled: ['pacemaker.service'], units: withoutMuster },
   ],
 ])('%s: %s', async (_, outcome, summary, setup) => {
-  expect(await nextBootOf(setup)).toMatchObject({ outcome, summary });
+  expect(await forecastSetup(setup)).toMatchObject({ outcome, summary });
 });
 
 it('gives a reason as a warning with its prerequisite and a remedy', async () => {
-  expect((await nextBootOf({ it: 'path: /gone' })).reasons).toEqual([
+  expect((await forecastSetup({ it: 'path: /gone' })).reasons).toEqual([
     {
       code: 'unmet-now',
       severity: 'warning',
@@ -88,18 +88,18 @@ it.each([
   [`atLeast: { count: 2, of: [${gone}, ${gone}, { path: / }] }`, 'unmet-now'],
   ['not: { path: / }', 'unknown'],
 ])('%s: %s', async (fields, answer) => {
-  expect(await answerOf({ it: fields })).toBe(answer);
+  expect(await forecastCode({ it: fields })).toBe(answer);
 });
 
 describe('a command', () => {
   const failing: Setup = { it: 'any: [{ command: [probe] }]', commands: { probe: { exitCode: 1 } }, lastBoot: 'met' };
 
   it.each([false, true])('gives the same verdict in a quick forecast: %s', async isQuick => {
-    expect(await answerOf({ ...failing, isQuick })).toBe('unmet-now');
+    expect(await forecastCode({ ...failing, isQuick })).toBe('unmet-now');
   });
 
   it('that hangs costs only the time limit', async () => {
-    const { unknown } = await nextBootOf({
+    const { unknown } = await forecastSetup({
       it: 'command: [probe], tryTimeout: 1h',
       commands: { probe: { takes: Infinity } },
     });
@@ -116,7 +116,9 @@ describe('corosync.conf', () => {
   const rings = (...addresses: string[]): Setup => {
     const node = (name: string, own: readonly string[]) =>
       `node {\nname: ${name}\n${own.map((address, ring) => `ring${ring}_addr: ${address}\n`).join('')}}\n`;
-    const files = { [usualConf]: `${quorum}nodelist {\n${node('n1', addresses)}${node('n2', ['10.77.0.12'])}}\n` };
+    const files = {
+      [defaultCorosyncConfPath]: `${quorum}nodelist {\n${node('n1', addresses)}${node('n2', ['10.77.0.12'])}}\n`,
+    };
     return { files, links: { eth0: ['10.77.0.11'] }, lastBoot: 'met' };
   };
 
@@ -125,7 +127,7 @@ describe('corosync.conf', () => {
     [
       'refused after a change, for a quick answer',
       'corosync-refuses',
-      { ...refused, isQuick: true, changed: [usualConf] },
+      { ...refused, isQuick: true, changed: [defaultCorosyncConfPath] },
     ],
     [
       'with one ring of two',
@@ -140,7 +142,11 @@ describe('corosync.conf', () => {
       },
     ],
     ['with a ring address that is nowhere', 'unmet-now', rings('10.77.0.57')],
-    ['changed, with a ring address of unknown origin', 'unknown', { ...rings('10.77.0.11'), changed: [usualConf] }],
+    [
+      'changed, with a ring address of unknown origin',
+      'unknown',
+      { ...rings('10.77.0.11'), changed: [defaultCorosyncConfPath] },
+    ],
     [
       'without the ring address of the file',
       'ring-changed',
@@ -148,19 +154,19 @@ describe('corosync.conf', () => {
     ],
     ['with that address for another node', 'ring-changed', { ...rings('10.77.0.11'), it: 'address: 10.77.0.12' }],
   ])('%s: %s', async (_, answer, setup) => {
-    expect(await answerOf(setup)).toBe(answer);
+    expect(await forecastCode(setup)).toBe(answer);
   });
 
   it('that is refused keeps a node down without muster too', async () => {
     const setup = { ...refused, enabled: ['pacemaker.service'], units: withoutMuster };
-    expect((await nextBootOf(setup)).outcome).toBe('stays-down');
+    expect((await forecastSetup(setup)).outcome).toBe('stays-down');
   });
 
   it.each([
     ['lets muster wait', {}, 'waits'],
     ['keeps a node without muster down', { enabled: ['pacemaker.service'], units: withoutMuster }, 'stays-down'],
   ])('that is refused beside a missing path %s', async (_, setup, outcome) => {
-    expect((await nextBootOf({ ...refused, ...setup, it: 'path: /gone' })).outcome).toBe(outcome);
+    expect((await forecastSetup({ ...refused, ...setup, it: 'path: /gone' })).outcome).toBe(outcome);
   });
 });
 
@@ -173,7 +179,7 @@ describe('what the cluster provides', () => {
   };
 
   it('is never advised to be enabled', async () => {
-    const { reasons } = await nextBootOf({
+    const { reasons } = await forecastSetup({
       it: 'unit: db',
       files,
       units: { 'db.service': { ...up, unitFileState: 'disabled' } },
@@ -183,20 +189,20 @@ describe('what the cluster provides', () => {
 
   it('is blamed only for the prerequisite that waits for it', async () => {
     const file = 'prerequisites: { root: { path: / }, vip: { address: 10.77.0.100 } }';
-    expect((await nextBootOf({ file, files })).summary).toBe('this node would wait for vip');
+    expect((await forecastSetup({ file, files })).summary).toBe('this node would wait for vip');
   });
 
   it('is an error for a prerequisite that also waits for a server of the cluster', async () => {
-    expect(await answerOf({ it: 'all: [{ tcp: "vip:2049" }, { address: 10.77.0.100 }]', files })).toBe('circular');
+    expect(await forecastCode({ it: 'all: [{ tcp: "vip:2049" }, { address: 10.77.0.100 }]', files })).toBe('circular');
   });
 
   it('is not known if the CIB cannot be understood', async () => {
-    const { outcome, unknown } = await nextBootOf({ files: { [cibPath]: 'nothing' } });
+    const { outcome, unknown } = await forecastSetup({ files: { [cibPath]: 'nothing' } });
     expect([outcome, unknown]).toEqual(['unknown', [expect.stringMatching(/^not checked: .*holds no CIB/)]]);
   });
 
   it.each(['tcp: "vip:2049"', 'ping: vip', 'mount: /data'])('is found behind a host name: %s', async fields => {
-    const { outcome, unknown } = await nextBootOf({ it: fields, files });
+    const { outcome, unknown } = await forecastSetup({ it: fields, files });
     expect([outcome, unknown[0]]).toEqual(['unknown', expect.stringContaining('the cluster resource vip')]);
   });
 });
@@ -206,41 +212,41 @@ it.each<[string, Setup, string]>([
   ['started by hand', { units: { 'chrony.service': { ...up, unitFileState: 'disabled' } } }, 'unit-not-at-boot'],
   ['unknown', {}, 'unknown'],
 ])('the clock with a time daemon that is %s', async (_, setup, answer) => {
-  expect(await answerOf({ it: 'clock: synchronised', commands: { timedatectl: { stdout: 'yes' } }, ...setup })).toBe(
-    answer,
-  );
+  expect(
+    await forecastCode({ it: 'clock: synchronised', commands: { timedatectl: { stdout: 'yes' } }, ...setup }),
+  ).toBe(answer);
 });
 
 it('says how to start the cluster at boot, before any other reason', async () => {
-  expect((await nextBootOf({ it: 'path: /gone', units: withoutMuster })).reasons).toMatchObject([
+  expect((await forecastSetup({ it: 'path: /gone', units: withoutMuster })).reasons).toMatchObject([
     { code: 'not-at-boot', severity: 'note', remedy: 'to start it at boot: muster install' },
     { code: 'unmet-now' },
   ]);
 });
 
 it('does not count on a muster.service that systemd cannot load', async () => {
-  expect((await nextBootOf({ units: { 'muster.service': { loadState: 'bad-setting' } } })).outcome).toBe('disabled');
+  expect((await forecastSetup({ units: { 'muster.service': { loadState: 'bad-setting' } } })).outcome).toBe('disabled');
 });
 
 it('gives the reason why a node would stay down', async () => {
-  expect((await nextBootOf({ ...crashed, isDown: true })).reasons).toMatchObject([
+  expect((await forecastSetup({ ...crashed, isDown: true })).reasons).toMatchObject([
     { code: 'would-be-held', severity: 'warning', message: expect.stringMatching(/^the rejoin guard would hold/) },
   ]);
 });
 
 it('names all prerequisites that are in doubt', async () => {
-  const { summary } = await nextBootOf({ file: 'prerequisites: { a: { command: [x] }, b: { command: [y] } }' });
+  const { summary } = await forecastSetup({ file: 'prerequisites: { a: { command: [x] }, b: { command: [y] } }' });
   expect(summary).toBe('this node starts if a and b are met, which muster cannot tell');
 });
 
 describe('without an answer from systemd', () => {
-  function forecastWith(unit: () => Promise<never>, signal = new AbortController().signal): Promise<NextBoot> {
+  function forecastWith(unit: () => Promise<never>, signal = new AbortController().signal): Promise<NextBootVerdict> {
     const host = createVirtualHost();
     const ports = { ...host, systemd: { ...createVirtualSystemd(host.clock), unit } };
     const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config().rejoin });
     const lastBootRun = () => Promise.resolve(undefined);
     return host.clock
-      .run(forecast({ config: config(), ports, guard, signal, isThorough: false, lastBootRun }, 'verdict'))
+      .run(forecastNextBoot({ config: config(), ports, guard, signal, isThorough: false, lastBootRun }, 'verdict'))
       .then(({ nextBoot }) => nextBoot);
   }
   const failing = (): Promise<never> => Promise.reject(new Error('the bus is gone'));
@@ -264,8 +270,8 @@ describe('without an answer from systemd', () => {
 it.each([true, false])(
   'an error of plan that keeps the cluster down decides the verdict (quick: %s)',
   async isQuick => {
-    const files = { [usualConf]: 'totem {\n}\n' };
-    expect(await nextBootOf({ files, isQuick })).toMatchObject({
+    const files = { [defaultCorosyncConfPath]: 'totem {\n}\n' };
+    expect(await forecastSetup({ files, isQuick })).toMatchObject({
       outcome: 'stays-down',
       reasons: [{ code: 'quorum-provider' }],
     });
@@ -274,7 +280,7 @@ it.each([true, false])(
 
 it('advises no start of a target that systemd would refuse', async () => {
   const units = { 'time-sync.target': { refuseManualStart: true } };
-  const { reasons } = await nextBootOf({ it: 'unit: time-sync.target, start: true', units });
+  const { reasons } = await forecastSetup({ it: 'unit: time-sync.target, start: true', units });
   expect(reasons).toMatchObject([{ code: 'unit-not-at-boot', remedy: expect.stringContaining('clock: synchronised') }]);
 });
 
@@ -291,37 +297,37 @@ describe('a check that does not finish', () => {
     ['the memo cannot be compared', { ...withProbe({}), commands: { 'corosync-cmapctl': { takes: Infinity } } }],
   ])('leaves its alarm if %s', async (_, busy) => {
     const written = new Map<string, string>();
-    await nextBootOf({ ...withProbe({ exitCode: 1 }), written });
-    expect(await nextBootOf({ ...busy, written, isQuick: true })).toMatchObject({
+    await forecastSetup({ ...withProbe({ exitCode: 1 }), written });
+    expect(await forecastSetup({ ...busy, written, isQuick: true })).toMatchObject({
       outcome: 'waits',
       unfinished: expect.any(Array),
     });
-    expect(await answerOf({ ...withProbe({}), written, isQuick: true })).toBe('starts');
-    expect(await answerOf({ ...busy, written })).toBe('unknown');
+    expect(await forecastCode({ ...withProbe({}), written, isQuick: true })).toBe('starts');
+    expect(await forecastCode({ ...busy, written })).toBe('unknown');
   });
 
   it('gets its answer at the next call', async () => {
     const slow = { ...withProbe({ takes: 11_000 }), written: new Map<string, string>(), isQuick: true };
-    expect([await answerOf(slow), await answerOf(slow)]).toEqual(['unknown', 'starts']);
+    expect([await forecastCode(slow), await forecastCode(slow)]).toEqual(['unknown', 'starts']);
   });
 
   it.each([
     [{ takes: Infinity }, true],
     [{ exitCode: 127 }, false],
   ])('a tool that ends with %j leaves its check unfinished: %s', async (answer, isUnfinished) => {
-    const { outcome, unfinished } = await nextBootOf({ commands: { 'corosync-cmapctl': answer } });
+    const { outcome, unfinished } = await forecastSetup({ commands: { 'corosync-cmapctl': answer } });
     expect([outcome, unfinished !== undefined]).toEqual(['unknown', isUnfinished]);
   });
 });
 
 it('promises nothing for a corosync.conf that only corosync understands', async () => {
-  const { reasons, unknown } = await nextBootOf({ files: { [usualConf]: 'totem {\n' } });
+  const { reasons, unknown } = await forecastSetup({ files: { [defaultCorosyncConfPath]: 'totem {\n' } });
   expect(reasons).toEqual([]);
   expect(unknown).toContain('muster cannot parse corosync.conf');
 });
 
 it.each([true, false])('only the file of the boot leaves an alarm (another file: %s)', async isOtherFile => {
   const written = new Map<string, string>();
-  await askNode({ it: 'path: /gone', written }, node => forecast({ ...node, isOtherFile }, 'verdict'));
-  expect(written.has(alarmsPath('boot'))).toBe(!isOtherFile);
+  await askNode({ it: 'path: /gone', written }, node => forecastNextBoot({ ...node, isOtherFile }, 'verdict'));
+  expect(written.has(getStoredAlarmsPath('boot'))).toBe(!isOtherFile);
 });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { checks } from '../../src/checks/list.ts';
+import { allNodeChecks } from '../../src/checks/list.ts';
 import { factsWith } from './support/looked.ts';
 import { findings } from './support/start-findings.ts';
 
 test('no two checks share a subject, which is their key in the cache', () => {
-  expect(new Set(checks.map(({ subject }) => subject)).size).toBe(checks.length);
+  expect(new Set(allNodeChecks.map(({ subject }) => subject)).size).toBe(allNodeChecks.length);
 });
 
 test('a wildcard is only a warning during muster up', async () => {

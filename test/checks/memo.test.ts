@@ -1,9 +1,9 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { memoPath, openMemo, runWithMemo } from '../../src/checks/memo.ts';
-import { cannotKnow, noAnswer, unfinished } from '../../src/checks/outcome.ts';
-import { alarm, type Checked } from '../../src/checks/result.ts';
-import type { Files } from '../../src/ports.ts';
-import { nextBootOf, type Setup } from '../outlook/support/running-node.ts';
+import { checkCachePath, loadCheckCache, runChecksWithCache } from '../../src/checks/memo.ts';
+import { inconclusiveOutcome, noAnswerOutcome, unfinishedOutcome } from '../../src/checks/outcome.ts';
+import { createNextBootWarning, type CheckReport } from '../../src/checks/result.ts';
+import type { FileSystemPort } from '../../src/ports.ts';
+import { forecastSetup, type Setup } from '../outlook/support/running-node.ts';
 import { ChangingNode } from './support/changing-node.ts';
 
 let node: ChangingNode;
@@ -13,24 +13,24 @@ beforeEach(() => {
 
 interface Question {
   /** How the check `a` ends. `b` always passes. */
-  readonly end?: Partial<Checked>;
-  readonly reads?: (files: Files) => unknown;
+  readonly end?: Partial<CheckReport>;
+  readonly reads?: (files: FileSystemPort) => unknown;
   readonly isThorough?: boolean;
 }
 
 /** Returns the checks that have run, and their time limit. */
 async function ask({ end, reads, isThorough }: Question = {}): Promise<string> {
   const boot = await node.bootNode(isThorough);
-  const rows: Checked[] = [
+  const rows: CheckReport[] = [
     { subject: 'a', results: [], ...end },
     { subject: 'b', results: [] },
   ];
   let ran = '';
-  const checked = await runWithMemo(
-    await node.host.clock.run(openMemo(boot)),
+  const checked = await runChecksWithCache(
+    await node.host.clock.run(loadCheckCache(boot)),
     rows,
     boot,
-    async (due, { files, patience: timeoutMs }) => {
+    async (due, { files, timeoutMs }) => {
       await reads?.(files);
       ran = `${due.map(({ subject }) => subject).join('')} ${timeoutMs / 1000}s`;
       return [...due];
@@ -47,7 +47,7 @@ it.each<[string, () => unknown]>([
   ['a restart', () => (node.units['pacemaker.service'] = { activeState: 'active', invocationId: 'new' })],
   ['a stop', () => (node.units['pacemaker.service'] = {})],
   ['a reload of systemd', () => node.touch('/run/systemd/generator')],
-  ['damage to the memo', () => node.written.set(memoPath, { text: '{' })],
+  ['damage to the memo', () => node.written.set(checkCachePath, { text: '{' })],
 ])('all checks run again after %s', async (_, change) => {
   expect([await ask(), await ask()]).toEqual(['ab 7s', '']);
   change();
@@ -93,11 +93,11 @@ it.each([
   expect(await ask()).toBe(ran);
 });
 
-it.each<[string, number, Partial<Checked>, string]>([
+it.each<[string, number, Partial<CheckReport>, string]>([
   ['a pass', 60, {}, 'ab 7s'],
-  ['a doubt', 10, cannotKnow('wicked'), 'a 7s'],
+  ['a doubt', 10, inconclusiveOutcome('wicked'), 'a 7s'],
   ['a missing tool', 10, { failure: 'no nft', cannotKnow: true }, 'a 7s'],
-  ['an alarm', 0, { results: [alarm('unmet-now', '', '')] }, 'a 7s'],
+  ['an alarm', 0, { results: [createNextBootWarning('unmet-now', '', '')] }, 'a 7s'],
 ])('keeps %s for %i minutes', async (_, minutes, end, ran) => {
   await ask({ end });
   node.now += minutes * 60_000 - 1;
@@ -106,7 +106,7 @@ it.each<[string, number, Partial<Checked>, string]>([
   expect(await ask()).toBe(ran);
 });
 
-it.each([{ failure: 'slow' }, unfinished('slow'), noAnswer('slow')])(
+it.each([{ failure: 'slow' }, unfinishedOutcome('slow'), noAnswerOutcome('slow')])(
   'repeats only the check with %j, and gives it a longer timeout',
   async end => {
     for (const ran of ['ab 7s', 'a 12s', 'a 12s', '']) expect(await ask({ end })).toBe(ran);
@@ -118,14 +118,14 @@ it.each([{ failure: 'slow' }, unfinished('slow'), noAnswer('slow')])(
 );
 
 it('keeps the inputs of the checks that it does not repeat', async () => {
-  await ask({ end: unfinished('slow'), reads: files => files.read('/etc/a') });
+  await ask({ end: unfinishedOutcome('slow'), reads: files => files.read('/etc/a') });
   await ask();
   node.touch('/etc/a');
   expect(await ask()).toBe('ab 7s');
 });
 
 it('runs all checks for a thorough forecast, and caches the results for root alone', async () => {
-  const end = cannotKnow('new');
+  const end = inconclusiveOutcome('new');
   expect([await ask(), await ask({ end, isThorough: true }), await ask({ end })]).toEqual(['ab 7s', 'ab 30s', '']);
   expect(node.written.get('/run/muster/checked.json')?.mode).toBe(0o600);
 });
@@ -150,7 +150,7 @@ it.each<[string, boolean, Setup, Setup]>([
     lastBoot: 'met',
     written: new Map(),
   };
-  await nextBootOf({ ...always, ...first });
-  const { calls } = await nextBootOf({ ...always, isQuick: true, ...second });
+  await forecastSetup({ ...always, ...first });
+  const { calls } = await forecastSetup({ ...always, isQuick: true, ...second });
   expect(calls.includes('/opt/probe')).toBe(isRepeated);
 });

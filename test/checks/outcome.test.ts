@@ -1,35 +1,45 @@
 import { expect, it } from 'vitest';
 import {
-  cannotKnow,
-  cannotKnowEffect,
-  combine,
-  failed,
-  noAnswer,
-  notApplicable,
-  passed,
-  passedWith,
-  passedWithLimit,
-  unfinished,
-  type Outcome,
+  checkNotApplicable,
+  checkPassed,
+  combineCheckOutcomes,
+  failedWithAlarms,
+  inconclusiveOutcome,
+  inconclusiveWithFinding,
+  noAnswerOutcome,
+  passedWithAdvice,
+  passedWithLimitation,
+  unfinishedOutcome,
+  type CheckOutcome,
 } from '../../src/checks/outcome.ts';
-import { alarm, withoutEffect } from '../../src/checks/result.ts';
-import { resultsOf } from '../../src/checks/run.ts';
-import { verdictOf } from '../../src/checks/verdict.ts';
+import { createNextBootWarning, stripBootEffect } from '../../src/checks/result.ts';
+import { outcomeToResultItems } from '../../src/checks/run.ts';
+import { deriveNextBootVerdict } from '../../src/checks/verdict.ts';
 
-const reason = alarm('unmet-now', 'why', 'what to do');
-const advice = withoutEffect(reason);
+const reason = createNextBootWarning('unmet-now', 'why', 'what to do');
+const advice = stripBootEffect(reason);
 
-it.each<[Outcome['status'], string, string[], Outcome]>([
-  ['passed', 'starts', [], combine([])],
-  ['passed', 'starts', [], combine([passed, notApplicable, passedWith(advice), passedWithLimit('a disk')])],
-  ['cannot-know', 'unknown', ['a'], combine([passed, cannotKnow('a')])],
-  ['cannot-know', 'unknown', ['a'], noAnswer('a')],
-  ['cannot-know', 'unknown', ['why'], cannotKnowEffect(advice)],
-  ['unfinished', 'unknown', ['a', 'b'], combine([cannotKnow('a'), unfinished({ doubt: 'b' })])],
-  ['failed', 'stays-down', ['a'], combine([unfinished('a'), failed(reason)])],
-  ['failed', 'stays-down', [], failed(reason)],
-  ['failed', 'unknown', ['not checked: it'], failed(advice)],
+it.each<[CheckOutcome['status'], string, string[], CheckOutcome]>([
+  ['passed', 'starts', [], combineCheckOutcomes([])],
+  [
+    'passed',
+    'starts',
+    [],
+    combineCheckOutcomes([checkPassed, checkNotApplicable, passedWithAdvice(advice), passedWithLimitation('a disk')]),
+  ],
+  ['cannot-know', 'unknown', ['a'], combineCheckOutcomes([checkPassed, inconclusiveOutcome('a')])],
+  ['cannot-know', 'unknown', ['a'], noAnswerOutcome('a')],
+  ['cannot-know', 'unknown', ['why'], inconclusiveWithFinding(advice)],
+  [
+    'unfinished',
+    'unknown',
+    ['a', 'b'],
+    combineCheckOutcomes([inconclusiveOutcome('a'), unfinishedOutcome({ doubt: 'b' })]),
+  ],
+  ['failed', 'stays-down', ['a'], combineCheckOutcomes([unfinishedOutcome('a'), failedWithAlarms(reason)])],
+  ['failed', 'stays-down', [], failedWithAlarms(reason)],
+  ['failed', 'unknown', ['not checked: it'], failedWithAlarms(advice)],
 ])('a check that ends as %s gives %s and the doubts %j', (status, outcome, unknown, end) => {
   expect(end.status).toBe(status);
-  expect(verdictOf(resultsOf(end, { subject: 'it' }))).toMatchObject({ outcome, unknown });
+  expect(deriveNextBootVerdict(outcomeToResultItems(end, { subject: 'it' }))).toMatchObject({ outcome, unknown });
 });

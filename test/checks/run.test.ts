@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { findingsByHand, prerequisiteFindings } from '../../src/checks/run.ts';
-import { look } from '../../src/checks/node-facts.ts';
+import { findPrerequisiteProblems, runUnprivilegedChecks } from '../../src/checks/run.ts';
+import { createNodeFacts } from '../../src/checks/node-facts.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
-import { sayVersions } from '../support/new-enough.ts';
+import { stubSupportedVersions } from '../support/new-enough.ts';
 import type { Case } from './support/case.ts';
 import { combinationCases } from './support/combination-cases.ts';
 import { withFacts } from './support/facts.ts';
@@ -21,11 +21,11 @@ const tools = { clock, commands: createVirtualCommands(clock), signal: new Abort
 const runCase = async ({ file = '', units = {}, files: changes = {}, commands = {} }: Omit<Case, 'when' | 'found'>) => {
   const systemd = fakeSystemd(node(units));
   const scripted = createVirtualCommands(createVirtualClock());
-  sayVersions(scripted);
+  stubSupportedVersions(scripted);
   scripted.answer(['systemctl', 'list-sockets', '--no-legend', '--full'], {});
   for (const [argv, answer] of Object.entries(commands)) scripted.answer(argv.split(' '), answer);
   const ports = { systemd, files: files({ ...programs, ...changes }), commands: scripted };
-  const found = await findingsByHand(look(config(file), ports), { ...tools, commands: scripted });
+  const found = await runUnprivilegedChecks(createNodeFacts(config(file), ports), { ...tools, commands: scripted });
   return { found, systemd, commands: scripted };
 };
 
@@ -84,7 +84,7 @@ test('none names pcs where only crmsh is installed', async () => {
 test('without systemd there is one note and no exception', async () => {
   const gone = () => Promise.reject(new Error('cannot connect to /run/dbus/system_bus_socket'));
   const systemd = { unit: gone, settings: gone, order: gone, list: gone };
-  const found = await findings(look(config(store), { systemd, files: files(programs) }));
+  const found = await findings(createNodeFacts(config(store), { systemd, files: files(programs) }));
   expect(found.map(({ code }) => code)).toEqual(['not-visible']);
   expect(found[0]?.message).toContain('deadlocks');
 });
@@ -92,7 +92,7 @@ test('without systemd there is one note and no exception', async () => {
 test('a run asks no other node', async () => {
   const asked = peerCases.find(({ commands }) => commands !== undefined);
   const ports = { systemd: fakeSystemd(node()), files: files({ ...programs, ...asked?.files }) };
-  const found = await findings(look(config(''), ports));
+  const found = await findings(createNodeFacts(config(''), ports));
   expect(found).toEqual([]);
 });
 
@@ -126,9 +126,9 @@ test('a check of one prerequisite explains only why that one cannot be met', asy
     'muster.service': { unitFileState: 'disabled' },
     'corosync.service': { unitFileState: 'enabled' },
   });
-  const found = await prerequisiteFindings(
+  const found = await findPrerequisiteProblems(
     ['a', 'c'],
-    look(config(file), { systemd: fakeSystemd(units), files: files({}) }),
+    createNodeFacts(config(file), { systemd: fakeSystemd(units), files: files({}) }),
     tools,
   );
   expect(found).toMatchObject([
@@ -139,9 +139,9 @@ test('a check of one prerequisite explains only why that one cannot be met', asy
 
 test('a check of one prerequisite asks systemd nothing once it is cancelled', async () => {
   const systemd = fakeSystemd(node());
-  await prerequisiteFindings(
+  await findPrerequisiteProblems(
     ['store'],
-    look(config(store), { systemd, files: files({}) }, { signal: AbortSignal.abort() }),
+    createNodeFacts(config(store), { systemd, files: files({}) }, { signal: AbortSignal.abort() }),
     tools,
   );
   expect(systemd.calls).toEqual([]);

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { findingsOfStart, runChecks, startChecks, type RunInChild } from '../../src/checks/start-checks.ts';
+import {
+  checksRunAtStartup,
+  collectStartupFindings,
+  runRequestedChecks,
+  type ChildCheckRunner,
+} from '../../src/checks/start-checks.ts';
 import type { Ports } from '../../src/ports.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { fakeSystemd } from './support/fake-systemd.ts';
@@ -8,13 +13,13 @@ import { config, files, node, programs } from './support/node.ts';
 const request = { bus: 'system', config: config(''), known: new Map() } as const;
 const never = (): Promise<never> => new Promise(() => undefined);
 
-async function messagesFrom(child: RunInChild, clock = createVirtualClock()): Promise<string[]> {
-  const found = await clock.run(findingsOfStart(request, child, clock, new AbortController().signal));
+async function messagesFrom(child: ChildCheckRunner, clock = createVirtualClock()): Promise<string[]> {
+  const found = await clock.run(collectStartupFindings(request, child, clock, new AbortController().signal));
   return found.map(({ message }) => message);
 }
 
 /** Each check finds its own subject, until the process comes to the faulty one. */
-function childWith(faulty: string, fault: () => Promise<void>, signals: AbortSignal[] = []): RunInChild {
+function childWith(faulty: string, fault: () => Promise<void>, signals: AbortSignal[] = []): ChildCheckRunner {
   return async ({ subjects }, onChecked, signal) => {
     signals.push(signal);
     for (const subject of subjects) {
@@ -26,7 +31,7 @@ function childWith(faulty: string, fault: () => Promise<void>, signals: AbortSig
 
 test('sound checks share one process', async () => {
   const signals: AbortSignal[] = [];
-  expect(await messagesFrom(childWith('', never, signals))).toHaveLength(startChecks.length);
+  expect(await messagesFrom(childWith('', never, signals))).toHaveLength(checksRunAtStartup.length);
   expect(signals).toHaveLength(1);
 });
 
@@ -35,7 +40,7 @@ test.each([
   ['kills', () => Promise.resolve(), 'the process has died'],
 ])('a check that %s its process costs only its own finding', async (_, fault, reason) => {
   const signals: AbortSignal[] = [];
-  const others = startChecks.map(({ subject }) => subject).filter(subject => subject !== 'missing programs');
+  const others = checksRunAtStartup.map(({ subject }) => subject).filter(subject => subject !== 'missing programs');
 
   const messages = await messagesFrom(childWith('missing programs', fault, signals));
 
@@ -64,8 +69,8 @@ test('a file that hangs costs only the check that reads it', async () => {
   const ports = { clock, systemd: fakeSystemd(node()), files: { ...disk, list } };
   const ofBoot = { ...request.config, sources: ['/etc/muster/muster.yaml'] };
 
-  const child: RunInChild = (asked, onChecked, signal) =>
-    runChecks({ ...asked, config: ofBoot }, ports, onChecked, signal);
+  const child: ChildCheckRunner = (asked, onChecked, signal) =>
+    runRequestedChecks({ ...asked, config: ofBoot }, ports, onChecked, signal);
 
   expect(await messagesFrom(child, clock)).toEqual([
     'not checked: files that muster does not read (no answer within 5s)',

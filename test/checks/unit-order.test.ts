@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { look } from '../../src/checks/node-facts.ts';
-import { stopsAfter, waysFrom } from '../../src/checks/unit-order.ts';
+import { createNodeFacts } from '../../src/checks/node-facts.ts';
+import { findUnitsOrderedAfter, findUnitsThatStopAfter } from '../../src/checks/unit-order.ts';
 import { fakeSystemd, type FakeUnit } from './support/fake-systemd.ts';
 import { factsWith } from './support/looked.ts';
 import { config, node } from './support/node.ts';
@@ -13,8 +13,10 @@ it('counts what pacemaker pulls in although systemd has not loaded pacemaker and
     order: systemd.order,
     list: systemd.list,
   };
-  const facts = look(config(), { systemd: forgetful, files: {} as never });
-  expect(await stopsAfter('pacemaker.service', ['store.service'], facts)).toEqual(new Set(['store.service']));
+  const facts = createNodeFacts(config(), { systemd: forgetful, files: {} as never });
+  expect(await findUnitsThatStopAfter('pacemaker.service', ['store.service'], facts)).toEqual(
+    new Set(['store.service']),
+  );
 });
 
 it.each<[string, FakeUnit, string[]]>([
@@ -26,7 +28,9 @@ it.each<[string, FakeUnit, string[]]>([
     'storage.target': { ...target, before: ['pacemaker.service'], after: ['store.service'] },
     'store.service': {},
   };
-  expect(await stopsAfter('pacemaker.service', ['store.service'], factsWith({ units }))).toEqual(new Set(safe));
+  expect(await findUnitsThatStopAfter('pacemaker.service', ['store.service'], factsWith({ units }))).toEqual(
+    new Set(safe),
+  );
 });
 
 it('follows the stop order further after it has found the first unit', async () => {
@@ -35,19 +39,19 @@ it('follows the stop order further after it has found the first unit', async () 
     'far.service': { activeState: 'active', before: ['local-fs.target'] },
   } as const;
   const names = Object.keys(units);
-  expect(await stopsAfter('pacemaker.service', names, factsWith({ units }))).toEqual(new Set(names));
+  expect(await findUnitsThatStopAfter('pacemaker.service', names, factsWith({ units }))).toEqual(new Set(names));
 });
 
 it.each([[['corosync.service', 'pacemaker.service']], [['pacemaker.service', 'corosync.service']]])(
   'names the shortest chain to a unit from %j',
   async firsts => {
     const facts = factsWith({ units: { 'app.service': { after: ['pacemaker.service'] } } });
-    const ways = await waysFrom(firsts, ['app.service'], facts);
+    const ways = await findUnitsOrderedAfter(firsts, ['app.service'], facts);
     expect(ways.get('app.service')).toEqual(['pacemaker.service', 'app.service']);
   },
 );
 
 it('does not take the order of a shutdown for that of a boot', async () => {
   const units = { 'shutdown.target': { after: ['pacemaker.service'] }, 'last.service': { after: ['shutdown.target'] } };
-  expect(await waysFrom(['pacemaker.service'], ['last.service'], factsWith({ units }))).toEqual(new Map());
+  expect(await findUnitsOrderedAfter(['pacemaker.service'], ['last.service'], factsWith({ units }))).toEqual(new Map());
 });

@@ -1,15 +1,15 @@
 import { expect, test, vi } from 'vitest';
-import { answerChecks } from '../../src/cli/child-checks.ts';
-import { startChecks } from '../../src/checks/start-checks.ts';
+import { runChecksForParentProcess } from '../../src/cli/child-checks.ts';
+import { checksRunAtStartup } from '../../src/checks/start-checks.ts';
 import { configOf } from '../rehearsal/support/play.ts';
 import { node } from './support/node.ts';
 
 test('connects to systemd, and replies only for the requested check', async () => {
   const { system, world, connections } = node();
-  const { subject } = startChecks[0]!;
+  const { subject } = checksRunAtStartup[0]!;
   const reply = vi.fn();
   const request = { bus: 'system', config: configOf('version: 1'), known: new Map(), subjects: [subject] } as const;
-  await world.host.clock.run(answerChecks(system, request, reply));
+  await world.host.clock.run(runChecksForParentProcess(system, request, reply));
   expect(connections.made).toBe(1);
   expect(reply).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ subject }));
 });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { verbs, visibleOptions } from '../../src/cli/verbs.ts';
+import { listVisibleOptions, verbDefinitions } from '../../src/cli/verbs.ts';
 import { startShells, type Shells } from './support/shells.ts';
 
 describe('in bash', () => {
@@ -10,9 +10,11 @@ describe('in bash', () => {
   afterAll(() => shells[Symbol.dispose]());
 
   test('every verb and each of its options is offered', () => {
-    const [first, ...rest] = shells.bash(['muster ', ...verbs.map(({ name }) => `muster ${name} --`)]);
-    expect(first?.offered).toEqual([...verbs.map(({ name }) => name), 'help']);
-    expect(rest.map(({ offered }) => offered)).toEqual(verbs.map(verb => visibleOptions(verb).map(({ long }) => long)));
+    const [first, ...rest] = shells.bash(['muster ', ...verbDefinitions.map(({ name }) => `muster ${name} --`)]);
+    expect(first?.offered).toEqual([...verbDefinitions.map(({ name }) => name), 'help']);
+    expect(rest.map(({ offered }) => offered)).toEqual(
+      verbDefinitions.map(verb => listVisibleOptions(verb).map(({ long }) => long)),
+    );
   });
 
   test.each<[string, string[]]>([

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { verbs } from '../../src/cli/verbs.ts';
+import { verbDefinitions } from '../../src/cli/verbs.ts';
 import { node } from './support/node.ts';
 
 describe('muster completion', () => {
   test.each(['bash', 'zsh', 'fish'])('prints the script of %s, with each verb', async shell => {
     const { code, out, err } = await node().run('completion', shell);
     expect([code, err]).toEqual([0, '']);
-    for (const { name } of verbs) expect(out).toContain(name);
+    for (const { name } of verbDefinitions) expect(out).toContain(name);
   });
 
   test('lists the shells if the shell is missing or unknown', async () => {

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { withConsole } from '../../src/cli/context.ts';
+import { overrideConsole } from '../../src/cli/context.ts';
 import { silentConsole } from './support/parser.ts';
 
 test('replaces a console function without touching the machine', () => {
@@ -10,6 +10,6 @@ test('replaces a console function without touching the machine', () => {
       throw new Error('the machine was touched');
     },
   };
-  withConsole(context, { err }).console.err('text');
+  overrideConsole(context, { err }).console.err('text');
   expect(err).toHaveBeenCalledWith('text');
 });

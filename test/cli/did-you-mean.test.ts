@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { describe, expect, test } from 'vitest';
-import { explainUsage } from '../../src/cli/did-you-mean.ts';
-import { labelled } from '../../src/messages/catalogue.ts';
+import { translateCommanderError } from '../../src/cli/did-you-mean.ts';
+import { formatCodeAndMessage } from '../../src/messages/catalogue.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
 import { node } from './support/node.ts';
 
@@ -153,8 +153,10 @@ describe('wrong usage prints a message with a suggestion, and exits with 2', () 
 
   test('an unknown error code of commander keeps its text', () => {
     const error = new CommanderError(1, 'commander.error', 'error: nobody knows');
-    expect(explainUsage(error, new Command(), [])).toEqual(['wrong-usage', { reason: 'nobody knows' }]);
-    expect(labelled(...explainUsage(error, new Command(), []))).toBe('wrong-usage: nobody knows; see: muster --help');
+    expect(translateCommanderError(error, new Command(), [])).toEqual(['wrong-usage', { reason: 'nobody knows' }]);
+    expect(formatCodeAndMessage(...translateCommanderError(error, new Command(), []))).toBe(
+      'wrong-usage: nobody knows; see: muster --help',
+    );
   });
 
   test('no verb at all: the help, on stderr', async () => {

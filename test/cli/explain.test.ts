@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { codeGroups } from '../../src/cli/explain.ts';
-import { catalogue } from '../../src/diagnose/diagnosis.ts';
-import { messages } from '../../src/messages/catalogue.ts';
-import { findings } from '../../src/messages/findings.ts';
+import { listMessageCodeGroups } from '../../src/cli/explain.ts';
+import { knownFailureCauses } from '../../src/diagnose/diagnosis.ts';
+import { messageCatalogue } from '../../src/messages/catalogue.ts';
+import { findingCatalogue } from '../../src/messages/findings.ts';
 import { node } from './support/node.ts';
 
 interface Document {
@@ -34,9 +34,9 @@ describe('muster explain', () => {
   test('knows every code of messages, findings and causes', async () => {
     const known = new Set((await asDocument()).entries.map(({ code }) => code));
     const codes = [
-      ...Object.keys(messages),
-      ...Object.keys(findings),
-      ...catalogue.map(({ code }) => code),
+      ...Object.keys(messageCatalogue),
+      ...Object.keys(findingCatalogue),
+      ...knownFailureCauses.map(({ code }) => code),
       'late',
       'quorum',
     ];
@@ -55,8 +55,8 @@ describe('muster explain', () => {
   test('without a code lists all of them by kind, one line each', async () => {
     const { code, out } = await node().run('explain');
     expect(code).toBe(0);
-    expect(out.match(/^\S.*$/gm)).toEqual(codeGroups().map(({ title }) => title));
-    for (const name of Object.keys(messages)) expect(out).toMatch(new RegExp(`^  ${name}  `, 'm'));
+    expect(out.match(/^\S.*$/gm)).toEqual(listMessageCodeGroups().map(({ title }) => title));
+    for (const name of Object.keys(messageCatalogue)) expect(out).toMatch(new RegExp(`^  ${name}  `, 'm'));
     expect(out).toMatch(/^ {2}late +a time limit passed, which ends a run by hand$/m);
     expect(out.split('\n').filter(line => line.length > 80)).toEqual([]);
   });
@@ -67,7 +67,7 @@ describe('muster explain', () => {
 
   test('ends the remedy of every cause with the step that starts the cluster', async () => {
     const causes = (await asDocument()).entries.filter(({ text }) => text.includes('\nEffect: '));
-    expect(causes).toHaveLength(catalogue.length);
+    expect(causes).toHaveLength(knownFailureCauses.length);
     expect(causes.filter(({ text }) => !text.endsWith(': muster up'))).toEqual([]);
   });
 

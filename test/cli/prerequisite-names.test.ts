@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { resolveNames } from '../../src/cli/prerequisite-names.ts';
+import { resolvePrerequisiteNames } from '../../src/cli/prerequisite-names.ts';
 import type { Report } from '../../src/report/report.ts';
 import { node, type Ended } from './support/node.ts';
 
@@ -22,8 +22,12 @@ test('check takes units, and checks each of their entries once', async () => {
 
 test('the report of a run tells the units of its entries, but no part of a combination', async () => {
   const entries = entriesIn(await run(['up']));
-  expect(resolveNames(['mystore.service', 'drbd@r0.service'], entries)).toEqual(['mystore', 'disk', 'steady']);
-  expect(() => resolveNames(['a.service'], entries)).toThrow('no such prerequisite');
+  expect(resolvePrerequisiteNames(['mystore.service', 'drbd@r0.service'], entries)).toEqual([
+    'mystore',
+    'disk',
+    'steady',
+  ]);
+  expect(() => resolvePrerequisiteNames(['a.service'], entries)).toThrow('no such prerequisite');
 });
 
 test('up --without takes a unit', async () => {

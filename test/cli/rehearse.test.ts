@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CliContext, System } from '../../src/cli/context.ts';
+import type { CliContext, HostSystemAccess } from '../../src/cli/context.ts';
 import { runCli } from '../../src/cli/program.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 
@@ -18,7 +18,7 @@ async function run(argv: readonly string[], scenario?: string, text: string = fi
   host.files.remove('/root/s.yaml');
   if (scenario !== undefined) host.files.put('/root/s.yaml', { text: scenario });
   const output = { out: '', err: '' };
-  const system: Partial<System> = {
+  const system: Partial<HostSystemAccess> = {
     host,
     userId: 0,
     absolute: path => `/root/${path}`,

@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest';
-import { fitted, printErrorText } from '../../src/cli/stderr.ts';
+import { printErrorText, wrapStderrLines } from '../../src/cli/stderr.ts';
 import { silentConsole } from './support/parser.ts';
 
 test('wraps a long line on a terminal, but not in a pipe', () => {
   const text = 'word '.repeat(20).trim();
-  expect(fitted(text, silentConsole)).toEqual([text]);
-  expect(fitted(text, { ...silentConsole, errIsTerminal: true })).toHaveLength(2);
+  expect(wrapStderrLines(text, silentConsole)).toEqual([text]);
+  expect(wrapStderrLines(text, { ...silentConsole, errIsTerminal: true })).toHaveLength(2);
 });
 
 test('gives the journal each line as an error, and no empty line', () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { unknownNames } from '../../src/cli/usage-errors.ts';
+import { createUnknownNamesError } from '../../src/cli/usage-errors.ts';
 
 test('names each unknown word once, with a suggestion or else the hint', () => {
-  const { message } = unknownNames('service', ['pscd', 'xyzzy', 'pscd'], ['pcsd'], 'see the file');
+  const { message } = createUnknownNamesError('service', ['pscd', 'xyzzy', 'pscd'], ['pcsd'], 'see the file');
   expect(message).toBe('no such service: pscd (did you mean pcsd?), xyzzy (see the file)');
 });

@@ -1,12 +1,12 @@
 import { expect, expectTypeOf, test } from 'vitest';
-import { flagParts, type VerbOptions } from '../../src/cli/verbs.ts';
+import { parseOptionFlags, type VerbOptions } from '../../src/cli/verbs.ts';
 
 test.each([
   ['-c, --config <file>', { short: '-c', long: '--config', placeholder: 'file', optional: false }],
   ['--without <name...>', { placeholder: 'name', several: true }],
   ['--compare [with]', { placeholder: 'with', optional: true }],
 ])('parses the flags %s', (flags, parts) => {
-  expect(flagParts(flags)).toMatchObject(parts);
+  expect(parseOptionFlags(flags)).toMatchObject(parts);
 });
 
 test('the type of an option follows from its flags', () => {

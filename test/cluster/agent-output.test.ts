@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
-import { agentLogCommand, askAgentOutput } from '../../src/cluster/agent-output.ts';
+import { addAgentOutputToFailures, agentOutputJournalCommand } from '../../src/cluster/agent-output.ts';
 import { failures, stopped, viewOf } from '../checks/cluster/resources/support/cluster.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 
 async function reasonWith(stdout: string, besides = failures('app_start_0', ['n1'], '')): Promise<string | undefined> {
   const host = createVirtualHost();
-  host.commands.answer([...agentLogCommand, '_UID=0'], { stdout });
+  host.commands.answer([...agentOutputJournalCommand, '_UID=0'], { stdout });
   const view = viewOf({ shown: stopped('app', '', 'stonith:fence_lab'), besides });
-  return (await askAgentOutput(view.failures, { view, node: 'n1' }, host, new AbortController().signal))[0]?.reason;
+  return (await addAgentOutputToFailures(view.failures, { view, node: 'n1' }, host, new AbortController().signal))[0]
+    ?.reason;
 }
 
 const line = String.raw` notice: app_start_0@n1 output [ starting\nno key\n ]`;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { pacemakerTime } from '../../src/cluster/cib.ts';
+import { parsePacemakerDuration } from '../../src/cluster/cib.ts';
 
 it.each([
   ['20', 20_000],
@@ -15,4 +15,4 @@ it.each([
   ['2 days', undefined],
   ['', undefined],
   ['soon', undefined],
-])('%s', (text, length) => expect(pacemakerTime(text)).toBe(length));
+])('%s', (text, length) => expect(parsePacemakerDuration(text)).toBe(length));

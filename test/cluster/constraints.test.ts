@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { cibElements } from '../../src/cluster/cib-elements.ts';
-import { constraintsOf } from '../../src/cluster/constraints.ts';
+import { parseCibElements } from '../../src/cluster/cib-elements.ts';
+import { extractResourceConstraints } from '../../src/cluster/constraints.ts';
 
 test.each([
   ['a group', '<group id="g"><primitive id="ip"/><primitive id="web"/></group>', [{ on: 'ip', needsSameNode: true }]],
@@ -8,6 +8,6 @@ test.each([
   ['an optional order', '<rsc_order first="ip" then="web" kind="Optional"/>', []],
   ['a finite colocation', '<rsc_colocation rsc="web" with-rsc="ip" score="100"/>', []],
 ])('finds what a resource depends on with %s', (_, xml, expected) => {
-  const { dependencies } = constraintsOf(cibElements(`<cib>${xml}</cib>`) ?? []);
+  const { dependencies } = extractResourceConstraints(parseCibElements(`<cib>${xml}</cib>`) ?? []);
   expect(dependencies.get('web') ?? []).toMatchObject(expected);
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { clusterNodes, confSections, ringEndsOf } from '../../src/cluster/corosync-conf.ts';
+import { listRingEndpoints, parseCorosyncConfSections, parseCorosyncNodes } from '../../src/cluster/corosync-conf.ts';
 
 test('a megabyte of opened sections does not fill the memory', () => {
-  const sections = confSections('a {\n'.repeat(250_000));
+  const sections = parseCorosyncConfSections('a {\n'.repeat(250_000));
   expect(sections).toHaveLength(250_000);
   expect(sections.at(-1)?.path).toHaveLength(255);
 });
@@ -14,7 +14,7 @@ test.each([
   ['an interface without a number is the first', 'interface {\nmcastport: 6000\n}', [6000, 5407]],
 ])('the ports of the rings: %s', (_, totem, [first, second]) => {
   const conf = `totem {\n${totem}\n}\nnodelist {\nnode {\nname: n2\nring0_addr: n2\nring2_addr: 10.0.2.2\n}\n}`;
-  expect(clusterNodes(conf).flatMap(node => ringEndsOf(node, conf))).toEqual([
+  expect(parseCorosyncNodes(conf).flatMap(node => listRingEndpoints(node, conf))).toEqual([
     { ring: 0, host: 'n2', port: first },
     { ring: 2, host: '10.0.2.2', port: second },
   ]);

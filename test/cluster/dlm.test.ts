@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Resource } from '../../src/cluster/cib.ts';
-import { abandonedLockspace, lockUsersBeside } from '../../src/cluster/dlm.ts';
-import type { Files } from '../../src/ports.ts';
+import type { CibResource } from '../../src/cluster/cib.ts';
+import { findAbandonedDlmLockspace, findDlmLockUsersOutsideResources } from '../../src/cluster/dlm.ts';
+import type { FileSystemPort } from '../../src/ports.ts';
 import { createVirtualFiles } from '../harnesses/simulation/host.ts';
 
-function nodeWith(texts: Readonly<Record<string, string>>): Files {
+function nodeWith(texts: Readonly<Record<string, string>>): FileSystemPort {
   const files = createVirtualFiles();
   for (const folder of ['/sys/kernel/dlm', '/sys/fs/gfs2', '/proc', '/run/dlm_controld', '/dev/shared', '/dev/global'])
     void files.remove(folder);
@@ -22,7 +22,7 @@ const controldOf = (ids: string): Record<string, string> => ({
 describe('an abandoned lockspace', () => {
   it('is one without dlm_controld, whose pid another process may have by now', async () => {
     const stale = { '/run/dlm_controld/dlm_controld.pid': '7\n', '/proc/7/comm': 'sleep\n' };
-    const found = await abandonedLockspace(nodeWith({ ...spool, ...systemd, ...stale }));
+    const found = await findAbandonedDlmLockspace(nodeWith({ ...spool, ...systemd, ...stale }));
     expect(found).toMatchObject({ code: 'lockspace-abandoned', blocks: true });
     expect([found?.message, found?.remedy]).toEqual([
       expect.stringContaining('(spool)'),
@@ -35,14 +35,14 @@ describe('an abandoned lockspace', () => {
     ['a setuid program', '1000\t0\t0\t0'],
   ])('is not hidden by %s of another user with the name dlm_controld', async (_, ids) => {
     const files = nodeWith({ ...spool, ...systemd, ...controldOf(ids), '/run/dlm_controld/dlm_controld.pid': '7\n' });
-    expect(await abandonedLockspace(files)).toMatchObject({ code: 'lockspace-abandoned' });
+    expect(await findAbandonedDlmLockspace(files)).toMatchObject({ code: 'lockspace-abandoned' });
   });
 
   it('is not reported if the user of dlm_controld cannot be read', async () => {
     const files = nodeWith({ ...spool, ...systemd, ...controldOf('0\t0\t0\t0') });
-    const read: Files['read'] = path =>
+    const read: FileSystemPort['read'] = path =>
       path.endsWith('/status') ? Promise.reject(new Error('EACCES')) : files.read(path);
-    expect(await abandonedLockspace({ ...files, read })).toBeUndefined();
+    expect(await findAbandonedDlmLockspace({ ...files, read })).toBeUndefined();
   });
 
   it.each([
@@ -51,12 +51,12 @@ describe('an abandoned lockspace', () => {
     ['dlm_controld runs without its pid file', { ...spool, ...systemd, ...controldOf('0\t0\t0\t0') }],
     ['the processes of root are hidden', { ...spool, '/proc/900/comm': 'bash\n' }],
   ])('is not reported if %s', async (_, texts) => {
-    expect(await abandonedLockspace(nodeWith(texts))).toBeUndefined();
+    expect(await findAbandonedDlmLockspace(nodeWith(texts))).toBeUndefined();
   });
 });
 
 describe('the users of locks beside the resources', () => {
-  const resource = (type: string, parameters: Readonly<Record<string, string>> = {}): Resource => ({
+  const resource = (type: string, parameters: Readonly<Record<string, string>> = {}): CibResource => ({
     id: type,
     agent: `ocf:heartbeat:${type}`,
     parameters: new Map(Object.entries(parameters)),
@@ -80,7 +80,7 @@ describe('the users of locks beside the resources', () => {
     '/proc/self/mountinfo': '61 1 8:16 / /srv/o rw - ocfs2 /dev/sdb rw\n',
   };
 
-  it.each<[string, Record<string, string>, Resource[], string[]]>([
+  it.each<[string, Record<string, string>, CibResource[], string[]]>([
     ['dlm is idle', {}, [], []],
     ['a resource mounts the GFS2', mounted, [resource('Filesystem', { directory: '/srv/my spool' })], []],
     [
@@ -112,6 +112,6 @@ describe('the users of locks beside the resources', () => {
       ['the lockspace mine'],
     ],
   ])('%s', async (_, texts, resources, users) => {
-    expect(await lockUsersBeside(resources, nodeWith(texts))).toEqual(users);
+    expect(await findDlmLockUsersOutsideResources(resources, nodeWith(texts))).toEqual(users);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { askFailedStarts } from '../../src/cluster/failed-starts.ts';
+import { readFailedResourceStarts } from '../../src/cluster/failed-starts.ts';
 import { files } from '../checks/support/node.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
@@ -14,6 +14,6 @@ it.each([
 ])('a start with the result %s has failed: %s', async (result, hasFailed) => {
   const stdout = `[   12.500000] n1 pacemaker-controld[7]:  notice: Result of start operation for app:1 on n1: ${result}\n`;
   const commands = createVirtualCommands(createVirtualClock(), () => ({ stdout }));
-  const found = await askFailedStarts(0, { commands, files: files({}) }, new AbortController().signal);
+  const found = await readFailedResourceStarts(0, { commands, files: files({}) }, new AbortController().signal);
   expect(found).toEqual(hasFailed ? [{ resource: 'app', node: 'n1', at: 12_500 }] : []);
 });

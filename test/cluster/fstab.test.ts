@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { deviceOf, isNoauto, readFstab, serversOf } from '../../src/cluster/fstab.ts';
+import { getMountSourceDevice, isNoauto, parseFstab, parseMountServers } from '../../src/cluster/fstab.ts';
 
 it('reads the lines that mount something, also with the line ends of Windows', () => {
   const text = '# comment\r\n\r\nUUID=1 none swap sw\r\n/dev/sdb\t/srv/my\\040data/ xfs noauto,auto 0 0\r\n';
-  const mounts = readFstab(text);
+  const mounts = parseFstab(text);
   expect(mounts).toMatchObject([{ source: '/dev/sdb', path: '/srv/my data', unit: 'srv-my\\x20data.mount' }]);
   expect(mounts.map(isNoauto)).toEqual([false]);
 });
@@ -16,7 +16,7 @@ it.each([
   ['tmpfs', undefined],
   ['/dev/null', undefined],
 ])('the device of %s is %s', (source, device) => {
-  expect(deviceOf(source)).toBe(device);
+  expect(getMountSourceDevice(source)).toBe(device);
 });
 
 it.each<[string, string, string[]]>([
@@ -29,5 +29,5 @@ it.each<[string, string, string[]]>([
   ['/dev/disk/by-path/ip-10.9.0.1:3260-iscsi-iqn.t:/x', 'xfs', []],
   ['tank/db', 'zfs', []],
 ])('the servers of %s (%s) are %j', (source, type, servers) => {
-  expect(serversOf({ source, type }).map(({ host, port = '' }) => `${host} ${port}`.trim())).toEqual(servers);
+  expect(parseMountServers({ source, type }).map(({ host, port = '' }) => `${host} ${port}`.trim())).toEqual(servers);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { automaticTargets } from '../../src/cluster/iscsi.ts';
+import { readAutoLoginIscsiTargets } from '../../src/cluster/iscsi.ts';
 import { createVirtualFiles } from '../harnesses/simulation/host.ts';
 
 it('the automatic targets are those that open-iscsi logs in to, in each form of its records', async () => {
@@ -15,7 +15,7 @@ it('the automatic targets are those that open-iscsi logs in to, in each form of 
   record('iqn.a:by-connection/10.9.0.2,3260,1/default', 'manual', 'automatic');
   record('iqn.a:flat/10.9.0.3,3260', 'onboot');
   record('iqn.a:flat-and-retired/10.9.0.4,3260', 'manual');
-  expect(await automaticTargets(files)).toEqual([
+  expect(await readAutoLoginIscsiTargets(files)).toEqual([
     { name: 'iqn.a:both', hosts: ['10.9.0.1', 'fd00::1'], hasOnboot: false },
     { name: 'iqn.a:by-connection', hosts: ['10.9.0.2'], hasOnboot: false },
     { name: 'iqn.a:flat', hosts: ['10.9.0.3'], hasOnboot: true },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fromOwnUsers } from '../../src/cluster/log-users.ts';
+import { buildJournalMatchesForUnitUsers } from '../../src/cluster/log-users.ts';
 
 const files = { read: () => Promise.resolve('hacluster:x:189:189::/:/bin/false\nstore:x:990:990::/:/bin/false\n') };
 
@@ -11,9 +11,11 @@ test.each([
   ['store.service', '4711', ['_UID=0', '_UID=4711']],
   ['store.service', 'of-ldap', ['_UID=0']],
 ])('the lines of %s with User=%s count from %j', async (unit, user, matches) => {
-  expect(await fromOwnUsers(unit, files, user)).toEqual(matches);
+  expect(await buildJournalMatchesForUnitUsers(unit, files, user)).toEqual(matches);
 });
 
 test('only root counts if the accounts cannot be read', async () => {
-  expect(await fromOwnUsers('pacemaker.service', { read: () => Promise.reject(new Error('EIO')) })).toEqual(['_UID=0']);
+  expect(
+    await buildJournalMatchesForUnitUsers('pacemaker.service', { read: () => Promise.reject(new Error('EIO')) }),
+  ).toEqual(['_UID=0']);
 });

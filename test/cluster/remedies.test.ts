@@ -1,8 +1,13 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { codeGroups } from '../../src/cli/explain.ts';
-import { enableCluster, hasOnlyCrmsh, inBothTools, forThisNode } from '../../src/cluster/remedies.ts';
-import { conditionOf } from '../../src/kinds/spec.ts';
+import { listMessageCodeGroups } from '../../src/cli/explain.ts';
+import {
+  adaptCommandsToNode,
+  addCrmshAlternatives,
+  buildEnableClusterCommand,
+  hasOnlyCrmsh,
+} from '../../src/cluster/remedies.ts';
+import { createCondition } from '../../src/kinds/spec.ts';
 import type { Explanation } from '../kinds/support/explain.ts';
 import { createWorld, polling } from '../kinds/support/world.ts';
 import { textsOfSources } from '../docs/support/texts.ts';
@@ -26,7 +31,7 @@ describe('the tool that a text names', () => {
     ['both', ['/usr/sbin/crm', '/usr/sbin/pcs'], 'end it: pcs node unstandby n1'],
     ['neither', [], 'end it: pcs node unstandby n1'],
   ])('on a node with %s', async (_, programs, text) => {
-    expect(await forThisNode('end it: pcs node unstandby n1', withPrograms(...programs))).toBe(text);
+    expect(await adaptCommandsToNode('end it: pcs node unstandby n1', withPrograms(...programs))).toBe(text);
   });
 
   test('is pcs if the disk cannot be read', async () => {
@@ -39,7 +44,7 @@ describe('the tool that a text names', () => {
       'for a new one: pcs cluster setup NAME NODE NODE',
       'for a new one: pcs cluster setup NAME NODE NODE; or with crmsh: crm cluster init',
     ],
-  ])('in an explanation is either: %s', (text, both) => expect(inBothTools(text)).toBe(both));
+  ])('in an explanation is either: %s', (text, both) => expect(addCrmshAlternatives(text)).toBe(both));
 });
 
 describe('no text of the product', () => {
@@ -47,7 +52,10 @@ describe('no text of the product', () => {
 
   test('names a command of pcs for which none of crmsh is known', async () => {
     const told = await Promise.all(
-      texts.map(async ({ place, text }) => ({ place, text: await forThisNode(text.replaceAll(pcsAlone, ''), crmsh) })),
+      texts.map(async ({ place, text }) => ({
+        place,
+        text: await adaptCommandsToNode(text.replaceAll(pcsAlone, ''), crmsh),
+      })),
     );
     expect(told.filter(({ text }) => ofPcs.test(text))).toEqual([]);
   });
@@ -59,7 +67,7 @@ describe('no text of the product', () => {
   });
 
   test('explains a code for users of pcs alone', () => {
-    const entries = codeGroups().flatMap(group => group.entries);
+    const entries = listMessageCodeGroups().flatMap(group => group.entries);
     const named = entries.filter(({ cause, remedy }) => ofPcs.test(`${cause} ${remedy}`.replaceAll(pcsAlone, '')));
     expect(named.length).toBeGreaterThan(5);
     expect(named.filter(({ remedy }) => !/\bor (?:with crmsh: |`)?(?:crm|stonith_admin) /.test(remedy))).toEqual([]);
@@ -78,7 +86,7 @@ test('no hint of a prerequisite names pcs where only crmsh is', async () => {
     const world = createWorld();
     arrange(world);
     onlyCrmsh(world.files);
-    const { hint } = await world.clock.run(conditionOf(spec, polling, world).look(new AbortController().signal));
+    const { hint } = await world.clock.run(createCondition(spec, polling, world).check(new AbortController().signal));
     expect(hint).toMatch(ofCrmsh);
     expect(hint).not.toMatch(ofPcs);
   }
@@ -93,7 +101,7 @@ test.each([
   ],
 ])('a node with %j gets %s', async (paths, advice) => {
   const text = 'why: journalctl --list-boots; journalctl -b -1 -e; then';
-  expect(await forThisNode(text, withPrograms(...paths))).toBe(advice);
+  expect(await adaptCommandsToNode(text, withPrograms(...paths))).toBe(advice);
 });
 
 test.each([
@@ -101,6 +109,6 @@ test.each([
   [['pacemaker_remote.service', 'pcsd.service'], 'systemctl enable pacemaker_remote.service'],
   [['corosync.service'], 'systemctl enable corosync.service'],
 ])('a node with crmsh and the services %j is enabled by %s', async (units, command) => {
-  const advice = enableCluster(units.map(unit => ({ unit })));
-  expect(await forThisNode(advice, withPrograms('/usr/sbin/crm'))).toBe(command);
+  const advice = buildEnableClusterCommand(units.map(unit => ({ unit })));
+  expect(await adaptCommandsToNode(advice, withPrograms('/usr/sbin/crm'))).toBe(command);
 });

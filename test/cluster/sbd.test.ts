@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { startDelayOf } from '../../src/cluster/sbd.ts';
+import { getSbdStartDelay } from '../../src/cluster/sbd.ts';
 
 test.each<[Record<string, string>, number | string]>([
   [{}, 0],
@@ -7,5 +7,5 @@ test.each<[Record<string, string>, number | string]>([
   [{ SBD_DELAY_START: 'yes', SBD_DEVICE: '/dev/sdb' }, 'msgwait'],
   [{ SBD_DELAY_START: 'yes', SBD_WATCHDOG_TIMEOUT: '7' }, 14_000],
 ])('with %j, sbd delays its start by %s', (settings, delay) => {
-  expect(startDelayOf(new Map(Object.entries(settings)))).toBe(delay);
+  expect(getSbdStartDelay(new Map(Object.entries(settings)))).toBe(delay);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { simulate, simulationCommand } from '../../src/cluster/scheduler.ts';
+import { buildCrmSimulateCommand, simulateClusterTransitions } from '../../src/cluster/scheduler.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 
 const { signal } = new AbortController();
@@ -10,6 +10,6 @@ test.each([
 ])('says why a simulation has no result: %o', async (answer, reason) => {
   const host = createVirtualHost();
   const simulation = { cib: '<cib/>', transitions: 1, timeout: 5000 };
-  host.commands.answer(simulationCommand(simulation), answer);
-  expect(await host.clock.run(simulate(simulation, host, signal))).toEqual({ reason });
+  host.commands.answer(buildCrmSimulateCommand(simulation), answer);
+  expect(await host.clock.run(simulateClusterTransitions(simulation, host, signal))).toEqual({ reason });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Cib } from '../../src/cluster/cib.ts';
-import { quorumOptions } from '../../src/cluster/corosync-conf.ts';
-import { fencesLateNodes, safeDelay } from '../../src/cluster/startup-fencing.ts';
+import { parseQuorumOptions } from '../../src/cluster/corosync-conf.ts';
+import { fencesLateNodes, getMaxStartDelayWithoutFencing } from '../../src/cluster/startup-fencing.ts';
 
 function createCib(options: Record<string, string>): Cib {
   return { options: new Map(Object.entries(options)), resources: [], startsBefore: new Map(), nodes: [] };
@@ -13,7 +13,7 @@ test.each<[boolean, Record<string, string>, boolean]>([
   [true, {}, false],
   [true, { 'no-quorum-policy': 'ignore' }, true],
 ])('with wait_for_all %s and %j, the peers fence a late node: %s', (waitForAll, options, isFenced) => {
-  expect(fencesLateNodes({ ...quorumOptions(''), nodes: 3, waitForAll }, createCib(options))).toBe(isFenced);
+  expect(fencesLateNodes({ ...parseQuorumOptions(''), nodes: 3, waitForAll }, createCib(options))).toBe(isFenced);
 });
 
 test.each([
@@ -21,5 +21,5 @@ test.each([
   ['8s', 4000],
   ['2min', 10_000],
 ])('with a dc-deadtime of %s, a node may start %i ms late', (deadtime, delay) => {
-  expect(safeDelay(createCib({ 'dc-deadtime': deadtime }))).toBe(delay);
+  expect(getMaxStartDelayWithoutFencing(createCib({ 'dc-deadtime': deadtime }))).toBe(delay);
 });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { behindTheCluster, corosync, pacemaker, pcsd, qdevice } from '../../src/cluster/units.ts';
+import { corosync, listServicesAfterDaemons, pacemaker, pcsd, qdevice } from '../../src/cluster/units.ts';
 
 test.each([
   [[corosync, qdevice, pacemaker, pcsd], [pcsd]],
   [[corosync, qdevice], [qdevice]],
   [[pcsd], []],
 ])('of the services %j, these start after the daemons: %j', (units, later) => {
-  expect(behindTheCluster(units.map(unit => ({ unit })))).toEqual(later.map(unit => ({ unit })));
+  expect(listServicesAfterDaemons(units.map(unit => ({ unit })))).toEqual(later.map(unit => ({ unit })));
 });

@@ -1,12 +1,12 @@
 import Ajv from 'ajv';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { fileSchema } from '../../scripts/json-schema.ts';
-import { readConfig, type ReadResult } from '../../src/config/read-config.ts';
+import { buildConfigJsonSchema } from '../../scripts/json-schema.ts';
+import { parseConfig, type ParseConfigResult } from '../../src/config/read-config.ts';
 
-const editorAccepts = new Ajv().compile(fileSchema());
+const editorAccepts = new Ajv().compile(buildConfigJsonSchema());
 const whole = (text: string) => `version: 1\n${text}\n`;
-const read = (text: string): ReadResult => readConfig([{ file: 'muster.yaml', text: whole(text) }]);
+const read = (text: string): ParseConfigResult => parseConfig([{ file: 'muster.yaml', text: whole(text) }]);
 const withEntry = (fields: string) => `prerequisites: { a: { ${fields} }, b: { path: /b } }`;
 
 test.each([

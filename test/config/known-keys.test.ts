@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { adviceForColon } from '../../src/config/known-keys.ts';
+import { hintForMissingColonSpace } from '../../src/config/known-keys.ts';
 
 test.each(['start:true', 'start=true', 'start true'])('%s is corrected to a key and its value', text => {
-  expect(adviceForColon(text)?.hint).toContain('`start: true`');
+  expect(hintForMissingColonSpace(text)?.hint).toContain('`start: true`');
 });
 
 test.each(['nas:2049', 'http://nas'])('%s is not taken for a key', text => {
-  expect(adviceForColon(text)).toBeUndefined();
+  expect(hintForMissingColonSpace(text)).toBeUndefined();
 });

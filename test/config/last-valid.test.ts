@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { memoryFiles, type MemoryEntry } from './support/memory-files.ts';
-import { lastValidPath, readLastValid } from '../../src/config/last-valid.ts';
+import { lastValidConfigPath, readLastValidConfig } from '../../src/config/last-valid.ts';
 
 const main = { file: '/etc/muster/muster.yaml', text: 'version: 1\ndeadline: 1s\n' };
 const fragment = { file: '/etc/muster/muster.d/a.yaml', text: 'deadline: 2s\n' };
@@ -11,9 +11,9 @@ test.each<[string, Record<string, MemoryEntry>, number | undefined]>([
   ['omits a deleted fragment', { [main.file]: {} }, 1000],
   ['includes an unreadable fragment', { [main.file]: {}, [fragment.file]: { error: 'EIO' } }, 2000],
   ['includes all fragments if muster.yaml is deleted too', {}, 2000],
-  ['is ignored if other users can write it', { [lastValidPath]: { text, mode: 0o666 } }, undefined],
-  ['is ignored if it is damaged', { [lastValidPath]: { text: '{' } }, undefined],
+  ['is ignored if other users can write it', { [lastValidConfigPath]: { text, mode: 0o666 } }, undefined],
+  ['is ignored if it is damaged', { [lastValidConfigPath]: { text: '{' } }, undefined],
 ])('the saved copy %s', async (_, entries, deadline) => {
-  const config = await readLastValid(memoryFiles({ [lastValidPath]: { text }, ...entries }));
+  const config = await readLastValidConfig(memoryFiles({ [lastValidConfigPath]: { text }, ...entries }));
   expect(config?.deadline).toBe(deadline);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { awaitedUnits } from '../../src/config/prerequisite-units.ts';
-import { readConfig } from '../../src/config/read-config.ts';
-import { lineToAdd } from '../../src/config/line-to-add.ts';
+import { listAwaitedUnits } from '../../src/config/prerequisite-units.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { describeHowToAddPrerequisite } from '../../src/config/line-to-add.ts';
 
 const unit = String.raw`srv-my\x2ddata.mount`;
 
@@ -15,8 +15,8 @@ it.each([
   ['prerequisites: a.service', 'prerequisites:\n  - a.service\n  LINE'],
 ])('the line fits into %j', (before, after) => {
   const file = 'muster.yaml';
-  const advice = lineToAdd('data', { unit }, { file, text: `version: 1\n${before}\n` });
+  const advice = describeHowToAddPrerequisite('data', { unit }, { file, text: `version: 1\n${before}\n` });
   const line = advice.split('`').at(-2) ?? '';
-  const { config } = readConfig([{ file, text: `version: 1\n${after.replace('LINE', line)}\n` }]);
-  expect(awaitedUnits(config!)).toContain(unit);
+  const { config } = parseConfig([{ file, text: `version: 1\n${after.replace('LINE', line)}\n` }]);
+  expect(listAwaitedUnits(config!)).toContain(unit);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { loadConfig, type LoadResult } from '../../src/config/load-config.ts';
-import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
+import { loadConfig, type LoadConfigResult } from '../../src/config/load-config.ts';
+import { formatConfigDiagnostics } from '../../src/config/print-diagnostic.ts';
 import { memoryFiles, type MemoryEntry } from './support/memory-files.ts';
 
 const main = '/etc/muster/muster.yaml';
@@ -135,14 +135,14 @@ describe('a file that cannot be read', () => {
   });
 });
 
-function load(files: Readonly<Record<string, MemoryEntry>>, file?: string): Promise<LoadResult> {
+function load(files: Readonly<Record<string, MemoryEntry>>, file?: string): Promise<LoadConfigResult> {
   return loadConfig({ file, asRoot: true, files: memoryFiles(files) });
 }
 
-function codes({ diagnostics }: LoadResult): readonly string[] | undefined {
+function codes({ diagnostics }: LoadConfigResult): readonly string[] | undefined {
   return diagnostics?.map(({ code }) => code);
 }
 
-function print({ diagnostics, sources }: LoadResult): string {
-  return printDiagnostics(diagnostics ?? [], sources);
+function print({ diagnostics, sources }: LoadConfigResult): string {
+  return formatConfigDiagnostics(diagnostics ?? [], sources);
 }

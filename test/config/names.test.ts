@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { createNameResolver } from '../../src/config/names.ts';
+import { createPrerequisiteNameResolver } from '../../src/config/names.ts';
 
-const resolve = createNameResolver([
+const resolve = createPrerequisiteNameResolver([
   { name: 'first', unit: 'store.service' },
   { name: 'second', unit: 'store.service' },
   { name: 'third', unit: 'first.service' },

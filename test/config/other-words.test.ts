@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { meantBy } from '../../src/config/other-words.ts';
+import { guessIntendedKey } from '../../src/config/other-words.ts';
 
 test.each([
   ['depends_on', 'after'],
@@ -7,5 +7,5 @@ test.each([
   ['interval', undefined],
   ['on_timeout', undefined],
 ])('among `after` and `timeout`, %s means %s', (word, key) => {
-  expect(meantBy(word, ['after', 'timeout'])).toBe(key);
+  expect(guessIntendedKey(word, ['after', 'timeout'])).toBe(key);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mostPrerequisites } from '../../src/config/fields.ts';
+import { maxPrerequisites } from '../../src/config/fields.ts';
 import { planRun } from '../../src/config/plan.ts';
 import { config } from '../checks/support/node.ts';
 
@@ -91,12 +91,12 @@ test("a service without startTimeout has the unit's own, or systemd's default wh
 
 test('the longest allowed chain of prerequisites can be planned', () => {
   const singleEntry = config('prerequisites: { p0: { path: /p } }\nimplicit: false');
-  const many = Array.from({ length: mostPrerequisites }, (_, i) =>
+  const many = Array.from({ length: maxPrerequisites }, (_, i) =>
     singleEntry.prerequisites.map(first => ({ ...first, name: `p${i}`, after: i === 0 ? [] : [`p${i - 1}`] })),
   ).flat();
   const plan = planRun({ ...singleEntry, prerequisites: many.toReversed() });
   expect(plan.prerequisites.map(({ name }) => name)).toEqual(many.map(({ name }) => name));
-  expect(plan.criticalPath).toHaveLength(mostPrerequisites);
+  expect(plan.criticalPath).toHaveLength(maxPrerequisites);
 });
 
 const requiring = `

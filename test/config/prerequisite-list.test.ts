@@ -1,12 +1,13 @@
 import Ajv from 'ajv';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { fileSchema } from '../../scripts/json-schema.ts';
-import { readConfig, type ReadResult } from '../../src/config/read-config.ts';
+import { buildConfigJsonSchema } from '../../scripts/json-schema.ts';
+import { parseConfig, type ParseConfigResult } from '../../src/config/read-config.ts';
 
-const editorAccepts = new Ajv().compile(fileSchema());
+const editorAccepts = new Ajv().compile(buildConfigJsonSchema());
 const whole = (list: string): string => `version: 1\nimplicit: false\nprerequisites: ${list}\n`;
-const read = (...lists: string[]): ReadResult => readConfig(lists.map(list => ({ file: 'f', text: whole(list) })));
+const read = (...lists: string[]): ParseConfigResult =>
+  parseConfig(lists.map(list => ({ file: 'f', text: whole(list) })));
 const namesIn = (...lists: string[]): unknown => read(...lists).config?.prerequisites.map(({ name }) => name);
 
 test.each([

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { prerequisiteUnits, unitsUnderTheCluster } from '../../src/config/prerequisite-units.ts';
+import { listPrerequisiteUnits, listUnitsToStopAfterPacemaker } from '../../src/config/prerequisite-units.ts';
 import { parseValid } from './support/parse-text.ts';
 
 const config = parseValid(`prerequisites:
@@ -9,7 +9,7 @@ const config = parseValid(`prerequisites:
 services: [corosync, pacemaker, { unit: web, requires: [db] }]`);
 
 test('units under `any` are alternatives, and those under `not` are left out', () => {
-  expect(prerequisiteUnits(config)).toMatchObject([
+  expect(listPrerequisiteUnits(config)).toMatchObject([
     { unit: 'srv-data.mount', alternative: true },
     { unit: 'nas.service', alternative: true },
     { unit: 'db.service', alternative: false },
@@ -17,5 +17,5 @@ test('units under `any` are alternatives, and those under `not` are left out', (
 });
 
 test('a unit that only a later service requires need not stop after pacemaker', () => {
-  expect(unitsUnderTheCluster(config)).toEqual(['srv-data.mount', 'nas.service']);
+  expect(listUnitsToStopAfterPacemaker(config)).toEqual(['srv-data.mount', 'nas.service']);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
-import { readConfig } from '../../src/config/read-config.ts';
-import type { Diagnostic } from '../../src/config/diagnostic.ts';
+import { formatConfigDiagnostics } from '../../src/config/print-diagnostic.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import type { ConfigDiagnostic } from '../../src/config/diagnostic.ts';
 
 describe('a problem as text', () => {
   it('points at the part, and says what is allowed and what to do', () => {
@@ -60,11 +60,14 @@ describe('a problem as text', () => {
 });
 
 /** One problem, without the last line end. */
-function printDiagnostic(diagnostic: Diagnostic, text: string | undefined): string {
-  return printDiagnostics([diagnostic], text === undefined ? [] : [{ file: diagnostic.file, text }]).replace(/\n$/, '');
+function printDiagnostic(diagnostic: ConfigDiagnostic, text: string | undefined): string {
+  return formatConfigDiagnostics([diagnostic], text === undefined ? [] : [{ file: diagnostic.file, text }]).replace(
+    /\n$/,
+    '',
+  );
 }
 
-function at(line: number, column: number, length: number, more: Partial<Diagnostic> = {}): Diagnostic {
+function at(line: number, column: number, length: number, more: Partial<ConfigDiagnostic> = {}): ConfigDiagnostic {
   const place = { file: 'muster.yaml', line, column, length };
   return { severity: 'error', code: 'bad-value', message: 'what is wrong', ...place, ...more };
 }
@@ -78,9 +81,9 @@ describe('secrets of the file', () => {
     ['prerequisites:\n  a:\n    command:\n      - curl\n      - --token\n      - 4711471147\n'],
   ])('are not in the messages about %j', text => {
     const sources = [{ file: 'f', text: `version: 1\n${text}` }];
-    const { diagnostics } = readConfig(sources);
+    const { diagnostics } = parseConfig(sources);
     expect(diagnostics?.length).toBeGreaterThan(0);
     expect(JSON.stringify(diagnostics)).not.toMatch(/hunter2|47114711/);
-    expect(printDiagnostics(diagnostics ?? [], sources)).not.toMatch(/hunter2|47114711/);
+    expect(formatConfigDiagnostics(diagnostics ?? [], sources)).not.toMatch(/hunter2|47114711/);
   });
 });

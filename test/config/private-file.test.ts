@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isPublic } from '../../src/config/private-file.ts';
+import { isWorldReadable } from '../../src/config/private-file.ts';
 import { createVirtualHost, type VirtualFile } from '../harnesses/simulation/host.ts';
 
 const file = '/etc/muster/muster.yaml';
@@ -20,5 +20,5 @@ test.each<[string, Record<string, VirtualFile>, boolean]>([
 ])('whether a file %s is public', async (_, entries, expected) => {
   const { files } = createVirtualHost();
   for (const [path, entry] of Object.entries(entries)) files.put(path, entry);
-  expect(await isPublic(file, files)).toBe(expected);
+  expect(await isWorldReadable(file, files)).toBe(expected);
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { readConfig } from '../../src/config/read-config.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
 import type { Config } from '../../src/config/config.ts';
-import { defaults } from '../../src/config/fields.ts';
+import { configDefaults } from '../../src/config/fields.ts';
 
 const main = '/etc/muster/muster.yaml';
 
-describe('defaults', () => {
+describe('configDefaults', () => {
   it('needs nothing but the version', () => {
     expect(config('version: 1\n')).toEqual({
       sources: [main],
@@ -205,7 +205,7 @@ prerequisites: { a: { path: /a }, b: { path: /b } }
       ['b', 'path'],
       ['c', 'path'],
     ]);
-    expect([read.deadline, read.stack]).toEqual([180_000, { ...defaults.stack, stopLoneCorosync: false }]);
+    expect([read.deadline, read.stack]).toEqual([180_000, { ...configDefaults.stack, stopLoneCorosync: false }]);
   });
 
   it('change one service of the default list and add others at its end', () => {
@@ -223,7 +223,7 @@ prerequisites: { a: { path: /a }, b: { path: /b } }
   });
 
   it('are validated together, and problems are sorted by file and line', () => {
-    const { diagnostics } = readConfig([
+    const { diagnostics } = parseConfig([
       { file: main, text: 'version: 1\nprerequisites:\n  a: { path: /a, after: [b] }\nfoo: 1\n' },
       { file: fragmentPath(1), text: 'prerequisites:\n  b: { path: /b, after: [a] }\n  c: { path: /c, after: [d] }\n' },
     ]);
@@ -235,7 +235,7 @@ prerequisites: { a: { path: /a }, b: { path: /b } }
   });
 
   it('with a syntax error do not make names seem unknown elsewhere', () => {
-    const { diagnostics } = readConfig([
+    const { diagnostics } = parseConfig([
       { file: main, text: 'version: 1\nprerequisites: { a: { path: /a, after: [b] } }\n' },
       { file: fragmentPath(1), text: 'prerequisites: {{ b: { path: /b } }\n' },
     ]);
@@ -243,7 +243,7 @@ prerequisites: { a: { path: /a }, b: { path: /b } }
   });
 
   it('cannot bring corosync in after pacemaker', () => {
-    const { diagnostics } = readConfig([
+    const { diagnostics } = parseConfig([
       { file: main, text: 'version: 1\nservices: [pacemaker]\n' },
       { file: fragmentPath(1), text: 'services: [corosync]\n' },
     ]);
@@ -256,7 +256,7 @@ prerequisites: { a: { path: /a }, b: { path: /b } }
 describe('limits', () => {
   it('shows a hundred problems and says that there are more', () => {
     const text = `version: 1\n${Array.from({ length: 150 }, (_, i) => `key${i}: 1\n`).join('')}`;
-    const { diagnostics } = readConfig([{ file: main, text }]);
+    const { diagnostics } = parseConfig([{ file: main, text }]);
     expect(diagnostics).toHaveLength(101);
     expect(diagnostics?.at(-1)).toMatchObject({
       code: 'too-many',
@@ -278,7 +278,7 @@ function fragmentPath(number: number): string {
 
 function config(...texts: readonly string[]): Config {
   const sources = texts.map((text, index) => ({ file: index === 0 ? main : fragmentPath(index), text }));
-  const read = readConfig(sources);
+  const read = parseConfig(sources);
   expect(read.diagnostics).toBeUndefined();
   return read.config!;
 }

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { readConfig, type ReadResult } from '../../src/config/read-config.ts';
+import { parseConfig, type ParseConfigResult } from '../../src/config/read-config.ts';
 
-function readWith(entries: string, words: string): ReadResult {
+function readWith(entries: string, words: string): ParseConfigResult {
   const text = `version: 1
 prerequisites: [{ path: /a, after: [${words}] }, ${entries}]
 services: [corosync, pacemaker, { unit: app, requires: [${words}] }]`;
-  return readConfig([{ file: 'muster.yaml', text }]);
+  return parseConfig([{ file: 'muster.yaml', text }]);
 }
 
 test.each([

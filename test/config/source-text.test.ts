@@ -1,11 +1,11 @@
 /** The prerequisites file as people, Windows and editors save it. */
 import { describe, expect, it } from 'vitest';
-import { readConfig } from '../../src/config/read-config.ts';
-import { decodeText } from '../../src/config/source-text.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { decodeUtf8OrUtf16 } from '../../src/config/source-text.ts';
 
 const text =
   'version: 1\n# für später\nprerequisites:\n  ring0: { address: 10.77.0.11 }\n  data: { mount: /srv/daten }\n';
-const read = (saved: string) => readConfig([{ file: 'muster.yaml', text: saved }]);
+const read = (saved: string) => parseConfig([{ file: 'muster.yaml', text: saved }]);
 const wanted = read(text).config;
 
 describe('a file in an unusual encoding is decoded', () => {
@@ -19,11 +19,11 @@ describe('a file in an unusual encoding is decoded', () => {
     ['the version in quotes', Buffer.from(text.replace('version: 1', 'version: "1"'))],
   ])('%s', (_, bytes) => {
     expect(wanted?.prerequisites.map(({ name }) => name)).toEqual(['ring0', 'data', 'corosync-config']);
-    expect(read(decodeText(bytes)).config?.prerequisites).toEqual(wanted?.prerequisites);
+    expect(read(decodeUtf8OrUtf16(bytes)).config?.prerequisites).toEqual(wanted?.prerequisites);
   });
 
   it('even where UTF-16 is cut in the middle of a character', () => {
-    expect(decodeText(Buffer.from('fffe610062', 'hex'))).toBe('a');
+    expect(decodeUtf8OrUtf16(Buffer.from('fffe610062', 'hex'))).toBe('a');
   });
 });
 
@@ -43,7 +43,7 @@ describe('a badly saved file is refused with one message that names the cause', 
 });
 
 describe('a file in Latin-1', () => {
-  const saved = (old: string) => read(decodeText(Buffer.from(old, 'latin1')));
+  const saved = (old: string) => read(decodeUtf8OrUtf16(Buffer.from(old, 'latin1')));
 
   it('is accepted, and the line of its comment is recorded', () => {
     const { config } = saved(text);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadConfig, type LoadResult } from '../../src/config/load-config.ts';
+import { loadConfig, type LoadConfigResult } from '../../src/config/load-config.ts';
 import { memoryFiles, type MemoryEntry } from './support/memory-files.ts';
 
 const main = '/etc/muster/muster.yaml';
@@ -110,6 +110,6 @@ describe('loading as root', () => {
   });
 });
 
-function load(files: Readonly<Record<string, MemoryEntry>>, file?: string): Promise<LoadResult> {
+function load(files: Readonly<Record<string, MemoryEntry>>, file?: string): Promise<LoadConfigResult> {
   return loadConfig({ file, asRoot: true, files: memoryFiles(files) });
 }

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod/mini';
-import { readConfig } from '../../src/config/read-config.ts';
-import type { KindTable } from '../../src/config/kind-table.ts';
-import { duration } from '../../src/lib/schema.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import type { PrerequisiteKindTable } from '../../src/config/kind-table.ts';
+import { durationSchema } from '../../src/lib/schema.ts';
 
-const kinds: KindTable = {
+const kinds: PrerequisiteKindTable = {
   dial: {
     key: 'dial',
     polled: true,
@@ -12,7 +12,7 @@ const kinds: KindTable = {
       z.strictObject({
         dial: z.string().check(z.minLength(1)),
         count: z.optional(z.int().check(z.gte(1), z.lte(9))),
-        pause: z.optional(duration()),
+        pause: z.optional(durationSchema()),
         flags: z.optional(z.array(z.enum(['fast', 'quiet'])).check(z.minLength(1))),
         from: z.optional(z.union([z.string(), z.strictObject({ link: z.string(), number: z.number() })])),
       }),
@@ -73,5 +73,5 @@ describe('error messages are derived from the schema of a kind', () => {
 });
 
 function read(text: string) {
-  return readConfig([{ file: 'f', text }], kinds);
+  return parseConfig([{ file: 'f', text }], kinds);
 }

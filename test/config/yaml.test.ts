@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
-import { readConfig } from '../../src/config/read-config.ts';
+import { formatConfigDiagnostics } from '../../src/config/print-diagnostic.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
 import { expectPlacesInside } from './support/places.ts';
 
 const million = 1_000_000;
@@ -23,10 +23,10 @@ describe('a hostile file is refused without harm', () => {
     ['a file of escape characters', '\u001b[31m\n'.repeat(500), 'not-text'],
     ['half of a surrogate pair', 'version: 1\nprerequisites: { a: { path: "/\ud800" } }', 'not-text'],
   ])('%s', (_title, text, code) => {
-    const { diagnostics } = readConfig([{ file: 'f', text }]);
+    const { diagnostics } = parseConfig([{ file: 'f', text }]);
     expect(diagnostics?.map(diagnostic => diagnostic.code)).toContain(code);
     expectPlacesInside(diagnostics, text);
-    expect(printDiagnostics(diagnostics ?? [], [{ file: 'f', text }]).length).toBeLessThan(60_000);
+    expect(formatConfigDiagnostics(diagnostics ?? [], [{ file: 'f', text }]).length).toBeLessThan(60_000);
   });
 
   it.each<[string, string, string]>([
@@ -45,10 +45,10 @@ describe('a hostile file is refused without harm', () => {
     ['a duration of ages', `version: 1\ndeadline: ${'9'.repeat(400)}h`, 'bad-value'],
     ['a port too large', 'version: 1\nprerequisites: { a: { tcp: "h:1e99" } }', 'bad-value'],
   ])('%s', (_title, text, code) => {
-    const { diagnostics } = readConfig([{ file: 'f', text }]);
+    const { diagnostics } = parseConfig([{ file: 'f', text }]);
     expect(diagnostics?.map(diagnostic => diagnostic.code)).toContain(code);
     expectPlacesInside(diagnostics, text);
-    expect(printDiagnostics(diagnostics ?? [], [{ file: 'f', text }])).not.toMatch(
+    expect(formatConfigDiagnostics(diagnostics ?? [], [{ file: 'f', text }])).not.toMatch(
       /9007199254740991|undefined|NaN(?!s)|\[object/,
     );
   });
@@ -68,7 +68,7 @@ describe('a hostile file is refused without harm', () => {
     '%s cost no more than the hundred that are shown',
     (_title, text, code) => {
       const begun = process.cpuUsage().user;
-      const { diagnostics } = readConfig([{ file: 'f', text }]);
+      const { diagnostics } = parseConfig([{ file: 'f', text }]);
       expect(diagnostics).toHaveLength(101);
       expect(diagnostics?.at(0)?.code).toBe(code);
       // Where more of them are looked at, it is ten seconds.
@@ -80,21 +80,21 @@ describe('a hostile file is refused without harm', () => {
   it('does not pollute prototypes', () => {
     const evil = '{ requireQuorum: true, polluted: true }';
     const text = `version: 1\n__proto__: ${evil}\nstack: { __proto__: ${evil} }\nconstructor: { prototype: ${evil} }\n`;
-    expect(readConfig([{ file: 'f', text }]).config).toBeUndefined();
+    expect(parseConfig([{ file: 'f', text }]).config).toBeUndefined();
     expect(Object.hasOwn(Object.prototype, 'polluted')).toBe(false);
   });
 
   it('prints no terminal control characters', () => {
     const text = 'version: 1\n"\\e]0;owned\\a\\x9b31m": 1\n"\\u202egnp": { "\\r\\n::error": 1 }\ndeadline: "\\e[2J"\n';
-    const { diagnostics } = readConfig([{ file: 'a\u001b[31m.yaml', text }]);
-    const printed = printDiagnostics(diagnostics ?? [], [{ file: 'a\u001b[31m.yaml', text }]);
+    const { diagnostics } = parseConfig([{ file: 'a\u001b[31m.yaml', text }]);
+    const printed = formatConfigDiagnostics(diagnostics ?? [], [{ file: 'a\u001b[31m.yaml', text }]);
     expect(diagnostics?.length).toBe(3);
     expect(printed).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/);
   });
 
   it('finds a cycle of 5,000 names', () => {
     const text = `version: 1\nprerequisites:\n${lines(5000, i => `  p${i}: { path: /x, after: [p${(i + 1) % 5000}] }`)}`;
-    const { diagnostics } = readConfig([{ file: 'f', text }]);
+    const { diagnostics } = parseConfig([{ file: 'f', text }]);
     expect(diagnostics?.map(({ code, line }) => [code, line])).toEqual([['after-cycle', 3]]);
     expect(diagnostics?.[0]?.message.length).toBeLessThan(500);
   });

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { simulationCommand } from '../../src/cluster/scheduler.ts';
+import { buildCrmSimulateCommand } from '../../src/cluster/scheduler.ts';
 import { node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
 import { runs, stopped } from '../checks/cluster/resources/support/cluster.ts';
 import { predict } from '../checks/cluster/resources/support/scheduler.ts';
@@ -69,7 +69,7 @@ test.each([[{ takes: Infinity }], [{ exitCode: 127, stderr: 'crm_simulate: not f
   'a scheduler with %j stops only --strict',
   async answer => {
     const testNode = lastHost();
-    testNode.world.host.commands.answer(simulationCommand({ transitions: 1, leaving: 'n1' }), answer);
+    testNode.world.host.commands.answer(buildCrmSimulateCommand({ transitions: 1, leaving: 'n1' }), answer);
     expect(await strictObjections(testNode)).toContain('unseen');
 
     const { code, err } = await testNode.run('down');

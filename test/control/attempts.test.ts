@@ -1,15 +1,15 @@
 /** muster.service begins a run again that was late at boot: each says which it is. */
 import { expect, test } from 'vitest';
-import type { System } from '../../src/cli/context.ts';
-import { lastStopBy } from '../../src/control/attempts.ts';
-import type { Call } from '../../src/cli/call.ts';
-import type { StateDocument } from '../../src/report/state-file.ts';
+import type { HostSystemAccess } from '../../src/cli/context.ts';
+import { findLastOwnStopTime } from '../../src/control/attempts.ts';
+import type { CommandContext } from '../../src/cli/call.ts';
+import type { StateFileContent } from '../../src/report/state-file.ts';
 import { bootId, node, type NodeOptions } from '../cli/support/node.ts';
 
 const file = 'version: 1\ndeadline: 30s\nprerequisites: { san: { tcp: "10.9.0.1:3260" } }\n';
 
-function booting(trigger: 'boot' | 'manual' = 'boot', more: Partial<System> = {}) {
-  const identity: System['identity'] = () => ({ host: 'n1', bootId, trigger, pid: 401, version: '0.1.0' });
+function booting(trigger: 'boot' | 'manual' = 'boot', more: Partial<HostSystemAccess> = {}) {
+  const identity: HostSystemAccess['identity'] = () => ({ host: 'n1', bootId, trigger, pid: 401, version: '0.1.0' });
   const options: NodeOptions = { file, system: { identity, ...more }, console: { errIsJournal: true } };
   const testNode = node(options);
   testNode.world.host.network.set('10.9.0.1:3260', 'refused');
@@ -75,6 +75,8 @@ test.each([
     };
     const host = { clock: { now: () => 20_000 }, files: { read: () => Promise.resolve(note) } };
     const caller = { host, system: { identity: () => ({ version: '1.0' }) } };
-    expect(await lastStopBy(state as unknown as StateDocument, caller as unknown as Call)).toBe(time);
+    expect(await findLastOwnStopTime(state as unknown as StateFileContent, caller as unknown as CommandContext)).toBe(
+      time,
+    );
   },
 );

@@ -1,7 +1,7 @@
 /** What muster.service tells the fallback, and what the verbs do in a boot whose gate is shut. */
 import { describe, expect, test } from 'vitest';
-import { bootLink } from '../../src/gate/enabled.ts';
-import { bootUnit, fallbackNote, fallbackUnit, gateUnit } from '../../src/gate/units.ts';
+import { enablementSymlinkPath } from '../../src/gate/enabled.ts';
+import { fallbackReasonPath, fallbackUnit, gateUnit, musterServiceUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import {
   boot,
@@ -76,7 +76,7 @@ describe('heartbeats', () => {
 describe('a disabled cluster', () => {
   async function disabled(): Promise<Boot> {
     const testNode = await boot({ enabled: [follows, needs] });
-    await testNode.world.host.files.remove(bootLink(pacemaker));
+    await testNode.world.host.files.remove(enablementSymlinkPath(pacemaker));
     return testNode;
   }
 
@@ -107,7 +107,7 @@ describe('by hand at a shut gate', () => {
     testNode.locks.set('/run/muster/lock', holder('up', 'boot'));
     const release = ({ activeState }: { activeState: string }) =>
       activeState === 'deactivating' && testNode.locks.clear();
-    testNode.world.systemd.watch(bootUnit, release, new AbortController().signal);
+    testNode.world.systemd.watch(musterServiceUnit, release, new AbortController().signal);
     return testNode;
   }
 
@@ -157,9 +157,9 @@ describe('after the fallback has stepped in', () => {
 
   async function fellBack(isRunning: boolean) {
     const testNode = node({
-      units: [bootUnit, fallbackUnit].map(name => ({ name, initially: 'failed', unitFileState: 'enabled' })),
+      units: [musterServiceUnit, fallbackUnit].map(name => ({ name, initially: 'failed', unitFileState: 'enabled' })),
     });
-    testNode.stores.put(fallbackNote, `${note}\n`);
+    testNode.stores.put(fallbackReasonPath, `${note}\n`);
     for (const unit of isRunning ? [pacemaker, pcsd] : []) testNode.world.systemd.administrator.start(unit);
     await testNode.world.host.clock.advance(5000);
     return testNode;
@@ -183,7 +183,7 @@ describe('after the fallback has stepped in', () => {
 
   test('the fallback is named even without its note', async () => {
     const testNode = await fellBack(true);
-    await testNode.stores.files.remove(fallbackNote);
+    await testNode.stores.files.remove(fallbackReasonPath);
     expect((await testNode.run('status', '--format', 'json')).out).toContain(`${fallbackUnit} has failed`);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { UnitEvidence } from '../../src/cluster/evidence.ts';
-import { collectEvidence, digest, toolLimit } from '../../src/diagnose/collect.ts';
+import { collectFailureEvidence, condenseLog, diagnosticToolTimeoutMs } from '../../src/diagnose/collect.ts';
 import type { CommandResult, Ports } from '../../src/ports.ts';
 import type { UnitDetails } from '../../src/systemd/systemd.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
@@ -42,7 +42,7 @@ function node(
   return {
     clock: host.clock,
     systemd,
-    look: () => host.clock.run(collectEvidence(ports, { ...question, since }, running)),
+    look: () => host.clock.run(collectFailureEvidence(ports, { ...question, since }, running)),
   };
 }
 
@@ -51,7 +51,7 @@ describe('collecting evidence', () => {
     const { clock, look } = node(() => ({ takes: Infinity }));
     const { outputs, silent } = await look();
     expect(silent).toEqual(outputs.map(({ command }) => command));
-    expect(clock.now()).toBe(toolLimit);
+    expect(clock.now()).toBe(diagnosticToolTimeoutMs);
     expect(outputs.length).toBeGreaterThan(4);
     expect(new Set(outputs.map(({ problem, exitCode }) => `${exitCode} ${problem}`))).toEqual(
       new Set(['null no answer within 3s']),
@@ -203,7 +203,7 @@ describe('the state of a unit', () => {
   it('is collected once if muster.yaml lists sbd too', async () => {
     const host = createVirtualHost({ otherCommands: () => ({}) });
     const systemd = createVirtualSystemd(host.clock, [{ name: 'sbd.service' }]);
-    const asked = collectEvidence({ ...host, systemd }, { ...question, services: ['sbd.service'] }, running);
+    const asked = collectFailureEvidence({ ...host, systemd }, { ...question, services: ['sbd.service'] }, running);
     expect((await host.clock.run(asked)).units.map(({ unit }) => unit)).toEqual(['sbd.service']);
   });
 
@@ -228,21 +228,21 @@ describe('the lines of a log', () => {
 
   it('keep the error however often the daemon restarts', () => {
     const again = (pid: number) => [reason, `  error: pacemaker-controld[${pid}] exited with status 1`];
-    expect(digest(Array.from({ length: 200 }, (_, pid) => again(pid)).flat())).toEqual([
+    expect(condenseLog(Array.from({ length: 200 }, (_, pid) => again(pid)).flat())).toEqual([
       reason,
       '  error: pacemaker-controld[0] exited with status 1',
     ]);
   });
 
   it('leave out the routine messages of a start', () => {
-    expect(digest(['  [SERV  ] Service engine loaded: corosync profile loading service [4]', reason])).toEqual([
+    expect(condenseLog(['  [SERV  ] Service engine loaded: corosync profile loading service [4]', reason])).toEqual([
       reason,
     ]);
   });
 
   it('are at most 40, the first and the last ones', () => {
     const word = (index: number) => `line ${String.fromCodePoint(0x4e00 + index)}`;
-    const lines = digest(Array.from({ length: 100 }, (_, index) => word(index)));
+    const lines = condenseLog(Array.from({ length: 100 }, (_, index) => word(index)));
     expect(lines).toHaveLength(40);
     expect(lines[0]).toBe(word(0));
     expect(lines).toContain('(61 lines left out)');

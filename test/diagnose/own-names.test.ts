@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { usualConf } from '../../src/cluster/corosync-conf.ts';
-import { withOwnNames } from '../../src/diagnose/own-names.ts';
+import { defaultCorosyncConfPath } from '../../src/cluster/corosync-conf.ts';
+import { fillRemedyPlaceholders } from '../../src/diagnose/own-names.ts';
 import { node } from '../cli/support/node.ts';
 import { corosyncConf } from '../harnesses/lab/cluster-files.ts';
 
@@ -14,18 +14,18 @@ test.each([
   ['test it: nc -vz HOST 5403', 'test it: nc -vz arbiter 5500'],
 ])('%s gets the names of corosync.conf, and stays without that file', async (remedy, filled) => {
   const { host, ports } = node().world;
-  host.files.remove(usualConf);
+  host.files.remove(defaultCorosyncConfPath);
   host.files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
-  expect(await withOwnNames(remedy, ports)).toBe(remedy);
-  host.files.put(usualConf, { text: conf });
-  expect(await withOwnNames(remedy, ports)).toBe(filled);
+  expect(await fillRemedyPlaceholders(remedy, ports)).toBe(remedy);
+  host.files.put(defaultCorosyncConfPath, { text: conf });
+  expect(await fillRemedyPlaceholders(remedy, ports)).toBe(filled);
 });
 
 test('a command of sbd gets all its disks', async () => {
   const { host, ports } = node().world;
   for (const folder of ['default', 'sysconfig'])
     host.files.put(`/etc/${folder}/sbd`, { text: 'SBD_DEVICE="/dev/sdb;/dev/sdc"\n' });
-  expect(await withOwnNames('see: sbd -d DEVICE dump', ports)).toBe('see: sbd -d /dev/sdb -d /dev/sdc dump');
+  expect(await fillRemedyPlaceholders('see: sbd -d DEVICE dump', ports)).toBe('see: sbd -d /dev/sdb -d /dev/sdc dump');
 });
 
 test.each([
@@ -35,6 +35,6 @@ test.each([
 ])('a ping gets %s', async (_, hostname, text, address) => {
   const { host, ports } = node().world;
   host.files.put('/proc/sys/kernel/hostname', { text: `${hostname}\n` });
-  host.files.put(usualConf, { text });
-  expect(await withOwnNames('ping ADDRESS', ports)).toBe(`ping ${address}`);
+  host.files.put(defaultCorosyncConfPath, { text });
+  expect(await fillRemedyPlaceholders('ping ADDRESS', ports)).toBe(`ping ${address}`);
 });

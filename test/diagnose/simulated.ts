@@ -1,7 +1,7 @@
 /** Evidence of causes that a container cannot have: watchdogs, kernel modules, the OOM killer, fencing hardware. */
-import type { Case, OutputEvidence, UnitEvidence } from '../../src/cluster/evidence.ts';
-import type { Collected } from '../../src/diagnose/cause.ts';
-import { digest } from '../../src/diagnose/collect.ts';
+import type { CommandOutputEvidence, DiagnosisInput, UnitEvidence } from '../../src/cluster/evidence.ts';
+import type { CollectedEvidence } from '../../src/diagnose/cause.ts';
+import { condenseLog } from '../../src/diagnose/collect.ts';
 
 export function unit(name: string, changed: Partial<UnitEvidence> = {}): UnitEvidence {
   return {
@@ -11,21 +11,21 @@ export function unit(name: string, changed: Partial<UnitEvidence> = {}): UnitEvi
   };
 }
 
-export function output(command: string, lines: readonly string[]): OutputEvidence {
+export function output(command: string, lines: readonly string[]): CommandOutputEvidence {
   return { command, exitCode: 0, problem: '', lines, cut: 0 };
 }
 
 const failed = { activeState: 'failed', subState: 'failed' } as const;
 
-export interface Story extends Pick<Case, 'reasonCode'> {
+export interface Story extends Pick<DiagnosisInput, 'reasonCode'> {
   readonly culprit?: string;
   readonly reason?: string;
   readonly units?: readonly UnitEvidence[];
-  readonly outputs?: readonly OutputEvidence[];
+  readonly outputs?: readonly CommandOutputEvidence[];
 }
 
 /** What muster itself says of the end is in no words that it would use: the causes go by the code. */
-export function evidence({ culprit = 'pacemaker.service', reason = 'it failed', ...more }: Story): Case {
+export function evidence({ culprit = 'pacemaker.service', reason = 'it failed', ...more }: Story): DiagnosisInput {
   const { reasonCode, units = [], outputs = [] } = more;
   const usual = [unit('corosync'), unit('pacemaker')].filter(({ unit: name }) =>
     units.every(candidate => candidate.unit !== name),
@@ -46,7 +46,7 @@ const corosyncFailed = (changed: Partial<UnitEvidence>) =>
   evidence({ culprit: 'corosync.service', units: [unit('corosync', { ...failed, ...changed })] });
 
 /** By the code that has to be recognised. The lines are those of the programs' sources. */
-export const simulated: Readonly<Record<string, Collected>> = {
+export const simulated: Readonly<Record<string, CollectedEvidence>> = {
   'sbd-watchdog': sbd(
     "error: watchdog_init_fd: Seems as if '/dev/watchdog' isn't a valid watchdog-device: No such file or directory",
   ),
@@ -113,7 +113,7 @@ export const simulated: Readonly<Record<string, Collected>> = {
     result: 'exit-code',
     exitStatus: 20,
     // Of corosync 3.1.7 and 3.1.9.
-    log: digest([
+    log: condenseLog([
       '  [SERV  ] Service engine loaded: corosync watchdog service [7]',
       '  [QUORUM] Quorum provider: corosync_votequorum failed to initialize.',
       "  [SERV  ] Service engine 'corosync_quorum' failed to load for reason 'configuration error: two_node and quorum device cannot be configured at the same time!'",

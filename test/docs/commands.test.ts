@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { withExitStatuses } from '../../scripts/command-tables.ts';
-import { numberBoots, runsOf } from '../../src/report/kept-runs.ts';
-import { renderRuns } from '../../src/report/runs.ts';
-import { renderCluster } from '../../src/status/cluster-table.ts';
+import { updateExitStatusTable } from '../../scripts/command-tables.ts';
+import { assignBootOffsets, listNumberedRuns } from '../../src/report/kept-runs.ts';
+import { renderRunList } from '../../src/report/runs.ts';
+import { renderClusterTable } from '../../src/status/cluster-table.ts';
 import { parser } from '../cli/support/parser.ts';
 import { bootId, inBoot, record } from '../report/support/boots.ts';
 import * as runs from '../report/support/runs.ts';
@@ -20,7 +20,7 @@ function optionsOf(verb: string): readonly (string | undefined)[] {
 }
 
 const published = { state: 'online', degraded: false, unmet: [] } as const;
-const sampleOverview = renderCluster(
+const sampleOverview = renderClusterTable(
   {
     schema: 'muster.cluster/1',
     dc: 'n1',
@@ -56,7 +56,7 @@ describe('docs/commands.md', () => {
 
   test('has the table that node scripts/command-tables.ts writes', () => {
     expect(page).toContain('<!-- exit statuses: ');
-    expect(withExitStatuses(page)).toBe(page);
+    expect(updateExitStatusTable(page)).toBe(page);
   });
 
   test('shows what the program prints, and so does docs/report.md', async () => {
@@ -69,7 +69,7 @@ describe('docs/commands.md', () => {
   });
 
   test('shows what report --list prints', () => {
-    const boots = numberBoots(
+    const boots = assignBootOffsets(
       [
         record(4, inBoot(4), inBoot(4, reportOf(runs.allUpAlready()), { startedAt: '2026-03-04T09:40:00+01:00' })),
         record(3, inBoot(3, reportOf(runs.lateBoot()))),
@@ -77,8 +77,8 @@ describe('docs/commands.md', () => {
       ],
       bootId(4),
     );
-    const list = renderRuns(
-      boots.flatMap(boot => runsOf(boot).toReversed()),
+    const list = renderRunList(
+      boots.flatMap(boot => listNumberedRuns(boot).toReversed()),
       { columns: 80, colour: false, utf8: true },
     );
     expect(blocks(section(page, 'report')).map(({ text }) => text)).toContain(`# muster report --list\n${list}`);

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../src/config/config.ts';
-import { prerequisiteUnits, unitsUnderTheCluster } from '../../src/config/prerequisite-units.ts';
-import { readConfig } from '../../src/config/read-config.ts';
-import { leavesOf } from '../../src/kinds/spec.ts';
+import { listPrerequisiteUnits, listUnitsToStopAfterPacemaker } from '../../src/config/prerequisite-units.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { listLeafSpecs } from '../../src/kinds/spec.ts';
 import { node, type CliNode } from '../cli/support/node.ts';
-import { nextBootOf } from '../outlook/support/running-node.ts';
+import { forecastSetup } from '../outlook/support/running-node.ts';
 import { fittingNode } from './support/fitting-node.ts';
 
 const folder = `${import.meta.dirname}/../../examples`;
@@ -27,7 +27,7 @@ describe('the examples on a node that has what they name', () => {
   });
 
   it.each(sites)('%s: raises no alarm about the next boot', async name => {
-    const { outcome, reasons, unknown } = await nextBootOf(fittingNode(read(name)));
+    const { outcome, reasons, unknown } = await forecastSetup(fittingNode(read(name)));
     expect({ outcome, reasons, unknown }).toEqual({ outcome: 'starts', reasons: [], unknown: [] });
   });
 
@@ -40,7 +40,7 @@ describe('the examples on a node that has what they name', () => {
 });
 
 function configOf(name: string): Config {
-  const { config, diagnostics } = readConfig([{ file: name, text: read(name) }]);
+  const { config, diagnostics } = parseConfig([{ file: name, text: read(name) }]);
   if (!config) throw new Error(JSON.stringify(diagnostics));
   return config;
 }
@@ -48,8 +48,8 @@ function configOf(name: string): Config {
 /** Returns a node that is set up as the example's comments ask: it has the stop order and `wait_for_all`. */
 function siteOf(name: string): CliNode {
   const config = configOf(name);
-  const needed = new Set(prerequisiteUnits(config).map(({ unit }) => unit));
-  const started = prerequisiteUnits(config).flatMap(({ unit, state }) => (state === 'inactive' ? [] : unit));
+  const needed = new Set(listPrerequisiteUnits(config).map(({ unit }) => unit));
+  const started = listPrerequisiteUnits(config).flatMap(({ unit, state }) => (state === 'inactive' ? [] : unit));
   const services = new Set(config.services.map(({ unit }) => unit));
   const site = node({
     file: read(name),
@@ -57,7 +57,7 @@ function siteOf(name: string): CliNode {
       ...[...needed].map(name => ({ name })),
       { name: 'multi-user.target', wants: started },
       ...['corosync-qdevice.service', 'batch-agent.service'].filter(unit => services.has(unit)).map(name => ({ name })),
-      { name: 'resource-agents-deps.target', after: unitsUnderTheCluster(config) },
+      { name: 'resource-agents-deps.target', after: listUnitsToStopAfterPacemaker(config) },
       { name: 'muster.service', unitFileState: 'enabled', timeoutStart: shipped },
     ],
   });
@@ -69,7 +69,8 @@ function siteOf(name: string): CliNode {
   files.put('/etc/corosync/corosync.conf', { text: conf });
   files.put('/etc/iscsi/nodes/iqn.san/10.9.0.1,3260,1/default', { text: 'node.startup = automatic\n' });
   for (const { spec } of config.prerequisites)
-    for (const leaf of leavesOf(spec)) if (leaf.kind === 'command') files.put(`/usr/bin/${leaf.settings.command[0]}`);
+    for (const leaf of listLeafSpecs(spec))
+      if (leaf.kind === 'command') files.put(`/usr/bin/${leaf.settings.command[0]}`);
   for (const program of ['chronyc', 'timedatectl', 'ping', 'crm_attribute', 'iscsiadm'])
     files.put(`/usr/bin/${program}`);
   return site;

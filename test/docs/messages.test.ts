@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { messagesPage } from '../../scripts/messages-page.ts';
-import { messages, type MessageCode } from '../../src/messages/catalogue.ts';
-import { findings } from '../../src/messages/findings.ts';
+import { renderMessagesPage } from '../../scripts/messages-page.ts';
+import { messageCatalogue, type MessageCode } from '../../src/messages/catalogue.ts';
+import { findingCatalogue } from '../../src/messages/findings.ts';
 import { read, root } from './support/pages.ts';
 
 test('docs/messages.md is up to date: node scripts/messages-page.ts writes it', () => {
-  expect(read('docs/messages.md')).toBe(messagesPage());
+  expect(read('docs/messages.md')).toBe(renderMessagesPage());
 });
 
 const tests = readdirSync(`${root}test/`, { recursive: true, encoding: 'utf8' });
@@ -19,11 +19,11 @@ test('every message is expected by a test', () => {
     .replaceAll('\\', '');
   /** By its code, or by the longest part of its words that is the same each time. */
   const isExpected = (code: MessageCode) => {
-    const parts = messages[code].words.split(/\{\w+\}|[:;,()]/).map(part => part.trim());
+    const parts = messageCatalogue[code].words.split(/\{\w+\}|[:;,()]/).map(part => part.trim());
     const longest = parts.reduce((best, part) => (part.length > best.length ? part : best));
     return new RegExp(`\\b${code}: |'${code}'`).test(texts) || (longest.length > 15 && texts.includes(longest));
   };
-  const codes = Object.keys(messages) as MessageCode[];
+  const codes = Object.keys(messageCatalogue) as MessageCode[];
   expect(codes.filter(code => !isExpected(code))).toEqual([]);
 });
 
@@ -34,5 +34,5 @@ test('every finding is expected by a test on a real node', () => {
     .join('\n');
   /** In quotes, alone or before the severity. */
   const isExpected = (code: string) => new RegExp(`['"]${code}(?:'|"| (?:error|warning|note):)`).test(texts);
-  expect(Object.keys(findings).filter(code => !isExpected(code))).toEqual([]);
+  expect(Object.keys(findingCatalogue).filter(code => !isExpected(code))).toEqual([]);
 });

@@ -2,14 +2,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import Ajv from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { fileSchema } from '../../scripts/json-schema.ts';
-import { readConfig } from '../../src/config/read-config.ts';
-import { kinds } from '../../src/kinds/spec.ts';
+import { buildConfigJsonSchema } from '../../scripts/json-schema.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { blocks, section } from './support/pages.ts';
 import type { Explanation } from '../kinds/support/explain.ts';
 
 const page = readFileSync(`${import.meta.dirname}/../../docs/prerequisites.md`, 'utf8');
-const validate = new Ajv({ allErrors: true }).compile(fileSchema());
+const validate = new Ajv({ allErrors: true }).compile(buildConfigJsonSchema());
 const setUps = section(page, 'Common set-ups')
   .split(/^### /m)
   .slice(1)
@@ -18,18 +18,18 @@ const setUps = section(page, 'Common set-ups')
 describe('docs/prerequisites.md', () => {
   it('says of every kind when to use it', () => {
     const words = section(page, 'Which kind');
-    expect(Object.keys(kinds).filter(key => !words.includes(`\`${key}\``))).toEqual([]);
+    expect(Object.keys(prerequisiteKinds).filter(key => !words.includes(`\`${key}\``))).toEqual([]);
   });
 
   it.each(setUps)('%s: the entries are valid', (title, text) => {
     const file = fileOf(text);
-    expect(readConfig([{ file: title, text: file }]).diagnostics).toBeUndefined();
+    expect(parseConfig([{ file: title, text: file }]).diagnostics).toBeUndefined();
     expect([validate(parse(file)), validate.errors]).toEqual([true, null]);
   });
 
   it('uses each name once, so that the set-ups can be combined', () => {
     const all = setUps.map(([, text]) => text).join('');
-    expect(readConfig([{ file: 'docs', text: fileOf(all) }]).diagnostics).toBeUndefined();
+    expect(parseConfig([{ file: 'docs', text: fileOf(all) }]).diagnostics).toBeUndefined();
   });
 
   it('lists the kinds that can be broken', async () => {

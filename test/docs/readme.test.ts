@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readConfig } from '../../src/config/read-config.ts';
-import { kinds } from '../../src/kinds/spec.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { parser } from '../cli/support/parser.ts';
 import { blocks, pages, read, root, section } from './support/pages.ts';
 
@@ -14,12 +14,12 @@ describe('README.md', () => {
   test('shows files that are valid', () => {
     const files = blocks(readme).filter(({ language }) => language === 'yaml');
     expect(files).toHaveLength(2);
-    for (const { text } of files) expect(readConfig([{ file: 'README.md', text }]).diagnostics).toBeUndefined();
+    for (const { text } of files) expect(parseConfig([{ file: 'README.md', text }]).diagnostics).toBeUndefined();
   });
 
   test('lists no existing kind or verb among the limits', () => {
     const missing = section(readme, 'Limits');
-    for (const name of [...Object.keys(kinds), ...verbs]) expect(missing).not.toContain(`\`${name}\``);
+    for (const name of [...Object.keys(prerequisiteKinds), ...verbs]) expect(missing).not.toContain(`\`${name}\``);
   });
 });
 

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { readConfig } from '../../src/config/read-config.ts';
-import { packaged } from '../../src/setup/layout.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { packageInstallPaths } from '../../src/setup/layout.ts';
 import { read, root, rows } from './support/pages.ts';
 
 const role = 'deploy/ansible/roles/muster';
@@ -26,7 +26,7 @@ describe('the variables of the Ansible role', () => {
   });
 
   it('name the command where the package has it', () => {
-    expect(defaults['muster_command']).toBe(packaged.command);
+    expect(defaults['muster_command']).toBe(packageInstallPaths.command);
   });
 });
 
@@ -35,7 +35,7 @@ describe('the example inventory', () => {
 
   it.each(readdirSync(`${root}${hostVars}`))('%s: has a prerequisites file that is valid', name => {
     const text = stringify(yaml(`${hostVars}/${name}`)['muster_config']);
-    expect(readConfig([{ file: name, text }]).diagnostics).toBeUndefined();
+    expect(parseConfig([{ file: name, text }]).diagnostics).toBeUndefined();
   });
 
   it('has a file for each node', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { codeGroups } from '../../src/cli/explain.ts';
-import { catalogue } from '../../src/diagnose/diagnosis.ts';
-import { messages } from '../../src/messages/catalogue.ts';
-import { outcomeMeaning } from '../../src/report/phrases/outcome.ts';
+import { listMessageCodeGroups } from '../../src/cli/explain.ts';
+import { knownFailureCauses } from '../../src/diagnose/diagnosis.ts';
+import { messageCatalogue } from '../../src/messages/catalogue.ts';
+import { outcomeDescriptions } from '../../src/report/phrases/outcome.ts';
 import { pages, read, sentences } from './support/pages.ts';
 import { textsOfSources } from './support/texts.ts';
 
@@ -30,16 +30,16 @@ describe('no text of the product', () => {
 
   test('is missed by these rules: they see most of the product', () => {
     expect(texts.length).toBeGreaterThan(1500);
-    expect(texts.map(({ text }) => text)).toContain(messages['no-terminal'].words);
+    expect(texts.map(({ text }) => text)).toContain(messageCatalogue['no-terminal'].words);
   });
 });
 
 const phrases: (readonly [code: string, text: string])[] = [
-  ...Object.entries(messages).map(([code, { words }]) => [code, words] as const),
-  ...catalogue.flatMap(({ code, message, effect, remedy }) =>
+  ...Object.entries(messageCatalogue).map(([code, { words }]) => [code, words] as const),
+  ...knownFailureCauses.flatMap(({ code, message, effect, remedy }) =>
     [message, effect, remedy].map(text => [code, text] as const),
   ),
-  ...Object.entries(outcomeMeaning),
+  ...Object.entries(outcomeDescriptions),
 ];
 
 test.each(phrases)('%s: %s', (code, text) => {
@@ -48,7 +48,7 @@ test.each(phrases)('%s: %s', (code, text) => {
 });
 
 describe('the explanation of a code', () => {
-  const explained = codeGroups().flatMap(({ entries }) => entries.filter(({ says }) => says === 'Cause'));
+  const explained = listMessageCodeGroups().flatMap(({ entries }) => entries.filter(({ says }) => says === 'Cause'));
   test.each(explained.map(({ code, cause, remedy }) => [code, cause, remedy]))('%s', (_, ...texts) => {
     for (const text of texts) {
       expect(text).toMatch(/^[A-Z`/\w].*\.$/);

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { Orders } from '../../src/engine/admin-requests.ts';
+import { AdminRequestQueue } from '../../src/engine/admin-requests.ts';
 import type { RunEventBody } from '../../src/engine/event.ts';
-import { Wakeup } from '../../src/engine/wakeup.ts';
+import { ChangeNotifier } from '../../src/engine/wakeup.ts';
 import { configOf } from './support/schedule.ts';
 
 function createQueue() {
   const events: RunEventBody[] = [];
-  const requests = new Orders({
-    wakeup: new Wakeup(),
+  const requests = new AdminRequestQueue({
+    wakeup: new ChangeNotifier(),
     emit: body => events.push(body),
     finished: new AbortController().signal,
   });
@@ -16,17 +16,17 @@ function createQueue() {
 
 test('a skip that arrives between two waits is not kept for the second', () => {
   const { requests } = createQueue();
-  requests.accept([]);
-  requests.give({ is: 'skip', name: 'early', by: 'root' });
-  requests.accept(['skip']);
-  requests.give({ is: 'skip', name: 'timely', by: 'root' });
+  requests.acceptOnly([]);
+  requests.submit({ is: 'skip', name: 'early', by: 'root' });
+  requests.acceptOnly(['skip']);
+  requests.submit({ is: 'skip', name: 'timely', by: 'root' });
   expect(requests.queue).toMatchObject([{ name: 'timely' }]);
 });
 
 test('a reload that is still queued when the wait ends is reported as not applied', () => {
   const { requests, events } = createQueue();
-  requests.give({ is: 'reload', config: configOf({}) });
-  requests.accept([]);
+  requests.submit({ is: 'reload', config: configOf({}) });
+  requests.acceptOnly([]);
   expect(requests.queue).toEqual([]);
   expect(events).toMatchObject([{ type: 'config-kept' }]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { createEmitter } from '../../src/engine/begin-run.ts';
+import { createRunEventEmitter } from '../../src/engine/begin-run.ts';
 import type { RunEvent } from '../../src/engine/event.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 
@@ -12,7 +12,7 @@ describe('sinks', () => {
       calls += 1;
       throw new Error('disk full');
     };
-    const emit = createEmitter(clock, [broken, told => heard.push(told)]);
+    const emit = createRunEventEmitter(clock, [broken, told => heard.push(told)]);
     emit({ type: 'gate-passed' });
     emit({ type: 'prerequisite-met', name: 'a' });
     expect(heard.map(({ type }) => type)).toEqual(['gate-passed', 'prerequisite-met']);
@@ -23,7 +23,7 @@ describe('sinks', () => {
     const clock = createVirtualClock();
     await clock.advance(5000);
     const heard: RunEvent[] = [];
-    const emit = createEmitter(clock, [told => heard.push(told)]);
+    const emit = createRunEventEmitter(clock, [told => heard.push(told)]);
     await clock.advance(12.3456789);
     emit({ type: 'gate-passed' });
     expect(heard).toEqual([{ at: 12.346, type: 'gate-passed' }]);

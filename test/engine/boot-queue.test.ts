@@ -1,7 +1,7 @@
 /** Whole runs of muster.service in a boot whose gate is shut. Nothing plays muster-unpark.service or the fallback here. */
 import { describe, expect, test, vi } from 'vitest';
-import { writeParked } from '../../src/gate/parked-list.ts';
-import { bootUnit, gateUnit, runFolder } from '../../src/gate/units.ts';
+import { writeParkedListAndUnparkFlag } from '../../src/gate/parked-list.ts';
+import { gateUnit, musterRunFolder, musterServiceUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import {
   boot,
@@ -69,7 +69,7 @@ describe('in a wait beyond `bootWait: 3s`', () => {
     expect(node.requests()).toEqual([]);
     await node.pass(1);
     expect(node.started()).toEqual([pcsd, multiUser]);
-    expect(await node.queued(bootUnit, gateUnit, sbdUnit, corosync, pacemaker, ...siteNames)).toEqual([]);
+    expect(await node.queued(musterServiceUnit, gateUnit, sbdUnit, corosync, pacemaker, ...siteNames)).toEqual([]);
     expect(await node.parked()).toHaveLength(5);
 
     expect([(await run.end()).code, await node.parked()]).toEqual([0, []]);
@@ -137,7 +137,7 @@ describe('in a wait beyond `bootWait: 3s`', () => {
 
   test('a full /run loses no unit', async () => {
     const node = await lateBy(10_000, { file: parksSoon(), enabled: site });
-    node.stores.fail(runFolder, 'ENOSPC');
+    node.stores.fail(musterRunFolder, 'ENOSPC');
     expect((await node.run('up')).code).toBe(0);
     expect(startsOfAll(node, siteNames)).toEqual(Array(3).fill([10_300]));
   });
@@ -206,7 +206,7 @@ describe('a corosync that fails once', () => {
     // This is what muster-unpark.service does while corosync starts.
     node.at(20_050, () => {
       node.world.systemd.administrator.start(needs.name);
-      return writeParked([], node.ports);
+      return writeParkedListAndUnparkFlag([], node.ports);
     });
     expect((await node.run('up')).code).toBe(0);
     expect(node.startsOf(needs.name)).toHaveLength(1);

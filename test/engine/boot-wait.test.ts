@@ -1,9 +1,9 @@
 /** How long a boot waits with its jobs queued, and what ends that wait. */
 import { describe, expect, test } from 'vitest';
-import { bootTarget, gateUnit, runFolder, unparkUnit } from '../../src/gate/units.ts';
-import { readWaitRecord } from '../../src/gate/wait-record.ts';
+import { gateUnit, musterBootTarget, musterRunFolder, unparkUnit } from '../../src/gate/units.ts';
+import { readBootWaitRecord } from '../../src/gate/wait-record.ts';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
-import { guardFolder } from '../../src/engine/guard.ts';
+import { rejoinGuardFolder } from '../../src/engine/guard.ts';
 import {
   afterBoot,
   boot,
@@ -65,7 +65,7 @@ describe('the boot stops waiting', () => {
     ['with the cluster if an orderly stop has spared the node that pause', 'clean', [20_300, 20_300]],
   ])('%s', async (_, mark, times) => {
     const node = await lateBy(20_000, { file: waitsForData('rejoin: { pause: 60s }\n') });
-    node.stores.put(`${guardFolder}/${mark}`, 'run-1\n');
+    node.stores.put(`${rejoinGuardFolder}/${mark}`, 'run-1\n');
     expect(await timesOf(node)).toEqual(times);
   });
 
@@ -76,8 +76,8 @@ describe('the boot stops waiting', () => {
   });
 
   test.each<[string, (node: Boot) => void]>([
-    ['/run is full', node => node.stores.fail(runFolder, 'ENOSPC')],
-    ['an older version has shut the gate', node => node.world.systemd.vanish(bootTarget)],
+    ['/run is full', node => node.stores.fail(musterRunFolder, 'ENOSPC')],
+    ['an older version has shut the gate', node => node.world.systemd.vanish(musterBootTarget)],
     [
       'an edited unit reports no request',
       ({ world }) => {
@@ -132,10 +132,10 @@ describe('a request for a daemon', () => {
     const node = await lateBy(60_000);
     const run = await node.begin('up');
     await node.pass(2999);
-    expect(await readWaitRecord(node.ports)).toBeUndefined();
+    expect(await readBootWaitRecord(node.ports)).toBeUndefined();
     await node.pass(1);
     const [gate] = await node.world.systemd.list([gateUnit]);
-    expect(await readWaitRecord(node.ports)).toEqual({ gateJob: gate?.job?.id, since: 0 });
+    expect(await readBootWaitRecord(node.ports)).toEqual({ gateJob: gate?.job?.id, since: 0 });
     await run.end();
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { usualConf } from '../../src/cluster/corosync-conf.ts';
+import { defaultCorosyncConfPath } from '../../src/cluster/corosync-conf.ts';
 import { node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
 import { corosyncConf } from '../harnesses/lab/cluster-files.ts';
 import { reportIn } from '../report/support/stuck-boot.ts';
@@ -10,7 +10,7 @@ function setCarrier({ world }: CliNode, carrier: boolean): void {
 
 function unplugged(fields = '', options: NodeOptions = {}): CliNode {
   const n1 = node({ file: `version: 1\n${fields}`, ...options });
-  n1.world.host.files.put(usualConf, { text: corosyncConf(2) });
+  n1.world.host.files.put(defaultCorosyncConfPath, { text: corosyncConf(2) });
   setCarrier(n1, false);
   return n1;
 }

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import {
-  decideGate,
-  type FirstFacts,
+  decideGateAction,
   type GateAction,
   type GateState,
-  type WaitFacts,
+  type InitialGateFacts,
+  type ParkingDecisionFacts,
 } from '../../src/engine/decide-gate.ts';
 
-const plainWait: WaitFacts & FirstFacts = {
+const plainWait: ParkingDecisionFacts & InitialGateFacts = {
   isPointless: false,
   hasDaemonLostJob: false,
   blocksNeededUnit: false,
@@ -34,14 +34,14 @@ test.each<[GateState, GateAction]>([
   [{ is: 'ending' }, 'none'],
   [{ is: 'open' }, 'review-parked'],
 ])('in the state %j, the action is %s', (state, action) => {
-  expect(decideGate(state)).toBe(action);
+  expect(decideGateAction(state)).toBe(action);
 });
 
 describe.each([
   ['deciding', 'listen'],
   ['listening', 'keep-queued'],
 ] as const)('in the state %s', (is, goOn) => {
-  test.each<[Partial<WaitFacts>, GateAction]>([
+  test.each<[Partial<ParkingDecisionFacts>, GateAction]>([
     [{}, goOn],
     [{ isPastBootWait: true }, 'park'],
     [{ isDelayedByPrerequisite: true, isPastBootWait: true }, goOn],
@@ -52,16 +52,16 @@ describe.each([
     [{ wouldStopPrerequisite: true, hasDaemonLostJob: true }, 'park'],
     [{ wouldStopPrerequisite: true, blocksNeededUnit: true }, 'park'],
   ])('with %j, the action is %s', (facts, action) => {
-    expect(decideGate({ is, ...plainWait, ...facts })).toBe(action);
+    expect(decideGateAction({ is, ...plainWait, ...facts })).toBe(action);
   });
 });
 
-test.each<[Partial<WaitFacts & FirstFacts>, GateAction]>([
+test.each<[Partial<ParkingDecisionFacts & InitialGateFacts>, GateAction]>([
   [{ hasWaitedBefore: true }, 'park'],
   [{ canHearRequests: false }, 'park'],
   [{ isRequestedByPrerequisite: true, canHearRequests: false, isPastBootWait: true }, 'heed-request'],
   [{ hasJobsAhead: true }, 'keep-queued'],
   [{ hasJobsAhead: true, isPastDeadline: true }, 'park'],
 ])('before muster listens, with %j, the action is %s', (facts, action) => {
-  expect(decideGate({ is: 'deciding', ...plainWait, ...facts })).toBe(action);
+  expect(decideGateAction({ is: 'deciding', ...plainWait, ...facts })).toBe(action);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { mostPrerequisites } from '../../src/config/fields.ts';
+import { maxPrerequisites } from '../../src/config/fields.ts';
 import { decideWait, type PrerequisiteSnapshot } from '../../src/engine/decide-wait.ts';
 import type { ObservationStatus } from '../../src/kinds/condition.ts';
 
@@ -104,7 +104,7 @@ test('all that depends on a failed prerequisite is given up, over any number of 
 });
 
 test('the longest possible chain does not overflow the call stack', () => {
-  const chain = Array.from({ length: mostPrerequisites }, (_, i) =>
+  const chain = Array.from({ length: maxPrerequisites }, (_, i) =>
     standing(`p${i}`, { ...pending, after: i === 0 ? ['root'] : [`p${i - 1}`] }),
   );
   const lost = standing('root', { status: 'broken' });

@@ -1,7 +1,7 @@
 /** Boots in which corosync could not start without muster either. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
-import { guardFolder } from '../../src/engine/guard.ts';
+import { rejoinGuardFolder } from '../../src/engine/guard.ts';
 import {
   boot,
   follows,
@@ -102,7 +102,7 @@ test('a corosync with Restart= is not started to fail, because the rejoin guard 
 
 test('after a crash, corosync fails only when the pause is over', async () => {
   const node = await rejecting(mistake, `${plain}rejoin: { pause: 60s }\n`);
-  node.stores.put(`${guardFolder}/running`, 'run-1\n');
+  node.stores.put(`${rejoinGuardFolder}/running`, 'run-1\n');
   await node.run('up');
   expect([startRequests(node), node.startsOf(follows.name)]).toEqual([[60_000], [3000]]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { wayOut, type SavedFinding } from '../../src/engine/event.ts';
+import { findRemedyForUnmeetablePrerequisite, type SavedFinding } from '../../src/engine/event.ts';
 
 const finding: SavedFinding = {
   code: 'any',
@@ -10,10 +10,10 @@ const finding: SavedFinding = {
 };
 
 test('an error about a prerequisite gives the remedy for that prerequisite only', () => {
-  expect(wayOut([finding], 'san')).toBe('it is masked; unmask it; then: muster up');
-  expect(wayOut([finding], 'nas')).toBeUndefined();
+  expect(findRemedyForUnmeetablePrerequisite([finding], 'san')).toBe('it is masked; unmask it; then: muster up');
+  expect(findRemedyForUnmeetablePrerequisite([finding], 'nas')).toBeUndefined();
 });
 
 test('a warning does not replace the usual advice', () => {
-  expect(wayOut([{ ...finding, severity: 'warning' }], 'san')).toBeUndefined();
+  expect(findRemedyForUnmeetablePrerequisite([{ ...finding, severity: 'warning' }], 'san')).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
 import { cibPath } from '../../src/cluster/cib.ts';
-import { usualConf } from '../../src/cluster/corosync-conf.ts';
+import { defaultCorosyncConfPath } from '../../src/cluster/corosync-conf.ts';
 import { cib } from '../checks/support/cib.ts';
 import { corosyncConf } from '../harnesses/lab/cluster-files.ts';
 import { event } from './support/needs.ts';
@@ -21,7 +21,7 @@ function site(conf = corosyncConf(3), options: Readonly<Record<string, string>> 
     stack: { followPeers: true },
     earlier: world => {
       const { files, commands } = world.host;
-      files.put(usualConf, { text: conf });
+      files.put(defaultCorosyncConfPath, { text: conf });
       files.put(cibPath, { text: cib('', { 'stonith-enabled': 'true', ...options }) });
       files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
       commands.answer(neighbours, { stdout: '10.77.0.13 dev host0 FAILED\n' });

@@ -1,11 +1,15 @@
 import { expect, test } from 'vitest';
 import { qdevice } from '../../src/cluster/units.ts';
-import { toRestart } from '../../src/engine/recover.ts';
+import { listUnitsToRestart } from '../../src/engine/recover.ts';
 import { config } from '../checks/support/node.ts';
 
 test('an optional service is restarted alone, or together with a broken service before it', () => {
   const file = config('services: [corosync, corosync-qdevice, pacemaker, pcsd]');
   const trouble = (unit: string) => ({ unit, reason: '', stalled: false });
-  expect(toRestart(file, [trouble(qdevice)])).toEqual([qdevice]);
-  expect(toRestart(file, [trouble('corosync.service')])).toEqual(['corosync.service', qdevice, 'pacemaker.service']);
+  expect(listUnitsToRestart(file, [trouble(qdevice)])).toEqual([qdevice]);
+  expect(listUnitsToRestart(file, [trouble('corosync.service')])).toEqual([
+    'corosync.service',
+    qdevice,
+    'pacemaker.service',
+  ]);
 });

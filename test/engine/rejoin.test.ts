@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { createRejoinGuard, guardFiles, guardFolder } from '../../src/engine/guard.ts';
-import { heldByGuard } from '../../src/engine/rejoin.ts';
+import { createRejoinGuard, rejoinGuardFileNames, rejoinGuardFolder } from '../../src/engine/guard.ts';
+import { enforceRejoinGuard } from '../../src/engine/rejoin.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 import { plainUnit } from '../support/unit-details.ts';
 import { contextOf, silentStates } from './support/context.ts';
@@ -11,8 +11,8 @@ test.each([
   ['lets a node join after an orderly stop', 'clean', /^not held$/],
 ])('afterUncleanShutdown: hold %s', async (_, marker, reason) => {
   const { files, clock } = createVirtualHost();
-  for (const name of guardFiles) files.remove(`${guardFolder}/${name}`);
-  files.put(`${guardFolder}/${marker}`, { text: 'earlier-run' });
+  for (const name of rejoinGuardFileNames) files.remove(`${rejoinGuardFolder}/${name}`);
+  files.put(`${rejoinGuardFolder}/${marker}`, { text: 'earlier-run' });
   const config = configOf({});
   const rejoin = { ...config.rejoin, afterUncleanShutdown: 'hold' } as const;
   const guard = createRejoinGuard({
@@ -22,6 +22,6 @@ test.each([
     bootId: 'boot',
   });
   const context = contextOf({ config: { ...config, rejoin }, guard, clock, unitStates: silentStates(plainUnit) });
-  const ending = await clock.run(heldByGuard(context));
+  const ending = await clock.run(enforceRejoinGuard(context));
   expect(ending?.reason ?? 'not held').toMatch(reason);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
-import { fallbackUnit, gateUnit, noOrderNote, waitingTarget } from '../../src/gate/units.ts';
-import { clusterDaemons, corosync, pacemaker, pacemakerRemote } from '../../src/cluster/units.ts';
+import { dismissedStopTimePath, fallbackUnit, gateUnit, musterWaitingTarget } from '../../src/gate/units.ts';
+import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../src/cluster/units.ts';
 import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, withSbd } from '../gate/support/boot.ts';
 import { event } from './support/needs.ts';
 import { schedules, type Schedule } from './support/schedule.ts';
@@ -13,7 +13,7 @@ const stopCluster = ({ systemd }: World) => {
   systemd.administrator.stop('corosync.service');
 };
 
-const target = { name: waitingTarget, partOf: clusterDaemons };
+const target = { name: musterWaitingTarget, partOf: clusterDaemonUnits };
 /** muster.service has pulled the target in. */
 const withTarget = (all: readonly Schedule[]) =>
   schedules(
@@ -85,7 +85,7 @@ describe('a cluster that somebody stops while a boot waits', () => {
       needs: { a: event('met 5s') },
       units: [target],
       happens: { '3s': stopCluster },
-      comes: [`0s start ${waitingTarget}`, ...onlyPcsd('3s', 'held 3')],
+      comes: [`0s start ${musterWaitingTarget}`, ...onlyPcsd('3s', 'held 3')],
     },
   ]);
 });
@@ -103,12 +103,12 @@ describe('a cluster that somebody has stopped while no run listened', () => {
     };
   const boot = {
     trigger: 'boot',
-    units: [{ name: fallbackUnit, wants: [waitingTarget] }],
+    units: [{ name: fallbackUnit, wants: [musterWaitingTarget] }],
     needs: { a: event('met 0s') },
   } as const;
   const stays = onlyPcsd('4s', 'held 3');
   const watch = start(fallbackUnit);
-  const nextAttempt = start(waitingTarget);
+  const nextAttempt = start(musterWaitingTarget);
 
   withTarget([
     { ...boot, title: 'is not started by the first invocation', earlier: after(watch, stopCluster), comes: stays },
@@ -189,14 +189,14 @@ describe.each([
 
 test('a later stop counts even if the fallback was killed while it parked', async () => {
   const node = await lateBy(200_000);
-  node.stores.put(noOrderNote, 'Infinity\n');
+  node.stores.put(dismissedStopTimePath, 'Infinity\n');
   node.systemctl(100_000, 'stop', corosync);
   expect((await node.run('up')).code).toBe(3);
 });
 
 test('the stops with which the fallback parks the jobs are no stop request', async () => {
   const node = await lateBy(60_000);
-  node.at(9999, () => node.stores.put(noOrderNote, 'Infinity\n'));
+  node.at(9999, () => node.stores.put(dismissedStopTimePath, 'Infinity\n'));
   node.systemctl(10_000, 'stop', corosync);
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [60_300]]);
 });

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { pacemaker, pcsd } from '../../src/cluster/units.ts';
-import { unusableService } from '../../src/engine/unusable-service.ts';
+import { findUnloadableServiceEnding } from '../../src/engine/unusable-service.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { plainUnit } from '../support/unit-details.ts';
 import { configOf } from './support/schedule.ts';
 
 function findWithMasked(name: string) {
   const states = new Map<string, UnitState>([[name, { ...plainUnit(name), loadState: 'masked' }]]);
-  return unusableService(configOf({}), states);
+  return findUnloadableServiceEnding(configOf({}), states);
 }
 
 test('a masked daemon ends the run as broken', () => {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { Watch } from '../../src/engine/watch.ts';
+import { PrerequisiteWatcher } from '../../src/engine/watch.ts';
 import { contextOf } from './support/context.ts';
 import { event, prerequisiteOf } from './support/needs.ts';
 
 test('a status is reported only when it changes', () => {
   const types: string[] = [];
   const context = contextOf({ emit: ({ type }) => types.push(type) });
-  const watcher = new Watch(context, prerequisiteOf('san', event('met')), () => undefined);
+  const watcher = new PrerequisiteWatcher(context, prerequisiteOf('san', event('met')), () => undefined);
   watcher.reportStatus({ is: 'holds' });
   watcher.reportStatus({ is: 'holds' });
   watcher.reportStatus({ is: 'broken' });

@@ -1,8 +1,8 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { RunEventBody } from '../../src/engine/event.ts';
-import type { Probes } from '../../src/engine/probes.ts';
-import { Wakeup } from '../../src/engine/wakeup.ts';
-import { Watchlist } from '../../src/engine/watchlist.ts';
+import type { RunProbes } from '../../src/engine/probes.ts';
+import { ChangeNotifier } from '../../src/engine/wakeup.ts';
+import { PrerequisiteWatchlist } from '../../src/engine/watchlist.ts';
 import type { Condition, Observation } from '../../src/kinds/condition.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { contextOf } from './support/context.ts';
@@ -19,16 +19,16 @@ function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: num
   const told: RunEventBody[] = [];
   const tellers = new Map<string, (observation: Observation) => void>();
   const looks: string[] = [];
-  const wakeup = new Wakeup();
-  const poke = vi.spyOn(wakeup, 'poke');
+  const wakeup = new ChangeNotifier();
+  const poke = vi.spyOn(wakeup, 'notify');
   const needs = Object.fromEntries(Object.entries(declared).map(([name, options]) => [name, event('lost', options)]));
-  const probes: Pick<Probes, 'condition'> = {
+  const probes: Pick<RunProbes, 'condition'> = {
     condition({ settings }): Condition {
       const name = 'path' in settings ? settings.path.replace('/needs/', '') : '';
       const { freshFor, look = met } = declared[name] ?? {};
       return {
         freshFor,
-        look() {
+        check() {
           looks.push(name);
           return Promise.resolve(look);
         },
@@ -40,7 +40,7 @@ function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: num
     },
   };
   const context = contextOf({ config: configOf({ needs }), clock, wakeup, emit: body => void told.push(body) });
-  const watchlist = new Watchlist({ ...context, probes: { ...context.probes, ...probes } });
+  const watchlist = new PrerequisiteWatchlist({ ...context, probes: { ...context.probes, ...probes } });
   const tell = (name: string, observation: Observation) => tellers.get(name)?.(observation);
   const judge = () => watchlist.decide(60_000, all).verdict.is;
   const lines = () =>
@@ -194,7 +194,7 @@ describe('a reloaded list of prerequisites', () => {
 describe('a single check, for a stack that runs already', () => {
   test('checks all unwatched prerequisites, and reports them as met or skipped', async () => {
     const { clock, watchlist, lines, looks } = listOf({ a: {}, b: { look: unmet } });
-    expect(await clock.run(watchlist.lookOnce(new Set(), 'it runs'))).toEqual(['b']);
+    expect(await clock.run(watchlist.checkOnce(new Set(), 'it runs'))).toEqual(['b']);
     expect(looks).toEqual(['a', 'b']);
     expect(lines()).toEqual(expect.arrayContaining(['prerequisite-met a', 'prerequisite-skipped b: it runs']));
   });
@@ -206,19 +206,19 @@ describe('a single check, for a stack that runs already', () => {
     judge();
     tell('b', met);
     tell('c', unmet);
-    expect(await clock.run(watchlist.lookOnce(new Set(), 'it runs'))).toEqual(['c']);
+    expect(await clock.run(watchlist.checkOnce(new Set(), 'it runs'))).toEqual(['c']);
     expect(looks).toEqual([]);
     expect(lines().filter(line => line.startsWith('prerequisite-met'))).toEqual([
       'prerequisite-met a',
       'prerequisite-met b',
     ]);
-    expect(watchlist.observationOf('c')).toEqual(unmet);
+    expect(watchlist.getObservation('c')).toEqual(unmet);
   });
 
   test('a watched prerequisite without a result is checked, and not assumed to be missing', async () => {
     const { clock, watchlist, judge, lines, looks } = listOf({ a: {} });
     judge();
-    expect(await clock.run(watchlist.lookOnce(new Set(), 'it runs'))).toEqual([]);
+    expect(await clock.run(watchlist.checkOnce(new Set(), 'it runs'))).toEqual([]);
     expect(looks).toEqual(['a']);
     expect(lines().map(line => line.split(':')[0])).toEqual([
       'prerequisite-watched a',

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit } from '../../src/gate/behind-the-gate.ts';
+import { readJobsBehindGate, readUnitsBehindGate, type UnitQueuedBehindGate } from '../../src/gate/behind-the-gate.ts';
 import { gateUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd, qdevice } from '../../src/cluster/units.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
@@ -7,10 +7,13 @@ import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type BootOpti
 
 const other = 'other.service';
 
-async function look(options: BootOptions, units = [corosync, pacemaker, pcsd]): Promise<Map<string, QueuedUnit>> {
+async function look(
+  options: BootOptions,
+  units = [corosync, pacemaker, pcsd],
+): Promise<Map<string, UnitQueuedBehindGate>> {
   const { systemd } = (await boot(options)).world;
   const services = units.map(unit => ({ unit, evenIfHeld: unit === pcsd }));
-  const found = await unitsBehindTheGate(await jobsBehindTheGate(systemd), services, systemd);
+  const found = await readUnitsBehindGate(await readJobsBehindGate(systemd), services, systemd);
   return new Map(found.map(queued => [queued.unit, queued]));
 }
 
@@ -18,7 +21,7 @@ test('an open gate has no jobs behind it', async () => {
   const node = await boot();
   await node.world.systemd.stopAlone(gateUnit);
   await node.pass(0);
-  expect((await jobsBehindTheGate(node.world.systemd)).size).toBe(0);
+  expect((await readJobsBehindGate(node.world.systemd)).size).toBe(0);
 });
 
 test('each unit comes after all that it waits for', async () => {
@@ -123,8 +126,8 @@ describe('the search for jobs behind the gate', () => {
     const node = await boot({ units: [{ ...follows, initially: 'active' }] });
     const { systemd } = node.world;
     systemd.administrator.start(follows.name);
-    const graph = await jobsBehindTheGate(systemd);
+    const graph = await readJobsBehindGate(systemd);
     expect(graph.has(follows.name)).toBe(true);
-    expect((await unitsBehindTheGate(graph, [], systemd)).map(({ unit }) => unit)).toEqual([corosync, pacemaker]);
+    expect((await readUnitsBehindGate(graph, [], systemd)).map(({ unit }) => unit)).toEqual([corosync, pacemaker]);
   });
 });

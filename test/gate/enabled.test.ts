@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bootLink, enabledMark, isClusterDisabled } from '../../src/gate/enabled.ts';
+import { daemonsEnabledFlagPath, enablementSymlinkPath, isClusterDisabled } from '../../src/gate/enabled.ts';
 import { corosync, pacemaker, pacemakerRemote, pcsd } from '../../src/cluster/units.ts';
 import { createWorld } from '../engine/support/world.ts';
 
@@ -32,10 +32,12 @@ test.each<[string, boolean, Case]>([
     cluster: {},
     cmdline: '',
   });
-  await Promise.all([enabledMark, ...services.map(bootLink)].map(path => host.files.remove(path)));
-  if (hasMark) host.files.put(enabledMark);
-  if (setup.diskFails) host.files.fail(enabledMark, 'input/output error');
+  await Promise.all(
+    [daemonsEnabledFlagPath, ...services.map(enablementSymlinkPath)].map(path => host.files.remove(path)),
+  );
+  if (hasMark) host.files.put(daemonsEnabledFlagPath);
+  if (setup.diskFails) host.files.fail(daemonsEnabledFlagPath, 'input/output error');
   // These links point at nothing, and count all the same.
-  for (const unit of linked) host.files.put(bootLink(unit), { type: 'symlink', target: '/gone' });
+  for (const unit of linked) host.files.put(enablementSymlinkPath(unit), { type: 'symlink', target: '/gone' });
   expect(await isClusterDisabled({ services: services.map(unit => ({ unit })) }, ports)).toBe(isDisabled);
 });

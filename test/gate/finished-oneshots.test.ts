@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { spareFinishedOneshots } from '../../src/gate/finished-oneshots.ts';
-import { pathInThisBoot } from '../../src/gate/parked-list.ts';
-import { runFolder, unparkUnit } from '../../src/gate/units.ts';
+import { preventOneshotRerun } from '../../src/gate/finished-oneshots.ts';
+import { resolvePerBootPath } from '../../src/gate/parked-list.ts';
+import { musterRunFolder, unparkUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import { boot, failsAtFirst, lateBy, multiUser, startsOfAll, type BootOptions } from './support/boot.ts';
 
-const list = `${runFolder}/once`;
+const list = `${musterRunFolder}/once`;
 const route: VirtualUnit = { name: 'route.service', type: 'oneshot', before: [corosync] };
 
 function requiring(unit: VirtualUnit, more: Partial<VirtualUnit> = {}): BootOptions {
@@ -19,8 +19,8 @@ function requiring(unit: VirtualUnit, more: Partial<VirtualUnit> = {}): BootOpti
 
 test('a finished oneshot gets a condition that only a flag of this boot fails', async () => {
   const node = await boot(requiring(route));
-  await spareFinishedOneshots([corosync, pacemaker], node.ports);
-  const marks = await pathInThisBoot('finished', node.ports);
+  await preventOneshotRerun([corosync, pacemaker], node.ports);
+  const marks = await resolvePerBootPath('finished', node.ports);
   expect(node.stores.text('/run/systemd/system/route.service.d/60-muster-once.conf')).toContain(
     `After=muster-once.service\nConditionPathExists=!${marks}/%n\n`,
   );
@@ -36,7 +36,7 @@ test.each<[string, VirtualUnit]>([
   ['one that only an active unit pulls in', { name: 'up.target', wants: [route.name] }],
 ])('%s costs no reload', async (_, unit) => {
   const node = await boot(requiring(unit));
-  await spareFinishedOneshots([corosync, pacemaker], node.ports);
+  await preventOneshotRerun([corosync, pacemaker], node.ports);
   expect([node.stores.names(), node.requests()]).toEqual([[], []]);
 });
 
@@ -59,6 +59,6 @@ test('a refused reload keeps neither the boot nor the cluster waiting', async ()
 test('a oneshot that is still queued is listed too, because it may finish before the cluster starts', async () => {
   const slow: VirtualUnit = { name: 'slow.service', before: [route.name], starts: [{ takes: 20_000 }] };
   const node = await boot({ ...requiring(route), enabled: [slow] });
-  await spareFinishedOneshots([corosync, pacemaker], node.ports);
+  await preventOneshotRerun([corosync, pacemaker], node.ports);
   expect([await node.queued(route.name), node.stores.text(list)]).toEqual([[route.name], 'route.service\n']);
 });

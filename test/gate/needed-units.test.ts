@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { corosync } from '../../src/cluster/units.ts';
-import { guardUnit } from '../../src/engine/guard.ts';
-import { findNeededUnits } from '../../src/gate/needed-units.ts';
+import { rejoinGuardUnit } from '../../src/engine/guard.ts';
+import { findStopWhenUnneededUnits } from '../../src/gate/needed-units.ts';
 import { boot } from './support/boot.ts';
 
 test('finds the units with StopWhenUnneeded= that no active unit on the way keeps needed', async () => {
@@ -13,13 +13,13 @@ test('finds the units with StopWhenUnneeded= that no active unit on the way keep
       { name: 'below.service', stopWhenUnneeded: true },
     ],
   });
-  expect(await findNeededUnits([corosync], ports)).toEqual(['store.service']);
+  expect(await findStopWhenUnneededUnits([corosync], ports)).toEqual(['store.service']);
 });
 
 test('leaves out the rejoin guard, which must stop as soon as corosync has died', async () => {
   const { ports } = await boot({
-    daemons: { corosync: { wants: [guardUnit] } },
-    units: [{ name: guardUnit, stopWhenUnneeded: true }],
+    daemons: { corosync: { wants: [rejoinGuardUnit] } },
+    units: [{ name: rejoinGuardUnit, stopWhenUnneeded: true }],
   });
-  expect(await findNeededUnits([corosync], ports)).toEqual([]);
+  expect(await findStopWhenUnneededUnits([corosync], ports)).toEqual([]);
 });

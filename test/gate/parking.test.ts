@@ -1,10 +1,10 @@
 import { describe, expect, test, vi } from 'vitest';
-import { jobsBehindTheGate, unitsBehindTheGate } from '../../src/gate/behind-the-gate.ts';
-import { startWithoutCluster } from '../../src/gate/owed.ts';
-import { writeParked } from '../../src/gate/parked-list.ts';
-import { keepClusterDown, leaveQueue, openGate, park } from '../../src/gate/parking.ts';
-import { startStandIn } from '../../src/gate/stand-ins.ts';
-import { bootUnit, gateUnit } from '../../src/gate/units.ts';
+import { readJobsBehindGate, readUnitsBehindGate } from '../../src/gate/behind-the-gate.ts';
+import { startParkedUnitsWithoutCluster } from '../../src/gate/owed.ts';
+import { writeParkedListAndUnparkFlag } from '../../src/gate/parked-list.ts';
+import { cancelMusterStartJob, keepClusterDown, openGate, parkQueuedUnits } from '../../src/gate/parking.ts';
+import { startStopMarker } from '../../src/gate/stand-ins.ts';
+import { gateUnit, musterServiceUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type Boot } from './support/boot.ts';
 
@@ -12,8 +12,8 @@ const services = [corosync, pacemaker, pcsd].map(unit => ({ unit, evenIfHeld: un
 
 async function parkAll(node: Boot): Promise<void> {
   const { systemd } = node.ports;
-  const units = await unitsBehindTheGate(await jobsBehindTheGate(systemd), services, systemd);
-  await node.world.host.clock.run(park(units, node.ports));
+  const units = await readUnitsBehindGate(await readJobsBehindGate(systemd), services, systemd);
+  await node.world.host.clock.run(parkQueuedUnits(units, node.ports));
 }
 
 describe('parking', () => {
@@ -37,17 +37,17 @@ describe('parking', () => {
   test('ends only when systemd takes a start of the parked units again', async () => {
     const node = await boot({ enabled: [follows] });
     const { systemd, host } = node.world;
-    const units = await unitsBehindTheGate(await jobsBehindTheGate(systemd), services, systemd);
-    const request = park(units, node.ports).then(() => systemd.start(follows.name));
+    const units = await readUnitsBehindGate(await readJobsBehindGate(systemd), services, systemd);
+    const request = parkQueuedUnits(units, node.ports).then(() => systemd.start(follows.name));
     expect(await host.clock.run(request)).toHaveProperty('job');
   });
 
   test('does not request a running stop marker, because that would undo a stop in the same moment', async () => {
     const node = await boot({ enabled: [follows] });
     const { systemd, host } = node.world;
-    await host.clock.run(startStandIn(follows.name, systemd));
+    await host.clock.run(startStopMarker(follows.name, systemd));
     await node.pass(10);
-    await writeParked(
+    await writeParkedListAndUnparkFlag(
       [{ unit: follows.name, role: 'follows', isLate: false, isWatched: true, wasQueued: true }],
       node.ports,
     );
@@ -59,10 +59,10 @@ describe('parking', () => {
   test('does not stop a unit that a stop of the cluster has just let run', async () => {
     const node = await boot({ enabled: [follows] });
     const { systemd, host } = node.world;
-    const units = await unitsBehindTheGate(await jobsBehindTheGate(systemd), services, systemd);
+    const units = await readUnitsBehindGate(await readJobsBehindGate(systemd), services, systemd);
     systemd.administrator.stop(pacemaker);
     await node.pass(10);
-    await host.clock.run(park(units, node.ports));
+    await host.clock.run(parkQueuedUnits(units, node.ports));
     expect(systemd.activeUnits([follows.name])).toEqual([follows.name]);
   });
 
@@ -114,7 +114,7 @@ describe('parking', () => {
   test('keeps what was parked before, and lists no unit twice', async () => {
     const node = await boot({ enabled: [follows] });
     const earlier = [follows.name, 'earlier.service'].map(unit => ({ unit, role: 'follows', isLate: false }) as const);
-    await writeParked(earlier, node.ports);
+    await writeParkedListAndUnparkFlag(earlier, node.ports);
     await parkAll(node);
     expect((await node.parked()).slice(2)).toEqual([`${follows.name} follows`, 'earlier.service follows']);
   });
@@ -135,7 +135,7 @@ test('a parked unit that only wants the cluster comes back without it, and the o
   await parkAll(node);
   await openGate(node.ports);
   await node.pass(5000);
-  await startWithoutCluster(
+  await startParkedUnitsWithoutCluster(
     ({ role }) => role === 'wants' || role === 'follows',
     node.ports,
     new AbortController().signal,
@@ -146,15 +146,15 @@ test('a parked unit that only wants the cluster comes back without it, and the o
 });
 
 describe('the job of muster.service', () => {
-  const hook = { name: 'hook.service', after: [bootUnit] };
+  const hook = { name: 'hook.service', after: [musterServiceUnit] };
 
   test.each([
     ['leaves the queue', [], true, []],
-    ['stays for a unit that waits for it', [hook], true, [bootUnit]],
+    ['stays for a unit that waits for it', [hook], true, [musterServiceUnit]],
     ['leaves in spite of that unit in a later attempt', [hook], false, []],
   ])('%s', async (_, enabled, unlessAwaited, queued) => {
     const node = await boot({ enabled });
-    await leaveQueue(node.ports, { unlessAwaited });
-    expect(await node.queued(bootUnit)).toEqual(queued);
+    await cancelMusterStartJob(node.ports, { unlessAwaited });
+    expect(await node.queued(musterServiceUnit)).toEqual(queued);
   });
 });

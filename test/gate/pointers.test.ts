@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { loginMessagePath, pointToMuster, removeLoginMessage } from '../../src/gate/pointers.ts';
+import { announceInMotdAndJournal, loginMessagePath, removeLoginMessage } from '../../src/gate/pointers.ts';
 import { corosync } from '../../src/cluster/units.ts';
 import { memoryTree } from '../setup/support/memory-tree.ts';
 
@@ -9,15 +9,15 @@ function createPorts() {
 
 test('logs the same message only once', async () => {
   const ports = createPorts();
-  await pointToMuster('held', [corosync], ports);
-  await pointToMuster('held', [corosync], ports);
+  await announceInMotdAndJournal('held', [corosync], ports);
+  await announceInMotdAndJournal('held', [corosync], ports);
   expect(ports.commands.run).toHaveBeenCalledOnce();
 });
 
 test('keeps the login message until it is removed, even if the logger fails', async () => {
   const ports = createPorts();
   ports.commands.run.mockRejectedValue(new Error('no journal'));
-  await pointToMuster('held', [corosync], ports);
+  await announceInMotdAndJournal('held', [corosync], ports);
   expect(ports.files.text(loginMessagePath)).toContain('muster status');
   await removeLoginMessage(ports);
   expect(ports.files.text(loginMessagePath)).toBeUndefined();

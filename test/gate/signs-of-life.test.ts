@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { giveSignsOfLife } from '../../src/gate/signs-of-life.ts';
+import { runHeartbeatLoop } from '../../src/gate/signs-of-life.ts';
 import { seconds } from '../engine/support/times.ts';
 import { createWorld } from '../engine/support/world.ts';
 
@@ -21,7 +21,7 @@ async function signsUntil(end: number, [from, to]: readonly number[] = [], delay
   };
   const files = { ...ports.files, type: () => pause(delays.files) };
   await clock.run(
-    giveSignsOfLife(
+    runHeartbeatLoop(
       sign => void signs.push(`${seconds(clock.now())} ${sign}`),
       { ...ports, files },
       over.signal,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { standInOf } from '../../src/gate/stand-ins.ts';
+import { stopMarkerName } from '../../src/gate/stand-ins.ts';
 import { pacemaker } from '../../src/cluster/units.ts';
 import { follows, lateBy, needs, startsOfAll, waitsForData } from './support/boot.ts';
 
@@ -20,7 +20,7 @@ test('a parked unit that is stopped between two invocations stays down with its 
 test('a short wait leaves no stop marker, and costs no reload', async () => {
   const node = await lateBy(1000, { enabled });
   await node.run('up');
-  expect(node.world.systemd.activeUnits(names.map(standInOf))).toEqual([]);
+  expect(node.world.systemd.activeUnits(names.map(stopMarkerName))).toEqual([]);
   expect(node.world.systemd.requests.map(({ method }) => method)).not.toContain('reload');
 });
 

@@ -1,8 +1,8 @@
 /** The last instruction for a waiting unit wins. Nothing plays muster-unpark.service here, so muster starts the units. */
 import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../src/cluster/units.ts';
-import { firstStopTarget, standInOf } from '../../src/gate/stand-ins.ts';
-import { gateUnit, waitingTarget } from '../../src/gate/units.ts';
+import { firstClusterStopMarker, stopMarkerName } from '../../src/gate/stand-ins.ts';
+import { gateUnit, musterWaitingTarget } from '../../src/gate/units.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import { afterBoot, failsAtFirst, follows, lateBy, needs, waitsForData } from './support/boot.ts';
 
@@ -68,12 +68,12 @@ test('a start undoes a stop, even if it fails without the cluster', async () => 
 test('the time of the first stop of the cluster outlasts a second one', async () => {
   const node = await lateBy(60_000, { enabled });
   node.systemctl(10_000, 'stop', pacemaker);
-  node.systemctl(11_000, 'start', waitingTarget);
+  node.systemctl(11_000, 'start', musterWaitingTarget);
   node.systemctl(12_000, 'stop', pacemaker);
   await node.run('up');
   await node.pass(5000);
-  const { activeExitAt, after } = await node.ports.systemd.unit(firstStopTarget);
-  expect([activeExitAt, after]).toEqual([10_000, [standInOf(needs.name)]]);
+  const { activeExitAt, after } = await node.ports.systemd.unit(firstClusterStopMarker);
+  expect([activeExitAt, after]).toEqual([10_000, [stopMarkerName(needs.name)]]);
 });
 
 test.each([1, 2])('a unit starts although parking stops a requirement that is bound to it: %d times', async times => {
@@ -126,7 +126,7 @@ test('a stop counts that comes just before muster starts the stop marker again',
   const startAtOnce = systemd.startAtOnce.bind(systemd);
   node.at(10_000, () => {
     systemd.startAtOnce = async unit => {
-      if (unit === standInOf(shop.name)) systemd.administrator.stop(shop.name);
+      if (unit === stopMarkerName(shop.name)) systemd.administrator.stop(shop.name);
       await node.ports.clock.sleep(1, new AbortController().signal);
       return startAtOnce(unit);
     };

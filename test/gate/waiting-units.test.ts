@@ -1,7 +1,7 @@
 /** Which units of the boot start with a late cluster. Nothing plays muster-unpark.service here, so muster starts them. */
 import { describe, expect, test } from 'vitest';
-import { readParked } from '../../src/gate/parked-list.ts';
-import { runFolder } from '../../src/gate/units.ts';
+import { readParkedUnits } from '../../src/gate/parked-list.ts';
+import { musterRunFolder } from '../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import {
@@ -23,10 +23,10 @@ test('the list is there from the first moment on, and gone once the cluster runs
   const node = await lateBy(10_000, { ...withSbd, enabled: [needs, afterBoot] });
   const run = await node.begin('up');
   await node.pass(100);
-  const lines = (await readParked(node.ports)).map(({ unit, role }) => `${unit} ${role}`);
+  const lines = (await readParkedUnits(node.ports)).map(({ unit, role }) => `${unit} ${role}`);
   expect(lines).toEqual([`${corosync} own`, `${pacemaker} own`, `${needs.name} needs`, `${afterBoot.name} beyond`]);
   await run.end();
-  expect(await readParked(node.ports)).toEqual([]);
+  expect(await readParkedUnits(node.ports)).toEqual([]);
 });
 
 describe('after a stop of the cluster while the boot waits, its next start', () => {
@@ -39,7 +39,7 @@ describe('after a stop of the cluster while the boot waits, its next start', () 
   ])('%s', async (_, unit, requests) => {
     const node = await lateBy(20_000, { enabled: [unit] });
     node.systemctl(10_000, 'stop', pacemaker, corosync);
-    expect([(await node.run('up')).code, node.stores.text(`${runFolder}/unpark`)]).toEqual([3, '']);
+    expect([(await node.run('up')).code, node.stores.text(`${musterRunFolder}/unpark`)]).toEqual([3, '']);
     node.trigger = 'manual';
     expect([(await node.run('up')).code, requestsFor(node, unit)]).toEqual([0, requests]);
   });

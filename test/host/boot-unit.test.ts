@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { isBootUnit, isInSandbox } from '../../src/host/boot-unit.ts';
+import { isInServiceSandbox, isRunningAsService } from '../../src/host/boot-unit.ts';
 
 test.each([
   { who: 'a sandboxed service', ppid: 1, view: 'own', isService: true, isSandboxed: true },
@@ -13,7 +13,7 @@ test.each([
   },
 ])('recognises $who', ({ ppid, view, isService, isSandboxed }) => {
   vi.stubGlobal('process', { ppid, env: { INVOCATION_ID: 'abc', MUSTER_VIEW: view } });
-  const detected = { isService: isBootUnit(), isSandboxed: isInSandbox() };
+  const detected = { isService: isRunningAsService(), isSandboxed: isInServiceSandbox() };
   vi.unstubAllGlobals();
   expect(detected).toEqual({ isService, isSandboxed });
 });

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { codeOf, isAbsence } from '../../src/host/error-code.ts';
+import { getErrorCode, isPathMissingError } from '../../src/host/error-code.ts';
 
 test.each([
   ['ENOENT', true],
   ['ENOTDIR', true],
   ['EACCES', false],
 ])('%s means that the path is missing: %s', (code, isMissing) => {
-  expect(isAbsence(Object.assign(new Error('failed'), { code }))).toBe(isMissing);
+  expect(isPathMissingError(Object.assign(new Error('failed'), { code }))).toBe(isMissing);
 });
 
 test('a thrown value that is no Error has no code', () => {
-  expect(codeOf({ code: 'ENOENT' })).toBe('');
+  expect(getErrorCode({ code: 'ENOENT' })).toBe('');
 });

@@ -14,7 +14,7 @@ vi.doMock('node:fs', async original => {
 // Test files share their modules, so this one loads its own and discards them afterwards.
 vi.resetModules();
 const { hostFiles } = await import('../../src/host/files.ts');
-const { forgetMounts } = await import('../../src/host/mounts.ts');
+const { clearMountCache } = await import('../../src/host/mounts.ts');
 const { createPathWatcher } = await import('../../src/host/watchers.ts');
 afterAll(() => {
   vi.doUnmock('node:fs');
@@ -23,7 +23,7 @@ afterAll(() => {
 
 function pretendMount(path: string, type: string): void {
   mountTable = `2 1 0:2 / ${path} rw - ${type} source rw\n`;
-  forgetMounts();
+  clearMountCache();
 }
 
 test.each(['xfs', 'nfs4'])('on %s, muster finds every path that the kernel finds', async type => {

@@ -1,20 +1,20 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { codeOf } from '../../src/host/error-code.ts';
-import { toolsOf } from '../../src/host/file-access.ts';
+import { getErrorCode } from '../../src/host/error-code.ts';
+import { createFileToolRunner } from '../../src/host/file-access.ts';
 import {
+  createLimitedReadCall,
   lstat,
   readdir,
   readlink,
-  readUpTo,
   realpath,
   stat,
   statfs,
   type FileCall,
   type FileStatus,
 } from '../../src/host/file-calls.ts';
-import { mountOf } from '../../src/host/mounts.ts';
+import { findMountForPath } from '../../src/host/mounts.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
 const odd = "-größe: it's\n%n *";
@@ -33,9 +33,9 @@ async function expectSameResults<Value>(
   execFileSync('mkfifo', [`${folder}/fifo`]);
 
   const paths = names.map(name => `${folder}/${name}`);
-  const results = await call.inChild(paths, toolsOf(mountOf(folder)));
-  const inChild = results.map(result => (result instanceof Error ? codeOf(result) : pick(result)));
-  expect(inChild).toEqual(await Promise.all(paths.map(path => call.inProcess(path).then(pick, codeOf))));
+  const results = await call.inChild(paths, createFileToolRunner(findMountForPath(folder)));
+  const inChild = results.map(result => (result instanceof Error ? getErrorCode(result) : pick(result)));
+  expect(inChild).toEqual(await Promise.all(paths.map(path => call.inProcess(path).then(pick, getErrorCode))));
 }
 
 const fields = ({ mode, uid, ino, mtimeMs, ctimeMs }: FileStatus) => [mode, uid, ino, mtimeMs, ctimeMs];
@@ -47,10 +47,12 @@ test.each([
   ['realpath', () => expectSameResults(realpath, String)],
   ['readdir', () => expectSameResults(readdir, names => names)],
   ['statfs', () => expectSameResults(statfs, ({ bsize, blocks }) => [bsize, blocks])],
-  ['read without a limit', () => expectSameResults(readUpTo(Infinity), bytes => [...bytes])],
-  ['read', () => expectSameResults(readUpTo(5), bytes => [...bytes])],
+  ['read without a limit', () => expectSameResults(createLimitedReadCall(Infinity), bytes => [...bytes])],
+  ['read', () => expectSameResults(createLimitedReadCall(5), bytes => [...bytes])],
 ])('%s has the same results and errors in a child process', (_name, compare) => compare());
 
 test('a missing tool is not taken for a missing path', async () => {
-  await expect(toolsOf(mountOf('/'))(['no-such-tool'])).rejects.toThrow('the program no-such-tool could not be run');
+  await expect(createFileToolRunner(findMountForPath('/'))(['no-such-tool'])).rejects.toThrow(
+    'the program no-such-tool could not be run',
+  );
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { followPath } from '../../src/host/follow-path.ts';
+import { resolveSymlinksStepwise } from '../../src/host/follow-path.ts';
 
 const links: Readonly<Record<string, string>> = {
   '/srv/absolute': '/home/alice',
@@ -15,5 +15,5 @@ it.each([
   ['/srv/above/passwd', '/etc/passwd'],
   ['/srv/circle/a', '/srv/circle/a'],
 ])('the walk along %s ends at %s', async (path, end) => {
-  expect(await followPath(path, next => Promise.resolve(links[next] ?? ''))).toBe(end);
+  expect(await resolveSymlinksStepwise(path, next => Promise.resolve(links[next] ?? ''))).toBe(end);
 });

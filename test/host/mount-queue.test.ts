@@ -1,13 +1,13 @@
 import { expect, test, vi } from 'vitest';
 import type { FileCall } from '../../src/host/file-calls.ts';
-import { callTimeout, MountQueues } from '../../src/host/mount-queue.ts';
+import { fileCallTimeoutMs, PerMountCallQueues } from '../../src/host/mount-queue.ts';
 import type { Backing } from '../../src/host/mounts.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 
 /** Mounts whose names begin with `dead` hang until `recover` is called. */
 function setUp(backing: Backing) {
   const { clock } = createVirtualHost();
-  const queues = new MountQueues(clock, () => vi.fn());
+  const queues = new PerMountCallQueues(clock, () => vi.fn());
   const recovery = Promise.withResolvers<undefined>();
   const calls: string[] = [];
   const serve = async (where: string, paths: readonly string[]): Promise<string[]> => {
@@ -36,7 +36,7 @@ test('a dead server holds one child, and no other mount', async () => {
 test('calls that have timed out are dropped, and later ones succeed when the server is back', async () => {
   const { clock, calls, ask, recover } = setUp('remote');
   const [, dropped] = [ask('dead', 'a'), ask('dead', 'b')];
-  await clock.advance(callTimeout);
+  await clock.advance(fileCallTimeoutMs);
   expect(await dropped).toBe('Error: the file system at /dead did not answer within 20s');
   const later = ask('dead', 'c');
   recover();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { mountOf, parseMounts } from '../../src/host/mounts.ts';
+import { findMountForPath, parseKernelMounts } from '../../src/host/mounts.ts';
 
-const mounts = parseMounts(String.raw`2 1 0:2 / /run rw - tmpfs tmpfs rw
+const mounts = parseKernelMounts(String.raw`2 1 0:2 / /run rw - tmpfs tmpfs rw
 1 0 0:1 / / rw - nfs4 nas:/root rw
 3 1 8:3 / /srv/my\040data rw shared:1 - xfs /dev/sda3 rw
 4 1 0:4 / /nas/hidden rw - tmpfs tmpfs rw
@@ -33,5 +33,5 @@ test.each([
   ['/proc/sys/fs/binfmt_misc', 'system', '0:11'],
   ['/new/file', 'remote', '0:12'],
 ])('%s is on a %s mount', (path, backing, id) => {
-  expect(mountOf(path, mounts)).toMatchObject({ backing, id });
+  expect(findMountForPath(path, mounts)).toMatchObject({ backing, id });
 });

@@ -1,13 +1,13 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { afterEach, expect, test, vi } from 'vitest';
-import { forgetMounts } from '../../src/host/mounts.ts';
-import { remoteSearchFolders } from '../../src/host/search-path.ts';
+import { clearMountCache } from '../../src/host/mounts.ts';
+import { findRemoteSearchPathFolders } from '../../src/host/search-path.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
   syncBuiltinESMExports();
-  forgetMounts();
+  clearMountCache();
 });
 
 test.each([
@@ -16,6 +16,6 @@ test.each([
 ])('with /usr/local on %s, the remote folders are %j', async (type, folders) => {
   vi.spyOn(fs, 'readFileSync').mockReturnValue(`30 1 0:50 / /usr/local rw - ${type} source rw\n`);
   syncBuiltinESMExports();
-  forgetMounts();
-  expect(await remoteSearchFolders()).toEqual(folders);
+  clearMountCache();
+  expect(await findRemoteSearchPathFolders()).toEqual(folders);
 });

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { throughShell, withStartProblem } from '../../src/host/through-shell.ts';
+import { convertShellExitToSpawnError, wrapInCleanEnvironment } from '../../src/host/through-shell.ts';
 import type { CommandResult } from '../../src/ports.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
@@ -17,11 +17,11 @@ describe.each(['/bin/sh', '/bin/bash'])('a program that %s starts', shell => {
   function run(...argv: string[]): CommandResult {
     const sh = join(temporaryFolder(), 'sh');
     symlinkSync(shell, sh);
-    const words = throughShell(argv, { PATH: '/usr/bin:/bin' }).map(word => (word === '/bin/sh' ? sh : word));
+    const words = wrapInCleanEnvironment(argv, { PATH: '/usr/bin:/bin' }).map(word => (word === '/bin/sh' ? sh : word));
     const env = { PATH: '/usr/bin:/bin', http_proxy: 'of the caller' };
     const { status, stdout, stderr } = spawnSync(sh, words.slice(1), { encoding: 'utf8', env });
     const end = { exitCode: status ?? undefined, signal: undefined, timedOut: false, spawnError: undefined };
-    return withStartProblem({ ...end, stdout, stderr });
+    return convertShellExitToSpawnError({ ...end, stdout, stderr });
   }
 
   it('gets its arguments as they are', () => {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { unblockedOutput, type Output } from '../../src/host/unblocked-output.ts';
+import { openNonBlockingOutput, type NonBlockingOutput } from '../../src/host/unblocked-output.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
 function opened(path: string, flags: number): number {
@@ -12,11 +12,11 @@ function opened(path: string, flags: number): number {
 }
 
 /** A pipe that nobody empties until `take` is called. */
-function stuckPipe(): { output: Output; take: () => string; leave: () => void } {
+function stuckPipe(): { output: NonBlockingOutput; take: () => string; leave: () => void } {
   const path = join(temporaryFolder(), 'pipe');
   execFileSync('mkfifo', [path]);
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  const output = unblockedOutput(opened(path, constants.O_WRONLY));
+  const output = openNonBlockingOutput(opened(path, constants.O_WRONLY));
   if (!output) throw new Error('a pipe is written to without being held up');
   return { output, take: () => readAvailable(reader), leave: () => closeSync(reader) };
 }
@@ -31,7 +31,7 @@ function readAvailable(reader: number): string {
   }
 }
 
-async function all({ output, take }: { output: Output; take: () => string }): Promise<string> {
+async function all({ output, take }: { output: NonBlockingOutput; take: () => string }): Promise<string> {
   const drained = output.drained().then(() => 'drained');
   let text = '';
   for (;;) {
@@ -75,7 +75,7 @@ describe('output to a reader that may be stuck', () => {
 
   it('is not used for files and devices, which never block', () => {
     const file = opened(join(temporaryFolder(), 'file'), constants.O_WRONLY | constants.O_CREAT);
-    expect([unblockedOutput(file), unblockedOutput(opened('/dev/null', constants.O_WRONLY))]).toEqual([
+    expect([openNonBlockingOutput(file), openNonBlockingOutput(opened('/dev/null', constants.O_WRONLY))]).toEqual([
       undefined,
       undefined,
     ]);

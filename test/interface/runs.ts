@@ -1,5 +1,5 @@
 /** Plays each verb on nodes in memory, in the situations that its JSON document tells apart. Recorded runs: what is in them only grows. */
-import type { CliContext, System } from '../../src/cli/context.ts';
+import type { CliContext, HostSystemAccess as System } from '../../src/cli/context.ts';
 import { runCli } from '../../src/cli/program.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';

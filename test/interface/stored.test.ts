@@ -2,16 +2,16 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { goodStartPath } from '../../src/checks/boot/start-note.ts';
-import { memoPath } from '../../src/checks/memo.ts';
-import { readConfig } from '../../src/config/read-config.ts';
-import { pathInThisBoot, readParked } from '../../src/gate/parked-list.ts';
-import { readWaitRecord } from '../../src/gate/wait-record.ts';
+import { goodStartRecordPath as goodStartPath } from '../../src/checks/boot/start-note.ts';
+import { checkCachePath as memoPath } from '../../src/checks/memo.ts';
+import { parseConfig as readConfig } from '../../src/config/read-config.ts';
+import { readParkedUnits as readParked, resolvePerBootPath as pathInThisBoot } from '../../src/gate/parked-list.ts';
+import { readBootWaitRecord as readWaitRecord } from '../../src/gate/wait-record.ts';
 import type { Report } from '../../src/report/report.ts';
-import { parseSkips } from '../../src/report/skip-file.ts';
+import { parseSkipRequests as parseSkips } from '../../src/report/skip-file.ts';
 import { configFile, node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
 import { boot } from '../gate/support/boot.ts';
-import { nextBootOf } from '../outlook/support/running-node.ts';
+import { forecastSetup as nextBootOf } from '../outlook/support/running-node.ts';
 import { nodeOf010, nodeOf020, nodeOf030, nodeOf040 } from '../setup/support/earlier.ts';
 import { memoryTree } from '../setup/support/memory-tree.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { usualConf } from '../../src/cluster/corosync-conf.ts';
-import { addressOutlook } from '../../src/kinds/address-outlook.ts';
+import { defaultCorosyncConfPath } from '../../src/cluster/corosync-conf.ts';
+import { forecastAddress } from '../../src/kinds/address-outlook.ts';
 import { askNode } from '../outlook/support/running-node.ts';
 
 const conf = 'nodelist {\nnode {\nname: n1\nring0_addr: 10.0.0.1\n}\nnode {\nname: n2\nring0_addr: 10.0.0.2\n}\n}';
@@ -10,7 +10,7 @@ it.each([
   ['makes no prediction for an address that no interface has', '10.0.0.9', { is: 'unknown' }],
   ['reports the ring address of another node', '10.0.0.2', { is: 'lost', code: 'ring-changed' }],
 ])('%s', async (_, address, expected) => {
-  expect(await askNode({ files: { [usualConf]: conf } }, node => addressOutlook(address, node))).toMatchObject(
-    expected,
-  );
+  expect(
+    await askNode({ files: { [defaultCorosyncConfPath]: conf } }, node => forecastAddress(address, node)),
+  ).toMatchObject(expected);
 });

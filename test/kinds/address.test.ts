@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { kinds } from '../../src/kinds/spec.ts';
+import { prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { addresses } from './explanations/network.ts';
 import { testExplanations } from './support/explain.ts';
 
@@ -11,7 +11,7 @@ it.each([
   ['FD00:0:0:0::11', 'fd00::11'],
   ['::ffff:10.0.0.1', '::ffff:a00:1'],
 ])('reads the address %s', (input, address) =>
-  expect(kinds.address.schema.parse({ address: input })).toEqual({ address }),
+  expect(prerequisiteKinds.address.schema.parse({ address: input })).toEqual({ address }),
 );
 
 it.each([
@@ -22,6 +22,6 @@ it.each([
   [{ address: 'node1' }, 'is not an IP address'],
   [{ address: '10.77.0.11%eth0' }, 'is not an IP address'],
 ])('refuses %j', (input, message) => {
-  const result = kinds.address.schema.safeParse(input);
+  const result = prerequisiteKinds.address.schema.safeParse(input);
   expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { kinds } from '../../src/kinds/spec.ts';
+import { prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { chronySays, clocks, kernelSays, tracking } from './explanations/clock.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -25,7 +25,7 @@ describe('clock: explanations', () => testExplanations(clocks));
 describe('clock', () => {
   it('includes all its settings in its description', () => {
     const settings = { clock: 'synchronised', daemon: 'chrony', maxOffset: 50 } as const;
-    expect(kinds.clock.describe(settings, String)).toBe('clock synchronised by chrony, within 50ms');
+    expect(prerequisiteKinds.clock.describe(settings, String)).toBe('clock synchronised by chrony, within 50ms');
   });
 
   it.each([
@@ -37,7 +37,7 @@ describe('clock', () => {
       '`5M` means months for systemd: for minutes, write `5min`',
     ],
   ])('refuses %o', (mapping, message) => {
-    const result = kinds.clock.schema.safeParse(mapping);
+    const result = prerequisiteKinds.clock.schema.safeParse(mapping);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([message]);
   });
 });

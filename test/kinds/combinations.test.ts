@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, describeSpec } from '../../src/kinds/spec.ts';
+import { createCondition, describeConditionSpec } from '../../src/kinds/spec.ts';
 import { specOf } from './support/explain.ts';
 import { flag, portal, runs, store } from './support/parts.ts';
 import { createWorld, polling, record } from './support/world.ts';
@@ -9,7 +9,10 @@ describe('a combination', () => {
     const world = createWorld();
     world.network.set('10.9.0.1:3260', 'silent');
     world.network.set('10.9.0.2:3260', 'open');
-    const recorder = await record(conditionOf(specOf('any', { parts: [portal(1), portal(2)] }), polling, world), world);
+    const recorder = await record(
+      createCondition(specOf('any', { parts: [portal(1), portal(2)] }), polling, world),
+      world,
+    );
     expect(recorder.reported).toEqual([{ status: 'met', reason: '1 of 2 met: 10.9.0.2:3260 is open' }]);
     recorder.abort.abort();
   });
@@ -19,7 +22,7 @@ describe('a combination', () => {
     world.network.set('10.9.0.1:3260', 'silent');
     world.systemd.set('store.service', runs);
     const spec = specOf('all', { parts: [portal(1), store] });
-    const recorder = await record(conditionOf(spec, polling, world), world);
+    const recorder = await record(createCondition(spec, polling, world), world);
     expect(recorder.reported).toEqual([]);
     await world.clock.advance(5000);
     expect(recorder.last.reason).toBe('1 of 2 met: 10.9.0.1:3260: no answer');
@@ -32,11 +35,11 @@ describe('a combination', () => {
     world.network.set('10.9.0.2:3260', 'silent');
     world.network.set('10.9.0.3:3260', 'open');
     const createAtLeast = (count: number, portals: readonly number[]) =>
-      conditionOf(specOf('atLeast', { count, parts: portals.map(portal) }), polling, world);
+      createCondition(specOf('atLeast', { count, parts: portals.map(portal) }), polling, world);
     const began = world.clock.now();
-    await world.clock.run(createAtLeast(1, [1, 2, 3]).look(new AbortController().signal));
+    await world.clock.run(createAtLeast(1, [1, 2, 3]).check(new AbortController().signal));
     expect(world.clock.now() - began).toBe(0);
-    await world.clock.run(createAtLeast(2, [1, 2, 3]).look(new AbortController().signal));
+    await world.clock.run(createAtLeast(2, [1, 2, 3]).check(new AbortController().signal));
     expect(world.clock.now() - began).toBe(5000);
   });
 
@@ -44,7 +47,7 @@ describe('a combination', () => {
     const world = createWorld();
     const config = specOf('corosync-config', { 'corosync-config': 'valid' });
     const freshFor = (parts: Parameters<typeof specOf<'all'>>[1]['parts']) =>
-      conditionOf(specOf('all', { parts }), polling, world).freshFor;
+      createCondition(specOf('all', { parts }), polling, world).freshFor;
     expect(freshFor([store, config, portal(1)])).toBe(polling.every);
     expect(freshFor([store, config])).toBe(60_000);
     expect(freshFor([store, flag])).toBeUndefined();
@@ -59,9 +62,12 @@ describe('a combination', () => {
     world.network.set('10.9.0.2:3260', 'open');
     const ages: number[] = [];
     const abort = new AbortController();
-    conditionOf(specOf(kind, { parts: [portal(1), portal(2)] }), polling, world).watch((observation, lookedAt = -1) => {
-      if (observation.status === 'met') ages.push(lookedAt);
-    }, abort.signal);
+    createCondition(specOf(kind, { parts: [portal(1), portal(2)] }), polling, world).watch(
+      (observation, lookedAt = -1) => {
+        if (observation.status === 'met') ages.push(lookedAt);
+      },
+      abort.signal,
+    );
     await world.clock.advance(0);
     const began = world.clock.now();
     world.network.set('10.9.0.1:3260', 'silent');
@@ -73,10 +79,10 @@ describe('a combination', () => {
 
   it('describes itself by its first few parts', () => {
     const portals = [1, 2, 3, 4, 5, 6].map(portal);
-    expect(describeSpec(specOf('all', { parts: [store, specOf('not', { parts: [flag] })] }))).toBe(
+    expect(describeConditionSpec(specOf('all', { parts: [store, specOf('not', { parts: [flag] })] }))).toBe(
       'all (unit store.service, not (path /run/flag))',
     );
-    expect(describeSpec(specOf('atLeast', { count: 2, parts: portals }))).toBe(
+    expect(describeConditionSpec(specOf('atLeast', { count: 2, parts: portals }))).toBe(
       'at least 2 of (tcp 10.9.0.1:3260, tcp 10.9.0.2:3260, tcp 10.9.0.3:3260, tcp 10.9.0.4:3260, and 2 more)',
     );
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, describeSpec, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, describeConditionSpec, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import type { ScriptedAnswer } from '../harnesses/simulation/commands.ts';
 import { testContract } from './contract.ts';
 import { commands } from './explanations/commands.ts';
@@ -36,7 +36,7 @@ it.each([
   [['tool', '--password', 'se cret', '*'], "tool --password *** '*'"],
   [['sh', '-c', 'tool --password=secret'], "sh -c 'tool --password=***'"],
 ] as const)('the command %j is shown as a shell needs it', (command, shown) => {
-  expect(describeSpec(specOf('command', { ...check, command }))).toBe(`command ${shown}`);
+  expect(describeConditionSpec(specOf('command', { ...check, command }))).toBe(`command ${shown}`);
 });
 
 it('a long command stays whole, so that it can be pasted', async () => {
@@ -45,9 +45,9 @@ it('a long command stays whole, so that it can be pasted', async () => {
   const spec = specOf('command', { ...check, command });
   const world = createWorld();
   world.commands.answer(command, { exitCode: 2 });
-  const recorder = await record(conditionOf(spec, polling, world), world);
+  const recorder = await record(createCondition(spec, polling, world), world);
 
-  expect(describeSpec(spec)).toBe(`command ${line}`);
+  expect(describeConditionSpec(spec)).toBe(`command ${line}`);
   expect(recorder.last.reason).toBe(`${line} exited with 2`);
 });
 
@@ -62,7 +62,7 @@ describe('command', () => {
       { command: ['a'], exit: [0, 3], contains: 'ok' },
       { ...check, command: ['a'], exit: [0, 3], contains: 'ok', tryTimeout: 10_000 },
     ],
-  ])('reads %j', (input, settings) => expect(kinds.command.schema.parse(input)).toEqual(settings));
+  ])('reads %j', (input, settings) => expect(prerequisiteKinds.command.schema.parse(input)).toEqual(settings));
 
   it.each([
     [
@@ -77,7 +77,7 @@ describe('command', () => {
     [{ command: ['a'], contains: '(' }, 'must be a regular expression: '],
     [{ command: ['a'], tryTimeout: '5M' }, 'means months'],
   ])('refuses %j', (input, message) => {
-    const result = kinds.command.schema.safeParse(input);
+    const result = prerequisiteKinds.command.schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });
@@ -90,7 +90,7 @@ describe('corosync-config', () => {
     world.commands.answer(['corosync', '-t'], invalid);
     world.files.put('/etc/corosync/corosync.conf');
     world.links.set('eth1', { up: true, carrier: true });
-    const recorder = await record(conditionOf(config, polling, world), world);
+    const recorder = await record(createCondition(config, polling, world), world);
     // Past the first quick looks: the next by the clock alone would be 10 s away.
     await world.clock.advance(26_000);
     world.commands.answer(['corosync', '-t'], {});
@@ -120,7 +120,7 @@ describe('corosync-config', () => {
   });
 
   it('can only be `valid`', () => {
-    const result = kinds['corosync-config'].schema.safeParse({ 'corosync-config': true });
+    const result = prerequisiteKinds['corosync-config'].schema.safeParse({ 'corosync-config': true });
     expect(result.error?.issues.map(issue => issue.message)).toEqual(['must be `valid`']);
   });
 });

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { asUnknown, unmet } from '../../src/kinds/condition.ts';
+import { createErrorToUnknownHandler, unmet } from '../../src/kinds/condition.ts';
 
 it('leaves out the keys of a missing hint and reason code', () => {
   expect(unmet('it is down')).toStrictEqual({ status: 'unmet', reason: 'it is down' });
 });
 
 it('turns the error of a check into an unknown result', () => {
-  expect(asUnknown('/srv cannot be read')(new Error('EIO'))).toEqual({
+  expect(createErrorToUnknownHandler('/srv cannot be read')(new Error('EIO'))).toEqual({
     status: 'unknown',
     reason: '/srv cannot be read: EIO',
   });

@@ -1,7 +1,7 @@
 /** What every kind promises, whatever it watches. A kind's test gives the world in which each case is so. */
 import { describe, expect, it } from 'vitest';
-import { isPolled } from '../../src/config/read-entries.ts';
-import { conditionOf, kinds, type ConditionSpec } from '../../src/kinds/spec.ts';
+import { needsPolling } from '../../src/config/read-entries.ts';
+import { createCondition, prerequisiteKinds, type ConditionSpec } from '../../src/kinds/spec.ts';
 import { createWorld, leftovers, nothing, polling, record, type World } from './support/world.ts';
 
 export interface ContractCases {
@@ -18,7 +18,7 @@ export interface ContractCases {
 
 export function testContract(cases: ContractCases): void {
   const { spec } = cases;
-  const make = (world: World) => conditionOf(spec, polling, world);
+  const make = (world: World) => createCondition(spec, polling, world);
 
   describe(`${spec.kind}, as every kind`, () => {
     for (const status of ['met', 'unmet', 'broken', 'unknown'] as const) {
@@ -28,7 +28,7 @@ export function testContract(cases: ContractCases): void {
         const world = createWorld();
         arrange(world);
         const recorder = await record(make(world), world);
-        const looked = await world.clock.run(make(world).look(new AbortController().signal));
+        const looked = await world.clock.run(make(world).check(new AbortController().signal));
         recorder.abort.abort();
         expect(recorder.last.status).toBe(status);
         expect(looked).toEqual(recorder.last);
@@ -85,7 +85,7 @@ export function testContract(cases: ContractCases): void {
         const world = createWorld();
         arrange(world);
         const abort = new AbortController();
-        const looking = make(world).look(abort.signal);
+        const looking = make(world).check(abort.signal);
         abort.abort(new Error('stopped'));
         await expect(looking).rejects.toThrow('stopped');
         await world.clock.advance(0);
@@ -94,7 +94,7 @@ export function testContract(cases: ContractCases): void {
     }
 
     it('limits the age of its results exactly if it is polled', () => {
-      expect(make(createWorld()).freshFor !== undefined).toBe(isPolled(spec, kinds));
+      expect(make(createWorld()).freshFor !== undefined).toBe(needsPolling(spec, prerequisiteKinds));
     });
   });
 }

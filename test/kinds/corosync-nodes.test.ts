@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { clusterNodes } from '../../src/cluster/corosync-conf.ts';
-import { addressesOf, nodeByHostname } from '../../src/kinds/corosync-nodes.ts';
+import { parseCorosyncNodes } from '../../src/cluster/corosync-conf.ts';
+import { findLocalNodeByHostname, resolveHostAddresses } from '../../src/kinds/corosync-nodes.ts';
 import { three } from './explanations/peers.ts';
 import { createWorld } from './support/world.ts';
 
 it('finds the node that has the name of this host', async () => {
   const world = createWorld();
   world.files.put('/proc/sys/kernel/hostname', { text: 'n2\n' });
-  expect(await nodeByHostname(clusterNodes(three), world)).toMatchObject({ name: 'n2' });
+  expect(await findLocalNodeByHostname(parseCorosyncNodes(three), world)).toMatchObject({ name: 'n2' });
 });
 
 it.each([
@@ -16,5 +16,7 @@ it.each([
 ])('without a name server, resolves %s to %j', async (name, expected) => {
   const world = createWorld();
   world.network.setName('n2', 'silent');
-  expect(await world.clock.run(addressesOf(name, 1000, world, new AbortController().signal))).toEqual(expected);
+  expect(await world.clock.run(resolveHostAddresses(name, 1000, world, new AbortController().signal))).toEqual(
+    expected,
+  );
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { runWithoutLogs } from '../../src/kinds/corosync-quiet.ts';
-import type { Commands } from '../../src/ports.ts';
+import { runCorosyncWithoutLogging } from '../../src/kinds/corosync-quiet.ts';
+import type { CommandRunner } from '../../src/ports.ts';
 import { askNode } from '../outlook/support/running-node.ts';
 
 const text =
@@ -8,11 +8,11 @@ const text =
 
 it('hides the logs from corosync in a private mount namespace', async () => {
   const { stdout } = await askNode({}, ({ ports, signal }) => {
-    const run: Commands['run'] = async (argv, options) => ({
+    const run: CommandRunner['run'] = async (argv, options) => ({
       ...(await ports.commands.run(argv, options)),
       stdout: argv.join(' '),
     });
-    return runWithoutLogs(
+    return runCorosyncWithoutLogging(
       ['corosync', '-t'],
       { path: '/conf', text },
       { ports: { ...ports, commands: { ...ports.commands, run } }, signal },

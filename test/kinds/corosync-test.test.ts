@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { reasonFrom, testConfig } from '../../src/kinds/corosync-test.ts';
+import { extractCorosyncError, runCorosyncConfigTest } from '../../src/kinds/corosync-test.ts';
 import { createWorld } from './support/world.ts';
 
 it('extracts the first error, without its time and prefixes', () => {
   const output = 'notice  [MAIN  ] starting\nJan  1 10:00:00 error   [MAIN  ] parse error in config: bad token';
-  expect(reasonFrom(output)).toBe('bad token');
+  expect(extractCorosyncError(output)).toBe('bad token');
 });
 
 it.each([
@@ -14,7 +14,7 @@ it.each([
   const world = createWorld();
   world.commands.answer(['corosync', '-t', '-c', '/conf'], { exitCode, stderr: 'bad token' });
   const result = await world.clock.run(
-    testConfig({ path: '/conf', text: '' }, world, 1000, new AbortController().signal),
+    runCorosyncConfigTest({ path: '/conf', text: '' }, world, 1000, new AbortController().signal),
   );
   expect(result.reason).toBe('/conf is not valid: bad token');
   expect(result.isUnproved).toBe(isUnproved);

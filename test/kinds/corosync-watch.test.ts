@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import { usualConf } from '../../src/cluster/corosync-conf.ts';
-import { watchConf } from '../../src/kinds/corosync-watch.ts';
+import { defaultCorosyncConfPath } from '../../src/cluster/corosync-conf.ts';
+import { watchCorosyncConf } from '../../src/kinds/corosync-watch.ts';
 import { createWorld } from './support/world.ts';
 
 it('reports a write to corosync.conf only if the text has changed', async () => {
   const world = createWorld();
   let changes = 0;
-  world.files.put(usualConf, { text: 'old' });
-  watchConf(world, () => void (changes += 1), new AbortController().signal);
+  world.files.put(defaultCorosyncConfPath, { text: 'old' });
+  watchCorosyncConf(world, () => void (changes += 1), new AbortController().signal);
   for (const text of ['old', 'new', 'new']) {
-    world.files.put(usualConf, { text });
+    world.files.put(defaultCorosyncConfPath, { text });
     await world.clock.advance(0);
   }
   expect(changes).toBe(1);

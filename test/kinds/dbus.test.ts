@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { busName, names } from './explanations/dbus.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -24,14 +24,14 @@ describe('dbus: explanations', () => testExplanations(names));
 describe('dbus', () => {
   it('keeps no timer once the bus has answered', async () => {
     const world = createWorld();
-    const recorder = await record(conditionOf(spec, polling, world), world);
+    const recorder = await record(createCondition(spec, polling, world), world);
     expect([recorder.last.status, world.clock.pending()]).toEqual(['unmet', 0]);
     recorder.abort.abort();
   });
 
   it.each(['org.freedesktop.NetworkManager', 'fi.w1.wpa_supplicant1', 'com.example.a-b._c', `a.${'b'.repeat(253)}`])(
     'reads %s',
-    dbus => expect(kinds.dbus.schema.parse({ dbus })).toEqual({ dbus }),
+    dbus => expect(prerequisiteKinds.dbus.schema.parse({ dbus })).toEqual({ dbus }),
   );
 
   it.each([
@@ -47,7 +47,7 @@ describe('dbus', () => {
     [`a.${'b'.repeat(254)}`, 'at most 255 in all'],
     [5, 'must be a name on the bus, such as `org.freedesktop.NetworkManager`'],
   ])('refuses %s', (dbus, message) => {
-    const result = kinds.dbus.schema.safeParse({ dbus });
+    const result = prerequisiteKinds.dbus.schema.safeParse({ dbus });
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });

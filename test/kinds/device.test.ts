@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { kinds } from '../../src/kinds/spec.ts';
+import { prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { deviceIs, devices } from './explanations/device.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -28,7 +28,9 @@ describe('device', () => {
   it.each([
     ['/dev/sda', '/dev/sda'],
     ['//dev/disk/by-id//wwn-1', '/dev/disk/by-id/wwn-1'],
-  ])('reads %s', (text, path) => expect(kinds.device.schema.parse({ device: text })).toEqual({ device: path }));
+  ])('reads %s', (text, path) =>
+    expect(prerequisiteKinds.device.schema.parse({ device: text })).toEqual({ device: path }),
+  );
 
   it.each([
     ['LABEL=data', '/dev/disk/by-label/data'],
@@ -36,12 +38,12 @@ describe('device', () => {
     ['LABEL="my data"', '/dev/disk/by-label/my\\x20data'],
     ['LABEL=/srv', '/dev/disk/by-label/\\x2fsrv'],
   ])('says how %s is written', (text, path) => {
-    const result = kinds.device.schema.safeParse({ device: text });
+    const result = prerequisiteKinds.device.schema.safeParse({ device: text });
     expect(result.error?.issues[0]?.message).toContain(`such as \`${path}\``);
   });
 
   it.each(['sda', '/srv/data', '/dev', '/dev/../etc/passwd', `/dev/${'x'.repeat(260)}`])('refuses %s', text => {
-    const result = kinds.device.schema.safeParse({ device: text });
+    const result = prerequisiteKinds.device.schema.safeParse({ device: text });
     expect(result.error?.issues.map(({ message }) => message)).toEqual([expect.stringContaining('cannot be a device')]);
   });
 });

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { checker } from '../../src/kinds/event-driven.ts';
+import { createRecheckHandler } from '../../src/kinds/event-driven.ts';
 import { createWorld } from './support/world.ts';
 
 it('repeats a check without a new event until its result is known', async () => {
   const { clock } = createWorld();
   const results = ['unknown', 'met', 'unmet'];
   const reported: string[] = [];
-  const onEvent = checker<string>(
+  const onEvent = createRecheckHandler<string>(
     {
       check: () => Promise.resolve(results.shift()),
       report: result => void reported.push(result),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeSpec, kinds } from '../../src/kinds/spec.ts';
+import { describeConditionSpec, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { http } from './explanations/http.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -34,7 +34,7 @@ describe('http', () => {
       { ca: '/etc/ssl/ca.pem', contains: '^ok' },
     ],
   ])('reads %j', (input, settings) => {
-    expect(kinds.http.schema.parse(input)).toEqual({ ...none, http: url, ...settings });
+    expect(prerequisiteKinds.http.schema.parse(input)).toEqual({ ...none, http: url, ...settings });
   });
 
   it.each([
@@ -50,15 +50,19 @@ describe('http', () => {
     [{ http: url, ca: 'ca.pem' }, 'must be a path from the root'],
     [{ http: 'http://nas/', ca }, 'means nothing without TLS: write `https://` in the URL, or leave out `ca`'],
   ])('refuses %j', (input, message) => {
-    const result = kinds.http.schema.safeParse(input);
+    const result = prerequisiteKinds.http.schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 
   it('shows no secret of the URL in its description or in an error', () => {
     const secret = 'https://check:s3cret@nas.example.com/health?token=s3cret#s3cret';
-    expect(describeSpec(specOf('http', { ...none, http: secret }))).toBe('http https://nas.example.com/health?…');
+    expect(describeConditionSpec(specOf('http', { ...none, http: secret }))).toBe(
+      'http https://nas.example.com/health?…',
+    );
     for (const broken of [secret.replace('https', 'gopher'), secret.replace('https://', ''), `${secret} `]) {
-      const messages = kinds.http.schema.safeParse({ http: broken }).error?.issues.map(issue => issue.message);
+      const messages = prerequisiteKinds.http.schema
+        .safeParse({ http: broken })
+        .error?.issues.map(issue => issue.message);
       expect(messages).toHaveLength(1);
       expect(messages?.join()).not.toContain('s3cret');
     }
@@ -73,7 +77,8 @@ it.each([
   [{ headers: ['X-A: secret'] }, 'must be a mapping'],
   [{ method: 'HEAD', contains: 'ok' }, 'has no body'],
 ])('http refuses %j', (fields, words) => {
-  const message = kinds.http.schema.safeParse({ http: 'http://localhost/', ...fields }).error?.issues[0]?.message;
+  const message = prerequisiteKinds.http.schema.safeParse({ http: 'http://localhost/', ...fields }).error?.issues[0]
+    ?.message;
   expect(message).toContain(words);
   expect(message).not.toContain('secret');
 });

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { sharedQuestion } from '../../src/kinds/ip.ts';
+import { coalesceConcurrentCalls } from '../../src/kinds/ip.ts';
 
 function setUp() {
   const asked: { readonly signal: AbortSignal; readonly answer: (text: string) => void }[] = [];
-  const ask = sharedQuestion((_source: object, signal) => {
+  const ask = coalesceConcurrentCalls((_source: object, signal) => {
     const { promise, resolve } = Promise.withResolvers<string>();
     asked.push({ signal, answer: resolve });
     return promise;

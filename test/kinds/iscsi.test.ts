@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import {
   loginCommand,
   sanTarget,
@@ -26,9 +26,9 @@ function setUp(iscsi: string, ...sessions: readonly VirtualSession[]) {
   const world: World = createWorld();
   setIscsiSessions(world.files, ...sessions);
   for (const unit of ['open-iscsi.service', 'iscsi.service']) world.systemd.setSilently(unit, {});
-  const condition = conditionOf(specOf('iscsi', { iscsi }), polling, world);
+  const condition = createCondition(specOf('iscsi', { iscsi }), polling, world);
   const act = () => world.clock.run(Promise.all((condition.actions ?? []).map(action => action(signal))));
-  return { world, act, look: () => world.clock.run(condition.look(signal)) };
+  return { world, act, look: () => world.clock.run(condition.check(signal)) };
 }
 
 it.each<[string, string, VirtualSession[], string]>([
@@ -116,5 +116,5 @@ describe('the login and scan while muster waits', () => {
 });
 
 it.each(['all', '10.9.0.1:3260', '--logout', 'iqn.a b', ''])('refuses the target %j', iscsi => {
-  expect(kinds.iscsi.schema.safeParse({ iscsi }).success).toBe(false);
+  expect(prerequisiteKinds.iscsi.schema.safeParse({ iscsi }).success).toBe(false);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { links } from './explanations/network.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -49,8 +49,8 @@ describe('link and address', () => {
   it('share one monitor and one reading for all of them, and end it with the last', async () => {
     const world = createWorld();
     world.links.set('eth1', up);
-    const first = await record(conditionOf(eth1, polling, world), world);
-    const second = await record(conditionOf(ring, polling, world), world);
+    const first = await record(createCondition(eth1, polling, world), world);
+    const second = await record(createCondition(ring, polling, world), world);
     expect([world.links.monitor.followers, world.commands.calls.length]).toEqual([1, 2]);
     world.links.set('eth1', down);
     await world.clock.advance(0);
@@ -61,7 +61,7 @@ describe('link and address', () => {
     second.abort.abort();
     await world.clock.advance(0);
     expect(leftovers(world)).toEqual(nothing);
-    const third = await record(conditionOf(ring, polling, world), world);
+    const third = await record(createCondition(ring, polling, world), world);
     expect([third.last.status, world.links.monitor.starts]).toEqual(['unmet', 2]);
     third.abort.abort();
   });
@@ -69,7 +69,7 @@ describe('link and address', () => {
   it('read once more, and only once, for a burst of events', async () => {
     const world = createWorld();
     world.links.set('eth1', down);
-    const recorder = await record(conditionOf(eth1, polling, world), world);
+    const recorder = await record(createCondition(eth1, polling, world), world);
     const before = world.commands.calls.length;
     for (let i = 0; i < 50; i += 1) world.links.set('eth1', i % 2 === 0 ? down : up);
     await world.clock.advance(0);
@@ -81,7 +81,7 @@ describe('link and address', () => {
   it('notice what changed before the monitor began to listen', async () => {
     const world = createWorld();
     world.links.set('eth1', down);
-    const recorder = await record(conditionOf(eth1, polling, world), world);
+    const recorder = await record(createCondition(eth1, polling, world), world);
     world.commands.answer(show, { stdout: json(up) });
     await world.clock.advance(1000);
     expect(recorder.last.status).toBe('met');
@@ -91,7 +91,7 @@ describe('link and address', () => {
   it('keep no timer once the monitor is sure to listen', async () => {
     const world = createWorld();
     world.links.set('eth1', up);
-    const recorder = await record(conditionOf(eth1, polling, world), world);
+    const recorder = await record(createCondition(eth1, polling, world), world);
     await world.clock.advance(10_000);
     const calls = world.commands.calls.length;
     await world.clock.advance(3_600_000);
@@ -103,7 +103,7 @@ describe('link and address', () => {
     const world = createWorld();
     world.links.set('eth1', up);
     world.commands.answer(show, { spawnError: 'EAGAIN' });
-    const recorder = await record(conditionOf(eth1, polling, world), world);
+    const recorder = await record(createCondition(eth1, polling, world), world);
     await world.clock.advance(10_000);
     expect(recorder.last.status).toBe('unknown');
     world.commands.answer(show, { stdout: json(up) });
@@ -117,7 +117,7 @@ describe('link and address', () => {
   it('restart a monitor that has died, and read what changed meanwhile', async () => {
     const world = createWorld();
     world.links.set('eth1', down);
-    const recorder = await record(conditionOf(eth1, polling, world), world);
+    const recorder = await record(createCondition(eth1, polling, world), world);
     world.links.monitor.end('exit 1: netlink receive error');
     world.links.set('eth1', up);
     await world.clock.advance(999);
@@ -128,7 +128,7 @@ describe('link and address', () => {
   });
 
   it.each(['eth1', 'bond0.100', 'enp3s0f0', 'br-lan'])('read the interface %s', name =>
-    expect(kinds.link.schema.parse({ link: name })).toEqual({ link: name }),
+    expect(prerequisiteKinds.link.schema.parse({ link: name })).toEqual({ link: name }),
   );
 
   it.each([
@@ -137,7 +137,7 @@ describe('link and address', () => {
     ['link', { link: 'bond0.100@bond0' }, 'write `bond0.100`: what `ip link` shows after the `@`'],
     ['link', { link: ['eth1'] }, 'must be the name of a network interface, such as `eth1`'],
   ] as const)('refuse %s: %j', (kind, input, message) => {
-    const result = kinds[kind].schema.safeParse(input);
+    const result = prerequisiteKinds[kind].schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { mountUnitName } from '../../src/systemd/unit-name.ts';
 import { testContract } from './contract.ts';
 import { mount, mountedAs, mountedHow, mountOfCluster } from './explanations/mount.ts';
@@ -37,8 +37,8 @@ describe('mount', () => {
     world.systemd.set('mnt-a\\x20b.mount', { activeState: 'active', subState: 'mounted' });
     world.files.fail('/proc/1/mountinfo', 'EACCES: permission denied');
     world.files.put('/proc/self/mountinfo', { text: '5 1 0:9 / /mnt/a\\040b rw - tmpfs tmpfs rw\n' });
-    const condition = conditionOf(specOf('mount', { mount: '/mnt/a b', fstype: 'tmpfs' }), polling, world);
-    expect((await world.clock.run(condition.look(new AbortController().signal))).reason).toBe(
+    const condition = createCondition(specOf('mount', { mount: '/mnt/a b', fstype: 'tmpfs' }), polling, world);
+    expect((await world.clock.run(condition.check(new AbortController().signal))).reason).toBe(
       '/mnt/a b is mounted (tmpfs)',
     );
   });
@@ -46,8 +46,8 @@ describe('mount', () => {
   it('quotes the name of its unit for a shell', async () => {
     const world = createWorld();
     world.systemd.set('srv-my\\x2ddata.mount', { activeState: 'inactive' });
-    const condition = conditionOf(specOf('mount', { mount: '/srv/my-data' }), polling, world);
-    const { hint } = await world.clock.run(condition.look(new AbortController().signal));
+    const condition = createCondition(specOf('mount', { mount: '/srv/my-data' }), polling, world);
+    const { hint } = await world.clock.run(condition.check(new AbortController().signal));
     expect(hint).toContain(String.raw`systemctl start 'srv-my\x2ddata.mount'`);
   });
 
@@ -55,7 +55,7 @@ describe('mount', () => {
     const world = createWorld();
     mountedAs('xfs', 'rw', 'rw')(world);
     const spec = specOf('mount', { mount: '/srv/data', writable: true });
-    const recorder = await record(conditionOf(spec, polling, world), world);
+    const recorder = await record(createCondition(spec, polling, world), world);
     mountedAs('xfs', 'rw', 'ro')(world);
     world.files.put('/proc/self/mountinfo');
     await world.clock.advance(0);
@@ -68,7 +68,7 @@ describe('mount', () => {
     [{ options: ['noatime,ro'] }, 'must be one mount option'],
     [{ fstype: 'x fs' }, 'must be the type of a file system'],
   ])('refuses %o', (fields, message) => {
-    const result = kinds.mount.schema.safeParse({ mount: '/srv/data', ...fields });
+    const result = prerequisiteKinds.mount.schema.safeParse({ mount: '/srv/data', ...fields });
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 
@@ -77,10 +77,12 @@ describe('mount', () => {
     ['//srv//data//', '/srv/data'],
     ['/srv/./data', '/srv/data'],
     ['/', '/'],
-  ])('reads %s', (input, path) => expect(kinds.mount.schema.parse({ mount: input })).toEqual({ mount: path }));
+  ])('reads %s', (input, path) =>
+    expect(prerequisiteKinds.mount.schema.parse({ mount: input })).toEqual({ mount: path }),
+  );
 
   it.each(['srv/data', '/srv/../data', '', `/${'x'.repeat(300)}`, `/${'ä'.repeat(70)}`])('refuses %s', input => {
-    const result = kinds.mount.schema.safeParse({ mount: input });
+    const result = prerequisiteKinds.mount.schema.safeParse({ mount: input });
     expect(result.error?.issues.map(issue => issue.message)).toEqual([
       expect.stringContaining('cannot be a mount point'),
     ]);

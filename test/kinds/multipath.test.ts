@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { conditionOf } from '../../src/kinds/spec.ts';
+import { createCondition } from '../../src/kinds/spec.ts';
 import { deviceIs } from './explanations/device.ts';
 import { specOf } from './support/explain.ts';
 import { createWorld, polling, record, type World } from './support/world.ts';
@@ -29,8 +29,8 @@ function setPaths({ files }: World, states: readonly [string, string], ready = 1
   files.put('/run/udev/data/b254:0', { text: `E:DM_NAME=mpatha\nE:MPATH_DEVICE_READY=${ready}\n` });
 }
 
-const conditionIn = (world: World) => conditionOf(specOf('device', { device: '/dev/mapper/data' }), polling, world);
-const statusIn = async (world: World) => (await conditionIn(world).look(new AbortController().signal)).status;
+const conditionIn = (world: World) => createCondition(specOf('device', { device: '/dev/mapper/data' }), polling, world);
+const statusIn = async (world: World) => (await conditionIn(world).check(new AbortController().signal)).status;
 
 it.each([
   ['a map with one working path', 'dm-0', ['transport-offline', 'running'], 'met'],

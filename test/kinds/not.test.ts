@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf } from '../../src/kinds/spec.ts';
+import { createCondition } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { not } from './explanations/combinations.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -28,7 +28,7 @@ describe('not, before the network is up', () => {
     const unreachable = { open: false, reasonCode: 'unreachable', reason: 'network unreachable' } as const;
     for (const host of ['10.9.0.8', '10.9.0.9']) world.network.set(`${host}:22`, unreachable);
     world.network.setName('old.example.com', 'silent', '10.0.0.53:53');
-    const condition = conditionOf(specOf('not', { parts: [part] }), polling, world);
-    expect((await world.clock.run(condition.look(new AbortController().signal))).status).toBe('unknown');
+    const condition = createCondition(specOf('not', { parts: [part] }), polling, world);
+    expect((await world.clock.run(condition.check(new AbortController().signal))).status).toBe('unknown');
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { specOf } from './support/explain.ts';
 import { createWorld, polling, record, type World } from './support/world.ts';
@@ -31,7 +31,7 @@ it('counts only devices that udev has finished with, and stops watching one that
   const world = createWorld();
   map(world, 'mpatha', 'active');
   map(world, 'mpathb', 'inactive');
-  const recorder = await record(conditionOf(maps, polling, world), world);
+  const recorder = await record(createCondition(maps, polling, world), world);
   expect(recorder.last.reason).toBe(
     '/dev/mapper/mpath*: 1 found, 2 needed; /dev/mapper/mpathb exists, but udev has not finished with it',
   );
@@ -51,7 +51,9 @@ it.each([
 ])('%s matches %i names', async (pattern, count) => {
   const world = createWorld();
   for (const name of ['a', 'aa', 'aba', 'a.b', '.#aa']) world.files.put(`/x/${name}`);
-  const { reason } = await conditionOf(matching(`/x/${pattern}`), polling, world).look(new AbortController().signal);
+  const { reason } = await createCondition(matching(`/x/${pattern}`), polling, world).check(
+    new AbortController().signal,
+  );
   expect(reason).toBe(`/x/${pattern}: ${count} found, 2 needed`);
 });
 
@@ -60,5 +62,5 @@ it.each([
   ['path', { path: '/x', count: 1 }, 'needs a pattern'],
   ['path', { path: '/x*', count: 1, absent: true }, 'not: {'],
 ] as const)('%s refuses %j', (kind, settings, words) => {
-  expect(kinds[kind].schema.safeParse(settings).error?.issues[0]?.message).toContain(words);
+  expect(prerequisiteKinds[kind].schema.safeParse(settings).error?.issues[0]?.message).toContain(words);
 });

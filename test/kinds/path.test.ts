@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { paths } from './explanations/path.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -30,14 +30,14 @@ describe('path', () => {
     [{ contains: 'x', absent: true }, 'only a file that is there contains anything'],
     [{ contains: 'x', type: 'directory' }, 'only a file that is there contains anything'],
   ])('refuses %o', (fields, message) => {
-    const result = kinds.path.schema.safeParse({ path, ...fields });
+    const result = prerequisiteKinds.path.schema.safeParse({ path, ...fields });
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 
   it('ends with the state after the last of many quick changes', async () => {
     const world = createWorld();
     world.files.remove(path);
-    const recorder = await record(conditionOf(spec, polling, world), world);
+    const recorder = await record(createCondition(spec, polling, world), world);
     for (let i = 0; i < 5; i += 1) {
       world.files.put(path);
       world.files.remove(path);
@@ -51,7 +51,7 @@ describe('path', () => {
   it('checks again after an error, which may pass without an event', async () => {
     const world = createWorld();
     world.files.fail(path, 'input/output error');
-    const recorder = await record(conditionOf(spec, polling, world), world);
+    const recorder = await record(createCondition(spec, polling, world), world);
     expect(recorder.last.status).toBe('unknown');
     world.files.tellChanges(false);
     world.files.put(path);
@@ -67,7 +67,7 @@ describe('path', () => {
       looks += 1;
       return Promise.reject(new Error('EACCES: permission denied'));
     };
-    const recorder = await record(conditionOf(spec, polling, { ...world, files: { ...world.files, type } }), world);
+    const recorder = await record(createCondition(spec, polling, { ...world, files: { ...world.files, type } }), world);
     for (let second = 0; second < 60; second += 1) {
       world.files.put(path, { text: String(second) });
       await world.clock.advance(1000);
@@ -85,13 +85,13 @@ describe('path', () => {
       looks.push(look);
       return look.promise;
     };
-    const condition = conditionOf(spec, polling, { ...world, files: { ...world.files, type } });
+    const condition = createCondition(spec, polling, { ...world, files: { ...world.files, type } });
     const recorder = await record(condition, world);
     for (let i = 0; i < 3; i += 1) {
       world.files.put(path);
       await world.clock.advance(5000);
     }
-    const again = condition.look(recorder.abort.signal);
+    const again = condition.check(recorder.abort.signal);
     expect((await world.clock.run(again)).reason).toBe('/dev/mapper/data did not answer within 5s');
     expect([looks.length, recorder.reported.length]).toEqual([1, 1]);
     looks[0]?.resolve('block');
@@ -109,14 +109,14 @@ describe('path', () => {
     let delay = 0;
     const type = (): Promise<'file'> => world.clock.sleep((delay += 4000), signal).then(() => 'file');
     const pattern = specOf('path', { path: '/nas/*', absent: false, type: undefined, count: 3 });
-    const condition = conditionOf(pattern, polling, { ...world, files: { ...world.files, type } });
-    expect((await world.clock.run(condition.look(signal))).status).toBe('met');
+    const condition = createCondition(pattern, polling, { ...world, files: { ...world.files, type } });
+    expect((await world.clock.run(condition.check(signal))).status).toBe('met');
   });
 
   it('catches up before a start even if each check outlasts the next poll', async () => {
     const world = createWorld();
     const type = (): Promise<'block'> => world.clock.sleep(3000, new AbortController().signal).then(() => 'block');
-    const condition = conditionOf(spec, polling, { ...world, files: { ...world.files, type } });
+    const condition = createCondition(spec, polling, { ...world, files: { ...world.files, type } });
     const began = world.clock.now();
     const recorder = await record(condition, world);
     let caughtUpAfter = 0;
@@ -133,7 +133,7 @@ describe('path', () => {
     const world = createWorld();
     world.files.put('/dev/dm-0', { type: 'block' });
     world.files.put(path, { type: 'symlink', target: '/dev/dm-0' });
-    const looked = await conditionOf(spec, polling, world).look(new AbortController().signal);
+    const looked = await createCondition(spec, polling, world).check(new AbortController().signal);
     expect(looked.reason).toBe('/dev/mapper/data exists (block)');
   });
 
@@ -147,7 +147,7 @@ describe('path', () => {
       { path: '/a', absent: true },
       { path: '/a', absent: true, type: undefined },
     ],
-  ])('reads %j', (input, settings) => expect(kinds.path.schema.parse(input)).toEqual(settings));
+  ])('reads %j', (input, settings) => expect(prerequisiteKinds.path.schema.parse(input)).toEqual(settings));
 
   it.each([
     [{ path: 'a' }, 'must be a path from the root without `..`'],
@@ -155,7 +155,7 @@ describe('path', () => {
     [{ path: '/a', type: 'symlink' }, 'must be one of `file`, `directory`'],
     [{ path: '/a', absent: true, type: 'file' }, 'a path that must be absent has no type'],
   ])('refuses %j', (input, message) => {
-    const result = kinds.path.schema.safeParse(input);
+    const result = prerequisiteKinds.path.schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });

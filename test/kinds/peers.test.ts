@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { confOf, onN1, peers, three } from './explanations/peers.ts';
 import { pingOf } from './explanations/ping.ts';
@@ -9,7 +9,8 @@ import { createWorld, polling, record, type World } from './support/world.ts';
 const file = '/etc/corosync/corosync.conf';
 const two = confOf({ n1: ['10.77.0.11'], n2: ['10.77.0.12'] });
 const all = specOf('peers', { peers: 'all', port: 2224 });
-const lookNow = (world: World) => world.clock.run(conditionOf(all, polling, world).look(new AbortController().signal));
+const lookNow = (world: World) =>
+  world.clock.run(createCondition(all, polling, world).check(new AbortController().signal));
 
 testContract({
   spec: all,
@@ -34,7 +35,7 @@ describe('peers', () => {
       { peers: 2, port: 22 },
       { peers: 2, port: 22 },
     ],
-  ])('reads %j', (input, settings) => expect(kinds.peers.schema.parse(input)).toEqual(settings));
+  ])('reads %j', (input, settings) => expect(prerequisiteKinds.peers.schema.parse(input)).toEqual(settings));
 
   it.each([
     [{ peers: 'both' }, 'must be `all` or a number of other nodes'],
@@ -43,7 +44,7 @@ describe('peers', () => {
     [{ peers: 'all', port: 'ssh' }, 'must be a TCP port from 1 to 65535'],
     [{ peers: 'all', port: 65_536 }, 'must be a TCP port from 1 to 65535'],
   ])('refuses %j', (input, message) => {
-    const result = kinds.peers.schema.safeParse(input);
+    const result = prerequisiteKinds.peers.schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 
@@ -90,7 +91,7 @@ describe('peers', () => {
     const world = createWorld();
     onN1(world, three);
     world.network.set('10.77.0.12:2224', 'refused');
-    const recorder = await record(conditionOf(all, polling, world), world);
+    const recorder = await record(createCondition(all, polling, world), world);
     await world.clock.advance(26_000);
     expect(recorder.last.status).toBe('unmet');
     world.files.put(file, { text: two });

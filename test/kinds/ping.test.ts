@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import type { ScriptedAnswer } from '../harnesses/simulation/commands.ts';
 import { testContract } from './contract.ts';
 import { ping, pingOf } from './explanations/ping.ts';
@@ -23,8 +23,8 @@ describe('ping', () => {
   it('waits for a name behind a dead name server', async () => {
     const world = createWorld();
     world.commands.answer(['ping', '-n', '-c', '1', '-W', '2', 'gateway.example.com'], { takes: 10_020 });
-    const condition = conditionOf(specOf('ping', { ping: 'gateway.example.com' }), polling, world);
-    expect(await world.clock.run(condition.look(new AbortController().signal))).toMatchObject({ status: 'met' });
+    const condition = createCondition(specOf('ping', { ping: 'gateway.example.com' }), polling, world);
+    expect(await world.clock.run(condition.check(new AbortController().signal))).toMatchObject({ status: 'met' });
   });
 
   it.each([
@@ -32,7 +32,7 @@ describe('ping', () => {
     ['10.9.0.1', '10.9.0.1'],
     ['FD00:0::1', 'fd00::1'],
     ['fe80::1%eth1', 'fe80::1%eth1'],
-  ])('reads %s', (text, host) => expect(kinds.ping.schema.parse({ ping: text })).toEqual({ ping: host }));
+  ])('reads %s', (text, host) => expect(prerequisiteKinds.ping.schema.parse({ ping: text })).toEqual({ ping: host }));
 
   it.each([
     [10, 'must be a host, such as `gateway.example.com` or `10.9.0.1`'],
@@ -43,7 +43,7 @@ describe('ping', () => {
     ['10.9.0', '`10.9.0` is not a host'],
     ['-f', '`-f` is not a host'],
   ])('refuses %s', (text, message) => {
-    const result = kinds.ping.schema.safeParse({ ping: text });
+    const result = prerequisiteKinds.ping.schema.safeParse({ ping: text });
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeSpec, kinds } from '../../src/kinds/spec.ts';
+import { describeConditionSpec, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import type { ScriptedName } from '../harnesses/simulation/host.ts';
 import { testContract } from './contract.ts';
 import { resolve } from './explanations/resolve.ts';
@@ -32,9 +32,9 @@ describe('resolve', () => {
       'resolve nas.example.com MX (server [fd00::53]:5353)',
     ],
   ])('reads %j', (input, settings, description) => {
-    const read = kinds.resolve.schema.parse(input);
+    const read = prerequisiteKinds.resolve.schema.parse(input);
     expect(read).toEqual({ ...none, ...nas, ...settings });
-    expect(describeSpec(specOf('resolve', read))).toBe(description);
+    expect(describeConditionSpec(specOf('resolve', read))).toBe(description);
   });
 
   it.each([
@@ -50,7 +50,7 @@ describe('resolve', () => {
     [{ ...nas, server: '[10.0.0.53]:53' }, 'must be the IP address of a name server'],
     [{ ...nas, type: 'a' }, 'must be one of `A`, `AAAA`, `CNAME`'],
   ])('refuses %j', (input, message) => {
-    const result = kinds.resolve.schema.safeParse(input);
+    const result = prerequisiteKinds.resolve.schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });

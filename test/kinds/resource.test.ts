@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { readConfig } from '../../src/config/read-config.ts';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import type { ScriptedAnswer } from '../harnesses/simulation/commands.ts';
 import { fixture, pacemakers } from '../services/fixtures.ts';
 import { testContract } from './contract.ts';
@@ -39,8 +39,8 @@ describe.each(pacemakers)('resource, with the output of %s', version => {
   ] as const)('%s, anywhere %s: %s', async (resource, anywhere, status) => {
     const world = createWorld();
     says(fixture(version, 'two-all-kinds'))(world);
-    const condition = conditionOf(specOf('resource', { resource, anywhere }), polling, world);
-    expect(await condition.look(new AbortController().signal)).toMatchObject({ status });
+    const condition = createCondition(specOf('resource', { resource, anywhere }), polling, world);
+    expect(await condition.check(new AbortController().signal)).toMatchObject({ status });
   });
 });
 
@@ -53,8 +53,8 @@ describe.each(pacemakers)('resource, with the output of %s for bundles and pendi
   ] as const)('%s, anywhere %s: %s, %s', async (resource, anywhere, status, reason) => {
     const world = createWorld();
     says(fixture(version, 'three-bundle-and-pending'))(world);
-    const condition = conditionOf(specOf('resource', { resource, anywhere }), polling, world);
-    expect(await condition.look(new AbortController().signal)).toEqual({ status, reason });
+    const condition = createCondition(specOf('resource', { resource, anywhere }), polling, world);
+    expect(await condition.check(new AbortController().signal)).toEqual({ status, reason });
   });
 });
 
@@ -65,14 +65,14 @@ describe('resource, in the file', () => {
       { resource: 'dlm-clone', anywhere: true },
       { resource: 'dlm-clone', anywhere: true },
     ],
-  ])('reads %j', (input, settings) => expect(kinds.resource.schema.parse(input)).toEqual(settings));
+  ])('reads %j', (input, settings) => expect(prerequisiteKinds.resource.schema.parse(input)).toEqual(settings));
 
   it.each([['a b'], ['1'], [''], ['-rf']])('refuses %j as a name', name => {
-    expect(kinds.resource.schema.safeParse({ resource: name }).success).toBe(false);
+    expect(prerequisiteKinds.resource.schema.safeParse({ resource: name }).success).toBe(false);
   });
 
   const problems = (text: string) =>
-    readConfig([{ file: 'f', text: `version: 1\n${text}` }]).diagnostics?.map(({ code, message }) => [code, message]);
+    parseConfig([{ file: 'f', text: `version: 1\n${text}` }]).diagnostics?.map(({ code, message }) => [code, message]);
 
   it.each([
     ['alone', '{ resource: vip }'],

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { clusterNodes, nodeNamed } from '../../src/cluster/corosync-conf.ts';
+import { matchNodeToHostname, parseCorosyncNodes } from '../../src/cluster/corosync-conf.ts';
 
 /** The ring addresses, as written, of the node that has this name; empty when none has. */
 function ringAddressesByName(conf: string, hostname: string): readonly string[] {
-  return nodeNamed(hostname, clusterNodes(conf))?.addresses ?? [];
+  return matchNodeToHostname(hostname, parseCorosyncNodes(conf))?.addresses ?? [];
 }
 import { findMissingCarrier } from '../../src/kinds/ring-addresses.ts';
-import { conditionOf } from '../../src/kinds/spec.ts';
+import { createCondition } from '../../src/kinds/spec.ts';
 import { specOf } from './support/explain.ts';
 import { createWorld, polling, record } from './support/world.ts';
 
@@ -79,7 +79,7 @@ describe('corosync-config with a valid file', () => {
     world.files.put('/proc/sys/kernel/hostname', { text: `${hostname}\n` });
     world.files.put('/etc/corosync/corosync.conf', { text: conf });
     world.links.set('eth1', { up: true, carrier: true, addresses: [...addresses] });
-    const condition = conditionOf(specOf('corosync-config', { 'corosync-config': 'valid' }), polling, world);
+    const condition = createCondition(specOf('corosync-config', { 'corosync-config': 'valid' }), polling, world);
     const recorder = await record(condition, world);
     recorder.abort.abort();
     return recorder.last;

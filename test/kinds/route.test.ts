@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, describeSpec, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, describeConditionSpec, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { routes } from './explanations/route.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -32,8 +32,8 @@ describe('route', () => {
   it('shares the monitor with links and addresses, which ignore changes of routes', async () => {
     const world = createWorld();
     world.links.set('eth1', { up: true, carrier: true });
-    const link = await record(conditionOf(specOf('link', { link: 'eth1' }), polling, world), world);
-    const route = await record(conditionOf(spec, polling, world), world);
+    const link = await record(createCondition(specOf('link', { link: 'eth1' }), polling, world), world);
+    const route = await record(createCondition(spec, polling, world), world);
     expect([world.links.monitor.followers, world.links.monitor.starts]).toEqual([1, 1]);
     const before = world.commands.calls.length;
     world.links.setRoutes(4, [gateway]);
@@ -50,7 +50,7 @@ describe('route', () => {
   it('is checked again when a link changes, because its routes change without an event', async () => {
     const world = createWorld();
     world.links.setRoutes(4, [gateway]);
-    const recorder = await record(conditionOf(spec, polling, world), world);
+    const recorder = await record(createCondition(spec, polling, world), world);
     world.commands.answer(show, { stdout: '[]' });
     world.links.set('eth0', { up: false, carrier: false });
     await world.clock.advance(0);
@@ -61,7 +61,7 @@ describe('route', () => {
   it('asks for the routes of both families only where both are wanted', async () => {
     const world = createWorld();
     const six = specOf('route', { route: '::/0', table: 'main' });
-    const recorder = await record(conditionOf(six, polling, world), world);
+    const recorder = await record(createCondition(six, polling, world), world);
     expect(world.commands.calls).toEqual([
       'ip monitor label link address route nexthop',
       'ip -json -6 route show table all',
@@ -85,9 +85,9 @@ describe('route', () => {
     [{ route: 'FD00:9:0::/64' }, { route: 'fd00:9::/64', table: 'main' }, 'route fd00:9::/64'],
     [{ route: '10.9.0.5/32' }, { route: '10.9.0.5/32', table: 'main' }, 'route 10.9.0.5/32'],
   ])('reads %j', (input, settings, described) => {
-    const read = kinds.route.schema.parse(input);
+    const read = prerequisiteKinds.route.schema.parse(input);
     expect(read).toEqual(settings);
-    expect(describeSpec({ kind: 'route', settings: read })).toBe(described);
+    expect(describeConditionSpec({ kind: 'route', settings: read })).toBe(described);
   });
 
   it.each([
@@ -108,7 +108,7 @@ describe('route', () => {
     [{ route: 'default', table: 0 }, 'must be the name or the number of a routing table'],
     [{ route: 'default', table: 'a b' }, 'must be the name or the number of a routing table'],
   ])('refuses %j', (input, message) => {
-    const result = kinds.route.schema.safeParse(input);
+    const result = prerequisiteKinds.route.schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });

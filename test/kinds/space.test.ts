@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { bytesOf, spaceKind } from '../../src/kinds/space.ts';
+import { parseFreeSpaceBytes, spaceKind } from '../../src/kinds/space.ts';
 import { testContract } from './contract.ts';
 import { specOf, testExplanations } from './support/explain.ts';
 import type { World } from './support/world.ts';
@@ -38,7 +38,7 @@ it.each([
   ['500mb', 5e8],
   ['10%', 50],
 ])('reads %s', (free, bytes) => {
-  expect(bytesOf(spaceKind.schema.parse({ space: '/', free }).free, 500)).toBe(bytes);
+  expect(parseFreeSpaceBytes(spaceKind.schema.parse({ space: '/', free }).free, 500)).toBe(bytes);
 });
 
 it.each([500, '500', '100%', '-1G', '1,5G'])('refuses %j', free => {

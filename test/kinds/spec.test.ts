@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { failureOf } from '../../src/host/network.ts';
+import { toNetworkFailure } from '../../src/host/network.ts';
 import type { Observation } from '../../src/kinds/condition.ts';
-import { echo } from '../../src/kinds/ping.ts';
-import { unlessBlind } from '../../src/kinds/spec.ts';
+import { pingHost } from '../../src/kinds/ping.ts';
+import { treatLocalFaultAsUnknown } from '../../src/kinds/spec.ts';
 import { createWorld } from './support/world.ts';
 
 function statusBeneathNot(reasonCode: Observation['reasonCode']): string {
-  return unlessBlind({ status: 'unmet', reason: 'in whatever words', reasonCode }).status;
+  return treatLocalFaultAsUnknown({ status: 'unmet', reason: 'in whatever words', reasonCode }).status;
 }
 
 describe('beneath a `not`', () => {
@@ -21,7 +21,7 @@ describe('beneath a `not`', () => {
     ['ENOTFOUND', 'unmet'],
     ['EWHATEVER', 'unmet'],
   ])('a connection that ends with %s is %s', (code, status) =>
-    expect(statusBeneathNot(failureOf(Object.assign(new Error(code), { code })).reasonCode)).toBe(status),
+    expect(statusBeneathNot(toNetworkFailure(Object.assign(new Error(code), { code })).reasonCode)).toBe(status),
   );
 
   it.each([
@@ -31,7 +31,7 @@ describe('beneath a `not`', () => {
   ])('`%s` is %s', async (stderr, status) => {
     const world = createWorld();
     world.commands.answer(['ping', '-n', '-c', '1', '-W', '2', 'old.example.com'], { exitCode: 2, stderr });
-    const answer = await world.clock.run(echo(world, 'old.example.com', new AbortController().signal));
+    const answer = await world.clock.run(pingHost(world, 'old.example.com', new AbortController().signal));
     if (answer.status !== 'unmet') throw new Error('it was asked');
     expect(statusBeneathNot(answer.reasonCode)).toBe(status);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { kinds } from '../../src/kinds/spec.ts';
+import { prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { tcp } from './explanations/network.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -24,7 +24,7 @@ describe('tcp', () => {
     ['[fd00::1]:3260', { host: 'fd00::1', port: 3260 }],
     ['[FE80::1%eth1]:22', { host: 'fe80::1%eth1', port: 22 }],
     ['san_a:3260', { host: 'san_a', port: 3260 }],
-  ])('reads %s', (text, target) => expect(kinds.tcp.schema.parse({ tcp: text })).toEqual({ tcp: target }));
+  ])('reads %s', (text, target) => expect(prerequisiteKinds.tcp.schema.parse({ tcp: text })).toEqual({ tcp: target }));
 
   it.each([
     [3260, 'must be a host and a port'],
@@ -37,7 +37,7 @@ describe('tcp', () => {
     ['[10.9.0.1]:3260', 'is not a host and a port'],
     ['nas port:1', 'is not a host and a port'],
   ])('refuses %s', (text, message) => {
-    const result = kinds.tcp.schema.safeParse({ tcp: text });
+    const result = prerequisiteKinds.tcp.schema.safeParse({ tcp: text });
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { noHistory, updateHistory } from '../../src/kinds/unit-history.ts';
+import { emptyUnitHistory, updateUnitHistory } from '../../src/kinds/unit-history.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { createWorld } from './support/world.ts';
 
@@ -12,10 +12,13 @@ it.each([
   ['start', true],
 ])('a unit in the state %s has run: %s', async (subState, ran) => {
   const state = await createState({ activeState: 'activating', subState });
-  expect(updateHistory(noHistory, undefined, state).ran).toBe(ran);
+  expect(updateUnitHistory(emptyUnitHistory, undefined, state).ran).toBe(ran);
 });
 
 it('forgets an earlier success after a failure', async () => {
   const state = await createState({ activeState: 'failed', subState: 'failed' });
-  expect(updateHistory({ ...noHistory, ran: true }, undefined, state)).toMatchObject({ ran: false, failures: 'seen' });
+  expect(updateUnitHistory({ ...emptyUnitHistory, ran: true }, undefined, state)).toMatchObject({
+    ran: false,
+    failures: 'seen',
+  });
 });

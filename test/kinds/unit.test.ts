@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { plainService } from '../support/unit-details.ts';
 import { testContract } from './contract.ts';
 import { active, finished, inactive } from './explanations/unit.ts';
@@ -30,7 +30,7 @@ describe('unit: explanations of state: finished', () => testExplanations(finishe
 describe('unit: explanations of state: inactive', () => testExplanations(inactive));
 
 async function watch(world: World, settings = spec): Promise<Awaited<ReturnType<typeof record>>> {
-  return record(conditionOf(settings, polling, world), world);
+  return record(createCondition(settings, polling, world), world);
 }
 
 describe('unit', () => {
@@ -174,7 +174,7 @@ describe('unit', () => {
       world.systemd.set(unit, is);
       const started = specOf('unit', { unit, state: 'active', start: true });
       const { signal } = new AbortController();
-      expect(await conditionOf(started, polling, world).look(signal)).toEqual({ status, reason, hint });
+      expect(await createCondition(started, polling, world).check(signal)).toEqual({ status, reason, hint });
     },
   );
 
@@ -185,7 +185,7 @@ describe('unit', () => {
     const { signal } = new AbortController();
     const world = createWorld();
     world.systemd.set(name, { loadState: 'not-found' });
-    const seen = await conditionOf(specOf('unit', { unit: name, state: 'active' }), polling, world).look(signal);
+    const seen = await createCondition(specOf('unit', { unit: name, state: 'active' }), polling, world).check(signal);
     expect(seen).toMatchObject({ status: 'broken', reason: `${name} does not exist` });
     expect(seen.hint).toContain(`some distributions call it ${elsewhere}; install its package`);
   });
@@ -214,7 +214,7 @@ describe('unit', () => {
       { unit: 'fence.old', state: 'inactive' },
       { unit: 'fence.old.service', state: 'inactive' },
     ],
-  ])('reads %j', (input, settings) => expect(kinds.unit.schema.parse(input)).toEqual(settings));
+  ])('reads %j', (input, settings) => expect(prerequisiteKinds.unit.schema.parse(input)).toEqual(settings));
 
   it.each([
     [{ unit: 7 }, 'must be the name of a systemd unit, such as `iscsid.service`'],
@@ -224,7 +224,7 @@ describe('unit', () => {
     [{ unit: 'a', state: 'on' }, 'must be `active`, `finished` or `inactive`'],
     [{ unit: 'a.mount', state: 'finished' }, '`finished` is for services only'],
   ])('refuses %j', (input, message) => {
-    const result = kinds.unit.schema.safeParse(input);
+    const result = prerequisiteKinds.unit.schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { kinds } from '../../src/kinds/spec.ts';
+import { prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { unix } from './explanations/unix.ts';
 import { specOf, testExplanations } from './support/explain.ts';
@@ -19,7 +19,7 @@ describe('unix: explanations', () => testExplanations(unix));
 
 describe('unix', () => {
   it('reads a path, simplified', () => {
-    expect(kinds.unix.schema.parse({ unix: '/run//db/./socket' })).toEqual({ unix: '/run/db/socket' });
+    expect(prerequisiteKinds.unix.schema.parse({ unix: '/run//db/./socket' })).toEqual({ unix: '/run/db/socket' });
   });
 
   it.each([
@@ -29,7 +29,7 @@ describe('unix', () => {
     ['@/tmp/.X11-unix/X0', 'is an abstract socket: only sockets with a path can be asked'],
     [`/run/${'ä'.repeat(60)}`, 'is longer than the path of a socket can be (107 bytes)'],
   ])('refuses %s', (text, message) => {
-    const result = kinds.unix.schema.safeParse({ unix: text });
+    const result = prerequisiteKinds.unix.schema.safeParse({ unix: text });
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 });

@@ -1,10 +1,10 @@
 import { expect, test, vi } from 'vitest';
-import { debug, logError, logErrorAndUse, startDebugTimer } from '../../src/lib/debug-log.ts';
+import { logDebug, logError, logErrorAndUse, startDebugTimer } from '../../src/lib/debug-log.ts';
 import { captureDebugLog } from '../support/debug-lines.ts';
 
 test('a log that is off builds no text', () => {
   const message = vi.fn(() => '');
-  debug(message);
+  logDebug(message);
   startDebugTimer(message)('done');
   expect(message).not.toHaveBeenCalled();
 });
@@ -39,6 +39,6 @@ test.each<[string, () => unknown]>([
 
 test('foreign text cannot forge a line or move the cursor', () => {
   const lines = captureDebugLog();
-  debug(() => 'a\n<2>b\u001b[2J');
+  logDebug(() => 'a\n<2>b\u001b[2J');
   expect(lines).toEqual(['a\ufffd<2>b\ufffd[2J']);
 });

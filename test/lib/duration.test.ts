@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatDuration, parseDuration, writeDuration } from '../../src/lib/duration.ts';
+import { formatDuration, formatExactDuration, parseDuration } from '../../src/lib/duration.ts';
 
 test.each([
   ['1min 30s', 90_000],
@@ -15,5 +15,5 @@ test.each([
   [7_510_000, '2h 5min', '7510s'],
 ])('formats %i ms as %s, or exactly as %s', (durationMs, rounded, exact) => {
   expect(formatDuration(durationMs)).toBe(rounded);
-  expect(writeDuration(durationMs)).toBe(exact);
+  expect(formatExactDuration(durationMs)).toBe(exact);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nearest } from '../../src/lib/nearest.ts';
+import { findClosestMatch } from '../../src/lib/nearest.ts';
 
 const words = ['timeout', 'required', 'after', 'stable', 'tcp', 'onUnmet'];
 
@@ -18,10 +18,10 @@ describe('the word that was most likely meant', () => {
     ['somethingelse', undefined],
     ['t'.repeat(100_000), undefined],
   ])('%s', (typed, expected) => {
-    expect(nearest(typed, words)).toBe(expected);
+    expect(findClosestMatch(typed, words)).toBe(expected);
   });
 
   it('is the first of equally close candidates', () => {
-    expect(nearest('ab', ['ac', 'ad'])).toBe('ac');
+    expect(findClosestMatch('ab', ['ac', 'ad'])).toBe('ac');
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { failureOf } from '../../src/host/network.ts';
-import { isBlind } from '../../src/lib/reason-code.ts';
+import { toNetworkFailure } from '../../src/host/network.ts';
+import { isLocalNetworkFailure } from '../../src/lib/reason-code.ts';
 
 test.each([
   ['ENETUNREACH', true],
@@ -8,6 +8,6 @@ test.each([
   ['ECONNREFUSED', false],
   ['EHOSTUNREACH', false],
 ])('%s says nothing about the remote host: %s', (code, isLocal) => {
-  const { reasonCode } = failureOf(Object.assign(new Error('failed'), { code }));
-  expect(isBlind(reasonCode)).toBe(isLocal);
+  const { reasonCode } = toNetworkFailure(Object.assign(new Error('failed'), { code }));
+  expect(isLocalNetworkFailure(reasonCode)).toBe(isLocal);
 });

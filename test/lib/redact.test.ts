@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import {
-  redact,
-  redactFileText,
-  redactOutput,
-  redactWords,
-  sameLength,
-  withoutPiecesOf,
+  maskKeepingLength,
+  redactArguments,
+  redactCommandOutput,
+  redactConfigText,
+  redactPartsOfSecrets,
+  redactSecrets,
 } from '../../src/lib/redact.ts';
 
 describe('redacting a text', () => {
@@ -32,8 +32,8 @@ describe('redacting a text', () => {
     ['command: [check, --password, hunter2, -v]', 'command: [check, --password, ***, -v]'],
     ['  - --token\n  - abc\n  - x', '  - --token\n  - ***\n  - x'],
   ])('%j', (text, expected) => {
-    expect(redact(text)).toBe(expected);
-    expect(redact(redact(text))).toBe(expected);
+    expect(redactSecrets(text)).toBe(expected);
+    expect(redactSecrets(redactSecrets(text))).toBe(expected);
   });
 
   it.each([
@@ -51,12 +51,12 @@ describe('redacting a text', () => {
     'passes: [1, 2]',
     'Listening on unix:///run/pcsd-ruby.socket?umask=0077&backlog=1024',
     'Bearer authentication is wanted',
-  ])('%j stays', text => expect(redact(text)).toBe(text));
+  ])('%j stays', text => expect(redactSecrets(text)).toBe(text));
 
   it('can keep the length, so that columns stay in place', () => {
     const text = 'a: [curl, --password, "né e", "https://u:p@h/?k=v\n"]';
-    expect(redact(text, sameLength)).toHaveLength(text.length);
-    expect(redact(text, sameLength)).toBe('a: [curl, --password, *** **, "https://***@h/?k=*\n"]');
+    expect(redactSecrets(text, maskKeepingLength)).toHaveLength(text.length);
+    expect(redactSecrets(text, maskKeepingLength)).toBe('a: [curl, --password, *** **, "https://***@h/?k=*\n"]');
   });
 
   it('stays fast on any input', () => {
@@ -64,7 +64,7 @@ describe('redacting a text', () => {
     for (const text of texts) {
       // The time on the clock depends on what else this machine runs.
       const start = process.cpuUsage();
-      redact(text);
+      redactSecrets(text);
       expect(process.cpuUsage(start).user / 1000).toBeLessThan(500);
     }
   });
@@ -108,11 +108,11 @@ describe('redacting the arguments of a command', () => {
       ['sh', '-c', 'curl https://u:p@h | grep ok'],
       ['sh', '-c', 'curl https://***@h | grep ok'],
     ],
-  ])('%j', (words, expected) => expect(redactWords(words)).toEqual(expected));
+  ])('%j', (words, expected) => expect(redactArguments(words)).toEqual(expected));
 
   it('also hides those secrets in the output', () => {
     const words = ['check', '--password', 'hunter2', '-u', 'me:longer', 'https://u:p@h/?q=word'];
-    expect(redactOutput('no: hunter2, (longer) at https://u:p@h for word', words)).toBe(
+    expect(redactCommandOutput('no: hunter2, (longer) at https://u:p@h for word', words)).toBe(
       'no: ***, (***) at https://***@h for ***',
     );
   });
@@ -125,7 +125,7 @@ it.each([
   ['http: "admin:hunter2@nas:8099/"', 'http: "admin:*******@nas:8099/"'],
   ['unit: getty@tty1.service', 'unit: getty@tty1.service'],
 ])('the piece %j of a file loses its secrets and keeps its places', (text, expected) => {
-  expect(redactFileText(text, sameLength)).toBe(expected);
+  expect(redactConfigText(text, maskKeepingLength)).toBe(expected);
 });
 
 it.each([
@@ -134,5 +134,5 @@ it.each([
   [['tool x9 now'], 'pin=x9 is wrong', '*** is wrong'],
   [['hunter2'], 'no route to host', 'no route to host'],
 ])('the pieces of %j are taken out of %j', (secrets, text, expected) => {
-  expect(withoutPiecesOf(secrets, text)).toBe(expected);
+  expect(redactPartsOfSecrets(secrets, text)).toBe(expected);
 });

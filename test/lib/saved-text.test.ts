@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tmpdir } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
-import { asMeant, misreading } from '../../src/lib/saved-text.ts';
+import { findEncodingFault, repairEncodingFaults } from '../../src/lib/saved-text.ts';
 
 const corosync = '/etc/corosync/corosync.conf';
 const fstab = '/etc/fstab';
@@ -47,12 +47,12 @@ test.each([
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const copy = join(folder, 'file');
   writeFileSync(copy, save(texts[file] ?? ''));
-  const found = misreading(file, readFileSync(copy, 'utf8'));
+  const found = findEncodingFault(file, readFileSync(copy, 'utf8'));
   const [head = '', tail = ''] = message.split(' … ');
   expect(found?.message).toMatch(new RegExp(`^${head}.*${tail}`));
   const command = found?.remedy.replace(/^.*?: /, '').replaceAll(file, copy) ?? '';
   execFileSync('bash', ['-c', command]);
-  expect(misreading(file, readFileSync(copy, 'utf8'))).toBeUndefined();
+  expect(findEncodingFault(file, readFileSync(copy, 'utf8'))).toBeUndefined();
 });
 
 test.each([
@@ -63,11 +63,11 @@ test.each([
   ['a comment in Latin-1', pcsd, latinComment],
   ['the fences of Markdown', pcsd, markdown],
 ])('%s in %s do no harm', (_, file, save) => {
-  expect(misreading(file, save(texts[file] ?? '').toString())).toBeUndefined();
+  expect(findEncodingFault(file, save(texts[file] ?? '').toString())).toBeUndefined();
 });
 
 test('a file that is much too large is named and not searched', () => {
-  expect(misreading(fstab, 'x'.repeat(1024 * 1024))?.message).toContain('/etc/fstab is larger than 1 MiB');
+  expect(findEncodingFault(fstab, 'x'.repeat(1024 * 1024))?.message).toContain('/etc/fstab is larger than 1 MiB');
 });
 
 test.each([
@@ -76,5 +76,6 @@ test.each([
   ['the line ends of an old Mac', oldMac],
   ['no-break spaces', noBreak],
 ])('%s hide nothing from muster', (_, save) => {
-  for (const [file, text] of Object.entries(texts)) expect(asMeant(file, save(text).toString())).toBe(text);
+  for (const [file, text] of Object.entries(texts))
+    expect(repairEncodingFaults(file, save(text).toString())).toBe(text);
 });

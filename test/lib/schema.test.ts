@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { duration, longestDuration } from '../../src/lib/schema.ts';
+import { durationSchema, maxConfigDurationMs } from '../../src/lib/schema.ts';
 
 describe('a duration in the file', () => {
   it.each([
@@ -10,10 +10,10 @@ describe('a duration in the file', () => {
     ['2min', 120_000],
     ['30', 30_000],
     ['1h 2m 3sec 4ms', 3_723_004],
-    ['1 week', longestDuration],
-    ['168h', longestDuration],
+    ['1 week', maxConfigDurationMs],
+    ['168h', maxConfigDurationMs],
   ])('%s', (text, expected) => {
-    expect(duration().parse(text)).toBe(expected);
+    expect(durationSchema().parse(text)).toBe(expected);
   });
 
   it.each<[unknown, RegExp]>([
@@ -31,13 +31,13 @@ describe('a duration in the file', () => {
     ['169h', /^`169h` is too long: at most 168h$/],
     [`${'9'.repeat(500)}s`, /^`9{40}` is not a duration/],
   ])('refuses %j', (input, message) => {
-    const result = duration().safeParse(input);
+    const result = durationSchema().safeParse(input);
     expect(result.error?.issues).toHaveLength(1);
     expect(result.error?.issues[0]?.message).toMatch(message);
   });
 
   it('respects the minimum of its field, which may be zero', () => {
-    expect(duration(0).parse('0s')).toBe(0);
-    expect(duration(1000).safeParse('999ms').error?.issues[0]?.message).toBe('`999ms` is too short: at least 1s');
+    expect(durationSchema(0).parse('0s')).toBe(0);
+    expect(durationSchema(1000).safeParse('999ms').error?.issues[0]?.message).toBe('`999ms` is too short: at least 1s');
   });
 });

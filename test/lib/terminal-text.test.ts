@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { columnsOf, printable, quote } from '../../src/lib/terminal-text.ts';
+import { measureCharacterWidth, quoteForMessage, replaceControlCharacters } from '../../src/lib/terminal-text.ts';
 
 describe('text of unknown origin on a terminal', () => {
   it.each([
@@ -11,7 +11,7 @@ describe('text of unknown origin on a terminal', () => {
     ['half a surrogate pair', 'a\ud800b', 'a\ufffdb'],
     ['words of all languages', 'grün データ 🗄 e\u0301', 'grün データ 🗄 e\u0301'],
   ])('%s', (_title, text, expected) => {
-    expect(printable(text)).toBe(expected);
+    expect(replaceControlCharacters(text)).toBe(expected);
   });
 
   it.each([
@@ -26,19 +26,19 @@ describe('text of unknown origin on a terminal', () => {
     ['…', 1],
     ['\ufffd', 1],
   ])('%s takes %i columns', (character, columns) => {
-    expect(columnsOf(character)).toBe(columns);
+    expect(measureCharacterWidth(character)).toBe(columns);
   });
 
   it('uses the fast path only for characters of one column', () => {
     const others = /[\p{Mn}\p{Me}\p{Cf}\p{Emoji_Presentation}\p{Script=Han}\p{Script=Hangul}\u3000-\uffff]/u;
     const unicode = Array.from({ length: 0x3000 }, (_, code) => String.fromCharCode(code));
-    const wrong = unicode.filter(character => columnsOf(character) === 1 && others.test(character));
+    const wrong = unicode.filter(character => measureCharacterWidth(character) === 1 && others.test(character));
     expect(wrong).toEqual([]);
   });
 
   it('quotes on one line and not longer than asked', () => {
-    expect(quote('a\nb')).toBe('`a\ufffdb`');
-    expect(quote('x'.repeat(100), 10)).toBe(`\`${'x'.repeat(9)}…\``);
-    expect(quote('😀'.repeat(10), 10)).toBe(`\`${'😀'.repeat(10)}\``);
+    expect(quoteForMessage('a\nb')).toBe('`a\ufffdb`');
+    expect(quoteForMessage('x'.repeat(100), 10)).toBe(`\`${'x'.repeat(9)}…\``);
+    expect(quoteForMessage('😀'.repeat(10), 10)).toBe(`\`${'😀'.repeat(10)}\``);
   });
 });

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { labelled, UserError, wordsOf } from '../../src/messages/catalogue.ts';
+import { formatCodeAndMessage, formatMessageText, UserError } from '../../src/messages/catalogue.ts';
 
 describe('a message', () => {
   test('fills its placeholders with the literal values', () => {
     const reason = 'a $& {reason}';
-    expect(wordsOf('systemd-refused', { purpose: 'stop a.service', reason })).toBe(
+    expect(formatMessageText('systemd-refused', { purpose: 'stop a.service', reason })).toBe(
       'systemd refused to stop a.service: a $& {reason}',
     );
   });
 
   test('is printed with its code before it', () => {
-    expect(labelled('run-unseen', { reason: 'EIO' })).toBe(
+    expect(formatCodeAndMessage('run-unseen', { reason: 'EIO' })).toBe(
       'run-unseen: the state of the run in progress cannot be read: EIO',
     );
   });

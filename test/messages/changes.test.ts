@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { changeMessages } from '../../src/messages/changes.ts';
+import { nodeChangeMessages } from '../../src/messages/changes.ts';
 import { findMalformedEntries } from './support/malformed-entries.ts';
 
 test('each entry has a well-formed code, cause and remedy', () => {
-  expect(findMalformedEntries(changeMessages)).toEqual([]);
+  expect(findMalformedEntries(nodeChangeMessages)).toEqual([]);
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { nodeStates, outcomes } from '../../src/messages/outcomes.ts';
+import { nodeStateCatalogue, runOutcomeCatalogue } from '../../src/messages/outcomes.ts';
 import { findMalformedEntries } from './support/malformed-entries.ts';
 
 test('each entry has a well-formed code, cause and remedy', () => {
-  expect(findMalformedEntries(nodeStates)).toEqual([]);
-  expect(findMalformedEntries(outcomes)).toEqual([]);
+  expect(findMalformedEntries(nodeStateCatalogue)).toEqual([]);
+  expect(findMalformedEntries(runOutcomeCatalogue)).toEqual([]);
 });

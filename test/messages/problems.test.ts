@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { problems } from '../../src/messages/problems.ts';
+import { configProblemCatalogue } from '../../src/messages/problems.ts';
 import { findMalformedEntries } from './support/malformed-entries.ts';
 
 test('each entry has a well-formed code, cause and remedy', () => {
-  expect(findMalformedEntries(problems)).toEqual([]);
+  expect(findMalformedEntries(configProblemCatalogue)).toEqual([]);
 });

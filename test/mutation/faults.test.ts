@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { isInShell, readFaults, seed } from './faults.ts';
+import { isInShell, readFaults, seedFault } from './faults.ts';
 
 const faults = readFaults();
 const root = `${import.meta.dirname}/../..`;
@@ -9,12 +9,12 @@ const root = `${import.meta.dirname}/../..`;
 describe('the faults that tests must notice', () => {
   test.each(faults)('$name: its code is in $file exactly once, and changes', fault => {
     const source = readFileSync(`${root}/${fault.file}`, 'utf8');
-    expect(seed(fault, source)).not.toBe(source);
+    expect(seedFault(fault, source)).not.toBe(source);
   });
 
   // Any test would notice a syntax error, so such a fault would prove nothing.
   test.each(faults.filter(isInShell))('$name: the shell can still read $file', fault => {
-    const input = seed(fault, readFileSync(`${root}/${fault.file}`, 'utf8'));
+    const input = seedFault(fault, readFileSync(`${root}/${fault.file}`, 'utf8'));
     expect(spawnSync('/bin/sh', ['-n'], { input, encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' });
   });
 

@@ -41,7 +41,7 @@ export interface Place {
 }
 
 /** Where its code is. Throws when that is not there exactly once; white space does not count. */
-export function placeOf({ name, file, code }: Fault, source: string): Place {
+export function locateFault({ name, file, code }: Fault, source: string): Place {
   const words = code
     .trim()
     .split(/\s+/)
@@ -54,7 +54,7 @@ export function placeOf({ name, file, code }: Fault, source: string): Place {
 }
 
 /** The source with the fault in it. */
-export function seed(fault: Fault, source: string): string {
-  const { start, end } = placeOf(fault, source);
+export function seedFault(fault: Fault, source: string): string {
+  const { start, end } = locateFault(fault, source);
   return source.slice(0, start) + fault.becomes + source.slice(end);
 }

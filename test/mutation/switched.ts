@@ -1,6 +1,6 @@
 /** All faults of a file in it at once, each behind a switch, so that the source is loaded once for all of them. */
 import ts from 'typescript';
-import { placeOf, type Fault, type Place } from './faults.ts';
+import { locateFault, type Fault, type Place } from './faults.ts';
 import { switchName } from './switch-on.ts';
 
 interface Body extends Place {
@@ -15,10 +15,10 @@ export interface Switched {
 }
 
 /** Each function that has a fault gets a second body, with the fault, beside its own. */
-export function switched(source: string, faults: readonly Fault[]): Switched {
+export function insertFaultSwitches(source: string, faults: readonly Fault[]): Switched {
   const bodies = functionBodies(source);
   const apart = faults.filter(fault => {
-    const place = placeOf(fault, source);
+    const place = locateFault(fault, source);
     // The last one is the innermost: they come in the order in which they begin.
     const body = bodies.findLast(candidate => candidate.start <= place.start && place.end <= candidate.end);
     body?.faults.push(fault);
@@ -62,7 +62,7 @@ function render(source: string, { start, end }: Place, bodies: readonly Body[]):
 }
 
 function either(source: string, body: Body, fault: Fault, otherwise: string): string {
-  const { start, end } = placeOf(fault, source);
+  const { start, end } = locateFault(fault, source);
   const text = source.slice(body.start, start) + fault.becomes + source.slice(end, body.end);
   const isOn = `globalThis.${switchName} === '${fault.name}'`;
   return body.isBlock ? `if (${isOn}) {${text}\n} else {${otherwise}\n}` : `(${isOn} ? (${text}) : (${otherwise}))`;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { filesBelow, lastChangeOf, wallTimeOf } from '../../src/outlook/changes.ts';
+import { listFilesRecursively, monotonicToWallTime, readLatestChangeTimeInTree } from '../../src/outlook/changes.ts';
 import { askNode } from './support/running-node.ts';
 
 it.each([
@@ -10,22 +10,22 @@ it.each([
   ['/b', false],
 ])('a change of %s is one of /a: %s', async (path, counts) => {
   const setup = { files: { '/a/b/c/d/e': '', '/a/old': '' }, changeTimes: { [path]: 0 } };
-  expect((await askNode(setup, ({ files }) => lastChangeOf('/a', files))) > 0).toBe(counts);
+  expect((await askNode(setup, ({ files }) => readLatestChangeTimeInTree('/a', files))) > 0).toBe(counts);
 });
 
 it('a missing path has never changed', async () => {
-  expect(await askNode({}, ({ files }) => lastChangeOf('/a', files))).toBe(0);
+  expect(await askNode({}, ({ files }) => readLatestChangeTimeInTree('/a', files))).toBe(0);
 });
 
 it('converts a time since the boot', async () => {
   const { clock } = await askNode({}, ({ ports }) => Promise.resolve(ports));
-  expect(wallTimeOf(30, { ...clock, now: () => 100, wallTime: () => new Date(5000) })).toBe(4930);
+  expect(monotonicToWallTime(30, { ...clock, now: () => 100, wallTime: () => new Date(5000) })).toBe(4930);
 });
 
 it('lists files without their backups', async () => {
   const names = 'b/c b.old.conf b~ b.bak b.old b.orig b.swp b.dpkg-new b.rpmnew b.rpmsave .b scripts/b'.split(' ');
   const listed = await askNode({ changed: names.map(name => `/a/${name}`) }, ({ files }) =>
-    filesBelow(['/a', '/gone'], files),
+    listFilesRecursively(['/a', '/gone'], files),
   );
   expect(listed).toEqual(['/a/b/c', '/a/b.old.conf']);
 });

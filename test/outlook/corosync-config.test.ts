@@ -1,25 +1,25 @@
 import { expect, it } from 'vitest';
 import { checkCorosyncConfig } from '../../src/checks/boot/prerequisites.ts';
-import { usualConf } from '../../src/cluster/corosync-conf.ts';
-import { notInstalled } from '../../src/kinds/corosync-quiet.ts';
-import { merged, wordsOf, type Setup } from './support/running-node.ts';
+import { defaultCorosyncConfPath } from '../../src/cluster/corosync-conf.ts';
+import { programMissingExitCode } from '../../src/kinds/corosync-quiet.ts';
+import { mergeSetups, summarizeCheck, type Setup } from './support/running-node.ts';
 
 const text =
   'totem {\nkeyfile: /key\n}\nlogging {\nlogfile: /var/log/a/b\n}\nnodelist {\nnode {\nname: n1\nring0_addr: 127.0.0.1\n}\n}';
 
 it.each([
   [{ exitCode: 8, stderr: 'bad' }, /^failed: .*is not valid: bad/],
-  [{ exitCode: notInstalled }, /^failed: .*not installed/],
+  [{ exitCode: programMissingExitCode }, /^failed: .*not installed/],
   [{ exitCode: 3 }, /^cannot-know/],
   [{ takes: 60_000 }, /^unfinished/],
 ])('judges the answer %j', async (answer, words) => {
-  expect(await wordsOf({ commands: { 'corosync -t': answer } }, checkCorosyncConfig)).toMatch(words);
+  expect(await summarizeCheck({ commands: { 'corosync -t': answer } }, checkCorosyncConfig)).toMatch(words);
 });
 
 type Row = [Setup, boolean];
 const inputs = [
   '/key',
-  usualConf,
+  defaultCorosyncConfPath,
   '/etc/corosync/a',
   '/etc/hosts',
   '/etc/hostname',
@@ -36,9 +36,9 @@ it.each<Row>([
   [{ files: { '/proc/sys/kernel/hostname': 'n9' } }, true],
   ...inputs.map((path): Row => [{ changed: [path] }, true]),
 ])('after %j, corosync is asked again: %s', async (change, isAsked) => {
-  const setup = { files: { [usualConf]: text }, isQuick: true, written: new Map<string, string>() };
-  await wordsOf(setup, checkCorosyncConfig);
-  const refusing = merged(setup, { ...change, commands: { 'corosync -t': { exitCode: 8 } } });
-  expect(await wordsOf(refusing, checkCorosyncConfig)).toMatch(isAsked ? /^failed/ : /^passed/);
-  expect(await wordsOf({ ...refusing, commands: {} }, checkCorosyncConfig)).toBe('passed');
+  const setup = { files: { [defaultCorosyncConfPath]: text }, isQuick: true, written: new Map<string, string>() };
+  await summarizeCheck(setup, checkCorosyncConfig);
+  const refusing = mergeSetups(setup, { ...change, commands: { 'corosync -t': { exitCode: 8 } } });
+  expect(await summarizeCheck(refusing, checkCorosyncConfig)).toMatch(isAsked ? /^failed/ : /^passed/);
+  expect(await summarizeCheck({ ...refusing, commands: {} }, checkCorosyncConfig)).toBe('passed');
 });

@@ -1,9 +1,9 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { cachedDaily, type DailyQuestion } from '../../src/outlook/daily-cache.ts';
+import { runWithDailyCache, type DailyCacheRequest } from '../../src/outlook/daily-cache.ts';
 import { ChangingNode } from '../checks/support/changing-node.ts';
 
 const minute = 60_000;
-const question: DailyQuestion<string> = {
+const question: DailyCacheRequest<string> = {
   key: 'db',
   paths: ['/agent'],
   values: [1],
@@ -21,7 +21,7 @@ async function runs(
   isThorough = false,
 ): Promise<boolean> {
   const run = vi.fn(() => Promise.resolve(answer));
-  expect(await cachedDaily({ ...question, ...changes }, { ports: node.ports, isThorough }, run)).toBe(answer);
+  expect(await runWithDailyCache({ ...question, ...changes }, { ports: node.ports, isThorough }, run)).toBe(answer);
   return run.mock.calls.length > 0;
 }
 
@@ -76,7 +76,7 @@ it('counts time-outs anew after a change', async () => {
 });
 
 it('caches nothing if the program crashes', async () => {
-  const asking = cachedDaily<string>(question, { ports: node.ports, isThorough: false }, () =>
+  const asking = runWithDailyCache<string>(question, { ports: node.ports, isThorough: false }, () =>
     Promise.reject(new Error('bug')),
   );
   await expect(asking).rejects.toThrow('bug');

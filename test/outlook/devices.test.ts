@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { toLogInAtBoot } from '../../src/outlook/devices.ts';
-import { answerOf, merged, type Setup } from './support/running-node.ts';
+import { buildIscsiAutoLoginRemedy } from '../../src/outlook/devices.ts';
+import { forecastCode, mergeSetups, type Setup } from './support/running-node.ts';
 
 const usual: Setup = { it: 'device: /dev/mapper/lun' };
 const target = 'iqn.2004-01.com.example:san';
@@ -45,7 +45,7 @@ function plain(name: string, place: string): Setup {
 }
 
 function stacked(uuid: string, slave: string): Setup {
-  return merged(overIscsi('automatic'), {
+  return mergeSetups(overIscsi('automatic'), {
     files: { '/sys/class/block/dm-0/dm/uuid': uuid, [`/sys/class/block/dm-0/slaves/${slave}`]: '' },
   });
 }
@@ -98,14 +98,14 @@ it.each<[string, string, Setup]>([
     { ...overIscsi('automatic', []), lastBoot: 'met', changed: ['/etc/systemd/system/a'] },
   ],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+  expect(await forecastCode({ ...usual, ...setup })).toBe(answer);
 });
 
 it.each(['systemd/system/a', 'crypttab', 'lvm/lvm.conf', 'mdadm/a', 'mdadm.conf', 'nvme/a', 'ceph/rbdmap'])(
   'the last boot proves a volume until /etc/%s changes',
   async name => {
     const setup: Setup = { ...usual, ...stacked('LVM-1', 'sdb'), lastBoot: 'met' };
-    expect([await answerOf(setup), await answerOf({ ...setup, changed: [`/etc/${name}`] })]).toEqual([
+    expect([await forecastCode(setup), await forecastCode({ ...setup, changed: [`/etc/${name}`] })]).toEqual([
       'starts',
       'unknown',
     ]);
@@ -113,8 +113,8 @@ it.each(['systemd/system/a', 'crypttab', 'lvm/lvm.conf', 'mdadm/a', 'mdadm.conf'
 );
 
 it('advises a discovery only without a record', () => {
-  expect(toLogInAtBoot('a', true)).toBe(
+  expect(buildIscsiAutoLoginRemedy('a', true)).toBe(
     'make the login automatic: iscsiadm -m node -T a -o update -n node.startup -v automatic',
   );
-  expect(toLogInAtBoot('a', false)).toMatch(/^discover it: .* -o new; make/);
+  expect(buildIscsiAutoLoginRemedy('a', false)).toMatch(/^discover it: .* -o new; make/);
 });

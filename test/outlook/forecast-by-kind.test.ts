@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ConditionSpec } from '../../src/kinds/spec.ts';
 import { forecastPrerequisiteByKind } from '../../src/outlook/forecast-by-kind.ts';
-import type { Outlook, PartForecaster } from '../../src/outlook/outlook.ts';
+import type { PartForecaster, PrerequisiteForecast } from '../../src/outlook/outlook.ts';
 import { askNode, type Setup } from './support/running-node.ts';
 
 const withEnabled = { enabled: ['db.service'] };
@@ -9,7 +9,7 @@ const busService = { files: { '/etc/dbus-1/system-services/org.example.Db.servic
 const twoFiles = { files: { '/srv/a': '', '/srv/b': '' } };
 const parts = '[{ ping: nas }, { unit: gone }]';
 
-it.each<[string, Outlook['is'], Setup]>([
+it.each<[string, PrerequisiteForecast['is'], Setup]>([
   ['unit: db', 'returns', withEnabled],
   ['unit: db, state: finished', 'returns', withEnabled],
   ['unit: db, state: inactive', 'lost', withEnabled],

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { isAddressOf, listenerOutlook, readListeners } from '../../src/outlook/listeners.ts';
-import { answerOf, askNode, up, type Setup } from './support/running-node.ts';
+import { forecastSocketListener, matchesSocketAddress, readListeningSockets } from '../../src/outlook/listeners.ts';
+import { askNode, forecastCode, up, type Setup } from './support/running-node.ts';
 
 const usual: Setup = { it: 'tcp: "127.0.0.1:5432"' };
 const ss = 'ss --no-header --listening --numeric --processes';
@@ -46,24 +46,24 @@ it.each<[string, string, Setup]>([
   ['another machine', 'starts', { it: 'tcp: "nas:2049"' }],
   ['another machine that is gone', 'unmet-now', { it: 'tcp: "nas:2049"', silent: ['nas:2049'], isQuick: true }],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+  expect(await forecastCode({ ...usual, ...setup })).toBe(answer);
 });
 
 it.each(['pid=1', '",pid=1,fd=1)', '",pid=1,fd=1),('])('takes no process id from the name %s', async name => {
-  expect(await answerOf({ ...usual, ...behindPort('/user.slice/session-3.scope', name) })).toBe('made-by-hand');
+  expect(await forecastCode({ ...usual, ...behindPort('/user.slice/session-3.scope', name) })).toBe('made-by-hand');
 });
 
 it('takes no address from the name of a process', async () => {
   const other = 'LISTEN 0 5 127.0.0.1:8080 0.0.0.0:* users:(("a :5432 b",pid=1,fd=3))\n';
   const setup = behindPort('/user.slice/session-3.scope', 'postgres', other);
-  expect(await answerOf({ ...usual, ...setup })).toBe('made-by-hand');
+  expect(await forecastCode({ ...usual, ...setup })).toBe('made-by-hand');
 });
 
 it.each(['containerd.service', 'podman.service', 'a.scope', 'session-3.scope', ''])(
   'only the last boot speaks for a listener in %j',
   async unit => {
     const setup: Setup = { ...usual, ...behindPort(`/system.slice/${unit}`), lastBoot: 'met' };
-    expect([await answerOf(setup), await answerOf({ ...setup, changed: ['/etc/systemd/system/a'] })]).toEqual([
+    expect([await forecastCode(setup), await forecastCode({ ...setup, changed: ['/etc/systemd/system/a'] })]).toEqual([
       'starts',
       'unknown',
     ]);
@@ -71,19 +71,23 @@ it.each(['containerd.service', 'podman.service', 'a.scope', 'session-3.scope', '
 );
 
 it('compares whole ports', () => {
-  expect(['*:80', '*:8080', '*:180'].map(address => isAddressOf({ port: 80 }, address))).toEqual([true, false, false]);
+  expect(['*:80', '*:8080', '*:180'].map(address => matchesSocketAddress({ port: 80 }, address))).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });
 
 it('tells streams from datagrams', async () => {
   const stdout = ['u_str', 'u_dgr'].map(type => `${type} LISTEN 0 1 /a 8 * 0 users:(("a",pid=7,fd=3))`).join('\n');
   const found = await askNode({ commands: { [`${ss} --unix`]: { stdout } } }, ({ ports, signal }) =>
-    readListeners('unix', ports.commands, signal),
+    readListeningSockets('unix', ports.commands, signal),
   );
   expect(found.map(({ isStream }) => isStream)).toEqual([true, false]);
 });
 
 it('does not take a time-out for an answer', async () => {
   await expect(
-    askNode({ commands: { [ss]: { takes: 60_000 } } }, node => listenerOutlook({ port: 80 }, node)),
+    askNode({ commands: { [ss]: { takes: 60_000 } } }, node => forecastSocketListener({ port: 80 }, node)),
   ).rejects.toThrow('ss gave no answer');
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { mountOutlook } from '../../src/outlook/mounts.ts';
-import { answerOf, askNode, merged, up, type Setup } from './support/running-node.ts';
+import { forecastMount } from '../../src/outlook/mounts.ts';
+import { askNode, forecastCode, mergeSetups, up, type Setup } from './support/running-node.ts';
 
 const mounted = { ...up, subState: 'mounted', unitFileState: '' };
 const usual: Setup = { it: 'mount: /data', units: { 'data.mount': mounted } };
@@ -82,11 +82,11 @@ it.each<[string, string, Setup]>([
     },
   ],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+  expect(await forecastCode({ ...usual, ...setup })).toBe(answer);
 });
 
 function fromFile(fragmentPath: string, text: string, base: Setup): Setup {
-  return merged(base, { files: { [fragmentPath]: text }, ...unit({ fragmentPath, unitFileState: 'disabled' }) });
+  return mergeSetups(base, { files: { [fragmentPath]: text }, ...unit({ fragmentPath, unitFileState: 'disabled' }) });
 }
 const generated = '/run/systemd/generator/data.mount';
 const inactive = unit({ activeState: 'inactive' });
@@ -108,7 +108,7 @@ it.each<Row>([
   ['a bind', 'returns', withLine('/etc /data none bind')],
   ['a bind of nothing', 'mount-not-at-boot', withLine('/gone /data none bind')],
   ['an rbind of nothing', 'mount-not-at-boot', withLine('/gone /data none rbind')],
-  ['a loop device', 'made-by-hand', merged(withLine('/dev/loop0 /data xfs rw'), { files: { '/dev/loop0': '' } })],
+  ['a loop device', 'made-by-hand', mergeSetups(withLine('/dev/loop0 /data xfs rw'), { files: { '/dev/loop0': '' } })],
   ['no disk in an image', 'unknown', { ...withLine('/dev/a /data xfs rw'), ...inactive, isDown: true }],
   ['no disk on a running node', 'mount-not-at-boot', { ...withLine('/dev/a /data xfs rw'), ...inactive }],
   ['no disk, but mounted', 'mount-not-at-boot', { ...withLine('/dev/a /data xfs rw'), isDown: true }],
@@ -131,7 +131,9 @@ it.each<Row>([
     fromFile(generated, 'systemd-fstab-generator', { lastBoot: 'met', ...withLine('', { type: 'zfs' }) }),
   ],
 ])('the forecast for %s: %s', async (_, answer, setup) => {
-  const outlook = await askNode({ ...usual, ...setup }, node => mountOutlook({ mount: '/data', writable: true }, node));
+  const outlook = await askNode({ ...usual, ...setup }, node =>
+    forecastMount({ mount: '/data', writable: true }, node),
+  );
   expect(outlook.is === 'lost' ? outlook.code : outlook.is).toBe(answer);
 });
 
@@ -139,10 +141,10 @@ it.each([
   ...['/', '/usr', '/proc', '/sys/a', '/dev/shm', '/run', '/run/lock'].map(path => [path, 'returns']),
   ...['/usr/local', '/run/a', '/devel'].map(path => [path, 'unknown']),
 ])('%s without a line: %s', async (mount, answer) => {
-  expect((await askNode({}, node => mountOutlook({ mount }, node))).is).toBe(answer);
+  expect((await askNode({}, node => forecastMount({ mount }, node))).is).toBe(answer);
 });
 
 it.each(['/etc/fstab', '/etc/systemd/system/a'])('a change of %s ends the proof of a mount by a script', async path => {
   for (const base of [noauto, withLine('')])
-    expect(await answerOf({ ...usual, ...base, ...mountScript, lastBoot: 'met', changed: [path] })).toBe('unknown');
+    expect(await forecastCode({ ...usual, ...base, ...mountScript, lastBoot: 'met', changed: [path] })).toBe('unknown');
 });

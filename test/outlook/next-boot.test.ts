@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
-import { isAlarming, nextBootOutcomes } from '../../src/outlook/next-boot.ts';
+import { isNextBootAlarming, nextBootOutcomes } from '../../src/outlook/next-boot.ts';
 
 it('only a node that waits or stays down is an alarm', () => {
-  const alarms = nextBootOutcomes.filter(outcome => isAlarming({ outcome, summary: '', reasons: [], unknown: [] }));
-  expect([alarms, isAlarming(undefined)]).toEqual([['waits', 'stays-down'], false]);
+  const alarms = nextBootOutcomes.filter(outcome =>
+    isNextBootAlarming({ outcome, summary: '', reasons: [], unknown: [] }),
+  );
+  expect([alarms, isNextBootAlarming(undefined)]).toEqual([['waits', 'stays-down'], false]);
 });

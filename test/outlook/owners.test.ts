@@ -1,11 +1,11 @@
 import { expect, it, vi } from 'vitest';
 import {
-  askOwner,
-  CannotKnowError,
-  firstLineOf,
-  outputOf,
-  withEmptyRun,
-  type Asker,
+  buildCommandWithEmptyRunDir,
+  extractFirstOutputLine,
+  InconclusiveCheckError,
+  readToolOutput,
+  runForecastTool,
+  type ToolRunContext,
 } from '../../src/outlook/owners.ts';
 import type { CommandResult } from '../../src/ports.ts';
 import { ChangingNode } from '../checks/support/changing-node.ts';
@@ -18,33 +18,33 @@ const success: CommandResult = {
   stdout: 'out',
   stderr: '',
 };
-const run = vi.fn<Asker['ports']['commands']['run']>();
+const run = vi.fn<ToolRunContext['ports']['commands']['run']>();
 
-function answering(result: Partial<CommandResult>): Asker {
+function answering(result: Partial<CommandResult>): ToolRunContext {
   const { ports } = new ChangingNode();
   run.mockResolvedValue({ ...success, ...result });
   return { ports: { ...ports, commands: { ...ports.commands, run } }, signal: new AbortController().signal };
 }
 
 it.each<[Partial<CommandResult>, Error]>([
-  [{ exitCode: undefined, spawnError: 'ENOENT' }, new CannotKnowError('nft is not installed')],
-  [{ exitCode: undefined, spawnError: 'EACCES' }, new CannotKnowError('nft is not executable')],
+  [{ exitCode: undefined, spawnError: 'ENOENT' }, new InconclusiveCheckError('nft is not installed')],
+  [{ exitCode: undefined, spawnError: 'EACCES' }, new InconclusiveCheckError('nft is not executable')],
   [{ exitCode: undefined, spawnError: 'EAGAIN' }, new Error('nft gave no answer')],
   [{ exitCode: undefined, timedOut: true }, new Error('nft gave no answer')],
   [{ exitCode: 137 }, new Error('nft gave no answer')],
   [{ exitCode: 143 }, new Error('nft gave no answer')],
-  [{ exitCode: 125 }, new CannotKnowError('out')],
-  [{ exitCode: 1, stderr: 'unshare: refused' }, new CannotKnowError('unshare: refused')],
-  [{ exitCode: 124 }, new CannotKnowError('nft: out')],
-  [{ exitCode: 1 }, new CannotKnowError('nft: out')],
+  [{ exitCode: 125 }, new InconclusiveCheckError('out')],
+  [{ exitCode: 1, stderr: 'unshare: refused' }, new InconclusiveCheckError('unshare: refused')],
+  [{ exitCode: 124 }, new InconclusiveCheckError('nft: out')],
+  [{ exitCode: 1 }, new InconclusiveCheckError('nft: out')],
 ])('%j gives no output', async (result, error) => {
-  await expect(outputOf(['nft', 'list'], answering(result))).rejects.toStrictEqual(error);
+  await expect(readToolOutput(['nft', 'list'], answering(result))).rejects.toStrictEqual(error);
 });
 
 it('returns an answer, within limits of time and size', async () => {
-  expect(await askOwner(['nft'], answering({ exitCode: 1 }))).toMatchObject({ exitCode: 1 });
+  expect(await runForecastTool(['nft'], answering({ exitCode: 1 }))).toMatchObject({ exitCode: 1 });
   const asker = answering({ stderr: 'noise' });
-  expect(await outputOf(['nft', 'list'], asker)).toBe('out');
+  expect(await readToolOutput(['nft', 'list'], asker)).toBe('out');
   expect(run).toHaveBeenLastCalledWith(['nft', 'list'], { timeout: 25_000, signal: asker.signal, maxOutput: 2 ** 25 });
 });
 
@@ -53,11 +53,11 @@ it.each([
   [{ stdout: '' }, 'no answer'],
   [{ stdout: 'x'.repeat(201) }, 'x'.repeat(200)],
 ])('quotes one short line (%#)', (result, line) => {
-  expect(firstLineOf({ ...success, ...result })).toBe(line);
+  expect(extractFirstOutputLine({ ...success, ...result })).toBe(line);
 });
 
 it('runs a script only after /run is hidden', () => {
-  expect(withEmptyRun('work', 'a').join(' ')).toBe(
+  expect(buildCommandWithEmptyRunDir('work', 'a').join(' ')).toBe(
     'unshare --mount --propagation=slave sh -ec mount -n -t tmpfs -o mode=755 tmpfs /run || exit 125; work sh a',
   );
 });

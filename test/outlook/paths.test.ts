@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { pathOutlook } from '../../src/outlook/paths.ts';
-import { answerOf, askNode, merged, type Setup } from './support/running-node.ts';
+import { forecastPath } from '../../src/outlook/paths.ts';
+import { askNode, forecastCode, mergeSetups, type Setup } from './support/running-node.ts';
 
 const usual: Setup = {};
 const table = ['1 0 8:1 / / rw - ext4 /dev/sda rw', '2 1 0:2 / /run rw - tmpfs tmpfs rw'].join('\n');
@@ -11,7 +11,7 @@ function at(path: string, tmpfiles = ''): Setup {
 }
 
 function under(folder: string, type: string): Setup {
-  return merged(at(`${folder}/ready`), {
+  return mergeSetups(at(`${folder}/ready`), {
     files: { '/proc/1/mountinfo': `3 1 0:3 / ${folder} rw - ${type} a rw\n${table}` },
   });
 }
@@ -53,15 +53,15 @@ it.each<[string, string, Setup]>([
   ['in a ramfs', 'made-by-hand', under('/srv', 'ramfs')],
   ['on a disk in /run that no boot mounts', 'mount-not-at-boot', under('/run/a', 'xfs')],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+  expect(await forecastCode({ ...usual, ...setup })).toBe(answer);
 });
 
 it.each('f F d D v q Q p L c b C'.split(' '))('tmpfiles makes a path with %s', async type => {
-  expect(await answerOf(at('/run/ready', `${type} /run/ready`))).toBe('starts');
+  expect(await forecastCode(at('/run/ready', `${type} /run/ready`))).toBe('starts');
 });
 
 it.each('z Z e w t a x'.split(' '))('tmpfiles makes no path with %s', async type => {
-  expect(await answerOf(at('/run/ready', `${type} /run/ready`))).toBe('made-by-hand');
+  expect(await forecastCode(at('/run/ready', `${type} /run/ready`))).toBe('made-by-hand');
 });
 
 it.each([
@@ -69,12 +69,12 @@ it.each([
   ['/sys/a', '/etc/modules-load.d/a'],
   ['/run/a', '/etc/tmpfiles.d/a'],
 ])('%s depends on %s', async (path, setting) => {
-  expect(await answerOf({ ...at(path), lastBoot: 'met', changed: [setting] })).toBe('unknown');
+  expect(await forecastCode({ ...at(path), lastBoot: 'met', changed: [setting] })).toBe('unknown');
 });
 
 it('a unit does not make the path that it needs', async () => {
   const setup = { ...at('/run/db/env'), enabled: ['db.service'] };
-  expect((await askNode(setup, node => pathOutlook('/run/db/env', node, 'db.service'))).is).toBe('lost');
+  expect((await askNode(setup, node => forecastPath('/run/db/env', node, 'db.service'))).is).toBe('lost');
 });
 
 it.each([
@@ -84,8 +84,8 @@ it.each([
   const now = await askNode({}, ({ ports }) => Promise.resolve(ports.clock.now()));
   const commands = { 'systemctl show': { stdout: 'Id=a.service\nInactiveExitTimestampMonotonic=1000000' } };
   expect(
-    await answerOf(
-      merged(at('/run/ready'), { enabled: ['a.service'], commands, changeTimes: { '/run/ready': time - now } }),
+    await forecastCode(
+      mergeSetups(at('/run/ready'), { enabled: ['a.service'], commands, changeTimes: { '/run/ready': time - now } }),
     ),
   ).toBe(answer);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { runsAtBoot, serviceStartingAt } from '../../src/outlook/units.ts';
-import { answerOf, askNode, up, type Setup } from './support/running-node.ts';
+import { findServiceStartingAt, willUnitRunAtBoot } from '../../src/outlook/units.ts';
+import { askNode, forecastCode, up, type Setup } from './support/running-node.ts';
 
 const usual: Setup = { it: 'unit: db' };
 const enabled = ['db.service'];
@@ -113,7 +113,7 @@ it.each<[string, string, Setup]>([
     { enabled, ...db({ loadState: 'masked' }), it: 'unit: db, state: inactive' },
   ],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+  expect(await forecastCode({ ...usual, ...setup })).toBe(answer);
 });
 
 it.each([
@@ -129,13 +129,13 @@ it.each([
     enabled: ['a.target'],
     files: { [`${folder}/db.service`]: '' },
   };
-  expect(await askNode(setup, node => runsAtBoot('db.service', node))).toBe(lasts);
+  expect(await askNode(setup, node => willUnitRunAtBoot('db.service', node))).toBe(lasts);
 });
 
 it.each<Setup>([db({ loadState: 'masked' }), { units: { 'default.target': { id: 'rescue.target' } } }])(
   'an enabled unit does not run with %j',
   async setup => {
-    expect(await askNode({ enabled, ...setup }, node => runsAtBoot('db.service', node))).toBe(false);
+    expect(await askNode({ enabled, ...setup }, node => willUnitRunAtBoot('db.service', node))).toBe(false);
   },
 );
 
@@ -159,5 +159,5 @@ it.each([
     enabled: [...enabled, 'muster-gate.service', 'corosync.service'],
     commands: { [`systemctl show --all --property=Id,${keys.join()} *.service`]: { stdout } },
   };
-  expect((await askNode(setup, node => serviceStartingAt(time, node))) !== undefined).toBe(wasStarting);
+  expect((await askNode(setup, node => findServiceStartingAt(time, node))) !== undefined).toBe(wasStarting);
 });

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { axisOf } from '../../src/pictures/axis.ts';
-import { timelineOf } from '../../src/pictures/timeline.ts';
+import { buildTimeAxis } from '../../src/pictures/axis.ts';
+import { buildTimeline } from '../../src/pictures/timeline.ts';
 import { longWait, neverReached } from '../report/support/pictures.ts';
 import * as runs from '../report/support/runs.ts';
 import { corosync, gate, pacemaker, reportOf, stream } from '../report/support/stream.ts';
 
-const timeline = (events: Parameters<typeof reportOf>[0]) => timelineOf(reportOf(events));
+const timeline = (events: Parameters<typeof reportOf>[0]) => buildTimeline(reportOf(events));
 
 describe('the axis', () => {
   const labels = (until: number, changes: readonly number[] = []) =>
-    axisOf(until, changes)
+    buildTimeAxis(until, changes)
       .ticks.map(({ label }) => label)
       .join(', ');
 
@@ -24,7 +24,7 @@ describe('the axis', () => {
   });
 
   it('draws a long wait short, so that what came after it can be read', () => {
-    const axis = axisOf(860_000, [3000, 840_000, 842_000, 855_000]);
+    const axis = buildTimeAxis(860_000, [3000, 840_000, 842_000, 855_000]);
     expect(axis.breaks).toEqual([{ from: 3000, to: 840_000 }]);
     expect(axis.place(860_000) - axis.place(840_000)).toBeGreaterThan(0.7);
     expect(axis.ticks.map(({ label }) => label).join(', ')).toBe('0, 14min, +5s, +10s, +15s, +20s');
@@ -33,7 +33,7 @@ describe('the axis', () => {
   it('compresses several waits, and keeps the order of all times', () => {
     const hour = 3_600_000;
     const changes = [2000, hour, hour + 4000, 2 * hour, 2 * hour + 9000];
-    const axis = axisOf(2 * hour + 20_000, changes);
+    const axis = buildTimeAxis(2 * hour + 20_000, changes);
     expect(axis.breaks).toHaveLength(2);
     const places = [0, ...changes, 2 * hour + 20_000].map(axis.place);
     expect(places).toEqual(places.toSorted((a, b) => a - b));
@@ -45,15 +45,15 @@ describe('the axis', () => {
     const { breaks } = timeline(longWait()).axis;
     expect(breaks.at(-1)?.to).toBe(842_000);
     const report = reportOf(longWait());
-    expect(timelineOf({ ...report, outcome: 'failed' }).axis.breaks.at(-1)?.to).toBe(842_000);
-    expect(timelineOf({ ...report, outcome: 'late', gateMs: null }).axis.breaks).toEqual([]);
+    expect(buildTimeline({ ...report, outcome: 'failed' }).axis.breaks.at(-1)?.to).toBe(842_000);
+    expect(buildTimeline({ ...report, outcome: 'late', gateMs: null }).axis.breaks).toEqual([]);
     const slow = stream([runs.ring]).emit(gate).start(corosync, 320).start(pacemaker, 31).at(2000).ready(corosync, '');
     const last = slow.at(90_000).ready(pacemaker, '').emit(runs.ended('ready', 'all work')).events;
     expect(timeline(last).axis.breaks).toEqual([]);
   });
 
   it('draws a wait that it shortens no narrower than a shorter one', () => {
-    const axis = axisOf(73_000, [5000, 60_000, 71_000], {
+    const axis = buildTimeAxis(73_000, [5000, 60_000, 71_000], {
       until: 71_000,
       waits: [
         { from: 0, to: 60_000 },
@@ -69,6 +69,6 @@ describe('the axis', () => {
     ['in which something flaps', 600_000, Array.from({ length: 100 }, (_, index) => index * 6000)],
     ['after which nothing came', 900_010, [4, 900_000]],
   ])('is to scale for a wait %s', (_, until, changes) => {
-    expect(axisOf(until, changes).breaks).toEqual([]);
+    expect(buildTimeAxis(until, changes).breaks).toEqual([]);
   });
 });

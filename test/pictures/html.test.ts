@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { renderHtml } from '../../src/pictures/html.ts';
+import { renderHtmlReport } from '../../src/pictures/html.ts';
 import { reportOf } from '../report/support/stream.ts';
 import * as runs from '../report/support/runs.ts';
 
 test('every link of the chart leads to the details of a row', () => {
-  const html = renderHtml(reportOf(runs.goodBoot()));
+  const html = renderHtmlReport(reportOf(runs.goodBoot()));
   const findIds = (pattern: RegExp) => new Set(Array.from(html.matchAll(pattern), ([, id]) => id));
   const links = findIds(/href="#(row\d+)"/g);
   expect(links.size).toBeGreaterThan(0);
@@ -12,6 +12,6 @@ test('every link of the chart leads to the details of a row', () => {
 });
 
 test('the page has a section for findings only if there are any', () => {
-  expect(renderHtml(reportOf(runs.loneNodeOfTwo()))).toContain('id="findings"');
-  expect(renderHtml(reportOf(runs.goodBoot()))).not.toContain('id="findings"');
+  expect(renderHtmlReport(reportOf(runs.loneNodeOfTwo()))).toContain('id="findings"');
+  expect(renderHtmlReport(reportOf(runs.goodBoot()))).not.toContain('id="findings"');
 });

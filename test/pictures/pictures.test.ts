@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it, test } from 'vitest';
-import { renderHtml } from '../../src/pictures/html.ts';
-import { renderSvg } from '../../src/pictures/svg.ts';
+import { renderHtmlReport } from '../../src/pictures/html.ts';
+import { renderSvgReport } from '../../src/pictures/svg.ts';
 import { pictured } from '../report/support/pictures.ts';
 import { reportOf } from '../report/support/stream.ts';
 
@@ -9,14 +9,14 @@ describe.each(Object.entries(pictured))('the pictures of a run: %s', (_, events)
   const report = reportOf(events, 2900);
 
   it('are complete documents', () => {
-    expect(renderSvg(report)).toMatch(/^<svg [^]*<\/svg>\n$/);
-    expect(renderHtml(report)).toMatch(/^<!doctype html>[^]*<\/html>\n$/);
+    expect(renderSvgReport(report)).toMatch(/^<svg [^]*<\/svg>\n$/);
+    expect(renderHtmlReport(report)).toMatch(/^<!doctype html>[^]*<\/html>\n$/);
   });
 
   it('load nothing and run nothing', () => {
-    const html = renderHtml(report);
+    const html = renderHtmlReport(report);
     expect(html).toContain(`content="default-src 'none'; style-src 'unsafe-inline'`);
-    for (const text of [html, renderSvg(report)].map(picture => picture.replace(/"[^"]*"/g, '""'))) {
+    for (const text of [html, renderSvgReport(report)].map(picture => picture.replace(/"[^"]*"/g, '""'))) {
       expect(text).not.toMatch(
         /<(script|img|link|iframe|object|image|use|foreignObject)\b|<[^>]+\son\w+=|@import|url\((?!#)/i,
       );
@@ -24,14 +24,14 @@ describe.each(Object.entries(pictured))('the pictures of a run: %s', (_, events)
   });
 
   it('have no control character and no lone surrogate', () => {
-    expect(renderHtml(report) + renderSvg(report)).not.toMatch(
+    expect(renderHtmlReport(report) + renderSvgReport(report)).not.toMatch(
       /[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202a-\u202e\ufffe\uffff]|\p{Cs}/u,
     );
   });
 
   it('stay small', () => {
-    expect(renderSvg(report).length).toBeLessThan(60_000);
-    expect(renderHtml(report).length).toBeLessThan(200_000);
+    expect(renderSvgReport(report).length).toBeLessThan(60_000);
+    expect(renderHtmlReport(report).length).toBeLessThan(200_000);
   });
 });
 

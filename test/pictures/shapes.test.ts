@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { labelWidth, rect } from '../../src/pictures/shapes.ts';
+import { drawRect, estimateLabelWidth } from '../../src/pictures/shapes.ts';
 
 test('a rectangle has rounded coordinates and an escaped tooltip', () => {
-  expect(String(rect('wait', [1 / 3, 2], [3, 4], '<a>'))).toBe(
+  expect(String(drawRect('wait', [1 / 3, 2], [3, 4], '<a>'))).toBe(
     '<rect class="wait" x="0.33" y="3" width="2" height="4"><title>&lt;a&gt;</title></rect>',
   );
 });
 
 test('a wide character takes the room of two narrow ones', () => {
-  expect(labelWidth('日')).toBe(labelWidth('ab'));
+  expect(estimateLabelWidth('日')).toBe(estimateLabelWidth('ab'));
 });

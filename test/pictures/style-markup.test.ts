@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { dark, light, type Palette } from '../../src/pictures/style-markup.ts';
+import { darkPalette, lightPalette, type Palette } from '../../src/pictures/style-markup.ts';
 
 describe.each([
-  ['light', light],
-  ['dark', dark],
+  ['light', lightPalette],
+  ['dark', darkPalette],
 ])('the colours of the %s scheme', (_, colours: Palette) => {
   it.each([
     ...(['ink', 'muted', 'start', 'bad', 'doubtful'] as const).flatMap(name => [

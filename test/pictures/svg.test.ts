@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
-import { renderSvg } from '../../src/pictures/svg.ts';
+import { renderSvgReport } from '../../src/pictures/svg.ts';
 import { degraded, neverReached } from '../report/support/pictures.ts';
 import * as runs from '../report/support/runs.ts';
 import { reportOf, stream } from '../report/support/stream.ts';
 
 test('a long headline is not truncated', () => {
   const host = 'a-node-with-a-long-name.in-the-second-hall.cluster.example.com';
-  const svg = renderSvg({ ...reportOf(degraded()), host });
+  const svg = renderSvgReport({ ...reportOf(degraded()), host });
   const headline = [...svg.matchAll(/<text class="strong"[^>]*>([^<]*)/g)].map(([, caption]) => caption).join(' ');
   expect(headline).toContain(`after 52s on ${host}: every service works; missing: clock (optional)`);
 });
 
 test('a note that is too long loses whole parts instead of being truncated', () => {
   const run = stream([{ ...runs.ring, after: ['clock'], required: false }, runs.clock]);
-  const svg = renderSvg(
+  const svg = renderSvgReport(
     reportOf(
       run
         .emit({ type: 'prerequisite-watched', name: 'clock' })
@@ -28,5 +28,5 @@ test('a note that is too long loses whole parts instead of being truncated', () 
 });
 
 test('a marker at the right edge stays at its exact time', () => {
-  expect(renderSvg(reportOf(neverReached()))).toMatch(/class="mark good" transform="translate\(980 /);
+  expect(renderSvgReport(reportOf(neverReached()))).toMatch(/class="mark good" transform="translate\(980 /);
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it, test } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
-import { mostBars, timelineOf } from '../../src/pictures/timeline.ts';
+import { buildTimeline, maxBarsPerLane } from '../../src/pictures/timeline.ts';
 import { crowd, degraded, longWait, neverReached, slowSan, unmetCrowd } from '../report/support/pictures.ts';
 import * as runs from '../report/support/runs.ts';
 import { corosync, gate, pacemaker, reportOf, stream } from '../report/support/stream.ts';
 
-const timeline = (events: Parameters<typeof reportOf>[0]) => timelineOf(reportOf(events));
+const timeline = (events: Parameters<typeof reportOf>[0]) => buildTimeline(reportOf(events));
 const listBars = (events: Parameters<typeof reportOf>[0], name: string) => {
   const { prerequisites, services, cluster } = timeline(events);
   const lane = [...prerequisites.lanes, ...services, ...cluster].find(candidate => candidate.name === name);
@@ -126,7 +126,7 @@ describe('the rows', () => {
 
   it('merge the bars of a prerequisite that was lost hundreds of times', () => {
     const ring = timeline(crowd(300)).prerequisites.lanes.find(({ name }) => name === 'ring0');
-    expect(ring?.bars.length).toBeLessThanOrEqual(2 * mostBars + 1);
+    expect(ring?.bars.length).toBeLessThanOrEqual(2 * maxBarsPerLane + 1);
     expect(ring?.note).toBe('met after 41s, lost 400 times');
   });
 });

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { kinds } from '../../src/kinds/spec.ts';
-import { explore } from '../../src/rehearsal/explore.ts';
-import type { RehearsalOptions } from '../../src/rehearsal/rehearse.ts';
-import { writeScenario } from '../../src/rehearsal/scenario-file.ts';
-import { forged } from '../harnesses/simulation/forged.ts';
+import type { prerequisiteKinds } from '../../src/kinds/spec.ts';
+import { exploreRandomScenarios } from '../../src/rehearsal/explore.ts';
+import type { SimulatedRunOptions } from '../../src/rehearsal/rehearse.ts';
+import { formatScenarioYaml } from '../../src/rehearsal/scenario-file.ts';
+import { createFakePorts } from '../harnesses/simulation/forged.ts';
 import { configOf, play, startedAt, story } from './support/play.ts';
 
 const examples = `${import.meta.dirname}/../../examples`;
@@ -108,7 +108,7 @@ describe('a scenario decides what becomes of the run', () => {
 });
 
 /** One prerequisite of each kind, as one would write it. */
-const samples: Readonly<Record<Exclude<keyof typeof kinds, 'resource'>, string>> = {
+const samples: Readonly<Record<Exclude<keyof typeof prerequisiteKinds, 'resource'>, string>> = {
   unit: '{ unit: store.service }',
   mount: '{ mount: "/srv/da ta", fstype: xfs, options: [noatime], writable: true }',
   device: '{ device: /dev/mapper/data }',
@@ -139,7 +139,7 @@ describe('every kind can be rehearsed', () => {
   const cases = Object.entries(samples).flatMap(([kind, sample]) => [
     [`a scripted ${kind}`, sample, {}] as const,
     // The virtual node has no enabled sbd.
-    ...(kind === 'sbd' ? [] : [[`a real ${kind}`, sample, { createFakes: forged }] as const]),
+    ...(kind === 'sbd' ? [] : [[`a real ${kind}`, sample, { createFakes: createFakePorts }] as const]),
   ]);
   test.each(cases)('%s is met when the scenario says so, and not before', async (_, sample, options) => {
     const file = `version: 1\nimplicit: false\nprerequisites:\n  it: ${sample}\n`;
@@ -213,9 +213,13 @@ describe('a unit that fails', () => {
 
   test('is among the explored endings, with a scenario that repeats it', async () => {
     const file = fileWith('unit: store');
-    const { endings } = await explore(configOf(file), { count: 60, seed: 1 }, { host: 'n1', version: '1', startedAt });
+    const { endings } = await exploreRandomScenarios(
+      configOf(file),
+      { count: 60, seed: 1 },
+      { host: 'n1', version: '1', startedAt },
+    );
     const { scenario } = endings.find(({ outcome }) => outcome === 'broken')!;
-    expect((await play(file, writeScenario(scenario).replace('scenario: 1', ''))).exitCode).toBe(4);
+    expect((await play(file, formatScenarioYaml(scenario).replace('scenario: 1', ''))).exitCode).toBe(4);
   });
 });
 
@@ -232,7 +236,7 @@ test.each([
     'prerequisites: { a: 2s }\nbus: { lost: 1s, back: 9s }',
   ],
 ])('scripted conditions end as the real kinds do: %s %s', async (fields, scenario) => {
-  const ending = async (options: Pick<RehearsalOptions, 'createFakes'>) => {
+  const ending = async (options: Pick<SimulatedRunOptions, 'createFakes'>) => {
     const rehearsal = await play(`version: 1\n${fields}`, scenario, options);
     const { findings, services } = rehearsal.report;
     return [
@@ -242,5 +246,5 @@ test.each([
       services.map(service => service.readyMs),
     ];
   };
-  expect(await ending({})).toEqual(await ending({ createFakes: forged }));
+  expect(await ending({})).toEqual(await ending({ createFakes: createFakePorts }));
 });

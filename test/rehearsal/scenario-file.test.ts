@@ -1,28 +1,28 @@
 import Ajv from 'ajv';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
-import { readConfig } from '../../src/config/read-config.ts';
-import { randomScenario } from '../../src/rehearsal/explore.ts';
-import { seededRandom } from '../../src/rehearsal/virtual-node.ts';
-import { scenarioSchema } from '../../scripts/json-schema.ts';
-import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';
-import { fairWeather } from '../../src/rehearsal/scenario.ts';
+import { formatConfigDiagnostics } from '../../src/config/print-diagnostic.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { generateRandomScenario } from '../../src/rehearsal/explore.ts';
+import { createSeededRandom } from '../../src/rehearsal/virtual-node.ts';
+import { buildScenarioJsonSchema } from '../../scripts/json-schema.ts';
+import { formatScenarioYaml, parseScenario } from '../../src/rehearsal/scenario-file.ts';
+import { faultFreeScenario } from '../../src/rehearsal/scenario.ts';
 
 const text = 'version: 1\nprerequisites:\n  data: { mount: /srv/data }\n  ring0: { address: 10.77.0.11 }\n';
-const { config } = readConfig([{ file: 'muster.yaml', text }]);
+const { config } = parseConfig([{ file: 'muster.yaml', text }]);
 if (!config) throw new Error('the file of this test is not valid');
 
 function problemsOf(scenario: string): string {
   const source = { file: 's.yaml', text: scenario };
-  const { diagnostics = [] } = readScenario(source, config as NonNullable<typeof config>);
-  return printDiagnostics(diagnostics, [source]);
+  const { diagnostics = [] } = parseScenario(source, config as NonNullable<typeof config>);
+  return formatConfigDiagnostics(diagnostics, [source]);
 }
 
-const isScenario = new Ajv().compile(scenarioSchema());
+const isScenario = new Ajv().compile(buildScenarioJsonSchema());
 
 test('an empty scenario has no faults', () => {
-  expect(readScenario({ file: 's.yaml', text: 'scenario: 1\n' }, config).scenario).toEqual(fairWeather);
+  expect(parseScenario({ file: 's.yaml', text: 'scenario: 1\n' }, config).scenario).toEqual(faultFreeScenario);
 });
 
 test.each([
@@ -56,16 +56,16 @@ test('a file that is no scenario gets a hint for its first line', () => {
 });
 
 test('a scenario that was written reads as the same scenario', () => {
-  const random = seededRandom(7);
-  const exact = (scenario: typeof fairWeather) => ({
+  const random = createSeededRandom(7);
+  const exact = (scenario: typeof faultFreeScenario) => ({
     ...scenario,
     prerequisites: [...scenario.prerequisites],
     services: [...scenario.services],
   });
   for (let count = 0; count < 500; count += 1) {
-    const scenario = randomScenario(config, random);
-    const written = writeScenario(scenario);
-    const { scenario: again, diagnostics } = readScenario({ file: 's.yaml', text: written }, config);
+    const scenario = generateRandomScenario(config, random);
+    const written = formatScenarioYaml(scenario);
+    const { scenario: again, diagnostics } = parseScenario({ file: 's.yaml', text: written }, config);
     expect(diagnostics).toBeUndefined();
     expect(again && exact(again)).toEqual(exact(scenario));
     expect(isScenario(parse(written))).toBe(true);

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { rehearse } from '../../src/rehearsal/rehearse.ts';
-import { scripted } from '../../src/rehearsal/script.ts';
-import { forged } from '../harnesses/simulation/forged.ts';
+import { simulateRun } from '../../src/rehearsal/rehearse.ts';
+import { createScenarioFakes } from '../../src/rehearsal/script.ts';
+import { createFakePorts } from '../harnesses/simulation/forged.ts';
 import { laws } from './schedules/laws.ts';
 import { configOf, schedule } from './schedules/schedule.ts';
 
@@ -10,14 +10,14 @@ const options = { host: 'n1', version: '1', startedAt: new Date('2026-01-01T00:0
 
 /** A few; `npm run schedules` plays many more, and makes one that breaks a law as small as it can be. */
 describe.each([
-  ['scripted conditions', scripted],
-  ['the real kinds', forged],
+  ['scripted conditions', createScenarioFakes],
+  ['the real kinds', createFakePorts],
 ])('every run with %s keeps the laws', (_, createFakes) => {
   test.each([11, 12, 13, 14])('schedules of seed %i', async seed => {
     for (const generated of fc.sample(schedule, { numRuns: 40, seed })) {
       const config = configOf(generated);
       const evidence = {
-        ...(await rehearse(config, generated.scenario, { ...options, createFakes })),
+        ...(await simulateRun(config, generated.scenario, { ...options, createFakes })),
         config,
         scenario: generated.scenario,
       };

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { createStage, playCourses } from '../../src/rehearsal/virtual-node.ts';
-import { fairWeather } from '../../src/rehearsal/scenario.ts';
+import { buildVirtualNode, schedulePrerequisiteTimelines } from '../../src/rehearsal/virtual-node.ts';
+import { faultFreeScenario } from '../../src/rehearsal/scenario.ts';
 import { configOf, startedAt } from './support/play.ts';
 
 test('a prerequisite is unmet until the time that the scenario gives', async () => {
   const config = configOf('version: 1\nimplicit: false\nprerequisites: { data: { path: /srv/data } }');
   const prerequisites = new Map([['data', [{ at: 3000, met: true }]]]);
-  const node = createStage(config, { ...fairWeather, prerequisites }, startedAt);
+  const node = buildVirtualNode(config, { ...faultFreeScenario, prerequisites }, startedAt);
   const changes: object[] = [];
-  playCourses(node, () => met => changes.push({ at: node.clock.now(), met }));
+  schedulePrerequisiteTimelines(node, () => met => changes.push({ at: node.clock.now(), met }));
   await node.clock.advanceUntil(() => false);
   expect(changes).toEqual([
     { at: 0, met: false },

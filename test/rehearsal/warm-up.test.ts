@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { warmUp } from '../../src/rehearsal/warm-up.ts';
+import { warmUpWithSimulatedRun } from '../../src/rehearsal/warm-up.ts';
 
 it('the warm-up goes through a whole start', async () => {
-  expect(await warmUp()).toMatchObject({
+  expect(await warmUpWithSimulatedRun()).toMatchObject({
     exitCode: 0,
     active: ['corosync.service', 'pacemaker.service', 'pcsd.service'],
   });

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
 import { inBoot, record } from './support/boots.ts';
-import { realStart, chooseRun, addIfNotKept } from '../../src/report/choose-run.ts';
+import { findRunThatStartedCluster, includeUnstoredRun, selectStoredRun } from '../../src/report/choose-run.ts';
 import { reportOf } from './support/stream.ts';
 import * as runs from './support/runs.ts';
 
 test('the run that started the cluster is preferred to a later one that found it running', () => {
   const boot = { offset: 0, ...record(1, reportOf(runs.goodBoot()), reportOf(runs.allUpAlready())) };
-  const last = chooseRun(boot, undefined);
+  const last = selectStoredRun(boot, undefined);
   expect(last.number).toBe(2);
-  expect(realStart(boot, last).number).toBe(1);
+  expect(findRunThatStartedCluster(boot, last).number).toBe(1);
 });
 
 test('the current run is added only if the history lacks it', () => {
-  expect(addIfNotKept([record(1)], inBoot(1))).toEqual([record(1)]);
-  expect(addIfNotKept([record(1)], inBoot(2))).toEqual([record(2), record(1)]);
+  expect(includeUnstoredRun([record(1)], inBoot(1))).toEqual([record(1)]);
+  expect(includeUnstoredRun([record(1)], inBoot(2))).toEqual([record(2), record(1)]);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { numberBoots, type KeptRun } from '../../src/report/kept-runs.ts';
+import { assignBootOffsets, type StoredRun } from '../../src/report/kept-runs.ts';
 import type { Report } from '../../src/report/report.ts';
 import { renderComparison } from '../../src/report/render-comparison.ts';
-import { compare, isLike, standsFor, type Comparison } from '../../src/report/compare.ts';
+import { areRunsComparable, compareRuns, pickRepresentativeRun, type RunComparison } from '../../src/report/compare.ts';
 import { boot, bootId, held, inBoot, kept, record } from './support/boots.ts';
 import * as runs from './support/runs.ts';
 import { reportOf } from './support/stream.ts';
@@ -10,7 +10,7 @@ import { reportOf } from './support/stream.ts';
 const good = reportOf(runs.goodBoot());
 const style = { columns: 80, colour: false, utf8: false, all: false };
 
-const changeOf = ({ measures }: Comparison, phase: string, name: string) =>
+const changeOf = ({ measures }: RunComparison, phase: string, name: string) =>
   measures.find(measure => measure.phase === phase && measure.name === name)?.change;
 
 describe('one run against another', () => {
@@ -40,17 +40,17 @@ describe('one run against another', () => {
 
   test('ignores a difference within the normal variation of other boots', () => {
     const other = [3000, 9000, 3100, 8800, 3000, 9100].map(san => boot({ san }));
-    const [run, before, ...rest] = kept(boot({ san: 9000 }), boot({ san: 3000 }), ...other) as [KeptRun, KeptRun];
-    expect(changeOf(compare(run, [before]), 'wait', 'san')).toBe('slower');
-    expect(changeOf(compare(run, [before], { spreadFrom: rest }), 'wait', 'san')).toBe('same');
-    const [slow] = kept(boot({ san: 40_000 })) as [KeptRun];
-    expect(changeOf(compare(slow, [before], { spreadFrom: rest }), 'wait', 'san')).toBe('slower');
+    const [run, before, ...rest] = kept(boot({ san: 9000 }), boot({ san: 3000 }), ...other) as [StoredRun, StoredRun];
+    expect(changeOf(compareRuns(run, [before]), 'wait', 'san')).toBe('slower');
+    expect(changeOf(compareRuns(run, [before], { spreadFrom: rest }), 'wait', 'san')).toBe('same');
+    const [slow] = kept(boot({ san: 40_000 })) as [StoredRun];
+    expect(changeOf(compareRuns(slow, [before], { spreadFrom: rest }), 'wait', 'san')).toBe('slower');
   });
 
   test('names a time that got back to what is usual', () => {
     const usual = Array.from({ length: 8 }, () => boot());
-    const [run, before, ...rest] = kept(boot(), boot({ san: 60_000 }), ...usual) as [KeptRun, KeptRun];
-    expect(changeOf(compare(run, [before], { spreadFrom: rest }), 'wait', 'san')).toBe('faster');
+    const [run, before, ...rest] = kept(boot(), boot({ san: 60_000 }), ...usual) as [StoredRun, StoredRun];
+    expect(changeOf(compareRuns(run, [before], { spreadFrom: rest }), 'wait', 'san')).toBe('faster');
   });
 
   test('does not compare a duration that only one run has', () => {
@@ -95,22 +95,26 @@ describe('one run against many', () => {
 
   test('counts only runs that were begun alike and started something', () => {
     const [boot1, byHand, upAlready] = kept(good, { ...good, trigger: 'manual' }, reportOf(runs.allUpAlready())) as [
-      KeptRun,
-      KeptRun,
-      KeptRun,
+      StoredRun,
+      StoredRun,
+      StoredRun,
     ];
-    expect([isLike(boot1, boot1), isLike(boot1, byHand), isLike(byHand, upAlready)]).toEqual([true, false, false]);
+    expect([
+      areRunsComparable(boot1, boot1),
+      areRunsComparable(boot1, byHand),
+      areRunsComparable(byHand, upAlready),
+    ]).toEqual([true, false, false]);
   });
 });
 
 test('a boot is represented by its last run at boot that started a service', () => {
   const late = inBoot(60, reportOf(runs.lateBoot()));
-  const [whole] = numberBoots(
+  const [whole] = assignBootOffsets(
     [record(60, late, inBoot(60), inBoot(60, reportOf(runs.allUpAlready())), { ...late, trigger: 'manual' })],
     bootId(60),
   );
   if (!whole) throw new Error('no boot');
-  expect(standsFor(whole, 'boot').number).toBe(2);
-  expect(standsFor(whole, 'manual').number).toBe(4);
-  expect(standsFor(whole, 'rehearsal').number).toBe(4);
+  expect(pickRepresentativeRun(whole, 'boot').number).toBe(2);
+  expect(pickRepresentativeRun(whole, 'manual').number).toBe(4);
+  expect(pickRepresentativeRun(whole, 'rehearsal').number).toBe(4);
 });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { Comparison } from '../../src/report/compare.ts';
+import type { RunComparison } from '../../src/report/compare.ts';
 import type { Report } from '../../src/report/report.ts';
 import { boot, held } from './support/boots.ts';
 import * as runs from './support/runs.ts';
 import { reportOf } from './support/stream.ts';
 
 const good = reportOf(runs.goodBoot());
-const changed = ({ differences }: Comparison) =>
+const changed = ({ differences }: RunComparison) =>
   differences.map(({ change, what, name, detail }) => `${change} ${what} ${name}: ${detail}`);
 
 describe('the differences between two runs', () => {

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { labelled, wordsOf } from '../../src/messages/catalogue.ts';
-import { addRun, readBoots, readLastRun, type History } from '../../src/report/history.ts';
-import { findBoots, numberBoots } from '../../src/report/kept-runs.ts';
+import { formatCodeAndMessage, formatMessageText } from '../../src/messages/catalogue.ts';
+import { appendRunToHistory, readLastRun, readStoredBoots, type RunHistoryStore } from '../../src/report/history.ts';
+import { assignBootOffsets, findMatchingBoots } from '../../src/report/kept-runs.ts';
 import type { Report } from '../../src/report/report.ts';
 import { fileEntry } from '../support/file-entry.ts';
 import * as runs from './support/runs.ts';
@@ -15,8 +15,8 @@ const report = (boot: number, reason = 'all works'): Report => ({
   reason,
 });
 
-async function readBoot(history: History, offset: number, currentBootId: string) {
-  return findBoots(numberBoots(await readBoots(history), currentBootId), { offset })[0];
+async function readBoot(history: RunHistoryStore, offset: number, currentBootId: string) {
+  return findMatchingBoots(assignBootOffsets(await readStoredBoots(history), currentBootId), { offset })[0];
 }
 
 function setUp(failing: Partial<Record<'list' | 'read' | 'write' | 'remove', string>> = {}) {
@@ -26,8 +26,8 @@ function setUp(failing: Partial<Record<'list' | 'read' | 'write' | 'remove', str
   const fail = (what: keyof typeof failing) => {
     if (failing[what] !== undefined) throw new Error(failing[what]);
   };
-  const history: History = {
-    notice: (...said) => void notices.push(wordsOf(...said)),
+  const history: RunHistoryStore = {
+    notice: (...said) => void notices.push(formatMessageText(...said)),
     folder: '/boots',
     files: {
       list: async () => {
@@ -60,8 +60,8 @@ function setUp(failing: Partial<Record<'list' | 'read' | 'write' | 'remove', str
 describe('the history', () => {
   it('keeps the runs of one boot in one file, in their order, and knows the last', async () => {
     const { history, files } = setUp();
-    await addRun(history, report(1, 'first'));
-    await addRun(history, report(1, 'second'));
+    await appendRunToHistory(history, report(1, 'first'));
+    await appendRunToHistory(history, report(1, 'second'));
     expect([...files.keys()]).toEqual([`${bootId(1)}.json`]);
     expect((await readBoot(history, 0, bootId(1)))?.runs.map(({ reason }) => reason)).toEqual(['first', 'second']);
     expect((await readLastRun(history))?.reason).toBe('second');
@@ -70,13 +70,13 @@ describe('the history', () => {
   it('gives a report back as it was', async () => {
     const { history } = setUp();
     const whole = { ...reportOf(runs.retriedBoot()), bootId: bootId(7) };
-    await addRun(history, whole);
+    await appendRunToHistory(history, whole);
     expect(await readLastRun(history)).toEqual(JSON.parse(JSON.stringify(whole)));
   });
 
   it('counts boots as journalctl does, whether or not muster ran in this one', async () => {
     const { history } = setUp();
-    for (const boot of [1, 2, 3]) await addRun(history, report(boot));
+    for (const boot of [1, 2, 3]) await appendRunToHistory(history, report(boot));
     const found = async (offset: number, current: number) => (await readBoot(history, offset, bootId(current)))?.bootId;
     expect(await Promise.all([0, -1, -2, -3].map(offset => found(offset, 3)))).toEqual([
       bootId(3),
@@ -89,21 +89,24 @@ describe('the history', () => {
 
   it('keeps the newest 20 runs of a boot and the newest 50 boots', async () => {
     const { history, files } = setUp();
-    for (let run = 1; run <= 23; run++) await addRun(history, report(1, `run ${run}`));
+    for (let run = 1; run <= 23; run++) await appendRunToHistory(history, report(1, `run ${run}`));
     const kept = (await readBoot(history, 0, bootId(1)))?.runs.map(({ reason }) => reason);
     expect([kept?.length, kept?.[0], kept?.at(-1)]).toEqual([20, 'run 4', 'run 23']);
-    for (let boot = 2; boot <= 53; boot++) await addRun(history, report(boot));
+    for (let boot = 2; boot <= 53; boot++) await appendRunToHistory(history, report(boot));
     expect(files.size).toBe(50);
-    const boots = (await readBoots(history)).map(record => record.bootId);
+    const boots = (await readStoredBoots(history)).map(record => record.bootId);
     expect([boots[0], boots.at(-1)]).toEqual([bootId(53), bootId(4)]);
   });
 
   it('goes on when an old one cannot be removed, and says so', async () => {
     const { history, files } = setUp();
-    for (let boot = 1; boot <= 50; boot++) await addRun(history, report(boot));
+    for (let boot = 1; boot <= 50; boot++) await appendRunToHistory(history, report(boot));
     const told: string[] = [];
     const store = { ...history.files, remove: () => Promise.reject(new Error('EPERM: not permitted')) };
-    await addRun({ ...history, files: store, notice: (...said) => void told.push(labelled(...said)) }, report(51));
+    await appendRunToHistory(
+      { ...history, files: store, notice: (...said) => void told.push(formatCodeAndMessage(...said)) },
+      report(51),
+    );
     expect([files.size, told]).toEqual([
       51,
       [
@@ -116,15 +119,15 @@ describe('the history', () => {
     const { history, files, put } = setUp();
     put(`.${bootId(1)}.json.105.10.tmp`, '{"schema":');
     put('notes.tmp', 'mine');
-    await addRun(history, report(1));
+    await appendRunToHistory(history, report(1));
     expect([...files.keys()]).toEqual(['notes.tmp', `${bootId(1)}.json`]);
   });
 
   it('keeps the current boot even if its file has the oldest timestamp', async () => {
     const { history, files } = setUp();
-    for (let boot = 1; boot <= 50; boot++) await addRun(history, report(boot));
+    for (let boot = 1; boot <= 50; boot++) await appendRunToHistory(history, report(boot));
     const write = history.files.write.bind(history.files);
-    const backwards: History = {
+    const backwards: RunHistoryStore = {
       ...history,
       files: {
         ...history.files,
@@ -134,14 +137,14 @@ describe('the history', () => {
         },
       },
     };
-    await addRun(backwards, report(99));
+    await appendRunToHistory(backwards, report(99));
     expect([files.size, files.has(`${bootId(99)}.json`), files.has(`${bootId(1)}.json`)]).toEqual([50, true, false]);
   });
 
   it('never touches files that are not its own', async () => {
     const { history, files, put } = setUp();
     for (const name of ['README', 'notes.json', '.hidden', 'x.json.bak']) put(name, 'mine');
-    for (let boot = 1; boot <= 55; boot++) await addRun(history, report(boot));
+    for (let boot = 1; boot <= 55; boot++) await appendRunToHistory(history, report(boot));
     expect(['README', 'notes.json', '.hidden', 'x.json.bak'].filter(name => !files.has(name))).toEqual([]);
     expect(files.size).toBe(54);
   });
@@ -154,7 +157,7 @@ describe('the history', () => {
     ['with a run that is none', '{"schema":"muster.boot/1","bootId":"x","runs":[{"schema":"muster.report/1"}]}'],
   ])('skips a file that is %s, and says so', async (_, text) => {
     const { history, notices, put } = setUp();
-    await addRun(history, report(1, 'sound'));
+    await appendRunToHistory(history, report(1, 'sound'));
     put(`${bootId(2)}.json`, text);
     expect((await readLastRun(history))?.reason).toBe('sound');
     expect(notices).toEqual([
@@ -177,7 +180,7 @@ describe('the history', () => {
     const { history, files, notices, put } = setUp();
     const later = { schema: 'muster.report/9', of: 'a later version' };
     put(`${bootId(1)}.json`, JSON.stringify({ schema: 'muster.boot/1', bootId: bootId(1), runs: [later] }));
-    expect(await addRun(history, report(1, 'now'))).toBe(true);
+    expect(await appendRunToHistory(history, report(1, 'now'))).toBe(true);
     expect(JSON.parse(files.get(`${bootId(1)}.json`)?.text ?? '')).toMatchObject({ runs: [later, { reason: 'now' }] });
     expect(notices).toEqual([]);
     expect((await readLastRun(history))?.reason).toBe('now');
@@ -185,7 +188,7 @@ describe('the history', () => {
 
   it('refuses an invalid boot id as a file name', async () => {
     const { history, files, notices } = setUp();
-    expect(await addRun(history, { ...report(1), bootId: '../../etc/passwd' })).toBe(false);
+    expect(await appendRunToHistory(history, { ...report(1), bootId: '../../etc/passwd' })).toBe(false);
     expect([files.size, notices[0]]).toEqual([
       0,
       'the report could not be saved: "../../etc/passwd" is not a boot id; until the next run starts, muster report still shows it',
@@ -203,12 +206,12 @@ describe('the history', () => {
     ['list', 'EACCES', true, 'earlier reports are not shown, because their folder cannot be read: EACCES'],
   ] as const)('goes on when the store cannot %s', async (what, error, kept, notice) => {
     const { history, notices } = setUp({ [what]: error });
-    expect(await addRun(history, report(1))).toBe(kept);
+    expect(await appendRunToHistory(history, report(1))).toBe(kept);
     expect(notices).toContain(notice);
   });
 
   it('is empty where nothing was ever written', async () => {
     const { history, notices } = setUp();
-    expect([await readLastRun(history), await readBoots(history), notices]).toEqual([undefined, [], []]);
+    expect([await readLastRun(history), await readStoredBoots(history), notices]).toEqual([undefined, [], []]);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
-import { renderJunit } from '../../src/report/junit.ts';
+import { renderJunitReport } from '../../src/report/junit.ts';
 import type { Report } from '../../src/report/report.ts';
 import { readJunit, type Element } from './support/junit-rules.ts';
 import { neverReached } from './support/pictures.ts';
@@ -12,7 +12,7 @@ const all: [string, () => RunEvent[]][] = Object.entries(runs).flatMap(([name, v
 );
 
 const suite = (report: Report, name: string) =>
-  readJunit(renderJunit(report)).children.find(element => element.attributes['name'] === `muster.${name}`);
+  readJunit(renderJunitReport(report)).children.find(element => element.attributes['name'] === `muster.${name}`);
 const cases = (report: Report, name: string) =>
   Object.fromEntries(
     (suite(report, name)?.children ?? [])
@@ -24,7 +24,7 @@ const describeCase = ({ attributes, children: [result] }: Element) =>
 
 describe('the JUnit file', () => {
   test.each(all)('of %s is valid by both schemas', (_, events) => {
-    expect(readJunit(renderJunit(reportOf(events()))).children.length).toBeGreaterThan(1);
+    expect(readJunit(renderJunitReport(reportOf(events()))).children.length).toBeGreaterThan(1);
   });
 
   test('has a case for the run, for each prerequisite and for each service, with the time each took in seconds', () => {
@@ -135,7 +135,7 @@ describe('the JUnit file', () => {
       })),
       findings: [{ code: text, severity: 'error', message: text, remedy: text }],
     };
-    const read = readJunit(renderJunit(hostile));
+    const read = readJunit(renderJunitReport(hostile));
     expect(read.children.map(({ attributes }) => attributes['tests'])).toEqual(['1', '4', '3', '1']);
     if (text.includes('💾')) expect(read.children[0]?.attributes['hostname']).toBe(text);
   });

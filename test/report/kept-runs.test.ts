@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findBoots, numberBoots, readBootName } from '../../src/report/kept-runs.ts';
+import { assignBootOffsets, findMatchingBoots, parseBootSelector } from '../../src/report/kept-runs.ts';
 import { bootId, record } from './support/boots.ts';
 
 const records = [record(5), record(4), record(3)];
@@ -10,18 +10,18 @@ describe('boots are counted back as journalctl does', () => {
     ['when nothing is kept of the current one', 9, [-1, -2, -3]],
     ['when the current one was not written last', 4, [0, -1, -2]],
   ])('%s', (_, current, offsets) => {
-    const boots = numberBoots(records, bootId(current));
+    const boots = assignBootOffsets(records, bootId(current));
     expect(boots.map(({ offset }) => offset)).toEqual(offsets);
     if (offsets[0] === 0) expect(boots[0]?.bootId).toBe(bootId(current));
   });
 
   test('whether or not their ids have dashes', () => {
-    expect(numberBoots(records, bootId(5).replaceAll('-', ''))[0]?.offset).toBe(0);
+    expect(assignBootOffsets(records, bootId(5).replaceAll('-', ''))[0]?.offset).toBe(0);
   });
 });
 
 describe('a boot is named', () => {
-  const boots = numberBoots(records, bootId(5));
+  const boots = assignBootOffsets(records, bootId(5));
   test.each([
     ['0', [5]],
     ['-0', [5]],
@@ -34,12 +34,12 @@ describe('a boot is named', () => {
     ['a1b2c', [5, 4, 3]],
     ['ffff', []],
   ])('as %s', (text, found) => {
-    const name = readBootName(text);
-    expect(name && findBoots(boots, name).map(boot => boot.bootId)).toEqual(found.map(bootId));
+    const name = parseBootSelector(text);
+    expect(name && findMatchingBoots(boots, name).map(boot => boot.bootId)).toEqual(found.map(bootId));
   });
 
   test.each(['1', '+2', '', '-', 'abc', 'latest', '1.5', '-1.5', '../../../etc/passwd', 'a'.repeat(33), '0x10'])(
     'never as %j',
-    text => expect(readBootName(text)).toBeUndefined(),
+    text => expect(parseBootSelector(text)).toBeUndefined(),
   );
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { planRun } from '../../src/config/plan.ts';
-import { planDot } from '../../src/report/plan-dot.ts';
+import { renderPlanAsGraphviz } from '../../src/report/plan-dot.ts';
 import { node } from '../cli/support/node.ts';
 import { config } from '../checks/support/node.ts';
 
@@ -13,8 +13,9 @@ prerequisites:
   shared: { mount: /srv/shared }
 services: [corosync, pacemaker, { unit: pcsd, requires: [shared] }]
 `;
-  expect(planDot(planRun(config(text)), [{ code: 'autostart', severity: 'error', message: '', remedy: '' }]))
-    .toMatchInlineSnapshot(`
+  expect(
+    renderPlanAsGraphviz(planRun(config(text)), [{ code: 'autostart', severity: 'error', message: '', remedy: '' }]),
+  ).toMatchInlineSnapshot(`
       "digraph muster {
         rankdir=LR;
         label="By hand, muster up ends within 1h 6min, even if every step is\\nslow\\nFindings: 1 error (muster plan)";
@@ -46,7 +47,7 @@ implicit: false
 prerequisites:
   data: { path: '/srv/"a\nb" & <c>; }' }
 `;
-  const dot = planDot(planRun(config(text)), []);
+  const dot = renderPlanAsGraphviz(planRun(config(text)), []);
   expect(dot).toContain(String.raw`label="data\npath /srv/\"a\\nb\" &amp; <c>; }\nno limit at boot"`);
 });
 
@@ -56,14 +57,14 @@ test('long disk names keep their distinguishing end', () => {
 implicit: false
 prerequisites: { data: { device: ${disk}10 }, log: { device: ${disk}11 }, other: { device: "${disk}/${'x'.repeat(60)}12" } }
 `;
-  const dot = planDot(planRun(config(text)), []);
+  const dot = renderPlanAsGraphviz(planRun(config(text)), []);
   expect(dot).toContain(String.raw`label="data\ndevice\n${disk}10\nno limit at boot"`);
   expect(dot).toContain(String.raw`label="log\ndevice\n${disk}11\nno limit at boot"`);
   expect(dot).toContain(String.raw`${disk}/\n${'x'.repeat(60)}12\nno limit at boot"`);
 });
 
 test('without prerequisites the gate comes first', () => {
-  const dot = planDot(planRun(config('implicit: false')), []);
+  const dot = renderPlanAsGraphviz(planRun(config('implicit: false')), []);
   expect(dot).toContain('gate -> "service corosync.service";');
   expect(dot).not.toContain('-> gate');
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { mostPrerequisites } from '../../src/config/fields.ts';
+import { maxPrerequisites } from '../../src/config/fields.ts';
 import { planRun } from '../../src/config/plan.ts';
 import type { Finding } from '../../src/messages/findings.ts';
-import { planDocument, renderPlan } from '../../src/report/plan.ts';
+import { buildPlanJson, renderPlan } from '../../src/report/plan.ts';
 import { config } from '../checks/support/node.ts';
 
 const file = `
@@ -55,7 +55,7 @@ test('the tree shows the order, the deadlines and what was found', () => {
 
 test('the longest allowed chain is shown with a limited indent', () => {
   const singleEntry = config('prerequisites: { p0: { path: /p } }\nimplicit: false');
-  const chain = Array.from({ length: mostPrerequisites }, (_, i) =>
+  const chain = Array.from({ length: maxPrerequisites }, (_, i) =>
     singleEntry.prerequisites.map(first => ({ ...first, name: `p${i}`, after: i === 0 ? [] : [`p${i - 1}`] })),
   ).flat();
   const lines = renderPlan(planRun({ ...singleEntry, prerequisites: chain }), [], style).split('\n');
@@ -132,7 +132,7 @@ test('without prerequisites and findings it says so', () => {
 });
 
 test('as JSON, times are in milliseconds and absent ones are null', () => {
-  const document = planDocument(planRun(config(file)), [finding], false);
+  const document = buildPlanJson(planRun(config(file)), [finding], false);
   expect(document).toMatchObject({
     schema: 'muster.plan/1',
     deadlineMs: 600_000,
@@ -179,7 +179,7 @@ services: [{ unit: corosync, requires: [ring0] }, pacemaker, { unit: pcsd, requi
     No findings
     "
   `);
-  const { gate, services, prerequisites } = planDocument(planned, [], true);
+  const { gate, services, prerequisites } = buildPlanJson(planned, [], true);
   expect(gate.after).toEqual(['ring0']);
   expect(prerequisites.map(({ requiredBy }) => requiredBy)).toEqual([[], ['pcsd.service']]);
   expect(services.map(({ requires, longestRequiredMs }) => [requires, longestRequiredMs])).toEqual([

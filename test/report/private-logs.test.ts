@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
-import { catalogue } from '../../src/diagnose/diagnosis.ts';
-import { logRemover, privatePathOf, readReports, writeReports } from '../../src/report/private-logs.ts';
+import { knownFailureCauses } from '../../src/diagnose/diagnosis.ts';
+import {
+  createLogQuoteRedactor,
+  getPrivateCopyPath,
+  readReportFile,
+  writeReportFile,
+} from '../../src/report/private-logs.ts';
 
 const path = '/run/muster/state.json';
 const log = ['login with hunter2 refused', "store.service: Failed with result 'exit-code'."];
@@ -27,31 +32,31 @@ test.each<[string, object]>([
   ['the proof of a cause', { cause: { why: 'it ends', seen: 'corosync.service: hunter2' } }],
 ])('only root can read %s', async (_, document) => {
   const { root, other } = disk();
-  await writeReports(root, path, document);
-  expect(JSON.parse((await readReports(root, path))!)).toEqual(document);
-  const open = (await readReports(other, path))!;
+  await writeReportFile(root, path, document);
+  expect(JSON.parse((await readReportFile(root, path))!)).toEqual(document);
+  const open = (await readReportFile(other, path))!;
   expect(Object.keys(JSON.parse(open) as object)).toEqual(Object.keys(document));
   expect(open).not.toContain('hunter2');
 });
 
 test('a report without log lines is one file, and outdates an earlier copy', async () => {
   const { stored, root } = disk();
-  await writeReports(root, path, { log: [] });
+  await writeReportFile(root, path, { log: [] });
   expect([...stored.keys()]).toEqual([path]);
-  await writeReports(root, path, { log });
-  await writeReports(root, path, { log: [], outcome: 'ready' });
-  expect(await readReports(root, path)).toBe('{"log":[],"outcome":"ready"}\n');
+  await writeReportFile(root, path, { log });
+  await writeReportFile(root, path, { log: [], outcome: 'ready' });
+  expect(await readReportFile(root, path)).toBe('{"log":[],"outcome":"ready"}\n');
 });
 
 test('a copy that is cut short does not hide the report', async () => {
   const { stored, root } = disk();
-  await writeReports(root, path, { log });
-  await root.write(privatePathOf(path), stored.get(privatePathOf(path))!.text.slice(0, -9));
-  expect(await readReports(root, path)).toBe('{"log":[]}\n');
+  await writeReportFile(root, path, { log });
+  await root.write(getPrivateCopyPath(path), stored.get(getPrivateCopyPath(path))!.text.slice(0, -9));
+  expect(await readReportFile(root, path)).toBe('{"log":[]}\n');
 });
 
 test('a diagnosis shows other users only names and numbers of a log line', () => {
-  const open = catalogue.flatMap(({ message, remedy }) => [message, remedy]).map(logRemover([]));
+  const open = knownFailureCauses.flatMap(({ message, remedy }) => [message, remedy]).map(createLogQuoteRedactor([]));
   const places = new Set(open.flatMap(text => text.match(/(?<=\{)\w+(?=\})/g) ?? []));
   expect([...places].sort()).toEqual(['address', 'carrier', 'daemon', 'file', 'id', 'other', 'own', 'path', 'unit']);
 });

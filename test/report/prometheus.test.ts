@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
-import { renderPrometheus } from '../../src/report/prometheus.ts';
+import { renderPrometheusReport } from '../../src/report/prometheus.ts';
 import type { Report } from '../../src/report/report.ts';
 import { readExposition } from './support/exposition.ts';
 import { neverReached } from './support/pictures.ts';
 import * as runs from './support/runs.ts';
 import { reportOf } from './support/stream.ts';
 
-const metricsOf = (report: Report) => readExposition(renderPrometheus(report));
+const metricsOf = (report: Report) => readExposition(renderPrometheusReport(report));
 const valueOf = (report: Report, name: string, labels: Readonly<Record<string, string>> = {}) =>
   metricsOf(report)
     .get(`muster_${name}`)
@@ -77,7 +77,7 @@ describe('the metrics', () => {
   });
 
   test('have no label whose value changes from run to run', () => {
-    const labels = (report: Report) => renderPrometheus(report).replace(/ [\d.e-]+$/gm, '');
+    const labels = (report: Report) => renderPrometheusReport(report).replace(/ [\d.e-]+$/gm, '');
     const other = {
       ...good,
       bootId: 'another',

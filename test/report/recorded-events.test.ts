@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { recordedEvents } from '../../src/report/recorded-events.ts';
+import { parseRecordedEvents } from '../../src/report/recorded-events.ts';
 import { reportOf } from './support/stream.ts';
 import * as runs from './support/runs.ts';
 
 test('invalid events are dropped, and times neither decrease nor exceed the run', () => {
   const events = [50, -1, 20, 900].map(at => ({ at, type: 'gate-passed' as const }));
   const report = { ...reportOf(runs.goodBoot()), durationMs: 100, events };
-  expect(recordedEvents(report)).toMatchObject([
+  expect(parseRecordedEvents(report)).toMatchObject([
     { at: 50, index: 0 },
     { at: 50, index: 1 },
     { at: 100, index: 2 },

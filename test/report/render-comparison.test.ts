@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Report } from '../../src/report/report.ts';
-import { comparisonDocument, renderComparison } from '../../src/report/render-comparison.ts';
+import { buildComparisonJson, renderComparison } from '../../src/report/render-comparison.ts';
 import { boot, bootId, held } from './support/boots.ts';
 import * as runs from './support/runs.ts';
 import { reportOf } from './support/stream.ts';
@@ -81,7 +81,7 @@ describe('the rendered comparison', () => {
 
   test('is available as JSON', () => {
     const others = [3000, 3200, 2900, 3100, 3300].map(san => boot({ san })) as [Report, ...Report[]];
-    expect(comparisonDocument(held(boot({ san: 12_000 }), ...others))).toMatchObject({
+    expect(buildComparisonJson(held(boot({ san: 12_000 }), ...others))).toMatchObject({
       schema: 'muster.comparison/1',
       run: { boot: 0, bootId: bootId(60), run: 1, outcome: 'ready' },
       against: [{ boot: -1 }, { boot: -2 }, { boot: -3 }, { boot: -4 }, { boot: -5 }],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { withSteps } from '../../src/lib/advice.ts';
-import { renderJson, reportSchema } from '../../src/report/report.ts';
+import { addRemedyStepsToJson } from '../../src/lib/advice.ts';
+import { renderJsonReport, reportSchema } from '../../src/report/report.ts';
 import * as runs from './support/runs.ts';
 import { reportOf, stream } from './support/stream.ts';
 
@@ -19,19 +19,19 @@ const streams = {
 describe('the JSON report', () => {
   it.each(Object.entries(streams))('comes back from its text as it was: %s', (_, events) => {
     const report = reportOf(events);
-    const read: unknown = JSON.parse(renderJson(report));
-    expect(reportSchema.parse(read)).toEqual(JSON.parse(JSON.stringify(withSteps(report))));
+    const read: unknown = JSON.parse(renderJsonReport(report));
+    expect(reportSchema.parse(read)).toEqual(JSON.parse(JSON.stringify(addRemedyStepsToJson(report))));
   });
 
   it('has every key in every report, null where nothing is known', () => {
     const keysOf = (events: (typeof streams)['good']) => {
-      const report = JSON.parse(renderJson(reportOf(events))) as Record<string, unknown>;
+      const report = JSON.parse(renderJsonReport(reportOf(events))) as Record<string, unknown>;
       return Object.keys(report);
     };
     const all = keysOf(streams.good);
     for (const events of Object.values(streams)) expect(keysOf(events)).toEqual(all);
     const unknown = stream([]).cluster({ quorate: true }).events;
-    expect(JSON.parse(renderJson(reportOf(unknown)))).toHaveProperty('cluster', {
+    expect(JSON.parse(renderJsonReport(reportOf(unknown)))).toHaveProperty('cluster', {
       quorate: true,
       waitForAll: null,
       dc: null,
@@ -44,7 +44,7 @@ describe('the JSON report', () => {
     const report = reportOf(streams.good);
     const shuffled = Object.fromEntries([['tomorrow', 1] as const, ...Object.entries(report).reverse()]);
     const [usual, other] = [report, { ...shuffled, ...report }].map(variant =>
-      Object.keys(JSON.parse(renderJson(variant)) as object),
+      Object.keys(JSON.parse(renderJsonReport(variant)) as object),
     );
     expect(other).toEqual([...(usual ?? []), 'tomorrow']);
     expect(usual?.filter(key => key !== 'steps')).toEqual(Object.keys(report));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { numberBoots, runsOf } from '../../src/report/kept-runs.ts';
+import { assignBootOffsets, listNumberedRuns } from '../../src/report/kept-runs.ts';
 import type { Report } from '../../src/report/report.ts';
-import { renderRuns, runsDocument } from '../../src/report/runs.ts';
+import { buildRunListJson, renderRunList } from '../../src/report/runs.ts';
 import { bootId, inBoot, record } from './support/boots.ts';
 import * as runs from './support/runs.ts';
 import { reportOf } from './support/stream.ts';
@@ -10,10 +10,10 @@ const style = { columns: 80, colour: false, utf8: false };
 
 describe('the list of runs', () => {
   const kept = (...reports: readonly Report[]) =>
-    numberBoots(
+    assignBootOffsets(
       reports.map((report, index) => record(20 - index, report)),
       bootId(20),
-    ).flatMap(boot => runsOf(boot));
+    ).flatMap(boot => listNumberedRuns(boot));
 
   test('shows the start, trigger, outcome, time until ready and longest wait of each run', () => {
     const list = kept(
@@ -22,7 +22,7 @@ describe('the list of runs', () => {
       inBoot(18, reportOf(runs.heldBoot())),
       inBoot(17, reportOf(runs.allUpAlready())),
     );
-    expect(renderRuns(list, style)).toBe(
+    expect(renderRunList(list, style)).toBe(
       [
         'Boot  Id        Run  Started (+01:00)  By    Outcome    Ready  Longest wait',
         '   0  a1b2c314    1  2026-03-20 03:12  boot  ready       8.2s  san 3.1s',
@@ -39,8 +39,10 @@ describe('the list of runs', () => {
     const name = '\u001b[31m'.repeat(30);
     const prerequisites = report.prerequisites.map(row => ({ ...row, name, waitedMs: 7_500_000 }));
     const long = inBoot(20, { ...report, outcome: 'interrupted', prerequisites }, { startedAt: '\u001b]0;x\u0007\n' });
-    const text = renderRuns(
-      numberBoots([record(20, ...Array.from({ length: 20 }, () => long)), record(19)], bootId(1)).flatMap(runsOf),
+    const text = renderRunList(
+      assignBootOffsets([record(20, ...Array.from({ length: 20 }, () => long)), record(19)], bootId(1)).flatMap(
+        listNumberedRuns,
+      ),
       style,
     );
     for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
@@ -57,7 +59,7 @@ describe('the list of runs', () => {
       inBoot(20, { ...slow, services, prerequisites: waited('san', 750_000) }),
       inBoot(19, { ...slow, outcome: 'interrupted', prerequisites: waited('storage-array', 45_000) }),
     );
-    expect(renderRuns(list, { ...style, utf8: true })).toBe(
+    expect(renderRunList(list, { ...style, utf8: true })).toBe(
       [
         'Boot  Id        Run  Started (+01:00)  By    Outcome          Ready  Waited for',
         '   0  a1b2c314    1  2026-03-20 03:12  boot  ready        12min 34s  san 13min',
@@ -68,12 +70,15 @@ describe('the list of runs', () => {
   });
 
   test('leaves out the zone of the times when they have several', () => {
-    const text = renderRuns(kept(inBoot(20), inBoot(19, undefined, { startedAt: '2026-03-29T03:12:09+02:00' })), style);
+    const text = renderRunList(
+      kept(inBoot(20), inBoot(19, undefined, { startedAt: '2026-03-29T03:12:09+02:00' })),
+      style,
+    );
     expect(text.split('\n')[0]).toMatch(/ Started {11}By /);
   });
 
   test('is available as JSON', () => {
-    expect(runsDocument(kept(inBoot(20), inBoot(19, reportOf(runs.heldBoot()))))).toMatchObject({
+    expect(buildRunListJson(kept(inBoot(20), inBoot(19, reportOf(runs.heldBoot()))))).toMatchObject({
       schema: 'muster.runs/1',
       runs: [
         {

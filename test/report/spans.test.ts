@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { spansOf, spanWords } from '../../src/report/spans.ts';
+import { buildPhaseSpans, describePhaseSpan } from '../../src/report/spans.ts';
 import { corosync, stream, reportOf, watched } from './support/stream.ts';
 import * as runs from './support/runs.ts';
 
@@ -11,10 +11,10 @@ test('a wait is described by its longest reason, not its last', () => {
     .observe('ring0', 'unmet', 'tentative')
     .at(10_000)
     .meet('ring0', '');
-  expect(spansOf(reportOf(events)).prerequisites.map(span => spanWords(span))).toEqual(['no carrier']);
+  expect(buildPhaseSpans(reportOf(events)).prerequisites.map(span => describePhaseSpan(span))).toEqual(['no carrier']);
 });
 
 test('each attempt and each pause of a service has its own span', () => {
-  const spans = spansOf(reportOf(runs.retriedBoot())).services.filter(({ name }) => name === corosync);
+  const spans = buildPhaseSpans(reportOf(runs.retriedBoot())).services.filter(({ name }) => name === corosync);
   expect(spans.map(({ kind }) => kind)).toEqual(['start', 'backoff', 'start', 'backoff', 'start', 'readiness']);
 });

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
-import { wordsOf } from '../../src/messages/catalogue.ts';
+import { formatMessageText } from '../../src/messages/catalogue.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
-import { createStateFile, parseState } from '../../src/report/state-file.ts';
+import { createStateFileWriter, parseStateFile } from '../../src/report/state-file.ts';
 import * as runs from './support/runs.ts';
 
 function setUp(write?: (text: string) => Promise<void>) {
   const clock = createVirtualClock(new Date('2026-03-01T02:12:09Z'));
   const written: { at: number; text: string }[] = [];
   const notices: string[] = [];
-  const file = createStateFile({
+  const file = createStateFileWriter({
     folder: '/run/muster',
     files: {
       write: async (name, text) => {
@@ -20,7 +20,7 @@ function setUp(write?: (text: string) => Promise<void>) {
     },
     clock,
     pid: 412,
-    notice: (...said) => void notices.push(wordsOf(...said)),
+    notice: (...said) => void notices.push(formatMessageText(...said)),
   });
   const play = async (events: readonly RunEvent[]) => {
     for (const event of events) {
@@ -36,11 +36,11 @@ describe('the state file', () => {
     const { clock, file, written, play } = setUp();
     await play(runs.goodBoot());
     await file.close();
-    const outcomes = written.map(({ text }) => parseState(text)?.report.outcome);
+    const outcomes = written.map(({ text }) => parseStateFile(text)?.report.outcome);
     expect(written[0]?.at).toBe(0);
     expect(written.at(-1)?.at).toBe(8150);
     expect(outcomes).toEqual([...outcomes.slice(0, -1).fill(null), 'ready']);
-    expect(parseState(written.at(-1)?.text ?? '')).toMatchObject({ pid: 412, writtenAtMs: 8150 });
+    expect(parseStateFile(written.at(-1)?.text ?? '')).toMatchObject({ pid: 412, writtenAtMs: 8150 });
     expect(clock.pending()).toBe(0);
   });
 
@@ -74,7 +74,7 @@ describe('the state file', () => {
     waiting.shift()?.();
     await closed;
     expect(written).toHaveLength(2);
-    expect(parseState(written[1]?.text ?? '')?.report.outcome).toBe('ready');
+    expect(parseStateFile(written[1]?.text ?? '')?.report.outcome).toBe('ready');
   });
 
   it('reports once that it cannot be written, and does not fail the run', async () => {
@@ -94,6 +94,6 @@ describe('the state file', () => {
     '{"schema":"muster.state/2"}',
     '{"schema":"muster.state/1","pid":1,"writtenAtMs":"x"}',
   ])('is rejected if its text is %j', text => {
-    expect(parseState(text)).toBeUndefined();
+    expect(parseStateFile(text)).toBeUndefined();
   });
 });

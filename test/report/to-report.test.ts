@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { initialState } from '../../src/engine/state.ts';
-import { toReport } from '../../src/report/to-report.ts';
-import { outcomeMeaning } from '../../src/report/phrases/outcome.ts';
+import { initialRunState } from '../../src/engine/state.ts';
+import { buildReport } from '../../src/report/to-report.ts';
+import { outcomeDescriptions } from '../../src/report/phrases/outcome.ts';
 import { defectsOf } from '../engine/support/defects.ts';
 import { diagnosis } from './support/diagnosis.ts';
 import * as runs from './support/runs.ts';
@@ -79,7 +79,7 @@ describe('the report', () => {
   });
 
   it('goes on counting while the run is in progress', () => {
-    const report = toReport(fold(runs.goodBoot().filter(({ at }) => at < 3000)), 2900);
+    const report = buildReport(fold(runs.goodBoot().filter(({ at }) => at < 3000)), 2900);
     expect(report).toMatchObject({ outcome: null, exitCode: null, durationMs: 2900, gateMs: null });
     expect(report?.prerequisites.map(({ waitedMs }) => waitedMs)).toEqual([2899, 2099, 800, 2299]);
   });
@@ -90,7 +90,7 @@ describe('the report', () => {
   });
 
   it('is not there before the run began', () => {
-    expect(toReport(initialState)).toBeUndefined();
+    expect(buildReport(initialRunState)).toBeUndefined();
   });
 });
 
@@ -114,7 +114,7 @@ describe('docs/report.md', () => {
     expect(documented(title)).toEqual(Object.keys(object ?? {}));
   });
 
-  it.each(Object.keys(outcomeMeaning))('names the outcome %s', outcome => {
+  it.each(Object.keys(outcomeDescriptions))('names the outcome %s', outcome => {
     expect(page).toContain(`\`${outcome}\``);
   });
 });

@@ -2,12 +2,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import Ajv from 'ajv';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { readConfig } from '../../src/config/read-config.ts';
-import { rehearse, type RehearsalOptions } from '../../src/rehearsal/rehearse.ts';
-import { scenarioSchema } from '../../scripts/json-schema.ts';
-import { readScenario } from '../../src/rehearsal/scenario-file.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { simulateRun, type SimulatedRunOptions } from '../../src/rehearsal/rehearse.ts';
+import { buildScenarioJsonSchema } from '../../scripts/json-schema.ts';
+import { parseScenario } from '../../src/rehearsal/scenario-file.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from '../../src/report/report.ts';
-import { forged } from '../harnesses/simulation/forged.ts';
+import { createFakePorts } from '../harnesses/simulation/forged.ts';
 import { defectsOf } from '../engine/support/defects.ts';
 
 /** What a real case comes to: see README.md beside this file. */
@@ -37,7 +37,7 @@ interface Expected {
 const folder = import.meta.dirname;
 const names = readdirSync(folder).filter(name => name.endsWith('.yaml'));
 
-const isScenario = new Ajv({ allErrors: true }).compile(scenarioSchema());
+const isScenario = new Ajv({ allErrors: true }).compile(buildScenarioJsonSchema());
 
 describe('real incidents', () => {
   test.each(names)('%s', async name => {
@@ -45,14 +45,14 @@ describe('real incidents', () => {
     expect(incident.source).not.toBe('');
     isScenario({ scenario: 1, ...incident.scenario });
     expect(isScenario.errors).toBeNull();
-    const report = await play(incident, { createFakes: forged });
+    const report = await play(incident, { createFakes: createFakePorts });
     expect(defectsOf(report.events)).toEqual([]);
     expect(summary(report)).toEqual(incident.expected);
   });
 
   test.each(names)('%s ends the same with scripted conditions', async name => {
     const incident = parse(readFileSync(`${folder}/${name}`, 'utf8')) as Case;
-    const [real, scripted] = [await play(incident, { createFakes: forged }), await play(incident)];
+    const [real, scripted] = [await play(incident, { createFakes: createFakePorts }), await play(incident)];
     const essence = ({ outcome, exitCode, cluster, diagnosis, ...rest }: Report) => ({
       ...{ outcome, exitCode, cluster, cause: diagnosis?.cause?.code },
       findings: rest.findings.map(({ code }) => code),
@@ -64,15 +64,15 @@ describe('real incidents', () => {
   });
 });
 
-async function play({ file, scenario }: Case, options: Pick<RehearsalOptions, 'createFakes'> = {}): Promise<Report> {
+async function play({ file, scenario }: Case, options: Pick<SimulatedRunOptions, 'createFakes'> = {}): Promise<Report> {
   const example = `${folder}/../../${typeof file === 'string' ? file : ''}`;
   const text = typeof file === 'string' ? readFileSync(example, 'utf8') : stringify(file);
-  const { config, diagnostics } = readConfig([{ file: 'muster.yaml', text }]);
+  const { config, diagnostics } = parseConfig([{ file: 'muster.yaml', text }]);
   if (!config) throw new Error(JSON.stringify(diagnostics));
-  const read = readScenario({ file: 'scenario.yaml', text: stringify({ scenario: 1, ...scenario }) }, config);
+  const read = parseScenario({ file: 'scenario.yaml', text: stringify({ scenario: 1, ...scenario }) }, config);
   if (!read.scenario) throw new Error(JSON.stringify(read.diagnostics));
   const startedAt = new Date('2026-01-01T00:00:00Z');
-  return (await rehearse(config, read.scenario, { host: 'n1', version: '1', startedAt, ...options })).report;
+  return (await simulateRun(config, read.scenario, { host: 'n1', version: '1', startedAt, ...options })).report;
 }
 
 function summary(report: Report): Expected {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { fallbackScript } from '../../scripts/fallback-script.ts';
+import { assembleFallbackScript } from '../../scripts/fallback-script.ts';
 
 test('the joined script begins with its interpreter, and sources no part', () => {
-  const script = fallbackScript();
+  const script = assembleFallbackScript();
   expect(script).toMatch(/^#!\/bin\/sh/);
   expect(script).not.toMatch(/^\s*\. \.\//m);
 });

@@ -3,13 +3,13 @@ import Ajv from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import * as z from 'zod/mini';
-import { fileSchema, type JsonSchema } from '../../scripts/json-schema.ts';
-import { readConfig } from '../../src/config/read-config.ts';
-import { kinds } from '../../src/kinds/spec.ts';
+import { buildConfigJsonSchema, type JsonSchema } from '../../scripts/json-schema.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { prerequisiteKinds } from '../../src/kinds/spec.ts';
 import { parseDuration } from '../../src/lib/duration.ts';
 
 const project = `${import.meta.dirname}/../..`;
-const schema = fileSchema();
+const schema = buildConfigJsonSchema();
 const validate = new Ajv({ allErrors: true }).compile(schema);
 const read = (path: string) => readFileSync(`${project}/${path}`, 'utf8');
 const yamlFiles = (folder: string) => readdirSync(`${project}/${folder}`).filter(name => name.endsWith('.yaml'));
@@ -113,8 +113,8 @@ describe('the schema as such', () => {
 
   it('says of each kind when it is met', () => {
     const described = definitions('kinds');
-    expect(Object.keys(described)).toEqual(Object.keys(kinds));
-    for (const { key, metWhen } of Object.values(kinds)) {
+    expect(Object.keys(described)).toEqual(Object.keys(prerequisiteKinds));
+    for (const { key, metWhen } of Object.values(prerequisiteKinds)) {
       expect(described[key]?.properties?.[key]?.['description']).toBe(`met when ${metWhen}`);
     }
   });
@@ -126,7 +126,7 @@ describe('the schema as such', () => {
   });
 
   it('lets an editor say what a kind takes, and which kinds there are', () => {
-    const names = Object.keys(kinds).join(', ');
+    const names = Object.keys(prerequisiteKinds).join(', ');
     expect(definitions('kinds')['link']).toMatchObject({ errorMessage: 'beside `link` there can be nothing' });
     expect(definitions('prerequisites')['link']).toMatchObject({
       errorMessage: 'beside `link` there can be description, timeout, required, after, stable',
@@ -162,7 +162,7 @@ describe('the schema as such', () => {
                 }
               : { prerequisites: { a: prerequisite } };
           const text = JSON.stringify({ version: 1, ...file });
-          expect(readConfig([{ file: 'example', text }]).diagnostics, text).toBeUndefined();
+          expect(parseConfig([{ file: 'example', text }]).diagnostics, text).toBeUndefined();
           expect(accepts(JSON.parse(text)), text).toBe(true);
         }
       }
@@ -182,7 +182,9 @@ describe('the schema as such', () => {
       schema: z.strictObject({ both: z.array(z.custom(() => true)) }),
       parts: { path: ['both'], form: 'list' as const },
     };
-    const made = new Ajv().compile(fileSchema({ moon: { key: 'moon', ...kind }, both: { key: 'both', ...both } }));
+    const made = new Ajv().compile(
+      buildConfigJsonSchema({ moon: { key: 'moon', ...kind }, both: { key: 'both', ...both } }),
+    );
     const takes = (a: unknown) => made({ version: 1, prerequisites: { a } });
     expect(takes({ moon: 'full', every: '1h' })).toBe(true);
     expect(takes({ both: [{ moon: 'full' }, { both: [{ moon: 'new' }] }], timeout: '1h' })).toBe(true);

@@ -1,8 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { bold, escaped, filePage, musterPage, prose, verbatim } from '../../scripts/man.ts';
-import { verbs, visibleOptions, type VerbDefinition } from '../../src/cli/verbs.ts';
-import { fileSchema, type JsonSchema } from '../../scripts/json-schema.ts';
-import { kinds } from '../../src/kinds/spec.ts';
+import {
+  escapeRoff,
+  formatRoffBold,
+  formatRoffProse,
+  formatRoffVerbatim,
+  renderConfigManPage,
+  renderMusterManPage,
+} from '../../scripts/man.ts';
+import { listVisibleOptions, verbDefinitions, type VerbDefinition } from '../../src/cli/verbs.ts';
+import { buildConfigJsonSchema, type JsonSchema } from '../../scripts/json-schema.ts';
+import { prerequisiteKinds } from '../../src/kinds/spec.ts';
 
 describe('words in a man page', () => {
   test.each([
@@ -11,24 +18,24 @@ describe('words in a man page', () => {
     [`it's "so" \`x\` ^ ~`, String.raw`it\(aqs \(dqso\(dq \(gax\(ga \(ha \(ti`],
     ['→ ü', String.raw`\[u2192] \[u00FC]`],
     ['.SH x', String.raw`\&.SH x`],
-  ])('%j are escaped', (text, roff) => expect(escaped(text)).toBe(roff));
+  ])('%j are escaped', (text, roff) => expect(escapeRoff(text)).toBe(roff));
 
   test('in backticks are bold', () => {
-    expect(prose('set `a-b` so')).toBe(String.raw`set \fBa\-b\fR so`);
-    expect(bold("it's")).toBe(String.raw`\fBit\(aqs\fR`);
+    expect(formatRoffProse('set `a-b` so')).toBe(String.raw`set \fBa\-b\fR so`);
+    expect(formatRoffBold("it's")).toBe(String.raw`\fBit\(aqs\fR`);
   });
 
   test('are folded, and never begin a line as a request', () => {
-    const text = prose(`${'x'.repeat(77)} .SH ${'y'.repeat(70)} 'sp 3`);
+    const text = formatRoffProse(`${'x'.repeat(77)} .SH ${'y'.repeat(70)} 'sp 3`);
     expect(text.split('\n').map(line => line.slice(0, 3))).toEqual(['xxx', String.raw`\&.`, String.raw`\(a`]);
-    for (const line of verbatim(".a\n'b\n\n  c  d")) expect(line).not.toMatch(/^('|\.(a|b))/);
-    expect(verbatim('  c  d')).toContain('  c  d');
+    for (const line of formatRoffVerbatim(".a\n'b\n\n  c  d")) expect(line).not.toMatch(/^('|\.(a|b))/);
+    expect(formatRoffVerbatim('  c  d')).toContain('  c  d');
   });
 });
 
 describe.each([
-  ['muster(8)', musterPage('1.2.3', '2026-03-01')],
-  ['muster.yaml(5)', filePage('1.2.3', '2026-03-01')],
+  ['muster(8)', renderMusterManPage('1.2.3', '2026-03-01')],
+  ['muster.yaml(5)', renderConfigManPage('1.2.3', '2026-03-01')],
 ])('%s', (_, text) => {
   test('has its date', () => expect(text).toMatch(/^\.TH \S+ \d "2026-03-01" /m));
 
@@ -47,32 +54,33 @@ describe.each([
 });
 
 test('muster(8) has every verb and every option that --help shows', () => {
-  const text = musterPage('1', '2026-03-01');
-  for (const verb of verbs) {
+  const text = renderMusterManPage('1', '2026-03-01');
+  for (const verb of verbDefinitions) {
     expect(text).toContain(`\n\\fBmuster ${verb.name}\\fR`);
-    for (const { long } of visibleOptions(verb)) expect(text).toContain(bold(long));
+    for (const { long } of listVisibleOptions(verb)) expect(text).toContain(formatRoffBold(long));
   }
 });
 
 test('muster(8) tells of each verb that has more forms than text and json which these are', () => {
-  const text = musterPage('1', '2026-03-01');
-  for (const { name, formats = [] } of verbs as readonly VerbDefinition[]) {
+  const text = renderMusterManPage('1', '2026-03-01');
+  for (const { name, formats = [] } of verbDefinitions as readonly VerbDefinition[]) {
     const [, own = ''] = new RegExp(`^\\\\fBmuster ${name}\\\\fR(.*?)(?:^\\\\fBmuster |^\\.S)`, 'ms').exec(text) ?? [];
     expect(own).not.toBe('');
     const [, told = ''] = /^\\fB\\-\\-format\\fR(.*?)^\./ms.exec(own) ?? [];
-    expect(formats.filter(format => !told.includes(bold(format)))).toEqual([]);
+    expect(formats.filter(format => !told.includes(formatRoffBold(format)))).toEqual([]);
   }
 });
 
 test('muster.yaml(5) has every field of the file, and every kind with its own', () => {
-  const text = filePage('1', '2026-03-01');
-  const { kinds: described } = fileSchema()['definitions'] as { kinds: Record<string, JsonSchema> };
-  for (const field of Object.keys(fileSchema()['properties'] as object)) expect(text).toContain(bold(`${field}:`));
-  for (const { key } of Object.values(kinds)) {
+  const text = renderConfigManPage('1', '2026-03-01');
+  const { kinds: described } = buildConfigJsonSchema()['definitions'] as { kinds: Record<string, JsonSchema> };
+  for (const field of Object.keys(buildConfigJsonSchema()['properties'] as object))
+    expect(text).toContain(formatRoffBold(`${field}:`));
+  for (const { key } of Object.values(prerequisiteKinds)) {
     const [, section = ''] =
-      new RegExp(`^\\.SS "${escaped(key).replaceAll('\\', '\\\\')}:(.*?)^\\.S`, 'ms').exec(text) ?? [];
+      new RegExp(`^\\.SS "${escapeRoff(key).replaceAll('\\', '\\\\')}:(.*?)^\\.S`, 'ms').exec(text) ?? [];
     const fields = Object.keys(described[key]?.['properties'] as object).filter(field => field !== key);
     expect(section).not.toBe('');
-    for (const field of fields) expect(section).toContain(bold(`${field}:`));
+    for (const field of fields) expect(section).toContain(formatRoffBold(`${field}:`));
   }
 });

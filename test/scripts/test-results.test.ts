@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { digestOf } from '../../scripts/test-results.ts';
+import { hashTestFile } from '../../scripts/test-results.ts';
 
 const files = {
   'boot.test.ts': "import './site.ts';",
@@ -24,9 +24,9 @@ it.each([
   const folder = join(root, 'test/tiers');
   mkdirSync(folder, { recursive: true });
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  const before = digestOf(join(folder, 'boot.test.ts'));
+  const before = hashTestFile(join(folder, 'boot.test.ts'));
 
   appendFileSync(join(folder, changed), '\n');
 
-  expect(digestOf(join(folder, 'boot.test.ts')) !== before).toBe(isOutdated);
+  expect(hashTestFile(join(folder, 'boot.test.ts')) !== before).toBe(isOutdated);
 });

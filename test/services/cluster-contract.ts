@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
-import { readinessOf } from '../../src/services/known-services.ts';
-import type { ReadinessLook } from '../../src/services/readiness.ts';
+import { createBuiltInReadinessCheck } from '../../src/services/known-services.ts';
+import type { ReadinessResult } from '../../src/services/readiness.ts';
 
 /** A node named n1, alone in its cluster, virtual or real, and what happens to its daemons. */
 export interface ClusterNode {
@@ -29,15 +29,15 @@ export function describeCluster(name: string, open: () => Promise<ClusterNode>):
     });
     afterAll(() => node.close());
 
-    const lookAt = async (daemon: Daemon, requireQuorum = false): Promise<ReadinessLook> => {
-      const readiness = readinessOf(`${daemon}.service`, node.ports, { requireQuorum });
+    const lookAt = async (daemon: Daemon, requireQuorum = false): Promise<ReadinessResult> => {
+      const readiness = createBuiltInReadinessCheck(`${daemon}.service`, node.ports, { requireQuorum });
       if (!readiness) throw new Error(`${daemon} is not known`);
-      return node.wait(readiness.look(new AbortController().signal));
+      return node.wait(readiness.check(new AbortController().signal));
     };
     /** All looks until one is as wanted, that one included. */
-    const looksUntil = async (daemon: Daemon, wanted: (look: ReadinessLook) => boolean) => {
+    const looksUntil = async (daemon: Daemon, wanted: (look: ReadinessResult) => boolean) => {
       const looks = [await lookAt(daemon)];
-      while (!wanted(looks.at(-1) as ReadinessLook)) {
+      while (!wanted(looks.at(-1) as ReadinessResult)) {
         if (looks.length > 300) throw new Error(`${daemon}: ${JSON.stringify(looks.at(-1))}`);
         await node.pass(100);
         looks.push(await lookAt(daemon));

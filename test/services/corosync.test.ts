@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
-import { corosyncReadiness, judgeQuorum, quorumLook } from '../../src/services/corosync.ts';
+import { createCorosyncReadinessCheck, evaluateQuorumToolOutput, runQuorumTool } from '../../src/services/corosync.ts';
 import { corosyncs, ended, fixture, notInstalled, timedOut } from './fixtures.ts';
 
 describe.each(corosyncs)('%s', version => {
@@ -12,7 +12,11 @@ describe.each(corosyncs)('%s', version => {
   ])('%s, as corosync before 3.0.2 ends with it: %i', async (name, exitCode, reason) => {
     const commands = createVirtualCommands(createVirtualClock());
     commands.answer(['corosync-quorumtool', '-s', '-i'], { stdout: fixture('corosync-3.1.7', name).stdout, exitCode });
-    const look = judgeQuorum(await quorumLook({ commands }, new AbortController().signal), false, false);
+    const look = evaluateQuorumToolOutput(
+      await runQuorumTool({ commands }, new AbortController().signal),
+      false,
+      false,
+    );
     expect(look).toMatchObject({ status: 'met', reason: expect.stringMatching(new RegExp(`, ${reason}$`)) as string });
   });
 
@@ -33,7 +37,7 @@ describe.each(corosyncs)('%s', version => {
     ['killed', false, 'unmet', /^corosync does not answer: Cannot initialize CMAP service$/, undefined],
     ['no-votequorum', false, 'broken', /without votequorum/, undefined],
   ])('%s, quorum required: %s', (...[name, requireQuorum, status, reason, cluster]) => {
-    const look = judgeQuorum(fixture(version, name), requireQuorum, name === 'wait-for-all');
+    const look = evaluateQuorumToolOutput(fixture(version, name), requireQuorum, name === 'wait-for-all');
     expect(look).toMatchObject({ status, reason: expect.stringMatching(reason) as string });
     expect(look.cluster).toEqual(cluster);
   });
@@ -75,7 +79,10 @@ test.each([
   ['stopped: no answer', timedOut, 'unmet', /did not answer within 5s/],
   ['not installed', notInstalled, 'unknown', /cannot be run \(ENOENT\)/],
 ])('corosync-quorumtool: %s', (_, result, status, reason) => {
-  expect(judgeQuorum(result, false, false)).toMatchObject({ status, reason: expect.stringMatching(reason) as string });
+  expect(evaluateQuorumToolOutput(result, false, false)).toMatchObject({
+    status,
+    reason: expect.stringMatching(reason) as string,
+  });
 });
 
 test.each([
@@ -90,8 +97,8 @@ test.each([
   });
   commands.answer(['corosync-cfgtool', '-s'], { stdout: 'Local node ID 1, transport knet\nLINK ID 0 udp\n' });
   const ports: Partial<Ports> = { commands };
-  const readiness = corosyncReadiness(ports as Ports, { requireQuorum: true });
-  expect(await readiness.look(new AbortController().signal)).toMatchObject({
+  const readiness = createCorosyncReadinessCheck(ports as Ports, { requireQuorum: true });
+  expect(await readiness.check(new AbortController().signal)).toMatchObject({
     status: 'unmet',
     reasonCode,
     cluster: { quorate: false, waitForAll: waits === 1 },
@@ -102,7 +109,7 @@ test.each([
   ['two', /^in the membership \(2 nodes\), quorate$/],
   ['wait-for-all', /^in the membership \(1 node\), not quorate .*wait_for_all/],
 ])('corosync 3.1.2, %s', (name, reason) => {
-  const look = judgeQuorum(fixture('corosync-3.1.2', name), false, name === 'wait-for-all');
+  const look = evaluateQuorumToolOutput(fixture('corosync-3.1.2', name), false, name === 'wait-for-all');
   expect(look).toMatchObject({ status: 'met', reason: expect.stringMatching(reason) as string });
 });
 
@@ -116,7 +123,11 @@ describe('corosync 2.4.5', () => {
     const commands = createVirtualCommands(createVirtualClock());
     const { exitCode, stdout, stderr } = fixture('corosync-2.4.5', name);
     commands.answer(['corosync-quorumtool', '-s', '-i'], { exitCode, stdout, stderr });
-    const look = judgeQuorum(await quorumLook({ commands }, new AbortController().signal), false, false);
+    const look = evaluateQuorumToolOutput(
+      await runQuorumTool({ commands }, new AbortController().signal),
+      false,
+      false,
+    );
     expect(look).toMatchObject({ status, reason: expect.stringMatching(reason) as string });
   });
 });

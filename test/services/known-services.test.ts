@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { corosync, pcsd } from '../../src/cluster/units.ts';
-import { readinessOf } from '../../src/services/known-services.ts';
+import { createBuiltInReadinessCheck } from '../../src/services/known-services.ts';
 import { contextOf } from '../engine/support/context.ts';
 
 test.each([
@@ -8,5 +8,5 @@ test.each([
   [pcsd, true],
   ['app.service', false],
 ])('%s has a built-in readiness check: %s', (name, hasCheck) => {
-  expect(readinessOf(name, contextOf().ports, { requireQuorum: false }) !== undefined).toBe(hasCheck);
+  expect(createBuiltInReadinessCheck(name, contextOf().ports, { requireQuorum: false }) !== undefined).toBe(hasCheck);
 });

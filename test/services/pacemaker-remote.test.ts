@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createVirtualFiles } from '../harnesses/simulation/host.ts';
-import { pacemakerRemoteReadiness } from '../../src/services/pacemaker-remote.ts';
+import { createPacemakerRemoteReadinessCheck } from '../../src/services/pacemaker-remote.ts';
 import { plainService, plainUnit } from '../support/unit-details.ts';
 
 /** As Linux 6 prints them. */
@@ -139,6 +139,6 @@ test.each<[string, Record<string, string>, string, string]>([
   }
   const service = plainService({ mainPid: '/proc/6/fd/7' in texts ? 6 : 0 });
   const systemd = { details: (unit: string) => Promise.resolve({ ...plainUnit(unit), service }) };
-  const look = await pacemakerRemoteReadiness({ files, systemd }).look(new AbortController().signal);
+  const look = await createPacemakerRemoteReadinessCheck({ files, systemd }).check(new AbortController().signal);
   expect(look).toMatchObject({ status, reason });
 });

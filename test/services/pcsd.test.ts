@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pcsdReadiness } from '../../src/services/pcsd.ts';
+import { createPcsdReadinessCheck } from '../../src/services/pcsd.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import {
   createVirtualFiles,
@@ -17,7 +17,7 @@ function node(put: (files: VirtualFiles) => void, target: string, answer: LocalA
   put(files);
   const network = createVirtualNetwork(createVirtualClock());
   network.setHttp(target, page, answer);
-  return pcsdReadiness({ files, network }).look(new AbortController().signal);
+  return createPcsdReadinessCheck({ files, network }).check(new AbortController().signal);
 }
 
 const withSocket = (files: VirtualFiles) => files.put(socket, { type: 'socket' });

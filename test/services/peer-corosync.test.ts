@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { askPeers } from '../../src/services/peer-corosync.ts';
+import { probeCorosyncOnPeers } from '../../src/services/peer-corosync.ts';
 import { contextOf } from '../engine/support/context.ts';
 import { corosyncConf } from '../harnesses/lab/cluster-files.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
@@ -15,9 +15,9 @@ test.each([
   host.commands.answer(['ip', 'neighbour', 'show', 'nud', 'incomplete', 'nud', 'failed'], { stdout: '' });
   host.network.setUdp('10.77.0.12:5405', port);
   const ports = { ...contextOf().ports, ...host };
-  expect(await host.clock.run(askPeers(corosyncConf(2), ports, signal))).toEqual([state]);
+  expect(await host.clock.run(probeCorosyncOnPeers(corosyncConf(2), ports, signal))).toEqual([state]);
 });
 
 test('without a list of nodes, muster assumes that a peer runs', async () => {
-  expect(await askPeers('', contextOf().ports, signal)).toEqual(['may-run']);
+  expect(await probeCorosyncOnPeers('', contextOf().ports, signal)).toEqual(['may-run']);
 });

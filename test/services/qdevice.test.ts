@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { judgeDevice, judgeVote } from '../../src/services/qdevice.ts';
+import { evaluateQdeviceToolOutput, evaluateQdeviceVote } from '../../src/services/qdevice.ts';
 import { ended, notInstalled, timedOut } from './fixtures.ts';
 
 /** As corosync-qdevice 3.0.3 of Debian 13 and 3.0.1 of Debian 12 print it. */
@@ -39,7 +39,7 @@ test.each([
   ['it hangs', timedOut, 'unmet', 'corosync-qdevice did not answer within 5s, so it hangs'],
   ['it is not installed', notInstalled, 'unknown', 'corosync-qdevice-tool cannot be run (ENOENT)'],
 ])('%s', (_, result, status, reason) => {
-  expect(judgeDevice(result)).toMatchObject({ status, reason });
+  expect(evaluateQdeviceToolOutput(result)).toMatchObject({ status, reason });
 });
 
 const row = (flags: string, device = '         0          1            Qdevice\n') =>
@@ -57,5 +57,5 @@ test.each([
   ['corosync does not know it yet', row('NR', ''), 'unmet', 'connected, but corosync does not count it as alive yet'],
   ['it is not alive', row('NA,NV,NMW'), 'unmet', 'connected, but corosync does not count it as alive yet'],
 ])('the vote of the device: %s', (_, result, status, reason) => {
-  expect(judgeVote(connected, result)).toMatchObject({ status, reason });
+  expect(evaluateQdeviceVote(connected, result)).toMatchObject({ status, reason });
 });

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { CommandResult } from '../../src/ports.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
-import { quorumLook } from '../../src/services/corosync.ts';
-import { losesQuorum, quorumAfterLeaving, tieBreakerOf } from '../../src/services/quorum-after.ts';
+import { runQuorumTool } from '../../src/services/corosync.ts';
+import { countVotesAfterLeaving, findTieBreakerNodeId, wouldPeersLoseQuorum } from '../../src/services/quorum-after.ts';
 import { corosyncs, ended, fixture, timedOut } from './fixtures.ts';
 
 describe.each(corosyncs)('%s', version => {
@@ -24,9 +24,9 @@ describe.each(corosyncs)('%s', version => {
     ['tie-breaker-of-three', [2, 3], 2, 2, false],
     ['tie-breaker-four', [2, 3, 4], 3, 3, false],
   ])('%s', (...[name, staying, remainingVotes, quorum, loses]) => {
-    const after = quorumAfterLeaving(fixture(version, name));
+    const after = countVotesAfterLeaving(fixture(version, name));
     expect(after).toMatchObject({ staying, remainingVotes, quorum });
-    expect(after && losesQuorum(after, undefined)).toBe(loses);
+    expect(after && wouldPeersLoseQuorum(after, undefined)).toBe(loses);
   });
 
   const isNotSet = (): CommandResult => fixture(version, 'tie-breaker-node-not-set');
@@ -43,14 +43,14 @@ describe.each(corosyncs)('%s', version => {
     ['nobody of the list is there', 'tie-breaker-three-of-four', is('7 8'), undefined, true],
     ['which node decides cannot be known', 'tie-breaker-two-n2', () => timedOut, undefined, true],
   ])('%s', (...[, name, asked, decider, loses]) => {
-    const after = quorumAfterLeaving(fixture(version, name));
+    const after = countVotesAfterLeaving(fixture(version, name));
     expect(after?.hasTieBreaker).toBe(true);
-    expect(after && tieBreakerOf(after, asked())).toBe(decider);
-    expect(after && losesQuorum(after, decider)).toBe(loses);
+    expect(after && findTieBreakerNodeId(after, asked())).toBe(decider);
+    expect(after && wouldPeersLoseQuorum(after, decider)).toBe(loses);
   });
 
   test.each(['down', 'killed', 'no-votequorum'])('%s: cannot be known', name => {
-    expect(quorumAfterLeaving(fixture(version, name))).toBeUndefined();
+    expect(countVotesAfterLeaving(fixture(version, name))).toBeUndefined();
   });
 });
 
@@ -64,13 +64,16 @@ const qdevice =
 
 test('the tie breaker rounds half of an odd cluster down', () => {
   const three = answer(3, 3, '3', '  1   1 n1 (local)\n  2   1 n2\n  3   1 n3');
-  const after = quorumAfterLeaving({ ...three, stdout: three.stdout.replace('Quorate ', 'Quorate AutoTieBreaker ') });
-  expect(after && [losesQuorum(after, 2), losesQuorum(after, 1)]).toEqual([false, true]);
+  const after = countVotesAfterLeaving({
+    ...three,
+    stdout: three.stdout.replace('Quorate ', 'Quorate AutoTieBreaker '),
+  });
+  expect(after && [wouldPeersLoseQuorum(after, 2), wouldPeersLoseQuorum(after, 1)]).toEqual([false, true]);
 });
 
 test('the default tie breaker is recognised before corosync 3.1 too', () => {
-  const after = quorumAfterLeaving(fixture('corosync-3.1.7', 'tie-breaker-two'));
-  expect(after && tieBreakerOf(after, fixture('corosync-2.4.5', 'tie-breaker-node-not-set'))).toBe(1);
+  const after = countVotesAfterLeaving(fixture('corosync-3.1.7', 'tie-breaker-two'));
+  expect(after && findTieBreakerNodeId(after, fixture('corosync-2.4.5', 'tie-breaker-node-not-set'))).toBe(1);
 });
 
 test.each([
@@ -94,12 +97,12 @@ test.each([
   ],
   ['without quorum already there is none to lose', answer(2, 2, '3 Activity blocked', '  1  1 n1 (local)', 2), false],
 ])('%s', (_, result, loses) => {
-  const after = quorumAfterLeaving(result);
-  expect(after && losesQuorum(after, undefined)).toBe(loses);
+  const after = countVotesAfterLeaving(result);
+  expect(after && wouldPeersLoseQuorum(after, undefined)).toBe(loses);
 });
 
 test('the votes are unknown if corosync hangs', () => {
-  expect(quorumAfterLeaving(timedOut)).toBeUndefined();
+  expect(countVotesAfterLeaving(timedOut)).toBeUndefined();
 });
 
 test.each([
@@ -110,6 +113,6 @@ test.each([
   const commands = createVirtualCommands(createVirtualClock());
   const { exitCode, stdout } = fixture('corosync-2.4.5', name);
   commands.answer(['corosync-quorumtool', '-s', '-i'], { exitCode, stdout });
-  const after = quorumAfterLeaving(await quorumLook({ commands }, new AbortController().signal));
-  expect(after && losesQuorum(after, undefined)).toBe(loses);
+  const after = countVotesAfterLeaving(await runQuorumTool({ commands }, new AbortController().signal));
+  expect(after && wouldPeersLoseQuorum(after, undefined)).toBe(loses);
 });

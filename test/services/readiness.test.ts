@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
-import { notReady } from '../../src/services/readiness.ts';
+import { createNotReadyResult } from '../../src/services/readiness.ts';
 
 test('a daemon that is not ready counts as unmet, and keeps the code of its reason', () => {
-  expect(notReady('no DC', { reasonCode: 'no-dc' })).toEqual({ status: 'unmet', reason: 'no DC', reasonCode: 'no-dc' });
+  expect(createNotReadyResult('no DC', { reasonCode: 'no-dc' })).toEqual({
+    status: 'unmet',
+    reason: 'no DC',
+    reasonCode: 'no-dc',
+  });
 });

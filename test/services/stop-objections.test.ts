@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { objectionsToStop } from '../../src/services/stop-objections.ts';
+import { findObjectionsToStop } from '../../src/services/stop-objections.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { resource } from '../engine/support/crm-elements.ts';
 import { createWorld } from '../engine/support/world.ts';
@@ -26,6 +26,6 @@ test.each<[UnitState['activeState'], string[]]>([
   });
   systemd.list = units => Promise.resolve(units.map(stateOf));
 
-  const objections = await host.clock.run(objectionsToStop(ports, new AbortController().signal));
+  const objections = await host.clock.run(findObjectionsToStop(ports, new AbortController().signal));
   expect(objections.map(({ code }) => code)).toEqual(codes);
 });

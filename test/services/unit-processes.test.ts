@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isStalled } from '../../src/services/unit-processes.ts';
+import { hasSuspendedProcess } from '../../src/services/unit-processes.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 
 test.each([
@@ -10,5 +10,5 @@ test.each([
   const { files } = createVirtualHost();
   files.put('/sys/fs/cgroup/system.slice/corosync.service/cgroup.procs', { text: '7\n' });
   files.put('/proc/7/stat', { text: stat });
-  expect(await isStalled('corosync.service', files)).toBe(isSuspended);
+  expect(await hasSuspendedProcess('corosync.service', files)).toBe(isSuspended);
 });

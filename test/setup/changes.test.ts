@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
-import { summariseChanges, type Change } from '../../src/setup/changes.ts';
+import { summariseChanges, type InstallChange } from '../../src/setup/changes.ts';
 
-const all = (verb: Change['verb'], ...objects: string[]): Change[] => objects.map(object => ({ verb, object }));
+const all = (verb: InstallChange['verb'], ...objects: string[]): InstallChange[] =>
+  objects.map(object => ({ verb, object }));
 
 test("a summary counts muster's own files and units, and names whatever is the administrator's", () => {
-  const changes: Change[] = [
+  const changes: InstallChange[] = [
     ...all('write', '/usr/local/sbin/muster', '/etc/systemd/system/a', '/etc/systemd/system/b'),
     ...all('enable', 'muster-gate.service', 'muster.service', 'muster-guard.service', 'pacemaker.service'),
     ...all('reload', 'the unit files of systemd'),

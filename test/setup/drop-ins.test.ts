@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { generatedDropIn } from '../../src/gate/units.ts';
+import { generatedDropInPath } from '../../src/gate/units.ts';
 import { cibPath } from '../../src/cluster/cib.ts';
-import { guardUnit } from '../../src/engine/guard.ts';
-import { look } from '../../src/checks/node-facts.ts';
-import { writtenStopOrder } from '../../src/checks/file/stop-order.ts';
-import { dropInsOf, hasDropIns } from '../../src/setup/drop-ins.ts';
+import { rejoinGuardUnit } from '../../src/engine/guard.ts';
+import { createNodeFacts } from '../../src/checks/node-facts.ts';
+import { readInstalledStopOrder } from '../../src/checks/file/stop-order.ts';
+import { areDropInsManaged, generateDropIns } from '../../src/setup/drop-ins.ts';
 import { cib, primitive } from '../checks/support/cib.ts';
 import { fakeSystemd, type FakeUnit } from '../checks/support/fake-systemd.ts';
 import { config, files, node } from '../checks/support/node.ts';
@@ -13,12 +13,14 @@ import { distribution, killedEverywhere, machine, unitFolder } from './support/m
 
 const usual: FakeUnit = { after: ['basic.target'] };
 const storage = config('prerequisites: { store: { unit: store } }');
-const stopOrder = generatedDropIn('muster-stop-order.target');
+const stopOrder = generatedDropInPath('muster-stop-order.target');
 
 /** By unit, the settings of each drop-in that needs a file, except that of the guard. */
 async function written(file: string, units: Record<string, FakeUnit> = {}): Promise<Record<string, string>> {
-  const dropIns = await dropInsOf(look(config(file), { systemd: fakeSystemd(node(units)), files: files({}) }));
-  const filled = dropIns.filter(({ unit, lines }) => lines.length > 0 && unit !== guardUnit);
+  const dropIns = await generateDropIns(
+    createNodeFacts(config(file), { systemd: fakeSystemd(node(units)), files: files({}) }),
+  );
+  const filled = dropIns.filter(({ unit, lines }) => lines.length > 0 && unit !== rejoinGuardUnit);
   return Object.fromEntries(
     filled.map(({ unit, lines }) => [unit, lines.slice(1).join(' ').replaceAll('.service', '')]),
   );
@@ -97,9 +99,9 @@ describe('a refresh', () => {
       const testNode = machine();
       await testNode.install(config());
       await testNode.refresh(config());
-      expect(testNode.tree.text(generatedDropIn(guardUnit))).toContain('Type=simple');
+      expect(testNode.tree.text(generatedDropInPath(rejoinGuardUnit))).toContain('Type=simple');
       await testNode.refresh(config(`rejoin: { ${setting} }`));
-      expect(testNode.tree.text(generatedDropIn(guardUnit))).toBeUndefined();
+      expect(testNode.tree.text(generatedDropInPath(rejoinGuardUnit))).toBeUndefined();
     },
   );
 
@@ -122,7 +124,7 @@ describe('a refresh', () => {
 
   test('leaves a file of the same name that muster has not written', async () => {
     const testNode = machine();
-    testNode.tree.put(generatedDropIn('sshd.service'), '[Unit]\n');
+    testNode.tree.put(generatedDropInPath('sshd.service'), '[Unit]\n');
     expect(await testNode.refresh(config())).toEqual([]);
   });
 
@@ -159,7 +161,7 @@ describe('plan --fix on a node without muster install', () => {
       'reload the unit files of systemd',
     ]);
     expect(await testNode.fix(storage)).toEqual([]);
-    expect([testNode.enabledUnits(), await hasDropIns(testNode.tree)]).toEqual([distribution, true]);
+    expect([testNode.enabledUnits(), await areDropInsManaged(testNode.tree)]).toEqual([distribution, true]);
     await testNode.uninstall();
     expect(testNode.disk()).toEqual(before);
   });
@@ -173,7 +175,11 @@ describe('plan --fix on a node without muster install', () => {
 
   test('changes nothing if nothing has to stop later', async () => {
     const testNode = machine();
-    expect([await testNode.fix(config()), testNode.changes, await hasDropIns(testNode.tree)]).toEqual([[], [], false]);
+    expect([await testNode.fix(config()), testNode.changes, await areDropInsManaged(testNode.tree)]).toEqual([
+      [],
+      [],
+      false,
+    ]);
   });
 
   test('leaves no other drop-in that uninstall overlooks', async () => {
@@ -190,7 +196,7 @@ describe('plan --fix on a node without muster install', () => {
       testNode => testNode.fix(storage),
       async testNode => {
         await testNode.fix(storage);
-        expect([await writtenStopOrder(testNode.tree), await hasDropIns(testNode.tree)]).toEqual([
+        expect([await readInstalledStopOrder(testNode.tree), await areDropInsManaged(testNode.tree)]).toEqual([
           ['store.service'],
           true,
         ]);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { onlyStartsDaemon } from '../../src/setup/earlier-versions.ts';
+import { isClusterDaemonTrigger } from '../../src/setup/earlier-versions.ts';
 import { earlierStopOrder, nodeOf020, siteFile, startsFolder } from './support/earlier.ts';
 import { unitFolder } from './support/machine.ts';
 import { memoryTree } from './support/memory-tree.ts';
@@ -22,7 +22,7 @@ test.each<[string, Record<string, string>, boolean]>([
 ])('%s with %j only starts a daemon: %s', async (unit, files, expected) => {
   const tree = memoryTree();
   for (const [path, text] of Object.entries(files)) tree.put(path, text);
-  expect(await onlyStartsDaemon(unit, tree)).toBe(expected);
+  expect(await isClusterDaemonTrigger(unit, tree)).toBe(expected);
 });
 
 test('an edited drop-in stays at each later run, unless it redirects systemctl enable', async () => {

@@ -1,22 +1,27 @@
 import { expect, test } from 'vitest';
 import { planRun } from '../../src/config/plan.ts';
-import { readConfig } from '../../src/config/read-config.ts';
-import { example, units } from '../../src/setup/embedded.ts';
-import { byHand, packaged, starterFile } from '../../src/setup/layout.ts';
+import { parseConfig } from '../../src/config/read-config.ts';
+import { exampleConfigText, unitFileTemplates } from '../../src/setup/embedded.ts';
+import { manualInstallPaths, packageInstallPaths, renderExampleConfig } from '../../src/setup/layout.ts';
 import { config } from '../checks/support/node.ts';
 
-const unit = units['muster.service'] ?? '';
+const unit = unitFileTemplates['muster.service'] ?? '';
 const settings = (key: string) => [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))].map(match => match[1] ?? '');
 
 test('the starter file is valid and holds nothing up: a node that has no other still starts', () => {
-  const starter = readConfig([{ file: 'muster.yaml', text: example }]);
+  const starter = parseConfig([{ file: 'muster.yaml', text: exampleConfigText }]);
   expect(starter.diagnostics).toBeUndefined();
   expect(starter.config?.prerequisites.map(({ name }) => name)).toEqual(['corosync-config']);
 });
 
-test.each([byHand, packaged])('the starter file names the schema that comes with $command', layout => {
-  expect(starterFile(example, layout).split('\n')[0]).toBe(`# yaml-language-server: $schema=${layout.schema}`);
-});
+test.each([manualInstallPaths, packageInstallPaths])(
+  'the starter file names the schema that comes with $command',
+  layout => {
+    expect(renderExampleConfig(exampleConfigText, layout).split('\n')[0]).toBe(
+      `# yaml-language-server: $schema=${layout.schema}`,
+    );
+  },
+);
 
 test('muster.service restarts after a deadline, and after no other exit status', () => {
   const prevented = settings('RestartPreventExitStatus').flatMap(line => line.split(' ').map(Number));

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { units } from '../../src/setup/embedded.ts';
-import { nodeFiles, withUnrecorded } from '../../src/setup/files.ts';
+import { unitFileTemplates } from '../../src/setup/embedded.ts';
+import { addUnrecordedFiles, listSystemConfigFilesToInstall } from '../../src/setup/files.ts';
 import type { InstallRecord } from '../../src/setup/steps.ts';
 import { config } from '../checks/support/node.ts';
 import { distribution, machine } from './support/machine.ts';
@@ -11,7 +11,7 @@ test('after a preset-all that disables the cluster, enabling it is enough for mu
   await node.install(config());
   const preset = node.tree.text('/etc/systemd/system-preset/50-muster.preset') ?? '';
   // The vendor's last line is `disable *`.
-  const own = Object.keys(units).filter(unit => units[unit]?.includes('\n[Install]'));
+  const own = Object.keys(unitFileTemplates).filter(unit => unitFileTemplates[unit]?.includes('\n[Install]'));
   const others = [...distribution, ...own].filter(unit => !preset.includes(`\nenable ${unit}\n`));
   await node.systemd.disable(others);
   expect([node.enabledUnits(), nextBoot(node)]).toEqual([['muster.service', 'muster-gate.service'], 'nothing']);
@@ -24,7 +24,7 @@ test.each([
   ['[corosync, pacemaker, pcsd]', true],
   ['[corosync, pacemaker]', false],
 ])('with the services %s, pcsd gets a drop-in: %s', (services, expected) => {
-  const paths = nodeFiles(config(`services: ${services}`)).map(({ path }) => path);
+  const paths = listSystemConfigFilesToInstall(config(`services: ${services}`)).map(({ path }) => path);
   expect(paths.some(path => path.includes('pcsd.service.d'))).toBe(expected);
 });
 
@@ -34,7 +34,7 @@ test('the record gets back each file of muster that it has lost, and no file twi
   const whole = node.record()!;
   const files = whole.files.filter(({ path }) => !path.endsWith('.preset'));
   const paths = (record: InstallRecord): string[] => record.files.map(({ path }) => path).sort();
-  expect(paths(await withUnrecorded({ ...whole, files }, node.tree))).toEqual(paths(whole));
+  expect(paths(await addUnrecordedFiles({ ...whole, files }, node.tree))).toEqual(paths(whole));
 });
 
 test('a checkout that is not built is refused before anything is changed', async () => {

@@ -1,6 +1,6 @@
 /** What only an upgrade of the package does. takeover.test.ts has what it shares with `muster install`. */
 import { expect, test } from 'vitest';
-import { writtenStopOrder } from '../../src/checks/file/stop-order.ts';
+import { readInstalledStopOrder } from '../../src/checks/file/stop-order.ts';
 import {
   changeRecord,
   earlierStopOrder,
@@ -19,7 +19,7 @@ test.each([
 ])('the stop order of %s is carried over without a running systemd, and is never missing', async (_, nodeOf, units) => {
   const node = nodeOf('a package');
   await node.migrate(siteFile);
-  expect([await writtenStopOrder(node.tree), node.tree.text(earlierStopOrder)]).toEqual([units, undefined]);
+  expect([await readInstalledStopOrder(node.tree), node.tree.text(earlierStopOrder)]).toEqual([units, undefined]);
   expect(node.systemd.calls.filter(call => !call.startsWith('enable '))).toEqual([]);
   expect(node.commands.filter(command => !command.includes('systemctl --root=/ '))).toEqual([]);
   await killedEverywhere(
@@ -27,10 +27,10 @@ test.each([
     testNode => testNode.migrate(siteFile),
     async testNode => {
       if (testNode.tree.text(earlierStopOrder) !== undefined) return;
-      expect([await writtenStopOrder(testNode.tree), testNode.systemd.stateOf('muster-stop-order.service')]).toEqual([
-        units,
-        'enabled',
-      ]);
+      expect([
+        await readInstalledStopOrder(testNode.tree),
+        testNode.systemd.stateOf('muster-stop-order.service'),
+      ]).toEqual([units, 'enabled']);
     },
   );
 });
@@ -116,5 +116,5 @@ test.each([
   const node = nodeOf('a package');
   await node.migrate(siteFile);
   expect(nextBoot(node)).toBe('through muster');
-  expect(await writtenStopOrder(node.tree)).toEqual(['storage.service', 'sapinit.service']);
+  expect(await readInstalledStopOrder(node.tree)).toEqual(['storage.service', 'sapinit.service']);
 });

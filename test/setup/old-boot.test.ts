@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { oldBootPath } from '../../src/setup/old-boot.ts';
+import { preInstallBootRecordPath } from '../../src/setup/old-boot.ts';
 import { config } from '../checks/support/node.ts';
 import { distribution, killedEverywhere, machine, type Machine } from './support/machine.ts';
 
@@ -18,7 +18,7 @@ test('names the way back after repeated installs, also in a dry run, and leaves 
   expect((await node.uninstall(true)).slice(-3)).toEqual(wayBack);
   expect((await node.uninstall()).slice(-3)).toEqual(wayBack);
   expect(node.enabledUnits()).toEqual(['pacemaker.service', 'pcsd.service']);
-  expect(node.tree.text(oldBootPath)).toBeUndefined();
+  expect(node.tree.text(preInstallBootRecordPath)).toBeUndefined();
 });
 
 test('keeps the record wherever the first install was killed', async () => {
@@ -40,8 +40,8 @@ test('includes a corosync that somebody has enabled since, because it would boot
 });
 
 test.each([
-  ['missing, as after 0.4.0', (node: Machine) => node.tree.remove(oldBootPath)],
-  ['damaged', (node: Machine) => node.tree.write(oldBootPath, '{')],
+  ['missing, as after 0.4.0', (node: Machine) => node.tree.remove(preInstallBootRecordPath)],
+  ['damaged', (node: Machine) => node.tree.write(preInstallBootRecordPath, '{')],
 ])('says that it does not know if the record is %s', async (_, spoil) => {
   const node = disabledNode();
   await node.install(config());

@@ -1,7 +1,7 @@
 /** Each way to put muster in front of the daemons or to take it away, from each kind of node, killed at each change. */
 import { describe, expect, test } from 'vitest';
-import { enabledMark } from '../../src/gate/enabled.ts';
-import { recordPath } from '../../src/setup/layout.ts';
+import { daemonsEnabledFlagPath } from '../../src/gate/enabled.ts';
+import { installRecordPath } from '../../src/setup/layout.ts';
 import { config } from '../checks/support/node.ts';
 import {
   changeRecord,
@@ -58,7 +58,7 @@ const changed =
     return node;
   };
 const disabling = (units: readonly string[]) => (node: Machine) => node.systemd.disable(units);
-const loseRecord = (node: Machine) => node.tree.content.delete(recordPath);
+const loseRecord = (node: Machine) => node.tree.content.delete(installRecordPath);
 
 const enabledNodes: [string, Prepare][] = [
   ['0.1.0', form => nodeOf010(form, site)],
@@ -91,7 +91,7 @@ async function expectSafe(
   const outcome = (node: Machine) => {
     const record = node.record();
     const paths = record?.files.map(({ path }) => path).toSorted();
-    return { ...node.disk(), [recordPath]: record && { ...record, files: paths } };
+    return { ...node.disk(), [installRecordPath]: record && { ...record, files: paths } };
   };
   const whole = await prepare();
   await verb(whole);
@@ -146,7 +146,7 @@ describe.each(ways)('%s (%s), killed before each change', (_, form, verb) => {
     await verb(node);
     const synced = node.changes.indexOf(`sync ${unitFolder}/multi-user.target.wants/`);
     expect(synced).toBeGreaterThan(node.changes.findLastIndex(change => change.startsWith('enable ')));
-    expect(node.changes.indexOf(`write ${enabledMark}`)).toBeGreaterThan(synced);
+    expect(node.changes.indexOf(`write ${daemonsEnabledFlagPath}`)).toBeGreaterThan(synced);
   });
 
   test('a link that points at nothing counts as enabled', async () => {
@@ -174,7 +174,7 @@ describe.each(ways)('%s (%s), killed before each change', (_, form, verb) => {
   test('with a masked pacemaker of 0.1.0, muster remembers what it has disabled', async () => {
     const node = nodeOf010(form, masked);
     await verb(node);
-    expect([node.tree.text(enabledMark), withoutMuster(node)]).toEqual([undefined, 'nothing']);
+    expect([node.tree.text(daemonsEnabledFlagPath), withoutMuster(node)]).toEqual([undefined, 'nothing']);
     expect(node.record()?.units).toEqual(expect.arrayContaining(distribution));
   });
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { loginMessagePath } from '../../src/gate/pointers.ts';
-import { guardFiles, guardFolder } from '../../src/engine/guard.ts';
+import { rejoinGuardFileNames, rejoinGuardFolder } from '../../src/engine/guard.ts';
 import { config } from '../checks/support/node.ts';
 import { nodeOf010, changeRecord, nodeOf020 } from './support/earlier.ts';
 import { lastRemovals, scripts, takenBack, unitFiles } from './support/lines.ts';
@@ -232,7 +232,7 @@ test('killed at any instant of uninstalling, the node starts, and a second run e
 test('forgets a crash, which must not hold the node after a new installation', async () => {
   const node = machine();
   await node.install(config());
-  const marks = guardFiles.map(name => `${guardFolder}/${name}`);
+  const marks = rejoinGuardFileNames.map(name => `${rejoinGuardFolder}/${name}`);
   for (const path of marks) node.tree.put(path, '');
   await node.uninstall();
   expect(marks.filter(path => node.tree.content.has(path))).toEqual([]);
@@ -258,7 +258,7 @@ test('removes the login message, and its own folders that are empty', async () =
     `${unitFolder}/muster.service.d`,
     `${unitFolder}/pcsd.service.d`,
     '/usr/local/lib/muster',
-    guardFolder,
+    rejoinGuardFolder,
     '/var/lib/muster/replaced',
   ]);
 });

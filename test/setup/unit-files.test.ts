@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unitStep, type UnitFiles } from '../../src/setup/unit-files.ts';
+import { planEnableOrDisable, type UnitEnabler } from '../../src/setup/unit-files.ts';
 import { nodeOf020, siteFile } from './support/earlier.ts';
 import { nextBoot } from './support/next-boot.ts';
 
@@ -22,12 +22,12 @@ test.each([
   ['it is a timer', { rest: ', because it is a timer', isNotable: true }],
 ])('a step with the reason %j is pointed out only if it has one', (reason, change) => {
   const unused = () => Promise.reject(new Error('not expected here'));
-  const unitFiles: UnitFiles = {
+  const unitFiles: UnitEnabler = {
     stateOf: unused,
     pulledInBy: unused,
     isPulledIn: unused,
     enable: unused,
     disable: unused,
   };
-  expect(unitStep('disable', 'a.timer', unitFiles, reason).change).toMatchObject(change);
+  expect(planEnableOrDisable('disable', 'a.timer', unitFiles, reason).change).toMatchObject(change);
 });

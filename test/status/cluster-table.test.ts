@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeOverview } from '../../src/cluster/overview.ts';
-import { renderCluster } from '../../src/status/cluster-table.ts';
+import { renderClusterTable } from '../../src/status/cluster-table.ts';
 
 const silent: NodeOverview = {
   node: 'n1',
@@ -16,7 +16,7 @@ type Colour = keyof typeof codes;
 
 function table(nodes: readonly Partial<NodeOverview>[], colour: boolean): string {
   const overview = { dc: 'beta', nodes: nodes.map(node => ({ ...silent, ...node })), unseen: [] };
-  return renderCluster({ schema: 'muster.cluster/1', ...overview }, { columns: 80, colour, utf8: true });
+  return renderClusterTable({ schema: 'muster.cluster/1', ...overview }, { columns: 80, colour, utf8: true });
 }
 
 describe('the table of the cluster', () => {

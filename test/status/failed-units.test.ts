@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failedUnits } from '../../src/status/failed-units.ts';
+import { inspectOtherFailedUnits } from '../../src/status/failed-units.ts';
 import { node } from '../cli/support/node.ts';
 
 test("lists the failed units by name, without muster's own and those that are shown already", async () => {
@@ -9,7 +9,11 @@ test("lists the failed units by name, without muster's own and those that are sh
   }));
   const { world, system } = node({ units });
   const ports = { ...system.host, systemd: world.systemd };
-  const found = await failedUnits(['shown.service'], { ports, signal: new AbortController().signal, isBrief: true });
+  const found = await inspectOtherFailedUnits(['shown.service'], {
+    ports,
+    signal: new AbortController().signal,
+    isBrief: true,
+  });
   expect(found).toEqual([
     { unit: 'a.service', lastLine: null },
     { unit: 'b.service', lastLine: null },

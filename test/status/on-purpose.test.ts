@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isStoppedOnPurpose } from '../../src/status/on-purpose.ts';
+import { isClusterStoppedOnPurpose } from '../../src/status/on-purpose.ts';
 import type { StatusView } from '../../src/status/view.ts';
 import type { UnitDetails } from '../../src/systemd/systemd.ts';
 import { node } from '../cli/support/node.ts';
@@ -23,5 +23,7 @@ test.each<[string, boolean, Partial<StatusView>, Partial<UnitDetails>]>([
   const details = async (name: string): Promise<UnitDetails> => ({ ...(await world.systemd.details(name)), ...unit });
   const systemd = { ...world.systemd, details };
   const facts = { ...workingNode, daemons: [notRunning('corosync'), notRunning('pacemaker')], ...view };
-  expect(await world.host.clock.run(isStoppedOnPurpose(facts, { systemd, files: system.host.files }))).toBe(expected);
+  expect(await world.host.clock.run(isClusterStoppedOnPurpose(facts, { systemd, files: system.host.files }))).toBe(
+    expected,
+  );
 });

@@ -8,6 +8,6 @@ const versions = {
 };
 
 /** Lets the programs that muster needs say their versions. */
-export function sayVersions(commands: VirtualCommands): void {
+export function stubSupportedVersions(commands: VirtualCommands): void {
   for (const [argv, stdout] of Object.entries(versions)) commands.answer(argv.split(' '), { stdout });
 }

@@ -1,6 +1,6 @@
-import { wrapSteps } from '../../src/report/text/steps.ts';
+import { wrapAdviceSteps } from '../../src/report/text/steps.ts';
 
 /** The lines of an advice under its label, for tests that are about which advice is given. */
 export function shownAs(advice: string, label = 'to do', columns = 80): string {
-  return `${wrapSteps(`  ${label}:`.padEnd(11), advice, columns).join('\n')}\n`;
+  return `${wrapAdviceSteps(`  ${label}:`.padEnd(11), advice, columns).join('\n')}\n`;
 }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { toManager } from '../../src/systemd/manager.ts';
+import { buildManagerCall } from '../../src/systemd/manager.ts';
 import { OfflineManager } from './offline-manager.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
@@ -10,7 +10,7 @@ test.each([
   [{ isExpensive: true }, 4000],
 ])('without a connection, a call with %j times out after %i ms', (options, timeoutMs) => {
   const settle = vi.fn();
-  new OfflineManager().submit(toManager('Reload'), options, settle);
+  new OfflineManager().submit(buildManagerCall('Reload'), options, settle);
   vi.advanceTimersByTime(timeoutMs - 1);
   expect(settle).not.toHaveBeenCalled();
   vi.advanceTimersByTime(1);
@@ -20,7 +20,7 @@ test.each([
 test('closing ends a waiting call, and leaves no timer', () => {
   const settle = vi.fn();
   const connection = new OfflineManager();
-  connection.submit(toManager('Reload'), {}, settle);
+  connection.submit(buildManagerCall('Reload'), {}, settle);
   connection.close();
   expect(settle.mock.calls).toMatchObject([[{ kind: 'closed' }]]);
   expect(vi.getTimerCount()).toBe(0);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { busSocket, type Bus } from '../../src/systemd/dbus-systemd.ts';
+import { resolveBusSocketPath, type BusType } from '../../src/systemd/dbus-systemd.ts';
 import type { SystemdError } from '../../src/systemd/systemd.ts';
 
 type Environment = Readonly<Record<string, string>>;
 
 describe('the socket of the bus', () => {
-  it.each<[string, Bus, string | undefined, Environment, string]>([
+  it.each<[string, BusType, string | undefined, Environment, string]>([
     ['of the system', 'system', undefined, {}, '/run/dbus/system_bus_socket'],
     ['of the system, by its variable', 'system', undefined, { DBUS_SYSTEM_BUS_ADDRESS: 'unix:path=/a/b' }, '/a/b'],
     ['of the user', 'user', undefined, { XDG_RUNTIME_DIR: '/run/user/7' }, '/run/user/7/bus'],
@@ -28,7 +28,7 @@ describe('the socket of the bus', () => {
       '/run/dbus/system_bus_socket',
     ],
   ])('%s', (...[, bus, address, environment, path]) => {
-    expect(busSocket(bus, address, environment)).toBe(path);
+    expect(resolveBusSocketPath(bus, address, environment)).toBe(path);
   });
 
   it.each<[string, string | undefined, Environment, SystemdError['code'], RegExp]>([
@@ -44,6 +44,6 @@ describe('the socket of the bus', () => {
     ['its path cannot be passed on', 'unix:path=/a%3bb', {}, 'bus-path', /"\/a;b"/],
   ])('is an error in plain words when %s', (...[, address, environment, code, message]) => {
     const error = expect.objectContaining({ code, message: expect.stringMatching(message) as string }) as Error;
-    expect(() => busSocket('user', address, environment)).toThrow(error);
+    expect(() => resolveBusSocketPath('user', address, environment)).toThrow(error);
   });
 });

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
-import { daemonSettings } from '../../src/systemd/environment-file.ts';
+import { readDaemonEnvironmentFile } from '../../src/systemd/environment-file.ts';
 
 const read = async (text: string) =>
-  await daemonSettings('sbd', { read: path => Promise.resolve(path === '/etc/sysconfig/sbd' ? text : undefined) });
+  await readDaemonEnvironmentFile('sbd', {
+    read: path => Promise.resolve(path === '/etc/sysconfig/sbd' ? text : undefined),
+  });
 
 /** As systemd 257 passed them on. */
 test.each<[string, Record<string, string>]>([

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unmetKernelCondition } from '../../src/systemd/failures.ts';
+import { findUnmetKernelCondition } from '../../src/systemd/failures.ts';
 import type { UnitCondition } from '../../src/systemd/systemd.ts';
 import { files } from '../checks/support/node.ts';
 
@@ -13,7 +13,7 @@ const kernel = (parameter: string, changes: Partial<UnitCondition> = {}): UnitCo
 });
 const path: UnitCondition = { ...kernel('/x'), type: 'ConditionPathExists' };
 const unmet = async (conditions: readonly UnitCondition[], commandLine: string) =>
-  (await unmetKernelCondition({ conditions }, files({ '/proc/cmdline': commandLine })))?.parameter;
+  (await findUnmetKernelCondition({ conditions }, files({ '/proc/cmdline': commandLine })))?.parameter;
 
 test.each([
   ['!nocluster', 'quiet nocluster ro\n', 'nocluster'],
@@ -41,7 +41,7 @@ test('one of the conditions with `|` has to hold, and other kinds may', async ()
 
 test('reads no file for a unit without such a condition', async () => {
   expect(
-    await unmetKernelCondition({ conditions: [path] }, files({ '/run/systemd/container': new Error('read') })),
+    await findUnmetKernelCondition({ conditions: [path] }, files({ '/run/systemd/container': new Error('read') })),
   ).toBe(undefined);
 });
 
@@ -51,13 +51,15 @@ test('in a container the arguments of PID 1 count, as they do for systemd', asyn
     '/proc/1/cmdline': '/lib/systemd/systemd\0nocluster\0',
     '/proc/cmdline': 'quiet\n',
   });
-  expect((await unmetKernelCondition({ conditions: [kernel('!nocluster')] }, container))?.parameter).toBe('nocluster');
+  expect((await findUnmetKernelCondition({ conditions: [kernel('!nocluster')] }, container))?.parameter).toBe(
+    'nocluster',
+  );
 });
 
 test('a command line that is not there has no words', async () => {
   const nothing = files({});
   const conditions = [kernel('cluster')];
-  expect((await unmetKernelCondition({ conditions }, nothing))?.parameter).toBe('cluster');
+  expect((await findUnmetKernelCondition({ conditions }, nothing))?.parameter).toBe('cluster');
   const container = files({ '/run/systemd/container': 'lxc' });
-  expect((await unmetKernelCondition({ conditions }, container))?.parameter).toBe('cluster');
+  expect((await findUnmetKernelCondition({ conditions }, container))?.parameter).toBe('cluster');
 });

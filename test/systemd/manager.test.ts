@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { interfaces, managerPath } from '../../src/systemd/manager.ts';
+import { dbusInterfaces, managerObjectPath } from '../../src/systemd/manager.ts';
 import { OfflineManager } from './offline-manager.ts';
 
 const systemdSender = ':1.0';
@@ -18,7 +18,7 @@ function collectEvents(sender: string, member: string, body: unknown[]): unknown
   const events: unknown[][] = [];
   for (const name of ['jobNew', 'jobRemoved', 'unitLoaded', 'reloaded'] as const)
     manager.events.on(name, (...values: unknown[]) => events.push([name, ...values]));
-  manager.deliver({ sender, path: managerPath, interface: interfaces.manager, member, body });
+  manager.deliver({ sender, path: managerObjectPath, interface: dbusInterfaces.manager, member, body });
   return events;
 }
 

@@ -1,15 +1,15 @@
-import type { BusCall, BusSignal, CallEnd } from '../../src/systemd/dbus-connection.ts';
-import { ManagerClient } from '../../src/systemd/manager.ts';
+import type { BusCall, BusCallResult, BusSignal } from '../../src/systemd/dbus-connection.ts';
+import { SystemdManagerClient } from '../../src/systemd/manager.ts';
 
 /** A client that never connects. The test delivers its signals and answers its urgent calls. */
-export class OfflineManager extends ManagerClient {
-  readonly calls: { readonly member: string; readonly settle: ((end: CallEnd) => void) | undefined }[] = [];
+export class OfflineManager extends SystemdManagerClient {
+  readonly calls: { readonly member: string; readonly settle: ((end: BusCallResult) => void) | undefined }[] = [];
 
   constructor() {
     super('/no/such/bus', { first: 1000, later: 1000 });
   }
 
-  override send({ member }: BusCall, settle?: (end: CallEnd) => void): void {
+  override send({ member }: BusCall, settle?: (end: BusCallResult) => void): void {
     this.calls.push({ member, settle });
   }
 

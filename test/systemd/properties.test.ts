@@ -1,11 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { errorWord } from '../../src/systemd/dbus-connection.ts';
-import { applyChange, decodeDetails, decodeRow, impossibleUnit, time } from '../../src/systemd/properties.ts';
+import { shortenBusErrorName } from '../../src/systemd/dbus-connection.ts';
+import {
+  applyChangedProperties,
+  createNotFoundUnitState,
+  createTimePropertyReader,
+  decodeUnitDetails,
+  decodeUnitListRow,
+} from '../../src/systemd/properties.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
-import { unitPath } from '../../src/systemd/unit-name.ts';
-import { whyServiceDown } from '../../src/systemd/failures.ts';
+import { unitBusObjectPath } from '../../src/systemd/unit-name.ts';
+import { explainServiceDown } from '../../src/systemd/failures.ts';
 
-const inactive: UnitState = { ...impossibleUnit('a.service'), loadState: 'loaded' };
+const inactive: UnitState = { ...createNotFoundUnitState('a.service'), loadState: 'loaded' };
 
 describe('what systemd sends', () => {
   it.each([
@@ -14,12 +20,12 @@ describe('what systemd sends', () => {
     [90_000_000n, 90_000],
     [0xffff_ffff_ffff_ffffn, Infinity],
   ])('a time of %s microseconds is %s ms', (microseconds, milliseconds) => {
-    expect(time('TimeoutStartUSec')({ TimeoutStartUSec: microseconds })).toBe(milliseconds);
+    expect(createTimePropertyReader('TimeoutStartUSec')({ TimeoutStartUSec: microseconds })).toBe(milliseconds);
   });
 
   it('a row of a list keeps the name that was asked for beside the real one', () => {
     const row = ['b.service', 'B', 'loaded', 'active', 'running', '', '/u/b_2eservice', 7, 'restart', '/j/7'];
-    expect(decodeRow('alias.service', row)).toEqual({
+    expect(decodeUnitListRow('alias.service', row)).toEqual({
       path: '/u/b_2eservice',
       state: {
         ...{ name: 'alias.service', id: 'b.service', loadState: 'loaded', activeState: 'active', subState: 'running' },
@@ -51,7 +57,7 @@ describe('what systemd sends', () => {
     ],
     [
       'a mount that appears',
-      impossibleUnit('a.mount'),
+      createNotFoundUnitState('a.mount'),
       { ActiveState: 'active' },
       { loadState: 'loaded', activeState: 'active' },
     ],
@@ -62,11 +68,11 @@ describe('what systemd sends', () => {
       { loadState: 'not-found' },
     ],
   ])('a change reports %s', (_, before, changed, after) => {
-    expect(applyChange(before, changed)).toMatchObject(after);
+    expect(applyChangedProperties(before, changed)).toMatchObject(after);
   });
 
   it('details hold plain values, whatever is missing', () => {
-    const details = decodeDetails(
+    const details = decodeUnitDetails(
       'a.service',
       {
         InvocationID: Buffer.from('00ff10', 'hex'),
@@ -96,7 +102,7 @@ it.each([
   ['org.freedesktop.DBus.Error.AccessDenied', 'AccessDenied'],
   ['org.freedesktop.DBus.Error.InteractiveAuthorizationRequired', 'AccessDenied'],
 ])('the error %s is called %s', (name, word) => {
-  expect(errorWord(name)).toBe(word);
+  expect(shortenBusErrorName(name)).toBe(word);
 });
 
 it.each([
@@ -104,7 +110,7 @@ it.each([
   ['srv-data\\x2dx.mount', 'srv_2ddata_5cx2dx_2emount'],
   ['389-ds@a.service', '_3389_2dds_40a_2eservice'],
 ])('the path of %s', (unit, path) => {
-  expect(unitPath(unit)).toBe(`/org/freedesktop/systemd1/unit/${path}`);
+  expect(unitBusObjectPath(unit)).toBe(`/org/freedesktop/systemd1/unit/${path}`);
 });
 
 describe('a command beside the main one', () => {
@@ -121,7 +127,8 @@ describe('a command beside the main one', () => {
     status,
   ];
   const factOf = (service: Record<string, unknown>) =>
-    whyServiceDown(decodeDetails('a.service', { ActiveState: 'failed' }, { Result: 'exit-code', ...service })).fact;
+    explainServiceDown(decodeUnitDetails('a.service', { ActiveState: 'failed' }, { Result: 'exit-code', ...service }))
+      .fact;
 
   it.each(['ExecStartPre', 'ExecStartPost'])('is named with its status if it made the start fail: %s=', key => {
     expect(factOf({ [key]: [ran('true', 0), ran('false', 1, true), ran('virsh list', 3)] })).toBe(

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
-import { jobInTheWay, type JobInTheWay } from '../../src/systemd/failures.ts';
+import { parseConflictingJob, type ConflictingJob } from '../../src/systemd/failures.ts';
 import { ended, watch } from './steps.ts';
 import type { World } from './world.ts';
 
@@ -12,7 +12,7 @@ interface StandingAgainst {
   readonly stops?: readonly string[];
   readonly starts?: readonly string[];
   readonly asked: string;
-  readonly inTheWay: JobInTheWay;
+  readonly inTheWay: ConflictingJob;
 }
 
 const simple = (name: string, more: Partial<VirtualUnit> = {}): VirtualUnit => ({ name, type: 'simple', ...more });
@@ -81,7 +81,7 @@ export function describeStandingAgainst(open: () => Promise<World>): void {
       const request = await world.wait(world.systemd.start(asked));
       if ('job' in request) throw new Error(`${asked} is being started`);
       expect(request.refused.error).toBe('TransactionIsDestructive');
-      expect(jobInTheWay(request.refused)).toEqual(inTheWay);
+      expect(parseConflictingJob(request.refused)).toEqual(inTheWay);
     });
 
     it('goes without what it only wants while that still stops', async () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
-import type { Refusal } from '../../src/systemd/systemd.ts';
+import type { SystemdRefusal } from '../../src/systemd/systemd.ts';
 import { ends, expectEnd, oneshot } from './start-ends.ts';
 import { ended, jobOf } from './steps.ts';
 import type { World } from './world.ts';
@@ -76,7 +76,7 @@ export function describeStarts(open: () => Promise<World>): void {
     it.each(refusals)('is refused: $title', async ({ start, error, message = '' }) => {
       const request = await world.wait(world.systemd.start(start));
       expect(request).toMatchObject({
-        refused: { error, message: expect.stringContaining(message) as string } satisfies Refusal,
+        refused: { error, message: expect.stringContaining(message) as string } satisfies SystemdRefusal,
       });
     });
 

@@ -1,7 +1,7 @@
 /** How a start ends, by what the unit does. */
 import { expect } from 'vitest';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
-import type { JobEnd, UnitDetails } from '../../src/systemd/systemd.ts';
+import type { FinishedJob, UnitDetails } from '../../src/systemd/systemd.ts';
 import { ended } from './steps.ts';
 import type { World } from './world.ts';
 
@@ -147,6 +147,6 @@ export const ends: readonly EndCase[] = [
 
 export async function expectEnd(world: World, { units, result, unit }: EndCase): Promise<void> {
   const end = await ended(world, units[0]!.name);
-  expect(end).toMatchObject<Partial<JobEnd>>({ result, unit: unit as UnitDetails });
+  expect(end).toMatchObject<Partial<FinishedJob>>({ result, unit: unit as UnitDetails });
   expect(end.unit.name).toBe(units[0]!.name);
 }

@@ -1,14 +1,14 @@
-import type { Job, JobEnd, UnitState } from '../../src/systemd/systemd.ts';
+import type { FinishedJob, SystemdJob, UnitState } from '../../src/systemd/systemd.ts';
 import type { World } from './world.ts';
 
 /** Requests a start that must not be refused. */
-export async function jobOf(world: World, unit: string): Promise<Job> {
+export async function jobOf(world: World, unit: string): Promise<SystemdJob> {
   const request = await world.wait(world.systemd.start(unit));
   if ('refused' in request) throw new Error(`${unit}: ${request.refused.error}: ${request.refused.message}`);
   return request.job;
 }
 
-export async function ended(world: World, unit: string): Promise<JobEnd> {
+export async function ended(world: World, unit: string): Promise<FinishedJob> {
   const job = await jobOf(world, unit);
   return world.wait(job.ended);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { decodeUnit } from '../../src/systemd/properties.ts';
-import { isStopRequest, startIsQueued } from '../../src/systemd/systemd.ts';
+import { hasQueuedStartJob, isStopRequest } from '../../src/systemd/systemd.ts';
 
 const running = decodeUnit('db.service', { ActiveState: 'active' });
 const inactive = decodeUnit('db.service', { ActiveState: 'inactive' });
@@ -10,7 +10,7 @@ test.each([
   [undefined, true],
   ['stop', false],
 ])('a job of the type %s counts as a start: %s', (type, isStart) => {
-  expect(startIsQueued({ ...inactive, job: { id: 7, type } })).toBe(isStart);
+  expect(hasQueuedStartJob({ ...inactive, job: { id: 7, type } })).toBe(isStart);
 });
 
 test('a new job is a stop request for a running unit, but not for an inactive one', () => {

@@ -1,7 +1,7 @@
 /** Two units tied as pacemaker.service is to corosync.service, asked for by one start of the upper one. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
-import type { Job } from '../../src/systemd/systemd.ts';
+import type { SystemdJob } from '../../src/systemd/systemd.ts';
 import { jobOf, watch } from './steps.ts';
 import type { World } from './world.ts';
 
@@ -17,7 +17,10 @@ export function describeStartsTogether(open: () => Promise<World>): void {
     });
     afterEach(() => world.close());
 
-    async function begin(lower: Partial<VirtualUnit>, ...more: VirtualUnit[]): Promise<{ lower: Job; upper: Job }> {
+    async function begin(
+      lower: Partial<VirtualUnit>,
+      ...more: VirtualUnit[]
+    ): Promise<{ lower: SystemdJob; upper: SystemdJob }> {
       await world.write({ name: below, type: 'notify', ...lower }, upper, ...more);
       await world.daemonReload();
       const job = await jobOf(world, above);

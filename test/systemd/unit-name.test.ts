@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest';
-import { completeUnitName, isUnitName, mountUnitName, pathOfUnit, simplifyPath } from '../../src/systemd/unit-name.ts';
+import {
+  addDefaultUnitSuffix,
+  isUnitName,
+  mountUnitName,
+  simplifyPath,
+  unitNameToPath,
+} from '../../src/systemd/unit-name.ts';
 
 test.each([
   ['/', '-.mount'],
@@ -7,7 +13,7 @@ test.each([
   ['/.ä', '\\x2e\\xc3\\xa4.mount'],
 ])('converts between %s and %s', (path, unit) => {
   expect(mountUnitName(path)).toBe(unit);
-  expect(pathOfUnit(unit)).toBe(path);
+  expect(unitNameToPath(unit)).toBe(path);
 });
 
 test.each(['db', 'getty@.service', 'my db.service'])('%s is no valid unit name', name => {
@@ -15,8 +21,8 @@ test.each(['db', 'getty@.service', 'my db.service'])('%s is no valid unit name',
 });
 
 test('adds .service only to a name without a unit type', () => {
-  expect(completeUnitName('php8.2')).toBe('php8.2.service');
-  expect(completeUnitName('db.socket')).toBe('db.socket');
+  expect(addDefaultUnitSuffix('php8.2')).toBe('php8.2.service');
+  expect(addDefaultUnitSuffix('db.socket')).toBe('db.socket');
 });
 
 test('simplifies a path, but refuses one with `..`', () => {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { NameWatch } from '../../src/systemd/watch.ts';
+import { BusNameWatcher } from '../../src/systemd/watch.ts';
 import { OfflineManager } from './offline-manager.ts';
 
 test('subscribes before it reads, and reports each change once until the abort', () => {
   const manager = new OfflineManager();
   const abort = new AbortController();
   const reported: boolean[] = [];
-  new NameWatch(manager).add('org.example', isOwned => reported.push(isOwned), abort.signal);
+  new BusNameWatcher(manager).add('org.example', isOwned => reported.push(isOwned), abort.signal);
   expect(manager.calls.map(({ member }) => member)).toEqual(['AddMatch', 'NameHasOwner']);
 
   manager.calls.at(-1)?.settle?.({ kind: 'reply', sender: 'bus', body: [false] });

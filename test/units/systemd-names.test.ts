@@ -1,8 +1,8 @@
 /** No test node has systemd 239, 245 or 249. So a table says which names they know. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { outsideArgv } from '../../src/host/commands.ts';
-import { units } from '../../src/setup/embedded.ts';
+import { buildSystemdRunCommand } from '../../src/host/commands.ts';
+import { unitFileTemplates } from '../../src/setup/embedded.ts';
 import { read, root } from '../docs/support/pages.ts';
 import { config } from '../checks/support/node.ts';
 import { machine } from '../setup/support/machine.ts';
@@ -16,7 +16,7 @@ async function writtenUnits(): Promise<string> {
   for (const node of nodes) await node.install(stopOrder);
   const files = nodes.flatMap(node => Object.entries(node.disk()));
   const own = files.filter(([path]) => /^\/etc\/systemd\/system\/.*\.(service|target|conf)$/.test(path));
-  return [...Object.values(units), ...own.map(([, text]) => text)].join('\n');
+  return [...Object.values(unitFileTemplates), ...own.map(([, text]) => text)].join('\n');
 }
 
 const sources = ['src', 'units', 'deploy', 'docs']
@@ -56,7 +56,7 @@ describe('directives', () => {
 });
 
 describe('commands', () => {
-  const outside = outsideArgv(['true'], { unit: 'a.service', timeout: 1 }).join(' ');
+  const outside = buildSystemdRunCommand(['true'], { unit: 'a.service', timeout: 1 }).join(' ');
   /** An argv of the source reads like a line that somebody types. */
   const lines = `${outside}\n${hints}`.replace(/['"`],\s+['"`](?=[^'"`\s]+['"`])/g, ' ');
 

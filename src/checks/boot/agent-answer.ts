@@ -2,28 +2,28 @@
  * Judges the answer of an agent. The exit status decides whether something is wrong. Its message only tells root where
  * to look, because the sandbox and a passive node hide much from a sound agent.
  */
-import type { Resource } from '../../cluster/cib.ts';
-import { canonicalAddress } from '../../lib/ip-address.ts';
-import { redactFileText } from '../../lib/redact.ts';
+import type { CibResource } from '../../cluster/cib.ts';
+import { canonicalizeIpAddress } from '../../lib/ip-address.ts';
+import { redactConfigText } from '../../lib/redact.ts';
 import { shellQuote } from '../../lib/shell.ts';
-import { printable } from '../../lib/terminal-text.ts';
-import { searchPath } from '../../ports.ts';
-import { cannotKnow, passed, passedWithLimit, type Outcome } from '../outcome.ts';
-import { alarm, withoutResource, type Judged } from '../result.ts';
-import { agentPaths } from './agent-files.ts';
-import type { BootNode } from './boot-node.ts';
+import { replaceControlCharacters } from '../../lib/terminal-text.ts';
+import { programSearchPath } from '../../ports.ts';
+import { checkPassed, inconclusiveOutcome, passedWithLimitation, type CheckOutcome } from '../outcome.ts';
+import { createCannotRunResourceEffect, createNextBootWarning, type FindingWithBootEffect } from '../result.ts';
+import { listResourceAgentPaths } from './agent-files.ts';
+import type { NextBootContext } from './boot-node.ts';
 import {
-  absentPredecessors,
-  comesLater,
-  comesWithResource,
-  judgeMissingPath,
-  pathParameters,
+  isPathProvidedByOtherResource,
+  judgeMissingResourcePath,
+  listPathParameters,
+  listPredecessorsNotRunningHere,
+  passedAsProvidedByOtherResource,
 } from './missing-paths.ts';
-import { isExecutable } from './needed-units.ts';
-import { resolvePath } from './resolve-path.ts';
+import { isExecutableFile } from './needed-units.ts';
+import { resolveSymlinks } from './resolve-path.ts';
 
 interface AgentValidationResult {
-  readonly resource: Resource;
+  readonly resource: CibResource;
   readonly exitCode: number;
   readonly output: string;
 }
@@ -32,25 +32,33 @@ const notInstalledExitCode = 5;
 /** A higher status is an error of crm_resource or of the shell. */
 const highestOcfStatus = 9;
 
-export async function judgeAnswer(answer: AgentValidationResult, node: BootNode): Promise<Outcome> {
+export async function judgeAgentValidation(
+  answer: AgentValidationResult,
+  node: NextBootContext,
+): Promise<CheckOutcome> {
   const { resource, exitCode, output } = answer;
-  if (exitCode === 0) return passed;
-  if (exitCode > highestOcfStatus) return cannotKnow(`the validation of ${resource.id} ended with status ${exitCode}`);
+  if (exitCode === 0) return checkPassed;
+  if (exitCode > highestOcfStatus)
+    return inconclusiveOutcome(`the validation of ${resource.id} ended with status ${exitCode}`);
   if (exitCode === notInstalledExitCode) return judgeNotInstalled(answer, node);
 
   // Sound agents fail in many ways without network and rights, but none of these makes a file vanish.
   const paths = extractPaths(parseExitReason(output) ?? '', resource);
   const missing = await findMissingPath(paths, node);
-  if (missing === undefined) return passed;
+  if (missing === undefined) return checkPassed;
   const limit = await findLimitation(paths, answer, node);
-  return limit ?? cannotKnow(`the agent of ${resource.id} fails here, and names ${missing}, which does not exist`);
+  return (
+    limit ?? inconclusiveOutcome(`the agent of ${resource.id} fails here, and names ${missing}, which does not exist`)
+  );
 }
 
-async function judgeNotInstalled(answer: AgentValidationResult, node: BootNode): Promise<Outcome> {
+async function judgeNotInstalled(answer: AgentValidationResult, node: NextBootContext): Promise<CheckOutcome> {
   const { resource, output } = answer;
   const message = parseExitReason(output) ?? findLastAgentLine(output);
   if (message === undefined)
-    return (await findLimitation(pathParameters(resource), answer, node)) ?? buildDoubt(resource, 'it gives no reason');
+    return (
+      (await findLimitation(listPathParameters(resource), answer, node)) ?? buildDoubt(resource, 'it gives no reason')
+    );
 
   // This is the fixed form of `check_binary` in the library of all shell agents.
   const command = /couldn't find command: (\S+)/.exec(message)?.[1];
@@ -61,27 +69,30 @@ async function judgeNotInstalled(answer: AgentValidationResult, node: BootNode):
   if (limit) return limit;
   const missing = await findMissingPath(paths, node);
   if (missing !== undefined)
-    return judgeMissingPath(missing, resource.id, buildFinding(resource, `${missing} does not exist`), node);
+    return judgeMissingResourcePath(missing, resource.id, buildFinding(resource, `${missing} does not exist`), node);
 
   const isDueToSandbox = (await namesPrivateProgram(paths, node)) || (await namesNetwork(message, node));
   return isDueToSandbox ? passWithSandboxLimitation(resource) : buildDoubt(resource, message);
 }
 
-async function judgeCommand(command: string, resource: Resource, node: BootNode): Promise<Outcome> {
+async function judgeCommand(command: string, resource: CibResource, node: NextBootContext): Promise<CheckOutcome> {
   const isBare = !command.startsWith('/');
-  const candidates = isBare ? searchPath.map(folder => `${folder}/${command}`) : [command];
+  const candidates = isBare ? programSearchPath.map(folder => `${folder}/${command}`) : [command];
   for (const path of candidates) {
-    if (await isExecutable(path, node)) return passWithSandboxLimitation(resource);
-    if (await comesWithResource(path, resource.id, node)) return comesLater(resource.id);
+    if (await isExecutableFile(path, node)) return passWithSandboxLimitation(resource);
+    if (await isPathProvidedByOtherResource(path, resource.id, node))
+      return passedAsProvidedByOtherResource(resource.id);
   }
 
   const fault = `the program ${command} is missing or not executable`;
-  const [script = ''] = agentPaths(resource.agent);
+  const [script = ''] = listResourceAgentPaths(resource.agent);
   const hasOwnSearchPath = isBare && /\bPATH=/.test((await node.files.read(script)) ?? '');
   if (!hasOwnSearchPath)
-    return judgeMissingPath(candidates.at(-1) ?? command, resource.id, buildFinding(resource, fault), node);
-  const earlier = await absentPredecessors(resource.id, node);
-  return earlier.flatMap(pathParameters).length > 0 ? comesLater(resource.id) : buildDoubt(resource, fault);
+    return judgeMissingResourcePath(candidates.at(-1) ?? command, resource.id, buildFinding(resource, fault), node);
+  const earlier = await listPredecessorsNotRunningHere(resource.id, node);
+  return earlier.flatMap(listPathParameters).length > 0
+    ? passedAsProvidedByOtherResource(resource.id)
+    : buildDoubt(resource, fault);
 }
 
 /** The library of apache, VirtualDomain and others adds a fixed sentence after the agent's own reason. */
@@ -102,14 +113,14 @@ function findLastAgentLine(output: string): string | undefined {
   return lines.findLast(line => line !== '' && !pacemakerLine.test(line));
 }
 
-function extractPaths(message: string, resource: Resource): string[] {
-  const withBlanks = pathParameters(resource).filter(path => path.includes(' ') && message.includes(path));
+function extractPaths(message: string, resource: CibResource): string[] {
+  const withBlanks = listPathParameters(resource).filter(path => path.includes(' ') && message.includes(path));
   const bare = message.match(/(?<=^|[\s"'`\u2018[(=])\/[\p{L}\w.@+~/-]*[\p{L}\w]/gu) ?? [];
   return [...withBlanks, ...bare.filter(path => !withBlanks.some(whole => whole.startsWith(`${path} `)))];
 }
 
 /** The files of the kernel prove nothing, because a start may load their module. */
-async function findMissingPath(paths: readonly string[], { files }: BootNode): Promise<string | undefined> {
+async function findMissingPath(paths: readonly string[], { files }: NextBootContext): Promise<string | undefined> {
   for (const path of paths) {
     if (!/^\/(proc|sys|dev)\//.test(path) && (await files.type(path)) === undefined) return path;
   }
@@ -123,56 +134,62 @@ const refusedByKernel = /\b(mkdir|touch|install): .*(Permission denied|Read-only
 async function findLimitation(
   paths: readonly string[],
   { resource, output }: AgentValidationResult,
-  node: BootNode,
-): Promise<Outcome | undefined> {
+  node: NextBootContext,
+): Promise<CheckOutcome | undefined> {
   const refused = output
     .split('\n')
     .filter(line => refusedByKernel.test(line))
     .flatMap(line => extractPaths(line, resource));
   for (const path of paths) {
-    if (await comesWithResource(path, resource.id, node)) return comesLater(resource.id);
+    if (await isPathProvidedByOtherResource(path, resource.id, node))
+      return passedAsProvidedByOtherResource(resource.id);
     const isRefused = refused.some(place => `${path}/`.startsWith(`${place}/`));
-    if (isRefused || emptiedBySandbox.test(await resolvePath(path, node))) return passWithSandboxLimitation(resource);
+    if (isRefused || emptiedBySandbox.test(await resolveSymlinks(path, node)))
+      return passWithSandboxLimitation(resource);
   }
   return undefined;
 }
 
-function passWithSandboxLimitation({ id }: Resource): Outcome {
-  return passedWithLimit(`the needs of ${id} that its agent cannot see in a sandbox`);
+function passWithSandboxLimitation({ id }: CibResource): CheckOutcome {
+  return passedWithLimitation(`the needs of ${id} that its agent cannot see in a sandbox`);
 }
 
 /** True for a program that root may run, but the user nobody may not. */
-async function namesPrivateProgram(paths: readonly string[], node: BootNode): Promise<boolean> {
+async function namesPrivateProgram(paths: readonly string[], node: NextBootContext): Promise<boolean> {
   for (const path of paths) {
-    const { mode = 0 } = (await node.files.entry(await resolvePath(path, node))) ?? {};
-    if ((mode & 0o001) === 0 && (await isExecutable(path, node))) return true;
+    const { mode = 0 } = (await node.files.entry(await resolveSymlinks(path, node))) ?? {};
+    if ((mode & 0o001) === 0 && (await isExecutableFile(path, node))) return true;
   }
   return false;
 }
 
 /** The sandbox has none of the node's cards and routes. */
-async function namesNetwork(message: string, { files }: BootNode): Promise<boolean> {
+async function namesNetwork(message: string, { files }: NextBootContext): Promise<boolean> {
   const cards = (await files.list('/sys/class/net')) ?? [];
-  return message.split(/[\s[\]]/).some(word => cards.includes(word) || canonicalAddress(word) !== undefined);
+  return message.split(/[\s[\]]/).some(word => cards.includes(word) || canonicalizeIpAddress(word) !== undefined);
 }
 
-function buildFinding(resource: Resource, fault: string): Judged {
+function buildFinding(resource: CibResource, fault: string): FindingWithBootEffect {
   const command = `env OCF_CHECK_LEVEL=10 crm_resource --validate --resource ${shellQuote(resource.id)} -V`;
-  return notInstalledAlarm(resource, fault, `install it, and check that: ${command}`);
+  return createResourceNotInstalledAlarm(resource, fault, `install it, and check that: ${command}`);
 }
 
-export function notInstalledAlarm({ id, agent }: Resource, fault: string, remedy: string): Judged {
-  return alarm(
+export function createResourceNotInstalledAlarm(
+  { id, agent }: CibResource,
+  fault: string,
+  remedy: string,
+): FindingWithBootEffect {
+  return createNextBootWarning(
     'resource-not-installed',
-    `${id} (${agent}) is not installed here: ${printable(fault)}`,
+    `${id} (${agent}) is not installed here: ${replaceControlCharacters(fault)}`,
     remedy,
-    withoutResource(id),
+    createCannotRunResourceEffect(id),
   );
 }
 
 const maxQuoteLength = 200;
 
-function buildDoubt({ id, agent }: Resource, message: string): Outcome {
-  const quoted = printable(redactFileText(message)).slice(0, maxQuoteLength);
-  return cannotKnow(`the agent of ${id} (${agent}) says "not installed": ${quoted}`);
+function buildDoubt({ id, agent }: CibResource, message: string): CheckOutcome {
+  const quoted = replaceControlCharacters(redactConfigText(message)).slice(0, maxQuoteLength);
+  return inconclusiveOutcome(`the agent of ${id} (${agent}) says "not installed": ${quoted}`);
 }

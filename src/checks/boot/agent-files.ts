@@ -1,12 +1,12 @@
 /** Knows where Pacemaker looks for the agent of each class. */
 import { resolve } from 'node:path';
 import type { NodeFacts } from '../node-facts.ts';
-import { isExecutable } from './needed-units.ts';
+import { isExecutableFile } from './needed-units.ts';
 
 const libraryFolders = ['/usr/lib', '/usr/lib64', '/usr/lib/x86_64-linux-gnu', '/usr/lib/aarch64-linux-gnu'];
 
 /** Returns the possible files of an agent, or none if muster does not know its class. */
-export function agentPaths(agent: string): string[] {
+export function listResourceAgentPaths(agent: string): string[] {
   const [standard = '', ...names] = agent.split(':');
   const name = names.join('/');
   switch (standard) {
@@ -30,6 +30,6 @@ function listFenceAgentPaths(name: string): string[] {
   return name.includes('/') ? plugins(name) : [`/usr/sbin/${name}`, ...plugins(`stonith2/${name}.so`)];
 }
 
-export async function isUsableAgent(path: string, node: NodeFacts): Promise<boolean> {
-  return path.endsWith('.so') ? (await node.files.type(path)) === 'file' : isExecutable(path, node);
+export async function isAgentFileUsable(path: string, node: NodeFacts): Promise<boolean> {
+  return path.endsWith('.so') ? (await node.files.type(path)) === 'file' : isExecutableFile(path, node);
 }

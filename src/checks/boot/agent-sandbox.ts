@@ -54,6 +54,6 @@ export function hasSandboxFailed({ exitCode, stderr }: CommandResult): boolean {
 }
 
 /** All output of the program comes on stderr. `argv` may begin with variables, as for `env`. */
-export function inSandbox(argv: readonly string[]): string[] {
+export function buildSandboxedCommand(argv: readonly string[]): string[] {
   return ['unshare', ...namespaces, 'sh', '-ec', script, 'sh', ...argv];
 }

@@ -1,24 +1,24 @@
 /** Extends the facts of a node by what the checks of its next boot need. */
-import { lastOfTheCluster } from '../../cluster/units.ts';
+import { findLastClusterDaemon } from '../../cluster/units.ts';
 import type { Config, Prerequisite } from '../../config/config.ts';
-import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import type { RejoinGuard } from '../../engine/guard.ts';
-import { bootUnit } from '../../gate/units.ts';
-import { describeSpec, leavesOf } from '../../kinds/spec.ts';
+import { musterServiceUnit } from '../../gate/units.ts';
+import { describeConditionSpec, listLeafSpecs } from '../../kinds/spec.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { millisecondsOf } from '../../lib/iso-time.ts';
-import { lastChangeOf } from '../../outlook/changes.ts';
-import { unitFolder, type RunningNode } from '../../outlook/outlook.ts';
-import type { Files } from '../../ports.ts';
+import { isoTimeToEpochMs } from '../../lib/iso-time.ts';
+import { readLatestChangeTimeInTree } from '../../outlook/changes.ts';
+import { etcSystemdUnitFolder, type PrerequisiteForecastContext } from '../../outlook/outlook.ts';
+import type { FileSystemPort } from '../../ports.ts';
 import type { Report, ReportedPrerequisite } from '../../report/report.ts';
-import { wholeBoot } from '../../report/whole-boot.ts';
+import { buildWholeBootReport } from '../../report/whole-boot.ts';
 import { isUp } from '../../systemd/systemd.ts';
-import { look, type NodeFacts } from '../node-facts.ts';
-import { isOfArea, mayHaveHadHelp } from './boot-help.ts';
-import { readNote } from './start-note.ts';
-import { mayHaveLostUnit } from './unit-changes.ts';
+import { createNodeFacts, type NodeFacts } from '../node-facts.ts';
+import { isPrerequisiteInArea, mayHaveHadManualHelp } from './boot-help.ts';
+import { readGoodStartRecord } from './start-note.ts';
+import { mayHaveLostUnitSinceBoot } from './unit-changes.ts';
 
-export interface BootQuestion extends Pick<RunningNode, 'ports' | 'signal' | 'isThorough'> {
+export interface NextBootInputs extends Pick<PrerequisiteForecastContext, 'ports' | 'signal' | 'isThorough'> {
   readonly config: Config;
   /** Says whether muster would keep this node out of the cluster at the next boot because of a crash. */
   readonly guard: RejoinGuard;
@@ -26,35 +26,35 @@ export interface BootQuestion extends Pick<RunningNode, 'ports' | 'signal' | 'is
   readonly lastBootRun: () => Promise<Report | undefined>;
 }
 
-export interface BootNode extends NodeFacts, Omit<RunningNode, 'unit' | 'once'>, BootQuestion {
+export interface NextBootContext extends NodeFacts, Omit<PrerequisiteForecastContext, 'unit' | 'once'>, NextBootInputs {
   /** The service with whose start the cluster is up. */
   readonly lastDaemon: string;
   /** The time limit of one check. */
-  readonly patience: Milliseconds;
+  readonly timeoutMs: Milliseconds;
 }
 
 /** Even the short limit exceeds the five seconds that a connection to a dead server takes to fail. */
-export function patienceOf({ isThorough }: Pick<BootQuestion, 'isThorough'>): Milliseconds {
+export function getCheckTimeoutMs({ isThorough }: Pick<NextBootInputs, 'isThorough'>): Milliseconds {
   return isThorough ? 30_000 : 7000;
 }
 
-export async function bootNodeOf(inputs: BootQuestion): Promise<BootNode> {
+export async function createNextBootContext(inputs: NextBootInputs): Promise<NextBootContext> {
   const { config, ports, signal } = inputs;
-  const facts = look(config, ports, { signal, network: ports.network });
-  const lastDaemon = lastOfTheCluster(facts.services) ?? facts.services[0] ?? bootUnit;
-  const started = prerequisiteUnits(config).filter(unit => unit.started);
-  const leaves = config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
+  const facts = createNodeFacts(config, ports, { signal, network: ports.network });
+  const lastDaemon = findLastClusterDaemon(facts.services) ?? facts.services[0] ?? musterServiceUnit;
+  const started = listPrerequisiteUnits(config).filter(unit => unit.started);
+  const leaves = config.prerequisites.flatMap(({ spec }) => listLeafSpecs(spec));
   return {
     ...inputs,
     ...facts,
     lastDaemon,
-    patience: patienceOf(inputs),
+    timeoutMs: getCheckTimeoutMs(inputs),
     isClusterUp: isUp(await facts.unit(lastDaemon)),
     startedByMuster: new Set(started.map(({ unit }) => unit)),
     iscsiLogins: new Set(
       leaves.flatMap(({ kind, settings }) => (kind === 'iscsi' ? settings.iscsi.toLowerCase() : [])),
     ),
-    lastBootRun: () => facts.once('last boot', inputs.lastBootRun),
+    lastBootRun: () => facts.cached('last boot', inputs.lastBootRun),
     name: '',
     toRemove: '',
     lastBoot: () => Promise.resolve('never'),
@@ -64,13 +64,16 @@ export async function bootNodeOf(inputs: BootQuestion): Promise<BootNode> {
 /** Reports up to version 0.3.0 have no quotes around the arguments of a command. */
 const withoutQuotes = (text: string): string => text.replaceAll(/'\\''|'/g, '');
 
-export function findInReport({ spec }: Prerequisite, run: Report | undefined): ReportedPrerequisite | undefined {
-  const text = withoutQuotes(describeSpec(spec));
+export function findPrerequisiteInReport(
+  { spec }: Prerequisite,
+  run: Report | undefined,
+): ReportedPrerequisite | undefined {
+  const text = withoutQuotes(describeConditionSpec(spec));
   return run?.prerequisites.find(entry => withoutQuotes(entry.text) === text);
 }
 
 /** Returns the node as one prerequisite sees it, with the result that it had at the last boot. */
-export function seenBy(prerequisite: Prerequisite, node: BootNode): BootNode {
+export function scopeContextToPrerequisite(prerequisite: Prerequisite, node: NextBootContext): NextBootContext {
   const { name, implicit } = prerequisite;
   const toRemove = implicit ? '' : `remove ${name} from the prerequisites`;
   return { ...node, name, toRemove, lastBoot: dependsOn => readResultAtLastBoot(prerequisite, dependsOn, node) };
@@ -79,28 +82,33 @@ export function seenBy(prerequisite: Prerequisite, node: BootNode): BootNode {
 async function readResultAtLastBoot(
   prerequisite: Prerequisite,
   dependsOn: readonly string[],
-  node: BootNode,
-): ReturnType<RunningNode['lastBoot']> {
+  node: NextBootContext,
+): ReturnType<PrerequisiteForecastContext['lastBoot']> {
   const run = await node.lastBootRun();
-  const entry = findInReport(prerequisite, run);
+  const entry = findPrerequisiteInReport(prerequisite, run);
   if (run === undefined || entry === undefined) return 'never';
   if (entry.state !== 'met') return 'missed';
 
-  const { boot } = (await readNote(node)) ?? {};
-  const bootTime = millisecondsOf(wholeBoot(run).startedAt);
+  const { boot } = (await readGoodStartRecord(node)) ?? {};
+  const bootTime = isoTimeToEpochMs(buildWholeBootReport(run).startedAt);
   const hasChanged = async (path: string): Promise<boolean> => {
     // An optional prerequisite cannot keep the node down, so a new unit is no reason for doubt.
-    if (path === unitFolder && !prerequisite.required)
-      return node.once('lost unit', () => mayHaveLostUnit(boot?.unitFiles, bootTime, node));
-    return (await node.once(`change of ${path}`, () => lastChangeOf(path, node.ports.files))) > bootTime;
+    if (path === etcSystemdUnitFolder && !prerequisite.required)
+      return node.cached('lost unit', () => mayHaveLostUnitSinceBoot(boot?.unitFiles, bootTime, node));
+    return (
+      (await node.cached(`change of ${path}`, () => readLatestChangeTimeInTree(path, node.ports.files))) > bootTime
+    );
   };
   if ((await Promise.all(dependsOn.map(hasChanged))).includes(true)) return 'changed';
 
-  const lacksNetworkProof = isOfArea(entry, 'network') && boot?.unproved.network !== undefined;
-  return lacksNetworkProof || mayHaveHadHelp(entry, run) ? 'late' : 'met';
+  const lacksNetworkProof = isPrerequisiteInArea(entry, 'network') && boot?.unproved.network !== undefined;
+  return lacksNetworkProof || mayHaveHadManualHelp(entry, run) ? 'late' : 'met';
 }
 
 /** Makes monitoring repeat a check when one of the paths changes. Its cache tracks every path that a check reads. */
-export async function trackAsCacheInputs(paths: readonly string[], files: Pick<Files, 'entry'>): Promise<void> {
+export async function trackAsCacheInputs(
+  paths: readonly string[],
+  files: Pick<FileSystemPort, 'entry'>,
+): Promise<void> {
   await Promise.all(paths.map(path => files.entry(path)));
 }

@@ -1,34 +1,34 @@
 /** Lists the files that a start reads, each with the part of it that no check covers. */
 import { dirname } from 'node:path';
-import { confSections, corosyncConfPath, readCorosyncConf } from '../../cluster/corosync-conf.ts';
+import { findCorosyncConfPath, parseCorosyncConfSections, readCorosyncConf } from '../../cluster/corosync-conf.ts';
 import { fstabPath } from '../../cluster/fstab.ts';
-import { corosync, lastOfTheCluster } from '../../cluster/units.ts';
-import { awaitedUnits } from '../../config/prerequisite-units.ts';
-import { bootUnit } from '../../gate/units.ts';
-import { logFilesOf } from '../../kinds/corosync-quiet.ts';
-import { filesBelow } from '../../outlook/changes.ts';
-import { uncheckedNetwork } from '../../outlook/network/unchecked.ts';
-import { collect } from '../../lib/flat-map-async.ts';
+import { corosync, findLastClusterDaemon } from '../../cluster/units.ts';
+import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
+import { musterServiceUnit } from '../../gate/units.ts';
+import { parseCorosyncLogPaths } from '../../kinds/corosync-quiet.ts';
+import { listFilesRecursively } from '../../outlook/changes.ts';
+import { extractUncheckedNetworkLines } from '../../outlook/network/unchecked.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { NodeFacts } from '../node-facts.ts';
 import {
-  environmentFilesOf,
-  isPlainPath,
-  neededUnits,
-  readUnit,
-  startCommandsOf,
-  type NeededUnit,
+  isLiteralAbsolutePath,
+  listUnitEnvironmentFiles,
+  listUnitsNeededAtBoot,
+  parseUnitStartCommands,
+  readUnitFromDisk,
+  type UnitNeededAtBoot,
 } from './needed-units.ts';
-import type { Area } from './start-note.ts';
+import type { BootConfigArea } from './start-note.ts';
 import {
-  uncheckedEnvironment,
-  uncheckedFstab,
-  uncheckedScript,
-  uncheckedUdevRules,
-  uncheckedUnit,
-  withoutLayout,
+  extractUdevNamingRules,
+  extractUncheckedFstabEntries,
+  stripCommentsAndWhitespace,
+  stripHarmlessEnvironmentVariables,
+  stripHarmlessUnitSettings,
+  stripScriptComments,
 } from './unchecked-text.ts';
 
-export interface Input {
+export interface StartInputFile {
   readonly path: string;
   /** The unit that reads the file at its start. Without one, only a boot reads it. */
   readonly reader?: string;
@@ -51,16 +51,16 @@ interface Group {
 }
 
 const networkGroups: readonly Group[] = [
-  { unchecked: uncheckedUdevRules, roots: ['/etc/udev/rules.d'] },
+  { unchecked: extractUdevNamingRules, roots: ['/etc/udev/rules.d'] },
   {
-    unchecked: (text, path) => uncheckedNetwork(path, text),
+    unchecked: (text, path) => extractUncheckedNetworkLines(path, text),
     roots: [
       ...['/etc/systemd/network', '/etc/netplan', '/etc/network/interfaces', '/etc/network/interfaces.d'],
       ...['NetworkManager.conf', 'conf.d', 'system-connections'].map(name => `/etc/NetworkManager/${name}`),
     ],
   },
   {
-    unchecked: withoutLayout,
+    unchecked: stripCommentsAndWhitespace,
     roots: [
       ...['/etc/sysconfig/network', '/etc/sysconfig/network-scripts', '/etc/systemd/networkd.conf'],
       ...['/etc/default/networking', '/etc/network/if-pre-up.d', '/etc/network/if-up.d'],
@@ -82,75 +82,88 @@ const covered: Group = {
 };
 
 /** Returns undefined for a file that needs no boot to be proved. */
-export function areaOf(path: string): Area | undefined {
+export function getConfigAreaOfPath(path: string): BootConfigArea | undefined {
   if (path === fstabPath) return 'mounts';
   const roots = networkGroups.flatMap(group => group.roots);
   return roots.some(root => `${path}/`.startsWith(`${root}/`)) ? 'network' : undefined;
 }
 
-export async function inputsOf(node: NodeFacts): Promise<Input[]> {
-  const bootInputs = await collect([...networkGroups, covered], async ({ unchecked, roots }) =>
-    (await filesBelow(roots, node.files)).map((path): Input => ({ path, unchecked: text => unchecked(text, path) })),
+export async function listStartInputFiles(node: NodeFacts): Promise<StartInputFile[]> {
+  const bootInputs = await flatMapAsync([...networkGroups, covered], async ({ unchecked, roots }) =>
+    (await listFilesRecursively(roots, node.files)).map((path): StartInputFile => ({
+      path,
+      unchecked: text => unchecked(text, path),
+    })),
   );
-  const reader = lastOfTheCluster(node.services) ?? corosync;
-  const logs = logFilesOf((await readCorosyncConf(node.files)) ?? '');
-  const keys = await filesBelow(['/etc/pacemaker/authkey', '/etc/corosync/qdevice'], node.files);
+  const reader = findLastClusterDaemon(node.services) ?? corosync;
+  const logs = parseCorosyncLogPaths((await readCorosyncConf(node.files)) ?? '');
+  const keys = await listFilesRecursively(['/etc/pacemaker/authkey', '/etc/corosync/qdevice'], node.files);
   const daemonInputs = [...keys, ...stateFolders].map(path => ({ path, reader, unchecked: String }));
-  const logInputs = logs.filter(isPlainPath).map(log => ({ path: dirname(log), unchecked: nothing }));
+  const logInputs = logs.filter(isLiteralAbsolutePath).map(log => ({ path: dirname(log), unchecked: nothing }));
   return [
     ...(await listCorosyncInputs(node)),
-    ...(await neededUnits(node)).flatMap(listUnitInputs),
+    ...(await listUnitsNeededAtBoot(node)).flatMap(listUnitInputs),
     ...(await readOptionalServices(node)).flatMap(listUnitInputs),
     ...daemonInputs,
     ...logInputs,
     ...bootInputs,
-    { path: fstabPath, unchecked: text => uncheckedFstab(text, awaitedUnits(node.config)) },
+    { path: fstabPath, unchecked: text => extractUncheckedFstabEntries(text, listAwaitedUnits(node.config)) },
     ...(await listMusterDropIns(node)),
   ];
 }
 
 /** Leaves out the drop-ins that `muster install` writes. */
-async function listMusterDropIns({ files }: NodeFacts): Promise<Input[]> {
-  const paths = await filesBelow([`/etc/systemd/system/${bootUnit}.d`], files);
+async function listMusterDropIns({ files }: NodeFacts): Promise<StartInputFile[]> {
+  const paths = await listFilesRecursively([`/etc/systemd/system/${musterServiceUnit}.d`], files);
   return paths
     .filter(path => !/-(enabled|muster|sandbox)\.conf$/.test(path))
-    .map(path => ({ path, unchecked: uncheckedUnit }));
+    .map(path => ({ path, unchecked: stripHarmlessUnitSettings }));
 }
 
-async function listCorosyncInputs(node: NodeFacts): Promise<Input[]> {
+async function listCorosyncInputs(node: NodeFacts): Promise<StartInputFile[]> {
   if (!node.services.includes(corosync)) return [];
-  const paths = [await corosyncConfPath(node.files), '/etc/hosts', '/etc/hostname'];
+  const paths = [await findCorosyncConfPath(node.files), '/etc/hosts', '/etc/hostname'];
   return [
-    await keyInput(node),
-    ...paths.map((path): Input => ({ path, reader: corosync, unchecked: withoutLayout, isCompared: true })),
+    await findAuthkeyInputFile(node),
+    ...paths.map((path): StartInputFile => ({
+      path,
+      reader: corosync,
+      unchecked: stripCommentsAndWhitespace,
+      isCompared: true,
+    })),
   ];
 }
 
-export const usualKey = '/etc/corosync/authkey';
+export const defaultAuthkeyPath = '/etc/corosync/authkey';
 
-export async function keyInput({ files }: NodeFacts): Promise<Input> {
-  const totem = confSections((await readCorosyncConf(files)) ?? '').find(({ path }) => path === 'totem');
-  return { path: totem?.values.get('keyfile') ?? usualKey, reader: corosync, unchecked: String, isCompared: true };
+export async function findAuthkeyInputFile({ files }: NodeFacts): Promise<StartInputFile> {
+  const totem = parseCorosyncConfSections((await readCorosyncConf(files)) ?? '').find(({ path }) => path === 'totem');
+  return {
+    path: totem?.values.get('keyfile') ?? defaultAuthkeyPath,
+    reader: corosync,
+    unchecked: String,
+    isCompared: true,
+  };
 }
 
-type SavedUnit = Pick<NeededUnit, 'name' | 'paths' | 'sections'>;
+type SavedUnit = Pick<UnitNeededAtBoot, 'name' | 'paths' | 'sections'>;
 
 async function readOptionalServices(node: NodeFacts): Promise<SavedUnit[]> {
-  const needed = (await neededUnits(node)).map(({ name }) => name);
-  const awaited = [...awaitedUnits(node.config, { beforeCorosync: true })];
+  const needed = (await listUnitsNeededAtBoot(node)).map(({ name }) => name);
+  const awaited = [...listAwaitedUnits(node.config, { beforeCorosync: true })];
   const names = awaited.filter(name => name.endsWith('.service') && !needed.includes(name));
-  return Promise.all(names.map(async name => ({ name, ...(await readUnit(name, node)) })));
+  return Promise.all(names.map(async name => ({ name, ...(await readUnitFromDisk(name, node)) })));
 }
 
 /** The units and programs of packages are left to the checks, so that a routine upgrade causes no doubt. */
-function listUnitInputs(unit: SavedUnit): Input[] {
-  const isSiteFile = (path: string) => isPlainPath(path) && /^\/(etc|opt|root|home|usr\/local)\//.test(path);
-  const programs = startCommandsOf(unit).map(([program = '']) => program);
-  const inputs = (paths: readonly string[], unchecked: Input['unchecked']) =>
+function listUnitInputs(unit: SavedUnit): StartInputFile[] {
+  const isSiteFile = (path: string) => isLiteralAbsolutePath(path) && /^\/(etc|opt|root|home|usr\/local)\//.test(path);
+  const programs = parseUnitStartCommands(unit).map(([program = '']) => program);
+  const inputs = (paths: readonly string[], unchecked: StartInputFile['unchecked']) =>
     paths.filter(isSiteFile).map(path => ({ path, reader: unit.name, unchecked }));
   return [
-    ...inputs(unit.paths, uncheckedUnit),
-    ...inputs(environmentFilesOf(unit), uncheckedEnvironment),
-    ...inputs(programs, uncheckedScript),
+    ...inputs(unit.paths, stripHarmlessUnitSettings),
+    ...inputs(listUnitEnvironmentFiles(unit), stripHarmlessEnvironmentVariables),
+    ...inputs(programs, stripScriptComments),
   ];
 }

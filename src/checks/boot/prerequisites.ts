@@ -2,127 +2,147 @@
  * Predicts whether each prerequisite will be met at the next boot. The table in forecast-by-kind.ts predicts from
  * the node's configuration, and muster then checks whether the prerequisite is met now.
  */
-import { behindTheGate } from '../../config/behind-the-gate.ts';
+import { findDeferredPrerequisites } from '../../config/behind-the-gate.ts';
 import type { Config, Prerequisite } from '../../config/config.ts';
-import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
-import type { PartSpec } from '../../kinds/condition.ts';
-import { conditionOf, leavesOf, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
-import { settleAll, timedOut, within } from '../../lib/async.ts';
+import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
+import type { NestedConditionSpec } from '../../kinds/condition.ts';
+import { createCondition, listChildSpecs, listLeafSpecs, type ConditionSpec } from '../../kinds/spec.ts';
+import { settleAllLoggingErrors, timedOut, withTimeout } from '../../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { shellQuote } from '../../lib/shell.ts';
-import { messageOf } from '../../lib/text.ts';
+import { getErrorMessage } from '../../lib/text.ts';
 import { forecastPrerequisiteByKind } from '../../outlook/forecast-by-kind.ts';
-import { lost, notKnown, orRemove, returns, type Outlook } from '../../outlook/outlook.ts';
-import { CannotKnowError } from '../../outlook/owners.ts';
+import {
+  appendRemovalAdvice,
+  lostAfterReboot,
+  metAfterReboot,
+  unknownAfterReboot,
+  type PrerequisiteForecast,
+} from '../../outlook/outlook.ts';
+import { InconclusiveCheckError } from '../../outlook/owners.ts';
 import type { FindingCheck, NodeFacts } from '../node-facts.ts';
 import {
-  cannotKnow,
-  cannotKnowEffect,
-  combine,
-  failed,
-  passed,
-  passedWith,
-  passedWithLimit,
-  unfinished,
-  type Outcome,
+  checkPassed,
+  combineCheckOutcomes,
+  failedWithAlarms,
+  inconclusiveOutcome,
+  inconclusiveWithFinding,
+  passedWithAdvice,
+  passedWithLimitation,
+  unfinishedOutcome,
+  type CheckOutcome,
 } from '../outcome.ts';
-import { alarm, waitsForPrerequisite, type Doubt } from '../result.ts';
-import { waitedInBoot } from './boot-help.ts';
-import { findInReport, seenBy, type BootNode } from './boot-node.ts';
+import { createNextBootWarning, createPrerequisiteWaitEffect, type ForecastUncertainty } from '../result.ts';
+import { sumPrerequisiteWaitInBoot } from './boot-help.ts';
+import { findPrerequisiteInReport, scopeContextToPrerequisite, type NextBootContext } from './boot-node.ts';
 
 /** Returns the prerequisites that can keep the cluster down. Those that only later services need cannot. */
-export function vitalPrerequisites(config: Config): Prerequisite[] {
-  const behind = behindTheGate(config);
+export function listClusterBlockingPrerequisites(config: Config): Prerequisite[] {
+  const behind = findDeferredPrerequisites(config);
   return config.prerequisites.filter(({ name, required }) => required && !behind.has(name));
 }
 
-export function isOfCorosync({ spec }: Prerequisite): boolean {
+export function isCorosyncConfigPrerequisite({ spec }: Prerequisite): boolean {
   return spec.kind === 'corosync-config';
 }
 
 function listPrograms({ spec }: Prerequisite): string[] {
-  return leavesOf(spec).flatMap(({ kind, settings }) => (kind === 'command' ? settings.command[0] : []));
+  return listLeafSpecs(spec).flatMap(({ kind, settings }) => (kind === 'command' ? settings.command[0] : []));
 }
 
 function hasCommand(prerequisite: Prerequisite): boolean {
   return listPrograms(prerequisite).length > 0;
 }
 
-export function checkPrerequisites(node: BootNode): Promise<Outcome> {
-  const entries = vitalPrerequisites(node.config).filter(entry => !isOfCorosync(entry) && !hasCommand(entry));
+export function checkPrerequisitesAtNextBoot(node: NextBootContext): Promise<CheckOutcome> {
+  const entries = listClusterBlockingPrerequisites(node.config).filter(
+    entry => !isCorosyncConfigPrerequisite(entry) && !hasCommand(entry),
+  );
   return predictAll(entries, node);
 }
 
 /** These are a check of their own, so that monitoring does not run an administrator's programs each time. */
-export async function checkCommands(node: BootNode): Promise<Outcome> {
-  const entries = vitalPrerequisites(node.config).filter(hasCommand);
+export async function checkCommandPrerequisites(node: NextBootContext): Promise<CheckOutcome> {
+  const entries = listClusterBlockingPrerequisites(node.config).filter(hasCommand);
   // The cache tracks every path that a check reads, so monitoring repeats this one when a program changes.
   const paths = entries.flatMap(listPrograms).filter(program => program.startsWith('/'));
-  await settleAll(paths.map(path => node.files.entry(path)));
+  await settleAllLoggingErrors(paths.map(path => node.files.entry(path)));
   return predictAll(entries, node);
 }
 
-export function checkCorosyncConfig(node: BootNode): Promise<Outcome> {
-  return predictAll(vitalPrerequisites(node.config).filter(isOfCorosync), node);
+export function checkCorosyncConfig(node: NextBootContext): Promise<CheckOutcome> {
+  return predictAll(listClusterBlockingPrerequisites(node.config).filter(isCorosyncConfigPrerequisite), node);
 }
 
 /** The cluster starts without these, but its resources may need them. */
-export function checkOptionalPrerequisites(node: BootNode): Promise<Outcome> {
-  const behind = behindTheGate(node.config);
+export function checkOptionalPrerequisites(node: NextBootContext): Promise<CheckOutcome> {
+  const behind = findDeferredPrerequisites(node.config);
   const entries = node.config.prerequisites.filter(({ name, required }) => !required && !behind.has(name));
   return predictAll(entries, node);
 }
 
 /** Gives the findings of a check about prerequisites their effect. Only an error is an alarm. */
-export function ofPrerequisites(check: FindingCheck): (node: NodeFacts) => Promise<Outcome> {
+export function toPrerequisiteBootCheck(check: FindingCheck): (node: NodeFacts) => Promise<CheckOutcome> {
   return async node => {
-    const blocking = new Set(vitalPrerequisites(node.config).map(({ name }) => name));
-    const outcomes = (await check(node)).map((finding): Outcome => {
+    const blocking = new Set(listClusterBlockingPrerequisites(node.config).map(({ name }) => name));
+    const outcomes = (await check(node)).map((finding): CheckOutcome => {
       const { prerequisite = '', severity } = finding;
-      if (!blocking.has(prerequisite)) return passedWith(finding);
-      if (severity === 'error') return failed({ ...finding, nextBoot: waitsForPrerequisite(prerequisite) });
-      return cannotKnowEffect(finding);
+      if (!blocking.has(prerequisite)) return passedWithAdvice(finding);
+      if (severity === 'error')
+        return failedWithAlarms({ ...finding, nextBoot: createPrerequisiteWaitEffect(prerequisite) });
+      return inconclusiveWithFinding(finding);
     });
-    return combine(outcomes);
+    return combineCheckOutcomes(outcomes);
   };
 }
 
-async function predictAll(entries: readonly Prerequisite[], node: BootNode): Promise<Outcome> {
-  return combine(await Promise.all(entries.map(entry => predict(entry, node))));
+async function predictAll(entries: readonly Prerequisite[], node: NextBootContext): Promise<CheckOutcome> {
+  return combineCheckOutcomes(await Promise.all(entries.map(entry => predict(entry, node))));
 }
 
-async function predict(entry: Prerequisite, node: BootNode): Promise<Outcome> {
+async function predict(entry: Prerequisite, node: NextBootContext): Promise<CheckOutcome> {
   try {
-    const context = seenBy(entry, node);
-    const forecast = await within(forecastPrerequisite(entry, context), node.patience, node.ports.clock, node.signal);
+    const context = scopeContextToPrerequisite(entry, node);
+    const forecast = await withTimeout(
+      forecastPrerequisite(entry, context),
+      node.timeoutMs,
+      node.ports.clock,
+      node.signal,
+    );
     if (forecast === timedOut)
-      return unfinished(createDoubt(entry, `no answer within ${formatDuration(node.patience)}`));
+      return unfinishedOutcome(createDoubt(entry, `no answer within ${formatDuration(node.timeoutMs)}`));
     return await judgeForecast(entry, forecast, context);
   } catch (error) {
     node.signal.throwIfAborted();
-    const doubt = createDoubt(entry, messageOf(error));
-    return error instanceof CannotKnowError ? cannotKnow(doubt) : unfinished(doubt);
+    const doubt = createDoubt(entry, getErrorMessage(error));
+    return error instanceof InconclusiveCheckError ? inconclusiveOutcome(doubt) : unfinishedOutcome(doubt);
   }
 }
 
-async function judgeForecast(entry: Prerequisite, forecast: Outlook, node: BootNode): Promise<Outcome> {
+async function judgeForecast(
+  entry: Prerequisite,
+  forecast: PrerequisiteForecast,
+  node: NextBootContext,
+): Promise<CheckOutcome> {
   const { name, required, implicit } = entry;
-  if (forecast.is === 'returns') return passed;
+  if (forecast.is === 'returns') return checkPassed;
   if (forecast.is === 'unknown') {
     // Only a boot can show what sets up such a thing, and a new installation has had none.
     const isNew = !required && (await node.lastBoot([])) === 'never';
-    return isNew ? passedWithLimit(`what sets up ${name} at boot`) : cannotKnow(createDoubt(entry, forecast.reason));
+    return isNew
+      ? passedWithLimitation(`what sets up ${name} at boot`)
+      : inconclusiveOutcome(createDoubt(entry, forecast.reason));
   }
-  if (!required) return cannotKnow(createDoubt(entry, `${forecast.reason}; ${forecast.remedy}`));
+  if (!required) return inconclusiveOutcome(createDoubt(entry, `${forecast.reason}; ${forecast.remedy}`));
 
   const effect = { is: 'waits', names: [name], waiter: implicit ? 'corosync' : 'muster' } as const;
-  return failed({
-    ...alarm(forecast.code, `${name}: ${forecast.reason}`, forecast.remedy, effect),
+  return failedWithAlarms({
+    ...createNextBootWarning(forecast.code, `${name}: ${forecast.reason}`, forecast.remedy, effect),
     prerequisite: name,
   });
 }
 
-function createDoubt({ name, required }: Prerequisite, doubt: string): Doubt {
+function createDoubt({ name, required }: Prerequisite, doubt: string): ForecastUncertainty {
   if (required) return { doubt, prerequisite: name };
   return { doubt: `${name} (optional): ${doubt}`, summary: `this node may start without ${name}` };
 }
@@ -131,26 +151,32 @@ function createDoubt({ name, required }: Prerequisite, doubt: string): Doubt {
 const intrusiveKinds = ['tcp', 'http', 'ping', 'resolve', 'peers', 'command'];
 
 function isProbed({ required }: Prerequisite, part: ConditionSpec): boolean {
-  return required || !leavesOf(part).some(({ kind }) => intrusiveKinds.includes(kind));
+  return required || !listLeafSpecs(part).some(({ kind }) => intrusiveKinds.includes(kind));
 }
 
-async function forecastPrerequisite(entry: Prerequisite, node: BootNode): Promise<Outlook> {
+async function forecastPrerequisite(entry: Prerequisite, node: NextBootContext): Promise<PrerequisiteForecast> {
   const { spec, polling } = entry;
-  async function forecastPart(part: PartSpec): Promise<Outlook> {
+  async function forecastPart(part: NestedConditionSpec): Promise<PrerequisiteForecast> {
     const partSpec = part as ConditionSpec;
-    const isCombined = partsOf(partSpec).length > 0 && partSpec.kind !== 'not';
+    const isCombined = listChildSpecs(partSpec).length > 0 && partSpec.kind !== 'not';
     const forecast = await forecastPrerequisiteByKind(partSpec, node, forecastPart);
     if (forecast.is === 'lost' || forecast.ifUnmetNow === 'harmless' || isCombined || !isProbed(entry, partSpec))
       return forecast;
 
-    const { status, reason, hint, reasonCode } = await conditionOf(partSpec, polling, node.ports).look(node.signal);
+    const { status, reason, hint, reasonCode } = await createCondition(partSpec, polling, node.ports).check(
+      node.signal,
+    );
     // One crash says nothing about the next boot, and a crash loop has a check of its own.
     if (status === 'met' || reasonCode === 'just-restarted') return forecast;
     // If the prerequisite is unmet although the cluster runs, muster predicts a failed boot. If the cluster is down,
     // muster cannot tell, because the prerequisite may just be late, or this may be an image build without storage.
-    if (status === 'unknown' || !node.isClusterUp || forecast.ifUnmetNow === 'doubtful') return notKnown(reason);
-    const remedy = orRemove(hint ?? `repair that, and check it: muster check ${shellQuote(node.name)}`, node);
-    return lost('unmet-now', `${reason}, although the cluster runs`, remedy);
+    if (status === 'unknown' || !node.isClusterUp || forecast.ifUnmetNow === 'doubtful')
+      return unknownAfterReboot(reason);
+    const remedy = appendRemovalAdvice(
+      hint ?? `repair that, and check it: muster check ${shellQuote(node.name)}`,
+      node,
+    );
+    return lostAfterReboot('unmet-now', `${reason}, although the cluster runs`, remedy);
   }
 
   const forecast = await forecastPart(spec);
@@ -160,18 +186,20 @@ async function forecastPrerequisite(entry: Prerequisite, node: BootNode): Promis
 /** An enabled unit may fail at each boot until somebody restarts it. A unit that is only slow raises no doubt. */
 const suspiciousWait: Milliseconds = 120_000;
 
-async function confirmByLastBoot(entry: Prerequisite, node: BootNode): Promise<Outlook> {
+async function confirmByLastBoot(entry: Prerequisite, node: NextBootContext): Promise<PrerequisiteForecast> {
   const run = await node.lastBootRun();
-  const reported = findInReport(entry, run);
-  if (run === undefined || reported === undefined) return returns;
-  if (reported.state !== 'met') return notKnown('the last boot did not get it');
-  if (waitedInBoot(reported, run) <= suspiciousWait) return returns;
-  if (!(await hasUnitGoneDown(entry, node))) return returns;
-  return notKnown('the last boot waited minutes for it, and its unit has failed or stopped, so it may have had help');
+  const reported = findPrerequisiteInReport(entry, run);
+  if (run === undefined || reported === undefined) return metAfterReboot;
+  if (reported.state !== 'met') return unknownAfterReboot('the last boot did not get it');
+  if (sumPrerequisiteWaitInBoot(reported, run) <= suspiciousWait) return metAfterReboot;
+  if (!(await hasUnitGoneDown(entry, node))) return metAfterReboot;
+  return unknownAfterReboot(
+    'the last boot waited minutes for it, and its unit has failed or stopped, so it may have had help',
+  );
 }
 
-async function hasUnitGoneDown({ name }: Prerequisite, node: BootNode): Promise<boolean> {
-  const partSpec = prerequisiteUnits(node.config).filter(
+async function hasUnitGoneDown({ name }: Prerequisite, node: NextBootContext): Promise<boolean> {
+  const partSpec = listPrerequisiteUnits(node.config).filter(
     ({ prerequisite, state }) => prerequisite.name === name && state === 'active',
   );
   const units = await Promise.all(partSpec.map(({ unit }) => node.unit(unit)));

@@ -1,53 +1,70 @@
 /** Checks whether this node would reach its peers after a reboot, and whether they would give it quorum. */
-import { quorumOptions, readCorosyncConf } from '../../cluster/corosync-conf.ts';
-import { addressOutlook } from '../../kinds/address-outlook.ts';
-import { joinNames, mostNamed } from '../../lib/text.ts';
-import { networkOutlook, savedSettingsOf } from '../../outlook/network/network.ts';
-import { atLeastOf, notKnown, returns, type Outlook } from '../../outlook/outlook.ts';
-import { quorumLook } from '../../services/corosync.ts';
-import { losesQuorum, quorumAfterLeaving, type QuorumAfter } from '../../services/quorum-after.ts';
-import { cannotKnow, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
-import { alarm, waitsForPeers } from '../result.ts';
-import { seenBy, type BootNode } from './boot-node.ts';
-import { isOfCorosync } from './prerequisites.ts';
-import { nextHopTo, routeTo } from './routes.ts';
-import { joinedIds, listedIds, nameOf, runningRing, runningSettings } from './running-corosync.ts';
+import { parseQuorumOptions, readCorosyncConf } from '../../cluster/corosync-conf.ts';
+import { forecastAddress } from '../../kinds/address-outlook.ts';
+import { joinNames, maxListedNames } from '../../lib/text.ts';
+import { forecastNetworkRequirement, readSavedLinkSettings } from '../../outlook/network/network.ts';
+import {
+  combineForecasts,
+  metAfterReboot,
+  unknownAfterReboot,
+  type PrerequisiteForecast,
+} from '../../outlook/outlook.ts';
+import { runQuorumTool } from '../../services/corosync.ts';
+import { countVotesAfterLeaving, wouldPeersLoseQuorum, type VotesAfterLeaving } from '../../services/quorum-after.ts';
+import {
+  checkNotApplicable,
+  checkPassed,
+  failedWithAlarms,
+  inconclusiveOutcome,
+  type CheckOutcome,
+} from '../outcome.ts';
+import { createNextBootWarning, createPeerWaitEffect } from '../result.ts';
+import { scopeContextToPrerequisite, type NextBootContext } from './boot-node.ts';
+import { isCorosyncConfigPrerequisite } from './prerequisites.ts';
+import { createRouteRequirement, findNextHop } from './routes.ts';
+import {
+  getCorosyncNodeName,
+  listConfiguredNodeIds,
+  listJoinedNodeIds,
+  readCorosyncMembership,
+  readRunningCorosyncSettings,
+} from './running-corosync.ts';
 
-export async function checkVotes(node: BootNode): Promise<Outcome> {
-  const settings = await runningSettings(node);
-  if (settings === undefined) return notApplicable;
-  const [listed, joined] = [listedIds(settings), joinedIds(settings)];
-  const missing = listed.filter(id => !joined.includes(id)).map(id => nameOf(id, settings));
-  if (missing.length === 0) return passed;
+export async function checkQuorumAfterReboot(node: NextBootContext): Promise<CheckOutcome> {
+  const settings = await readRunningCorosyncSettings(node);
+  if (settings === undefined) return checkNotApplicable;
+  const [listed, joined] = [listConfiguredNodeIds(settings), listJoinedNodeIds(settings)];
+  const missing = listed.filter(id => !joined.includes(id)).map(id => getCorosyncNodeName(id, settings));
+  if (missing.length === 0) return checkPassed;
 
-  const answer = await quorumLook(node.ports, node.signal);
+  const answer = await runQuorumTool(node.ports, node.signal);
   if (answer.timedOut) throw new Error('no answer from corosync-quorumtool');
-  const votes = quorumAfterLeaving(answer);
-  if (votes === undefined) return cannotKnow('corosync-quorumtool does not report the votes');
-  const { waitForAll, hasTwoNode } = quorumOptions((await readCorosyncConf(node.files)) ?? '');
+  const votes = countVotesAfterLeaving(answer);
+  if (votes === undefined) return inconclusiveOutcome('corosync-quorumtool does not report the votes');
+  const { waitForAll, hasTwoNode } = parseQuorumOptions((await readCorosyncConf(node.files)) ?? '');
   // A node that joins a quorate partition does not wait for all.
-  if (votes.isQuorateNow && votes.staying.length > 0 && !losesQuorum(votes, undefined)) return passed;
-  if (!waitForAll && (hasTwoNode || hasMajority(votes, listed.length))) return passed;
-  if ((await node.cib())?.options.get('no-quorum-policy') === 'ignore') return passed;
+  if (votes.isQuorateNow && votes.staying.length > 0 && !wouldPeersLoseQuorum(votes, undefined)) return checkPassed;
+  if (!waitForAll && (hasTwoNode || hasMajority(votes, listed.length))) return checkPassed;
+  if ((await node.cib())?.options.get('no-quorum-policy') === 'ignore') return checkPassed;
 
-  const names = joinNames(missing, mostNamed);
+  const names = joinNames(missing, maxListedNames);
   const message = `without ${names}, this node would have no quorum after a start${waitForAll ? ' (wait_for_all)' : ''}`;
   const remedy = `bring ${names} back before you reboot this node`;
-  return failed(alarm('would-lack-quorum', message, remedy, waitsForPeers(missing)));
+  return failedWithAlarms(createNextBootWarning('would-lack-quorum', message, remedy, createPeerWaitEffect(missing)));
 }
 
 /** A start forgets that somebody, or last_man_standing, has lowered the expected votes. */
-function hasMajority({ isQuorateNow, totalVotes, expectedVotes }: QuorumAfter, nodes: number): boolean {
+function hasMajority({ isQuorateNow, totalVotes, expectedVotes }: VotesAfterLeaving, nodes: number): boolean {
   return isQuorateNow && (expectedVotes >= nodes || 2 * totalVotes > nodes);
 }
 
-export async function checkWayToPeers(node: BootNode): Promise<Outcome> {
-  const ring = await runningRing(node);
-  if (ring === undefined) return notApplicable;
+export async function checkRoutesToPeers(node: NextBootContext): Promise<CheckOutcome> {
+  const ring = await readCorosyncMembership(node);
+  if (ring === undefined) return checkNotApplicable;
 
-  const prerequisite = node.config.prerequisites.find(isOfCorosync);
-  const context = prerequisite ? { ...seenBy(prerequisite, node), toRemove: '' } : node;
-  let outcome = passed;
+  const prerequisite = node.config.prerequisites.find(isCorosyncConfigPrerequisite);
+  const context = prerequisite ? { ...scopeContextToPrerequisite(prerequisite, node), toRemove: '' } : node;
+  let outcome = checkPassed;
   for (const { name, addresses } of ring.peers) {
     const ways = [...addresses].map(([number, address]) =>
       forecastRingToPeer(address, ring.own.addresses.get(number), context),
@@ -55,15 +72,15 @@ export async function checkWayToPeers(node: BootNode): Promise<Outcome> {
     const known = await Promise.all(ways);
     // The check of the ring address has already said so if no ring gets its address.
     if (prerequisite && known.every(({ isAddressLost }) => isAddressLost)) continue;
-    const way = atLeastOf(
+    const way = combineForecasts(
       1,
       known.map(({ forecast }) => forecast),
     );
     if (way.is === 'returns') continue;
     // Without that prerequisite, no boot can show that something else sets the ring up.
     if (way.is === 'lost' && prerequisite)
-      return failed(alarm(way.code, way.reason, way.remedy, waitsForPeers([name])));
-    outcome = cannotKnow(way.reason);
+      return failedWithAlarms(createNextBootWarning(way.code, way.reason, way.remedy, createPeerWaitEffect([name])));
+    outcome = inconclusiveOutcome(way.reason);
   }
   return outcome;
 }
@@ -72,14 +89,14 @@ export async function checkWayToPeers(node: BootNode): Promise<Outcome> {
 async function forecastRingToPeer(
   peer: string,
   own: string | undefined,
-  node: BootNode,
-): Promise<{ readonly forecast: Outlook; readonly isAddressLost?: true }> {
-  const hop = await nextHopTo(peer, node);
-  if (hop === undefined) return { forecast: notKnown(`muster finds no route to ${peer}`) };
+  node: NextBootContext,
+): Promise<{ readonly forecast: PrerequisiteForecast; readonly isAddressLost?: true }> {
+  const hop = await findNextHop(peer, node);
+  if (hop === undefined) return { forecast: unknownAfterReboot(`muster finds no route to ${peer}`) };
   // Without a known manager, the last boot is the evidence, and the check of the ring address goes by that.
-  if ((await savedSettingsOf(hop.link, node)) === undefined) return { forecast: returns };
+  if ((await readSavedLinkSettings(hop.link, node)) === undefined) return { forecast: metAfterReboot };
 
-  const addressForecast = own === undefined ? returns : await addressOutlook(own, node);
+  const addressForecast = own === undefined ? metAfterReboot : await forecastAddress(own, node);
   if (addressForecast.is !== 'returns') return { forecast: addressForecast, isAddressLost: true };
-  return { forecast: await networkOutlook(await routeTo(peer, hop, node), node) };
+  return { forecast: await forecastNetworkRequirement(await createRouteRequirement(peer, hop, node), node) };
 }

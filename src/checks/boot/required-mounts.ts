@@ -3,56 +3,72 @@
  * that is mounted now, and later not even what the cluster mounts.
  */
 import { fstabPath } from '../../cluster/fstab.ts';
-import { fstabOf, ofEveryBoot } from '../../outlook/mounts.ts';
-import { isUnitName, pathOfUnit } from '../../systemd/unit-name.ts';
-import { collect } from '../../lib/flat-map-async.ts';
-import { cannotKnow, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
-import { alarm } from '../result.ts';
-import type { BootNode } from './boot-node.ts';
-import { judgeMissingPath } from './missing-paths.ts';
-import { readUnit, requirementsOf, type NeededUnit } from './needed-units.ts';
-import { isNeededHere, softenUnlessReliedOn } from './placement.ts';
-import { isMountPoint, resolvePath } from './resolve-path.ts';
-import { providerOf } from './shared-storage.ts';
+import { alwaysMountedPathPattern, readCachedFstab } from '../../outlook/mounts.ts';
+import { isUnitName, unitNameToPath } from '../../systemd/unit-name.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import {
+  checkNotApplicable,
+  checkPassed,
+  failedWithAlarms,
+  inconclusiveOutcome,
+  type CheckOutcome,
+} from '../outcome.ts';
+import { createNextBootWarning } from '../result.ts';
+import type { NextBootContext } from './boot-node.ts';
+import { judgeMissingResourcePath } from './missing-paths.ts';
+import { listUnitRequirements, readUnitFromDisk, type UnitNeededAtBoot } from './needed-units.ts';
+import { downgradeAlarmUnlessNodeIsNeeded, isUnitNeededOnThisNode } from './placement.ts';
+import { isMountPoint, resolveSymlinks } from './resolve-path.ts';
+import { findResourceProvidingPath } from './shared-storage.ts';
 
 interface RequiredMount {
-  readonly unit: NeededUnit;
+  readonly unit: UnitNeededAtBoot;
   readonly mount: string;
 }
 
 /** Returns the required mount units that a boot would not define. */
-export function undefinedMounts(units: readonly NeededUnit[], node: BootNode): Promise<RequiredMount[]> {
-  return collect(units, async unit => {
-    const mounts = (await requirementsOf(unit, node)).filter(name => isUnitName(name) && name.endsWith('.mount'));
-    return collect([...new Set(mounts)], async mount => ((await isDefined(mount, node)) ? [] : [{ unit, mount }]));
+export function findUndefinedRequiredMounts(
+  units: readonly UnitNeededAtBoot[],
+  node: NextBootContext,
+): Promise<RequiredMount[]> {
+  return flatMapAsync(units, async unit => {
+    const mounts = (await listUnitRequirements(unit, node)).filter(name => isUnitName(name) && name.endsWith('.mount'));
+    return flatMapAsync([...new Set(mounts)], async mount => ((await isDefined(mount, node)) ? [] : [{ unit, mount }]));
   });
 }
 
-async function isDefined(mount: string, node: BootNode): Promise<boolean> {
-  const path = pathOfUnit(mount);
-  if (ofEveryBoot.test(path)) return true;
-  if ((await readUnit(mount, node)).paths.some(file => file.endsWith('.mount'))) return true;
-  for (const line of await fstabOf(node)) if ((await resolvePath(line.path, node)) === path) return true;
+async function isDefined(mount: string, node: NextBootContext): Promise<boolean> {
+  const path = unitNameToPath(mount);
+  if (alwaysMountedPathPattern.test(path)) return true;
+  if ((await readUnitFromDisk(mount, node)).paths.some(file => file.endsWith('.mount'))) return true;
+  for (const line of await readCachedFstab(node)) if ((await resolveSymlinks(line.path, node)) === path) return true;
 
   const { fragmentPath } = await node.unit(mount);
   if (!fragmentPath.startsWith('/run/systemd/generator')) return false;
   return (await node.files.read(fragmentPath))?.includes('systemd-fstab-generator') === false;
 }
 
-export async function judgeUndefinedMount({ unit, mount }: RequiredMount, node: BootNode): Promise<Outcome> {
-  const path = pathOfUnit(mount);
+export async function judgeUndefinedMount(
+  { unit, mount }: RequiredMount,
+  node: NextBootContext,
+): Promise<CheckOutcome> {
+  const path = unitNameToPath(mount);
   const message = `${unit.name} requires ${mount}, but ${path} has no line in ${fstabPath} and no mount unit`;
-  const finding = alarm(
+  const finding = createNextBootWarning(
     'would-not-start',
     message,
     `add its line to ${fstabPath}, or remove that requirement`,
     unit.effect,
   );
-  if (unit.resource === undefined) return failed(finding);
+  if (unit.resource === undefined) return failedWithAlarms(finding);
 
   // A resource starts after the boot, when systemd knows each mount that anybody has made.
-  if (await providerOf(path, node)) return passed;
-  if (!(await isNeededHere(unit, node))) return notApplicable;
-  if (await isMountPoint(path, node)) return cannotKnow(message);
-  return softenUnlessReliedOn(await judgeMissingPath(path, unit.resource, finding, node), unit.resource, node);
+  if (await findResourceProvidingPath(path, node)) return checkPassed;
+  if (!(await isUnitNeededOnThisNode(unit, node))) return checkNotApplicable;
+  if (await isMountPoint(path, node)) return inconclusiveOutcome(message);
+  return downgradeAlarmUnlessNodeIsNeeded(
+    await judgeMissingResourcePath(path, unit.resource, finding, node),
+    unit.resource,
+    node,
+  );
 }

@@ -6,7 +6,7 @@ import type { NodeFacts } from '../node-facts.ts';
 const maxSymlinks = 40;
 
 /** Returns each folder and link that the kernel passes, and last the resolved path. */
-export async function tracePath(path: string, node: NodeFacts): Promise<string[]> {
+export async function traceSymlinkResolution(path: string, node: NodeFacts): Promise<string[]> {
   const names = splitPath(path);
   const visited: string[] = [];
   let folder = '/';
@@ -26,14 +26,14 @@ export async function tracePath(path: string, node: NodeFacts): Promise<string[]
   return [...visited, folder];
 }
 
-export async function resolvePath(path: string, node: NodeFacts): Promise<string> {
-  return (await tracePath(path, node)).at(-1) ?? path;
+export async function resolveSymlinks(path: string, node: NodeFacts): Promise<string> {
+  return (await traceSymlinkResolution(path, node)).at(-1) ?? path;
 }
 
 const splitPath = (path: string): string[] => path.split('/').filter(name => name !== '');
 
 function readLinkTarget(path: string, node: NodeFacts): Promise<string | undefined> {
-  return node.once(`target of ${path}`, async () => {
+  return node.cached(`target of ${path}`, async () => {
     // A mount point is never a link, and its server may be dead.
     if (await isMountPoint(path, node)) return undefined;
     return (await node.files.entry(path))?.target;
@@ -41,6 +41,6 @@ function readLinkTarget(path: string, node: NodeFacts): Promise<string | undefin
 }
 
 export async function isMountPoint(path: string, node: NodeFacts): Promise<boolean> {
-  const mounts = await node.once('mount table', () => readMountTable(node.saved));
+  const mounts = await node.cached('mount table', () => readMountTable(node.saved));
   return mounts.some(mount => mount.path === path);
 }

@@ -1,16 +1,16 @@
 /** Compares the route that the kernel takes to an address with the one that the saved settings would give it. */
-import { familyOf } from '../../kinds/ip.ts';
-import { linksNow } from '../../outlook/network/current-links.ts';
-import { savedSettingsOf, type NetworkThing } from '../../outlook/network/network.ts';
+import { getIpFamily } from '../../kinds/ip.ts';
+import { readCachedNetworkLinks } from '../../outlook/network/current-links.ts';
+import { readSavedLinkSettings, type NetworkRequirement } from '../../outlook/network/network.ts';
 import {
-  isInPrefix,
-  isUnchangedSinceStart,
+  areFilesUnchangedSinceUnitStart,
+  isAddressInCidr,
+  type SavedLinkSettings,
   type SavedRoute,
-  type SavedSettings,
 } from '../../outlook/network/saved-settings.ts';
-import { askOwner } from '../../outlook/owners.ts';
-import { collect } from '../../lib/flat-map-async.ts';
-import type { BootNode } from './boot-node.ts';
+import { runForecastTool } from '../../outlook/owners.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import type { NextBootContext } from './boot-node.ts';
 
 interface NextHop {
   readonly link: string;
@@ -18,9 +18,9 @@ interface NextHop {
 }
 
 /** Returns undefined if there is no route. This sends no packet. */
-export function nextHopTo(address: string, node: BootNode): Promise<NextHop | undefined> {
-  return node.once(`next hop to ${address}`, async () => {
-    const { stdout } = await askOwner(['ip', 'route', 'get', address], node);
+export function findNextHop(address: string, node: NextBootContext): Promise<NextHop | undefined> {
+  return node.cached(`next hop to ${address}`, async () => {
+    const { stdout } = await runForecastTool(['ip', 'route', 'get', address], node);
     const link = /\bdev (\S+)/.exec(stdout)?.[1];
     return link === undefined ? undefined : { link, via: /\bvia (\S+)/.exec(stdout)?.[1] };
   });
@@ -29,20 +29,25 @@ export function nextHopTo(address: string, node: BootNode): Promise<NextHop | un
 const getPrefixLength = ({ prefix }: SavedRoute): number => Number(prefix.split('/')[1]);
 
 /** Only the way that is in use is known to work, so any other saved one leaves a doubt. */
-export async function routeTo(address: string, { link, via }: NextHop, node: BootNode): Promise<NetworkThing> {
-  const family = familyOf(address);
-  const leadsThere = ({ prefix }: SavedRoute): boolean => isInPrefix(address, prefix);
-  const saved = await savedSettingsOf(link, node);
-  const isUnchanged = saved === undefined || (await isUnchangedSinceStart(saved.folders, saved.manager, node));
+export async function createRouteRequirement(
+  address: string,
+  { link, via }: NextHop,
+  node: NextBootContext,
+): Promise<NetworkRequirement> {
+  const family = getIpFamily(address);
+  const leadsThere = ({ prefix }: SavedRoute): boolean => isAddressInCidr(address, prefix);
+  const saved = await readSavedLinkSettings(link, node);
+  const isUnchanged =
+    saved === undefined || (await areFilesUnchangedSinceUnitStart(saved.folders, saved.manager, node));
   const competingRoutes = isUnchanged ? [] : (await readRoutesOfOtherLinks(link, node)).filter(leadsThere);
-  const addresses = (await linksNow(node)).find(({ name }) => name === link)?.addresses ?? [];
-  const hasDynamicAddress = addresses.some(({ local, dynamic }) => dynamic && familyOf(local) === family);
+  const addresses = (await readCachedNetworkLinks(node)).find(({ name }) => name === link)?.addresses ?? [];
+  const hasDynamicAddress = addresses.some(({ local, dynamic }) => dynamic && getIpFamily(local) === family);
   // Routers announce themselves with a link-local address.
   const isLinkLocal = (via ?? address).startsWith('fe80:');
-  const learnsRoutes = ({ dynamicFamilies, hasLease }: SavedSettings): boolean =>
+  const learnsRoutes = ({ dynamicFamilies, hasLease }: SavedLinkSettings): boolean =>
     dynamicFamilies.includes(family) && (hasLease || hasDynamicAddress || isLinkLocal);
 
-  function isConfiguredIn(settings: SavedSettings): boolean | undefined {
+  function isConfiguredIn(settings: SavedLinkSettings): boolean | undefined {
     const { routes, hasOtherRoutes } = settings;
     const isLearnt = learnsRoutes(settings);
     const own = routes.filter(leadsThere);
@@ -55,7 +60,7 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
     if (isUnchanged && gateways.includes(via)) return true;
     if (gateways.some(gateway => gateway !== via)) return undefined;
     if (via === undefined || isLearnt || isLinkLocal) return true;
-    const reachesGateway = routes.some(route => route.via === undefined && isInPrefix(via, route.prefix));
+    const reachesGateway = routes.some(route => route.via === undefined && isAddressInCidr(via, route.prefix));
     return reachesGateway ? true : undefined;
   }
 
@@ -63,10 +68,10 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
 }
 
 /** Returns the saved routes of the other interfaces that have an address. */
-async function readRoutesOfOtherLinks(link: string, node: BootNode): Promise<SavedRoute[]> {
-  const others = (await linksNow(node)).filter(
+async function readRoutesOfOtherLinks(link: string, node: NextBootContext): Promise<SavedRoute[]> {
+  const others = (await readCachedNetworkLinks(node)).filter(
     ({ name, addresses }) =>
       name !== link && name !== 'lo' && addresses.some(({ local }) => !local.startsWith('fe80:')),
   );
-  return collect(others, async ({ name }) => [...((await savedSettingsOf(name, node))?.routes ?? [])]);
+  return flatMapAsync(others, async ({ name }) => [...((await readSavedLinkSettings(name, node))?.routes ?? [])]);
 }

@@ -1,16 +1,16 @@
 /** Reads the settings and the peers of the running corosync. */
 import { corosync } from '../../cluster/units.ts';
-import { canonicalAddress } from '../../lib/ip-address.ts';
-import { askOwner, outputOf, type Asker } from '../../outlook/owners.ts';
+import { canonicalizeIpAddress } from '../../lib/ip-address.ts';
+import { readToolOutput, runForecastTool, type ToolRunContext } from '../../outlook/owners.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
-type Node = NodeFacts & Asker;
+type Node = NodeFacts & ToolRunContext;
 
 /** Maps keys such as `totem.crypto_hash` to their values. */
-export type Settings = ReadonlyMap<string, string>;
+export type CorosyncSettings = ReadonlyMap<string, string>;
 
-export const cmapCommand = [
+export const corosyncCmapctlCommand = [
   'corosync-cmapctl',
   'totem.',
   'quorum.',
@@ -25,57 +25,61 @@ export const cmapCommand = [
 ];
 
 /** Returns undefined if corosync does not run. */
-export function runningSettings(node: Node): Promise<Settings | undefined> {
-  return node.once('cmap', async () => {
+export function readRunningCorosyncSettings(node: Node): Promise<CorosyncSettings | undefined> {
+  return node.cached('cmap', async () => {
     if (!node.services.includes(corosync) || !isUp(await node.unit(corosync))) return undefined;
-    return parseCmap(await outputOf(cmapCommand, node));
+    return parseCmapctlOutput(await readToolOutput(corosyncCmapctlCommand, node));
   });
 }
 
-export function parseCmap(output: string): Settings {
+export function parseCmapctlOutput(output: string): CorosyncSettings {
   // corosync 2 has the members under a longer key.
   const lines = output.replaceAll('totem.pg.mrp.srp.members', 'members').matchAll(/^(\S+) \(\w+\) = (.*)$/gm);
   return new Map([...lines].map(([, key = '', value = '']) => [key, value.trim()]));
 }
 
-export interface Member {
+export interface CorosyncMember {
   readonly id: string;
   readonly name: string;
   /** Maps the number of each ring to the address that is in use on it. */
   readonly addresses: ReadonlyMap<number, string>;
 }
 
-export interface Ring {
-  readonly settings: Settings;
-  readonly own: Member;
-  readonly peers: readonly Member[];
+export interface CorosyncMembership {
+  readonly settings: CorosyncSettings;
+  readonly own: CorosyncMember;
+  readonly peers: readonly CorosyncMember[];
   /** Says why `settings` may show the file of a reload, and not what is in use. */
   readonly doubt?: string | undefined;
 }
 
 /** Returns undefined unless corosync runs together with another node. */
-export async function runningRing(node: Node): Promise<Ring | undefined> {
-  const settings = await runningSettings(node);
+export async function readCorosyncMembership(node: Node): Promise<CorosyncMembership | undefined> {
+  const settings = await readRunningCorosyncSettings(node);
   if (settings === undefined) return undefined;
-  const members = joinedIds(settings).map(id => {
+  const members = listJoinedNodeIds(settings).map(id => {
     const rings = [...(settings.get(`runtime.members.${id}.ip`) ?? '').matchAll(/r\((\d)\) ip\((.*?)\)/g)];
     // corosync notes the addresses of a member only at its first join, so its list of nodes goes first.
     const addresses = new Map(
       rings.map(([, ring = '', first = '']) => [
         Number(ring),
-        canonicalAddress(nodeSetting(id, `ring${ring}_addr`, settings) ?? '') ?? canonicalAddress(first) ?? first,
+        canonicalizeIpAddress(getNodelistSetting(id, `ring${ring}_addr`, settings) ?? '') ??
+          canonicalizeIpAddress(first) ??
+          first,
       ]),
     );
-    return { id, name: nameOf(id, settings), addresses };
+    return { id, name: getCorosyncNodeName(id, settings), addresses };
   });
   const own = members.find(({ id }) => id === settings.get('runtime.votequorum.this_node_id'));
   if (own === undefined || members.length < 2) return undefined;
   const ring = { settings, own, peers: members.filter(member => member !== own) };
-  return lastReload(settings) === 'none' ? ring : node.once('ring in use', () => correctAfterReload(ring, node));
+  return getLastReloadStatus(settings) === 'none'
+    ? ring
+    : node.cached('ring in use', () => correctAfterReload(ring, node));
 }
 
 /** corosync reports the result since version 3.1. After a syntax error, the reload stays in progress for ever. */
-export function lastReload(settings: Settings): 'none' | 'succeeded' | 'failed' | 'unreported' {
+export function getLastReloadStatus(settings: CorosyncSettings): 'none' | 'succeeded' | 'failed' | 'unreported' {
   const inProgress = settings.get('config.totemconfig_reload_in_progress');
   const status = settings.get('config.reload_status');
   if (inProgress === undefined) return 'none';
@@ -85,11 +89,11 @@ export function lastReload(settings: Settings): 'none' | 'succeeded' | 'failed' 
 }
 
 /** After a reload, corosync shows the ports and the transport of the file, although it keeps those of its start. */
-async function correctAfterReload(ring: Ring, node: Node): Promise<Ring> {
+async function correctAfterReload(ring: CorosyncMembership, node: Node): Promise<CorosyncMembership> {
   const settings = new Map(ring.settings);
   const [sockets, status] = await Promise.all([
-    outputOf(['ss', '--no-header', '--numeric', '--processes', '--all', '--udp'], node),
-    askOwner(['corosync-cfgtool', '-s'], node),
+    readToolOutput(['ss', '--no-header', '--numeric', '--processes', '--all', '--udp'], node),
+    runForecastTool(['corosync-cfgtool', '-s'], node),
   ]);
   const transport = /, transport (\w+)/.exec(status.stdout)?.[1];
   if (transport !== undefined) settings.set('totem.transport', transport);
@@ -100,11 +104,11 @@ async function correctAfterReload(ring: Ring, node: Node): Promise<Ring> {
     const ports = parseOpenPorts(address, sockets);
     if (ports.length === 0) isSeen = false;
     // udpu also sends from ports that the kernel picks, which are higher.
-    else if (!ports.includes(portOf(number, settings)))
+    else if (!ports.includes(getRingPort(number, settings)))
       settings.set(`totem.interface.${number}.mcastport`, String(Math.min(...ports)));
   }
 
-  const reload = lastReload(settings);
+  const reload = getLastReloadStatus(settings);
   if (reload === 'failed') return { ...ring, settings, doubt: 'the last reload of corosync has failed' };
   if (reload === 'succeeded' && isSeen) return { ...ring, settings };
   return { ...ring, settings, doubt: 'muster cannot see what the reload of corosync has applied' };
@@ -112,22 +116,24 @@ async function correctAfterReload(ring: Ring, node: Node): Promise<Ring> {
 
 function parseOpenPorts(address: string, sockets: string): number[] {
   const found = sockets.matchAll(/^\S+ +\d+ +\d+ +\[?([\da-f.:]+)\]?:(\d+) .*\(\("corosync",/gm);
-  return [...found].filter(([, host = '']) => canonicalAddress(host) === address).map(([, , port]) => Number(port));
+  return [...found]
+    .filter(([, host = '']) => canonicalizeIpAddress(host) === address)
+    .map(([, , port]) => Number(port));
 }
 
-export async function hasPeers(node: Node): Promise<boolean> {
+export async function hasConfiguredPeers(node: Node): Promise<boolean> {
   return node.services.includes(corosync) && (await node.quorum()).nodes > 1;
 }
 
 /** corosync keeps a member that has left, so this covers the whole time since its start. */
 export async function hasSeenNoPeer(node: Node): Promise<boolean> {
-  if (!(await hasPeers(node))) return false;
-  const keys = [...((await runningSettings(node))?.keys() ?? [])];
+  if (!(await hasConfiguredPeers(node))) return false;
+  const keys = [...((await readRunningCorosyncSettings(node))?.keys() ?? [])];
   return keys.filter(key => /^runtime\.members\.\d+\.status$/.test(key)).length < 2;
 }
 
 /** Returns the settings on which two nodes must agree to understand each other, with the defaults of corosync 3. */
-export function protocolOf(settings: Settings): Readonly<Record<string, string>> {
+export function getTransportAndCrypto(settings: CorosyncSettings): Readonly<Record<string, string>> {
   const isSecure = settings.get('totem.secauth') === 'on';
   return {
     transport: settings.get('totem.transport') ?? 'knet',
@@ -136,29 +142,29 @@ export function protocolOf(settings: Settings): Readonly<Record<string, string>>
   };
 }
 
-export function joinedIds(settings: Settings): string[] {
+export function listJoinedNodeIds(settings: CorosyncSettings): string[] {
   return [...settings].flatMap(([key, value]) =>
     value === 'joined' ? (/^runtime\.members\.(\d+)\.status$/.exec(key)?.[1] ?? []) : [],
   );
 }
 
-export function listedIds(settings: Settings): string[] {
+export function listConfiguredNodeIds(settings: CorosyncSettings): string[] {
   return [...settings].filter(([key]) => /^nodelist\.node\.\d+\.nodeid$/.test(key)).map(([, id]) => id);
 }
 
-export function nodeSetting(id: string, name: string, settings: Settings): string | undefined {
+export function getNodelistSetting(id: string, name: string, settings: CorosyncSettings): string | undefined {
   const [key] = [...settings].find(([path, value]) => value === id && /^nodelist\..*\.nodeid$/.test(path)) ?? [];
   return key && settings.get(key.replace(/nodeid$/, name));
 }
 
-export function nameOf(id: string, settings: Settings): string {
-  return nodeSetting(id, 'name', settings) ?? nodeSetting(id, 'ring0_addr', settings) ?? `node ${id}`;
+export function getCorosyncNodeName(id: string, settings: CorosyncSettings): string {
+  return getNodelistSetting(id, 'name', settings) ?? getNodelistSetting(id, 'ring0_addr', settings) ?? `node ${id}`;
 }
 
-export function portOf(ring: number, settings: Settings): number {
+export function getRingPort(ring: number, settings: CorosyncSettings): number {
   return Number(
     settings.get(`totem.interface.${ring}.mcastport`) ?? 5405 + (settings.has('totem.rrp_mode') ? 0 : ring),
   );
 }
 
-export const namesOf = (members: readonly Member[]): string[] => members.map(({ name }) => name);
+export const listMemberNames = (members: readonly CorosyncMember[]): string[] => members.map(({ name }) => name);

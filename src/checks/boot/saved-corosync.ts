@@ -1,84 +1,107 @@
 /** Compares the saved settings, names and key of corosync with those that the running one works with. */
-import { clusterNodes, confSections, corosyncConfPath, isWellFormed, nodeNamed } from '../../cluster/corosync-conf.ts';
-import { corosync } from '../../cluster/units.ts';
-import { canonicalAddress } from '../../lib/ip-address.ts';
-import { shortList } from '../../lib/text.ts';
-import { changeTimeOf } from '../../outlook/daily-cache.ts';
-import { askOwner } from '../../outlook/owners.ts';
-import { cannotKnow, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
-import { alarm, waitsForPeers } from '../result.ts';
-import type { BootNode } from './boot-node.ts';
-import { compareKey, isOlderThanStart } from './good-start.ts';
-import { keyInput, usualKey } from './inputs.ts';
 import {
+  findCorosyncConfPath,
+  isCorosyncConfWellFormed,
+  matchNodeToHostname,
+  parseCorosyncConfSections,
+  parseCorosyncNodes,
+} from '../../cluster/corosync-conf.ts';
+import { corosync } from '../../cluster/units.ts';
+import { canonicalizeIpAddress } from '../../lib/ip-address.ts';
+import { formatShortList } from '../../lib/text.ts';
+import { readFileChangeTime } from '../../outlook/daily-cache.ts';
+import { runForecastTool } from '../../outlook/owners.ts';
+import {
+  checkNotApplicable,
+  checkPassed,
+  failedWithAlarms,
+  inconclusiveOutcome,
+  type CheckOutcome,
+} from '../outcome.ts';
+import { createNextBootWarning, createPeerWaitEffect } from '../result.ts';
+import type { NextBootContext } from './boot-node.ts';
+import { compareSavedAndRunningAuthkey, isFileOlderThanReaderStart } from './good-start.ts';
+import { defaultAuthkeyPath, findAuthkeyInputFile } from './inputs.ts';
+import {
+  getLastReloadStatus,
+  getNodelistSetting,
+  getRingPort,
+  getTransportAndCrypto,
   hasSeenNoPeer,
-  lastReload,
-  listedIds,
-  namesOf,
-  nodeSetting,
-  portOf,
-  protocolOf,
-  runningRing,
-  runningSettings,
-  type Member,
-  type Ring,
-  type Settings,
+  listConfiguredNodeIds,
+  listMemberNames,
+  readCorosyncMembership,
+  readRunningCorosyncSettings,
+  type CorosyncMember,
+  type CorosyncMembership,
+  type CorosyncSettings,
 } from './running-corosync.ts';
 
-export async function checkRingSettings(node: BootNode): Promise<Outcome> {
+export async function checkSavedCorosyncSettings(node: NextBootContext): Promise<CheckOutcome> {
   const [running, ring, path] = await Promise.all([
-    runningSettings(node),
-    runningRing(node),
-    corosyncConfPath(node.files),
+    readRunningCorosyncSettings(node),
+    readCorosyncMembership(node),
+    findCorosyncConfPath(node.files),
   ]);
   // The check of the changed files covers a corosync that is down.
-  if (running === undefined) return notApplicable;
+  if (running === undefined) return checkNotApplicable;
   const conf = await node.files.read(path);
-  if (conf === undefined || !isWellFormed(conf))
-    return cannotKnow(`muster cannot compare ${path} with the running corosync`);
-  if (await hasSeenNoPeer(node)) return cannotKnow('corosync has seen no other node since its start');
+  if (conf === undefined || !isCorosyncConfWellFormed(conf))
+    return inconclusiveOutcome(`muster cannot compare ${path} with the running corosync`);
+  if (await hasSeenNoPeer(node)) return inconclusiveOutcome('corosync has seen no other node since its start');
 
   const saved = parseSavedSettings(conf, running);
-  const joining = ring ? await checkJoining(conf, saved, ring, node) : passed;
-  if (joining.status !== 'passed' || (await isOlderThanStart({ path, reader: corosync }, node))) return joining;
+  const joining = ring ? await checkJoining(conf, saved, ring, node) : checkPassed;
+  if (joining.status !== 'passed' || (await isFileOlderThanReaderStart({ path, reader: corosync }, node)))
+    return joining;
 
-  if (ring?.doubt !== undefined) return cannotKnow(`${path} has changed, and ${ring.doubt}`);
+  if (ring?.doubt !== undefined) return inconclusiveOutcome(`${path} has changed, and ${ring.doubt}`);
   const differing = listUnjudgedDifferences(saved, running);
   return differing.length === 0
-    ? passed
-    : cannotKnow(`${path} differs from the running corosync in ${shortList(differing)}`);
+    ? checkPassed
+    : inconclusiveOutcome(`${path} differs from the running corosync in ${formatShortList(differing)}`);
 }
 
 /** The node joins over any ring that stays as it is, but corosync may refuse to start with the other. */
-async function checkJoining(conf: string, saved: Settings, ring: Ring, node: BootNode): Promise<Outcome> {
+async function checkJoining(
+  conf: string,
+  saved: CorosyncSettings,
+  ring: CorosyncMembership,
+  node: NextBootContext,
+): Promise<CheckOutcome> {
   const ringFaults = await Promise.all(
     [...ring.own.addresses.keys()].map(number => findRingFault(number, saved, ring, node)),
   );
   const faultOnAllRings = ringFaults.includes(undefined) ? undefined : ringFaults[0];
   const fault = findProtocolFault(saved, ring) ?? (await findIdentityFault(conf, ring, node)) ?? faultOnAllRings;
   const remedy = 'undo that change, or make it on all nodes and restart their corosync together';
-  if (fault !== undefined) return failed(alarm('would-not-join', fault, remedy, waitsForPeers(namesOf(ring.peers))));
+  if (fault !== undefined)
+    return failedWithAlarms(
+      createNextBootWarning('would-not-join', fault, remedy, createPeerWaitEffect(listMemberNames(ring.peers))),
+    );
 
   const firstFault = ringFaults.find(Boolean);
-  return firstFault === undefined ? passed : cannotKnow(firstFault);
+  return firstFault === undefined ? checkPassed : inconclusiveOutcome(firstFault);
 }
 
 /** Gives the settings of the file the keys that the running corosync has for them. */
-function parseSavedSettings(conf: string, running: Settings): Settings {
-  const entries = confSections(conf).flatMap(({ path, values }, place) => {
+function parseSavedSettings(conf: string, running: CorosyncSettings): CorosyncSettings {
+  const entries = parseCorosyncConfSections(conf).flatMap(({ path, values }, place) => {
     let prefix = path;
     if (path === 'nodelist.node') prefix += `.${place}`;
     if (path === 'totem.interface') prefix += `.${values.get('linknumber') ?? values.get('ringnumber') ?? 0}`;
     // Without knet, corosync makes up the id of a node that has none.
     const id =
       path === 'nodelist.node' &&
-      listedIds(running).find(listed => nodeSetting(listed, 'ring0_addr', running) === values.get('ring0_addr'));
+      listConfiguredNodeIds(running).find(
+        listed => getNodelistSetting(listed, 'ring0_addr', running) === values.get('ring0_addr'),
+      );
     return [...(id ? [['nodeid', id] as const] : []), ...values].map(
       ([key, value]) => [`${prefix}.${key}`, value] as const,
     );
   });
   // corosync also takes a whole key, such as `totem.token`, outside of any section.
-  const outside = confSections(`file {\n${conf}`)[0]?.values ?? [];
+  const outside = parseCorosyncConfSections(`file {\n${conf}`)[0]?.values ?? [];
   return new Map([...entries, ...outside]);
 }
 
@@ -90,8 +113,11 @@ function describeDifference(
   return `corosync.conf has ${setting} ${saved ?? 'unset'}, but the cluster runs with ${running ?? 'none'}`;
 }
 
-function findProtocolFault(saved: Settings, { settings, peers, doubt }: Ring): string | undefined {
-  const [afterReboot, now] = [protocolOf(saved), protocolOf(settings)];
+function findProtocolFault(
+  saved: CorosyncSettings,
+  { settings, peers, doubt }: CorosyncMembership,
+): string | undefined {
+  const [afterReboot, now] = [getTransportAndCrypto(saved), getTransportAndCrypto(settings)];
   // Even a reload that applies nothing removes the keys that its file lacks.
   const isKnown = (name: string) => doubt === undefined || now[name] !== 'none';
   const key = Object.keys(now).find(name => now[name] !== afterReboot[name] && isKnown(name));
@@ -105,16 +131,16 @@ function findProtocolFault(saved: Settings, { settings, peers, doubt }: Ring): s
 
 async function findIdentityFault(
   conf: string,
-  { own, peers, settings }: Ring,
-  { files }: BootNode,
+  { own, peers, settings }: CorosyncMembership,
+  { files }: NextBootContext,
 ): Promise<string | undefined> {
-  const nodes = clusterNodes(conf);
-  if (listedIds(settings).length === 0 || nodes.some(({ id }) => id === undefined)) return undefined;
+  const nodes = parseCorosyncNodes(conf);
+  if (listConfiguredNodeIds(settings).length === 0 || nodes.some(({ id }) => id === undefined)) return undefined;
   const lost = [own, ...peers].find(({ id }) => !nodes.some(listed => listed.id === id));
   if (lost) return `corosync.conf has no node with the nodeid ${lost.id}, under which ${lost.name} runs`;
 
   const hostname = /^[^#\s]+/m.exec((await files.read('/etc/hostname')) ?? '')?.[0] ?? '';
-  const { id = own.id } = nodeNamed(hostname, nodes) ?? {};
+  const { id = own.id } = matchNodeToHostname(hostname, nodes) ?? {};
   return id === own.id
     ? undefined
     : `with the name ${hostname} of /etc/hostname, this node would get the nodeid ${id} instead of ${own.id}`;
@@ -122,26 +148,26 @@ async function findIdentityFault(
 
 async function findRingFault(
   ring: number,
-  saved: Settings,
-  { settings, own, peers }: Ring,
-  node: BootNode,
+  saved: CorosyncSettings,
+  { settings, own, peers }: CorosyncMembership,
+  node: NextBootContext,
 ): Promise<string | undefined> {
-  if (portOf(ring, saved) !== portOf(ring, settings))
-    return describeDifference('mcastport', portOf(ring, saved), portOf(ring, settings));
+  if (getRingPort(ring, saved) !== getRingPort(ring, settings))
+    return describeDifference('mcastport', getRingPort(ring, saved), getRingPort(ring, settings));
   const [afterReboot, now] = [saved, settings].map(side => side.get(`totem.interface.${ring}.knet_transport`) ?? 'udp');
   if (afterReboot !== now) return describeDifference('knet_transport', afterReboot, now);
   return (await Promise.all([own, ...peers].map(member => findAddressFault(member, ring, saved, node)))).find(Boolean);
 }
 
 async function findAddressFault(
-  { id, name, addresses }: Member,
+  { id, name, addresses }: CorosyncMember,
   ring: number,
-  saved: Settings,
-  node: BootNode,
+  saved: CorosyncSettings,
+  node: NextBootContext,
 ): Promise<string | undefined> {
-  const [host, running] = [nodeSetting(id, `ring${ring}_addr`, saved), addresses.get(ring)];
+  const [host, running] = [getNodelistSetting(id, `ring${ring}_addr`, saved), addresses.get(ring)];
   if (host === undefined || running === undefined) return undefined;
-  const literal = canonicalAddress(host);
+  const literal = canonicalizeIpAddress(host);
   if (literal !== undefined)
     return literal === running ? undefined : describeDifference(`for ${name} the address`, literal, running);
 
@@ -153,9 +179,9 @@ async function findAddressFault(
   // `corosync -t` reports a name that does not resolve. corosync takes the first address of its family.
   const first =
     'answers' in answer ? answer.answers.find(address => address.includes(':') === running.includes(':')) : undefined;
-  if (first === undefined || canonicalAddress(first) === running) return undefined;
+  if (first === undefined || canonicalizeIpAddress(first) === running) return undefined;
   // The node may have been replaced under the same name since it first joined.
-  const { stdout } = await askOwner(['corosync-quorumtool', '-l', '-i', '-a'], node);
+  const { stdout } = await runForecastTool(['corosync-quorumtool', '-l', '-i', '-a'], node);
   const memberLine = new RegExp(`^ *${id} .*`, 'm').exec(stdout)?.[0];
   if (memberLine?.split(/[\s,]+/).includes(first)) return undefined;
   return `the ring name ${host} now resolves to ${first}, but the cluster runs with ${running}`;
@@ -174,7 +200,7 @@ const judgedKeys = [
 const derivedKeys = /\.(bindnetaddr|mcastaddr|watchdog_timeout)$/;
 
 /** Returns the keys that differ, and of which muster cannot tell what they do to a start. */
-function listUnjudgedDifferences(saved: Settings, running: Settings): string[] {
+function listUnjudgedDifferences(saved: CorosyncSettings, running: CorosyncSettings): string[] {
   const keys = new Set([...saved.keys(), ...[...running.keys()].filter(key => !derivedKeys.test(key))]);
   const differing = [...keys].filter(
     key => saved.get(key) !== running.get(key) && !judgedKeys.some(judged => judged.test(key)),
@@ -183,7 +209,7 @@ function listUnjudgedDifferences(saved: Settings, running: Settings): string[] {
 }
 
 /** The address of a node with a name and an id is compared by what it resolves to, so only its presence counts here. */
-function describeNodes(settings: Settings): string {
+function describeNodes(settings: CorosyncSettings): string {
   const lines = [...settings].flatMap(([key, value]) => {
     const [, prefix, name = ''] = /^(nodelist\.node\.\d+)\.(.*)/.exec(key) ?? [];
     if (prefix === undefined || (name === 'quorum_votes' && value === '1')) return [];
@@ -194,32 +220,35 @@ function describeNodes(settings: Settings): string {
   return lines.sort().join();
 }
 
-export async function checkKey(node: BootNode): Promise<Outcome> {
-  const [ring, key] = await Promise.all([runningRing(node), keyInput(node)]);
+export async function checkCorosyncAuthkey(node: NextBootContext): Promise<CheckOutcome> {
+  const [ring, key] = await Promise.all([readCorosyncMembership(node), findAuthkeyInputFile(node)]);
   // The check of the changed files covers a node without peers, and `corosync -t` reports a missing key.
-  if (ring === undefined || (await node.files.entry(key.path)) === undefined) return notApplicable;
-  const runningPath = ring.settings.get('totem.keyfile') ?? usualKey;
-  const verdict = await compareKey(key, runningPath, node);
-  if (verdict === 'same') return passed;
+  if (ring === undefined || (await node.files.entry(key.path)) === undefined) return checkNotApplicable;
+  const runningPath = ring.settings.get('totem.keyfile') ?? defaultAuthkeyPath;
+  const verdict = await compareSavedAndRunningAuthkey(key, runningPath, node);
+  if (verdict === 'same') return checkPassed;
 
-  const { stdout } = await askOwner(['corosync', '-v'], node);
+  const { stdout } = await runForecastTool(['corosync', '-v'], node);
   const version = Number(/version '(\d+\.\d)/.exec(stdout)?.[1] ?? Infinity);
   // corosync 2 uses its key by default.
   const settings = new Map([['totem.secauth', version < 3 ? 'on' : 'off'], ...ring.settings]);
-  if (protocolOf(settings)['crypto_hash'] === 'none') return notApplicable;
+  if (getTransportAndCrypto(settings)['crypto_hash'] === 'none') return checkNotApplicable;
 
   // Since version 3.1, corosync reads its key again at a reload.
-  const reload = version < 3.1 ? 'none' : lastReload(ring.settings);
+  const reload = version < 3.1 ? 'none' : getLastReloadStatus(ring.settings);
   const mayBeLoaded = reload === 'succeeded' && key.path === runningPath;
-  if (mayBeLoaded && (await isReloadedSince(await changeTimeOf(key.path, node.files), node))) return passed;
-  if (reload !== 'none' || verdict === 'unproved') return cannotKnow(`${key.path} has changed since corosync started`);
+  if (mayBeLoaded && (await isReloadedSince(await readFileChangeTime(key.path, node.files), node))) return checkPassed;
+  if (reload !== 'none' || verdict === 'unproved')
+    return inconclusiveOutcome(`${key.path} has changed since corosync started`);
 
   const message = `${key.path} is not the key that the cluster runs with`;
   const remedy = 'restore the old key; or copy the new one to all nodes, and load it: corosync-cfgtool -R';
-  return failed(alarm('would-not-join', message, remedy, waitsForPeers(namesOf(ring.peers))));
+  return failedWithAlarms(
+    createNextBootWarning('would-not-join', message, remedy, createPeerWaitEffect(listMemberNames(ring.peers))),
+  );
 }
 
-async function isReloadedSince(time: number, node: BootNode): Promise<boolean> {
+async function isReloadedSince(time: number, node: NextBootContext): Promise<boolean> {
   const argv = [
     'journalctl',
     '--quiet',
@@ -227,5 +256,5 @@ async function isReloadedSince(time: number, node: BootNode): Promise<boolean> {
     `--since=@${(time / 1000).toFixed(3)}`,
     `_SYSTEMD_UNIT=${corosync}`,
   ];
-  return (await askOwner(argv, node)).stdout.includes('Config reload requested');
+  return (await runForecastTool(argv, node)).stdout.includes('Config reload requested');
 }

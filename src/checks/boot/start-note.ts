@@ -1,10 +1,10 @@
 /** The stored record of what the starts of this node have proved. */
 import * as z from 'zod/mini';
-import { parseJson } from '../../report/report.ts';
+import { parseJsonOrUndefined } from '../../report/report.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /** It has digests of keys, so only root may read it. */
-export const goodStartPath = '/var/lib/muster/good-start.json';
+export const goodStartRecordPath = '/var/lib/muster/good-start.json';
 
 const bootSchema = z.object({
   /** Says why the boot proves nothing about an area, in words that follow "the last boot". */
@@ -27,14 +27,14 @@ const recordSchema = z.object({
   boot: z.optional(bootSchema),
 });
 
-export type Note = z.infer<typeof recordSchema>;
-export type BootProof = z.infer<typeof bootSchema>;
-export type Area = keyof BootProof['unproved'];
+export type GoodStartRecord = z.infer<typeof recordSchema>;
+export type LastBootEvidence = z.infer<typeof bootSchema>;
+export type BootConfigArea = keyof LastBootEvidence['unproved'];
 
 /** A damaged record counts as none. */
-export function readNote(node: NodeFacts): Promise<Note | undefined> {
-  return node.once('good start', async () => {
-    const text = await node.saved.read(goodStartPath);
-    return text === undefined ? undefined : recordSchema.safeParse(parseJson(text)).data;
+export function readGoodStartRecord(node: NodeFacts): Promise<GoodStartRecord | undefined> {
+  return node.cached('good start', async () => {
+    const text = await node.saved.read(goodStartRecordPath);
+    return text === undefined ? undefined : recordSchema.safeParse(parseJsonOrUndefined(text)).data;
   });
 }

@@ -1,14 +1,21 @@
 /** Lets systemd build the jobs of a boot from the units on the disk. */
 import { shellQuote } from '../../lib/shell.ts';
-import { lastChangeOf } from '../../outlook/changes.ts';
-import { unitFolder } from '../../outlook/outlook.ts';
-import { askOwner, firstLineOf, withEmptyRun } from '../../outlook/owners.ts';
-import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
-import { alarm, type Judged } from '../result.ts';
-import type { BootNode } from './boot-node.ts';
-import { neededUnits, type NeededUnit } from './needed-units.ts';
-import { isNeededHere, softenUnlessReliedOn } from './placement.ts';
-import { judgeUndefinedMount, undefinedMounts } from './required-mounts.ts';
+import { readLatestChangeTimeInTree } from '../../outlook/changes.ts';
+import { etcSystemdUnitFolder } from '../../outlook/outlook.ts';
+import { buildCommandWithEmptyRunDir, extractFirstOutputLine, runForecastTool } from '../../outlook/owners.ts';
+import {
+  checkNotApplicable,
+  checkPassed,
+  combineCheckOutcomes,
+  failedWithAlarms,
+  inconclusiveOutcome,
+  type CheckOutcome,
+} from '../outcome.ts';
+import { createNextBootWarning, type FindingWithBootEffect } from '../result.ts';
+import type { NextBootContext } from './boot-node.ts';
+import { listUnitsNeededAtBoot, type UnitNeededAtBoot } from './needed-units.ts';
+import { downgradeAlarmUnlessNodeIsNeeded, isUnitNeededOnThisNode } from './placement.ts';
+import { findUndefinedRequiredMounts, judgeUndefinedMount } from './required-mounts.ts';
 
 const script = [
   // systemd-analyze leaves its folders in /tmp if it is killed.
@@ -27,14 +34,20 @@ const script = [
   'systemd-analyze verify --man=no --generators=yes "$@"',
 ].join('\n');
 
-export async function checkTransaction(node: BootNode): Promise<Outcome> {
+export async function checkSystemdBootTransaction(node: NextBootContext): Promise<CheckOutcome> {
   // The cache tracks every path that a check reads, so monitoring repeats this one when a unit file changes.
-  const [units] = await Promise.all([neededUnits(node), lastChangeOf(unitFolder, node.files)]);
-  const mounts = await undefinedMounts(units, node);
+  const [units] = await Promise.all([
+    listUnitsNeededAtBoot(node),
+    readLatestChangeTimeInTree(etcSystemdUnitFolder, node.files),
+  ]);
+  const mounts = await findUndefinedRequiredMounts(units, node);
   const stubs = mounts.map(({ mount }) => mount).join(' ');
-  const result = await askOwner(withEmptyRun(script, stubs, 'default.target', ...units.map(({ name }) => name)), node);
+  const result = await runForecastTool(
+    buildCommandWithEmptyRunDir(script, stubs, 'default.target', ...units.map(({ name }) => name)),
+    node,
+  );
   if (/^Failed to (initialize|start( up)?) manager/m.test(result.stderr))
-    return cannotKnow(`systemd cannot build the jobs of the boot: ${firstLineOf(result)}`);
+    return inconclusiveOutcome(`systemd cannot build the jobs of the boot: ${extractFirstOutputLine(result)}`);
 
   const lines = result.stderr.split('\n');
   const states = await node.states(units.map(({ name }) => name));
@@ -48,43 +61,57 @@ export async function checkTransaction(node: BootNode): Promise<Outcome> {
     ...unreported.map(unit => judgeRefusal(unit, lines, node)),
   ]);
   // One fault shows in every unit that depends on it, so the first of the worst is enough.
-  const worst = combine(outcomes).status;
-  return outcomes.find(({ status }) => status === worst) ?? passed;
+  const worst = combineCheckOutcomes(outcomes).status;
+  return outcomes.find(({ status }) => status === worst) ?? checkPassed;
 }
 
 /** The exit status says nothing, because it also counts a missing ExecStop= program and other harmless faults. */
-async function judgeRefusal(unit: NeededUnit, lines: readonly string[], node: BootNode): Promise<Outcome> {
+async function judgeRefusal(
+  unit: UnitNeededAtBoot,
+  lines: readonly string[],
+  node: NextBootContext,
+): Promise<CheckOutcome> {
   const { name, effect } = unit;
   const job = `Failed to create ${name}/start: `;
   const refusal = lines.find(line => line.startsWith(`Unit ${name} `) || line.includes(job));
-  if (refusal === undefined) return passed;
+  if (refusal === undefined) return checkPassed;
   const message = `systemd would refuse to start ${name}: ${refusal.split(job).at(-1)?.replace(/\.$/, '') ?? ''}`;
   const remedy = `correct or restore that unit, and check it: systemd-analyze verify ${shellQuote(name)}`;
-  return raiseUnitAlarm(unit, alarm('would-not-start', message, remedy, effect), node);
+  return raiseUnitAlarm(unit, createNextBootWarning('would-not-start', message, remedy, effect), node);
 }
 
-async function raiseUnitAlarm(unit: NeededUnit, finding: Judged, node: BootNode): Promise<Outcome> {
-  if (unit.resource === undefined) return failed(finding);
-  return (await isNeededHere(unit, node)) ? softenUnlessReliedOn(failed(finding), unit.resource, node) : notApplicable;
+async function raiseUnitAlarm(
+  unit: UnitNeededAtBoot,
+  finding: FindingWithBootEffect,
+  node: NextBootContext,
+): Promise<CheckOutcome> {
+  if (unit.resource === undefined) return failedWithAlarms(finding);
+  return (await isUnitNeededOnThisNode(unit, node))
+    ? downgradeAlarmUnlessNodeIsNeeded(failedWithAlarms(finding), unit.resource, node)
+    : checkNotApplicable;
 }
 
 /** Matches the units that the cluster may need without naming them. */
 const implicitDependency = /^muster|^(basic|sysinit|sockets|(local|remote)-fs.*|network.*)\.target$|\.mount$/;
 
 /** systemd breaks a cycle by dropping any one of its jobs, and its choice differs from boot to boot. */
-async function judgeCycle(lines: readonly string[], units: readonly NeededUnit[], node: BootNode): Promise<Outcome> {
+async function judgeCycle(
+  lines: readonly string[],
+  units: readonly UnitNeededAtBoot[],
+  node: NextBootContext,
+): Promise<CheckOutcome> {
   const jobs = lines
     .filter(line => /Found (ordering cycle|dependency on)/.test(line))
     .flatMap(line => line.match(/\S+(?=\/(start|verify-active))/g) ?? []);
   const members = [...new Set(jobs)].sort();
   const hit = units.find(({ name }) => members.includes(name));
-  if (hit === undefined && !members.some(name => implicitDependency.test(name))) return passed;
+  if (hit === undefined && !members.some(name => implicitDependency.test(name))) return checkPassed;
 
   const message = `the start order has a cycle, so systemd would drop one of these jobs: ${members.join(', ')}`;
-  if (hit === undefined) return cannotKnow(message);
+  if (hit === undefined) return inconclusiveOutcome(message);
   return raiseUnitAlarm(
     hit,
-    alarm('would-not-start', message, 'remove one After= or Before= between these units', hit.effect),
+    createNextBootWarning('would-not-start', message, 'remove one After= or Before= between these units', hit.effect),
     node,
   );
 }

@@ -2,9 +2,9 @@
  * Returns the part of a file whose change no check can judge. A line is left out only if a tool validates it, or if no
  * value of it can fail a start.
  */
-import { isAutomount, isNoauto, readFstab, type Mount } from '../../cluster/fstab.ts';
-import { ofEveryBoot } from '../../outlook/mounts.ts';
-import { isBind, isVital } from './fstab.ts';
+import { isAutomount, isNoauto, parseFstab, type FstabEntry } from '../../cluster/fstab.ts';
+import { alwaysMountedPathPattern } from '../../outlook/mounts.ts';
+import { isBindMount, isMountBootCritical } from './fstab.ts';
 
 /** Only blanks and tabs are layout, because the programs take a no-break space for a letter. */
 function splitLines(text: string): string[] {
@@ -20,19 +20,19 @@ function isWholeLine(index: number, lines: readonly string[]): boolean {
   return !isContinued(lines[index]) && !isContinued(lines[index - 1]);
 }
 
-export function withoutLayout(text: string): string {
+export function stripCommentsAndWhitespace(text: string): string {
   return splitLines(text).join('\n');
 }
 
 /** The interpreter, the indentation and the line ends of a script all count. */
-export function uncheckedScript(text: string): string {
+export function stripScriptComments(text: string): string {
   const lines = text.split('\n');
   const counts = (line: string, index: number) =>
     index === 0 || !/^[ \t]*(#|$)/.test(line) || isContinued(lines[index - 1]);
   return lines.filter(counts).join('\n');
 }
 
-export function uncheckedUdevRules(text: string): string {
+export function extractUdevNamingRules(text: string): string {
   return splitLines(text)
     .filter(line => /\b(NAME|SYMLINK)[+:]?=/.test(line))
     .join('\n');
@@ -60,7 +60,7 @@ const coveredKeys: ReadonlySet<string> = new Set([...judgedBySystemd, ...harmles
 const unitSectionKey = /^(Requi|BindsTo|Conflicts|Condition|Assert|DefaultDependencies)/;
 
 /** systemd ignores a setting in the wrong section, so a line outside its usual section is given with that section. */
-export function uncheckedUnit(text: string): string {
+export function stripHarmlessUnitSettings(text: string): string {
   const lines = splitLines(text);
   const unchecked: string[] = [];
   let section = '[]';
@@ -77,7 +77,7 @@ export function uncheckedUnit(text: string): string {
 /** An open quote would swallow the following lines. */
 const coveredVariable = /^(COROSYNC_OPTIONS|PCMK_(debug|log|trace|blackbox)\w*)=([^"']*|"[^"]*"|'[^']*')$/;
 
-export function uncheckedEnvironment(text: string): string {
+export function stripHarmlessEnvironmentVariables(text: string): string {
   return splitLines(text)
     .filter((line, index, lines) => !coveredVariable.test(line) || !isPlain(line) || !isWholeLine(index, lines))
     .join('\n');
@@ -88,8 +88,8 @@ function isPlain(line: string): boolean {
 }
 
 /** `awaited` are the units of the prerequisites. */
-export function uncheckedFstab(text: string, awaited: ReadonlySet<string>): string {
-  const mounts = readFstab(text).filter(line => isUncheckedMount(line, awaited));
+export function extractUncheckedFstabEntries(text: string, awaited: ReadonlySet<string>): string {
+  const mounts = parseFstab(text).filter(line => isUncheckedMount(line, awaited));
   const lines = text.split('\n').map(line => line.replaceAll(/[ \t]+/g, ' ').replaceAll(/^ | $/g, ''));
   const malformed = lines.filter(line => !/^(#|\r?$)/.test(line) && !fstabLine.test(line));
   return [...mounts.map(line => JSON.stringify(line)), ...malformed].sort().join();
@@ -101,15 +101,15 @@ const fstabLine = /^[!-~]+ (\/[!-~]*|none|swap) [\w.,-]+ [!-~]+(( \d+){1,2}( #.*
 /** A mount in or over these folders may hide the programs, settings or state of the daemons and resources. */
 const systemFolders = /^\/(etc|usr|opt|var\/lib)(\/|$)|^\/var(\/log(\/(corosync|cluster|pacemaker))?)?$/;
 
-function isUncheckedMount(line: Mount, awaited: ReadonlySet<string>): boolean {
+function isUncheckedMount(line: FstabEntry, awaited: ReadonlySet<string>): boolean {
   const hasOption = (pattern: RegExp) => line.options.some(option => pattern.test(option));
   // What these options do to the boot depends on other units, and on the version of systemd.
   if (hasOption(/^x-systemd\.(required-by|before)=/)) return true;
   if (hasOption(/^x-systemd\.wanted-by=/) && !line.options.includes('nofail')) return true;
 
   if (isNoauto(line) && !isAutomount(line) && !awaited.has(line.unit ?? '')) return false;
-  if (ofEveryBoot.test(line.path) || systemFolders.test(line.path)) return true;
-  if (!isVital(line) && !awaited.has(line.unit ?? '')) return false;
-  const isTried = line.type === 'tmpfs' || isBind(line);
+  if (alwaysMountedPathPattern.test(line.path) || systemFolders.test(line.path)) return true;
+  if (!isMountBootCritical(line) && !awaited.has(line.unit ?? '')) return false;
+  const isTried = line.type === 'tmpfs' || isBindMount(line);
   return !isTried || hasOption(/^x-systemd\./);
 }

@@ -1,40 +1,40 @@
 /** Tells whether a change in /etc/systemd/system may take away something that the last boot has set up. */
 import { basename, dirname } from 'node:path';
-import { clusterSoftware } from '../../cluster/units.ts';
+import { clusterSoftwareUnits } from '../../cluster/units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { filesBelow } from '../../outlook/changes.ts';
-import { unitFolder, type RunningNode } from '../../outlook/outlook.ts';
-import { startsAtBoot } from '../../outlook/units.ts';
-import type { Files } from '../../ports.ts';
+import { listFilesRecursively } from '../../outlook/changes.ts';
+import { etcSystemdUnitFolder, type PrerequisiteForecastContext } from '../../outlook/outlook.ts';
+import { isUnitPulledInAtBoot } from '../../outlook/units.ts';
+import type { FileSystemPort } from '../../ports.ts';
 import { isUnitName } from '../../systemd/unit-name.ts';
-import { foldersOf } from '../../systemd/unit-text.ts';
+import { listSystemdConfigFolders } from '../../systemd/unit-text.ts';
 
 /** Matches muster's own units and drop-ins, which an upgrade writes again. */
 const musterUnitFile = /\/(parked-by-)?muster[-.@]|-muster[\w-]*\.conf$/;
 const linkFolder = /\.(wants|requires)$/;
 
 /** Leaves out the daemons of the cluster, because they start after all prerequisites. */
-export async function listUnitFiles(files: Files): Promise<string[]> {
-  const paths = await filesBelow([unitFolder], files);
-  return paths.filter(path => !musterUnitFile.test(path) && !clusterSoftware.includes(pathToUnitName(path)));
+export async function listSiteUnitFiles(files: FileSystemPort): Promise<string[]> {
+  const paths = await listFilesRecursively([etcSystemdUnitFolder], files);
+  return paths.filter(path => !musterUnitFile.test(path) && !clusterSoftwareUnits.includes(pathToUnitName(path)));
 }
 
 function pathToUnitName(path: string): string {
   return dirname(path).endsWith('.d') ? basename(dirname(path), '.d') : basename(path);
 }
 
-/** `atBoot` is what `listUnitFiles` gave at the boot. Without it, only the time of a folder shows a removed link. */
-export async function mayHaveLostUnit(
+/** `atBoot` is what `listSiteUnitFiles` gave at the boot. Without it, only the time of a folder shows a removed link. */
+export async function mayHaveLostUnitSinceBoot(
   atBoot: readonly string[] | undefined,
   bootTime: Milliseconds,
-  node: RunningNode,
+  node: PrerequisiteForecastContext,
 ): Promise<boolean> {
   const { files } = node.ports;
   const isChanged = async (path: string) => ((await files.entry(path))?.changedAt ?? 0) > bootTime;
-  const paths = await listUnitFiles(files);
+  const paths = await listSiteUnitFiles(files);
   if (atBoot?.some(path => !paths.includes(path))) return true;
   if (atBoot === undefined) {
-    const folders = ((await files.list(unitFolder)) ?? []).map(name => `${unitFolder}/${name}`);
+    const folders = ((await files.list(etcSystemdUnitFolder)) ?? []).map(name => `${etcSystemdUnitFolder}/${name}`);
     const linkFolders = folders.filter(folder => linkFolder.test(folder) && !musterUnitFile.test(folder));
     if ((await Promise.all(linkFolders.map(isChanged))).includes(true)) return true;
   }
@@ -48,14 +48,16 @@ export async function mayHaveLostUnit(
   return false;
 }
 
-async function existedAtBoot(name: string, atBoot: readonly string[], files: Files): Promise<boolean> {
-  const ownFile = `${unitFolder}/${name}`;
+async function existedAtBoot(name: string, atBoot: readonly string[], files: FileSystemPort): Promise<boolean> {
+  const ownFile = `${etcSystemdUnitFolder}/${name}`;
   if (atBoot.includes(ownFile) || name.includes('@')) return true;
-  const [own, ...packaged] = await Promise.all(foldersOf('system').map(folder => files.entry(`${folder}/${name}`)));
+  const [own, ...packaged] = await Promise.all(
+    listSystemdConfigFolders('system').map(folder => files.entry(`${folder}/${name}`)),
+  );
   return own === undefined || packaged.some(Boolean);
 }
 
 /** udev or D-Bus may start a static unit. */
-async function mayRunAtBoot(name: string, node: RunningNode): Promise<boolean> {
-  return (await node.unit(name)).unitFileState !== 'disabled' || startsAtBoot(name, node);
+async function mayRunAtBoot(name: string, node: PrerequisiteForecastContext): Promise<boolean> {
+  return (await node.unit(name)).unitFileState !== 'disabled' || isUnitPulledInAtBoot(name, node);
 }

@@ -2,19 +2,25 @@
  * Explains why a node is cut off although no peer is at fault. It covers corosync on a loopback address, a quorum
  * server that drops this node's connection, and a pacemaker_remote that no cluster connects to.
  */
-import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../../cluster/corosync-conf.ts';
-import type { CrmView } from '../../cluster/crm-mon.ts';
-import { readLog } from '../../cluster/logs.ts';
-import { renewQuorumDevice } from '../../cluster/remedies.ts';
+import {
+  defaultCorosyncConfPath,
+  parseCorosyncConfSections,
+  parseCorosyncNodes,
+  parseQuorumOptions,
+  readCorosyncConf,
+} from '../../cluster/corosync-conf.ts';
+import type { CrmMonStatus } from '../../cluster/crm-mon.ts';
+import { readInvocationLog } from '../../cluster/logs.ts';
+import { renewQuorumDeviceRemedy } from '../../cluster/remedies.ts';
 import { pacemakerRemote, qdevice } from '../../cluster/units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
 import { shellQuote } from '../../lib/shell.ts';
-import type { Obstacle } from '../../messages/findings.ts';
+import type { ClusterObstacle } from '../../messages/findings.ts';
 import type { Ports } from '../../ports.ts';
-import { deviceConnection } from '../../services/qdevice.ts';
-import type { QuorumAfter } from '../../services/quorum-after.ts';
-import { isRemoteConnected } from '../../services/pacemaker-remote.ts';
+import { parseQnetdConnection } from '../../services/qdevice.ts';
+import type { VotesAfterLeaving } from '../../services/quorum-after.ts';
+import { isPacemakerRemoteConnected } from '../../services/pacemaker-remote.ts';
 
 const timeout: Milliseconds = 3000;
 
@@ -22,23 +28,23 @@ const timeout: Milliseconds = 3000;
  * Warns if corosync runs alone on a loopback address by mistake. That is so if corosync.conf is still Debian's sample
  * file, or if pacemaker knows other nodes.
  */
-export async function onSampleFile(
-  { address }: QuorumAfter,
-  view: CrmView | undefined,
+export async function detectLoopbackCluster(
+  { address }: VotesAfterLeaving,
+  view: CrmMonStatus | undefined,
   { files }: Ports,
-): Promise<Obstacle | undefined> {
+): Promise<ClusterObstacle | undefined> {
   if (!isLoopback(address)) return undefined;
   const conf = (await readCorosyncConf(files)) ?? '';
-  const cluster = confSections(conf)
+  const cluster = parseCorosyncConfSections(conf)
     .find(({ path }) => path === 'totem')
     ?.values.get('cluster_name');
-  const isSample = cluster === 'debian' && clusterNodes(conf).every(({ name }) => name === 'node1');
+  const isSample = cluster === 'debian' && parseCorosyncNodes(conf).every(({ name }) => name === 'node1');
   const members = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
   if (!isSample && members.length < 2) return undefined;
 
   const file = isSample ? 'is the sample file of the package' : `has the ring address ${address}`;
-  const message = `${usualConf} ${file}, so no other node can reach this one. If the cluster runs elsewhere too, both sides may run the same resources`;
-  const remedy = `stop the cluster here: systemctl stop pacemaker corosync; copy ${usualConf} from a working node; then: muster up; for a new cluster: pcs cluster setup NAME NODE NODE`;
+  const message = `${defaultCorosyncConfPath} ${file}, so no other node can reach this one. If the cluster runs elsewhere too, both sides may run the same resources`;
+  const remedy = `stop the cluster here: systemctl stop pacemaker corosync; copy ${defaultCorosyncConfPath} from a working node; then: muster up; for a new cluster: pcs cluster setup NAME NODE NODE`;
   const effect = `this node forms a cluster of its own on ${address}`;
   return { code: 'ring-loopback', severity: 'warning', effect, blocks: false, message, remedy };
 }
@@ -49,21 +55,24 @@ export async function onSampleFile(
  */
 const disconnectPattern = /Disconnecting from server|certificate verification failure/;
 
-export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
-  if (!quorumOptions((await readCorosyncConf(ports.files)) ?? '').hasDevice) return undefined;
+export async function detectQdeviceDisconnects(
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<ClusterObstacle | undefined> {
+  if (!parseQuorumOptions((await readCorosyncConf(ports.files)) ?? '').hasDevice) return undefined;
   const [answer, { lines }] = await Promise.all([
     ports.commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }),
-    readLog(ports, { unit: qdevice, id: '' }, signal, { timeout, lines: 2 }),
+    readInvocationLog(ports, { unit: qdevice, id: '' }, signal, { timeout, lines: 2 }),
   ]);
 
-  const connection = deviceConnection(answer);
+  const connection = parseQnetdConnection(answer);
   if (!connection || connection.state.startsWith('Connected')) return undefined;
   // muster requires two logged disconnects, because a single one may come from a restart of the quorum server.
   if (lines.filter(line => disconnectPattern.test(line)).length < 2) return undefined;
 
   const host = connection.server.replace(/:\d+$/, '');
   const message = `the quorum server ${host} accepts the connection of corosync-qdevice, which then breaks, most often because of new certificates`;
-  const remedy = `see the reason on ${host}: journalctl -u corosync-qnetd | tail; if its certificates are new, ${renewQuorumDevice}`;
+  const remedy = `see the reason on ${host}: journalctl -u corosync-qnetd | tail; if its certificates are new, ${renewQuorumDeviceRemedy}`;
   return {
     code: 'qdevice-dropped',
     severity: 'warning',
@@ -80,8 +89,12 @@ export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promis
  */
 const connectTimeoutMs: Milliseconds = 30_000;
 
-export async function unconnectedRemote({ systemd, files, clock }: Ports): Promise<Obstacle | undefined> {
-  if ((await isRemoteConnected(files)) !== false) return undefined;
+export async function detectUnconnectedRemoteNode({
+  systemd,
+  files,
+  clock,
+}: Ports): Promise<ClusterObstacle | undefined> {
+  if ((await isPacemakerRemoteConnected(files)) !== false) return undefined;
   const { activeEnterAt } = await systemd.details(pacemakerRemote);
   if (clock.now() - activeEnterAt < connectTimeoutMs) return undefined;
 

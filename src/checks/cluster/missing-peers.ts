@@ -1,22 +1,28 @@
 /** Explains why other nodes are missing from the membership, if the cluster cannot do its work without them. */
-import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../../cluster/corosync-conf.ts';
-import type { CrmView } from '../../cluster/crm-mon.ts';
+import {
+  defaultCorosyncConfPath,
+  parseCorosyncConfSections,
+  parseCorosyncNodes,
+  parseQuorumOptions,
+  readCorosyncConf,
+} from '../../cluster/corosync-conf.ts';
+import type { CrmMonStatus } from '../../cluster/crm-mon.ts';
 import { corosync } from '../../cluster/units.ts';
-import { checkCarrier } from '../../kinds/links.ts';
-import { probe } from '../../kinds/peers.ts';
+import { missingCarrierHint } from '../../kinds/links.ts';
+import { probePeer } from '../../kinds/peers.ts';
 import { findMissingCarrier } from '../../kinds/ring-addresses.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
 import { shellQuote } from '../../lib/shell.ts';
-import { count, joinNames } from '../../lib/text.ts';
-import type { Obstacle, WarningCode } from '../../messages/findings.ts';
+import { formatCount, joinNames } from '../../lib/text.ts';
+import type { ClusterObstacle, WarningCode } from '../../messages/findings.ts';
 import type { Ports } from '../../ports.ts';
-import { quorumLook, waitsForAll } from '../../services/corosync.ts';
-import { quorumAfterLeaving, type QuorumAfter } from '../../services/quorum-after.ts';
+import { isCorosyncWaitingForAllNodes, runQuorumTool } from '../../services/corosync.ts';
+import { countVotesAfterLeaving, type VotesAfterLeaving } from '../../services/quorum-after.ts';
 import { isRingPortClosed } from '../../services/peer-corosync.ts';
-import { diagnose } from '../../diagnose/diagnosis.ts';
-import { droppedByDevice, onSampleFile } from './lone-node.ts';
+import { diagnoseFailure } from '../../diagnose/diagnosis.ts';
+import { detectLoopbackCluster, detectQdeviceDisconnects } from './lone-node.ts';
 
 interface Peer {
   readonly name: string;
@@ -32,10 +38,10 @@ interface Peer {
 }
 
 interface Membership {
-  readonly votes: QuorumAfter;
+  readonly votes: VotesAfterLeaving;
   /** True if corosync withholds quorum until it has seen all nodes once (`wait_for_all`). */
   readonly waits: boolean;
-  readonly view: CrmView | undefined;
+  readonly view: CrmMonStatus | undefined;
   readonly peers: readonly Peer[];
   readonly conf: string;
   /** Set if no ring has a carrier, as in `eth1 has no carrier`. */
@@ -53,20 +59,20 @@ const restart = 'systemctl stop pacemaker corosync && muster up';
 
 interface CrmMonSource {
   /** The cluster state that the caller last read from crm_mon, if any. */
-  readonly view: CrmView | undefined;
-  readonly askView: () => Promise<CrmView | undefined>;
+  readonly view: CrmMonStatus | undefined;
+  readonly askView: () => Promise<CrmMonStatus | undefined>;
 }
 
 /**
  * Returns warnings, with remedies, about other nodes that are missing from the cluster. In a healthy cluster it asks
  * only corosync, because crm_mon takes ten times as long.
  */
-export async function missingPeers(
+export async function explainMissingPeers(
   { view: last, askView }: CrmMonSource,
   ports: Ports,
   signal: AbortSignal,
-): Promise<Obstacle[]> {
-  const queryVotes = async () => quorumAfterLeaving(await quorumLook(ports, signal));
+): Promise<ClusterObstacle[]> {
+  const queryVotes = async () => countVotesAfterLeaving(await runQuorumTool(ports, signal));
   const hasDcAndNoFencing = last?.dc !== undefined && last.toBeFenced.length === 0;
 
   for (let search = 1; ; search++) {
@@ -76,7 +82,7 @@ export async function missingPeers(
     const isComplete = votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes;
     const isHealthy = hasDcAndNoFencing && isComplete;
     const view = isHealthy ? last : await askView();
-    const nodeCheck = isComplete ? onSampleFile(votes, view, ports) : droppedByDevice(ports, signal);
+    const nodeCheck = isComplete ? detectLoopbackCluster(votes, view, ports) : detectQdeviceDisconnects(ports, signal);
     const nodeObstacle = await nodeCheck.catch(logError);
     const peerObstacle = isHealthy ? undefined : await searchPeers({ votes, view }, ports, signal);
 
@@ -91,13 +97,13 @@ async function searchPeers(
   seen: Pick<Membership, 'votes' | 'view'>,
   ports: Ports,
   signal: AbortSignal,
-): Promise<Obstacle | undefined> {
+): Promise<ClusterObstacle | undefined> {
   const { votes, view } = seen;
   const unclean = view?.nodes.filter(node => node.unclean && view.toBeFenced.includes(node.name)) ?? [];
   if (votes.isQuorateNow && unclean.length > 0) return describeUncleanPeers(unclean);
   if (votes.isQuorateNow && !(await mayBeSplit(seen, ports, signal))) return view && describePendingFencing(view);
 
-  const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
+  const waits = !votes.isQuorateNow && (await isCorosyncWaitingForAllNodes(ports, signal));
   const known = { ...seen, waits, conf: (await readCorosyncConf(ports.files).catch(logError)) ?? '' };
   const [peers, missingCarrier] = await Promise.all([
     probeMissingPeers(known, ports, signal),
@@ -127,7 +133,7 @@ async function mayBeSplit(
  * True if all fence devices cut the power. Other devices cut a node off from its storage or network, or count on it to
  * reset itself. Such a node may still run afterwards.
  */
-function cutsPower(view: CrmView | undefined): boolean {
+function cutsPower(view: CrmMonStatus | undefined): boolean {
   const devices = view?.resources.filter(({ agent }) => agent.startsWith('stonith:')) ?? [];
   const others = /scsi|mpath|nvme|watchdog|kdump|brocade|ifmib|cisco_mds|sanbox|vpc_net|dummy|null/;
   return devices.length > 0 && !devices.some(({ agent }) => others.test(agent));
@@ -140,7 +146,7 @@ function probeMissingPeers(
 ): Promise<Peer[]> {
   const members = [votes.own, ...votes.staying].map(String);
   const known = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
-  const listed = clusterNodes(conf);
+  const listed = parseCorosyncNodes(conf);
 
   // muster takes the nodes from corosync.conf, because pacemaker may not know one that it has never seen. Pacemaker's
   // list is the fallback, because corosync 2 needs no nodelist or node IDs.
@@ -154,7 +160,7 @@ function probeMissingPeers(
   const asked = missing.map(async node => {
     const own = known.find(({ id }) => id === node.id);
     const { name } = own ?? node;
-    const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
+    const { addresses, answers } = await probePeer(node, { port: pcsdPort, limit: 1000 }, ports, signal);
 
     const [last] = view?.fenced.filter(fencing => fencing.node === name).sort((a, b) => b.at - a.at) ?? [];
     const wasFencedRecently = last?.action === 'off' && Math.abs(now - last.at) < fencingProofLifetimeMs;
@@ -169,7 +175,7 @@ function probeMissingPeers(
  * Builds the warning that a two-node cluster lacks quorum because `peer` is absent. Only muster's simulation of a boot
  * uses it, so the vote counts are made up.
  */
-export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boolean): Obstacle[] {
+export function simulateNoQuorumWarning(peer: Pick<Peer, 'name' | 'answers'>, waits: boolean): ClusterObstacle[] {
   const alone = { own: 1, address: '', staying: [], totalVotes: 1, remainingVotes: 0, isQuorateNow: false };
   const votes = { ...alone, expectedVotes: 2, quorum: 2, hasTieBreaker: false };
   const peers = [{ ...peer, addresses: [], isPortClosed: false, isProvenOff: false }];
@@ -177,13 +183,13 @@ export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boole
   return found ? [found] : [];
 }
 
-function membershipObstacle(membership: Membership): Obstacle | undefined {
+function membershipObstacle(membership: Membership): ClusterObstacle | undefined {
   const { votes, waits, view, conf } = membership;
   const found = explainMembership(membership);
   if (found === undefined) return undefined;
 
   const blocks = !votes.isQuorateNow && view?.noQuorumPolicy !== 'ignore';
-  const lacksDevice = !votes.isQuorateNow && !waits && quorumOptions(conf).hasDevice;
+  const lacksDevice = !votes.isQuorateNow && !waits && parseQuorumOptions(conf).hasDevice;
   const remedy = `${lacksDevice ? 'check whether the quorum device votes for this node: corosync-qdevice-tool -s; ' : ''}${found.remedy}`;
   const effect = blocks ? `${found.effect}, so no resource starts` : found.effect;
   const message = `${found.message}. ${describeHarm(membership, blocks)}`;
@@ -200,7 +206,7 @@ function describeHarm({ votes, waits }: Membership, blocks: boolean): string {
   return blocks ? `${lacking}, so it starts no resources` : lacking;
 }
 
-type Explanation = Pick<Obstacle, 'effect' | 'message' | 'remedy'> & { readonly code: WarningCode };
+type Explanation = Pick<ClusterObstacle, 'effect' | 'message' | 'remedy'> & { readonly code: WarningCode };
 
 function explainMembership(membership: Membership): Explanation | undefined {
   const networkFault = explainLoopbackRing(membership) ?? explainReachablePeers(membership);
@@ -211,13 +217,15 @@ function explainMembership(membership: Membership): Explanation | undefined {
 
 function explainExpectedVotes({ votes, conf }: Membership): Explanation | undefined {
   const { expectedVotes, totalVotes, staying } = votes;
-  const listed = clusterNodes(conf).length;
+  const listed = parseCorosyncNodes(conf).length;
   const areAllHere = listed > 0 && staying.length + 1 >= listed;
-  if (!areAllHere || expectedVotes <= totalVotes || quorumOptions(conf).hasDevice) return undefined;
+  if (!areAllHere || expectedVotes <= totalVotes || parseQuorumOptions(conf).hasDevice) return undefined;
 
-  const message = `corosync expects ${expectedVotes} votes, but corosync.conf lists only ${count(listed, 'node')}, with ${count(totalVotes, 'vote')}`;
-  const isInFile = confSections(conf).some(({ path, values }) => path === 'quorum' && values.has('expected_votes'));
-  const inFile = isInFile ? `remove expected_votes from ${usualConf} on all nodes; ` : '';
+  const message = `corosync expects ${expectedVotes} votes, but corosync.conf lists only ${formatCount(listed, 'node')}, with ${formatCount(totalVotes, 'vote')}`;
+  const isInFile = parseCorosyncConfSections(conf).some(
+    ({ path, values }) => path === 'quorum' && values.has('expected_votes'),
+  );
+  const inFile = isInFile ? `remove expected_votes from ${defaultCorosyncConfPath} on all nodes; ` : '';
   const remedy = `${inFile}if no removed node still runs its cluster: corosync-cfgtool -R && corosync-quorumtool -e ${totalVotes}`;
   return {
     code: 'votes-too-high',
@@ -247,11 +255,11 @@ function explainReachablePeers({ peers, conf }: Membership): Explanation | undef
   const message = alive.every(({ isPortClosed }) => isPortClosed)
     ? `${names} answered on the network, but no corosync listens there on this cluster's port. Its cluster is stopped, or it uses another port`
     : `${names} answered on the network, but corosync gets no packets from there`;
-  const remedy = `on ${names}, see whether the cluster runs: muster status; if it does not, start it there: muster up; if it does, compare on all nodes: grep -e mcastport -e _addr ${usualConf}; and open UDP ${ports} in the firewall of each node and between them; the nodes then join by themselves`;
+  const remedy = `on ${names}, see whether the cluster runs: muster status; if it does not, start it there: muster up; if it does, compare on all nodes: grep -e mcastport -e _addr ${defaultCorosyncConfPath}; and open UDP ${ports} in the firewall of each node and between them; the nodes then join by themselves`;
   return { code: 'peer-unseen', effect: `corosync does not see ${names}`, message, remedy };
 }
 
-function describeUncleanPeers(nodes: CrmView['nodes']): Obstacle {
+function describeUncleanPeers(nodes: CrmMonStatus['nodes']): ClusterObstacle {
   const names = formatNodeNames(nodes);
   const effect = `resources wait for the fencing of ${names}`;
   const message = `the cluster must fence ${names}, and no fencing has succeeded yet. Until then pacemaker recovers no resources`;
@@ -263,7 +271,7 @@ function describeUncleanPeers(nodes: CrmView['nodes']): Obstacle {
  * Warns about a node that pacemaker shows as online while its fencing is still pending. muster does not count this as
  * keeping resources from starting, because pacemaker's fencing history can hold a stale entry.
  */
-function describePendingFencing({ nodes, beingFenced }: CrmView): Obstacle | undefined {
+function describePendingFencing({ nodes, beingFenced }: CrmMonStatus): ClusterObstacle | undefined {
   const names = formatNodeNames(nodes.filter(({ name, online }) => online && beingFenced.includes(name)));
   if (names === '') return undefined;
   const effect = `the fencing of ${names} is pending`;
@@ -296,7 +304,7 @@ function explainSilentPeers({ peers, view, conf, missingCarrier }: Membership): 
       code: 'peer-silent',
       effect: `${missingCarrier}, and this node waits for ${names}`,
       message: `${missingCarrier}, so this node cannot reach ${names}`,
-      remedy: `${checkCarrier}: ip -brief link; if the cable leads straight to a peer, start that node; ${afterwards}`,
+      remedy: `${missingCarrierHint}: ip -brief link; if the cable leads straight to a peer, start that node; ${afterwards}`,
     };
   }
 
@@ -317,10 +325,10 @@ const exactCauses = [
   'ring-address-lost',
 ];
 
-async function withCause(obstacle: Obstacle, ports: Ports, signal: AbortSignal): Promise<Obstacle> {
+async function withCause(obstacle: ClusterObstacle, ports: Ports, signal: AbortSignal): Promise<ClusterObstacle> {
   if (obstacle.code !== 'peer-unseen' && obstacle.code !== 'peer-silent') return obstacle;
   const question = { reason: '', culprit: corosync, services: [corosync], since: ports.clock.wallTime() };
-  const { diagnosis, repair } = await diagnose(ports, { ...question, reasonCode: 'not-quorate' }, signal);
+  const { diagnosis, repair } = await diagnoseFailure(ports, { ...question, reasonCode: 'not-quorate' }, signal);
   const { cause } = diagnosis;
   if (!cause || !repair || !exactCauses.includes(cause.code)) return obstacle;
 
@@ -343,6 +351,6 @@ function formatFenceCommand(nodes: readonly Pick<Peer, 'name'>[]): string {
  * `mcastport` in corosync.conf.
  */
 function formatRingPorts(conf: string): string {
-  const own = confSections(conf).flatMap(({ values }) => values.get('mcastport') ?? []);
+  const own = parseCorosyncConfSections(conf).flatMap(({ values }) => values.get('mcastport') ?? []);
   return joinNames([...new Set(['5405-5412', ...own.filter(port => Number(port) < 5405 || Number(port) > 5412)])]);
 }

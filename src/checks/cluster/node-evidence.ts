@@ -1,26 +1,26 @@
 /** Finds the failed units and the earlier crashes of this node, which often explain a problem of the cluster. */
-import { isOfMuster } from '../../gate/units.ts';
-import { forThisNode, seeLastBoot } from '../../cluster/remedies.ts';
+import { isMusterUnit } from '../../gate/units.ts';
+import { adaptCommandsToNode, previousBootLogCommand } from '../../cluster/remedies.ts';
 import type { Config } from '../../config/config.ts';
 import { countCrashes } from '../../engine/guard.ts';
-import { joinNames, mostNamed } from '../../lib/text.ts';
+import { joinNames, maxListedNames } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
 import type { Ports } from '../../ports.ts';
 
 /** Returns the failed units. It leaves out muster's own and those that are `known`, which are reported elsewhere. */
-export async function otherFailedUnits(
+export async function listOtherFailedUnits(
   known: readonly string[],
   { systemd }: Pick<Ports, 'systemd'>,
 ): Promise<string[]> {
   const failed = await systemd.failedUnits();
-  return failed.filter(unit => !known.includes(unit) && !isOfMuster(unit)).toSorted();
+  return failed.filter(unit => !known.includes(unit) && !isMusterUnit(unit)).toSorted();
 }
 
 /** Returns a warning if the node has crashed at least twice in a row. */
-export function describeCrashes(
+export function describeRepeatedCrashes(
   crashes: number,
   maxUncleanBoots: number | undefined,
-  lastBootCommand = seeLastBoot,
+  lastBootCommand = previousBootLogCommand,
 ): Finding | undefined {
   if (crashes < 2) return undefined;
   const message = `this node has crashed, was fenced or lost power ${crashes} times in a row`;
@@ -37,22 +37,22 @@ export function describeCrashes(
 }
 
 /** Returns the evidence for the report of a run. It has no log lines, because every user can read that report. */
-export async function findEvidence(
+export async function findCrashesAndFailedUnits(
   { rejoin, services }: Config,
   hasProblem: boolean,
   ports: Ports,
 ): Promise<Finding[]> {
   const crashCount = await countCrashes(ports.files);
-  const lastBootCommand = await forThisNode(seeLastBoot, ports.files);
-  const crashes = describeCrashes(crashCount, rejoin.maxUncleanBoots, lastBootCommand);
+  const lastBootCommand = await adaptCommandsToNode(previousBootLogCommand, ports.files);
+  const crashes = describeRepeatedCrashes(crashCount, rejoin.maxUncleanBoots, lastBootCommand);
   const found = crashes ? [crashes] : [];
   if (!hasProblem) return found;
 
   const serviceUnits = services.map(({ unit }) => unit);
-  const failed = await otherFailedUnits(serviceUnits, ports);
+  const failed = await listOtherFailedUnits(serviceUnits, ports);
   if (failed.length === 0) return found;
 
-  const message = `${joinNames(failed, mostNamed)} ${failed.length === 1 ? 'has' : 'have'} failed in this boot`;
+  const message = `${joinNames(failed, maxListedNames)} ${failed.length === 1 ? 'has' : 'have'} failed in this boot`;
   return [
     ...found,
     { code: 'failed-units', severity: 'note', message, remedy: 'see the last line of each: muster status' },

@@ -1,34 +1,39 @@
 /** Finds prerequisites that can be met only after the cluster has started, and so would block its start. */
-import { clusterNodes, nodeNamed, readCorosyncConf } from '../../cluster/corosync-conf.ts';
-import { fstabPath, readFstab, serversOf } from '../../cluster/fstab.ts';
-import { clusterDaemons, corosync, pacemaker, pcsd, qdevice, sbds } from '../../cluster/units.ts';
-import { behindTheGate } from '../../config/behind-the-gate.ts';
-import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { matchNodeToHostname, parseCorosyncNodes, readCorosyncConf } from '../../cluster/corosync-conf.ts';
+import { fstabPath, parseFstab, parseMountServers } from '../../cluster/fstab.ts';
+import { clusterDaemonUnits, corosync, pacemaker, pcsd, qdevice, sbdUnits } from '../../cluster/units.ts';
+import { findDeferredPrerequisites } from '../../config/behind-the-gate.ts';
+import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { gateUnit } from '../../gate/units.ts';
-import { describeSpec, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { describeConditionSpec, listChildSpecs, type ConditionSpec } from '../../kinds/spec.ts';
 import { logErrorAndUse } from '../../lib/debug-log.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { daemonSettings, noSettings } from '../../systemd/environment-file.ts';
+import { emptyDaemonEnvironment, readDaemonEnvironmentFile } from '../../systemd/environment-file.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
-import { startersOf } from '../../systemd/systemd.ts';
-import { clusterProvides, isBelow, readDrbd, type Provided } from '../cluster-provides.ts';
-import { collect } from '../../lib/flat-map-async.ts';
-import { factsOfThoseDown, type NodeFacts } from '../node-facts.ts';
+import { listUnitsThatStart } from '../../systemd/systemd.ts';
+import {
+  isPathProvidedBy,
+  listProvidedByResources,
+  readDrbdConfigs,
+  type ProvidedByResource,
+} from '../cluster-provides.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import { readFactsOfInactiveUnits, type NodeFacts } from '../node-facts.ts';
 
 const neverMet = 'muster starts the cluster after its prerequisites, so this one cannot be met at boot';
 
 /** Finds prerequisites that need a resource of the running cluster. */
-export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> {
+export async function checkCircularWaitsOnResources(node: NodeFacts): Promise<Finding[]> {
   const cib = await node.cib();
-  const drbd = cib?.resources.some(({ agent }) => agent.endsWith(':drbd')) ? await readDrbd(node.files) : [];
-  const provided = clusterProvides(cib, drbd);
-  const behind = behindTheGate(node.config);
+  const drbd = cib?.resources.some(({ agent }) => agent.endsWith(':drbd')) ? await readDrbdConfigs(node.files) : [];
+  const provided = listProvidedByResources(cib, drbd);
+  const behind = findDeferredPrerequisites(node.config);
 
   const findCircularWaits = async (name: string, spec: ConditionSpec, needed: boolean): Promise<Finding[]> => {
     if (spec.kind === 'not') return [];
-    const parts = partsOf(spec);
+    const parts = listChildSpecs(spec);
     const needsEach = needed && (spec.kind === 'all' || parts.length === 1);
-    if (parts.length > 0) return collect(parts, part => findCircularWaits(name, part, needsEach));
+    if (parts.length > 0) return flatMapAsync(parts, part => findCircularWaits(name, part, needsEach));
 
     if (await waitsForLaterPcsd(spec, node)) {
       const what = 'the pcsd of this node, but muster starts pcsd only after this wait has ended';
@@ -45,14 +50,14 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
 
     const provides = `the cluster resource ${by.id} (${by.agent}) provides`;
     const what = here
-      ? `${describeSpec(spec)}, which only ${provides}. ${neverMet}`
-      : `${describeSpec(spec)}, which ${provides}. If all nodes start at once, they wait for each other`;
+      ? `${describeConditionSpec(spec)}, which only ${provides}. ${neverMet}`
+      : `${describeConditionSpec(spec)}, which ${provides}. If all nodes start at once, they wait for each other`;
     const advice = `or wait for what the resource itself needs, such as its device, link or server. If only services after pacemaker need ${name}, list it in requires: of these services`;
     return describeCircularWait(name, needed && here !== undefined, what, advice);
   };
 
   const awaited = node.config.prerequisites.filter(({ name }) => !behind.has(name));
-  return collect(awaited, ({ name, spec, required }) => findCircularWaits(name, spec, required));
+  return flatMapAsync(awaited, ({ name, spec, required }) => findCircularWaits(name, spec, required));
 }
 
 /**
@@ -68,11 +73,11 @@ function describeCircularWait(name: string, needed: boolean, what: string, advic
 /** Finds the resource whose address the prerequisite connects to, even through a host name or the source of a mount. */
 async function findServerProvider(
   spec: ConditionSpec,
-  provided: readonly Provided[],
+  provided: readonly ProvidedByResource[],
   node: NodeFacts,
-): Promise<Provided | undefined> {
+): Promise<ProvidedByResource | undefined> {
   if (provided.every(({ addresses }) => addresses.length === 0)) return undefined;
-  const behind = await collect(await listContactedHosts(spec, node), host => node.addressesOf(host));
+  const behind = await flatMapAsync(await listContactedHosts(spec, node), host => node.addressesOf(host));
   return provided.find(({ addresses }) => addresses.some(address => behind.includes(address)));
 }
 
@@ -83,16 +88,16 @@ async function listContactedHosts(spec: ConditionSpec, { files }: NodeFacts): Pr
 
   const unit = kind === 'unit' ? settings.unit : mountUnitName(settings.mount);
   if (!unit?.endsWith('.mount')) return [];
-  const lines = readFstab((await files.read(fstabPath)) ?? '').filter(line => line.unit === unit);
-  return lines.flatMap(serversOf).map(({ host }) => host);
+  const lines = parseFstab((await files.read(fstabPath)) ?? '').filter(line => line.unit === unit);
+  return lines.flatMap(parseMountServers).map(({ host }) => host);
 }
 
-function isProvidedHere(spec: ConditionSpec, provided: Provided): boolean {
+function isProvidedHere(spec: ConditionSpec, provided: ProvidedByResource): boolean {
   const { kind, settings } = spec;
   if (kind === 'address') return provided.addresses.includes(settings.address);
   if (kind === 'link') return provided.links.includes(settings.link);
   if (kind === 'unit') return settings.state !== 'inactive' && provided.units.includes(settings.unit);
-  return !(kind === 'path' && settings.absent) && isBelow(mainSetting(spec), provided);
+  return !(kind === 'path' && settings.absent) && isPathProvidedBy(mainSetting(spec), provided);
 }
 
 /**
@@ -102,7 +107,7 @@ function isProvidedHere(spec: ConditionSpec, provided: Provided): boolean {
 async function systemdStarts({ kind, settings }: ConditionSpec, node: NodeFacts): Promise<boolean> {
   const mount = kind === 'mount' ? mountUnitName(settings.mount) : undefined;
   const unit = kind === 'unit' ? settings.unit : mount;
-  return unit !== undefined && startersOf(await node.unit(unit)).length > 0;
+  return unit !== undefined && listUnitsThatStart(await node.unit(unit)).length > 0;
 }
 
 function parseServer({ kind, settings }: ConditionSpec): { readonly host: string; readonly port: number } | undefined {
@@ -125,13 +130,13 @@ async function waitsForLaterPcsd(spec: ConditionSpec, node: NodeFacts): Promise<
 
   // pcsd and pcsd-ruby pull each other in, so only a third unit counts as starting pcsd at boot.
   const helper = 'pcsd-ruby.service';
-  const starters = startersOf(await node.unit(pcsd));
-  if (starters.includes(helper)) starters.push(...startersOf(await node.unit(helper)));
+  const starters = listUnitsThatStart(await node.unit(pcsd));
+  if (starters.includes(helper)) starters.push(...listUnitsThatStart(await node.unit(helper)));
   return starters.every(unit => unit === helper || node.services.includes(unit));
 }
 
 /**
- * True if the prerequisite waits for the socket or port of this node's pcsd. `checkDeadlock` reports a wait for
+ * True if the prerequisite waits for the socket or port of this node's pcsd. `checkStartOrderDeadlocks` reports a wait for
  * pcsd.service itself.
  */
 async function isOwnPcsd(spec: ConditionSpec, { files }: NodeFacts): Promise<boolean> {
@@ -139,37 +144,37 @@ async function isOwnPcsd(spec: ConditionSpec, { files }: NodeFacts): Promise<boo
 
   const server = parseServer(spec);
   if (!server) return false;
-  const { values } = await daemonSettings('pcsd', files).catch(logErrorAndUse(noSettings));
+  const { values } = await readDaemonEnvironmentFile('pcsd', files).catch(logErrorAndUse(emptyDaemonEnvironment));
   if (server.port !== Number(values.get('PCSD_PORT') ?? 2224)) return false;
 
   const hostname = (await files.read('/proc/sys/kernel/hostname'))?.trim() ?? '';
-  const own = nodeNamed(hostname, clusterNodes((await readCorosyncConf(files)) ?? ''));
+  const own = matchNodeToHostname(hostname, parseCorosyncNodes((await readCorosyncConf(files)) ?? ''));
   const inConf = own ? [...own.names, ...own.addresses] : [];
   return ['localhost', '127.0.0.1', '::1', hostname, ...inConf].includes(server.host);
 }
 
 /** Finds prerequisites that wait for a unit, such as sbd, that starts only together with a daemon of the cluster. */
-export async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[]> {
+export async function checkCircularWaitsOnDaemons(node: NodeFacts): Promise<Finding[]> {
   const daemons = [...node.services, corosync, pacemaker];
-  const behind = behindTheGate(node.config);
-  const prerequisites = prerequisiteUnits(node.config);
+  const behind = findDeferredPrerequisites(node.config);
+  const prerequisites = listPrerequisiteUnits(node.config);
   if (prerequisites.length === 0) return [];
 
   const names = prerequisites.map(({ unit }) => unit);
-  const [down, ...pulling] = await Promise.all([factsOfThoseDown(names, node), ...daemons.map(node.unit)]);
+  const [down, ...pulling] = await Promise.all([readFactsOfInactiveUnits(names, node), ...daemons.map(node.unit)]);
   // A running unit that no cluster daemon wants or requires evidently starts without the cluster. muster skips it, to
   // save requests to systemd.
   const pulledIn = new Set(pulling.flatMap(({ wants, requires, bindsTo }) => [...wants, ...requires, ...bindsTo]));
   const asked = prerequisites.filter(({ unit }) => down.has(unit) || pulledIn.has(unit));
 
-  return collect(asked, async ({ prerequisite: { name, required }, unit, state, alternative, started }) => {
+  return flatMapAsync(asked, async ({ prerequisite: { name, required }, unit, state, alternative, started }) => {
     if (state === 'inactive' || daemons.includes(unit) || behind.has(name)) return [];
     const facts = await node.unit(unit);
-    const starters = [...new Set(startersOf(facts))];
+    const starters = [...new Set(listUnitsThatStart(facts))];
     if (starters[0] === undefined || !starters.every(starter => daemons.includes(starter))) return [];
 
     const isHeldBack =
-      [...sbds, qdevice].includes(unit) || [gateUnit, ...daemons].some(earlier => facts.after.includes(earlier));
+      [...sbdUnits, qdevice].includes(unit) || [gateUnit, ...daemons].some(earlier => facts.after.includes(earlier));
     if (!isHeldBack && started) return [];
     if (!isHeldBack && (await hasJobAtBoot(starters, node))) return [describeStartOnlyAtBoot(name, unit, starters)];
 
@@ -182,7 +187,7 @@ export async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[
 /** The job of a daemon pulls units in while it waits behind the gate. */
 async function hasJobAtBoot(units: readonly string[], node: NodeFacts): Promise<boolean> {
   const all = await Promise.all(units.map(node.unit));
-  return all.some(({ name, unitFileState }) => clusterDaemons.includes(name) || unitFileState === 'enabled');
+  return all.some(({ name, unitFileState }) => clusterDaemonUnits.includes(name) || unitFileState === 'enabled');
 }
 
 function describeStartOnlyAtBoot(name: string, unit: string, starters: readonly string[]): Finding {

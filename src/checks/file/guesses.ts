@@ -1,8 +1,8 @@
 /** Finds entries that the `muster init` of 0.1.0 or 0.2.0 guessed, and that can keep a node down or get it fenced. */
-import { decodeText, largestFile } from '../../config/source-text.ts';
-import { joinNames, mostNamed } from '../../lib/text.ts';
+import { decodeUtf8OrUtf16, maxConfigFileBytes } from '../../config/source-text.ts';
+import { joinNames, maxListedNames } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { collect } from '../../lib/flat-map-async.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /**
@@ -20,9 +20,9 @@ const entryPattern = /((?:^ {2}#.*\n)+?)(?<=:\n) {2}"?([\w.-]+)"?: (\{.*\})$/gm;
  */
 const optionalNamePattern = /^(ring\d+|qdevice-host|clock|time-daemon|(fence|link|replication)-.+|sbd-disk-\d+)$/;
 
-export async function checkGuesses({ config, saved }: NodeFacts): Promise<Finding[]> {
-  return collect(config.sources, async file => {
-    const text = ((await saved.read(file, 2 * largestFile, decodeText)) ?? '').replaceAll('\r\n', '\n');
+export async function checkRiskyEntriesFromOldInit({ config, saved }: NodeFacts): Promise<Finding[]> {
+  return flatMapAsync(config.sources, async file => {
+    const text = ((await saved.read(file, 2 * maxConfigFileBytes, decodeUtf8OrUtf16)) ?? '').replaceAll('\r\n', '\n');
     if (!oldHeaderPattern.test(text.slice(0, 1000))) return [];
 
     const known = new Set(config.prerequisites.map(({ name }) => name));
@@ -48,7 +48,7 @@ type Entries = readonly { readonly name: string }[];
 const formatNames = (entries: Entries): string =>
   joinNames(
     entries.map(({ name }) => name),
-    mostNamed,
+    maxListedNames,
   );
 const compare = 'or compare the file with a new one: muster init --stdout';
 

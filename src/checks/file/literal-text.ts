@@ -2,21 +2,21 @@
  * Finds pipes, variables, placeholders and whole command lines in muster.yaml, which muster takes literally. They are no
  * validation errors, because a boot must not refuse a file that it accepted before.
  */
-import { oneLineOf } from '../../config/plain.ts';
-import { realOf } from '../../kinds/concealed.ts';
-import { readHostAndPort } from '../../kinds/network.ts';
-import { kinds, leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { formatPlainValueAsYaml } from '../../config/plain.ts';
+import { revealSecretSettings } from '../../kinds/concealed.ts';
+import { parseHostAndPort } from '../../kinds/network.ts';
+import { listLeafSpecs, prerequisiteKinds, type ConditionSpec } from '../../kinds/spec.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { canonicalAddress } from '../../lib/ip-address.ts';
-import { redact, redactFileText, redactWords } from '../../lib/redact.ts';
-import { quote } from '../../lib/terminal-text.ts';
+import { canonicalizeIpAddress } from '../../lib/ip-address.ts';
+import { redactArguments, redactConfigText, redactSecrets } from '../../lib/redact.ts';
+import { quoteForMessage } from '../../lib/terminal-text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { collect } from '../../lib/flat-map-async.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import { habitInCommand, habitInName, type Habit } from './shell-habits.ts';
+import { findShellSyntaxInCommand, findShellSyntaxInField, type UnexpandedShellSyntax } from './shell-habits.ts';
 
 interface Mistake {
-  readonly syntax: Pick<Habit, 'what'>;
+  readonly syntax: Pick<UnexpandedShellSyntax, 'what'>;
   readonly field: string;
   /** The value as a message may show it. It is undefined if the value may hold a secret. */
   readonly shown: string | undefined;
@@ -28,19 +28,19 @@ interface Mistake {
 const writeValue =
   'write the value itself; if it differs between nodes, put the entry in a file of /etc/muster/muster.d on each';
 
-export function checkLiteralText({ config, files }: NodeFacts): Promise<Finding[]> {
+export function checkUnexpandedShellSyntax({ config, files }: NodeFacts): Promise<Finding[]> {
   const owners = [
     ...config.prerequisites.map(({ name, spec }) => ({ subject: `prerequisite ${name}`, name, spec })),
     ...config.services.flatMap(({ unit, ready }) =>
       ready ? { subject: `ready: of ${unit}`, name: '', spec: ready } : [],
     ),
   ];
-  return collect(owners, ({ subject, name, spec }) =>
-    collect(
-      leavesOf(spec).flatMap(findMistakes),
+  return flatMapAsync(owners, ({ subject, name, spec }) =>
+    flatMapAsync(
+      listLeafSpecs(spec).flatMap(findMistakes),
       async ({ syntax, field, shown, path, remedy }): Promise<Finding[]> => {
         if (path?.startsWith('/') && (await files.type(path).catch(logError))) return [];
-        const value = shown === undefined ? '' : ` (${quote(shown)})`;
+        const value = shown === undefined ? '' : ` (${quoteForMessage(shown)})`;
         const message = `${subject} has ${syntax.what} in ${field}:${value}, but muster takes it literally`;
         return [{ code: 'taken-literally', severity: 'warning', message, remedy, ...(name && { prerequisite: name }) }];
       },
@@ -52,7 +52,7 @@ function findMistakes(spec: ConditionSpec): Mistake[] {
   if (spec.kind === 'unit') return checkUnitName(spec.settings.unit);
 
   const settings: Readonly<Record<string, unknown>> = { ...spec.settings };
-  const real = realOf(settings);
+  const real = revealSecretSettings(settings);
   return Object.entries(real).flatMap(([field, value]) => {
     const isPrivate = settings[field] !== value;
     if (field === 'command') return checkCommand(value as readonly string[], isPrivate);
@@ -62,28 +62,30 @@ function findMistakes(spec: ConditionSpec): Mistake[] {
 }
 
 function checkField(field: string, text: string, isPrivate: boolean): Mistake[] {
-  const syntax = habitInName(field, text);
+  const syntax = findShellSyntaxInField(field, text);
   if (!syntax) return [];
   // The secrets of a URL may be anywhere in it.
   const isSecret =
-    isPrivate || field === 'headers' || redact(text) !== text || (field === 'http' && text.includes('@'));
+    isPrivate || field === 'headers' || redactSecrets(text) !== text || (field === 'http' && text.includes('@'));
   const remedy = syntax.what === 'several paths' ? 'write one prerequisite for each' : writeValue;
   return [{ syntax, field, shown: isSecret ? undefined : syntax.word, path: text, remedy }];
 }
 
 function checkCommand(words: readonly string[], isPrivate: boolean): Mistake[] {
-  const syntax = habitInCommand(words);
+  const syntax = findShellSyntaxInCommand(words);
   if (!syntax) return [];
 
   // A command line in one item has its secrets inside that item, where only the search in text finds them.
-  const line = oneLineOf([...words]);
-  const isSecret = isPrivate || redactFileText(line) !== line || String(redactWords(words)) !== String(words);
+  const line = formatPlainValueAsYaml([...words]);
+  const isSecret = isPrivate || redactConfigText(line) !== line || String(redactArguments(words)) !== String(words);
   const mistake = { syntax, field: 'command', shown: isSecret ? undefined : syntax.word, path: syntax.word };
   if (!syntax.meant)
     return [{ ...mistake, remedy: `${writeValue}. Of the variables, a command gets only PATH, HOME and LANG` }];
 
   const general = 'give each argument an item of its own, or let a shell run the line: `command: [sh, -c, "…"]`';
-  return [{ ...mistake, remedy: isSecret ? general : `write \`command: ${oneLineOf([...syntax.meant])}\`` }];
+  return [
+    { ...mistake, remedy: isSecret ? general : `write \`command: ${formatPlainValueAsYaml([...syntax.meant])}\`` },
+  ];
 }
 
 /** An address is a valid name for a unit, so a list of units accepts it. */
@@ -97,7 +99,7 @@ function checkUnitName(unit: string): Mistake[] {
 
 function suggestEntryForAddress(text: string): string | undefined {
   const [, kind = '', rest = ''] = /^(\w+):(.+)$/.exec(text) ?? [];
-  if (Object.hasOwn(kinds, kind) && !/^\d+$/.test(rest)) return oneLineOf({ [kind]: rest });
-  if (text.includes(':') && readHostAndPort(text)) return oneLineOf({ tcp: text });
-  return canonicalAddress(text) && oneLineOf({ address: text });
+  if (Object.hasOwn(prerequisiteKinds, kind) && !/^\d+$/.test(rest)) return formatPlainValueAsYaml({ [kind]: rest });
+  if (text.includes(':') && parseHostAndPort(text)) return formatPlainValueAsYaml({ tcp: text });
+  return canonicalizeIpAddress(text) && formatPlainValueAsYaml({ address: text });
 }

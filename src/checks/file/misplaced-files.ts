@@ -1,12 +1,12 @@
 /** Finds files in /etc/muster that somebody has probably written for muster, but that muster does not read. */
 import { dirname } from 'node:path';
-import { defaultFile, dropInFolder, isDropIn } from '../../config/load-config.ts';
+import { configFragmentFolder, defaultConfigPath, isConfigFragmentName } from '../../config/load-config.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { shellQuote } from '../../lib/shell.ts';
-import { printable } from '../../lib/terminal-text.ts';
-import { mostNamed } from '../../lib/text.ts';
+import { replaceControlCharacters } from '../../lib/terminal-text.ts';
+import { maxListedNames } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import type { Files } from '../../ports.ts';
+import type { FileSystemPort } from '../../ports.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /**
@@ -27,21 +27,21 @@ interface Misplaced {
   readonly shouldBe: string;
 }
 
-export async function checkMisplacedFiles({ config, saved }: NodeFacts): Promise<Finding[]> {
+export async function checkMisplacedConfigFiles({ config, saved }: NodeFacts): Promise<Finding[]> {
   // With `--config FILE`, muster reads only that file, so stray files in /etc/muster do not matter.
-  if (config.sources[0] !== defaultFile) return [];
-  return (await findMisplacedFiles(saved)).slice(0, mostNamed).map(({ path, shouldBe }) => ({
+  if (config.sources[0] !== defaultConfigPath) return [];
+  return (await findMisplacedFiles(saved)).slice(0, maxListedNames).map(({ path, shouldBe }) => ({
     code: 'file-ignored',
     severity: 'warning',
-    message: `muster does not read ${printable(path)}, so it waits for nothing that is in there`,
-    remedy: `make it a drop-in: mkdir -p ${dropInFolder} && mv -n ${shellQuote(path)} ${shellQuote(shouldBe)}`,
+    message: `muster does not read ${replaceControlCharacters(path)}, so it waits for nothing that is in there`,
+    remedy: `make it a drop-in: mkdir -p ${configFragmentFolder} && mv -n ${shellQuote(path)} ${shellQuote(shouldBe)}`,
   }));
 }
 
-async function findMisplacedFiles(files: Pick<Files, 'list'>): Promise<Misplaced[]> {
+async function findMisplacedFiles(files: Pick<FileSystemPort, 'list'>): Promise<Misplaced[]> {
   const namesIn = async (folder: string) => ((await files.list(folder).catch(logError)) ?? []).toSorted();
-  const top = dirname(defaultFile);
-  const [beside, fragments] = await Promise.all([namesIn(top), namesIn(dropInFolder)]);
+  const top = dirname(defaultConfigPath);
+  const [beside, fragments] = await Promise.all([namesIn(top), namesIn(configFragmentFolder)]);
   const otherFolders = beside.filter(name => similarFolderName.test(name)).map(name => `${top}/${name}`);
   const inOthers = await Promise.all(
     otherFolders.map(async folder => (await namesIn(folder)).map(name => ({ folder, name }))),
@@ -49,15 +49,15 @@ async function findMisplacedFiles(files: Pick<Files, 'list'>): Promise<Misplaced
 
   const found = [
     ...beside
-      .filter(name => similarFileName.test(name) && `${top}/${name}` !== defaultFile)
+      .filter(name => similarFileName.test(name) && `${top}/${name}` !== defaultConfigPath)
       .map(name => ({ folder: top, name })),
-    ...fragments.filter(name => !isDropIn(name)).map(name => ({ folder: dropInFolder, name })),
+    ...fragments.filter(name => !isConfigFragmentName(name)).map(name => ({ folder: configFragmentFolder, name })),
     ...inOthers.flat(),
   ];
   return found
     .filter(({ name }) => !leftover.test(name))
     .map(({ folder, name }) => ({
       path: `${folder}/${name}`,
-      shouldBe: `${dropInFolder}/${name.replace(/\.(ya?ml|conf|cfg)$/i, '')}.yaml`,
+      shouldBe: `${configFragmentFolder}/${name.replace(/\.(ya?ml|conf|cfg)$/i, '')}.yaml`,
     }));
 }

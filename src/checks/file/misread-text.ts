@@ -2,17 +2,17 @@
  * Finds configuration text that a program misreads, because of how an editor saved the file or because a `*` is taken
  * literally.
  */
-import { usualConf } from '../../cluster/corosync-conf.ts';
-import { leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { defaultCorosyncConfPath } from '../../cluster/corosync-conf.ts';
+import { listLeafSpecs, type ConditionSpec } from '../../kinds/spec.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { misreading } from '../../lib/saved-text.ts';
+import { findEncodingFault } from '../../lib/saved-text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { drbdFiles } from '../cluster-provides.ts';
-import { collect } from '../../lib/flat-map-async.ts';
+import { listDrbdConfigFiles } from '../cluster-provides.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /** Reports comments of the prerequisites file that are in an old encoding, such as Latin-1. */
-export function checkComments({ config }: NodeFacts): Finding[] {
+export function checkCommentEncoding({ config }: NodeFacts): Finding[] {
   return (config.foreignComments ?? []).map(({ file, line }) => ({
     code: 'old-encoding',
     severity: 'warning',
@@ -28,12 +28,15 @@ const daemonFiles = ['default', 'sysconfig'].flatMap(folder => daemons.map(name 
  * Checks whether corosync.conf, fstab, hosts and the settings of the daemons and DRBD were saved in a text format that
  * their programs misread.
  */
-export async function checkSavedText({ saved }: NodeFacts): Promise<Finding[]> {
-  return collect([usualConf, '/etc/fstab', '/etc/hosts', ...daemonFiles, ...(await drbdFiles(saved))], async path => {
-    const wrong = misreading(path, (await saved.read(path)) ?? '');
-    const severity = wrong?.isRefused ? 'error' : 'warning';
-    return wrong ? [{ code: 'saved-text', severity, message: wrong.message, remedy: wrong.remedy }] : [];
-  });
+export async function checkEncodingAndLineEndings({ saved }: NodeFacts): Promise<Finding[]> {
+  return flatMapAsync(
+    [defaultCorosyncConfPath, '/etc/fstab', '/etc/hosts', ...daemonFiles, ...(await listDrbdConfigFiles(saved))],
+    async path => {
+      const wrong = findEncodingFault(path, (await saved.read(path)) ?? '');
+      const severity = wrong?.isRefused ? 'error' : 'warning';
+      return wrong ? [{ code: 'saved-text', severity, message: wrong.message, remedy: wrong.remedy }] : [];
+    },
+  );
 }
 
 /**
@@ -45,7 +48,7 @@ export async function checkUnexpandedWildcards(
   severity: 'error' | 'warning',
 ): Promise<Finding[]> {
   const findWildcards = (spec: ConditionSpec, subject: string, name?: string): Promise<Finding[]> =>
-    collect(leavesOf(spec), async leaf => {
+    flatMapAsync(listLeafSpecs(spec), async leaf => {
       const value = namesIn(leaf).find(text => text.includes('*'));
       if (value === undefined) return [];
       // If a file with a literal `*` in its name exists, the `*` is no mistaken wildcard.

@@ -1,39 +1,39 @@
 /** Finds the prerequisites without which a daemon itself cannot start, so that muster does not offer to skip them. */
-import { sbdDisksOf } from '../../cluster/sbd.ts';
-import { clusterDaemons, sbds } from '../../cluster/units.ts';
-import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
-import { leavesOf } from '../../kinds/spec.ts';
+import { listSbdDisks } from '../../cluster/sbd.ts';
+import { clusterDaemonUnits, sbdUnits } from '../../cluster/units.ts';
+import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { listLeafSpecs } from '../../kinds/spec.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { daemonSettings } from '../../systemd/environment-file.ts';
+import { readDaemonEnvironmentFile } from '../../systemd/environment-file.ts';
 import { isUp } from '../../systemd/systemd.ts';
-import { collect } from '../../lib/flat-map-async.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
-export async function checkNeededByDaemons(node: NodeFacts): Promise<Finding[]> {
-  const daemons = await Promise.all(clusterDaemons.filter(unit => node.services.includes(unit)).map(node.unit));
+export async function findUnskippablePrerequisites(node: NodeFacts): Promise<Finding[]> {
+  const daemons = await Promise.all(clusterDaemonUnits.filter(unit => node.services.includes(unit)).map(node.unit));
   const needed = new Set(
     daemons.flatMap(({ requires, requisite, bindsTo }) => [...requires, ...requisite, ...bindsTo]),
   );
-  const sbdFindings = sbds.some(unit => needed.has(unit)) ? await checkSingleSbdDisk(node) : [];
+  const sbdFindings = sbdUnits.some(unit => needed.has(unit)) ? await checkSingleSbdDisk(node) : [];
   return [...(await checkRequiredUnits(needed, node)), ...sbdFindings];
 }
 
 function checkRequiredUnits(needed: ReadonlySet<string>, node: NodeFacts): Promise<Finding[]> {
-  const awaited = prerequisiteUnits(node.config).filter(
+  const awaited = listPrerequisiteUnits(node.config).filter(
     entry => needed.has(entry.unit) && entry.prerequisite.required && !entry.alternative,
   );
-  return collect(awaited, async ({ unit, prerequisite }) =>
+  return flatMapAsync(awaited, async ({ unit, prerequisite }) =>
     isUp(await node.unit(unit)) ? [] : [describeUnskippable(prerequisite.name, `a cluster daemon requires ${unit}`)],
   );
 }
 
 /** Files from before the kind `sbd` name that disk as a `device` or `path`. */
 async function checkSingleSbdDisk({ config, files }: NodeFacts): Promise<Finding[]> {
-  const [disk, ...others] = sbdDisksOf((await daemonSettings('sbd', files)).values);
+  const [disk, ...others] = listSbdDisks((await readDaemonEnvironmentFile('sbd', files)).values);
   if (disk === undefined || others.length > 0 || (await files.type(disk)) !== undefined) return [];
   return config.prerequisites
-    .filter(({ spec }) => leavesOf(spec).some(({ settings }) => Object.values(settings).includes(disk)))
+    .filter(({ spec }) => listLeafSpecs(spec).some(({ settings }) => Object.values(settings).includes(disk)))
     .map(({ name }) => describeUnskippable(name, `sbd needs ${disk}`));
 }
 

@@ -1,21 +1,25 @@
 /** Says which services muster may start although the file has no `start: true` for them. */
-import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { listSocketUnits } from '../../outlook/listeners.ts';
-import type { Commands } from '../../ports.ts';
-import { unitType } from '../../systemd/unit-name.ts';
+import type { CommandRunner } from '../../ports.ts';
+import { parseUnitType } from '../../systemd/unit-name.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import { startedLater } from './units.ts';
+import { readUnitsStartedByPacemaker } from './units.ts';
 
-export async function checkOnDemand(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
-  const entries = prerequisiteUnits(node.config);
+export async function checkSocketActivatedServices(
+  node: NodeFacts,
+  commands: CommandRunner,
+  signal: AbortSignal,
+): Promise<Finding[]> {
+  const entries = listPrerequisiteUnits(node.config);
   const awaited = entries.filter(({ state, started }) => state === 'active' && !started).map(({ unit }) => unit);
-  const services = [...new Set(awaited)].filter(unit => unitType(unit) === 'service');
+  const services = [...new Set(awaited)].filter(unit => parseUnitType(unit) === 'service');
   if (services.length === 0) return [];
 
   const states = await node.states(entries.map(({ unit }) => unit));
   const activated = new Set((await listSocketUnits(commands, signal)).flat());
-  const resources = await startedLater(node);
+  const resources = await readUnitsStartedByPacemaker(node);
   const onDemand = services.filter(unit => !resources.includes(unit) && activated.has(states.get(unit)?.id ?? unit));
   return onDemand.map(unit => {
     const message = `${unit} can run on demand. muster starts it once if nothing else does, and it stays met while its socket listens`;

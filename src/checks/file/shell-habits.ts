@@ -1,8 +1,8 @@
 /** Recognises text that only a shell, systemd or a template engine would fill in or split. */
-import { withoutComposeWord, wordsOfLine } from '../../lib/command-line.ts';
+import { commandLineToArgv, composeHealthcheckToArgv } from '../../lib/command-line.ts';
 import { shellQuote } from '../../lib/shell.ts';
 
-export interface Habit {
+export interface UnexpandedShellSyntax {
   readonly what:
     | 'a pipe or redirection'
     | 'a variable'
@@ -26,7 +26,7 @@ const angles = /<[A-Za-z][\w -]{0,40}>/;
 const specifier = /%[HhiIlmnNpuU](?![A-Za-z\d])/;
 
 /** Looks at a path, a name, a URL, a header or a regular expression. */
-export function habitInName(field: string, text: string): Habit | undefined {
+export function findShellSyntaxInField(field: string, text: string): UnexpandedShellSyntax | undefined {
   if (field === 'contains') return /(?<!\\)\$[A-Za-z_]/.test(text) ? { what: 'a variable', word: text } : undefined;
   if (field === 'http') return findSyntaxInUrl(text);
 
@@ -38,7 +38,7 @@ export function habitInName(field: string, text: string): Habit | undefined {
 }
 
 /** muster has encoded the URL by now. So only those encoded signs count that hardly anybody types. */
-function findSyntaxInUrl(url: string): Habit | undefined {
+function findSyntaxInUrl(url: string): UnexpandedShellSyntax | undefined {
   const word = url.replaceAll('%7B', '{').replaceAll('%7D', '}').replaceAll('%20', ' ');
   if (shellVariable.test(word) || /\$\{\w+\}/.test(word) || new URL(url).host.includes('$'))
     return { what: 'a variable', word };
@@ -53,31 +53,33 @@ const withLanguage =
   /^([gm]?awk|sed|[efz]?grep|pgrep|perl|python[\d.]*|ruby|node|[jy]q|psql|mysql|mariadb|sqlite3|expr|tr|printf|date|stat|find|xmllint|cibadmin|dpkg(-query)?|rpm|git|envsubst|systemd-(run|escape))$/;
 const operator = /^(\|\|?|\|&|&&?|;|[12&]?>>?|<|[12]?>&[12]|[12&]?>>? ?\/\S+|< ?\/[^\s>]+)$/;
 
-export function habitInCommand(argv: readonly string[]): Habit | undefined {
+export function findShellSyntaxInCommand(argv: readonly string[]): UnexpandedShellSyntax | undefined {
   const [program = ''] = argv;
   if (/^CMD(-SHELL)?$/.test(program))
-    return { what: 'a word of Compose', word: program, meant: withoutComposeWord(argv) };
+    return { what: 'a word of Compose', word: program, meant: composeHealthcheckToArgv(argv) };
   return findUnsplitLine(argv) ?? findSplitScript(argv) ?? findOperator(argv) ?? findUnexpandedArgument(argv);
 }
 
-function findUnsplitLine(argv: readonly string[]): Habit | undefined {
+function findUnsplitLine(argv: readonly string[]): UnexpandedShellSyntax | undefined {
   const [program = '', second = ''] = argv;
   const what = 'a whole command line in one item';
   if (/\s|^\w+=/.test(program))
     return {
       what,
       word: program,
-      meant: wordsOfLine([program, ...argv.slice(1).map(quoteKeepingVariables)].join(' ')),
+      meant: commandLineToArgv([program, ...argv.slice(1).map(quoteKeepingVariables)].join(' ')),
     };
 
   const takesNoText = /^(systemctl|test|mountpoint|ping|ip|nc|pcs|drbdadm|getent)$/.test(stripFolder(program));
   const isLine = /^--?[\w-]+ \S/.test(second) || (takesNoText && /^[\w-]+ \S/.test(second));
   if (argv.length !== 2 || !isLine) return undefined;
-  return { what, word: second, meant: wordsOfLine(`${shellQuote(program)} ${second}`) };
+  return { what, word: second, meant: commandLineToArgv(`${shellQuote(program)} ${second}`) };
 }
 
 /** `[sh, -c, test, -e, /a]` runs `test` without arguments. */
-function findSplitScript([program = '', option = '', script = '', ...rest]: readonly string[]): Habit | undefined {
+function findSplitScript([program = '', option = '', script = '', ...rest]: readonly string[]):
+  | UnexpandedShellSyntax
+  | undefined {
   if (
     !/^(ba|da|k|z|a)?sh$/.test(stripFolder(program)) ||
     option !== '-c' ||
@@ -94,7 +96,7 @@ function dropRemoteArguments(argv: readonly string[]): readonly string[] {
   return remote === -1 ? argv : argv.slice(0, remote);
 }
 
-function findOperator(argv: readonly string[]): Habit | undefined {
+function findOperator(argv: readonly string[]): UnexpandedShellSyntax | undefined {
   const at = dropRemoteArguments(argv).findIndex((_, index) => isOperator(argv, index));
   if (at === -1) return undefined;
   const line = argv.map((word, index) => (isOperator(argv, index) ? word : quoteKeepingVariables(word))).join(' ');
@@ -117,7 +119,7 @@ function isOperator(argv: readonly string[], index: number): boolean {
 }
 
 /** Finds a variable or a placeholder in an argument that no shell reads. */
-function findUnexpandedArgument(argv: readonly string[]): Habit | undefined {
+function findUnexpandedArgument(argv: readonly string[]): UnexpandedShellSyntax | undefined {
   const own = dropRemoteArguments(argv);
   const shell = own.findIndex(word => shells.test(stripFolder(word)));
   const script =
@@ -142,7 +144,7 @@ function findUnexpandedArgument(argv: readonly string[]): Habit | undefined {
 function classifyArgument(
   word: string,
   { isScript, isForeign }: { isScript: boolean; isForeign: boolean },
-): Habit['what'] | undefined {
+): UnexpandedShellSyntax['what'] | undefined {
   if (template.test(word) && !word.includes('{{.')) return 'a placeholder';
   if (isScript) return undefined;
   if (word.startsWith('~/') || (word === '~' && !isForeign)) return 'a variable';

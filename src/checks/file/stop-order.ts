@@ -1,23 +1,23 @@
 /** Works out which units systemd has to stop after pacemaker, and checks whether it does. */
-import { bootUnit, generatedDropIn, stopOrderTarget, stopOrderUnit } from '../../gate/units.ts';
+import { generatedDropInPath, musterServiceUnit, stopOrderTarget, stopOrderUnit } from '../../gate/units.ts';
 import { pacemaker, pacemakerRemote } from '../../cluster/units.ts';
-import { unitsUnderTheCluster } from '../../config/prerequisite-units.ts';
+import { listUnitsToStopAfterPacemaker } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
-import type { Ways } from '../../lib/graph.ts';
+import type { DependencyPathsByUnit } from '../../lib/graph.ts';
 import type { Finding } from '../../messages/findings.ts';
-import type { Files } from '../../ports.ts';
+import type { FileSystemPort } from '../../ports.ts';
 import type { UnitState } from '../../systemd/systemd.ts';
 import { isUnitName } from '../../systemd/unit-name.ts';
-import { stopsAfter, waysFrom } from '../unit-order.ts';
+import { findUnitsOrderedAfter, findUnitsThatStopAfter } from '../unit-order.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import { notLoaded, removeOrder, startedLater } from './units.ts';
+import { adviseRemovingOrdering, describeUnloadableUnit, readUnitsStartedByPacemaker } from './units.ts';
 
 /**
  * Returns the units that stop after pacemaker at shutdown, according to muster's drop-in for muster-stop-order.target.
  * The list may be older than muster.yaml.
  */
-export async function writtenStopOrder(files: Pick<Files, 'read'>): Promise<string[]> {
-  const text = await files.read(generatedDropIn(stopOrderTarget)).catch(logError);
+export async function readInstalledStopOrder(files: Pick<FileSystemPort, 'read'>): Promise<string[]> {
+  const text = await files.read(generatedDropInPath(stopOrderTarget)).catch(logError);
   return text?.match(/(?<=^After=)\S+/gm) ?? [];
 }
 
@@ -29,17 +29,17 @@ const nfsHelpers = ['nfs-mountd', 'nfs-idmapd', 'nfsdcld', 'rpc-statd', 'rpc-gss
 
 /** Finds storage and network units that systemd could stop while pacemaker still stops its resources. */
 export async function checkStopOrder(node: NodeFacts): Promise<Finding[]> {
-  const units = unitsUnderTheCluster(node.config);
+  const units = listUnitsToStopAfterPacemaker(node.config);
   const manager = node.services.find(unit => unit === pacemaker || unit === pacemakerRemote);
   if (units.length === 0 || manager === undefined) return [];
 
-  const safe = await stopsAfter(manager, units, node);
+  const safe = await findUnitsThatStopAfter(manager, units, node);
   const isInForce = (await node.unit(stopOrderUnit)).unitFileState === 'enabled';
-  const written = isInForce ? await writtenStopOrder(node.files) : [];
+  const written = isInForce ? await readInstalledStopOrder(node.files) : [];
   const exposed = units.filter(unit => !safe.has(unit) && !written.includes(unit));
   if (exposed.length === 0) return [];
 
-  const ordered = await unitsToStopLater(node);
+  const ordered = await findUnitsToStopAfterPacemaker(node);
   const states = await node.states(exposed.filter(unit => ordered.includes(unit)));
   // Report a unit only once if it is listed under two names, such as iscsi.service and open-iscsi.service on Debian.
   const distinct = [...states.values()].filter(({ name, id }) => name === id || !states.has(id));
@@ -58,13 +58,13 @@ export async function checkStopAfterPacemaker(node: NodeFacts): Promise<Finding[
   const role = 'which is in stopAfterPacemaker';
 
   return facts.flatMap((unit): Finding[] => {
-    const load = canRun(unit) ? [] : notLoaded(unit, role, false);
+    const load = canRun(unit) ? [] : describeUnloadableUnit(unit, role, false);
     const chain = chains.get(unit.name);
     if (load.length > 0 || chain === undefined) return load;
 
     const [fact, remedy] =
       chain.length > 1
-        ? [`starts only after ${chain[0] ?? ''}`, `${removeOrder(chain)}; then: muster plan --fix`]
+        ? [`starts only after ${chain[0] ?? ''}`, `${adviseRemovingOrdering(chain)}; then: muster plan --fix`]
         : ['is a service or a resource of the cluster', 'remove it from stopAfterPacemaker'];
     const message = `${unit.name}, ${role}, ${fact}, so systemd cannot stop it after pacemaker`;
     return [{ code: 'stop-order', severity: 'warning', message, remedy }];
@@ -75,8 +75,8 @@ export async function checkStopAfterPacemaker(node: NodeFacts): Promise<Finding[
  * Returns the storage, network and other units that the cluster needs, and that systemd should therefore stop after
  * pacemaker. It leaves out those for which that order would be a dependency cycle.
  */
-export async function unitsToStopLater(node: NodeFacts): Promise<string[]> {
-  const units = unitsUnderTheCluster(node.config);
+export async function findUnitsToStopAfterPacemaker(node: NodeFacts): Promise<string[]> {
+  const units = listUnitsToStopAfterPacemaker(node.config);
   const later = await findUnitsAfterCluster(units, node);
   return units.filter(unit => !later.has(unit));
 }
@@ -85,8 +85,8 @@ export async function unitsToStopLater(node: NodeFacts): Promise<string[]> {
  * Reports units that muster's drop-in stops after pacemaker, but that have since become cluster resources or start
  * after the cluster. At shutdown, such a unit and pacemaker would wait for each other.
  */
-export async function checkWrittenOrder(node: NodeFacts): Promise<Finding[]> {
-  const wrong = await findUnitsAfterCluster(await writtenStopOrder(node.files), node);
+export async function checkInstalledStopOrder(node: NodeFacts): Promise<Finding[]> {
+  const wrong = await findUnitsAfterCluster(await readInstalledStopOrder(node.files), node);
   return [...wrong.keys()].map(unit => ({
     code: 'stop-order',
     severity: 'warning',
@@ -99,10 +99,14 @@ export async function checkWrittenOrder(node: NodeFacts): Promise<Finding[]> {
  * Returns those `units` that start with the cluster or after it, and so cannot be ordered to stop after pacemaker. If a
  * resource were ordered that way, its stop and pacemaker's would wait for each other, and the node would be fenced.
  */
-async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts): Promise<Ways> {
-  const resources = units.length === 0 ? [] : (await startedLater(node)).filter(isUnitName);
+async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts): Promise<DependencyPathsByUnit> {
+  const resources = units.length === 0 ? [] : (await readUnitsStartedByPacemaker(node)).filter(isUnitName);
   const withNfs = resources.includes('nfs-server.service') ? nfsHelpers : [];
-  return waysFrom([bootUnit, 'multi-user.target', ...node.services, ...resources, ...withNfs], units, node);
+  return findUnitsOrderedAfter(
+    [musterServiceUnit, 'multi-user.target', ...node.services, ...resources, ...withNfs],
+    units,
+    node,
+  );
 }
 
 /** True if systemd has loaded the unit, or if it is a mount, which can be active without a unit file. */

@@ -1,29 +1,34 @@
 /** Checks whether the units in the prerequisites file can start, and whether they would wait for muster. */
-import { bootUnit } from '../../gate/units.ts';
+import { musterServiceUnit } from '../../gate/units.ts';
 import { readCib } from '../../cluster/cib.ts';
-import { clusterDaemons } from '../../cluster/units.ts';
-import { behindTheGate } from '../../config/behind-the-gate.ts';
-import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { clusterDaemonUnits } from '../../cluster/units.ts';
+import { findDeferredPrerequisites } from '../../config/behind-the-gate.ts';
+import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { walk } from '../../lib/graph.ts';
+import { walkBreadthFirst } from '../../lib/graph.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { startersOf, type UnitFacts } from '../../systemd/systemd.ts';
-import { toPullIn, unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../../systemd/failures.ts';
-import { clusterProvides } from '../cluster-provides.ts';
-import { collect } from '../../lib/flat-map-async.ts';
-import { factsOfThoseDown, type NodeFacts } from '../node-facts.ts';
-import { waysFrom } from '../unit-order.ts';
-import { cannotKnowEffect, combine, passed, type Outcome } from '../outcome.ts';
-import { chooseRole, mixesRoles } from './unlisted-daemons.ts';
+import { listUnitsThatStart, type UnitFacts } from '../../systemd/systemd.ts';
+import {
+  explainKernelCondition,
+  explainUnitNotLoaded,
+  findUnmetKernelCondition,
+  suggestFixForRefuseManualStart,
+} from '../../systemd/failures.ts';
+import { listProvidedByResources } from '../cluster-provides.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import { readFactsOfInactiveUnits, type NodeFacts } from '../node-facts.ts';
+import { findUnitsOrderedAfter } from '../unit-order.ts';
+import { checkPassed, combineCheckOutcomes, inconclusiveWithFinding, type CheckOutcome } from '../outcome.ts';
+import { mixedNodeRolesRemedy, mixesClusterAndRemoteDaemons } from './unlisted-daemons.ts';
 
 /** Finds services and prerequisites that systemd cannot start, and prerequisites that nothing starts. */
-export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
-  const behind = behindTheGate(node.config);
-  const prerequisites = prerequisiteUnits(node.config);
+export async function checkUnitsCanStart(node: NodeFacts): Promise<Finding[]> {
+  const behind = findDeferredPrerequisites(node.config);
+  const prerequisites = listPrerequisiteUnits(node.config);
   const names = prerequisites.map(({ unit }) => unit);
-  const [services, down] = await Promise.all([checkServiceUnits(node), factsOfThoseDown(names, node)]);
-  const later = down.size > 0 ? await startedLater(node) : [];
+  const [services, down] = await Promise.all([checkServiceUnitsLoad(node), readFactsOfInactiveUnits(names, node)]);
+  const later = down.size > 0 ? await readUnitsStartedByPacemaker(node) : [];
 
   const found = prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative, ...wanted }) => {
     const facts = down.get(unit);
@@ -32,7 +37,7 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
 
     const role = `${alternative ? 'an alternative of ' : ''}the prerequisite ${name}`;
     const needed = required && !alternative;
-    const load = notLoaded(facts, role, needed);
+    const load = describeUnloadableUnit(facts, role, needed);
     // A mount needs no unit file. systemd creates the unit when something is mounted.
     if (wanted.kind === 'mount') return facts.loadState === 'not-found' ? [] : load;
 
@@ -46,20 +51,20 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
 
 /**
  * Returns the systemd units that pacemaker starts as cluster resources. An unreadable CIB gives an empty list, because
- * `checkResourceCircles` reports that error.
+ * `checkCircularWaitsOnResources` reports that error.
  */
-export async function startedLater({ files }: NodeFacts): Promise<string[]> {
-  return clusterProvides(await readCib(files).catch(logError)).flatMap(({ units }) => units);
+export async function readUnitsStartedByPacemaker({ files }: NodeFacts): Promise<string[]> {
+  return listProvidedByResources(await readCib(files).catch(logError)).flatMap(({ units }) => units);
 }
 
-export function checkServiceUnits(node: NodeFacts): Promise<Finding[]> {
-  return collect(node.config.services, async service =>
-    notLoaded(await node.unit(service.unit), 'a service', service.required),
+export function checkServiceUnitsLoad(node: NodeFacts): Promise<Finding[]> {
+  return flatMapAsync(node.config.services, async service =>
+    describeUnloadableUnit(await node.unit(service.unit), 'a service', service.required),
   );
 }
 
-export function notLoaded(facts: UnitFacts, role: string, needed: boolean): Finding[] {
-  const failure = whyNotLoaded(facts.name, facts);
+export function describeUnloadableUnit(facts: UnitFacts, role: string, needed: boolean): Finding[] {
+  const failure = explainUnitNotLoaded(facts.name, facts);
   if (!failure) return [];
 
   const severity = needed ? 'error' : 'warning';
@@ -74,11 +79,11 @@ function describeIfNeverStarted(facts: UnitFacts, role: string, needed: boolean)
   const { name, activeState, job, unitFileState } = facts;
   // Device, scope, swap and slice units can become active although no other unit pulls them in.
   const comesByItself = /\.(device|scope|swap|slice)$/.test(name);
-  if (startersOf(facts).length > 0 || activeState !== 'inactive' || job || comesByItself) return [];
+  if (listUnitsThatStart(facts).length > 0 || activeState !== 'inactive' || job || comesByItself) return [];
 
   const message = `${name}, ${role}, is not running, and no other unit starts it, so it may be missing at boot`;
   const byMuster = facts.refuseManualStart
-    ? toPullIn(name)
+    ? suggestFixForRefuseManualStart(name)
     : 'let muster start it: add `start: true` to its prerequisite';
   // A unit without an [Install] section cannot be enabled.
   const remedy =
@@ -90,14 +95,17 @@ function describeIfNeverStarted(facts: UnitFacts, role: string, needed: boolean)
  * Finds deadlocks: prerequisites that wait for a unit that itself waits for muster, such as one in `services:`. After=
  * on such a service is no deadlock, because muster takes the service's start job off systemd's queue while it waits.
  */
-export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
-  const prerequisites = prerequisiteUnits(node.config).filter(({ state }) => state !== 'inactive');
+export async function checkStartOrderDeadlocks(node: NodeFacts): Promise<Finding[]> {
+  const prerequisites = listPrerequisiteUnits(node.config).filter(({ state }) => state !== 'inactive');
   if (prerequisites.length === 0) return [];
 
-  const behind = behindTheGate(node.config);
+  const behind = findDeferredPrerequisites(node.config);
   const { services } = node;
   const units = prerequisites.map(({ unit }) => unit);
-  const [chains, needing] = await Promise.all([waysFrom([bootUnit], units, node), unitsNeedingDaemons(units, node)]);
+  const [chains, needing] = await Promise.all([
+    findUnitsOrderedAfter([musterServiceUnit], units, node),
+    unitsNeedingDaemons(units, node),
+  ]);
 
   return prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative }): Finding[] => {
     // The deadlock is only a warning if the cluster can still start, because the prerequisite is optional or has an
@@ -115,7 +123,7 @@ export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
     const daemon = behind.has(name) ? undefined : needing.get(unit);
     if (daemon !== undefined) return found(describeDaemonDeadlock(name, unit, daemon));
 
-    const chain = unit === bootUnit ? [bootUnit, unit] : chains.get(unit);
+    const chain = unit === musterServiceUnit ? [musterServiceUnit, unit] : chains.get(unit);
     return chain ? found(describeMusterDeadlock(name, unit, chain)) : [];
   });
 }
@@ -146,7 +154,7 @@ function describeMusterDeadlock(name: string, unit: string, chain: readonly stri
   const through = chain.length > 2 ? ` (through ${chain.slice(1, -1).join(', ')})` : '';
   return {
     message: `prerequisite ${name} waits for ${unit}, which systemd starts at boot only after ${chain[0] ?? ''}${through}. muster and ${unit} would wait for each other`,
-    remedy: `${removeOrder(chain)}; or remove ${name} from the prerequisites`,
+    remedy: `${adviseRemovingOrdering(chain)}; or remove ${name} from the prerequisites`,
   };
 }
 
@@ -161,10 +169,10 @@ async function unitsNeedingDaemons(units: readonly string[], node: NodeFacts): P
     const { requiredBy, boundBy, before } = await node.unit(name);
     return [...requiredBy, ...boundBy].filter(unit => before.includes(unit));
   };
-  const daemons = node.services.filter(unit => clusterDaemons.includes(unit));
-  const chains = await walk(daemons, level => Promise.all(level.map(needing)));
+  const daemons = node.services.filter(unit => clusterDaemonUnits.includes(unit));
+  const chains = await walkBreadthFirst(daemons, level => Promise.all(level.map(needing)));
 
-  const down = await factsOfThoseDown(units, node);
+  const down = await readFactsOfInactiveUnits(units, node);
   for (const unit of units) {
     // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' RequiredBy=. Check its
     // own Requires= and BindsTo= too.
@@ -183,7 +191,7 @@ function requiredFirst(facts: UnitFacts | undefined): string[] {
  * Returns advice on removing an After= dependency. It recommends `systemctl edit --full`, because a drop-in can only
  * add to After=.
  */
-export function removeOrder(chain: readonly string[]): string {
+export function adviseRemovingOrdering(chain: readonly string[]): string {
   const [first, last] = [chain[0] ?? '', chain.at(-1) ?? ''];
   return chain.length > 2
     ? `change the start order so that ${last} does not come after ${first}`
@@ -191,38 +199,38 @@ export function removeOrder(chain: readonly string[]): string {
 }
 
 /** Finds units that systemd starts at boot and that stop a service by `Conflicts=`. */
-export async function checkConflicts(node: NodeFacts): Promise<Outcome> {
-  const parts = await collect(node.services, async service =>
+export async function checkConflictingUnits(node: NodeFacts): Promise<CheckOutcome> {
+  const parts = await flatMapAsync(node.services, async service =>
     Promise.all(
-      (await node.unit(service)).conflictedBy.map(async (other): Promise<Outcome> => {
+      (await node.unit(service)).conflictedBy.map(async (other): Promise<CheckOutcome> => {
         const { name: unit, unitFileState, conditionAt, conditionResult } = await node.unit(other);
         // Ignore a conflicting unit that systemd skipped at this boot because of a `Condition…=` line, since it does not
         // run on this node.
-        if (unitFileState !== 'enabled' || (conditionAt !== 0 && !conditionResult)) return passed;
+        if (unitFileState !== 'enabled' || (conditionAt !== 0 && !conditionResult)) return checkPassed;
         const message = `${unit} is enabled, but it conflicts with ${service}. systemd runs only one of them, and the start of one stops the other`;
-        const remedy = mixesRoles([unit, service])
-          ? chooseRole
+        const remedy = mixesClusterAndRemoteDaemons([unit, service])
+          ? mixedNodeRolesRemedy
           : `disable it: systemctl disable --now ${shellQuote(unit)}`;
-        return cannotKnowEffect({ code: 'conflict', severity: 'warning', message, remedy });
+        return inconclusiveWithFinding({ code: 'conflict', severity: 'warning', message, remedy });
       }),
     ),
   );
-  return combine(parts);
+  return combineCheckOutcomes(parts);
 }
 
 /** Reports `nocluster` on the kernel command line, which keeps this node out of the cluster for this boot. */
-export async function checkKernelCommandLine(node: NodeFacts): Promise<Outcome> {
-  const parts = node.services.map(async (unit): Promise<Outcome> => {
-    const condition = await unmetKernelCondition(await node.unit(unit), node.files);
-    const hold = condition && whyKeptByKernel(condition);
-    if (!hold) return passed;
+export async function checkKernelCommandLine(node: NodeFacts): Promise<CheckOutcome> {
+  const parts = node.services.map(async (unit): Promise<CheckOutcome> => {
+    const condition = await findUnmetKernelCondition(await node.unit(unit), node.files);
+    const hold = condition && explainKernelCondition(condition);
+    if (!hold) return checkPassed;
     // The parameter may have been typed for this boot alone.
-    return cannotKnowEffect({
+    return inconclusiveWithFinding({
       code: 'nocluster',
       severity: 'error',
       message: `${unit} ${hold.fact}`,
       remedy: hold.remedy,
     });
   });
-  return combine(await Promise.all(parts));
+  return combineCheckOutcomes(await Promise.all(parts));
 }

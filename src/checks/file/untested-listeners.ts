@@ -1,24 +1,24 @@
 /** Finds services that are active before they listen, and whose port or socket no entry of the file tests. */
-import { behindTheGate } from '../../config/behind-the-gate.ts';
-import { asName, nameOfUnit, uniqueNames } from '../../config/derived-name.ts';
-import { lineToAdd } from '../../config/line-to-add.ts';
-import { defaultFile } from '../../config/load-config.ts';
-import { awaitedUnits, prerequisiteUnits, type PrerequisiteUnit } from '../../config/prerequisite-units.ts';
-import { decodeText } from '../../config/source-text.ts';
-import { serverOf } from '../../kinds/http.ts';
-import { readLinks } from '../../kinds/ip.ts';
-import { hostAndPort, readHostAndPort } from '../../kinds/network.ts';
-import { leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
-import { writeDuration } from '../../lib/duration.ts';
+import { findDeferredPrerequisites } from '../../config/behind-the-gate.ts';
+import { createUniqueNameGenerator, deriveNameFromUnit, sanitizePrerequisiteName } from '../../config/derived-name.ts';
+import { describeHowToAddPrerequisite } from '../../config/line-to-add.ts';
+import { defaultConfigPath } from '../../config/load-config.ts';
+import { listAwaitedUnits, listPrerequisiteUnits, type PrerequisiteUnit } from '../../config/prerequisite-units.ts';
+import { decodeUtf8OrUtf16 } from '../../config/source-text.ts';
+import { parseHttpHostAndPort } from '../../kinds/http.ts';
+import { readNetworkLinks } from '../../kinds/ip.ts';
+import { formatHostAndPort, parseHostAndPort } from '../../kinds/network.ts';
+import { listLeafSpecs, type ConditionSpec } from '../../kinds/spec.ts';
+import { formatExactDuration } from '../../lib/duration.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { isAddressOf, readListeners } from '../../outlook/listeners.ts';
-import type { Commands } from '../../ports.ts';
-import { unitOfProcess } from '../../systemd/process-unit.ts';
+import { matchesSocketAddress, readListeningSockets } from '../../outlook/listeners.ts';
+import type { CommandRunner } from '../../ports.ts';
+import { findUnitOfProcess } from '../../systemd/process-unit.ts';
 import type { UnitState } from '../../systemd/systemd.ts';
-import { collect } from '../../lib/flat-map-async.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import { startedLater } from './units.ts';
+import { readUnitsStartedByPacemaker } from './units.ts';
 
 type Server = { readonly host: string; readonly port: number };
 
@@ -28,23 +28,23 @@ const firstRandomPort = 32_768;
 
 export async function checkUntestedListeners(
   node: NodeFacts,
-  commands: Commands,
+  commands: CommandRunner,
   signal: AbortSignal,
 ): Promise<Finding[]> {
-  const entries = prerequisiteUnits(node.config);
+  const entries = listPrerequisiteUnits(node.config);
   const states = await node.states(entries.map(({ unit }) => unit));
   const active = entries.filter(
     ({ unit, state, alternative }) =>
       state === 'active' && !alternative && /^(running|exited)$/.test(states.get(unit)?.subState ?? ''),
   );
   const listeners = active.length === 0 ? [] : await readUnitListeners(node, commands, signal);
-  const tests = node.config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
+  const tests = node.config.prerequisites.flatMap(({ spec }) => listLeafSpecs(spec));
 
-  return collect([...Map.groupBy(listeners, ({ unit }) => unit)], async ([listener, sockets]) => {
+  return flatMapAsync([...Map.groupBy(listeners, ({ unit }) => unit)], async ([listener, sockets]) => {
     const addresses = sockets.map(({ address }) => address);
     for (const test of tests) if (await testsAny(test, addresses, node, { commands, signal })) return [];
 
-    return collect(active, async entry => {
+    return flatMapAsync(active, async entry => {
       const state = states.get(entry.unit);
       const reason = state && (await whyActiveTooSoon(state, listener, node));
       return reason === undefined || hasCommandBehind(entry, node)
@@ -69,28 +69,31 @@ async function whyActiveTooSoon(
 
   // Debian's postgresql.service only runs /bin/true, and each database is a part of it.
   if (subState !== 'exited' || !(await node.unit(listener)).partOf.includes(id)) return undefined;
-  const isCovered = awaitedUnits(node.config).has(listener) || (await startedLater(node)).includes(listener);
+  const isCovered =
+    listAwaitedUnits(node.config).has(listener) || (await readUnitsStartedByPacemaker(node)).includes(listener);
   return isCovered ? undefined : `${name} is active even if its part ${listener} has failed`;
 }
 
 /** muster cannot tell what a command tests. One that the file ties to the unit counts as its test. */
 function hasCommandBehind({ prerequisite }: PrerequisiteUnit, { config }: NodeFacts): boolean {
   const tied = config.prerequisites.filter(other => other === prerequisite || other.after.includes(prerequisite.name));
-  return tied.some(({ spec }) => leavesOf(spec).some(({ kind }) => kind === 'command'));
+  return tied.some(({ spec }) => listLeafSpecs(spec).some(({ kind }) => kind === 'command'));
 }
 
 async function readUnitListeners(
   { files }: NodeFacts,
-  commands: Commands,
+  commands: CommandRunner,
   signal: AbortSignal,
 ): Promise<{ readonly address: string; readonly unit: string }[]> {
-  const listeners = await collect(['tcp', 'unix'] as const, family => readListeners(family, commands, signal));
+  const listeners = await flatMapAsync(['tcp', 'unix'] as const, family =>
+    readListeningSockets(family, commands, signal),
+  );
   // A socket of systemd, which is process 1, keeps its clients waiting until the service works.
   const own = listeners.filter(({ isStream, pids }) => isStream && !pids.includes('1'));
-  return collect(own, async ({ address, pids: [pid] }) => {
+  return flatMapAsync(own, async ({ address, pids: [pid] }) => {
     // A service with a private /tmp or its own root listens on paths that muster cannot reach.
     if (pid === undefined || (address.startsWith('/') && (await files.type(address)) !== 'socket')) return [];
-    const unit = await unitOfProcess(pid, files);
+    const unit = await findUnitOfProcess(pid, files);
     return unit === undefined ? [] : [{ address, unit }];
   });
 }
@@ -99,17 +102,17 @@ async function testsAny(
   { kind, settings }: ConditionSpec,
   addresses: readonly string[],
   node: NodeFacts,
-  { commands, signal }: { readonly commands: Commands; readonly signal: AbortSignal },
+  { commands, signal }: { readonly commands: CommandRunner; readonly signal: AbortSignal },
 ): Promise<boolean> {
-  if (kind === 'unix') return addresses.some(address => isAddressOf({ path: settings.unix }, address));
-  if (kind === 'path') return addresses.some(address => isAddressOf({ path: settings.path }, address));
+  if (kind === 'unix') return addresses.some(address => matchesSocketAddress({ path: settings.unix }, address));
+  if (kind === 'path') return addresses.some(address => matchesSocketAddress({ path: settings.path }, address));
   if (kind !== 'tcp' && kind !== 'http') return false;
 
-  const { host, port } = kind === 'tcp' ? settings.tcp : serverOf(settings);
-  if (!addresses.some(address => isAddressOf({ port }, address))) return false;
+  const { host, port } = kind === 'tcp' ? settings.tcp : parseHttpHostAndPort(settings);
+  if (!addresses.some(address => matchesSocketAddress({ port }, address))) return false;
   const resolved = await node.addressesOf(host);
   if (host === 'localhost' || resolved.some(isLoopback)) return true;
-  const reading = await readLinks({ commands }, signal);
+  const reading = await readNetworkLinks({ commands }, signal);
   if ('problem' in reading) throw new Error(reading.problem);
   return reading.links.some(link => link.addresses.some(({ local }) => resolved.includes(local)));
 }
@@ -123,12 +126,19 @@ async function describeUntested(
   const test = chooseTest(addresses);
   if (test === undefined) return [];
 
-  const name = uniqueNames(config.prerequisites.map(entry => entry.name))(asName(`${nameOfUnit(unit)}-listens`));
-  const limit = { timeout: writeDuration(prerequisite.timeout ?? config.deadline), required: false };
+  const name = createUniqueNameGenerator(config.prerequisites.map(entry => entry.name))(
+    sanitizePrerequisiteName(`${deriveNameFromUnit(unit)}-listens`),
+  );
+  const limit = { timeout: formatExactDuration(prerequisite.timeout ?? config.deadline), required: false };
   const fields = { [test.kind]: test.address, ...(prerequisite.required ? {} : limit) };
-  const [file = defaultFile] = config.sources;
-  const steps = [lineToAdd(name, fields, { file, text: (await saved.read(file, undefined, decodeText)) ?? '' })];
-  if (behindTheGate(config).has(prerequisite.name))
+  const [file = defaultConfigPath] = config.sources;
+  const steps = [
+    describeHowToAddPrerequisite(name, fields, {
+      file,
+      text: (await saved.read(file, undefined, decodeUtf8OrUtf16)) ?? '',
+    }),
+  ];
+  if (findDeferredPrerequisites(config).has(prerequisite.name))
     steps.push(`name the new entry in each \`requires\` that has ${prerequisite.name}`);
   if (test.mayBeRandom) steps.unshift('make sure that this port is the same at each start');
 
@@ -150,7 +160,7 @@ function chooseTest(
   const path = addresses.find(address => address.startsWith('/'));
   const mayBeRandom = server === undefined || server.port >= firstRandomPort;
   if (mayBeRandom && path !== undefined) return { kind: 'unix', address: path, mayBeRandom: false };
-  return server && { kind: 'tcp', address: hostAndPort(server), mayBeRandom };
+  return server && { kind: 'tcp', address: formatHostAndPort(server), mayBeRandom };
 }
 
 /** Turns an address of ss, which may be a wildcard or name an interface, into one to connect to. */
@@ -160,6 +170,6 @@ function toServer(address: string): Server[] {
     .replace(/^\[::\]:/, '[::1]:')
     .replace(/^\[::ffff:([\d.]+)\]/, '$1')
     .replace('%lo:', ':');
-  const server = readHostAndPort(connectable);
+  const server = parseHostAndPort(connectable);
   return server ? [server] : [];
 }

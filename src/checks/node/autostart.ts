@@ -1,14 +1,14 @@
 /** Checks which units start the cluster at boot, and which could start it without muster. */
-import { earlierStartsTarget, isClusterDisabled } from '../../gate/enabled.ts';
-import { bootUnit, gateUnit } from '../../gate/units.ts';
-import { enableCluster, hasOnlyCrmsh } from '../../cluster/remedies.ts';
-import { clusterDaemons, corosync, managerOf, pacemaker } from '../../cluster/units.ts';
-import { walk, type Ways } from '../../lib/graph.ts';
+import { isClusterDisabled, legacyStartsTarget } from '../../gate/enabled.ts';
+import { gateUnit, musterServiceUnit } from '../../gate/units.ts';
+import { buildEnableClusterCommand, hasOnlyCrmsh } from '../../cluster/remedies.ts';
+import { clusterDaemonUnits, corosync, getResourceManagerUnit, pacemaker } from '../../cluster/units.ts';
+import { walkBreadthFirst, type DependencyPathsByUnit } from '../../lib/graph.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { startersOf } from '../../systemd/systemd.ts';
-import { collect } from '../../lib/flat-map-async.ts';
-import { waysFrom } from '../unit-order.ts';
+import { listUnitsThatStart } from '../../systemd/systemd.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import { findUnitsOrderedAfter } from '../unit-order.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /**
@@ -26,8 +26,12 @@ const clusterUnitPattern = /^(sbd|sbd_remote|muster)\.service$/;
 const isTrigger = (unit: string): boolean => /\.(timer|path|socket)$/.test(unit);
 
 /** Reports the units that start the cluster without muster, and reports if nothing starts it. */
-export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
-  const [own, gate, chains] = await Promise.all([node.unit(bootUnit), node.unit(gateUnit), findChainsToDaemons(node)]);
+export async function checkClusterAutostart(node: NodeFacts): Promise<Finding[]> {
+  const [own, gate, chains] = await Promise.all([
+    node.unit(musterServiceUnit),
+    node.unit(gateUnit),
+    findChainsToDaemons(node),
+  ]);
   const isInstalled = own.unitFileState === 'enabled';
   if (isInstalled && gate.unitFileState === 'enabled')
     return [
@@ -36,13 +40,13 @@ export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
       ...(await checkMuster(node)),
     ];
 
-  const atBoot = await collect([...chains], async ([unit, chain]) =>
+  const atBoot = await flatMapAsync([...chains], async ([unit, chain]) =>
     (await isWantedByBoot(unit, node)) ? [chain] : [],
   );
   if (atBoot.length === 0) return checkMuster(node);
 
   const daemons = atBoot.filter(chain => chain.length === 1);
-  return collect(daemons.length > 0 ? daemons : atBoot, async (chain): Promise<Finding[]> => {
+  return flatMapAsync(daemons.length > 0 ? daemons : atBoot, async (chain): Promise<Finding[]> => {
     const started = chain.length === 1 ? 'it' : (chain[0] ?? '');
     const message = `${await describeChain(chain, node)}. systemd starts ${started} at boot without waiting for any prerequisite`;
     // Before `muster install`, it is normal that systemd starts the cluster by itself, so that is only a warning.
@@ -54,12 +58,12 @@ export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
 /**
  * Finds each loaded unit that pulls in or triggers a cluster daemon, and maps it to the chain of units between the two.
  */
-function findChainsToDaemons(node: NodeFacts): Promise<Ways> {
-  const daemons = clusterDaemons.filter(unit => [corosync, pacemaker, ...node.services].includes(unit));
+function findChainsToDaemons(node: NodeFacts): Promise<DependencyPathsByUnit> {
+  const daemons = clusterDaemonUnits.filter(unit => [corosync, pacemaker, ...node.services].includes(unit));
   const counts = (unit: string) =>
     ![reachedAtBoot, notReachedAtBoot, clusterUnitPattern].some(names => names.test(unit));
-  const listStarters = async (unit: string) => startersOf(await node.unit(unit)).filter(counts);
-  return walk(daemons, level => Promise.all(level.map(listStarters)));
+  const listStarters = async (unit: string) => listUnitsThatStart(await node.unit(unit)).filter(counts);
+  return walkBreadthFirst(daemons, level => Promise.all(level.map(listStarters)));
 }
 
 /**
@@ -75,14 +79,16 @@ async function isWantedByBoot(unit: string, node: NodeFacts): Promise<boolean> {
 }
 
 async function isLinkedForEarlierMuster(unit: string, { files }: NodeFacts): Promise<boolean> {
-  return (await files.list(`/etc/systemd/system/${earlierStartsTarget}.wants`))?.includes(unit) === true;
+  return (await files.list(`/etc/systemd/system/${legacyStartsTarget}.wants`))?.includes(unit) === true;
 }
 
 async function describeChain(chain: readonly string[], node: NodeFacts): Promise<string> {
   const [daemon = '', unit = ''] = [chain[0], chain.at(-1)];
   const facts = await node.unit(unit);
   const target =
-    facts.unitFileState === 'enabled' ? undefined : startersOf(facts).find(starter => reachedAtBoot.test(starter));
+    facts.unitFileState === 'enabled'
+      ? undefined
+      : listUnitsThatStart(facts).find(starter => reachedAtBoot.test(starter));
   const start = target ? `${unit} is not enabled, but ${target} pulls it in` : `${unit} is enabled`;
   if (chain.length === 1) return start;
 
@@ -91,12 +97,12 @@ async function describeChain(chain: readonly string[], node: NodeFacts): Promise
 }
 
 /**
- * Returns the timer, path and socket units that start at boot and trigger a cluster daemon. Call `loadEnabled` first,
+ * Returns the timer, path and socket units that start at boot and trigger a cluster daemon. Call `loadEnabledUnits` first,
  * because systemd reports only loaded units.
  */
-export async function daemonTriggers(node: NodeFacts): Promise<string[]> {
-  const triggers = await collect(clusterDaemons, async daemon => (await node.unit(daemon)).triggeredBy);
-  return collect([...new Set(triggers)], async unit => ((await isWantedByBoot(unit, node)) ? [unit] : []));
+export async function findUnitsTriggeringDaemons(node: NodeFacts): Promise<string[]> {
+  const triggers = await flatMapAsync(clusterDaemonUnits, async daemon => (await node.unit(daemon)).triggeredBy);
+  return flatMapAsync([...new Set(triggers)], async unit => ((await isWantedByBoot(unit, node)) ? [unit] : []));
 }
 
 const whileWaiting = 'starts the cluster even while muster waits or holds this node';
@@ -105,9 +111,9 @@ const whileWaiting = 'starts the cluster even while muster waits or holds this n
  * Reports timer, path and socket units that can start the cluster while muster still waits. muster cannot distinguish
  * such a start from an administrator's.
  */
-function checkTriggers(chains: Ways, node: NodeFacts): Promise<Finding[]> {
+function checkTriggers(chains: DependencyPathsByUnit, node: NodeFacts): Promise<Finding[]> {
   const triggers = [...chains].filter(([unit]) => isTrigger(unit));
-  return collect(triggers, async ([unit, chain]): Promise<Finding[]> => {
+  return flatMapAsync(triggers, async ([unit, chain]): Promise<Finding[]> => {
     if (!(await isWantedByBoot(unit, node))) return [];
     const message = `${await describeChain(chain, node)}, so it ${whileWaiting}`;
     if (chain.length > 2)
@@ -125,17 +131,17 @@ function checkTriggers(chains: Ways, node: NodeFacts): Promise<Finding[]> {
  * Reports services with Restart= that pull in a cluster daemon, because each restart would start the cluster while
  * muster waits. A service that is ordered after a daemon is harmless, because it does not run during that wait.
  */
-async function checkRestarts(chains: Ways, node: NodeFacts): Promise<Finding[]> {
-  const services = [...chains.keys()].filter(unit => unit.endsWith('.service') && !clusterDaemons.includes(unit));
-  const restarting = await collect(services, async unit => {
+async function checkRestarts(chains: DependencyPathsByUnit, node: NodeFacts): Promise<Finding[]> {
+  const services = [...chains.keys()].filter(unit => unit.endsWith('.service') && !clusterDaemonUnits.includes(unit));
+  const restarting = await flatMapAsync(services, async unit => {
     const { restart = 'no' } = (await node.settings(unit)) ?? {};
     return ['', 'no'].includes(restart) || !(await isWantedByBoot(unit, node)) ? [] : [unit];
   });
 
-  const parked = await waysFrom(clusterDaemons, restarting, node);
+  const parked = await findUnitsOrderedAfter(clusterDaemonUnits, restarting, node);
   const running = restarting.filter(unit => !parked.has(unit) && !node.services.includes(unit));
 
-  return collect(running, async (unit): Promise<Finding[]> => {
+  return flatMapAsync(running, async (unit): Promise<Finding[]> => {
     const chain = chains.get(unit) ?? [];
     const message = `${await describeChain(chain, node)}, so each restart of it (Restart=) ${whileWaiting}`;
     return [{ code: 'autostart', severity: 'warning', message, remedy: adviseOrderingOnly(chain) }];
@@ -147,7 +153,7 @@ function adviseOrderingOnly([daemon = '', unit = '']: readonly string[]): string
 }
 
 /** crmsh enables and disables only pacemaker. muster 0.3.0 enabled corosync too, and did not record that. */
-export async function checkCorosyncLink({ services, files, unit }: NodeFacts): Promise<Finding[]> {
+export async function checkCorosyncEnabledWithCrmsh({ services, files, unit }: NodeFacts): Promise<Finding[]> {
   if (!services.includes(pacemaker) || !(await hasOnlyCrmsh(files))) return [];
   if ((await unit(corosync)).unitFileState !== 'enabled') return [];
   const message = `${corosync} is enabled, but crmsh disables a cluster by disabling only pacemaker. Without muster, corosync would then boot alone, and its peers may fence this node`;
@@ -156,32 +162,32 @@ export async function checkCorosyncLink({ services, files, unit }: NodeFacts): P
 }
 
 async function checkMuster(node: NodeFacts): Promise<Finding[]> {
-  const { unitFileState, loadState, loadError } = await node.unit(bootUnit);
+  const { unitFileState, loadState, loadError } = await node.unit(musterServiceUnit);
   const finding = (severity: Finding['severity'], message: string, remedy: string): Finding[] => [
     { code: 'not-at-boot', severity, message, remedy },
   ];
-  const isOfEarlierMuster = await isLinkedForEarlierMuster(managerOf(node.config), node);
+  const isOfEarlierMuster = await isLinkedForEarlierMuster(getResourceManagerUnit(node.config), node);
 
   if (unitFileState !== 'enabled') {
     const state = loadState === 'not-found' ? 'not installed' : 'not enabled';
-    const message = `${bootUnit} is ${state}, so ${isOfEarlierMuster ? 'nothing starts' : 'muster does not start'} the cluster at boot`;
+    const message = `${musterServiceUnit} is ${state}, so ${isOfEarlierMuster ? 'nothing starts' : 'muster does not start'} the cluster at boot`;
     const remedy = 'to start it at boot: muster install';
     if (isOfEarlierMuster) return finding('error', `${message}, although its daemons are enabled`, remedy);
     return finding('note', message, remedy);
   }
 
   if (loadState !== 'loaded') {
-    const message = `systemd cannot load ${bootUnit} (${loadError || loadState}), so muster does not run at boot`;
+    const message = `systemd cannot load ${musterServiceUnit} (${loadError || loadState}), so muster does not run at boot`;
     return finding(
       'error',
       message,
-      `find and correct the setting, which may be in a drop-in: systemctl cat ${bootUnit}`,
+      `find and correct the setting, which may be in a drop-in: systemctl cat ${musterServiceUnit}`,
     );
   }
 
   if (await isClusterDisabled(node.config, { files: node.files, systemd: node })) {
     const message = 'the cluster is disabled on this node, so muster does not start it at boot';
-    return finding('note', message, `to start it at boot: ${enableCluster(node.config.services)}`);
+    return finding('note', message, `to start it at boot: ${buildEnableClusterCommand(node.config.services)}`);
   }
 
   if (!isOfEarlierMuster) return [];

@@ -1,28 +1,28 @@
 /** Finds lines of /etc/fstab that need the cluster, because a long wait lets the units after them run without them. */
-import { isOfTheSite } from '../../gate/behind-the-gate.ts';
-import { fstabPath, isAutomount, isNoauto, readFstab } from '../../cluster/fstab.ts';
-import { clusterDaemons } from '../../cluster/units.ts';
+import { isSiteUnit } from '../../gate/behind-the-gate.ts';
+import { fstabPath, isAutomount, isNoauto, parseFstab } from '../../cluster/fstab.ts';
+import { clusterDaemonUnits } from '../../cluster/units.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { shortList } from '../../lib/text.ts';
+import { formatShortList } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { collect } from '../../lib/flat-map-async.ts';
-import { waysFrom } from '../unit-order.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import { findUnitsOrderedAfter } from '../unit-order.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 const remoteFs = 'remote-fs.target';
 
-export async function checkClusterMounts(node: NodeFacts): Promise<Finding[]> {
-  const lines = readFstab((await node.files.read(fstabPath)) ?? '').filter(
+export async function checkMountsThatNeedCluster(node: NodeFacts): Promise<Finding[]> {
+  const lines = parseFstab((await node.files.read(fstabPath)) ?? '').filter(
     line => !isNoauto(line) && !isAutomount(line),
   );
-  const daemons = node.services.filter(unit => clusterDaemons.includes(unit));
-  const ways = await waysFrom(
+  const daemons = node.services.filter(unit => clusterDaemonUnits.includes(unit));
+  const ways = await findUnitsOrderedAfter(
     daemons,
     lines.flatMap(({ unit }) => unit ?? []),
     node,
   );
 
-  return collect(lines, async ({ path, unit = '' }): Promise<Finding[]> => {
+  return flatMapAsync(lines, async ({ path, unit = '' }): Promise<Finding[]> => {
     const daemon = ways.get(unit)?.[0];
     if (daemon === undefined) return [];
     const message = `${fstabPath} mounts ${path} only after ${daemon}. ${await effectOfLongWait(unit, node)}`;
@@ -37,10 +37,8 @@ async function effectOfLongWait(mount: string, node: NodeFacts): Promise<string>
   if (!afterMount.includes(remoteFs))
     return 'While muster waits, only the units that are ordered after this mount wait for it';
 
-  const exposed = (await node.order(remoteFs, 'before')).filter(
-    unit => isOfTheSite(unit) && !afterMount.includes(unit),
-  );
+  const exposed = (await node.order(remoteFs, 'before')).filter(unit => isSiteUnit(unit) && !afterMount.includes(unit));
   const limit = formatDuration(Math.min(node.config.bootWait, node.config.deadline));
-  const names = exposed.length > 0 ? `: ${shortList(exposed.toSorted())}` : '';
+  const names = exposed.length > 0 ? `: ${formatShortList(exposed.toSorted())}` : '';
   return `While muster waits, so do logins, for up to ${limit}. Then the units after ${remoteFs} start without this mount${names}`;
 }

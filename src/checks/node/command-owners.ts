@@ -1,11 +1,11 @@
 /** Finds programs that muster would run as root although another user can change them. */
 import type { Config } from '../../config/config.ts';
-import { distrustOf } from '../../config/trusted-file.ts';
-import { realOf } from '../../kinds/concealed.ts';
-import { leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { findUnsafePermissions } from '../../config/trusted-file.ts';
+import { revealSecretSettings } from '../../kinds/concealed.ts';
+import { listLeafSpecs, type ConditionSpec } from '../../kinds/spec.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { searchPath } from '../../ports.ts';
-import { collect } from '../../lib/flat-map-async.ts';
+import { programSearchPath } from '../../ports.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /** These programs run what their arguments name, with the same rights. */
@@ -15,14 +15,14 @@ const changesUser = /(^|\/)(runuser|su|sudo|setpriv)$/;
 
 const asOwner = 'or run it as its owner, as in `command: [runuser, -u, USER, --, PROGRAM]`';
 
-export function checkCommandOwners(node: NodeFacts): Promise<Finding[]> {
-  return collect(listConditions(node.config), ({ owner, spec }) =>
-    collect(leavesOf(spec), async ({ kind, settings }): Promise<Finding[]> => {
+export function checkCommandsWritableByOthers(node: NodeFacts): Promise<Finding[]> {
+  return flatMapAsync(listConditions(node.config), ({ owner, spec }) =>
+    flatMapAsync(listLeafSpecs(spec), async ({ kind, settings }): Promise<Finding[]> => {
       if (kind !== 'command') return [];
-      const [program, ...args] = realOf(settings).command;
+      const [program, ...args] = revealSecretSettings(settings).command;
       const shown = settings.command.join(' ');
       for (const path of [await resolveProgram(program, node), ...findScripts(program, args)]) {
-        const distrust = await distrustOf(path, node.files);
+        const distrust = await findUnsafePermissions(path, node.files);
         if (distrust === undefined) continue;
         // The arguments of a private file appear in no output.
         const isSecret = args.length > 0 && !path.endsWith(program) && !shown.includes(path);
@@ -46,7 +46,7 @@ function listConditions({ prerequisites, services }: Config): { owner: string; s
 
 async function resolveProgram(program: string, { files }: NodeFacts): Promise<string> {
   if (program.includes('/')) return program;
-  const paths = searchPath.map(folder => `${folder}/${program}`);
+  const paths = programSearchPath.map(folder => `${folder}/${program}`);
   const types = await Promise.all(paths.map(path => files.type(path)));
   return paths[types.indexOf('file')] ?? '/';
 }

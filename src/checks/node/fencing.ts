@@ -1,19 +1,27 @@
 /** Checks the delays and time limits of pacemaker and sbd that may get this node fenced. */
-import { deadTimeOf, pacemakerTime, type Cib } from '../../cluster/cib.ts';
-import { defaultWatchdogTimeout, startDelayOf, type SbdSettings } from '../../cluster/sbd.ts';
-import { fencesLateNodes, safeDelay } from '../../cluster/startup-fencing.ts';
+import { getDcDeadtime, parsePacemakerDuration, type Cib } from '../../cluster/cib.ts';
+import { defaultSbdWatchdogTimeoutMs, getSbdStartDelay, type SbdSettings } from '../../cluster/sbd.ts';
+import { fencesLateNodes, getMaxStartDelayWithoutFencing } from '../../cluster/startup-fencing.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
-import { behindTheGate } from '../../config/behind-the-gate.ts';
+import { findDeferredPrerequisites } from '../../config/behind-the-gate.ts';
 import type { Config } from '../../config/config.ts';
 import { planRun } from '../../config/plan.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { daemonSettings } from '../../systemd/environment-file.ts';
+import { readDaemonEnvironmentFile } from '../../systemd/environment-file.ts';
 import type { UnitFacts } from '../../systemd/systemd.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import { combine, failed, noAnswer, notApplicable, passed, passedWith, type Outcome } from '../outcome.ts';
-import { down } from '../result.ts';
+import {
+  checkNotApplicable,
+  checkPassed,
+  combineCheckOutcomes,
+  failedWithAlarms,
+  noAnswerOutcome,
+  passedWithAdvice,
+  type CheckOutcome,
+} from '../outcome.ts';
+import { staysDownEffect } from '../result.ts';
 
 const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/corosync/corosync.conf on all nodes';
 
@@ -22,14 +30,14 @@ const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/coros
  * nodes fence every node that they have not seen. Also checks that pacemaker's `readyTimeout` in muster.yaml is longer
  * than `dc-deadtime`.
  */
-export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
+export async function checkStartupFencingRisk(node: NodeFacts): Promise<Finding[]> {
   const { config } = node;
   const readyTimeout = config.services.find(({ unit }) => unit === pacemaker)?.readyTimeout;
   if (readyTimeout === undefined) return [];
   const [quorum, cib] = await Promise.all([node.quorum(), node.cib()]);
   if (cib === undefined) return [];
 
-  const deadTime = deadTimeOf(cib);
+  const deadTime = getDcDeadtime(cib);
   const found: Finding[] = [];
   if (readyTimeout <= deadTime) {
     const message = `pacemaker has ${formatDuration(readyTimeout)} to become ready (readyTimeout), but the first node of a cluster needs ${formatDuration(deadTime)} (dc-deadtime) to join`;
@@ -40,8 +48,8 @@ export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
 }
 
 function lateJoinFindings(config: Config, cib: Cib): Finding[] {
-  const deadTime = deadTimeOf(cib);
-  const behind = behindTheGate(config);
+  const deadTime = getDcDeadtime(cib);
+  const behind = findDeferredPrerequisites(config);
   const awaited = config.prerequisites.filter(({ name, implicit }) => !implicit && !behind.has(name));
   const isAnyRequired = awaited.some(({ required }) => required);
   const { stagger, followPeers } = config.stack;
@@ -52,7 +60,7 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
   const isWaitAccepted = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
   const limits = planRun(config).prerequisites.filter(entry => !entry.implicit && !behind.has(entry.name));
   const planned = Math.max(0, ...limits.map(({ latest }) => latest));
-  const limited = followPeers && !isAnyRequired ? Math.min(planned, safeDelay(cib)) : planned;
+  const limited = followPeers && !isAnyRequired ? Math.min(planned, getMaxStartDelayWithoutFencing(cib)) : planned;
   const longest = (isWaitAccepted || !isAnyRequired ? limited : Infinity) + stagger;
   if (longest <= deadTime) return [];
 
@@ -76,18 +84,18 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
  * Checks sbd's start delay (SBD_DELAY_START), during which corosync already votes but pacemaker cannot start.
  * `readMsgwait` reads the length of the delay from sbd's disk; `muster up` omits it to avoid disk access.
  */
-export async function checkSbd(
+export async function checkSbdStartDelay(
   node: NodeFacts,
   readMsgwait?: (settings: SbdSettings) => Promise<Milliseconds | undefined>,
-): Promise<Outcome> {
+): Promise<CheckOutcome> {
   const isRemote = node.services.includes(pacemakerRemote);
   const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
   const sbd = await node.unit(unit);
-  if (!isEnabled(sbd)) return notApplicable;
+  if (!isEnabled(sbd)) return checkNotApplicable;
 
-  const { file: sbdFile = '', values } = await daemonSettings('sbd', node.files);
-  const setting = startDelayOf(values);
-  if (setting === 0) return passed;
+  const { file: sbdFile = '', values } = await readDaemonEnvironmentFile('sbd', node.files);
+  const setting = getSbdStartDelay(values);
+  if (setting === 0) return checkPassed;
 
   const delay = setting === 'msgwait' ? await readMsgwait?.(values) : setting;
   const limit = (await node.settings(unit))?.timeoutStartMs ?? Infinity;
@@ -96,18 +104,21 @@ export async function checkSbd(
   if (delay !== undefined && delay >= limit) {
     const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`;
     const remedy = `set TimeoutStartSec=${Math.ceil((delay * 1.2) / 1000)}s under [Service]: systemctl edit ${unit}; or set a shorter SBD_DELAY_START`;
-    return failed({ code: 'timeouts', severity: 'error', message, remedy, nextBoot: down });
+    return failedWithAlarms({ code: 'timeouts', severity: 'error', message, remedy, nextBoot: staysDownEffect });
   }
 
-  const delayOutcome = delay === undefined ? judgeUnreadDelay(waits, limit) : passed;
+  const delayOutcome = delay === undefined ? judgeUnreadDelay(waits, limit) : checkPassed;
   // The delay of sbd is harmless if the node does not vote meanwhile. That holds on a pacemaker_remote node, and if
   // corosync is ordered after sbd.
   if (isRemote || (await startsBeforeCorosync(sbd, node))) return delayOutcome;
-  return combine([delayOutcome, passedWith(describeSbdGap(waits, sbdFile, (await node.quorum()).waitForAll))]);
+  return combineCheckOutcomes([
+    delayOutcome,
+    passedWithAdvice(describeSbdGap(waits, sbdFile, (await node.quorum()).waitForAll)),
+  ]);
 }
 
-function judgeUnreadDelay(waits: string, limit: Milliseconds): Outcome {
-  return Number.isFinite(limit) ? noAnswer(`${waits}, and no disk of sbd says how long that is`) : passed;
+function judgeUnreadDelay(waits: string, limit: Milliseconds): CheckOutcome {
+  return Number.isFinite(limit) ? noAnswerOutcome(`${waits}, and no disk of sbd says how long that is`) : checkPassed;
 }
 
 async function startsBeforeCorosync({ name, before }: UnitFacts, node: NodeFacts): Promise<boolean> {
@@ -132,14 +143,14 @@ function describeSbdGap(waits: string, sbdFile: string, waitForAll: boolean): Fi
  * Reports diskless sbd whose watchdog timeout is shorter than the `sync_timeout` of the quorum device. The node may
  * then notice a lost quorum only after its peers consider it reset.
  */
-export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
+export async function checkSbdTimeoutAgainstQdevice(node: NodeFacts): Promise<Finding[]> {
   const { deviceTimeout } = await node.quorum();
   const sbd = await node.unit('sbd.service');
   if (deviceTimeout === undefined || !isEnabled(sbd)) return [];
 
-  const { file, values: settings } = await daemonSettings('sbd', node.files);
+  const { file, values: settings } = await readDaemonEnvironmentFile('sbd', node.files);
   if (file === undefined || settings.has('SBD_DEVICE')) return [];
-  const watchdog = pacemakerTime(settings.get('SBD_WATCHDOG_TIMEOUT') ?? '') ?? defaultWatchdogTimeout;
+  const watchdog = parsePacemakerDuration(settings.get('SBD_WATCHDOG_TIMEOUT') ?? '') ?? defaultSbdWatchdogTimeoutMs;
   if (deviceTimeout <= watchdog) return [];
 
   const advisedSeconds = Math.ceil(deviceTimeout / 1000) + 5;
@@ -147,7 +158,7 @@ export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
   // raises that property first. An unset or negative value can stay.
   const options = (await node.cib())?.options;
   const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(option => options?.has(option)) ?? '';
-  const pacemakerTimeoutMs = pacemakerTime(options?.get(name) ?? '') || Infinity;
+  const pacemakerTimeoutMs = parsePacemakerDuration(options?.get(name) ?? '') || Infinity;
   const isShort = pacemakerTimeoutMs < 2 * advisedSeconds * 1000;
   const raiseFirst = isShort
     ? `first run: crm_attribute --name ${shellQuote(name)} --update ${2 * advisedSeconds}; then `

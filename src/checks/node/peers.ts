@@ -1,12 +1,17 @@
 /** Checks whether the other nodes have the same corosync.conf as this one. */
 import * as z from 'zod/mini';
-import { clusterNodes, differingKeys, nodeNamed, usualConf } from '../../cluster/corosync-conf.ts';
+import {
+  defaultCorosyncConfPath,
+  diffCorosyncConfKeys,
+  matchNodeToHostname,
+  parseCorosyncNodes,
+} from '../../cluster/corosync-conf.ts';
 import { hasOnlyCrmsh } from '../../cluster/remedies.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { shellQuote } from '../../lib/shell.ts';
-import { shortList } from '../../lib/text.ts';
+import { formatShortList } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import type { Commands } from '../../ports.ts';
+import type { CommandRunner } from '../../ports.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /** This file holds the keys from `pcs host auth`, which let pcs ask other nodes. Only root can read it. */
@@ -21,8 +26,12 @@ type Answer = { readonly peer: string; readonly conf: string } | { readonly prob
  * Fetches corosync.conf from each peer that pcs is authenticated to, and reports differences from the local file. pcs
  * 0.11 and 0.12 have no such comparison.
  */
-export async function checkPeers(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
-  const own = await node.files.read(usualConf);
+export async function compareCorosyncConfWithPeers(
+  node: NodeFacts,
+  commands: CommandRunner,
+  signal: AbortSignal,
+): Promise<Finding[]> {
+  const own = await node.files.read(defaultCorosyncConfPath);
   if (own === undefined) return [];
 
   const peers = await listAuthenticatedPeers(own, node);
@@ -34,18 +43,18 @@ export async function checkPeers(node: NodeFacts, commands: Commands, signal: Ab
   await Promise.all(Array.from({ length: concurrency }, worker));
 
   const received = answers.filter(answer => 'conf' in answer);
-  const differing = Map.groupBy(received, ({ conf }) => differingKeys(own, conf).join(', '));
+  const differing = Map.groupBy(received, ({ conf }) => diffCorosyncConfKeys(own, conf).join(', '));
   differing.delete('');
   const found = [...differing].map(([keys, alike]): Finding => {
     const names = alike.map(({ peer }) => peer);
-    const message = `corosync.conf on ${shortList(names)} differs from the one here (${shortList(keys.split(', '))}). The nodes may not join, or count votes differently`;
-    const remedy = `compare: pcs cluster corosync ${shellQuote(names[0] ?? '')} | diff ${usualConf} -; on a node with the correct file: pcs cluster sync corosync && pcs cluster reload corosync`;
+    const message = `corosync.conf on ${formatShortList(names)} differs from the one here (${formatShortList(keys.split(', '))}). The nodes may not join, or count votes differently`;
+    const remedy = `compare: pcs cluster corosync ${shellQuote(names[0] ?? '')} | diff ${defaultCorosyncConfPath} -; on a node with the correct file: pcs cluster sync corosync && pcs cluster reload corosync`;
     return { code: 'corosync-conf-differs', severity: 'warning', message, remedy };
   });
 
   const problems = answers.flatMap(answer => ('problem' in answer ? answer.problem : []));
   if (problems.length === 0) return found;
-  const message = `not checked: whether the peers have the same corosync.conf (${shortList(problems, 5, '; ')})`;
+  const message = `not checked: whether the peers have the same corosync.conf (${formatShortList(problems, 5, '; ')})`;
   const silent = peers.filter(peer => !received.some(answer => answer.peer === peer));
   const remedy = `start pcsd on these nodes, or log in to them: pcs host auth ${silent.map(shellQuote).join(' ')}; then: muster plan`;
   return [...found, { code: 'not-visible', severity: 'note', message, remedy }];
@@ -55,8 +64,8 @@ async function listAuthenticatedPeers(own: string, { files }: NodeFacts): Promis
   const text = await files.read(knownHostsPath);
   if (text === undefined || (await hasOnlyCrmsh(files))) return [];
   const known = parseKnownHosts(text);
-  const nodes = clusterNodes(own);
-  const itself = nodeNamed((await files.read('/proc/sys/kernel/hostname'))?.trim() ?? '', nodes);
+  const nodes = parseCorosyncNodes(own);
+  const itself = matchNodeToHostname((await files.read('/proc/sys/kernel/hostname'))?.trim() ?? '', nodes);
   return nodes.filter(member => member !== itself && Object.hasOwn(known, member.name)).map(({ name }) => name);
 }
 
@@ -69,7 +78,7 @@ function parseKnownHosts(text: string): Readonly<Record<string, unknown>> {
   }
 }
 
-async function fetchPeerConf(peer: string, commands: Commands, signal: AbortSignal): Promise<Answer> {
+async function fetchPeerConf(peer: string, commands: CommandRunner, signal: AbortSignal): Promise<Answer> {
   // Without --request-timeout, pcs waits 60 s for a node that is down.
   const argv = ['pcs', '--request-timeout=2', 'cluster', 'corosync', peer];
   const { exitCode, stdout, stderr, spawnError, timedOut } = await commands.run(argv, { timeout: 10_000, signal });

@@ -1,17 +1,17 @@
 /** Finds programs that are missing on this node, or too old for muster. */
-import { installHints } from '../../cluster/remedies.ts';
+import { packageInstallHints } from '../../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
-import { leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { listLeafSpecs, type ConditionSpec } from '../../kinds/spec.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { searchPath, type Commands } from '../../ports.ts';
+import { programSearchPath, type CommandRunner } from '../../ports.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /** Checks that the programs exist that muster runs itself, and those that a `command:` names by an absolute path. */
-export async function checkPrograms({ config, services, files }: NodeFacts): Promise<Finding[]> {
-  const leaves = config.prerequisites.flatMap(({ name, spec }) => leavesOf(spec).map(leaf => ({ name, leaf })));
+export async function checkProgramsInstalled({ config, services, files }: NodeFacts): Promise<Finding[]> {
+  const leaves = config.prerequisites.flatMap(({ name, spec }) => listLeafSpecs(spec).map(leaf => ({ name, leaf })));
   const uses = (...kinds: ConditionSpec['kind'][]) => leaves.some(({ leaf }) => kinds.includes(leaf.kind));
   const clocks = leaves.flatMap(({ leaf }) => (leaf.kind === 'clock' ? [leaf.settings.daemon] : []));
-  const needs: [isNeeded: boolean, program: string, purpose: string, hint: keyof typeof installHints][] = [
+  const needs: [isNeeded: boolean, program: string, purpose: string, hint: keyof typeof packageInstallHints][] = [
     [services.includes(pacemaker), 'crm_mon', 'tell whether this node has joined the cluster', 'crmTools'],
     [config.publish, 'attrd_updater', 'publish its result in the cluster (publish: true)', 'crmTools'],
     [
@@ -31,10 +31,10 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
 
   const own = needs.map(async ([isNeeded, program, purpose, hint]): Promise<Finding[]> => {
     if (!isNeeded) return [];
-    const types = await Promise.all(searchPath.map(folder => files.type(`${folder}/${program}`)));
+    const types = await Promise.all(programSearchPath.map(folder => files.type(`${folder}/${program}`)));
     if (types.includes('file')) return [];
     const message = `${program} is not installed, so muster cannot ${purpose}`;
-    return [{ code: 'program-missing', severity: 'error', message, remedy: installHints[hint] }];
+    return [{ code: 'program-missing', severity: 'error', message, remedy: packageInstallHints[hint] }];
   });
 
   const commandFindings = leaves.map(async ({ name, leaf }): Promise<Finding[]> => {
@@ -52,7 +52,11 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
  * Reports versions of systemd, corosync and pacemaker that are too old for muster. A boot skips this check, because it
  * starts a process for each version.
  */
-export async function checkVersions(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
+export async function checkMinimumVersions(
+  node: NodeFacts,
+  commands: CommandRunner,
+  signal: AbortSignal,
+): Promise<Finding[]> {
   const has = (...units: string[]) => units.some(unit => node.services.includes(unit));
   // The version commands work while the cluster is down, because none of them contacts a daemon.
   const queryVersion = async (argv: readonly string[], pattern: RegExp) =>

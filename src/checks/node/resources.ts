@@ -1,6 +1,6 @@
 /** Finds settings of the cluster with which no resource would start after the next boot. */
-import { lacksFenceDevice, pacemakerFlag, readCib } from '../../cluster/cib.ts';
-import { addFenceDevice, allowAllResources } from '../../cluster/remedies.ts';
+import { lacksFenceDevice, parsePacemakerBoolean, readCib } from '../../cluster/cib.ts';
+import { addFenceDeviceRemedy, clearStopAllResourcesCommand } from '../../cluster/remedies.ts';
 import { pacemaker } from '../../cluster/units.ts';
 import type { Finding } from '../../messages/findings.ts';
 import type { NodeFacts } from '../node-facts.ts';
@@ -12,11 +12,11 @@ export async function checkResourcesMayStart({ services, files }: NodeFacts): Pr
   const found: Finding[] = [];
   if (lacksFenceDevice(cib, cib.resources)) {
     const message = 'fencing is on, but the cluster has no fence device, so pacemaker starts no resource';
-    found.push({ code: 'no-fence-device', severity: 'warning', message, remedy: addFenceDevice });
+    found.push({ code: 'no-fence-device', severity: 'warning', message, remedy: addFenceDeviceRemedy });
   }
-  if (pacemakerFlag(cib.options.get('stop-all-resources') ?? '') === true) {
+  if (parsePacemakerBoolean(cib.options.get('stop-all-resources') ?? '') === true) {
     const message = 'the cluster property stop-all-resources is set, so pacemaker starts no resource';
-    const remedy = `if the resources may run again: ${allowAllResources}`;
+    const remedy = `if the resources may run again: ${clearStopAllResourcesCommand}`;
     found.push({ code: 'stop-all-resources', severity: 'warning', message, remedy });
   }
   return found;

@@ -1,40 +1,40 @@
 /** Says where a start script starts the daemons, how to switch that off, and how to switch it on again. */
 import { shellLine, shellQuote } from '../../lib/shell.ts';
-import { printable, quote } from '../../lib/terminal-text.ts';
-import { joinNames, mostNamed } from '../../lib/text.ts';
-import { ownerOfTable } from './cron.ts';
-import type { Starter } from './search.ts';
-import type { Action, Place } from './trace.ts';
+import { quoteForMessage, replaceControlCharacters } from '../../lib/terminal-text.ts';
+import { joinNames, maxListedNames } from '../../lib/text.ts';
+import { getCrontabOwner } from './cron.ts';
+import type { ClusterStartScript } from './search.ts';
+import type { ScriptLocation, TracedScriptAction } from './trace.ts';
 
 interface Edit {
-  readonly place: Place;
+  readonly place: ScriptLocation;
   /** True if the same command also starts units that are not of the cluster. */
   readonly isShared: boolean;
   /** The outermost call in the same file, such as the line of a unit. */
-  readonly within: Place | undefined;
+  readonly within: ScriptLocation | undefined;
 }
 
 const unique = (texts: readonly string[]): string[] => [...new Set(texts)];
-const listStarts = ({ actions }: Starter): Action[] => actions.filter(({ daemon }) => daemon);
-const listStops = ({ actions }: Starter): Place[] =>
+const listStarts = ({ actions }: ClusterStartScript): TracedScriptAction[] => actions.filter(({ daemon }) => daemon);
+const listStops = ({ actions }: ClusterStartScript): ScriptLocation[] =>
   actions.flatMap(({ isStop, stack }) => (isStop ? stack.slice(-1) : []));
 
 /** A semicolon in a file's name must not begin another step of the remedy. */
-function describePlaces(places: readonly Place[]): string {
+function describePlaces(places: readonly ScriptLocation[]): string {
   return joinNames(
-    unique(places.map(({ file, line }) => `${printable(file).replaceAll(/[;:] /g, '? ')}:${line}`)),
-    mostNamed,
+    unique(places.map(({ file, line }) => `${replaceControlCharacters(file).replaceAll(/[;:] /g, '? ')}:${line}`)),
+    maxListedNames,
   );
 }
 
-export function describeStarter(starter: Starter): string {
+export function describeStartScript(starter: ClusterStartScript): string {
   const starts = listStarts(starter);
   const daemons = joinNames(unique(starts.flatMap(({ daemon }) => daemon ?? [])));
-  return `${printable(starter.name)} starts ${daemons} at ${describePlaces(starts.flatMap(({ stack }) => stack.slice(-1)))}`;
+  return `${replaceControlCharacters(starter.name)} starts ${daemons} at ${describePlaces(starts.flatMap(({ stack }) => stack.slice(-1)))}`;
 }
 
 /** Never advises `disable --now`, because the ExecStop= of such a unit may stop the cluster. */
-export function toSwitchOff(starter: Starter): string {
+export function adviseDisablingStartScript(starter: ClusterStartScript): string {
   if (starter.toDisable.length > 0)
     return `switch the script off without a stop, which may stop the cluster too: systemctl disable ${shellLine(starter.toDisable)}`;
 
@@ -55,7 +55,7 @@ export function toSwitchOff(starter: Starter): string {
   return steps.join('; ');
 }
 
-export function toSwitchOn(starter: Starter): string {
+export function adviseEnablingStartScript(starter: ClusterStartScript): string {
   if (starter.toDisable.length > 0)
     return `switch your start script on again: systemctl enable ${shellLine(starter.toDisable)}`;
   const places = [...planEdits(starter).map(({ place }) => place), ...listStops(starter)];
@@ -63,7 +63,7 @@ export function toSwitchOn(starter: Starter): string {
 }
 
 /** Finds for each start the outermost call that does no other work. One edit there also ends the script's own waiting. */
-function planEdits(starter: Starter): Edit[] {
+function planEdits(starter: ClusterStartScript): Edit[] {
   const working = new Set(starter.actions.flatMap(({ daemon, stack }) => (daemon ? [] : stack)));
   return listStarts(starter).flatMap(({ stack }) => {
     const candidates = stack.filter(call => call.word !== '' && !working.has(call));
@@ -79,12 +79,12 @@ function instructionFor({ place: { syntax, word }, isShared }: Edit): string {
   if (isShared) return 'keep a copy of the file, and remove only the start of the cluster at';
   if (syntax === 'python') return 'keep a copy of the file, and write `pass` in place of the start at';
   if (syntax === 'cron') return 'comment out the job at';
-  if (syntax === 'shell') return `put the word \`true\` before ${quote(word)} at`;
+  if (syntax === 'shell') return `put the word \`true\` before ${quoteForMessage(word)} at`;
   return word === 'ExecStart' ? 'put `/bin/true` before the command at' : `comment out the whole ${word}= at`;
 }
 
 /** cron notices a change to a user's table only through crontab. */
 function commandFor(edit: Edit | undefined): string {
-  const owner = ownerOfTable(edit?.place.file ?? '');
-  return owner === undefined ? '' : `, with \`crontab -e -u ${shellQuote(printable(owner))}\``;
+  const owner = getCrontabOwner(edit?.place.file ?? '');
+  return owner === undefined ? '' : `, with \`crontab -e -u ${shellQuote(replaceControlCharacters(owner))}\``;
 }

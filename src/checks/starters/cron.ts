@@ -1,6 +1,6 @@
 /** Reads the cron jobs that run at boot or at least once an hour. */
 import { basename } from 'node:path';
-import type { Reader } from './reader.ts';
+import type { BoundedFileReader } from './reader.ts';
 
 export interface CronJob {
   readonly file: string;
@@ -14,19 +14,19 @@ const spools = ['/var/spool/cron/crontabs', '/var/spool/cron/tabs', '/var/spool/
 const schedule = /^-?(?:@reboot|@hourly|[\d*][^\s=]*(?:\s+\*(?:\/1)?){4})\s+(.*)$/;
 
 /** Returns the user who owns a table, or undefined for a table of the system. */
-export function ownerOfTable(file: string): string | undefined {
+export function getCrontabOwner(file: string): string | undefined {
   return file.startsWith('/var/spool/cron/') ? basename(file) : undefined;
 }
 
 /** Lists the files of a folder that cron and run-parts do not skip. Those of Debian skip every name with a dot. */
-export async function partsIn(folder: string, reader: Reader): Promise<string[]> {
+export async function listRunPartsFiles(folder: string, reader: BoundedFileReader): Promise<string[]> {
   const isDebian = (await reader.read('/etc/debian_version')) !== undefined;
   const skipped = isDebian ? /[^\w-]/ : /^[.#]|(~|\.rpm(save|orig|new))$/;
   return ((await reader.list(folder)) ?? []).filter(name => !skipped.test(name)).map(name => `${folder}/${name}`);
 }
 
-export async function readCronJobs(reader: Reader): Promise<CronJob[]> {
-  const tables = ['/etc/crontab', ...(await partsIn('/etc/cron.d', reader))];
+export async function readCronJobs(reader: BoundedFileReader): Promise<CronJob[]> {
+  const tables = ['/etc/crontab', ...(await listRunPartsFiles('/etc/cron.d', reader))];
   for (const spool of spools) for (const user of (await reader.list(spool)) ?? []) tables.push(`${spool}/${user}`);
   const jobs: CronJob[][] = [];
   for (const file of tables) jobs.push(parseCrontab(file, (await reader.read(file)) ?? ''));
@@ -40,7 +40,7 @@ function parseCrontab(file: string, text: string): CronJob[] {
     if (name !== undefined) variables.set(name, value);
     const rest = schedule.exec(content.trim())?.[1];
     if (rest === undefined) return [];
-    const command = ownerOfTable(file) === undefined ? rest.replace(/^\S+/, '') : rest;
+    const command = getCrontabOwner(file) === undefined ? rest.replace(/^\S+/, '') : rest;
     return [{ file, line: index + 1, command, variables }];
   });
 }

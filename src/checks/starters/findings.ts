@@ -1,30 +1,30 @@
 /** Reports the start scripts of a node, and daemons that run although muster finds nothing that starts them. */
-import { enableCluster, forThisNode } from '../../cluster/remedies.ts';
-import { lastOfTheCluster } from '../../cluster/units.ts';
+import { adaptCommandsToNode, buildEnableClusterCommand } from '../../cluster/remedies.ts';
+import { findLastClusterDaemon } from '../../cluster/units.ts';
 import { isClusterDisabled } from '../../gate/enabled.ts';
-import { bootUnit } from '../../gate/units.ts';
-import { printable } from '../../lib/terminal-text.ts';
-import { clauses, shortList } from '../../lib/text.ts';
+import { musterServiceUnit } from '../../gate/units.ts';
+import { replaceControlCharacters } from '../../lib/terminal-text.ts';
+import { formatShortList, joinClauses } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { readBoots } from '../../report/history.ts';
+import { readStoredBoots } from '../../report/history.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import { describeStarter, toSwitchOff } from './advice.ts';
-import type { Limits } from './reader.ts';
-import { searchStarters, type Search } from './search.ts';
+import { adviseDisablingStartScript, describeStartScript } from './advice.ts';
+import type { ClockAndSignal } from './reader.ts';
+import { searchClusterStartScripts, type StartScriptSearchResult } from './search.ts';
 
-interface OtherStarters extends Search {
+interface OtherStarters extends StartScriptSearchResult {
   /** A disabled daemon that runs, although neither muster nor anything that it found has started it. */
   readonly unexplained: string | undefined;
 }
 
-export async function findOtherStarters(node: NodeFacts, limits: Limits): Promise<OtherStarters> {
-  const daemon = lastOfTheCluster(node.services);
+export async function findOtherClusterStarters(node: NodeFacts, limits: ClockAndSignal): Promise<OtherStarters> {
+  const daemon = findLastClusterDaemon(node.services);
   // With a file that lists no daemon, it is right that something else starts them.
   if (daemon === undefined)
     return { starters: [], bootUnits: new Set(), triggeredUnits: new Set(), failures: [], unexplained: undefined };
 
-  const [search, facts] = await Promise.all([searchStarters(node, limits), node.unit(daemon)]);
+  const [search, facts] = await Promise.all([searchClusterStartScripts(node, limits), node.unit(daemon)]);
   const runsDisabled = facts.unitFileState === 'disabled' && isUp(facts);
   const isFound = search.starters.length > 0 || search.bootUnits.has(daemon);
   if (!runsDisabled || isFound || (await wasStartedByMuster(daemon, node)))
@@ -35,7 +35,11 @@ export async function findOtherStarters(node: NodeFacts, limits: Limits): Promis
 async function wasStartedByMuster(daemon: string, { files }: NodeFacts): Promise<boolean> {
   const bootId = (await files.read('/proc/sys/kernel/random/boot_id'))?.trim();
   const filesOfThisBoot = { ...files, list: () => Promise.resolve([`${bootId ?? ''}.json`]) };
-  const boots = await readBoots({ files: filesOfThisBoot, folder: '/var/lib/muster/boots', notice: () => undefined });
+  const boots = await readStoredBoots({
+    files: filesOfThisBoot,
+    folder: '/var/lib/muster/boots',
+    notice: () => undefined,
+  });
   return boots
     .flatMap(({ runs }) => runs)
     .flatMap(({ services }) => services)
@@ -43,20 +47,25 @@ async function wasStartedByMuster(daemon: string, { files }: NodeFacts): Promise
 }
 
 /** `muster up` passes no `limits`, and does not search. */
-export async function checkOtherStarters(node: NodeFacts, limits?: Limits): Promise<Finding[]> {
-  return limits ? describeOtherStarters(await findOtherStarters(node, limits), node) : [];
+export async function checkOtherClusterStarters(node: NodeFacts, limits?: ClockAndSignal): Promise<Finding[]> {
+  return limits ? describeOtherClusterStarters(await findOtherClusterStarters(node, limits), node) : [];
 }
 
 /** `node` may be newer than the search, so that the remedies fit the node after `muster install`. */
-export async function describeOtherStarters(found: OtherStarters, node: NodeFacts): Promise<Finding[]> {
+export async function describeOtherClusterStarters(found: OtherStarters, node: NodeFacts): Promise<Finding[]> {
   const { starters, unexplained, failures } = found;
   const takeOver = await adviseTakeover(node);
   const buildRemedy = (last: string) =>
-    clauses('check that all it waits for or sets up is a prerequisite', takeOver, `only then ${last}`);
+    joinClauses('check that all it waits for or sets up is a prerequisite', takeOver, `only then ${last}`);
 
   const findings = starters.map((starter): Finding => {
-    const message = `${describeStarter(starter)}. That can happen before the prerequisites are met`;
-    return { code: 'autostart', severity: 'warning', message, remedy: buildRemedy(toSwitchOff(starter)) };
+    const message = `${describeStartScript(starter)}. That can happen before the prerequisites are met`;
+    return {
+      code: 'autostart',
+      severity: 'warning',
+      message,
+      remedy: buildRemedy(adviseDisablingStartScript(starter)),
+    };
   });
 
   if (unexplained !== undefined) {
@@ -66,7 +75,7 @@ export async function describeOtherStarters(found: OtherStarters, node: NodeFact
   }
 
   if (failures.length > 0) {
-    const message = `not checked: some files that may start the cluster (${printable(shortList(failures, 3))})`;
+    const message = `not checked: some files that may start the cluster (${replaceControlCharacters(formatShortList(failures, 3))})`;
     const remedy = 'see what this means: muster explain not-visible';
     findings.push({ code: 'not-visible', severity: 'note', message, remedy });
   }
@@ -77,7 +86,10 @@ export async function describeOtherStarters(found: OtherStarters, node: NodeFact
 async function adviseTakeover(node: NodeFacts): Promise<string | undefined> {
   const { config, files } = node;
   const commands: string[] = [];
-  if ((await node.unit(bootUnit)).unitFileState !== 'enabled') commands.push('muster install');
-  if (await isClusterDisabled(config, { files, systemd: node })) commands.push(enableCluster(config.services));
-  return commands.length > 0 ? forThisNode(`let muster start the cluster: ${commands.join('; ')}`, files) : undefined;
+  if ((await node.unit(musterServiceUnit)).unitFileState !== 'enabled') commands.push('muster install');
+  if (await isClusterDisabled(config, { files, systemd: node }))
+    commands.push(buildEnableClusterCommand(config.services));
+  return commands.length > 0
+    ? adaptCommandsToNode(`let muster start the cluster: ${commands.join('; ')}`, files)
+    : undefined;
 }

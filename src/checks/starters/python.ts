@@ -17,7 +17,7 @@ interface LogicalLine {
   lineBreaks: number;
 }
 
-export function pythonAsShell(text: string): string {
+export function translatePythonToShell(text: string): string {
   const lines = logicalLines(text);
   const functions = new Set(lines.flatMap(({ tokens }) => (tokens[0] === 'def' ? tokens.slice(1, 2) : [])));
   const open: { readonly indent: number; readonly end: string }[] = [];

@@ -1,15 +1,15 @@
 /** Reads the files of the search for start scripts. Each may be huge, private, a device, or on a dead mount. */
-import { timedOut, within } from '../../lib/async.ts';
+import { timedOut, withTimeout } from '../../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { messageOf } from '../../lib/text.ts';
-import type { Files, Ports } from '../../ports.ts';
+import { getErrorMessage } from '../../lib/text.ts';
+import type { FileSystemPort, Ports } from '../../ports.ts';
 
-export interface Limits {
+export interface ClockAndSignal {
   readonly clock: Ports['clock'];
   readonly signal: AbortSignal;
 }
 
-export interface Reader extends Pick<Files, 'list'> {
+export interface BoundedFileReader extends Pick<FileSystemPort, 'list'> {
   /** Returns the beginning of a plain text file, with Unix line ends. */
   read(path: string): Promise<string | undefined>;
   /** Returns the real path of an executable file. */
@@ -24,7 +24,7 @@ const maxBytes = 256 * 1024;
 const timeout: Milliseconds = 5000;
 const searchTimeout: Milliseconds = 20_000;
 
-export function createReader(files: Files, { clock, signal }: Limits): Reader {
+export function createBoundedFileReader(files: FileSystemPort, { clock, signal }: ClockAndSignal): BoundedFileReader {
   const failures = new Set<string>();
   const deadline = clock.now() + searchTimeout;
   // Each call that hangs may block a thread of Node.js, so the first one ends the search.
@@ -36,13 +36,13 @@ export function createReader(files: Files, { clock, signal }: Limits): Reader {
   ): Promise<Value | undefined> {
     if (hangs) return undefined;
     try {
-      const answer = await within(access(path), timeout, clock, signal);
+      const answer = await withTimeout(access(path), timeout, clock, signal);
       if (answer !== timedOut) return answer;
       hangs = true;
       failures.add(`${path} gave no answer within ${formatDuration(timeout)}`);
     } catch (error) {
       signal.throwIfAborted();
-      failures.add(messageOf(error));
+      failures.add(getErrorMessage(error));
     }
     return undefined;
   }
@@ -73,13 +73,13 @@ export function createReader(files: Files, { clock, signal }: Limits): Reader {
 }
 
 /** Leaves out the files of the kernel, because reading one such as /proc/kmsg changes it. */
-async function plainFile(path: string, files: Files): Promise<string | undefined> {
+async function plainFile(path: string, files: FileSystemPort): Promise<string | undefined> {
   if ((await files.type(path)) !== 'file') return undefined;
   const real = (await files.realPath(path)) ?? path;
   return /^\/(proc|sys)\//.test(real) ? undefined : real;
 }
 
-async function readText(path: string, files: Files): Promise<string | undefined> {
+async function readText(path: string, files: FileSystemPort): Promise<string | undefined> {
   const real = await plainFile(path, files);
   if (real === undefined) return undefined;
   const text = await files.read(real, maxBytes, bytes => (bytes.includes(0) ? '' : String(bytes)));

@@ -1,26 +1,26 @@
 /** Searches units, init scripts, rc.local and cron for commands that start the cluster daemons. It only reads. */
-import { clusterDaemons } from '../../cluster/units.ts';
-import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
-import { foldersOf, pathsIn } from '../../systemd/unit-text.ts';
+import { clusterDaemonUnits } from '../../cluster/units.ts';
+import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { findEffectiveFilesByName, listSystemdConfigFolders } from '../../systemd/unit-text.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import { readBootUnits, readSavedUnit, settingsOf, type BootUnits } from './boot-units.ts';
+import { listEffectiveSettings, readBootUnitGraph, readUnitFileSettings, type BootUnitGraph } from './boot-units.ts';
 import { readCronJobs } from './cron.ts';
-import { createReader, type Limits } from './reader.ts';
-import { companions, Tracer, type Action, type TraceSources } from './trace.ts';
+import { createBoundedFileReader, type ClockAndSignal } from './reader.ts';
+import { auxiliaryClusterUnits, ScriptTracer, type ScriptTracerInputs, type TracedScriptAction } from './trace.ts';
 
 /** Something that the boot runs, and that starts a cluster daemon by a command. */
-export interface Starter {
+export interface ClusterStartScript {
   /** A unit, `a cron job` or the path of rc.local. */
   readonly name: string;
-  readonly actions: readonly Action[];
+  readonly actions: readonly TracedScriptAction[];
   /** The units whose `systemctl disable` takes it out of the boot. It is empty if the node needs it for more. */
   readonly toDisable: readonly string[];
   /** True for a service whose early end would run its ExecStop= or restart it. */
   readonly mustKeepRunning: boolean;
 }
 
-export interface Search {
-  readonly starters: readonly Starter[];
+export interface StartScriptSearchResult {
+  readonly starters: readonly ClusterStartScript[];
   /** The units that a boot starts by dependencies and timers. */
   readonly bootUnits: ReadonlySet<string>;
   /** Those of them that a timer or a path unit starts, directly or not. */
@@ -32,15 +32,15 @@ interface Entry {
   readonly name: string;
   readonly toDisable?: () => string[];
   readonly mustKeepRunning?: boolean;
-  readonly trace: (tracer: Tracer) => Promise<void>;
+  readonly trace: (tracer: ScriptTracer) => Promise<void>;
 }
 
-export function searchStarters(node: NodeFacts, limits: Limits): Promise<Search> {
-  return node.once('starters', async () => {
-    const reader = createReader({ ...node.files, read: (...args) => node.saved.read(...args) }, limits);
-    const unitPaths = await pathsIn(foldersOf('system'), reader);
+export function searchClusterStartScripts(node: NodeFacts, limits: ClockAndSignal): Promise<StartScriptSearchResult> {
+  return node.cached('starters', async () => {
+    const reader = createBoundedFileReader({ ...node.files, read: (...args) => node.saved.read(...args) }, limits);
+    const unitPaths = await findEffectiveFilesByName(listSystemdConfigFolders('system'), reader);
     const sources = { reader, unitPaths, isOwnName: await ownNameTest(node) };
-    const boot = await readBootUnits(unitPaths, reader);
+    const boot = await readBootUnitGraph(unitPaths, reader);
     const entries = [
       ...unitEntries(boot, sources),
       ...(await initScriptEntries(sources)),
@@ -51,10 +51,10 @@ export function searchStarters(node: NodeFacts, limits: Limits): Promise<Search>
       })),
     ];
 
-    const needed = [...node.services, ...prerequisiteUnits(node.config).map(({ unit }) => unit)];
-    const starters: Starter[] = [];
+    const needed = [...node.services, ...listPrerequisiteUnits(node.config).map(({ unit }) => unit)];
+    const starters: ClusterStartScript[] = [];
     for (const { name, toDisable, trace, mustKeepRunning = false } of entries) {
-      const tracer = new Tracer(sources);
+      const tracer = new ScriptTracer(sources);
       await trace(tracer);
       const { actions } = tracer;
       if (!actions.some(({ daemon }) => daemon)) continue;
@@ -72,11 +72,11 @@ export function searchStarters(node: NodeFacts, limits: Limits): Promise<Search>
 }
 
 /** A unit that starts the cluster in ExecStartPost= exists for its ExecStart=, whatever that is. */
-function showsOtherPurpose({ daemon, stack }: Action): boolean {
+function showsOtherPurpose({ daemon, stack }: TracedScriptAction): boolean {
   return daemon === undefined || stack[0]?.word === 'ExecStartPost';
 }
 
-function findTriggeredUnits({ dependencies }: BootUnits): Set<string> {
+function findTriggeredUnits({ dependencies }: BootUnitGraph): Set<string> {
   const below = Map.groupBy(dependencies, ({ from }) => from);
   const units = new Set(dependencies.flatMap(({ to, by }) => (by === 'trigger' ? to : [])));
   for (const unit of units) for (const { to } of below.get(unit) ?? []) units.add(to);
@@ -84,32 +84,35 @@ function findTriggeredUnits({ dependencies }: BootUnits): Set<string> {
 }
 
 /** The name of a node is often its host name with a suffix, as in `n1-ring`. */
-async function ownNameTest({ files }: NodeFacts): Promise<TraceSources['isOwnName']> {
+async function ownNameTest({ files }: NodeFacts): Promise<ScriptTracerInputs['isOwnName']> {
   const [host = ''] = ((await files.read('/proc/sys/kernel/hostname')) ?? '').trim().toLowerCase().split('.');
   return name => name === 'localhost' || ['.', '-'].some(mark => `${name.toLowerCase()}.`.startsWith(host + mark));
 }
 
-function unitEntries(boot: BootUnits, sources: TraceSources): Entry[] {
+function unitEntries(boot: BootUnitGraph, sources: ScriptTracerInputs): Entry[] {
   // rc.local has an entry of its own, because it also runs if its unit is not enabled.
   const units = [...boot.units.values()].filter(({ name }) => !/^(rc[-.]|after-)local\.service$/.test(name));
   return units.map(unit => ({
     name: unit.name,
     toDisable: () => (pullsInOthers(unit.name, boot, sources) ? [] : findUnitsToDisable(unit.name, boot)),
-    mustKeepRunning: settingsOf(unit, 'Type').at(-1)?.value !== 'oneshot',
+    mustKeepRunning: listEffectiveSettings(unit, 'Type').at(-1)?.value !== 'oneshot',
     trace: tracer => tracer.traceUnit(unit),
   }));
 }
 
 /** True if a unit outside the cluster, such as its storage, starts only because this one does. */
-function pullsInOthers(name: string, { dependencies }: BootUnits, { unitPaths }: TraceSources): boolean {
+function pullsInOthers(name: string, { dependencies }: BootUnitGraph, { unitPaths }: ScriptTracerInputs): boolean {
   const isVendorTarget = (unit: string) => unit.endsWith('.target') && !unitPaths.get(unit)?.startsWith('/etc/');
   return dependencies
-    .filter(({ from, to }) => from === name && !isVendorTarget(to) && ![...clusterDaemons, ...companions].includes(to))
+    .filter(
+      ({ from, to }) =>
+        from === name && !isVendorTarget(to) && ![...clusterDaemonUnits, ...auxiliaryClusterUnits].includes(to),
+    )
     .some(({ to }) => !dependencies.some(other => other.to === to && other.from !== name));
 }
 
 /** Returns the unit itself or its timers, or nothing if the boot would start it even with those disabled. */
-function findUnitsToDisable(name: string, { dependencies }: BootUnits): string[] {
+function findUnitsToDisable(name: string, { dependencies }: BootUnitGraph): string[] {
   const listDependents = (unit: string) => dependencies.filter(({ to }) => to === unit);
   const links = listDependents(name).flatMap(puller =>
     puller.by === 'trigger' ? listDependents(puller.from) : puller,
@@ -118,10 +121,10 @@ function findUnitsToDisable(name: string, { dependencies }: BootUnits): string[]
 }
 
 /** systemd runs an enabled SysV script only if no unit has its name. */
-async function initScriptEntries({ reader, unitPaths }: TraceSources): Promise<Entry[]> {
+async function initScriptEntries({ reader, unitPaths }: ScriptTracerInputs): Promise<Entry[]> {
   const folders = ['/etc', '/etc/rc.d'].flatMap(root => [2, 3, 4, 5].map(level => `${root}/rc${level}.d`));
   const entries = new Map<string, Entry>();
-  for (const link of (await pathsIn(folders, reader)).keys()) {
+  for (const link of (await findEffectiveFilesByName(folders, reader)).keys()) {
     const script = link.slice('S00'.length);
     const name = `${script.replace(/\.sh$/, '')}.service`;
     if (!/^S\d\d/.test(link) || unitPaths.has(name)) continue;
@@ -132,8 +135,8 @@ async function initScriptEntries({ reader, unitPaths }: TraceSources): Promise<E
   return [...entries.values()];
 }
 
-async function rcLocalEntries({ reader, unitPaths }: TraceSources): Promise<Entry[]> {
-  if (!(await readSavedUnit('rc-local.service', unitPaths, reader))) return [];
+async function rcLocalEntries({ reader, unitPaths }: ScriptTracerInputs): Promise<Entry[]> {
+  if (!(await readUnitFileSettings('rc-local.service', unitPaths, reader))) return [];
   const entries = new Map<string, Entry>();
   for (const path of ['/etc/rc.local', '/etc/rc.d/rc.local', '/etc/init.d/boot.local', '/etc/init.d/after.local']) {
     const name = await reader.executable(path);

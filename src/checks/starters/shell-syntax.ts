@@ -1,7 +1,7 @@
 /** Parses a shell script far enough to tell its commands from comments and text. It accepts any input. */
 
 /** All words keep their quotes. */
-export interface Command {
+export interface ParsedShellCommand {
   readonly type: 'command';
   readonly line: number;
   readonly words: readonly string[];
@@ -13,18 +13,18 @@ export interface Command {
 
 interface Branch {
   readonly patterns: readonly string[];
-  readonly body: readonly Statement[];
+  readonly body: readonly ShellStatement[];
 }
 
-export type Statement =
-  | Command
-  | { readonly type: 'block'; readonly body: readonly Statement[] }
-  | { readonly type: 'function'; readonly name: string; readonly body: readonly Statement[] }
+export type ShellStatement =
+  | ParsedShellCommand
+  | { readonly type: 'block'; readonly body: readonly ShellStatement[] }
+  | { readonly type: 'function'; readonly name: string; readonly body: readonly ShellStatement[] }
   | {
       readonly type: 'for';
       readonly name: string;
       readonly items: readonly string[];
-      readonly body: readonly Statement[];
+      readonly body: readonly ShellStatement[];
     }
   | { readonly type: 'case'; readonly subject: string; readonly branches: readonly Branch[] };
 
@@ -38,7 +38,7 @@ const maxNesting = 50;
 const closers: Readonly<Record<string, string>> = { '"': '"', '`': '`', '(': ')', '$(': ')', '${': '}' };
 
 /** Returns the index after the character, escape, quotation or substitution that begins at `start`. */
-export function endOfPart(text: string, start: number, depth = 0): number {
+export function findEndOfShellWordPart(text: string, start: number, depth = 0): number {
   if (text[start] === '\\') return start + 2;
   if (text[start] === "'") return text.indexOf("'", start + 1) + 1 || text.length;
   const opener = text.slice(start, start + (text[start] === '$' ? 2 : 1));
@@ -50,7 +50,7 @@ export function endOfPart(text: string, start: number, depth = 0): number {
   while (index < text.length && text[index] !== closer) {
     const isComment = closer === ')' && /\s#/.test(text.slice(index - 1, index + 1));
     if (isComment) index = text.indexOf('\n', index) + 1 || text.length;
-    else index = special.includes(text.charAt(index)) ? endOfPart(text, index, depth + 1) : index + 1;
+    else index = special.includes(text.charAt(index)) ? findEndOfShellWordPart(text, index, depth + 1) : index + 1;
   }
   return index + 1;
 }
@@ -58,7 +58,7 @@ export function endOfPart(text: string, start: number, depth = 0): number {
 function endOfWord(text: string, start: number): number {
   let index = start;
   const opensArray = () => text[index] === '(' && text[index - 1] === '=';
-  while (/[^ \t\n;&|<>()]/.test(text.charAt(index)) || opensArray()) index = endOfPart(text, index);
+  while (/[^ \t\n;&|<>()]/.test(text.charAt(index)) || opensArray()) index = findEndOfShellWordPart(text, index);
   return index;
 }
 
@@ -90,11 +90,11 @@ function tokenize(text: string, firstLine: number): Token[] {
   return tokens;
 }
 
-export function splitWords(text: string): string[] {
+export function tokenizeShellWords(text: string): string[] {
   return tokenize(text, 1).flatMap(token => (token.isWord ? token.text : []));
 }
 
-export function parseShell(text: string, firstLine = 1): Statement[] {
+export function parseShellScript(text: string, firstLine = 1): ShellStatement[] {
   return new Parser(tokenize(text, firstLine)).parseUntil([]);
 }
 
@@ -117,8 +117,8 @@ class Parser {
     this.#tokens = tokens;
   }
 
-  parseUntil(ends: readonly string[]): Statement[] {
-    const statements: Statement[] = [];
+  parseUntil(ends: readonly string[]): ShellStatement[] {
+    const statements: ShellStatement[] = [];
     while (!this.#isAt(ends)) statements.push(...this.#parseNested());
     return statements;
   }
@@ -137,14 +137,14 @@ class Parser {
     return this.#tokens.slice(start, this.#index).flatMap(token => (token.isWord ? token.text : []));
   }
 
-  #parseNested(): Statement[] {
+  #parseNested(): ShellStatement[] {
     if (++this.#depth > maxNesting) this.#index = this.#tokens.length;
     const statement = this.#parseStatement();
     this.#depth--;
     return statement ? [statement] : [];
   }
 
-  #parseStatement(): Statement | undefined {
+  #parseStatement(): ShellStatement | undefined {
     const token = this.#tokens[this.#index];
     const ends = blockEnds.get(this.#peek());
     if (ends) return this.#parseBlock(ends);
@@ -160,21 +160,21 @@ class Parser {
     return { type: 'for', name, items: keyword === 'in' ? items : ['"$@"'], body: this.#parseNested() };
   }
 
-  #parseBlock(ends: readonly string[]): Statement {
+  #parseBlock(ends: readonly string[]): ShellStatement {
     this.#index++;
     const body = this.parseUntil(ends);
     if (this.#peek() !== 'else') this.#index++;
     return { type: 'block', body };
   }
 
-  #parseFunction(): Statement {
+  #parseFunction(): ShellStatement {
     const name = this.#wordsUntil('(', '{').at(-1) ?? '';
     if (this.#peek(1) === ')') this.#index += 2;
     while (this.#peek() === '\n') this.#index++;
     return { type: 'function', name, body: this.#parseNested() };
   }
 
-  #parseCase(): Statement {
+  #parseCase(): ShellStatement {
     const [, subject = ''] = this.#wordsUntil('in');
     const branches: Branch[] = [];
     while (!this.#isAt(['esac'])) {
@@ -185,7 +185,7 @@ class Parser {
     return { type: 'case', subject, branches };
   }
 
-  #parseCommand(line: number): Command {
+  #parseCommand(line: number): ParsedShellCommand {
     let back = -1;
     while (this.#peek(back) === '\n') back--;
     const isConditional = ['&&', '||'].includes(this.#peek(back));

@@ -1,11 +1,11 @@
 /** Expands the words of a shell command, as far as that is possible without running anything. */
 import { dirname } from 'node:path';
-import { endOfPart, splitWords } from './shell-syntax.ts';
+import { findEndOfShellWordPart, tokenizeShellWords } from './shell-syntax.ts';
 
 /** Stands for a value that only a run of the script would show. */
-export const unknown = '\ufffd';
+export const unknownValueMarker = '\ufffd';
 
-export interface Scope {
+export interface ShellScope {
   readonly variables: Map<string, string>;
   /** The path of the script, and then `$1`, `$2` and so on. */
   readonly args: string[];
@@ -16,28 +16,28 @@ const separator = '\0';
 /** A script that doubles a variable in a loop must not fill the memory. */
 const maxLength = 4096;
 
-export function expandWords(words: readonly string[], scope: Scope): string[] {
+export function expandShellWords(words: readonly string[], scope: ShellScope): string[] {
   const fields = words.flatMap(expandBraces).flatMap(word => expand(word, scope, false).split(separator));
   return fields.filter(field => field !== '');
 }
 
-export function isAssignment(word: string): boolean {
+export function isShellAssignment(word: string): boolean {
   return /^\w+\+?=/.test(word);
 }
 
-export function assign(word: string, scope: Scope): void {
+export function applyShellAssignment(word: string, scope: ShellScope): void {
   const [, name = '', plus, text = ''] = /^(\w+)(\+)?=(.*)$/s.exec(word) ?? [];
   const earlier = plus ? (scope.variables.get(name) ?? '') : '';
   const value = text.startsWith('(')
-    ? [earlier, ...expandWords(splitWords(text), scope)].join(separator)
+    ? [earlier, ...expandShellWords(tokenizeShellWords(text), scope)].join(separator)
     : earlier + expand(text, scope, false).replaceAll(separator, ' ');
   scope.variables.set(name, value.slice(0, maxLength));
 }
 
 /** Returns the scripts in the `$(…)` and the backticks of a word. */
-export function substitutionsIn(word: string, isQuoted = false): string[] {
+export function findCommandSubstitutions(word: string, isQuoted = false): string[] {
   return splitParts(word, isQuoted).flatMap(part => {
-    if (part.startsWith('"')) return substitutionsIn(part.slice(1, -1), true);
+    if (part.startsWith('"')) return findCommandSubstitutions(part.slice(1, -1), true);
     return /^(?:\$\((?!\()|`)(.*).$/s.exec(part)?.[1] ?? [];
   });
 }
@@ -52,15 +52,15 @@ function splitParts(word: string, isQuoted: boolean): string[] {
   const parts: string[] = [];
   for (let start = 0; start < Math.min(word.length, maxLength);) {
     plain.lastIndex = start;
-    const end = plain.test(word) ? plain.lastIndex : endOfPart(word, start);
+    const end = plain.test(word) ? plain.lastIndex : findEndOfShellWordPart(word, start);
     parts.push(word.slice(start, end));
     start = end;
   }
   return parts;
 }
 
-function expand(word: string, scope: Scope, isQuoted: boolean): string {
-  if (word.length > maxLength) return unknown;
+function expand(word: string, scope: ShellScope, isQuoted: boolean): string {
+  if (word.length > maxLength) return unknownValueMarker;
   const parts = splitParts(word, isQuoted).map(part => {
     if (part.startsWith("'") && !isQuoted) return part.slice(1, -1);
     if (part.startsWith('"')) return expand(part.slice(1, -1), scope, true);
@@ -73,24 +73,24 @@ function expand(word: string, scope: Scope, isQuoted: boolean): string {
 }
 
 /** Knows the two idioms by which scripts find a program, and their own folder. */
-function guessSubstitution(substitution: string, { args: [script = ''] }: Scope): string {
+function guessSubstitution(substitution: string, { args: [script = ''] }: ShellScope): string {
   if (/dirname .*\$\{?(0|BASH_SOURCE)/.test(substitution)) return dirname(script);
-  return /^\W+(?:which|command -v|type -[pP]) ([\w-]+)/.exec(substitution)?.[1] ?? unknown;
+  return /^\W+(?:which|command -v|type -[pP]) ([\w-]+)/.exec(substitution)?.[1] ?? unknownValueMarker;
 }
 
-function useDefault(name: string, modifier: string, value: string, { variables }: Scope): string {
+function useDefault(name: string, modifier: string, value: string, { variables }: ShellScope): string {
   if (/^:?=/.test(modifier)) variables.set(name, value);
   return value;
 }
 
-function expandVariable(reference: string, scope: Scope): string {
+function expandVariable(reference: string, scope: ShellScope): string {
   const [, name = '', modifier = ''] = /^\$\{?(\w+|[@*])(?:\[[@*]\])?(.*?)\}?$/s.exec(reference) ?? [];
   if (name === '@' || name === '*') return scope.args.slice(1).join(name === '@' ? separator : ' ');
 
   const value = /^\d+$/.test(name) ? (scope.args[Number(name)] ?? '') : scope.variables.get(name);
   const fallback = /^:?[-=](.*)$/s.exec(modifier)?.[1];
   if (fallback !== undefined && !value) return useDefault(name, modifier, expand(fallback, scope, true), scope);
-  if (value === undefined) return unknown;
+  if (value === undefined) return unknownValueMarker;
   if (modifier === '%/*') return dirname(value);
-  return /^(:?[-=?]|$)/.test(modifier) ? value : unknown;
+  return /^(:?[-=?]|$)/.test(modifier) ? value : unknownValueMarker;
 }

@@ -3,18 +3,36 @@
  * so it takes both branches of each `if`.
  */
 import { basename, resolve } from 'node:path';
-import { clusterDaemons, pcsd, pcsdRuby, qdevice, sbds } from '../../cluster/units.ts';
-import { variables as variablesIn } from '../../systemd/environment-file.ts';
-import { readSavedUnit, settingsOf, unitsNamedBy, type SavedUnit, type UnitPaths } from './boot-units.ts';
-import { isPassive, stopsCluster, unitsStartedBy, unwrap } from './commands.ts';
-import { partsIn, type CronJob } from './cron.ts';
-import { pythonAsShell } from './python.ts';
-import type { Reader } from './reader.ts';
-import { parseShell, splitWords, type Command, type Statement } from './shell-syntax.ts';
-import { assign, expandWords, isAssignment, substitutionsIn, unknown, type Scope } from './shell-words.ts';
+import { clusterDaemonUnits, pcsd, pcsdRuby, qdevice, sbdUnits } from '../../cluster/units.ts';
+import { parseEnvironmentFile } from '../../systemd/environment-file.ts';
+import {
+  listEffectiveSettings,
+  listUnitsPulledInBy,
+  readUnitFileSettings,
+  type UnitFilePathByName,
+  type UnitFileSettings,
+} from './boot-units.ts';
+import {
+  isClusterStopCommand,
+  isWaitTestOrLogCommand,
+  listUnitsStartedByCommand,
+  stripWrapperCommands,
+} from './commands.ts';
+import { listRunPartsFiles, type CronJob } from './cron.ts';
+import { translatePythonToShell } from './python.ts';
+import type { BoundedFileReader } from './reader.ts';
+import { parseShellScript, tokenizeShellWords, type ParsedShellCommand, type ShellStatement } from './shell-syntax.ts';
+import {
+  applyShellAssignment,
+  expandShellWords,
+  findCommandSubstitutions,
+  isShellAssignment,
+  unknownValueMarker,
+  type ShellScope,
+} from './shell-words.ts';
 
 /** A command in a file. Each turn of a loop has the same object, so places compare by identity. */
-export interface Place {
+export interface ScriptLocation {
   readonly file: string;
   readonly line: number;
   readonly syntax: 'unit' | 'cron' | 'shell' | 'python';
@@ -22,28 +40,28 @@ export interface Place {
   readonly word: string;
 }
 
-export interface Action {
+export interface TracedScriptAction {
   /** The calls that lead to the command, and last the command itself. */
-  readonly stack: readonly Place[];
+  readonly stack: readonly ScriptLocation[];
   /** The daemon that the command starts, or undefined for any other work. */
   readonly daemon: string | undefined;
   /** True if that work is to stop or disable the cluster. */
   readonly isStop?: boolean;
 }
 
-export interface TraceSources {
-  readonly reader: Reader;
-  readonly unitPaths: UnitPaths;
+export interface ScriptTracerInputs {
+  readonly reader: BoundedFileReader;
+  readonly unitPaths: UnitFilePathByName;
   readonly isOwnName: (name: string) => boolean;
 }
 
-interface Frame extends Scope, Pick<Place, 'file' | 'syntax'> {
-  readonly stack: readonly Place[];
-  readonly functions: Map<string, { readonly file: string; readonly body: readonly Statement[] }>;
+interface Frame extends ShellScope, Pick<ScriptLocation, 'file' | 'syntax'> {
+  readonly stack: readonly ScriptLocation[];
+  readonly functions: Map<string, { readonly file: string; readonly body: readonly ShellStatement[] }>;
 }
 
 /** A start script may start these beside the daemons. muster starts them too, or the daemons pull them in. */
-export const companions = [pcsd, pcsdRuby, qdevice, ...sbds];
+export const auxiliaryClusterUnits = [pcsd, pcsdRuby, qdevice, ...sbdUnits];
 const usualPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const initLibraries = /\/(lsb\/init-functions|init\.d\/functions|rc\.status|init\/vars\.sh|etc\/profile)$/;
 const passiveOutputs = /^\/dev\/(null|console|kmsg|tty|std|tcp)|\b(log|lock|out)\b/;
@@ -51,29 +69,34 @@ const shells = /^(ba|da|k|z)?sh$/;
 const pythons = /^(platform-)?python[\d.]*$/;
 const limits = { depth: 12, steps: 5000, words: 200 };
 
-function newFrame(file: string, stack: readonly Place[], variables: Iterable<[string, string]> = []): Frame {
+function newFrame(file: string, stack: readonly ScriptLocation[], variables: Iterable<[string, string]> = []): Frame {
   const environment = new Map([['PATH', usualPath], ['HOME', '/root'], ...variables]);
   return { file, stack, syntax: 'shell', args: [file], variables: environment, functions: new Map() };
 }
 
-function resolveInScope({ variables }: Scope, ...parts: string[]): string {
+function resolveInScope({ variables }: ShellScope, ...parts: string[]): string {
   return resolve('/', variables.get('PWD') ?? '', ...parts.map(part => part.replace(/^~(?=\/|$)/, '/root')));
 }
 
 /** Collects the actions of one thing that the boot runs. */
-export class Tracer {
-  readonly actions: Action[] = [];
-  readonly #sources: TraceSources;
-  readonly #places = new Map<Command, Place>();
+export class ScriptTracer {
+  readonly actions: TracedScriptAction[] = [];
+  readonly #sources: ScriptTracerInputs;
+  readonly #places = new Map<ParsedShellCommand, ScriptLocation>();
   #steps = 0;
 
-  constructor(sources: TraceSources) {
+  constructor(sources: ScriptTracerInputs) {
     this.#sources = sources;
   }
 
-  async traceUnit(unit: SavedUnit, stack: readonly Place[] = []): Promise<void> {
+  async traceUnit(unit: UnitFileSettings, stack: readonly ScriptLocation[] = []): Promise<void> {
     const environment = await this.#readEnvironment(unit);
-    for (const { file, line, key, value } of settingsOf(unit, 'ExecStartPre', 'ExecStart', 'ExecStartPost')) {
+    for (const { file, line, key, value } of listEffectiveSettings(
+      unit,
+      'ExecStartPre',
+      'ExecStart',
+      'ExecStartPost',
+    )) {
       const frame = newFrame(file, [...stack, { file, line, syntax: 'unit', word: key }], environment);
       const text = value.replace(/^[-:+!]*(?:@[-:+!]*(\S+)\s+\S+)?/, '$1').replaceAll('$$', '$');
       await this.#traceText(text, frame);
@@ -89,13 +112,14 @@ export class Tracer {
     return this.#traceScript([path, 'start'], newFrame(path, []));
   }
 
-  async #readEnvironment(unit: SavedUnit): Promise<ReadonlyMap<string, string>> {
-    const words = settingsOf(unit, 'Environment').flatMap(({ value }) => splitWords(value));
-    const lines = expandWords(words, { variables: new Map(), args: [] });
-    for (const { value } of settingsOf(unit, 'WorkingDirectory')) lines.push(`PWD=${value.replace(/^-/, '')}`);
-    for (const { value } of settingsOf(unit, 'EnvironmentFile'))
+  async #readEnvironment(unit: UnitFileSettings): Promise<ReadonlyMap<string, string>> {
+    const words = listEffectiveSettings(unit, 'Environment').flatMap(({ value }) => tokenizeShellWords(value));
+    const lines = expandShellWords(words, { variables: new Map(), args: [] });
+    for (const { value } of listEffectiveSettings(unit, 'WorkingDirectory'))
+      lines.push(`PWD=${value.replace(/^-/, '')}`);
+    for (const { value } of listEffectiveSettings(unit, 'EnvironmentFile'))
       lines.push((await this.#sources.reader.read(resolve('/', value.replace(/^-/, '')))) ?? '');
-    return variablesIn(lines.join('\n'));
+    return parseEnvironmentFile(lines.join('\n'));
   }
 
   #record({ stack }: Frame, daemon?: string): void {
@@ -104,10 +128,10 @@ export class Tracer {
 
   /** Follows commands that stand within the current one, as after `sh -c`. */
   #traceText(text: string, frame: Frame): Promise<void> {
-    return this.#traceAll(parseShell(text, frame.stack.at(-1)?.line), frame);
+    return this.#traceAll(parseShellScript(text, frame.stack.at(-1)?.line), frame);
   }
 
-  async #traceAll(statements: readonly Statement[], frame: Frame): Promise<void> {
+  async #traceAll(statements: readonly ShellStatement[], frame: Frame): Promise<void> {
     for (const statement of statements) {
       this.#steps++;
       const isOverLimit = this.#steps > limits.steps || frame.stack.length > limits.depth;
@@ -121,7 +145,7 @@ export class Tracer {
     }
   }
 
-  async #traceStatement(statement: Statement, frame: Frame): Promise<void> {
+  async #traceStatement(statement: ShellStatement, frame: Frame): Promise<void> {
     switch (statement.type) {
       case 'command':
         return this.#traceCommand(statement, frame);
@@ -134,8 +158,8 @@ export class Tracer {
         for (const body of branchesTaken(statement, frame)) await this.#traceAll(body, frame);
         return;
       case 'for': {
-        const items = expandWords(statement.items.slice(0, limits.words), frame).slice(0, limits.words);
-        for (const item of items.length > 0 ? items : [unknown]) {
+        const items = expandShellWords(statement.items.slice(0, limits.words), frame).slice(0, limits.words);
+        for (const item of items.length > 0 ? items : [unknownValueMarker]) {
           frame.variables.set(statement.name, item);
           await this.#traceAll(statement.body, frame);
         }
@@ -143,10 +167,10 @@ export class Tracer {
     }
   }
 
-  async #traceCommand(command: Command, caller: Frame): Promise<void> {
+  async #traceCommand(command: ParsedShellCommand, caller: Frame): Promise<void> {
     const words = command.words.slice(0, limits.words);
     const isDeclaration = /^(export|local|readonly|declare|typeset)$/.test(words[0] ?? '');
-    const program = isDeclaration ? undefined : words.find(word => !isAssignment(word));
+    const program = isDeclaration ? undefined : words.find(word => !isShellAssignment(word));
     const rest = program === undefined ? [] : words.splice(words.indexOf(program));
 
     const { file, syntax } = caller;
@@ -156,10 +180,11 @@ export class Tracer {
 
     // `true` before a command would not switch off its substitutions, so they do not count as called by it.
     const around = { ...caller, stack: [...caller.stack, { ...place, word: '' }] };
-    for (const text of [...words, ...rest].flatMap(word => substitutionsIn(word))) await this.#traceText(text, around);
-    for (const word of words.filter(isAssignment)) assign(word, frame);
-    if (expandWords(command.outputs, frame).some(path => !passiveOutputs.test(path))) this.#record(caller);
-    await this.#traceCall(unwrap(expandWords(rest, frame).slice(0, limits.words)), frame);
+    for (const text of [...words, ...rest].flatMap(word => findCommandSubstitutions(word)))
+      await this.#traceText(text, around);
+    for (const word of words.filter(isShellAssignment)) applyShellAssignment(word, frame);
+    if (expandShellWords(command.outputs, frame).some(path => !passiveOutputs.test(path))) this.#record(caller);
+    await this.#traceCall(stripWrapperCommands(expandShellWords(rest, frame).slice(0, limits.words)), frame);
   }
 
   async #traceCall(argv: readonly string[], frame: Frame): Promise<void> {
@@ -188,10 +213,10 @@ export class Tracer {
   }
 
   async #traceProgram(argv: readonly string[], frame: Frame): Promise<void> {
-    if (isPassive(argv)) return;
-    const units = unitsStartedBy(argv, this.#sources.isOwnName);
+    if (isWaitTestOrLogCommand(argv)) return;
+    const units = listUnitsStartedByCommand(argv, this.#sources.isOwnName);
     if (units.length > 0) return this.#traceStarts(units, frame);
-    if (stopsCluster(argv, this.#sources.isOwnName)) {
+    if (isClusterStopCommand(argv, this.#sources.isOwnName)) {
       this.actions.push({ stack: frame.stack, daemon: undefined, isStop: true });
       return;
     }
@@ -210,19 +235,19 @@ export class Tracer {
     const isInline = option >= 0 && (option < operand || ['su', 'runuser'].includes(name));
     if (!isInline) return this.#traceScript(args.slice(operand), frame, name);
     const [text = '', ...rest] = args.slice(option + 1);
-    return this.#traceText(pythons.test(name) ? pythonAsShell(text) : text, { ...frame, args: rest });
+    return this.#traceText(pythons.test(name) ? translatePythonToShell(text) : text, { ...frame, args: rest });
   }
 
   async #traceStarts(units: readonly string[], frame: Frame): Promise<void> {
     const names = new Set(units);
     for (const name of names) {
-      if (clusterDaemons.includes(name)) this.#record(frame, name);
-      if ([...clusterDaemons, ...companions].includes(name)) continue;
+      if (clusterDaemonUnits.includes(name)) this.#record(frame, name);
+      if ([...clusterDaemonUnits, ...auxiliaryClusterUnits].includes(name)) continue;
 
       this.#record(frame);
-      const unit = await readSavedUnit(name, this.#sources.unitPaths, this.#sources.reader);
+      const unit = await readUnitFileSettings(name, this.#sources.unitPaths, this.#sources.reader);
       if (!unit) continue;
-      if (name.endsWith('.target')) for (const member of unitsNamedBy(unit)) names.add(member);
+      if (name.endsWith('.target')) for (const member of listUnitsPulledInBy(unit)) names.add(member);
       await this.traceUnit(unit, frame.stack);
     }
   }
@@ -230,7 +255,7 @@ export class Tracer {
   async #traceParts(folder: string, frame: Frame): Promise<void> {
     // Other scripts may come into the folder later, so its line must stay.
     this.#record(frame);
-    for (const path of await partsIn(folder, this.#sources.reader)) await this.#traceScript([path], frame);
+    for (const path of await listRunPartsFiles(folder, this.#sources.reader)) await this.#traceScript([path], frame);
   }
 
   async #traceSourced(file: string, frame: Frame): Promise<void> {
@@ -248,9 +273,11 @@ export class Tracer {
       return;
     }
 
-    const language = interpreter ?? basename(unwrap(splitWords(/^#!(.{1,255})/.exec(text)?.[1] ?? 'sh'))[0] ?? '');
+    const language =
+      interpreter ??
+      basename(stripWrapperCommands(tokenizeShellWords(/^#!(.{1,255})/.exec(text)?.[1] ?? 'sh'))[0] ?? '');
     const frame = { ...newFrame(file, caller.stack, caller.variables), args: [file, ...args] };
-    if (pythons.test(language)) await this.#traceFile(pythonAsShell(text), { ...frame, syntax: 'python' });
+    if (pythons.test(language)) await this.#traceFile(translatePythonToShell(text), { ...frame, syntax: 'python' });
     else if (shells.test(language)) await this.#traceFile(text, frame);
     else this.#record(caller);
   }
@@ -258,7 +285,7 @@ export class Tracer {
   /** Parsing counts towards the limit, because a script may call a long one many times. */
   #traceFile(text: string, frame: Frame): Promise<void> {
     this.#steps += text.length / 200;
-    return this.#traceAll(parseShell(text), frame);
+    return this.#traceAll(parseShellScript(text), frame);
   }
 
   async #findProgram(program: string, frame: Frame): Promise<string | undefined> {
@@ -272,18 +299,21 @@ export class Tracer {
   }
 }
 
-function endsBlock(statement: Statement): boolean {
+function endsBlock(statement: ShellStatement): boolean {
   if (statement.type !== 'command' || statement.isConditional) return false;
   return ['exit', 'return'].includes(statement.words[0] ?? '');
 }
 
 /** Returns the branches up to the first that certainly matches. A pattern with wildcards may match. */
-function branchesTaken({ subject, branches }: Statement & { type: 'case' }, scope: Scope): (readonly Statement[])[] {
-  const valueOf = (word: string) => expandWords([word], scope).join(' ');
+function branchesTaken(
+  { subject, branches }: ShellStatement & { type: 'case' },
+  scope: ShellScope,
+): (readonly ShellStatement[])[] {
+  const valueOf = (word: string) => expandShellWords([word], scope).join(' ');
   const value = valueOf(subject);
-  if (value.includes(unknown)) return branches.map(({ body }) => body);
+  if (value.includes(unknownValueMarker)) return branches.map(({ body }) => body);
 
-  const taken: (readonly Statement[])[] = [];
+  const taken: (readonly ShellStatement[])[] = [];
   for (const { patterns, body } of branches) {
     const texts = patterns.map(valueOf);
     if (texts.includes(value)) return [...taken, body];

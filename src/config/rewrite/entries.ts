@@ -1,20 +1,20 @@
 /** Works out which prerequisites a person meant by an entry, a list item or a top-level key that muster refuses. */
-import { completeUnitName, isUnitName } from '../../systemd/unit-name.ts';
-import { asName } from '../derived-name.ts';
-import { prerequisiteName } from '../fields.ts';
-import { fieldNames } from '../habits.ts';
-import { adviceForColon } from '../known-keys.ts';
-import { plainWord } from '../other-words.ts';
-import { isFields, wordOf, wordsIn, type Fields, type Plain } from '../plain.ts';
-import { isKind, kindMeantBy, type Remarks } from './keys.ts';
-import { fromFields } from './other-tools.ts';
-import { fromThing, isThing } from './things.ts';
+import { addDefaultUnitSuffix, isUnitName } from '../../systemd/unit-name.ts';
+import { sanitizePrerequisiteName } from '../derived-name.ts';
+import { prerequisiteNamePattern } from '../fields.ts';
+import { reservedFieldNames } from '../habits.ts';
+import { hintForMissingColonSpace } from '../known-keys.ts';
+import { normalizeKeySpelling } from '../other-words.ts';
+import { isPlainMapping, scalarToString, splitScalarIntoWords, type PlainMapping, type PlainValue } from '../plain.ts';
+import { guessIntendedKind, isPrerequisiteKind, type HintRemarks } from './keys.ts';
+import { translateForeignFields } from './other-tools.ts';
+import { hasSubstituteKind, translateUnsupportedKind } from './things.ts';
 
 /** One prerequisite in muster's form. It has no name if the person gave none. */
-export interface Meant {
+export interface GuessedPrerequisite {
   readonly name?: string | undefined;
   /** Undefined if muster does not know what is meant. */
-  readonly fields: Fields | undefined;
+  readonly fields: PlainMapping | undefined;
 }
 
 /** The keys under which other tools list what to wait for. */
@@ -22,55 +22,67 @@ const headings =
   /^(after|requires|wants|needs|dependson|dependencies|requirements|conditions|waitfor|services|units|tasks|checks|requiresmountsfor)$/;
 
 /** True if the key itself says that its value is something to wait for. */
-export const isKnownKey = (key: string): boolean =>
-  headings.test(plainWord(key)) || isThing(key) || kindOfKey(key) !== undefined;
+export const isPrerequisiteLikeKey = (key: string): boolean =>
+  headings.test(normalizeKeySpelling(key)) || hasSubstituteKind(key) || findKindForKey(key) !== undefined;
 
 /** A text in a list of prerequisites is a unit. Several words need their suffixes, or they may be a command. */
-function guessUnits(text: Plain): Meant[] {
-  const words = wordsIn(text);
-  if (adviceForColon(wordOf(text))) return [{ fields: undefined }];
+function guessUnits(text: PlainValue): GuessedPrerequisite[] {
+  const words = splitScalarIntoWords(text);
+  if (hintForMissingColonSpace(scalarToString(text))) return [{ fields: undefined }];
   const areUnits = words.every(isUnitName) || (typeof text === 'string' && /^[a-z][\w@-]*(, ?[\w@-]+)*$/i.test(text));
-  return areUnits ? words.map(word => ({ fields: { unit: completeUnitName(word) } })) : [{ fields: undefined }];
+  return areUnits ? words.map(word => ({ fields: { unit: addDefaultUnitSuffix(word) } })) : [{ fields: undefined }];
 }
 
-export function meantByItem(item: Plain, remarks: Remarks): Meant[] {
-  if (Array.isArray(item)) return item.flatMap(inner => meantByItem(inner, remarks));
-  if (!isFields(item)) return guessUnits(item);
+export function guessPrerequisitesFromItem(item: PlainValue, remarks: HintRemarks): GuessedPrerequisite[] {
+  if (Array.isArray(item)) return item.flatMap(inner => guessPrerequisitesFromItem(inner, remarks));
+  if (!isPlainMapping(item)) return guessUnits(item);
 
   const { name, ...rest } = item;
   if (typeof name === 'string') return [guessFromNamedItem(name, rest, remarks)];
 
   const [[key, value] = ['', null], ...more] = Object.entries(item);
-  if (more.length === 0) return meantByEntry(key, value, remarks);
+  if (more.length === 0) return guessPrerequisitesFromEntry(key, value, remarks);
   // The fields of `- data:` are not indented far enough.
-  if (value === null) return meantByEntry(key, Object.fromEntries(more), remarks);
+  if (value === null) return guessPrerequisitesFromEntry(key, Object.fromEntries(more), remarks);
   // The same goes for those below `- data: { mount: … }` and `- store: a.service`.
-  const inner = isUnitName(wordOf(value)) ? { unit: value } : value;
-  if (isFields(inner) && hasKind(inner) && !isKnownKey(key) && more.every(([field]) => !(field in inner)))
-    return meantByEntry(key, { ...inner, ...Object.fromEntries(more) }, remarks);
-  return [{ fields: fromFields(item, remarks) }];
+  const inner = isUnitName(scalarToString(value)) ? { unit: value } : value;
+  if (
+    isPlainMapping(inner) &&
+    hasKind(inner) &&
+    !isPrerequisiteLikeKey(key) &&
+    more.every(([field]) => !(field in inner))
+  )
+    return guessPrerequisitesFromEntry(key, { ...inner, ...Object.fromEntries(more) }, remarks);
+  return [{ fields: translateForeignFields(item, remarks) }];
 }
 
 /** In Ansible, `name` stands beside the other fields. Without a kind among them, it names a unit. */
-function guessFromNamedItem(name: string, rest: Fields, remarks: Remarks): Meant {
-  const fields = fromFields(rest, remarks);
-  if (hasKind(fields)) return { name: asName(name) || undefined, fields };
+function guessFromNamedItem(name: string, rest: PlainMapping, remarks: HintRemarks): GuessedPrerequisite {
+  const fields = translateForeignFields(rest, remarks);
+  if (hasKind(fields)) return { name: sanitizePrerequisiteName(name) || undefined, fields };
   return {
-    fields: fromFields('type' in rest || 'kind' in rest ? { ...rest, name } : { unit: name, ...rest }, remarks),
+    fields: translateForeignFields(
+      'type' in rest || 'kind' in rest ? { ...rest, name } : { unit: name, ...rest },
+      remarks,
+    ),
   };
 }
 
-export function meantByEntry(key: string, value: Plain, remarks: Remarks): Meant[] {
+export function guessPrerequisitesFromEntry(
+  key: string,
+  value: PlainValue,
+  remarks: HintRemarks,
+): GuessedPrerequisite[] {
   if (key === 'services' && /corosync|pacemaker|pcsd/.test(JSON.stringify(value))) return [];
-  if (headings.test(plainWord(key))) return guessUnderHeading(key, value, remarks);
-  if (fieldNames.includes(key) || /^(before|conflicts)$/i.test(key)) return [];
-  if (isFields(value)) return guessFromMapping(key, value, remarks);
+  if (headings.test(normalizeKeySpelling(key))) return guessUnderHeading(key, value, remarks);
+  if (reservedFieldNames.includes(key) || /^(before|conflicts)$/i.test(key)) return [];
+  if (isPlainMapping(value)) return guessFromMapping(key, value, remarks);
 
   if (value === null) return isUnitName(key) ? guessUnits(key) : [];
-  const kind = kindOfKey(key);
+  const kind = findKindForKey(key);
   if (kind !== undefined) {
     const subjects = Array.isArray(value) && kind !== 'command' && !/^a(ll|ny)$/.test(kind) ? value : [value];
-    return subjects.map(subject => ({ fields: fromFields({ [kind]: subject }, remarks) }));
+    return subjects.map(subject => ({ fields: translateForeignFields({ [kind]: subject }, remarks) }));
   }
 
   const joined = joinItems(value);
@@ -79,67 +91,74 @@ export function meantByEntry(key: string, value: Plain, remarks: Remarks): Meant
 }
 
 /** Joins the fields of one prerequisite, if each of them has a `- ` before it. */
-function joinItems(value: Plain): Fields | undefined {
-  if (!Array.isArray(value) || !value.every(isFields) || value.filter(hasKind).length > 1) return undefined;
-  const pairs = value.flatMap(Object.entries<Plain>);
+function joinItems(value: PlainValue): PlainMapping | undefined {
+  if (!Array.isArray(value) || !value.every(isPlainMapping) || value.filter(hasKind).length > 1) return undefined;
+  const pairs = value.flatMap(Object.entries<PlainValue>);
   return new Map(pairs).size === pairs.length ? Object.fromEntries(pairs) : undefined;
 }
 
 /** Only a known key says what a text stands for. A list under a name needs a kind in each part. */
-function guessFromValue(key: string, value: Plain, remarks: Remarks): Fields | undefined {
-  if (Array.isArray(value)) return fromFields({ all: value }, remarks);
+function guessFromValue(key: string, value: PlainValue, remarks: HintRemarks): PlainMapping | undefined {
+  if (Array.isArray(value)) return translateForeignFields({ all: value }, remarks);
   if (/^(host|server|gateway|gw)$/.test(key)) return { ping: value };
-  return ambiguousKindWords.test(key) ? fromFields({ [key]: value }, remarks) : fromThing(key, wordOf(value), remarks);
+  return ambiguousKindWords.test(key)
+    ? translateForeignFields({ [key]: value }, remarks)
+    : translateUnsupportedKind(key, scalarToString(value), remarks);
 }
 
-function guessUnderHeading(key: string, value: Plain, remarks: Remarks): Meant[] {
+function guessUnderHeading(key: string, value: PlainValue, remarks: HintRemarks): GuessedPrerequisite[] {
   if (/mountsfor$/i.test(key))
     return [value]
       .flat()
-      .flatMap(wordsIn)
+      .flatMap(splitScalarIntoWords)
       .map(mount => ({ fields: { mount } }));
-  if (!isFields(value)) return meantByItem(value, remarks);
-  const whole = fromFields({ [key]: value }, remarks);
-  if (hasKind(whole) && !Object.values(value).some(isFields)) return [{ fields: whole }];
-  return Object.entries(value).flatMap(([name, fields]) => meantByEntry(name, fields ?? {}, remarks));
+  if (!isPlainMapping(value)) return guessPrerequisitesFromItem(value, remarks);
+  const whole = translateForeignFields({ [key]: value }, remarks);
+  if (hasKind(whole) && !Object.values(value).some(isPlainMapping)) return [{ fields: whole }];
+  return Object.entries(value).flatMap(([name, fields]) => guessPrerequisitesFromEntry(name, fields ?? {}, remarks));
 }
 
-function guessFromMapping(key: string, value: Fields, remarks: Remarks): Meant[] {
-  const fields = fromFields(value, remarks);
+function guessFromMapping(key: string, value: PlainMapping, remarks: HintRemarks): GuessedPrerequisite[] {
+  const fields = translateForeignFields(value, remarks);
   const kind = findExactKind(key);
-  const isBySubject = Object.values(value).every(inner => inner === null || isFields(inner));
-  if (kind !== undefined && isBySubject && !Object.keys(value).some(isKind))
+  const isBySubject = Object.values(value).every(inner => inner === null || isPlainMapping(inner));
+  if (kind !== undefined && isBySubject && !Object.keys(value).some(isPrerequisiteKind))
     return Object.entries(value).map(([subject, state]) => ({
       fields: translateGossCheck(kind, subject, state, remarks),
     }));
 
   // The key may be the kind or a module, as in `service: { name: iscsid }`.
-  const whole = fromFields({ [key]: value }, remarks);
+  const whole = translateForeignFields({ [key]: value }, remarks);
   const isOwnName =
-    kind === undefined || kind in value || Object.keys(value).some(field => isKind(field) && field !== 'path');
+    kind === undefined ||
+    kind in value ||
+    Object.keys(value).some(field => isPrerequisiteKind(field) && field !== 'path');
   if (hasKind(fields) && isOwnName && !('name' in value)) return [{ name: deriveNameFromKey(key), fields }];
-  if (hasKind(whole) && !Object.values(whole).some(isFields)) return [{ fields: whole }];
+  if (hasKind(whole) && !Object.values(whole).some(isPlainMapping)) return [{ fields: whole }];
   if (hasKind(fields)) return [{ name: deriveNameFromKey(key), fields }];
 
   return [guessFromUnitKey(key, value, remarks)];
 }
 
 /** The key may be the unit, as in `iscsid: { condition: service_started }`. */
-function guessFromUnitKey(key: string, value: Fields, remarks: Remarks): Meant {
+function guessFromUnitKey(key: string, value: PlainMapping, remarks: HintRemarks): GuessedPrerequisite {
   const isUnit = isUnitName(key) || hasStateField(value);
-  const name = prerequisiteName.test(key) ? key : undefined;
-  return { name, fields: isUnit ? fromFields({ unit: completeUnitName(key), ...value }, remarks) : undefined };
+  const name = prerequisiteNamePattern.test(key) ? key : undefined;
+  return {
+    name,
+    fields: isUnit ? translateForeignFields({ unit: addDefaultUnitSuffix(key), ...value }, remarks) : undefined,
+  };
 }
 
-const hasStateField = (fields: Fields): boolean =>
+const hasStateField = (fields: PlainMapping): boolean =>
   ['state', 'condition', 'running', 'start'].some(key => key in fields);
 
 /** goss has the kind first, then the subject, and then the state. Its `timeout` is that of one try, in milliseconds. */
-function translateGossCheck(kind: string, subject: string, state: Plain, remarks: Remarks): Fields {
-  const { timeout, exec = subject, ...rest } = isFields(state) ? state : {};
+function translateGossCheck(kind: string, subject: string, state: PlainValue, remarks: HintRemarks): PlainMapping {
+  const { timeout, exec = subject, ...rest } = isPlainMapping(state) ? state : {};
   const limit = typeof timeout === 'number' && { tryTimeout: `${timeout}ms` };
   const target = kind === 'tcp' ? subject.replace(/^(tcp6?:)?(?=\d+$)/, '127.0.0.1:') : exec;
-  return fromFields({ [kind]: target, ...rest, ...limit }, remarks);
+  return translateForeignFields({ [kind]: target, ...rest, ...limit }, remarks);
 }
 
 /** These words for a kind are as likely to be a name, as in `disk: /dev/sdb` or `gateway: 10.0.0.1`. */
@@ -148,11 +167,11 @@ const ambiguousKindWords = /^(gateway|gw|server|host|volume|disk|lun|time|ntp|ch
 /** Returns the kind for which `key` is another word. A name that is only spelt like a kind does not count. */
 function findExactKind(key: string): string | undefined {
   const word = key.replace(/^ansible\.\w+\./, '');
-  return ambiguousKindWords.test(word) ? undefined : kindMeantBy(word, true);
+  return ambiguousKindWords.test(word) ? undefined : guessIntendedKind(word, true);
 }
 
-export const kindOfKey = (key: string): string | undefined =>
+export const findKindForKey = (key: string): string | undefined =>
   findExactKind(key) ?? findExactKind(key.replace(/s$/, ''));
-const hasKind = (fields: Fields): boolean => Object.keys(fields).some(isKind);
+const hasKind = (fields: PlainMapping): boolean => Object.keys(fields).some(isPrerequisiteKind);
 const deriveNameFromKey = (key: string): string | undefined =>
-  prerequisiteName.test(key) ? key : asName(key) || undefined;
+  prerequisiteNamePattern.test(key) ? key : sanitizePrerequisiteName(key) || undefined;

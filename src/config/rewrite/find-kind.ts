@@ -1,55 +1,56 @@
 /** Finds the kind of a prerequisite that names it in the way of another tool. */
-import { hostAndPort } from '../../kinds/network.ts';
-import { wordOf, type Fields } from '../plain.ts';
-import { commonKeys, isKind, kindMeantBy, renamed, type Remarks } from './keys.ts';
-import { fromThing } from './things.ts';
-import { isOff } from './wanted-state.ts';
+import { formatHostAndPort } from '../../kinds/network.ts';
+import { scalarToString, type PlainMapping } from '../plain.ts';
+import { commonPrerequisiteKeys, guessIntendedKind, isPrerequisiteKind, renameKey, type HintRemarks } from './keys.ts';
+import { translateUnsupportedKind } from './things.ts';
+import { isFalseWord } from './wanted-state.ts';
 
 /** Ansible calls a mount point `path`, but that kind would be met by the empty folder. */
-export function asMountPoint(fields: Fields): Fields {
+export function renamePathToMountIfMounted(fields: PlainMapping): PlainMapping {
   const { mounted, ...rest } = fields;
-  const isMounted = rest['state'] === 'mounted' || (mounted !== undefined && !isOff(mounted));
-  return isMounted && 'path' in rest && !('mount' in rest) ? renamed(rest, 'path', 'mount') : fields;
+  const isMounted = rest['state'] === 'mounted' || (mounted !== undefined && !isFalseWord(mounted));
+  return isMounted && 'path' in rest && !('mount' in rest) ? renameKey(rest, 'path', 'mount') : fields;
 }
 
 /** Gives the fields a kind, if they name one in another way. */
-export function withKind(written: Fields, remarks: Remarks): Fields {
+export function addInferredKind(written: PlainMapping, remarks: HintRemarks): PlainMapping {
   const fields = joinHostAndPort(replaceTypeKey(written));
-  if (Object.keys(fields).some(isKind)) return fields;
+  if (Object.keys(fields).some(isPrerequisiteKind)) return fields;
 
   for (const [key, value] of Object.entries(fields)) {
     const rest = Object.fromEntries(Object.entries(fields).filter(([other]) => other !== key));
-    const substitute = fromThing(key, wordOf(value), remarks, rest);
+    const substitute = translateUnsupportedKind(key, scalarToString(value), remarks, rest);
     if (substitute) return substitute;
     if (key === 'host') return { ping: value, ...rest };
-    const kind = commonKeys.includes(key) ? undefined : kindMeantBy(key);
-    if (kind) return renamed(fields, key, kind);
+    const kind = commonPrerequisiteKeys.includes(key) ? undefined : guessIntendedKind(key);
+    if (kind) return renameKey(fields, key, kind);
   }
   return fields;
 }
 
 /** Turns `type: mount, path: /srv` into `mount: /srv`. */
-function replaceTypeKey(fields: Fields): Fields {
-  const key = ['kind', 'type'].find(candidate => kindMeantBy(wordOf(fields[candidate])) !== undefined);
+function replaceTypeKey(fields: PlainMapping): PlainMapping {
+  const key = ['kind', 'type'].find(candidate => guessIntendedKind(scalarToString(fields[candidate])) !== undefined);
   const subject = ['path', 'target', 'url', 'host', 'address', 'value', 'name'].find(candidate => candidate in fields);
   if (key === undefined || subject === undefined) return fields;
 
   const { [key]: word, ...rest } = fields;
-  const kind = kindMeantBy(wordOf(word)) ?? subject;
+  const kind = guessIntendedKind(scalarToString(word)) ?? subject;
   // `path` has a `type` of its own, such as `file` or `socket`.
   const isOwnType = key === 'type' && subject === 'path' && ['path', 'unix'].includes(kind);
-  return isOwnType ? fields : renamed(rest, subject, kind);
+  return isOwnType ? fields : renameKey(rest, subject, kind);
 }
 
 /** Joins a host and a port that stand in two keys. */
-function joinHostAndPort(fields: Fields): Fields {
+function joinHostAndPort(fields: PlainMapping): PlainMapping {
   const { port, ...rest } = fields;
-  if (!/^\d+$/.test(wordOf(port))) return fields;
+  if (!/^\d+$/.test(scalarToString(port))) return fields;
   const key = ['tcp', 'host', 'hostname', 'server', 'address', 'ip'].find(
     candidate => typeof rest[candidate] === 'string',
   );
-  if (key === undefined) return Object.keys(rest).some(isKind) ? fields : { tcp: `127.0.0.1:${wordOf(port)}`, ...rest };
+  if (key === undefined)
+    return Object.keys(rest).some(isPrerequisiteKind) ? fields : { tcp: `127.0.0.1:${scalarToString(port)}`, ...rest };
 
-  const host = wordOf(rest[key]).replace(new RegExp(`^([^:]+):${wordOf(port)}$`), '$1');
-  return renamed({ ...rest, [key]: hostAndPort({ host, port: Number(port) }) }, key, 'tcp');
+  const host = scalarToString(rest[key]).replace(new RegExp(`^([^:]+):${scalarToString(port)}$`), '$1');
+  return renameKey({ ...rest, [key]: formatHostAndPort({ host, port: Number(port) }) }, key, 'tcp');
 }

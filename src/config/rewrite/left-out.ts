@@ -1,9 +1,9 @@
 /** Says what to do about a field that a kind does not have, and for which muster has no other word. */
-import type { KindKey } from '../../kinds/spec.ts';
-import { isOff } from './wanted-state.ts';
+import type { PrerequisiteKindKey } from '../../kinds/spec.ts';
+import { isFalseWord } from './wanted-state.ts';
 
 /** Keys of other tools that muster has no use for. Each hint applies only beside its kind. */
-const needlessKeys: readonly { readonly keys: RegExp; readonly kind: KindKey; readonly hint: string }[] = [
+const needlessKeys: readonly { readonly keys: RegExp; readonly kind: PrerequisiteKindKey; readonly hint: string }[] = [
   {
     keys: /^(portal|portals|ip|host|port)$/,
     kind: 'iscsi',
@@ -42,11 +42,13 @@ const needlessKeys: readonly { readonly keys: RegExp; readonly kind: KindKey; re
 ];
 
 /** Returns the hint for a needless key, if its kind is among the allowed keys. */
-export function needlessHint(key: string, allowed: readonly string[]): string | undefined {
+export function hintForUnneededKey(key: string, allowed: readonly string[]): string | undefined {
   return needlessKeys.find(({ keys, kind }) => keys.test(key) && allowed.includes(kind))?.hint;
 }
 
 /** True for `enabled: false`, `skip: true` and the like. */
-export function switchesOff(key: string, value: string): boolean {
-  return /^(enabled?|when|if)$/.test(key) ? isOff(value) : /^(disabled?|skip|ignore)$/.test(key) && !isOff(value);
+export function isDisablingField(key: string, value: string): boolean {
+  return /^(enabled?|when|if)$/.test(key)
+    ? isFalseWord(value)
+    : /^(disabled?|skip|ignore)$/.test(key) && !isFalseWord(value);
 }

@@ -1,20 +1,24 @@
 /** Finds fields that stand beside their entry and not in it, such as the list item `- timeout: 5min`. */
-import type { Fields } from '../plain.ts';
-import type { Source } from '../source-text.ts';
-import type { Node } from '../yaml.ts';
-import { adviceFrom, mayBeSecret, type Surrounding } from './hint.ts';
+import type { PlainMapping } from '../plain.ts';
+import type { SourceWithDiagnostics } from '../source-text.ts';
+import type { YamlNode } from '../yaml.ts';
+import { formatRewriteHint, mayContainSecret, type RewriteHintContext } from './hint.ts';
 
 /** One entry or item of `prerequisites` or `services`. */
-export interface Row {
-  readonly at: Node;
+export interface ConfigSectionItem {
+  readonly at: YamlNode;
   readonly name?: string | undefined;
-  readonly fields: Fields | undefined;
+  readonly fields: PlainMapping | undefined;
   /** True if it has a kind or a unit, so that it can stand alone. */
   readonly isComplete: boolean;
 }
 
 /** Reports each entry that its next rows would complete. Returns the indexes of the rows that need no other message. */
-export function reportStrayFields(rows: readonly Row[], source: Source, context: Surrounding): Set<number> {
+export function reportStrayFields(
+  rows: readonly ConfigSectionItem[],
+  source: SourceWithDiagnostics,
+  context: RewriteHintContext,
+): Set<number> {
   const reported = new Set<number>();
   for (const [index, { name, fields: own, isComplete }] of rows.entries()) {
     const stray = rows[index + 1];
@@ -33,15 +37,15 @@ export function reportStrayFields(rows: readonly Row[], source: Source, context:
     const lead =
       count === 1 ? 'join it with the entry before it:' : `join these ${count} fields with the entry before them:`;
     source.report(stray.at, 'no-kind', 'this field stands outside of its entry', () =>
-      adviceFrom(lead, { guesses: [{ name, fields }], remarks: new Set() }, context),
+      formatRewriteHint(lead, { guesses: [{ name, fields }], remarks: new Set() }, context),
     );
   }
   return reported;
 }
 
-function fitsInto(entry: Fields, row: Row | undefined, { isValid }: Surrounding): boolean {
+function fitsInto(entry: PlainMapping, row: ConfigSectionItem | undefined, { isValid }: RewriteHintContext): boolean {
   const keys = row?.isComplete === false ? Object.keys(row.fields ?? {}) : [];
   if (keys.length === 0 || keys.some(key => key in entry)) return false;
   const joined = { ...entry, ...row?.fields };
-  return !mayBeSecret(joined) && isValid(joined);
+  return !mayContainSecret(joined) && isValid(joined);
 }

@@ -1,11 +1,11 @@
 /** Says how muster waits for things that have no kind of their own, such as a ZFS pool or a container. */
-import { unitType } from '../../systemd/unit-name.ts';
-import { wordOf, type Fields } from '../plain.ts';
-import type { Remarks } from './keys.ts';
+import { parseUnitType } from '../../systemd/unit-name.ts';
+import { scalarToString, type PlainMapping } from '../plain.ts';
+import type { HintRemarks } from './keys.ts';
 
 interface Substitute {
   readonly keys: RegExp;
-  readonly as: (subject: string) => Fields;
+  readonly as: (subject: string) => PlainMapping;
   readonly remark?: string;
 }
 
@@ -61,23 +61,29 @@ const substitutes: readonly Substitute[] = [
   { keys: /^(module|kmod|kernel[-_]?module)$/i, as: name => ({ path: `/sys/module/${name.replaceAll('-', '_')}` }) },
 ];
 
-export const isThing = (key: string): boolean => substitutes.some(({ keys }) => keys.test(key));
+export const hasSubstituteKind = (key: string): boolean => substitutes.some(({ keys }) => keys.test(key));
 
 /** These say that a thing should be there, but not which one. */
 const noSubject = /^(|true|false|yes|no|running|started|active|enabled|connected|online|up|any|all)$/i;
 
 /** Returns the prerequisite for `key: subject`, followed by those fields of `rest` that it does not cover. */
-export function fromThing(key: string, subject: string, remarks: Remarks, rest: Fields = {}): Fields | undefined {
+export function translateUnsupportedKind(
+  key: string,
+  subject: string,
+  remarks: HintRemarks,
+  rest: PlainMapping = {},
+): PlainMapping | undefined {
   if (key === 'network' && /^(true|yes|up|online)$/.test(subject)) return { unit: 'network-online.target', ...rest };
   const { lv, ...beside } = rest;
-  if (key === 'vg' && lv !== undefined) return fromThing('lv', `${subject}/${wordOf(lv)}`, remarks, beside);
+  if (key === 'vg' && lv !== undefined)
+    return translateUnsupportedKind('lv', `${subject}/${scalarToString(lv)}`, remarks, beside);
 
   const substitute = substitutes.find(({ keys }) => keys.test(key));
-  if (!substitute || noSubject.test(subject) || unitType(subject) !== undefined) return undefined;
+  if (!substitute || noSubject.test(subject) || parseUnitType(subject) !== undefined) return undefined;
   if (substitute.remark !== undefined) remarks.add(substitute.remark);
 
   const { state, ...others } = rest;
-  if (key === 'drbd' && /^connected$/i.test(wordOf(state))) {
+  if (key === 'drbd' && /^connected$/i.test(scalarToString(state))) {
     remarks.add('one node can start alone only with `required: false`');
     return { command: ['drbdadm', 'cstate', subject], contains: '^Connected', ...others };
   }

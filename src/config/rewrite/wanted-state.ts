@@ -1,18 +1,18 @@
 /** Translates the keys of other tools that say which state is wanted, or what happens without it. */
-import { plainWord } from '../other-words.ts';
-import { wordOf, type Fields, type Plain } from '../plain.ts';
-import type { Remarks } from './keys.ts';
+import { normalizeKeySpelling } from '../other-words.ts';
+import { scalarToString, type PlainMapping, type PlainValue } from '../plain.ts';
+import type { HintRemarks } from './keys.ts';
 
-export const isOff = (value: Plain | undefined): boolean => /^(false|no|off)$/i.test(wordOf(value));
+export const isFalseWord = (value: PlainValue | undefined): boolean => /^(false|no|off)$/i.test(scalarToString(value));
 
 const retryKeyPattern =
   /^(retries|tries|attempts|maxattempts|(failure|success)threshold|startperiod|initialdelay(seconds)?)$/;
 
 const unitKeys = ['unit', 'service', 'systemd', 'daemon'];
 
-export function withoutStates(fields: Fields, remarks: Remarks): Fields {
-  const pairs = Object.entries(fields).flatMap(([key, value]): [string, Plain][] => {
-    const word = plainWord(key);
+export function translateForeignStateFields(fields: PlainMapping, remarks: HintRemarks): PlainMapping {
+  const pairs = Object.entries(fields).flatMap(([key, value]): [string, PlainValue][] => {
+    const word = normalizeKeySpelling(key);
     if (retryKeyPattern.test(word))
       remarks.add(
         `\`${key}\` is not needed, because muster checks until it is met, or with \`required: false\` until \`timeout\``,
@@ -22,21 +22,21 @@ export function withoutStates(fields: Fields, remarks: Remarks): Fields {
       return [['start', true]];
     }
     if (retryKeyPattern.test(word) || /^(become|register|changedwhen)$/.test(word)) return [];
-    return Object.entries(requirementIn(word, value) ?? translateState(word, value) ?? { [key]: value });
+    return Object.entries(translateToRequiredField(word, value) ?? translateState(word, value) ?? { [key]: value });
   });
   return Object.fromEntries(pairs);
 }
 
 /** Translates `on_timeout: continue`, `optional: true` and the like into `required`. */
-export function requirementIn(word: string, value: Plain): Fields | undefined {
+export function translateToRequiredField(word: string, value: PlainValue): PlainMapping | undefined {
   if (/^(optional|ignoreerrors?|ignorefailures?|continueon\w+|allowfailure|nofail)$/.test(word))
-    return { required: isOff(value) };
+    return { required: isFalseWord(value) };
   if (!/^on(timeout|failure|fail|error)$/.test(word)) return undefined;
-  if (/^(continue|ignore|skip|warn|proceed|start)$/.test(wordOf(value))) return { required: false };
-  return /^(fail|abort|stop|wait|block)$/.test(wordOf(value)) ? { required: true } : undefined;
+  if (/^(continue|ignore|skip|warn|proceed|start)$/.test(scalarToString(value))) return { required: false };
+  return /^(fail|abort|stop|wait|block)$/.test(scalarToString(value)) ? { required: true } : undefined;
 }
 
-const states: Readonly<Record<string, Fields>> = {
+const states: Readonly<Record<string, PlainMapping>> = {
   started: {},
   running: {},
   present: {},
@@ -49,12 +49,12 @@ const states: Readonly<Record<string, Fields>> = {
   service_completed_successfully: { state: 'finished' },
 };
 
-function translateState(word: string, value: Plain): Fields | undefined {
-  const text = wordOf(value);
+function translateState(word: string, value: PlainValue): PlainMapping | undefined {
+  const text = scalarToString(value);
   if (word === 'state' || word === 'condition') return Object.hasOwn(states, text) ? states[text] : undefined;
   if (word === 'timeout' && /^(infinity|infinite|never|none|forever|0|-1)$/.test(text)) return {};
   if (!/^(true|false|yes|no)$/.test(text)) return undefined;
-  if (!isOff(value))
+  if (!isFalseWord(value))
     return /^(exists|running|enabled|active|up|carrier|reachable|resolvable|listening)$/.test(word) ? {} : undefined;
   if (word === 'running') return states['stopped'];
   return word === 'exists' ? states['absent'] : undefined;

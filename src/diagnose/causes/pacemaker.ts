@@ -1,23 +1,27 @@
 /** These causes explain why pacemaker or pacemaker_remote does not start, exits again, or does not join. */
-import { addListenAddress, fixErrorIn, resumeOrFindLoad } from '../../cluster/remedies.ts';
+import {
+  missingListenAddressRemedy,
+  suggestReadingUnitLog,
+  suggestRemedyForHungDaemon,
+} from '../../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote as remote } from '../../cluster/units.ts';
 import {
-  anyOf,
-  causes,
-  culpritIs,
-  endsFor,
-  isActive,
-  logged,
-  ofCluster,
-  printed,
-  unless,
-  when,
-  endsWithoutQuorum,
-  type Find,
+  clusterCauseDefaults,
+  defineCauses,
+  matchActiveUnit,
+  matchAny,
+  matchFailedUnit,
+  matchIf,
+  matchReasonCode,
+  matchToolOutput,
+  matchUnitLog,
+  matchUnless,
+  noQuorumMatcher,
+  type CauseMatcher,
 } from '../cause.ts';
 
 const runsNothing = 'pacemaker is running, but this node has not joined the cluster and runs no resources';
-const notOnline = { ...ofCluster, effect: runsNothing };
+const notOnline = { ...clusterCauseDefaults, effect: runsNothing };
 const cib = '/var/lib/pacemaker/cib';
 /**
  * The shell command that remedies suggest for killing pacemaker. It runs `systemctl stop` first, because systemd would
@@ -37,10 +41,10 @@ const endMisnamed = `a misnamed pacemaker cannot stop, so kill it if it runs no 
 const fixPacemakerError =
   'find the error and fix it: grep -e error -e crit -e fatal /var/log/pacemaker/pacemaker.log | tail -30';
 
-const matchPacemakerLog = (pattern: RegExp): Find => logged(pacemaker, pattern);
+const matchPacemakerLog = (pattern: RegExp): CauseMatcher => matchUnitLog(pacemaker, pattern);
 
-function matchExitStatus(unit: string, status: number, note = ''): Find {
-  return culpritIs(
+function matchExitStatus(unit: string, status: number, note = ''): CauseMatcher {
+  return matchFailedUnit(
     candidate => candidate.unit === unit && candidate.exitStatus === status && `exited with status ${status}${note}`,
   );
 }
@@ -49,7 +53,7 @@ function matchExitStatus(unit: string, status: number, note = ''): Find {
  * The causes of a failed pacemaker start that lie in its installation or files, such as a missing user hacluster or an
  * unreadable cib.xml.
  */
-export const pacemakerFileCauses = causes(notOnline, {
+export const pacemakerFileCauses = defineCauses(notOnline, {
   'hacluster-missing': {
     message: 'the user hacluster does not exist',
     effect: 'pacemaker runs its daemons as this user and does not start without it',
@@ -57,7 +61,7 @@ export const pacemakerFileCauses = causes(notOnline, {
     // while that user is missing.
     remedy:
       'check the user: getent passwd hacluster; if it should come from a directory service, repair that service; otherwise create it: groupadd -rf haclient && useradd -r -g haclient -s /sbin/nologin hacluster && chown -R hacluster:haclient /var/lib/pacemaker /var/log/pacemaker',
-    find: anyOf(matchPacemakerLog(/Cluster user \S+ does not exist/), matchExitStatus(pacemaker, 67, ' (no user)')),
+    find: matchAny(matchPacemakerLog(/Cluster user \S+ does not exist/), matchExitStatus(pacemaker, 67, ' (no user)')),
   },
   'cib-permissions': {
     message: 'pacemaker is not allowed to read its configuration (CIB)',
@@ -91,7 +95,7 @@ export const pacemakerFileCauses = causes(notOnline, {
  * The causes of a pacemaker that starts but then exits or does not come online, for example because its node was
  * fenced.
  */
-export const pacemakerCauses = causes(notOnline, {
+export const pacemakerFailureCauses = defineCauses(notOnline, {
   fenced: {
     message: 'pacemaker was told that its node had been fenced',
     effect: 'pacemaker shuts down, stops corosync as well, and stays down until an administrator has checked the node',
@@ -127,17 +131,17 @@ export const pacemakerCauses = causes(notOnline, {
     effect:
       'one of its daemons failed in a way that a restart cannot fix. systemd counts this as a success, and corosync stops too',
     remedy: fixPacemakerError,
-    find: anyOf(
+    find: matchAny(
       matchPacemakerLog(/staying down after fatal error|Inhibiting respawn|had fatal failure/),
-      endsFor('ended-for-good'),
+      matchReasonCode('ended-for-good'),
       matchExitStatus(pacemaker, 100),
     ),
   },
   'corosync-lost': {
     message: 'pacemaker lost its connection to corosync',
-    remedy: fixErrorIn(corosync),
-    find: unless(
-      isActive(corosync),
+    remedy: suggestReadingUnitLog(corosync),
+    find: matchUnless(
+      matchActiveUnit(corosync),
       matchPacemakerLog(/Lost connection to cluster layer|Could not connect to Corosync|Lost connection to Corosync/),
     ),
   },
@@ -154,24 +158,24 @@ export const pacemakerCauses = causes(notOnline, {
     message: 'pacemaker waits for sbd before it starts its own daemons',
     effect: 'with SBD_SYNC_RESOURCE_STARTUP, sbd must tell pacemaker to continue. It does not if it is down or too old',
     remedy: `check sbd: systemctl status sbd.service; if it runs, update it, or set SBD_SYNC_RESOURCE_STARTUP=no in /etc/sysconfig/sbd (Debian: /etc/default/sbd); pacemaker cannot stop without sbd either, so kill it if it still has no daemons: pgrep ^pacemaker- || (${killPacemaker})`,
-    find: unless(
+    find: matchUnless(
       matchPacemakerLog(/Received startup-trigger from SBD/),
       matchPacemakerLog(/Waiting for startup-trigger from SBD/),
     ),
   },
   'controller-stuck': {
     message: "one of pacemaker's daemons does not answer",
-    remedy: resumeOrFindLoad('$(pgrep ^pacemaker)'),
-    find: anyOf(
+    remedy: suggestRemedyForHungDaemon('$(pgrep ^pacemaker)'),
+    find: matchAny(
       // pacemaker also logs `is unresponsive to ipc` for a daemon that was only slow to start. So muster ignores the
       // line if the start failed over quorum, fencing or joining.
-      unless(
-        anyOf(endsWithoutQuorum, endsFor('unclean', 'pending', 'no-dc')),
+      matchUnless(
+        matchAny(noQuorumMatcher, matchReasonCode('unclean', 'pending', 'no-dc')),
         matchPacemakerLog(/pacemaker-\w+\[\d+\] is unresponsive to ipc/i),
       ),
       // If crm_mon still lists no nodes, the daemon pacemaker-controld hangs, because a working one lists them two
       // seconds after its start.
-      endsFor('no-nodes'),
+      matchReasonCode('no-nodes'),
     ),
   },
   'fencing-awaited': {
@@ -180,7 +184,7 @@ export const pacemakerCauses = causes(notOnline, {
     remedy:
       'find out on another node why fencing fails: crm_mon -1; stonith_admin --history "*"; repair the fence device and let the cluster fence this node',
     rerun: 'up',
-    find: endsFor('unclean'),
+    find: matchReasonCode('unclean'),
   },
   'node-unknown': {
     message: 'the cluster does not know this node under its name',
@@ -189,7 +193,10 @@ export const pacemakerCauses = causes(notOnline, {
     rerun: 'up',
     // Pacemaker 3 lists a renamed node under its new name, but as offline, because the cluster's coordinator (DC) does
     // not let it join.
-    find: anyOf(endsFor('not-listed'), when(endsFor('offline'), matchPacemakerLog(/Could not obtain a node name for/))),
+    find: matchAny(
+      matchReasonCode('not-listed'),
+      matchIf(matchReasonCode('offline'), matchPacemakerLog(/Could not obtain a node name for/)),
+    ),
   },
   // This comes after `node-unknown`, because a node that the DC does not let in also shows no DC at times.
   'no-dc-yet': {
@@ -198,7 +205,7 @@ export const pacemakerCauses = causes(notOnline, {
       'the cluster starts nothing without a DC. A first node waits for dc-deadtime (20s by default) before it elects itself',
     remedy: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; ${endMisnamed}`,
     rerun: 'up',
-    find: anyOf(endsFor('no-dc'), printed('crm_mon', /^\s*\* Current DC: NONE/)),
+    find: matchAny(matchReasonCode('no-dc'), matchToolOutput('crm_mon', /^\s*\* Current DC: NONE/)),
   },
   'joining-slowly': {
     message: 'this node was still joining when its time ran out',
@@ -207,57 +214,62 @@ export const pacemakerCauses = causes(notOnline, {
     remedy:
       'check whether it is online now: crm_mon -1; if so, set a longer readyTimeout; if its fencing is pending, repair the fence device and let the cluster fence this node; otherwise find the error on the DC and fix it: journalctl -b -u pacemaker.service | grep -i -e join -e version',
     rerun: 'up',
-    find: endsFor('pending'),
+    find: matchReasonCode('pending'),
   },
 });
 
 // The remaining causes explain why pacemaker_remote does not start, or why the cluster cannot connect to it.
 
 const remoteIsDown = 'pacemaker_remote shuts down for good, so the cluster cannot run resources on this node';
-const staysDown = { ...ofCluster, effect: remoteIsDown, rerun: 'up' } as const;
+const staysDown = { ...clusterCauseDefaults, effect: remoteIsDown, rerun: 'up' } as const;
 const settings = '/etc/default/pacemaker /etc/sysconfig/pacemaker';
 
-export const pacemakerRemoteCauses = causes(staysDown, {
+export const pacemakerRemoteCauses = defineCauses(staysDown, {
   'pacemaker-and-remote': {
     message: 'pacemaker and pacemaker_remote both run on this node',
     effect: 'they need the same sockets, so the second one shuts down for good',
     remedy:
       'keep only one of them; on a cluster node: systemctl disable --now pacemaker_remote.service; on a remote node: systemctl disable --now pacemaker.service corosync.service',
-    find: anyOf(
-      logged(remote, /Could not start \S+ IPC server: Address already in use/),
-      ...[pacemaker, remote].map(unit => logged(unit, /Verify pacemaker and pacemaker_remote are not both enabled/)),
+    find: matchAny(
+      matchUnitLog(remote, /Could not start \S+ IPC server: Address already in use/),
+      ...[pacemaker, remote].map(unit =>
+        matchUnitLog(unit, /Verify pacemaker and pacemaker_remote are not both enabled/),
+      ),
     ),
   },
   'remote-port-taken': {
     message: "another program uses pacemaker_remote's port (3121, or PCMK_remote_port)",
     remedy: `find the program: ss -ltnp "sport = :3121"; stop it, or set another port here and in the cluster's resource for this node; to see the setting: grep PCMK_remote_port ${settings}`,
-    find: logged(remote, /Cannot (?:bind to|listen on) \S+: Address already in use/),
+    find: matchUnitLog(remote, /Cannot (?:bind to|listen on) \S+: Address already in use/),
   },
   'remote-address-missing': {
     message: 'no interface has the address that pacemaker_remote should listen on',
-    remedy: `compare: ip -brief address; grep PCMK_remote_address ${settings}; ${addListenAddress}`,
-    find: logged(remote, /Cannot bind to \S+: Cannot assign requested address|Unable to get IP address\(es\) for /),
+    remedy: `compare: ip -brief address; grep PCMK_remote_address ${settings}; ${missingListenAddressRemedy}`,
+    find: matchUnitLog(
+      remote,
+      /Cannot bind to \S+: Cannot assign requested address|Unable to get IP address\(es\) for /,
+    ),
   },
   'remote-certificates': {
     message: 'pacemaker_remote cannot use its certificates',
     remedy: `check that these files exist and belong together: grep -e PCMK_ca_file -e PCMK_cert_file -e PCMK_key_file -e PCMK_crl_file ${settings}; restore the files or correct the settings`,
-    find: logged(remote, /Failed to set X509 (?:CA file|CRL file|cert\/key pair)/),
+    find: matchUnitLog(remote, /Failed to set X509 (?:CA file|CRL file|cert\/key pair)/),
   },
   'remote-key-missing': {
     message: 'the key of pacemaker_remote is missing',
     effect: 'it runs, but the cluster cannot connect to it',
     remedy: 'copy /etc/pacemaker/authkey from a cluster node',
-    find: endsFor('no-remote-key'),
+    find: matchReasonCode('no-remote-key'),
   },
   'remote-fatal': {
     message: 'pacemaker_remote shut down for good (exit status 100)',
     effect: 'it cannot accept connections of the cluster, and systemd counts this as a success',
     remedy: fixPacemakerError,
-    find: when(
+    find: matchIf(
       ({ culprit }) => culprit === remote,
-      anyOf(
-        logged(remote, /Cannot (?:bind to|listen on)|Failed to create (?:TLS listener|.*IPC server)/),
-        endsFor('ended-for-good'),
+      matchAny(
+        matchUnitLog(remote, /Cannot (?:bind to|listen on)|Failed to create (?:TLS listener|.*IPC server)/),
+        matchReasonCode('ended-for-good'),
         matchExitStatus(remote, 100),
       ),
     ),

@@ -1,5 +1,5 @@
 /** Builds the entries that explain the findings. */
-import type { Explanation } from '../entry.ts';
+import type { CodeExplanation } from '../entry.ts';
 
 /**
  * An `error` keeps muster from starting the cluster properly. A `warning` may delay the start or sometimes prevent it. A
@@ -7,7 +7,7 @@ import type { Explanation } from '../entry.ts';
  */
 export type FindingSeverity = 'error' | 'warning' | 'note';
 
-interface FindingEntry<Allowed extends FindingSeverity> extends Explanation {
+interface FindingEntry<Allowed extends FindingSeverity> extends CodeExplanation {
   /** The usual severity comes first. */
   readonly severities: readonly Allowed[];
   /** The severities as `muster explain` shows them. */

@@ -1,10 +1,10 @@
 /** Reads the properties by which a network manager recognises an interface. */
 import { matchesGlob } from 'node:path';
 import * as z from 'zod/mini';
-import type { RunningNode } from '../outlook.ts';
-import { outputOf } from '../owners.ts';
+import type { PrerequisiteForecastContext } from '../outlook.ts';
+import { readToolOutput } from '../owners.ts';
 
-export interface Identity {
+export interface LinkIdentity {
   readonly names: readonly string[];
   /** The current and the permanent hardware address, in lower case. */
   readonly macs: readonly string[];
@@ -22,9 +22,9 @@ const rows = z.array(
   }),
 );
 
-export function identityOf(link: string, node: RunningNode): Promise<Identity> {
-  return node.once(`identity of ${link}`, async () => {
-    const [row = {}] = rows.parse(JSON.parse(await outputOf(['ip', '-json', 'link', 'show', 'dev', link], node)));
+export function readLinkIdentity(link: string, node: PrerequisiteForecastContext): Promise<LinkIdentity> {
+  return node.cached(`identity of ${link}`, async () => {
+    const [row = {}] = rows.parse(JSON.parse(await readToolOutput(['ip', '-json', 'link', 'show', 'dev', link], node)));
     const isHardware = (await node.ports.files.type(`/sys/class/net/${link}/device`)) !== undefined;
     return {
       names: [link, ...(row.altnames ?? [])],
@@ -34,13 +34,13 @@ export function identityOf(link: string, node: RunningNode): Promise<Identity> {
   });
 }
 
-export function hasName({ names }: Identity, patterns: readonly string[]): boolean {
+export function matchesLinkName({ names }: LinkIdentity, patterns: readonly string[]): boolean {
   return patterns.some(pattern =>
     names.some(name => name === pattern || (/[*?[]/.test(pattern) && matchesGlob(name, pattern))),
   );
 }
 
-export function hasMac({ macs }: Identity, candidates: readonly string[]): boolean {
+export function matchesLinkMac({ macs }: LinkIdentity, candidates: readonly string[]): boolean {
   const digits = (mac: string) => mac.toLowerCase().replaceAll(/[^\da-f]/g, '');
   return candidates.some(mac => macs.map(digits).includes(digits(mac)));
 }

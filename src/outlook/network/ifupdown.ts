@@ -1,14 +1,14 @@
 /** Asks ifupdown which commands it would run for an interface at the next boot. */
-import type { RunningNode } from '../outlook.ts';
-import { askOwner, firstLineOf } from '../owners.ts';
-import { runsAtBoot } from '../units.ts';
+import type { PrerequisiteForecastContext } from '../outlook.ts';
+import { extractFirstOutputLine, runForecastTool } from '../owners.ts';
+import { willUnitRunAtBoot } from '../units.ts';
 import {
-  noAddressing,
-  notStarted,
-  staticAddressing,
-  type Addressing,
-  type SavedSettings,
-  type WrittenRoute,
+  describeDisabledNetworkService,
+  emptyLinkAddressing,
+  parseStaticAddressing,
+  type LinkAddressing,
+  type SavedLinkSettings,
+  type UnparsedRoute,
 } from './saved-settings.ts';
 
 const manager = 'networking.service';
@@ -17,11 +17,14 @@ const place = '/etc/network/interfaces';
 const markerScripts = ['/usr/libexec/ifupdown/settle-dad.sh', '/lib/ifupdown/settle-dad.sh'];
 
 /** Returns undefined if ifupdown does not manage the interface now, and does not run at boot. */
-export async function ifupdownSettings(link: string, node: RunningNode): Promise<SavedSettings | undefined> {
+export async function readIfupdownSettings(
+  link: string,
+  node: PrerequisiteForecastContext,
+): Promise<SavedLinkSettings | undefined> {
   const { files } = node.ports;
   if (!(await Promise.all(markerScripts.map(path => files.type(path)))).includes('file')) return undefined;
   const isCurrent = pickLinkAndAliases(link, (await files.read('/run/network/ifstate')) ?? '').length > 0;
-  if (!isCurrent && !(await runsAtBoot(manager, node))) return undefined;
+  if (!isCurrent && !(await willUnitRunAtBoot(manager, node))) return undefined;
 
   const clients = [
     `/run/dhclient.${link}.pid`,
@@ -31,7 +34,7 @@ export async function ifupdownSettings(link: string, node: RunningNode): Promise
   ];
   const hasLease = (await Promise.all(clients.map(path => files.type(path)))).includes('file');
   return {
-    ...noAddressing,
+    ...emptyLinkAddressing,
     manager,
     place,
     folders: ['/etc/network'],
@@ -46,20 +49,22 @@ function pickLinkAndAliases(link: string, list: string): string[] {
   return list.split('\n').filter(name => name.split(/[:=]/)[0] === link);
 }
 
-async function dryRunIfup(link: string, node: RunningNode): Promise<Partial<SavedSettings>> {
-  const staysDown = (detail: string, isRefusal = false): Partial<SavedSettings> => ({
+async function dryRunIfup(link: string, node: PrerequisiteForecastContext): Promise<Partial<SavedLinkSettings>> {
+  const staysDown = (detail: string, isRefusal = false): Partial<SavedLinkSettings> => ({
     obstacle: { reason: `ifupdown would not set up ${link}: ${detail}`, remedy: `correct ${place}`, isRefusal },
   });
   // ifquery fails for a mistake about any interface, while the boot goes on with the others.
-  const listed = await askOwner(['ifquery', '--list'], node);
+  const listed = await runForecastTool(['ifquery', '--list'], node);
   const plugged = pickLinkAndAliases(link, await listHotplugged(node));
   const names = [...plugged, ...pickLinkAndAliases(link, listed.stdout)];
   if (names.length === 0 && listed.exitCode === 0) return staysDown(`it has no line "auto ${link}"`);
 
-  const planned = await askOwner(['ifup', '--no-act', '--force', ...(names.length > 0 ? names : [link])], node);
-  if (planned.exitCode !== 0) return staysDown(firstLineOf(planned), true);
-  if (names.length === 0) return { doubt: `ifupdown does not list ${link} for the boot (${firstLineOf(listed)})` };
-  if (plugged.length === 0 && !(await runsAtBoot(manager, node))) return { obstacle: notStarted(manager, link) };
+  const planned = await runForecastTool(['ifup', '--no-act', '--force', ...(names.length > 0 ? names : [link])], node);
+  if (planned.exitCode !== 0) return staysDown(extractFirstOutputLine(planned), true);
+  if (names.length === 0)
+    return { doubt: `ifupdown does not list ${link} for the boot (${extractFirstOutputLine(listed)})` };
+  if (plugged.length === 0 && !(await willUnitRunAtBoot(manager, node)))
+    return { obstacle: describeDisabledNetworkService(manager, link) };
 
   const commands = `${planned.stderr}\n${planned.stdout}`;
   const missing = await findMissingPreUpPath(commands, node);
@@ -67,13 +72,16 @@ async function dryRunIfup(link: string, node: RunningNode): Promise<Partial<Save
   return parseAddressing(commands, link);
 }
 
-async function listHotplugged(node: RunningNode): Promise<string> {
+async function listHotplugged(node: PrerequisiteForecastContext): Promise<string> {
   if ((await node.ports.files.type('/run/udev/control')) === undefined) return '';
-  return (await askOwner(['ifquery', '--list', '--allow=hotplug'], node)).stdout;
+  return (await runForecastTool(['ifquery', '--list', '--allow=hotplug'], node)).stdout;
 }
 
 /** ifup gives up at the first command that fails. */
-async function findMissingPreUpPath(commands: string, { ports }: RunningNode): Promise<string | undefined> {
+async function findMissingPreUpPath(
+  commands: string,
+  { ports }: PrerequisiteForecastContext,
+): Promise<string | undefined> {
   const lines = commands
     .slice(0, Math.max(0, commands.indexOf('run-parts')))
     .split('\n')
@@ -92,7 +100,7 @@ function maskToLength(mask: string): string {
   return /^1*0*$/.test(bits) ? String(bits.lastIndexOf('1') + 1) : mask;
 }
 
-function parseAddressing(commands: string, link: string): Addressing {
+function parseAddressing(commands: string, link: string): LinkAddressing {
   const isForLink = (line: string): boolean =>
     [undefined, link, '$IFACE'].includes(/ dev "?([$\w.-]{2,})/.exec(line)?.[1]);
   const own = commands
@@ -104,10 +112,10 @@ function parseAddressing(commands: string, link: string): Addressing {
     address.replace(/(?<=\/)\d+(\.\d+){3}$/, maskToLength),
   );
   const routes = [...own.matchAll(/\bip (?:-[46] )?r(?:o\w*)? (?:add|replace) (\S+)(?:.* via (\S+))?/g)].map(
-    ([, destination = '', via = '']): WrittenRoute => [destination === 'default' ? '' : destination, via],
+    ([, destination = '', via = '']): UnparsedRoute => [destination === 'default' ? '' : destination, via],
   );
   return {
-    ...staticAddressing(written, routes),
+    ...parseStaticAddressing(written, routes),
     dynamicFamilies: /dhclient|dhcpc/.test(commands) ? [4, 6] : [6],
     hasOtherRoutes: /route add -|\bgw\b|\bpeer\b/.test(commands),
   };

@@ -1,14 +1,14 @@
 /** Lets netplan generate the files that it would give networkd and NetworkManager at the next boot. */
-import type { RunningNode } from '../outlook.ts';
-import { askOwner, withEmptyRun } from '../owners.ts';
-import type { NetworkObstacle } from './saved-settings.ts';
+import type { PrerequisiteForecastContext } from '../outlook.ts';
+import { buildCommandWithEmptyRunDir, runForecastTool } from '../owners.ts';
+import type { LinkSetupFailure } from './saved-settings.ts';
 
 export const netplanFolder = '/etc/netplan';
 
 interface NetplanOutput {
   /** Maps the path of each file to its text. */
   readonly texts: ReadonlyMap<string, string>;
-  readonly refusal?: NetworkObstacle;
+  readonly refusal?: LinkSetupFailure;
 }
 
 const generators = ['/usr/libexec/netplan/generate', '/lib/netplan/generate'];
@@ -23,14 +23,14 @@ for file in /run/systemd/network/* /run/NetworkManager/system-connections/*; do
   if [ -f "$file" ]; then printf '\0%s\n' "$file"; cat "$file"; fi
 done`;
 
-export function askNetplan(node: RunningNode): Promise<NetplanOutput> {
-  return node.once('netplan', async () => {
+export function runNetplanGenerator(node: PrerequisiteForecastContext): Promise<NetplanOutput> {
+  return node.cached('netplan', async () => {
     const types = await Promise.all(generators.map(path => node.ports.files.type(path)));
     const generator = generators[types.indexOf('file')];
     if (generator === undefined) return { texts: new Map() };
 
-    const { exitCode, stdout, stderr } = await askOwner(
-      withEmptyRun(script, generator, generator.replace(/generate$/, 'configure')),
+    const { exitCode, stdout, stderr } = await runForecastTool(
+      buildCommandWithEmptyRunDir(script, generator, generator.replace(/generate$/, 'configure')),
       node,
     );
     const files = [...stdout.matchAll(/\0(.*)\n([^\0]*)/g)];

@@ -1,51 +1,59 @@
 /** Finds the connection that NetworkManager would activate on an interface at the next boot. */
 import { shellQuote } from '../../lib/shell.ts';
-import { sectionsOf, valuesOf } from '../../systemd/unit-text.ts';
-import type { RunningNode } from '../outlook.ts';
-import { askOwner, firstLineOf } from '../owners.ts';
-import { runsAtBoot } from '../units.ts';
-import { hasMac, hasName, identityOf, type Identity } from './identity.ts';
+import { listSettingValues, parseUnitFileSections } from '../../systemd/unit-text.ts';
+import type { PrerequisiteForecastContext } from '../outlook.ts';
+import { extractFirstOutputLine, runForecastTool } from '../owners.ts';
+import { willUnitRunAtBoot } from '../units.ts';
+import { matchesLinkMac, matchesLinkName, readLinkIdentity, type LinkIdentity } from './identity.ts';
 import { netplanFolder } from './netplan.ts';
 import {
   ifcfgFolder,
-  loadedProfiles,
-  networkManager,
-  nmcli,
-  savedProfiles,
-  type Loaded,
-  type Profile,
+  listLoadedNetworkManagerProfiles,
+  networkManagerUnit,
+  readSavedNetworkManagerProfiles,
+  runNmcli,
+  type LoadedNetworkManagerProfile,
+  type NetworkManagerProfile,
 } from './profiles.ts';
 import {
-  isUnchangedSinceStart,
-  noAddressing,
-  notStarted,
-  type NetworkObstacle,
-  type SavedSettings,
+  areFilesUnchangedSinceUnitStart,
+  describeDisabledNetworkService,
+  emptyLinkAddressing,
+  type LinkSetupFailure,
+  type SavedLinkSettings,
 } from './saved-settings.ts';
 
 const folders = ['/etc/NetworkManager', ifcfgFolder, netplanFolder];
 
 /** Returns undefined if NetworkManager does not manage the interface now, and does not run at boot. */
-export async function networkManagerSettings(link: string, node: RunningNode): Promise<SavedSettings | undefined> {
-  const [loaded, isStarted] = await Promise.all([loadedProfiles(node), runsAtBoot(networkManager, node)]);
+export async function readNetworkManagerSettings(
+  link: string,
+  node: PrerequisiteForecastContext,
+): Promise<SavedLinkSettings | undefined> {
+  const [loaded, isStarted] = await Promise.all([
+    listLoadedNetworkManagerProfiles(node),
+    willUnitRunAtBoot(networkManagerUnit, node),
+  ]);
   const active = loaded.find(({ device }) => device === link);
   if (active === undefined && !isStarted) return undefined;
 
-  const [profiles, identity] = await Promise.all([savedProfiles(node), identityOf(link, node)]);
+  const [profiles, identity] = await Promise.all([readSavedNetworkManagerProfiles(node), readLinkIdentity(link, node)]);
   const own = profiles.filter(profile => isSameProfile(profile, active));
   // A connection that lies only in /run mirrors the work of another tool, or is the automatic one for DHCP.
   const isCurrent = active !== undefined && (own.length > 0 || !/^(\/var)?\/run\/(?!.*netplan-)|^$/.test(active.file));
-  const hasLease = isCurrent && (await nmcli(['--fields', 'DHCP4', 'device', 'show', link], node)).length > 0;
+  const hasLease = isCurrent && (await runNmcli(['--fields', 'DHCP4', 'device', 'show', link], node)).length > 0;
   const known = {
-    ...noAddressing,
-    manager: networkManager,
+    ...emptyLinkAddressing,
+    manager: networkManagerUnit,
     place: 'the connections of NetworkManager',
     folders,
     isCurrent,
     hasLease,
   };
 
-  const obstacle = isStarted ? await explainUnmanaged(identity, node) : notStarted(networkManager, link);
+  const obstacle = isStarted
+    ? await explainUnmanaged(identity, node)
+    : describeDisabledNetworkService(networkManagerUnit, link);
   if (obstacle) return { ...known, obstacle };
   const winner = selectProfile(profiles, identity, loaded);
   if (winner === undefined) return { ...known, obstacle: explainMissingProfile(link, own[0]) };
@@ -58,33 +66,37 @@ export async function networkManagerSettings(link: string, node: RunningNode): P
   };
 }
 
-function isSameProfile({ file, value }: Profile, loaded: Loaded | undefined): boolean {
+function isSameProfile(
+  { file, value }: NetworkManagerProfile,
+  loaded: LoadedNetworkManagerProfile | undefined,
+): boolean {
   return loaded?.file === file || loaded?.uuid === value('connection.uuid');
 }
 
-const describeProfile = ({ value }: Profile): string => `the connection "${value('connection.id')}" of NetworkManager`;
+const describeProfile = ({ value }: NetworkManagerProfile): string =>
+  `the connection "${value('connection.id')}" of NetworkManager`;
 
 /**
  * The highest priority wins, and then the connection that was used last. Of two files with one UUID the newer counts.
  */
 function selectProfile(
-  profiles: readonly Profile[],
-  identity: Identity,
-  loaded: readonly Loaded[],
-): Profile | undefined {
+  profiles: readonly NetworkManagerProfile[],
+  identity: LinkIdentity,
+  loaded: readonly LoadedNetworkManagerProfile[],
+): NetworkManagerProfile | undefined {
   const [link] = identity.names;
-  const findDevice = (profile: Profile) =>
+  const findDevice = (profile: NetworkManagerProfile) =>
     loaded.find(entry => entry.device !== '' && isSameProfile(profile, entry))?.device;
-  const matchesLink = (profile: Profile) => {
+  const matchesLink = (profile: NetworkManagerProfile) => {
     const [name, mac, patterns] = [
       'connection.interface-name',
       '802-3-ethernet.mac-address',
       'match.interface-name',
     ].map(profile.value);
-    if (mac && !hasMac(identity, [mac])) return false;
+    if (mac && !matchesLinkMac(identity, [mac])) return false;
     if (name) return name === link;
     if (findDevice(profile) !== undefined) return findDevice(profile) === link;
-    if (patterns && !hasName(identity, patterns.split(/[,;]/))) return false;
+    if (patterns && !matchesLinkName(identity, patterns.split(/[,;]/))) return false;
     return identity.isPhysical && profile.value('connection.type').endsWith('ethernet');
   };
 
@@ -94,14 +106,17 @@ function selectProfile(
   const distinct = [
     ...new Map(byAge.map(profile => [profile.value('connection.uuid') || profile.file, profile])).values(),
   ];
-  const rank = (profile: Profile) =>
+  const rank = (profile: NetworkManagerProfile) =>
     2 * Number(profile.value('connection.autoconnect-priority')) + Number(findDevice(profile) === link);
   return distinct
     .filter(profile => profile.isAutomatic && matchesLink(profile))
     .toSorted((a, b) => rank(b) - rank(a))[0];
 }
 
-async function readProfileSettings(profile: Profile, node: RunningNode): Promise<Partial<SavedSettings>> {
+async function readProfileSettings(
+  profile: NetworkManagerProfile,
+  node: PrerequisiteForecastContext,
+): Promise<Partial<SavedLinkSettings>> {
   const { addresses, routes, dynamicFamilies, hasOtherRoutes = false, unparsed, isStale, value } = profile;
   const place = describeProfile(profile);
   const doubt = isStale ? `${place} is not saved on disk as it is now` : undefined;
@@ -111,7 +126,7 @@ async function readProfileSettings(profile: Profile, node: RunningNode): Promise
 }
 
 /** NetworkManager gives up a connection that gets no lease, and then removes its static addresses too. */
-function explainLeaseFailure(profile: Profile): string | undefined {
+function explainLeaseFailure(profile: NetworkManagerProfile): string | undefined {
   const { addresses, dynamicFamilies, value } = profile;
   const family = addresses.every(address => address.includes(':')) ? 6 : 4;
   const waitsForEver = /^(2147483647|infinity)/.test(value(`ipv${family}.dhcp-timeout`));
@@ -123,19 +138,22 @@ function explainLeaseFailure(profile: Profile): string | undefined {
 const validateScript = String.raw`{ printf '[connection]\nid=unnamed\n'; cat "$1"; } | nmcli --offline connection modify >/dev/null`;
 
 /** nmcli can judge a keyfile since version 1.40. An older one rejects the option. */
-async function validate({ file }: Profile, node: RunningNode): Promise<Pick<SavedSettings, 'obstacle' | 'doubt'>> {
+async function validate(
+  { file }: NetworkManagerProfile,
+  node: PrerequisiteForecastContext,
+): Promise<Pick<SavedLinkSettings, 'obstacle' | 'doubt'>> {
   if (!file.startsWith('/etc/NetworkManager/')) return {};
-  const result = await askOwner(['sh', '-c', validateScript, 'sh', file], node);
+  const result = await runForecastTool(['sh', '-c', validateScript, 'sh', file], node);
   if (result.exitCode === 0) return {};
   if (result.stderr.includes("'--offline'")) {
-    const isProved = await isUnchangedSinceStart([file], networkManager, node);
+    const isProved = await areFilesUnchangedSinceUnitStart([file], networkManagerUnit, node);
     return isProved ? {} : { doubt: `${file} has changed, and this nmcli is too old to check it` };
   }
-  const reason = `NetworkManager refuses ${file}: ${firstLineOf(result)}`;
+  const reason = `NetworkManager refuses ${file}: ${extractFirstOutputLine(result)}`;
   return { obstacle: { reason, remedy: 'correct that file', isRefusal: true } };
 }
 
-function explainMissingProfile(link: string, own: Profile | undefined): NetworkObstacle {
+function explainMissingProfile(link: string, own: NetworkManagerProfile | undefined): LinkSetupFailure {
   if (own === undefined)
     return {
       reason: `NetworkManager has no saved connection for ${link}`,
@@ -159,17 +177,22 @@ function explainMissingProfile(link: string, own: Profile | undefined): NetworkO
   };
 }
 
-async function explainUnmanaged(identity: Identity, node: RunningNode): Promise<NetworkObstacle | undefined> {
+async function explainUnmanaged(
+  identity: LinkIdentity,
+  node: PrerequisiteForecastContext,
+): Promise<LinkSetupFailure | undefined> {
   const remedy = 'correct its configuration in /etc/NetworkManager';
-  const result = await node.once('NetworkManager.conf', () => askOwner(['NetworkManager', '--print-config'], node));
+  const result = await node.cached('NetworkManager.conf', () =>
+    runForecastTool(['NetworkManager', '--print-config'], node),
+  );
   if (result.exitCode !== 0)
-    return { reason: `NetworkManager would not start: ${firstLineOf(result)}`, remedy, isRefusal: true };
+    return { reason: `NetworkManager would not start: ${extractFirstOutputLine(result)}`, remedy, isRefusal: true };
 
-  const specs = valuesOf(sectionsOf(result.stdout), 'keyfile', 'unmanaged-devices').flatMap(list =>
+  const specs = listSettingValues(parseUnitFileSections(result.stdout), 'keyfile', 'unmanaged-devices').flatMap(list =>
     list.split(/[,;]\s*/),
   );
   const values = specs.map(spec => spec.replace(/^(interface-name:[=~]?|mac:)/, ''));
-  const isNamed = hasName(identity, values) || hasMac(identity, values);
+  const isNamed = matchesLinkName(identity, values) || matchesLinkMac(identity, values);
   if (!isNamed || specs.some(spec => spec.startsWith('except:'))) return undefined;
   return { reason: `unmanaged-devices of NetworkManager includes ${identity.names[0] ?? ''}`, remedy, isRefusal: true };
 }

@@ -1,20 +1,20 @@
 /** Predicts whether an interface, an address or a route is there again after a boot. */
-import { usualConf } from '../../cluster/corosync-conf.ts';
-import { ifupdownSettings } from './ifupdown.ts';
-import { networkdSettings } from './networkd.ts';
-import { networkManagerSettings } from './network-manager.ts';
+import { defaultCorosyncConfPath } from '../../cluster/corosync-conf.ts';
+import { readIfupdownSettings } from './ifupdown.ts';
+import { readNetworkdSettings } from './networkd.ts';
+import { readNetworkManagerSettings } from './network-manager.ts';
 import {
-  byLastBoot,
-  lost,
-  lostUnlessUnchanged,
-  notKnown,
-  orRemove,
-  returns,
-  unitFolder,
-  type Outlook,
-  type RunningNode,
+  appendRemovalAdvice,
+  etcSystemdUnitFolder,
+  forecastFromLastBoot,
+  forecastLossUnlessConfigProved,
+  lostAfterReboot,
+  metAfterReboot,
+  unknownAfterReboot,
+  type PrerequisiteForecast,
+  type PrerequisiteForecastContext,
 } from '../outlook.ts';
-import { isUnchangedSinceStart, type NetworkObstacle, type SavedSettings } from './saved-settings.ts';
+import { areFilesUnchangedSinceUnitStart, type LinkSetupFailure, type SavedLinkSettings } from './saved-settings.ts';
 
 /**
  * The paths that configure the network, and corosync.conf, which names the ring addresses. If one has changed, the last
@@ -22,10 +22,10 @@ import { isUnchangedSinceStart, type NetworkObstacle, type SavedSettings } from 
  */
 const networkConfigPaths = [
   ...['/etc/network', '/etc/netplan', '/etc/sysconfig/network', '/etc/sysconfig/network-scripts'],
-  ...['/etc/systemd/network', '/etc/NetworkManager/system-connections', unitFolder, usualConf],
+  ...['/etc/systemd/network', '/etc/NetworkManager/system-connections', etcSystemdUnitFolder, defaultCorosyncConfPath],
 ];
 
-export interface NetworkThing {
+export interface NetworkRequirement {
   /** The name for messages, such as `10.0.0.5` or `the route default`. */
   readonly name: string;
   readonly link: string;
@@ -33,16 +33,19 @@ export interface NetworkThing {
    * True if the saved settings set up this interface, address or route. Returns undefined
    * if muster cannot tell from them.
    */
-  isConfiguredIn(saved: SavedSettings): boolean | undefined;
+  isConfiguredIn(saved: SavedLinkSettings): boolean | undefined;
 }
 
 /**
  * Asks every manager, because another one may take the interface over at the boot. Returns undefined if none has it.
  */
-export function savedSettingsOf(link: string, node: RunningNode): Promise<SavedSettings | undefined> {
-  return node.once(`settings of ${link}`, async () => {
+export function readSavedLinkSettings(
+  link: string,
+  node: PrerequisiteForecastContext,
+): Promise<SavedLinkSettings | undefined> {
+  return node.cached(`settings of ${link}`, async () => {
     const answers = await Promise.all(
-      [networkdSettings, networkManagerSettings, ifupdownSettings].map(ask => ask(link, node)),
+      [readNetworkdSettings, readNetworkManagerSettings, readIfupdownSettings].map(ask => ask(link, node)),
     );
     const all = answers
       .filter(saved => saved !== undefined)
@@ -61,12 +64,12 @@ export function savedSettingsOf(link: string, node: RunningNode): Promise<SavedS
 type SavedSettingsVerdict =
   | { readonly is: 'saved' }
   | { readonly is: 'doubtful' | 'fails-later'; readonly reason: string }
-  | ({ readonly is: 'link-down' | 'missing' } & NetworkObstacle);
+  | ({ readonly is: 'link-down' | 'missing' } & LinkSetupFailure);
 
-export async function judgeSettings(
-  requirement: NetworkThing,
-  saved: SavedSettings,
-  node: RunningNode,
+export async function judgeSavedLinkSettings(
+  requirement: NetworkRequirement,
+  saved: SavedLinkSettings,
+  node: PrerequisiteForecastContext,
 ): Promise<SavedSettingsVerdict> {
   const { name, link } = requirement;
   const { obstacle, lateFailure, place, unparsed } = saved;
@@ -96,19 +99,25 @@ export async function judgeSettings(
 }
 
 /** True if the manager runs with the very files that it would refuse, as muster sees them. */
-async function contradictsManager(saved: SavedSettings, node: RunningNode): Promise<boolean> {
-  return saved.obstacle?.isRefusal === true && (await isUnchangedSinceStart(saved.folders, saved.manager, node));
+async function contradictsManager(saved: SavedLinkSettings, node: PrerequisiteForecastContext): Promise<boolean> {
+  return (
+    saved.obstacle?.isRefusal === true && (await areFilesUnchangedSinceUnitStart(saved.folders, saved.manager, node))
+  );
 }
 
 /** A bond, a bridge or a VLAN gets its address even if the cards below it stay down. */
-async function findLowerLinkDoubt(link: string, upper: SavedSettings, node: RunningNode): Promise<string | undefined> {
+async function findLowerLinkDoubt(
+  link: string,
+  upper: SavedLinkSettings,
+  node: PrerequisiteForecastContext,
+): Promise<string | undefined> {
   const entries = (await node.ports.files.list(`/sys/class/net/${link}`)) ?? [];
   const lowerLinks = entries.flatMap(entry => /^lower_(.+)/.exec(entry)?.[1] ?? []);
   if (lowerLinks.length === 0) return undefined;
-  if (await isUnchangedSinceStart(upper.folders, upper.manager, node)) return undefined;
+  if (await areFilesUnchangedSinceUnitStart(upper.folders, upper.manager, node)) return undefined;
 
   for (const lower of lowerLinks) {
-    const saved = await savedSettingsOf(lower, node);
+    const saved = await readSavedLinkSettings(lower, node);
     if (saved?.isReplaced) return `${saved.place} would take over ${lower}, which ${link} needs`;
     const doubt = saved?.obstacle?.reason ?? saved?.doubt ?? (await findLowerLinkDoubt(lower, upper, node));
     if (doubt !== undefined) return doubt;
@@ -116,32 +125,35 @@ async function findLowerLinkDoubt(link: string, upper: SavedSettings, node: Runn
   return undefined;
 }
 
-export async function networkOutlook(requirement: NetworkThing, node: RunningNode): Promise<Outlook> {
+export async function forecastNetworkRequirement(
+  requirement: NetworkRequirement,
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast> {
   const { name, link } = requirement;
-  if (link === 'lo' && /^(lo$|127\.|::1$)/.test(name)) return returns;
+  if (link === 'lo' && /^(lo$|127\.|::1$)/.test(name)) return metAfterReboot;
 
-  const saved = await savedSettingsOf(link, node);
+  const saved = await readSavedLinkSettings(link, node);
   if (saved === undefined) {
     const reason = `muster knows no network manager of ${link}, so it cannot tell what sets up ${name}`;
-    return byLastBoot(node, reason, networkConfigPaths);
+    return forecastFromLastBoot(node, reason, networkConfigPaths);
   }
 
-  const judgement = await judgeSettings(requirement, saved, node);
+  const judgement = await judgeSavedLinkSettings(requirement, saved, node);
   switch (judgement.is) {
     case 'saved':
-      return returns;
+      return metAfterReboot;
     case 'doubtful':
-      return byLastBoot(node, judgement.reason, networkConfigPaths);
+      return forecastFromLastBoot(node, judgement.reason, networkConfigPaths);
     case 'fails-later':
-      return notKnown(judgement.reason);
+      return unknownAfterReboot(judgement.reason);
     case 'link-down': {
-      const loss = lost('network-not-saved', judgement.reason, judgement.remedy);
-      return lostUnlessUnchanged(node, loss, [...saved.folders, unitFolder]);
+      const loss = lostAfterReboot('network-not-saved', judgement.reason, judgement.remedy);
+      return forecastLossUnlessConfigProved(node, loss, [...saved.folders, etcSystemdUnitFolder]);
     }
     case 'missing': {
-      const loss = lost('network-not-saved', judgement.reason, orRemove(judgement.remedy, node));
-      const forecast = await lostUnlessUnchanged(node, loss, saved.folders);
-      return forecast.is === 'returns' ? byLastBoot(node, loss.reason, [usualConf]) : forecast;
+      const loss = lostAfterReboot('network-not-saved', judgement.reason, appendRemovalAdvice(judgement.remedy, node));
+      const forecast = await forecastLossUnlessConfigProved(node, loss, saved.folders);
+      return forecast.is === 'returns' ? forecastFromLastBoot(node, loss.reason, [defaultCorosyncConfPath]) : forecast;
     }
   }
 }

@@ -3,17 +3,17 @@
  */
 import { basename } from 'node:path';
 import { isUp } from '../../systemd/systemd.ts';
-import { pathsIn, sectionsOf } from '../../systemd/unit-text.ts';
-import type { RunningNode } from '../outlook.ts';
-import { outputOf } from '../owners.ts';
-import { askNetplan } from './netplan.ts';
-import { staticAddressing, type Addressing, type WrittenRoute } from './saved-settings.ts';
+import { findEffectiveFilesByName, parseUnitFileSections } from '../../systemd/unit-text.ts';
+import type { PrerequisiteForecastContext } from '../outlook.ts';
+import { readToolOutput } from '../owners.ts';
+import { runNetplanGenerator } from './netplan.ts';
+import { parseStaticAddressing, type LinkAddressing, type UnparsedRoute } from './saved-settings.ts';
 
-export const networkManager = 'NetworkManager.service';
+export const networkManagerUnit = 'NetworkManager.service';
 export const ifcfgFolder = '/etc/sysconfig/network-scripts';
 const keyfileFolders = ['/etc/NetworkManager/system-connections', '/usr/lib/NetworkManager/system-connections'];
 
-export interface Profile extends Addressing {
+export interface NetworkManagerProfile extends LinkAddressing {
   readonly file: string;
   /** Returns a setting by its name in nmcli, such as `connection.id`, or an empty string. */
   readonly value: (key: string) => string;
@@ -25,25 +25,27 @@ export interface Profile extends Addressing {
   readonly modifiedAt?: number;
 }
 
-export type Loaded = Readonly<Record<'uuid' | 'device' | 'file', string>>;
+export type LoadedNetworkManagerProfile = Readonly<Record<'uuid' | 'device' | 'file', string>>;
 
-export function loadedProfiles(node: RunningNode): Promise<Loaded[]> {
-  return node.once('loaded profiles', async () => {
+export function listLoadedNetworkManagerProfiles(
+  node: PrerequisiteForecastContext,
+): Promise<LoadedNetworkManagerProfile[]> {
+  return node.cached('loaded profiles', async () => {
     // The D-Bus call of nmcli would start a NetworkManager that is down.
-    if (!isUp(await node.unit(networkManager))) return [];
-    const lines = await nmcli(['--fields', 'UUID,DEVICE,FILENAME', 'connection', 'show'], node);
+    if (!isUp(await node.unit(networkManagerUnit))) return [];
+    const lines = await runNmcli(['--fields', 'UUID,DEVICE,FILENAME', 'connection', 'show'], node);
     return lines
       .map(line => line.split(':'))
       .map(([uuid = '', device = '', ...rest]) => ({ uuid, device, file: rest.join(':') }));
   });
 }
 
-export function savedProfiles(node: RunningNode): Promise<Profile[]> {
-  return node.once('saved profiles', async () => {
+export function readSavedNetworkManagerProfiles(node: PrerequisiteForecastContext): Promise<NetworkManagerProfile[]> {
+  return node.cached('saved profiles', async () => {
     const [paths, loaded, { texts }] = await Promise.all([
-      pathsIn(keyfileFolders, node.ports.files),
-      loadedProfiles(node),
-      askNetplan(node),
+      findEffectiveFilesByName(keyfileFolders, node.ports.files),
+      listLoadedNetworkManagerProfiles(node),
+      runNetplanGenerator(node),
     ]);
     const keyfiles = [...paths.values()].filter(
       path => !/^\.|(~|\.(swp|pem|der|nmmeta|[a-z\d]{6}))$/i.test(basename(path)),
@@ -59,7 +61,10 @@ export function savedProfiles(node: RunningNode): Promise<Profile[]> {
   });
 }
 
-async function readKeyfile(file: string, { ports: { files } }: RunningNode): Promise<Profile[]> {
+async function readKeyfile(
+  file: string,
+  { ports: { files } }: PrerequisiteForecastContext,
+): Promise<NetworkManagerProfile[]> {
   const entry = await files.entry((await files.realPath(file)) ?? file);
   if (entry?.type !== 'file') return [];
   const { owner, mode, modifiedAt } = entry;
@@ -72,8 +77,8 @@ async function readKeyfile(file: string, { ports: { files } }: RunningNode): Pro
   ];
 }
 
-function parseKeyfile(file: string, text: string): Profile {
-  const sections = sectionsOf(text.replace(/^\[ethernet\]/m, '[802-3-ethernet]'));
+function parseKeyfile(file: string, text: string): NetworkManagerProfile {
+  const sections = parseUnitFileSections(text.replace(/^\[ethernet\]/m, '[802-3-ethernet]'));
   const values = new Map(
     sections.flatMap(({ name, settings }) => settings.map(([key, value]) => [`${name}.${key}`, value])),
   );
@@ -95,8 +100,11 @@ function parseKeyfile(file: string, text: string): Profile {
   );
 }
 
-async function readIfcfgProfile({ uuid, file }: Loaded, node: RunningNode): Promise<Profile[]> {
-  const lines = await nmcli(['--fields', 'profile', 'connection', 'show', 'uuid', uuid], node);
+async function readIfcfgProfile(
+  { uuid, file }: LoadedNetworkManagerProfile,
+  node: PrerequisiteForecastContext,
+): Promise<NetworkManagerProfile[]> {
+  const lines = await runNmcli(['--fields', 'profile', 'connection', 'show', 'uuid', uuid], node);
   const value = (key: string) => lines.find(line => line.startsWith(`${key}:`))?.slice(key.length + 1) ?? '';
   const listForBothFamilies = (key: string) =>
     ['ipv4', 'ipv6'].flatMap(family => value(`${family}.${key}`).split(/, */)).filter(Boolean);
@@ -117,13 +125,13 @@ async function readIfcfgProfile({ uuid, file }: Loaded, node: RunningNode): Prom
 
 function buildProfile(
   file: string,
-  value: Profile['value'],
+  value: NetworkManagerProfile['value'],
   addresses: readonly string[],
   routes: readonly string[][],
-): Profile {
+): NetworkManagerProfile {
   const all = [...routes, ['', value('ipv4.gateway')], ['', value('ipv6.gateway')]];
   // NetworkManager adds a host route to a gateway outside the networks of the interface.
-  const withHosts = all.flatMap(([destination = '', via = '']): WrittenRoute[] => [
+  const withHosts = all.flatMap(([destination = '', via = '']): UnparsedRoute[] => [
     [destination, via],
     [via, ''],
   ]);
@@ -131,7 +139,7 @@ function buildProfile(
     file,
     value,
     isAutomatic: !/^(no|false|0)$/.test(value('connection.autoconnect')),
-    ...staticAddressing(addresses, withHosts),
+    ...parseStaticAddressing(addresses, withHosts),
     dynamicFamilies: ([4, 6] as const).filter(family => /^(auto|dhcp|)$/.test(value(`ipv${family}.method`))),
     hasOtherRoutes: addresses.some(address => !address.includes('/')),
   };
@@ -150,6 +158,6 @@ function matchesLoadedProfile(text: string | undefined, addresses: readonly stri
   return addresses.every(address => address.includes(':') || written.includes(address));
 }
 
-export async function nmcli(args: readonly string[], node: RunningNode): Promise<string[]> {
-  return (await outputOf(['nmcli', '--terse', '--escape', 'no', ...args], node)).split('\n').filter(Boolean);
+export async function runNmcli(args: readonly string[], node: PrerequisiteForecastContext): Promise<string[]> {
+  return (await readToolOutput(['nmcli', '--terse', '--escape', 'no', ...args], node)).split('\n').filter(Boolean);
 }

@@ -1,10 +1,10 @@
 /** Describes what a network manager would set up on one interface at the next boot. */
-import { canonicalAddress, networkAddress } from '../../lib/ip-address.ts';
+import { canonicalizeIpAddress, computeNetworkAddress } from '../../lib/ip-address.ts';
 import { shellQuote } from '../../lib/shell.ts';
-import { lastChangeOf, wallTimeOf } from '../changes.ts';
-import type { RunningNode } from '../outlook.ts';
+import { monotonicToWallTime, readLatestChangeTimeInTree } from '../changes.ts';
+import type { PrerequisiteForecastContext } from '../outlook.ts';
 
-export interface SavedSettings extends Addressing {
+export interface SavedLinkSettings extends LinkAddressing {
   /** The unit of the manager. */
   readonly manager: string;
   /** The file or connection that holds these settings, worded for a message. */
@@ -21,20 +21,20 @@ export interface SavedSettings extends Addressing {
   readonly lateFailure?: string | undefined;
   /** True if the next boot would choose another file or connection than the one in use. */
   readonly isReplaced?: boolean;
-  readonly obstacle?: NetworkObstacle | undefined;
+  readonly obstacle?: LinkSetupFailure | undefined;
   /** The zone of firewalld that the manager puts the interface into. */
   readonly zone?: string | undefined;
 }
 
 /** Why a manager would not bring the interface up at all. */
-export interface NetworkObstacle {
+export interface LinkSetupFailure {
   readonly reason: string;
   readonly remedy: string;
   /** True if the manager would not use these files even on request. */
   readonly isRefusal?: boolean;
 }
 
-export interface Addressing {
+export interface LinkAddressing {
   /** The IP versions (4, 6) for which the interface gets its addresses from DHCP or router advertisements. */
   readonly dynamicFamilies: readonly (4 | 6)[];
   readonly addresses: readonly string[];
@@ -46,25 +46,25 @@ export interface Addressing {
   readonly unparsed?: string | undefined;
 }
 
-export const noAddressing: Addressing = { dynamicFamilies: [], addresses: [], routes: [] };
+export const emptyLinkAddressing: LinkAddressing = { dynamicFamilies: [], addresses: [], routes: [] };
 
 /** An empty destination means the default route, and an empty gateway a direct one. */
-export type WrittenRoute = readonly [destination: string, gateway: string];
+export type UnparsedRoute = readonly [destination: string, gateway: string];
 
 /** Each entry of `addresses` includes its prefix length, as in `10.0.0.5/24`. */
-export function staticAddressing(
+export function parseStaticAddressing(
   addresses: readonly string[],
-  routes: readonly WrittenRoute[],
-): Omit<Addressing, 'dynamicFamilies'> {
-  const all = [...addresses.map((address): WrittenRoute => [address, '']), ...routes];
+  routes: readonly UnparsedRoute[],
+): Omit<LinkAddressing, 'dynamicFamilies'> {
+  const all = [...addresses.map((address): UnparsedRoute => [address, '']), ...routes];
   return {
-    addresses: addresses.flatMap(text => parsePrefix(text)?.address ?? []),
+    addresses: addresses.flatMap(text => parseCidr(text)?.address ?? []),
     routes: all.flatMap(route => parseRoute(route) ?? []),
-    unparsed: all.flat().find(text => text !== '' && parsePrefix(text) === undefined),
+    unparsed: all.flat().find(text => text !== '' && parseCidr(text) === undefined),
   };
 }
 
-export function notStarted(manager: string, link: string): NetworkObstacle {
+export function describeDisabledNetworkService(manager: string, link: string): LinkSetupFailure {
   const reason = `${manager} manages ${link}, but the boot does not start it`;
   return {
     reason,
@@ -79,44 +79,45 @@ export interface SavedRoute {
 }
 
 /** Parses `10.0.0.5/24` or a bare address. Any further text makes it invalid, as it does for the managers. */
-export function parsePrefix(text: string): { readonly address: string; readonly length: number } | undefined {
+export function parseCidr(text: string): { readonly address: string; readonly length: number } | undefined {
   const [, written = '', digits] = /^([^/]+)(?:\/(0|[1-9]\d*))?$/.exec(text) ?? [];
-  const address = canonicalAddress(written);
+  const address = canonicalizeIpAddress(written);
   if (address === undefined) return undefined;
   const hostLength = address.includes(':') ? 128 : 32;
   const length = Number(digits ?? hostLength);
   return length > hostLength ? undefined : { address, length };
 }
 
-function parseRoute([destination, gateway]: WrittenRoute): SavedRoute | undefined {
-  const via = canonicalAddress(gateway);
+function parseRoute([destination, gateway]: UnparsedRoute): SavedRoute | undefined {
+  const via = canonicalizeIpAddress(gateway);
   if (via === undefined && gateway !== '') return undefined;
   if (via !== undefined && destination === '') return { prefix: via.includes(':') ? '::/0' : '0.0.0.0/0', via };
 
-  const parsed = parsePrefix(destination);
+  const parsed = parseCidr(destination);
   if (parsed === undefined) return undefined;
   const isDirect = via === '0.0.0.0' || via === '::';
   return {
-    prefix: `${networkAddress(parsed.address, parsed.length)}/${parsed.length}`,
+    prefix: `${computeNetworkAddress(parsed.address, parsed.length)}/${parsed.length}`,
     via: isDirect ? undefined : via,
   };
 }
 
 /** True if the address lies in a prefix such as `10.0.0.0/24`, or is that address if there is no length. */
-export function isInPrefix(address: string, prefix: string): boolean {
-  const parsed = parsePrefix(prefix);
+export function isAddressInCidr(address: string, prefix: string): boolean {
+  const parsed = parseCidr(prefix);
   return (
-    parsed !== undefined && networkAddress(address, parsed.length) === networkAddress(parsed.address, parsed.length)
+    parsed !== undefined &&
+    computeNetworkAddress(address, parsed.length) === computeNetworkAddress(parsed.address, parsed.length)
   );
 }
 
 /** True if the manager has read these files or folders at its start as they are now. */
-export async function isUnchangedSinceStart(
+export async function areFilesUnchangedSinceUnitStart(
   paths: readonly string[],
   manager: string,
-  node: RunningNode,
+  node: PrerequisiteForecastContext,
 ): Promise<boolean> {
   const { files, clock } = node.ports;
-  const changes = await Promise.all(paths.map(path => lastChangeOf(path, files)));
-  return Math.max(...changes) <= wallTimeOf((await node.unit(manager)).inactiveExitAt, clock);
+  const changes = await Promise.all(paths.map(path => readLatestChangeTimeInTree(path, files)));
+  return Math.max(...changes) <= monotonicToWallTime((await node.unit(manager)).inactiveExitAt, clock);
 }

@@ -3,8 +3,8 @@
  * section and with a value that muster wholly understands.
  */
 import { isMap, isSeq, parseDocument } from 'yaml';
-import { canonicalAddress } from '../../lib/ip-address.ts';
-import { parsePrefix } from './saved-settings.ts';
+import { canonicalizeIpAddress } from '../../lib/ip-address.ts';
+import { parseCidr } from './saved-settings.ts';
 
 /** The first group of a pattern, if it has one, holds addresses. */
 interface Grammar {
@@ -82,7 +82,7 @@ const netplan: Grammar = {
 };
 
 /** Returns an empty text if the checks cover the whole file. Comments and layout are no difference. */
-export function uncheckedNetwork(path: string, text: string): string {
+export function extractUncheckedNetworkLines(path: string, text: string): string {
   if (path.startsWith('/etc/netplan/'))
     return path.endsWith('.yaml') ? extractUncovered(flattenYaml(text), netplan) : '';
   if (path.startsWith('/etc/NetworkManager/')) {
@@ -109,7 +109,7 @@ function matchesSetting(line: string, pattern: RegExp): boolean {
   const match = pattern.exec(line);
   if (match?.[1] === undefined) return match !== null;
   const [prefix = '', ...gateways] = match[1].replace(/^default via /, '').split(/,| via /);
-  return parsePrefix(prefix) !== undefined && gateways.every(gateway => canonicalAddress(gateway) !== undefined);
+  return parseCidr(prefix) !== undefined && gateways.every(gateway => canonicalizeIpAddress(gateway) !== undefined);
 }
 
 function splitLines(text: string): string[] {

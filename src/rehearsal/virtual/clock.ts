@@ -100,7 +100,7 @@ export function createVirtualClock(startedAt: Date): VirtualClock {
   async function run<Value>(promise: Promise<Value>): Promise<Value> {
     let settled = false;
     void promise.catch(logError).then(() => (settled = true));
-    return (await advanceUntil(() => settled)) ? promise : fail(deadlock(now, timers));
+    return (await advanceUntil(() => settled)) ? promise : fail(describeClockDeadlock(now, timers));
   }
 
   return {
@@ -131,7 +131,7 @@ function replaceTimers(schedule: VirtualClock['schedule']): () => void {
   return () => Object.assign(globalThis, real);
 }
 
-export function deadlock(now: Milliseconds, timers: readonly Timer[]): string {
+export function describeClockDeadlock(now: Milliseconds, timers: readonly Timer[]): string {
   const next = timers[0];
   const reason = next
     ? `the next of ${timers.length} timers is due at ${formatDuration(next.due)}, past the limit`

@@ -2,31 +2,34 @@
  * Simulates systemd's job queue: which jobs a start or stop pulls in, their order, and how a failed job fails others.
  */
 import { EventEmitter } from 'node:events';
-import type { Refusal } from '../../systemd/systemd.ts';
+import type { SystemdRefusal } from '../../systemd/systemd.ts';
 import type { VirtualClock } from './clock.ts';
-import { LiveUnit, type VirtualUnit } from './unit.ts';
+import { VirtualUnitInstance, type VirtualUnitDefinition } from './unit.ts';
 
-export type JobType = 'start' | 'stop';
+export type VirtualJobType = 'start' | 'stop';
 export interface VirtualJob {
   readonly id: number;
-  readonly type: JobType;
-  readonly unit: LiveUnit;
+  readonly type: VirtualJobType;
+  readonly unit: VirtualUnitInstance;
   ignoresOrder?: boolean;
   isRunning?: true;
 }
 
 /** A start or stop request for one unit, together with the jobs that it causes for other units through dependencies. */
-export interface Transaction {
-  readonly type: JobType;
-  readonly anchor: LiveUnit;
+export interface VirtualJobTransaction {
+  readonly type: VirtualJobType;
+  readonly anchor: VirtualUnitInstance;
   readonly mode: 'fail' | 'replace';
-  jobs: Map<LiveUnit, JobType>;
+  jobs: Map<VirtualUnitInstance, VirtualJobType>;
 }
 
-export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed: [id: number, result: string] }> {
+export class VirtualJobManager extends EventEmitter<{
+  changed: [VirtualUnitInstance];
+  removed: [id: number, result: string];
+}> {
   readonly clock: VirtualClock;
-  readonly units = new Map<string, LiveUnit>();
-  protected readonly queue = new Map<LiveUnit, VirtualJob>();
+  readonly units = new Map<string, VirtualUnitInstance>();
+  protected readonly queue = new Map<VirtualUnitInstance, VirtualJob>();
   #lastId = 100;
   #isDispatchScheduled = false;
   #isShuttingDown = false;
@@ -36,19 +39,19 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     this.clock = clock;
   }
 
-  get all(): LiveUnit[] {
+  get all(): VirtualUnitInstance[] {
     return [...this.units.values()];
   }
 
-  create(script: VirtualUnit): LiveUnit {
-    return new LiveUnit(this, script);
+  create(script: VirtualUnitDefinition): VirtualUnitInstance {
+    return new VirtualUnitInstance(this, script);
   }
 
-  find(name: string): LiveUnit | undefined {
+  find(name: string): VirtualUnitInstance | undefined {
     return this.units.get(name);
   }
 
-  known(name: string): LiveUnit {
+  known(name: string): VirtualUnitInstance {
     const unit = this.find(name);
     if (!unit) throw new Error(`the virtual systemd has no unit ${name}`);
     return unit;
@@ -58,7 +61,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return [...this.queue.values()].find(job => job.id === id);
   }
 
-  changed(unit: LiveUnit): void {
+  changed(unit: VirtualUnitInstance): void {
     this.emit('changed', unit);
   }
 
@@ -71,8 +74,12 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
    * Queues the start or stop of a unit with all jobs that its dependencies cause. If any is impossible, it queues none
    * and returns the error that real systemd would give.
    */
-  request(type: JobType, anchor: LiveUnit, mode: Transaction['mode'] = 'replace'): Refusal | undefined {
-    const transaction: Transaction = { type, anchor, mode, jobs: new Map() };
+  request(
+    type: VirtualJobType,
+    anchor: VirtualUnitInstance,
+    mode: VirtualJobTransaction['mode'] = 'replace',
+  ): SystemdRefusal | undefined {
+    const transaction: VirtualJobTransaction = { type, anchor, mode, jobs: new Map() };
     const refused = this.plan(transaction) ?? this.#refuseIfDestructive(transaction);
     if (refused) return refused;
 
@@ -87,7 +94,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
   }
 
   /** Queues a start or stop for one unit in place of its current job, without touching other units. */
-  requestAlone(type: JobType, unit: LiveUnit, ignoresOrder: boolean): Refusal | undefined {
+  requestAlone(type: VirtualJobType, unit: VirtualUnitInstance, ignoresOrder: boolean): SystemdRefusal | undefined {
     const queued = this.queue.get(unit);
     if (queued?.type === type) {
       queued.ignoresOrder ||= ignoresOrder;
@@ -146,10 +153,10 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     this.#scheduleDispatch();
   }
 
-  protected plan(transaction: Transaction): Refusal | undefined {
+  protected plan(transaction: VirtualJobTransaction): SystemdRefusal | undefined {
     const { type, anchor, jobs } = transaction;
     if (type === 'start') return this.addStart(anchor, transaction);
-    const addStop = (unit: LiveUnit): void => {
+    const addStop = (unit: VirtualUnitInstance): void => {
       jobs.set(unit, 'stop');
       for (const other of this.all)
         if (other.stopsWith(unit) && (!other.isDown || other.job) && !jobs.has(other)) addStop(other);
@@ -158,7 +165,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return undefined;
   }
 
-  protected addStart(unit: LiveUnit, transaction: Transaction): Refusal | undefined {
+  protected addStart(unit: VirtualUnitInstance, transaction: VirtualJobTransaction): SystemdRefusal | undefined {
     transaction.jobs.set(unit, 'start');
     for (const name of unit.script.requires ?? []) {
       const refused = this.#pullIn(name, transaction);
@@ -185,16 +192,16 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     else job.unit[job.type](result => this.finish(job, result));
   }
 
-  #pullIn(name: string, transaction: Transaction): Refusal | undefined {
+  #pullIn(name: string, transaction: VirtualJobTransaction): SystemdRefusal | undefined {
     const unit = this.find(name);
-    if (!unit) return noSuchUnit(name);
+    if (!unit) return createNoSuchUnitRefusal(name);
     // A dependency that is already active gets no start job, because that job would end at once. The exception is a
     // dependency that already has a queued job, such as a stop.
     const isLeftOut = unit.activeState === 'active' && unit.job === undefined;
     return isLeftOut || transaction.jobs.has(unit) ? undefined : this.addStart(unit, transaction);
   }
 
-  #refuseIfDestructive({ type, anchor, mode, jobs }: Transaction): Refusal | undefined {
+  #refuseIfDestructive({ type, anchor, mode, jobs }: VirtualJobTransaction): SystemdRefusal | undefined {
     const refusal = (name: string, queued: string, wanted: string) => ({
       error: 'TransactionIsDestructive',
       message: `Transaction for ${anchor.script.name}/${type} is destructive (${name} has '${queued}' job queued, but '${wanted}' is included in transaction).`,
@@ -218,6 +225,6 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
   }
 }
 
-export function noSuchUnit(name: string): Refusal {
+export function createNoSuchUnitRefusal(name: string): SystemdRefusal {
   return { error: 'NoSuchUnit', message: `Unit ${name} not found.` };
 }

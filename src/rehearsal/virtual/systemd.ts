@@ -4,22 +4,22 @@
  */
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isSameState, withJob, type UnitDetails, type UnitState } from '../../systemd/properties.ts';
+import { isSameUnitState, withQueuedJob, type UnitDetails, type UnitState } from '../../systemd/properties.ts';
 import {
   SystemdError,
-  type Job,
-  type JobEnd,
-  type JobRequest,
-  type Refusal,
+  type FinishedJob,
+  type JobRequestResult,
   type Systemd,
+  type SystemdJob,
+  type SystemdRefusal,
 } from '../../systemd/systemd.ts';
 import { isUnitName } from '../../systemd/unit-name.ts';
 import type { VirtualClock } from './clock.ts';
-import { noSuchUnit, VirtualManager, type JobType } from './jobs.ts';
-import type { VirtualUnit } from './unit.ts';
+import { createNoSuchUnitRefusal, VirtualJobManager, type VirtualJobType } from './jobs.ts';
+import type { VirtualUnitDefinition } from './unit.ts';
 
 /** A request that muster sent, with the time at which systemd received it. */
-export interface VirtualRequest {
+export interface RecordedSystemdRequest {
   readonly at: Milliseconds;
   readonly method: 'start' | 'stop' | 'cancel' | 'resetFailed' | 'enable' | 'disable' | 'reload';
   /** The unit name or job id that the request refers to. */
@@ -32,7 +32,7 @@ export interface VirtualRequest {
  */
 export interface VirtualSystemd extends Systemd {
   /** The log of muster's requests that change something, such as start, stop and cancel, in order. */
-  readonly requests: VirtualRequest[];
+  readonly requests: RecordedSystemdRequest[];
   /** Returns those of `units` that are active, whether the bus works or not. */
   activeUnits(units: readonly string[]): readonly string[];
   /** Starts or stops a unit as an administrator does with systemctl, which replaces conflicting jobs. */
@@ -51,28 +51,32 @@ export interface VirtualSystemd extends Systemd {
   shutDown(): void;
 }
 
-export function createVirtualSystemd(clock: VirtualClock, units: readonly VirtualUnit[]): VirtualSystemd {
-  const manager = new VirtualManager(clock);
+export function createVirtualSystemd(clock: VirtualClock, units: readonly VirtualUnitDefinition[]): VirtualSystemd {
+  const manager = new VirtualJobManager(clock);
   for (const unit of units) manager.units.set(unit.name, manager.create(unit));
-  return serve(manager, new VirtualBus(clock));
+  return exposeAsVirtualSystemd(manager, new VirtualBus(clock));
 }
 
 /**
  * Wraps the simulated units and job queue in muster's `Systemd` interface. Calls and signals pass through the simulated
  * D-Bus, so an outage affects them.
  */
-export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd & { readUnitsAgain(): void } {
-  const requests: VirtualRequest[] = [];
+export function exposeAsVirtualSystemd(
+  manager: VirtualJobManager,
+  bus: VirtualBus,
+): VirtualSystemd & { readUnitsAgain(): void } {
+  const requests: RecordedSystemdRequest[] = [];
   const owned = new Set<string>();
-  const awaited = new Set<{ id: number; name: string; ended: PromiseWithResolvers<JobEnd> }>();
+  const awaited = new Set<{ id: number; name: string; ended: PromiseWithResolvers<FinishedJob> }>();
 
   const unitNamed = (name: string) => manager.find(name) ?? manager.create({ name, loadState: 'not-found' });
   const stateOf = (name: string) => unitNamed(name).state(name);
-  const unitWatches = createWatches(bus, stateOf, isSameState);
+  const unitWatches = createWatches(bus, stateOf, isSameUnitState);
   const nameWatches = createWatches(bus, name => owned.has(name), Object.is);
-  const recordRequest = (method: VirtualRequest['method'], subject: string) =>
+  const recordRequest = (method: RecordedSystemdRequest['method'], subject: string) =>
     requests.push({ at: manager.clock.now(), method, subject });
-  const asSignalled = (state: UnitState, last?: UnitState) => withJob({ ...state, job: last?.job }, state.job?.id);
+  const asSignalled = (state: UnitState, last?: UnitState) =>
+    withQueuedJob({ ...state, job: last?.job }, state.job?.id);
   const noFiles = () => Promise.reject(new Error('a rehearsal has no unit files'));
 
   manager.on('changed', unit => unitWatches.changed(name => manager.find(name) === unit, asSignalled));
@@ -97,28 +101,32 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     return unitNamed(name).details(name, manager.all);
   }
 
-  async function request(type: JobType, name: string, signal?: AbortSignal): Promise<JobRequest> {
+  async function request(type: VirtualJobType, name: string, signal?: AbortSignal): Promise<JobRequestResult> {
     if (!bus.isUp) await bus.ready(type);
     signal?.throwIfAborted();
     recordRequest(type, name);
 
     if (!isUnitName(name)) return { refused: { error: 'InvalidArgs', message: `"${name}" is not the name of a unit` } };
     const unit = manager.find(name);
-    if (!unit) return { refused: noSuchUnit(name) };
+    if (!unit) return { refused: createNoSuchUnitRefusal(name) };
     const refused = manager.request(type, unit, 'fail');
     return await bus.answer(refused ? { refused } : { job: follow(name) });
   }
 
-  async function requestAlone(type: JobType, name: string, ignoresOrder: boolean): Promise<Refusal | undefined> {
+  async function requestAlone(
+    type: VirtualJobType,
+    name: string,
+    ignoresOrder: boolean,
+  ): Promise<SystemdRefusal | undefined> {
     await bus.ready(type);
     recordRequest(type, name);
     const unit = manager.find(name);
-    return unit ? manager.requestAlone(type, unit, ignoresOrder) : noSuchUnit(name);
+    return unit ? manager.requestAlone(type, unit, ignoresOrder) : createNoSuchUnitRefusal(name);
   }
 
-  function follow(name: string): Job {
+  function follow(name: string): SystemdJob {
     const id = manager.find(name)?.job?.id ?? 0;
-    const ended = Promise.withResolvers<JobEnd>();
+    const ended = Promise.withResolvers<FinishedJob>();
     ended.promise.catch(logError);
     if (id === 0) ended.resolve({ result: 'lost', unit: details(name) });
     else awaited.add({ id, name, ended });
@@ -254,7 +262,7 @@ export class VirtualBus {
     if (this.isUp) signal();
   }
 
-  answer(answer: JobRequest): Promise<JobRequest> {
+  answer(answer: JobRequestResult): Promise<JobRequestResult> {
     return Promise.resolve(answer);
   }
 }

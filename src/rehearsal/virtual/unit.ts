@@ -1,19 +1,19 @@
 /** Simulates one unit of the virtual systemd: its starts, stops and deaths, and what systemd reports about it. */
 import type { Milliseconds } from '../../lib/duration.ts';
-import { decodeDetails } from '../../systemd/properties.ts';
+import { decodeUnitDetails } from '../../systemd/properties.ts';
 import type { ActiveState, LoadState, QueuedJob, UnitDetails, UnitState } from '../../systemd/systemd.ts';
-import { unitType } from '../../systemd/unit-name.ts';
+import { parseUnitType } from '../../systemd/unit-name.ts';
 import type { VirtualClock } from './clock.ts';
 
 /** The exit status or signal with which a process ended. */
-export type Death = { readonly exitStatus?: number; readonly signal?: number };
+export type VirtualProcessExit = { readonly exitStatus?: number; readonly signal?: number };
 /** A callback that ends a unit's start or stop job with a systemd result, such as `done` or `failed`. */
-export type Settle = (result: string) => void;
+export type FinishJobCallback = (result: string) => void;
 
 /**
  * Describes how one simulated start of a unit goes: how long it takes, how it ends, and whether the process dies later.
  */
-export interface StartScript {
+export interface VirtualStartBehaviour {
   /**
    * How long the unit stays `activating`, 0 by default. A Type=simple service becomes active at once, so for it this
    * simulates a slow ExecStartPre=.
@@ -25,18 +25,18 @@ export interface StartScript {
    */
   readonly ends?: 'active' | 'never' | { readonly exitStatus: number } | { readonly signal: number };
   /** The death of the main process, and how long after becoming active it happens. */
-  readonly dies?: Death & { readonly after: Milliseconds };
+  readonly dies?: VirtualProcessExit & { readonly after: Milliseconds };
 }
 
 /** The definition of a simulated unit: the settings of its unit file, and how each of its starts goes. */
-export interface VirtualUnit {
+export interface VirtualUnitDefinition {
   readonly name: string;
   readonly loadState?: LoadState;
   readonly initially?: 'active';
   /** The Type= of a service. The default is `notify`. */
   readonly type?: 'simple' | 'exec' | 'forking' | 'notify' | 'oneshot';
   /** How the unit's first start goes, then its second, and so on. The last entry also applies to all further starts. */
-  readonly starts?: readonly StartScript[];
+  readonly starts?: readonly VirtualStartBehaviour[];
   readonly after?: readonly string[];
   readonly requires?: readonly string[];
   readonly wants?: readonly string[];
@@ -47,13 +47,13 @@ export interface VirtualUnit {
   readonly timeoutStop?: Milliseconds;
 }
 
-export interface World {
+export interface VirtualUnitEnvironment {
   readonly clock: VirtualClock;
   /** Notifies everybody who watches the unit. */
-  changed(unit: LiveUnit): void;
+  changed(unit: VirtualUnitInstance): void;
 }
 
-const blank = decodeDetails('', {}, { NotifyAccess: 'none', Restart: 'no' });
+const blank = decodeUnitDetails('', {}, { NotifyAccess: 'none', Restart: 'no' });
 const neverRan = { result: 'success', mainPid: 0, lastPid: 0, mainExitCode: 0, mainExitStatus: 0, restarts: 0 };
 const activeSubStates: Readonly<Record<string, string>> = {
   mount: 'mounted',
@@ -64,12 +64,12 @@ const activeSubStates: Readonly<Record<string, string>> = {
   path: 'waiting',
 };
 
-export class LiveUnit {
-  script: VirtualUnit;
+export class VirtualUnitInstance {
+  script: VirtualUnitDefinition;
   activeState: ActiveState = 'inactive';
   subState = 'dead';
   job: QueuedJob | undefined;
-  protected readonly world: World;
+  protected readonly world: VirtualUnitEnvironment;
   /**
    * `past` holds the unit's timestamps and condition results, and `process` the result of its main process. Both are
    * reset when the simulated systemd unloads the unit.
@@ -82,11 +82,11 @@ export class LiveUnit {
   protected starts = 0;
   protected invocations = 0;
   /** The callbacks that wait for the start in progress. */
-  protected starting: Settle[] = [];
+  protected starting: FinishJobCallback[] = [];
   /** These functions cancel the unit's scheduled events, such as the end of its start or its death. */
   readonly #plans = new Set<() => void>();
 
-  constructor(world: World, script: VirtualUnit) {
+  constructor(world: VirtualUnitEnvironment, script: VirtualUnitDefinition) {
     this.world = world;
     this.script = script;
     if (script.initially) this.beginAs('active');
@@ -96,30 +96,30 @@ export class LiveUnit {
     return this.activeState === 'inactive' || this.activeState === 'failed';
   }
 
-  needs({ script }: LiveUnit): boolean {
+  needs({ script }: VirtualUnitInstance): boolean {
     return this.script.requires?.includes(script.name) ?? false;
   }
 
-  stopsWith(other: LiveUnit): boolean {
+  stopsWith(other: VirtualUnitInstance): boolean {
     return this.needs(other);
   }
 
-  isAfter({ script }: LiveUnit): boolean {
+  isAfter({ script }: VirtualUnitInstance): boolean {
     return this.script.after?.includes(script.name) ?? false;
   }
 
-  refersTo(other: LiveUnit): boolean {
+  refersTo(other: VirtualUnitInstance): boolean {
     return this.needs(other) || this.isAfter(other) || (this.script.wants?.includes(other.script.name) ?? false);
   }
 
-  start(settle: Settle): void {
+  start(settle: FinishJobCallback): void {
     this.starting.push(settle);
     if (this.starting.length > 1) return;
     this.forgetPlans();
     this.begin(this.script.starts?.[this.starts] ?? this.script.starts?.at(-1) ?? {});
   }
 
-  stop(settle: Settle): void {
+  stop(settle: FinishJobCallback): void {
     this.forgetPlans();
     this.starting = [];
     if (this.isDown) settle('done');
@@ -127,14 +127,14 @@ export class LiveUnit {
   }
 
   /** Puts the unit into `failed`, whatever it was doing. */
-  fail(death: Death, result = death.signal === undefined ? 'exit-code' : 'signal'): void {
+  fail(death: VirtualProcessExit, result = death.signal === undefined ? 'exit-code' : 'signal'): void {
     this.exit(death, result);
     this.enter('failed');
     this.settleStart('failed');
   }
 
   /** Ends the main process of an active unit. */
-  die(death: Death): void {
+  die(death: VirtualProcessExit): void {
     this.fail(death);
   }
 
@@ -156,7 +156,7 @@ export class LiveUnit {
    * Simulates systemd's garbage collection, which erases the timestamps and last result of an inactive unit that no
    * other unit refers to. Returns true if it did so.
    */
-  collect(all: readonly LiveUnit[]): boolean {
+  collect(all: readonly VirtualUnitInstance[]): boolean {
     const isIdle = this.activeState === 'inactive' && !this.job && this.#plans.size === 0;
     if (!isIdle || all.some(other => other.refersTo(this))) return false;
     this.past = { ...blank };
@@ -173,7 +173,7 @@ export class LiveUnit {
    * Returns the unit's properties. `all` must hold every simulated unit, because reverse dependencies such as
    * RequiredBy= and WantedBy= are computed from the others.
    */
-  details(name: string, all: readonly LiveUnit[]): UnitDetails {
+  details(name: string, all: readonly VirtualUnitInstance[]): UnitDetails {
     const { name: id, loadState = 'loaded', after = [], requires = [], wants = [], conditions = [] } = this.script;
     const { type = 'notify', timeoutStop: timeoutStopMs = 90_000 } = this.script;
     const naming = (key: 'requires' | 'wants' | 'after') =>
@@ -203,7 +203,7 @@ export class LiveUnit {
     Object.assign(this.past, { conditionResult: true, assertResult: true });
   }
 
-  protected begin(start: StartScript): void {
+  protected begin(start: VirtualStartBehaviour): void {
     const { takes = 0, ends = 'active' } = start;
     const { name, type } = this.script;
     this.starts += 1;
@@ -223,7 +223,7 @@ export class LiveUnit {
     else this.plan(takes, () => (ends === 'active' ? this.started(start) : this.fail(ends)));
   }
 
-  protected started({ dies }: StartScript, stays = this.script.type !== 'oneshot'): void {
+  protected started({ dies }: VirtualStartBehaviour, stays = this.script.type !== 'oneshot'): void {
     this.process.mainPid = stays && this.script.type !== 'oneshot' ? this.process.lastPid : 0;
     this.enter(stays ? 'active' : 'inactive');
     if (stays && dies) this.plan(dies.after, () => this.die(dies));
@@ -234,7 +234,7 @@ export class LiveUnit {
     for (const settle of this.starting.splice(0)) settle(result);
   }
 
-  protected terminate(settle: Settle): void {
+  protected terminate(settle: FinishJobCallback): void {
     this.enter('deactivating');
     this.plan(0, () => {
       this.process.mainPid = 0;
@@ -243,7 +243,7 @@ export class LiveUnit {
     });
   }
 
-  protected exit({ exitStatus = 0, signal }: Death, result: string): void {
+  protected exit({ exitStatus = 0, signal }: VirtualProcessExit, result: string): void {
     this.forgetPlans();
     const mainExitCode = signal === undefined ? 1 : 2;
     Object.assign(this.process, { result, mainPid: 0, mainExitCode, mainExitStatus: signal ?? exitStatus });
@@ -280,7 +280,7 @@ export class LiveUnit {
 
   #subStateOf(activeState: ActiveState): string {
     const { name, type } = this.script;
-    const active = activeSubStates[unitType(name) ?? ''] ?? (type === 'oneshot' ? 'exited' : 'running');
+    const active = activeSubStates[parseUnitType(name) ?? ''] ?? (type === 'oneshot' ? 'exited' : 'running');
     const subStates: Partial<Record<ActiveState, string>> = { active, inactive: 'dead', deactivating: 'stop-sigterm' };
     return subStates[activeState] ?? activeState;
   }

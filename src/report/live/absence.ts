@@ -1,15 +1,20 @@
 /** Follows a run at boot, and leaves a login message that tells administrators why this node is not in its cluster. */
 import { ignoreAbort } from '../../lib/async.ts';
-import { pointToMuster, removeLoginMessage, waitsFact, type PointerPorts } from '../../gate/pointers.ts';
-import { lastOfTheCluster } from '../../cluster/units.ts';
-import { restartStatus } from '../../engine/ending.ts';
-import type { EventSink, RunEvent } from '../../engine/event.ts';
-import { apply, initialState } from '../../engine/state.ts';
+import {
+  announceInMotdAndJournal,
+  removeLoginMessage,
+  waitingLoginMessage,
+  type LoginMessagePorts,
+} from '../../gate/pointers.ts';
+import { findLastClusterDaemon } from '../../cluster/units.ts';
+import { exitCodeForSystemdRestart } from '../../engine/ending.ts';
+import type { RunEvent, RunEventListener } from '../../engine/event.ts';
+import { applyRunEvent, initialRunState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 
 interface LoginMessageUpdater {
-  readonly sink: EventSink;
+  readonly sink: RunEventListener;
   /** Resolves when the login message about this node's absence from the cluster has been written or removed. */
   close(): Promise<void>;
 }
@@ -20,17 +25,17 @@ interface LoginMessageUpdater {
  */
 const messageDelayMs: Milliseconds = 3000;
 
-export function followAbsence(
+export function startLoginMessageUpdater(
   units: readonly string[],
-  ports: PointerPorts & { readonly clock: Clock },
+  ports: LoginMessagePorts & { readonly clock: Clock },
 ): LoginMessageUpdater {
   const messageTimer = new AbortController();
-  const lastDaemon = lastOfTheCluster(units);
-  let state = initialState;
+  const lastDaemon = findLastClusterDaemon(units);
+  let state = initialRunState;
   let writing = Promise.resolve();
 
   const writeMessage = (fact: string) => {
-    writing = writing.then(() => pointToMuster(fact, units, ports));
+    writing = writing.then(() => announceInMotdAndJournal(fact, units, ports));
     return writing;
   };
   const removeMessage = () => {
@@ -40,11 +45,11 @@ export function followAbsence(
 
   ports.clock
     .sleep(messageDelayMs, messageTimer.signal)
-    .then(() => writeMessage(waitsFact), ignoreAbort(messageTimer.signal));
+    .then(() => writeMessage(waitingLoginMessage), ignoreAbort(messageTimer.signal));
 
   return {
     sink(event) {
-      state = apply(state, event);
+      state = applyRunEvent(state, event);
       if (event.type === 'gate-passed' || event.type === 'service-found-active') cancelTimer();
       if (event.type !== 'run-ended') return;
       cancelTimer();
@@ -63,7 +68,7 @@ export function followAbsence(
 }
 
 function explainAbsence({ outcome, exitCode }: Extract<RunEvent, { type: 'run-ended' }>): string | undefined {
-  if (exitCode === restartStatus) return waitsFact;
+  if (exitCode === exitCodeForSystemdRestart) return waitingLoginMessage;
   if (outcome === 'held') return 'muster holds this node out of the cluster';
   if (outcome === 'failed' || outcome === 'broken') return 'muster could not start the cluster on this node';
   return undefined;

@@ -8,7 +8,7 @@ interface PendingAction {
   readonly timer: AbortController;
 }
 
-export class Delayed {
+export class DelayedActions {
   readonly #clock: Clock;
   readonly #pending = new Map<string, PendingAction>();
 

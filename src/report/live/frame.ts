@@ -5,21 +5,27 @@
 import type { RunState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames } from '../../lib/text.ts';
-import { clean, Page, present, type Style } from '../text/layout.ts';
-import { cut, padEnd, widthOf, wrap } from '../text/wrap.ts';
+import { dropEmpty, sanitizeLineForCharset, TerminalPage, type TerminalStyle } from '../text/layout.ts';
+import { displayWidth, padEnd, truncateToWidth, wrapText } from '../text/wrap.ts';
 import {
-  decisiveWords,
-  holdUpWords,
-  isAtTheGate,
-  isBusy,
-  isStarting,
-  startHead,
-  unmetPrerequisites,
-  waitHead,
+  describeFailedPrerequisites,
+  describeStartDelay,
+  formatStartingHeading,
+  formatWaitingHeading,
+  isCorosyncPrerequisite,
+  isServiceInProgress,
+  isStartingServices,
+  listUnmetPrerequisites,
 } from '../phrases/run.ts';
-import { described, describeService, lastSeen, marksOf, timeWords } from '../phrases/phase.ts';
+import {
+  describeLastCheck,
+  describeServiceProgress,
+  formatWaitTimeAndLimit,
+  listPrerequisiteRemarks,
+  prependDescription,
+} from '../phrases/phase.ts';
 
-export interface FrameStyle extends Style {
+export interface LiveViewStyle extends TerminalStyle {
   /**
    * The height of the terminal in lines. The redrawn progress lines take at most half of it, so that earlier output
    * stays visible.
@@ -37,56 +43,62 @@ const maxNameWidth = 20;
  * services that are starting. `now` uses the same clock as the run's events. There are no lines before the run begins
  * or after it ends.
  */
-export function liveFrame(state: RunState, now: Milliseconds, style: FrameStyle): string[] {
+export function renderLiveFrame(state: RunState, now: Milliseconds, style: LiveViewStyle): string[] {
   if (!state.run || state.end) return [];
   // The last column stays free: some terminals wrap as soon as it is written.
   const columns = Math.max(1, style.columns - 1);
-  return progressLines(state, now, { ...style, columns, most: Math.max(1, Math.floor(style.rows / 2) - 1) });
+  return renderProgressLines(state, now, { ...style, columns, most: Math.max(1, Math.floor(style.rows / 2) - 1) });
 }
 
 /**
  * Options for the lines that show a run's progress. `most` limits the number of lines below the heading. With
  * `isWhole`, a long result of a check is wrapped instead of cut.
  */
-type ProgressStyle = Style & { readonly most: number; readonly isWhole?: boolean };
+type ProgressStyle = TerminalStyle & { readonly most: number; readonly isWhole?: boolean };
 
-export function progressLines(state: RunState, now: Milliseconds, style: ProgressStyle): string[] {
-  const page = new Page(style);
-  if (isStarting(state)) addStarting(page, state, now, style);
+export function renderProgressLines(state: RunState, now: Milliseconds, style: ProgressStyle): string[] {
+  const page = new TerminalPage(style);
+  if (isStartingServices(state)) addStarting(page, state, now, style);
   else addWaiting(page, state, now, style);
   // `muster status` names a late or broken required prerequisite above the progress lines. The live view of `muster up`
   // does not, because it has already printed a line about it.
-  const [failure] = style.isWhole ? decisiveWords(state) : [];
-  return failure === undefined ? page.lines : [...wrap('', page.clean(failure), style.columns), ...page.lines];
+  const [failure] = style.isWhole ? describeFailedPrerequisites(state) : [];
+  return failure === undefined ? page.lines : [...wrapText('', page.sanitize(failure), style.columns), ...page.lines];
 }
 
-function addWaiting(page: Page, state: RunState, now: Milliseconds, style: ProgressStyle): void {
+function addWaiting(page: TerminalPage, state: RunState, now: Milliseconds, style: ProgressStyle): void {
   const isNarrow = style.columns < narrowColumns;
-  page.section(fitToTerminal(waitHead(state, now, isNarrow), style));
+  page.addSection(fitToTerminal(formatWaitingHeading(state, now, isNarrow), style));
 
-  const unmet = unmetPrerequisites(state);
+  const unmet = listUnmetPrerequisites(state);
   // If all of corosync's prerequisites are met, the view shows what else delays its start. Prerequisites that only
   // later services need are not listed, because they delay nothing yet.
-  if (!unmet.some(isAtTheGate)) {
-    const lines = present(holdUpWords(state, now)).flatMap(text => wrap('  ', page.clean(text), style.columns));
+  if (!unmet.some(isCorosyncPrerequisite)) {
+    const lines = dropEmpty(describeStartDelay(state, now)).flatMap(text =>
+      wrapText('  ', page.sanitize(text), style.columns),
+    );
     page.add(...lines.slice(0, style.most).map(line => fitToTerminal(line, style)));
     return;
   }
 
-  const isTall = isNarrow || unmet.some(({ planned }) => widthOf(planned.name) > maxNameWidth);
+  const isTall = isNarrow || unmet.some(({ planned }) => displayWidth(planned.name) > maxNameWidth);
   const fitting = Math.max(1, Math.floor(style.most / (isTall ? 2 : 1)));
   const shown = unmet.slice(0, unmet.length > fitting ? Math.max(1, fitting - 1) : fitting).map(row => {
-    const limit = [timeWords(row, state, now), ...marksOf(row.planned)].join(', ');
-    return { name: page.clean(row.planned.name), limit, seen: described(row.planned.description, lastSeen(row)) };
+    const limit = [formatWaitTimeAndLimit(row, state, now), ...listPrerequisiteRemarks(row.planned)].join(', ');
+    return {
+      name: page.sanitize(row.planned.name),
+      limit,
+      seen: prependDescription(row.planned.description, describeLastCheck(row)),
+    };
   });
 
-  const names = page.widest(shown, maxNameWidth);
-  const limits = Math.min(24, Math.max(...shown.map(({ limit }) => widthOf(limit))));
+  const names = page.measureNameColumn(shown, maxNameWidth);
+  const limits = Math.min(24, Math.max(...shown.map(({ limit }) => displayWidth(limit))));
   const indent = isNarrow ? '' : '  ';
   for (const { name, limit, seen } of shown) {
     const head = `  ${padEnd(name, names)}  ${padEnd(limit, limits)}  `;
     if (isTall) page.add(fitToTerminal(`${indent}${name} ${limit}`, style), fitToTerminal(`${indent}  ${seen}`, style));
-    else if (style.isWhole) page.say(head, seen);
+    else if (style.isWhole) page.addWrapped(head, seen);
     else page.add(fitToTerminal(head + seen, style));
   }
 
@@ -94,12 +106,12 @@ function addWaiting(page: Page, state: RunState, now: Milliseconds, style: Progr
   if (more.length > 0) page.add(fitToTerminal(`  and ${more.length} more: ${joinNames(more, 6)}`, style));
 }
 
-function addStarting(page: Page, state: RunState, now: Milliseconds, { most, ...style }: ProgressStyle): void {
-  const busy = state.services.rows().filter(isBusy);
-  const blocks = busy.slice(0, most).map(row => wrapServiceProgress(describeService(row, state, now), style));
+function addStarting(page: TerminalPage, state: RunState, now: Milliseconds, { most, ...style }: ProgressStyle): void {
+  const busy = state.services.rows().filter(isServiceInProgress);
+  const blocks = busy.slice(0, most).map(row => wrapServiceProgress(describeServiceProgress(row, state, now), style));
   const share = blocks.flat().length > most ? Math.floor(most / blocks.length) : most;
 
-  page.section(fitToTerminal(startHead(state, now), style));
+  page.addSection(fitToTerminal(formatStartingHeading(state, now), style));
   for (const lines of blocks) {
     // The starting services share the available terminal lines equally. If a service's text needs more lines, the rest
     // is appended to its last line and cut at the terminal's width.
@@ -112,14 +124,17 @@ function addStarting(page: Page, state: RunState, now: Milliseconds, { most, ...
  * Formats what a starting service is doing, and the last detail known about it. If both do not fit on one line, the
  * detail moves below instead of being cut, because it appears nowhere else.
  */
-function wrapServiceProgress({ activity, seen }: ReturnType<typeof describeService>, style: Style): string[] {
-  const [what, detail] = [clean(activity, style), clean(seen, style)];
+function wrapServiceProgress(
+  { activity, seen }: ReturnType<typeof describeServiceProgress>,
+  style: TerminalStyle,
+): string[] {
+  const [what, detail] = [sanitizeLineForCharset(activity, style), sanitizeLineForCharset(seen, style)];
   const whole = detail === '' ? `  ${what}` : `  ${what}: ${detail}`;
-  if (widthOf(whole) <= style.columns) return [whole];
-  const below = [detail === '' ? what : `${what}:`, detail].flatMap(text => wrap('    ', text, style.columns));
+  if (displayWidth(whole) <= style.columns) return [whole];
+  const below = [detail === '' ? what : `${what}:`, detail].flatMap(text => wrapText('    ', text, style.columns));
   return below.filter(line => line !== '').map((line, index) => (index === 0 ? line.slice(2) : line));
 }
 
-function fitToTerminal(line: string, style: Style): string {
-  return cut(clean(line, style), style.columns, style);
+function fitToTerminal(line: string, style: TerminalStyle): string {
+  return truncateToWidth(sanitizeLineForCharset(line, style), style.columns, style);
 }

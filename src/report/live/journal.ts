@@ -2,25 +2,30 @@
  * Decides which lines of a run go into the journal, and when. A step that ends quickly gets no line, advice waits until
  * it is needed, and no invocation of muster.service repeats what the previous one has logged.
  */
-import { restartStatus } from '../../engine/ending.ts';
-import type { EventOf, EventSink, RunEvent } from '../../engine/event.ts';
+import { exitCodeForSystemdRestart } from '../../engine/ending.ts';
+import type { RunEvent, RunEventListener, RunEventOfType } from '../../engine/event.ts';
 import {
-  apply,
-  initialState,
+  applyRunEvent,
+  initialRunState,
   type PrerequisiteEvent,
   type PrerequisiteState,
   type ServiceEvent,
 } from '../../engine/state.ts';
-import { stepsOf, type AdviceStep } from '../../lib/advice.ts';
+import { parseRemedySteps, type RemedyStep } from '../../lib/advice.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { mostNamed, shortList } from '../../lib/text.ts';
+import { formatShortList, maxListedNames } from '../../lib/text.ts';
 import type { Clock } from '../../ports.ts';
-import { beginOf, narrate, unmetWords, type Line } from '../phrases/journal.ts';
-import { lastSeen, noLimit } from '../phrases/phase.ts';
+import {
+  describeUnmetObservation,
+  formatEventLines,
+  getFirstInvocationTime,
+  type EventLogLine,
+} from '../phrases/journal.ts';
+import { describeLastCheck, noTimeLimitText } from '../phrases/phase.ts';
 import type { Report } from '../report.ts';
-import { safeLine } from '../text/layout.ts';
-import { logStep } from '../text/steps.ts';
-import { Delayed } from './delayed.ts';
+import { sanitizeLine } from '../text/layout.ts';
+import { formatAdviceStepForLog } from '../text/steps.ts';
+import { DelayedActions } from './delayed.ts';
 
 interface JournalOptions {
   /** Takes lines without line feeds. */
@@ -50,36 +55,36 @@ interface LoggedReason {
   readonly at: Milliseconds;
 }
 
-export class Journal {
+export class JournalWriter {
   readonly #write: JournalOptions['write'];
   readonly #clock: Clock;
-  readonly #delayed: Delayed;
+  readonly #delayed: DelayedActions;
   /** The difference between the clock and the times of the events. */
   #clockOffset: Milliseconds = 0;
   #previousReport: Report | undefined;
-  #state = initialState;
+  #state = initialRunState;
   /** What the journal last logged about each prerequisite that it has called unmet. */
   readonly #loggedReasons = new Map<string, LoggedReason>();
   /** The subjects whose progress the journal follows, because they took long. */
   readonly #slowSubjects = new Set<string>();
   readonly #loggedSteps = new Set<string>();
   /** Lines that matter only if the run ends badly and muster.service does not go on. */
-  readonly #linesForBadOutcome: Line[] = [];
+  readonly #linesForBadOutcome: EventLogLine[] = [];
 
   constructor({ write, clock, earlier }: JournalOptions) {
     this.#write = write;
     this.#clock = clock;
-    this.#delayed = new Delayed(clock);
+    this.#delayed = new DelayedActions(clock);
     this.#previousReport = earlier;
   }
 
-  readonly sink: EventSink = event => {
+  readonly sink: RunEventListener = event => {
     const before = this.#state;
-    this.#state = apply(before, event);
+    this.#state = applyRunEvent(before, event);
     this.#clockOffset = this.#clock.now() - event.at;
     if (event.type === 'run-started') this.#restoreFromPreviousReport(event);
 
-    const lines = narrate(event, before, this.#state);
+    const lines = formatEventLines(event, before, this.#state);
     if ('name' in event) this.#onPrerequisiteEvent(event, lines);
     else if ('unit' in event) this.#onServiceEvent(event, lines);
     else this.#onRunEvent(event, lines);
@@ -90,10 +95,10 @@ export class Journal {
   }
 
   /** Takes over what the previous invocation has logged, unless it has crashed or waited for other things. */
-  #restoreFromPreviousReport({ prerequisites }: EventOf<'run-started'>): void {
+  #restoreFromPreviousReport({ prerequisites }: RunEventOfType<'run-started'>): void {
     const earlier = this.#previousReport;
     const plan = (rows: readonly { name: string; text: string }[]) => rows.map(row => row.name + row.text).join();
-    if (earlier?.exitCode !== restartStatus || plan(earlier.prerequisites) !== plan(prerequisites)) {
+    if (earlier?.exitCode !== exitCodeForSystemdRestart || plan(earlier.prerequisites) !== plan(prerequisites)) {
       this.#previousReport = undefined;
       return;
     }
@@ -104,7 +109,7 @@ export class Journal {
     for (const { name, hint } of unmet) for (const advice of [hint, earlier.advice]) this.#takeNewSteps(advice, name);
   }
 
-  #onPrerequisiteEvent(event: PrerequisiteEvent, lines: readonly Line[]): void {
+  #onPrerequisiteEvent(event: PrerequisiteEvent, lines: readonly EventLogLine[]): void {
     const { name } = event;
     const row = this.#state.prerequisites.get(name);
     if (!row) return;
@@ -147,7 +152,7 @@ export class Journal {
   #getReasonDelay(name: string): Milliseconds {
     const logged = this.#loggedReasons.get(name);
     if (!logged || logged.count < maxImmediateReasons) return quickPrerequisiteMs;
-    const dueAt = logged.at + (logged.at - beginOf(this.#state));
+    const dueAt = logged.at + (logged.at - getFirstInvocationTime(this.#state));
     return Math.max(quickPrerequisiteMs, dueAt - this.#state.at);
   }
 
@@ -157,7 +162,7 @@ export class Journal {
     if (!observation || observation.status === 'met' || observation.reason === logged?.reason) return;
     const at = this.#clock.now() - this.#clockOffset;
     this.#loggedReasons.set(name, { reason: observation.reason, count: (logged?.count ?? 0) + 1, at });
-    this.#log([{ level: 'info', text: unmetWords(name, observation) }]);
+    this.#log([{ level: 'info', text: describeUnmetObservation(name, observation) }]);
     if (this.#slowSubjects.has(name)) this.#logAdvice(name, 'info');
   }
 
@@ -170,7 +175,7 @@ export class Journal {
   }
 
   /** Logs a prerequisite that is broken, or whose time is over. */
-  #logLateOrBroken({ planned, status, observation }: PrerequisiteState, lines: readonly Line[]): void {
+  #logLateOrBroken({ planned, status, observation }: PrerequisiteState, lines: readonly EventLogLine[]): void {
     const { name, required } = planned;
     this.#delayed.cancel(`unmet ${name}`, `advice ${name}`);
     this.#loggedReasons.set(name, { reason: observation?.reason ?? '', count: 0, at: this.#state.at });
@@ -182,12 +187,12 @@ export class Journal {
     if (!required || status === 'broken') this.#logAdvice(name, facts[0]?.level ?? 'info');
   }
 
-  #logAdvice(name: string, level: Line['level']): void {
+  #logAdvice(name: string, level: EventLogLine['level']): void {
     const observation = this.#state.prerequisites.get(name)?.observation;
     if (observation?.status !== 'met') this.#log(this.#takeNewAdviceLines(level, observation?.hint, name));
   }
 
-  #onServiceEvent(event: ServiceEvent, lines: readonly Line[]): void {
+  #onServiceEvent(event: ServiceEvent, lines: readonly EventLogLine[]): void {
     const { unit, type } = event;
     if (lines.length === 0) return;
     const wasReady = this.#previousReport?.services.some(service => service.unit === unit && service.state === 'ready');
@@ -206,7 +211,7 @@ export class Journal {
   }
 
   /** Logs the latest progress of a subject only once that has taken long. */
-  #logIfSlow(subject: string, lines: readonly Line[]): void {
+  #logIfSlow(subject: string, lines: readonly EventLogLine[]): void {
     if (this.#slowSubjects.has(subject)) {
       this.#log(lines);
       return;
@@ -217,12 +222,12 @@ export class Journal {
     });
   }
 
-  #logResult(subject: string, lines: readonly Line[]): void {
+  #logResult(subject: string, lines: readonly EventLogLine[]): void {
     this.#delayed.cancel(subject);
     this.#log(lines);
   }
 
-  #onRunEvent(event: Exclude<RunEvent, PrerequisiteEvent | ServiceEvent>, lines: readonly Line[]): void {
+  #onRunEvent(event: Exclude<RunEvent, PrerequisiteEvent | ServiceEvent>, lines: readonly EventLogLine[]): void {
     if (this.#wasLoggedBeforeRestart(event)) return;
     if (event.type === 'finding' && event.finding.severity === 'note') this.#saveForBadOutcome(lines);
     else if (event.type === 'cluster-observed') this.#onClusterObserved(event, lines);
@@ -242,13 +247,13 @@ export class Journal {
   }
 
   /** A node lacks quorum for a moment in most boots, and the lines of the services name the quorum and the DC. */
-  #onClusterObserved({ cluster }: EventOf<'cluster-observed'>, lines: readonly Line[]): void {
+  #onClusterObserved({ cluster }: RunEventOfType<'cluster-observed'>, lines: readonly EventLogLine[]): void {
     if (cluster.quorate === false || cluster.standby || cluster.maintenance) this.#logIfSlow('the cluster', lines);
     else this.#logResult('the cluster', this.#slowSubjects.has('the cluster') ? lines : []);
   }
 
-  #onRunEnded(event: EventOf<'run-ended'>, lines: readonly Line[]): void {
-    const willRestart = event.exitCode === restartStatus && this.#state.run?.trigger === 'boot';
+  #onRunEnded(event: RunEventOfType<'run-ended'>, lines: readonly EventLogLine[]): void {
+    const willRestart = event.exitCode === exitCodeForSystemdRestart && this.#state.run?.trigger === 'boot';
     if (willRestart) this.#flushBeforeRestart(event);
     else {
       this.#delayed.runNow('the cluster');
@@ -258,7 +263,7 @@ export class Journal {
   }
 
   /** Logs all that is still delayed, because the next invocation assumes that this one has logged its whole report. */
-  #flushBeforeRestart(event: EventOf<'run-ended'>): void {
+  #flushBeforeRestart(event: RunEventOfType<'run-ended'>): void {
     const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met' && status !== 'skipped');
     for (const { planned } of unmet) {
       this.#logReason(planned.name);
@@ -273,36 +278,39 @@ export class Journal {
   }
 
   /** Says that the wait goes on, ever more rarely. */
-  #buildReminder({ at, reason }: EventOf<'run-ended'>, missing: readonly PrerequisiteState[]): Line[] {
-    const facts = missing.map(row => `${row.planned.name} (${lastSeen(row)})`);
-    const elapsed = at - beginOf(this.#state);
+  #buildReminder({ at, reason }: RunEventOfType<'run-ended'>, missing: readonly PrerequisiteState[]): EventLogLine[] {
+    const facts = missing.map(row => `${row.planned.name} (${describeLastCheck(row)})`);
+    const elapsed = at - getFirstInvocationTime(this.#state);
     const doublings = (time: Milliseconds) => Math.floor(Math.log2(Math.max(time / firstReminderMs, 0.5)));
     const isDue = !this.#previousReport || doublings(elapsed) > doublings(this.#state.run?.attempt?.triedMs ?? 0);
     const isNewReason = missing.length === 0 && reason !== this.#previousReport?.reason;
     if (!isDue && !isNewReason) return [];
 
-    const what = facts.length > 0 ? `, with ${noLimit}, for ${shortList(facts, mostNamed, '; ')}` : `: ${reason}`;
+    const what =
+      facts.length > 0
+        ? `, with ${noTimeLimitText}, for ${formatShortList(facts, maxListedNames, '; ')}`
+        : `: ${reason}`;
     return [{ level: 'error', text: `still waiting after ${formatDuration(elapsed)}${what}` }];
   }
 
-  #saveForBadOutcome(lines: readonly Line[]): void {
+  #saveForBadOutcome(lines: readonly EventLogLine[]): void {
     this.#linesForBadOutcome.push(...lines);
   }
 
-  #log(lines: readonly Line[]): void {
+  #log(lines: readonly EventLogLine[]): void {
     const all = lines.flatMap(line => [line, ...this.#takeNewAdviceLines(line.level, line.advice)]);
-    if (all.length > 0) this.#write(all.map(({ level, text }) => priorityPrefixes[level] + safeLine(text)));
+    if (all.length > 0) this.#write(all.map(({ level, text }) => priorityPrefixes[level] + sanitizeLine(text)));
   }
 
-  #takeNewAdviceLines(level: Line['level'], advice = '', subject = ''): Line[] {
-    const texts = this.#takeNewSteps(advice, subject).flatMap(step => logStep(step, subject));
+  #takeNewAdviceLines(level: EventLogLine['level'], advice = '', subject = ''): EventLogLine[] {
+    const texts = this.#takeNewSteps(advice, subject).flatMap(step => formatAdviceStepForLog(step, subject));
     return texts.map(text => ({ level, text }));
   }
 
   /** Returns those steps of the advice that the journal does not have yet, and marks them as logged. */
-  #takeNewSteps(advice: string, subject: string): AdviceStep[] {
-    const keyOf = (step: AdviceStep) => JSON.stringify([subject, step]);
-    const steps = stepsOf(advice);
+  #takeNewSteps(advice: string, subject: string): RemedyStep[] {
+    const keyOf = (step: RemedyStep) => JSON.stringify([subject, step]);
+    const steps = parseRemedySteps(advice);
     const unlogged = new Set(steps.filter(step => !this.#loggedSteps.has(keyOf(step))));
     if (unlogged.size === 0) return [];
     for (const step of unlogged) this.#loggedSteps.add(keyOf(step));

@@ -1,29 +1,29 @@
 /** Shows a run live on a terminal. Finished steps scroll by, and the steps in progress are redrawn below them. */
-import type { EventSink, RunEvent } from '../../engine/event.ts';
-import { apply, initialState } from '../../engine/state.ts';
+import type { RunEvent, RunEventListener } from '../../engine/event.ts';
+import { applyRunEvent, initialRunState } from '../../engine/state.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames } from '../../lib/text.ts';
 import type { Clock } from '../../ports.ts';
-import { Page } from '../text/layout.ts';
-import { foldLine } from '../text/steps.ts';
-import { isLeftToTheReport, narrate, withAdvice, type Line } from '../phrases/journal.ts';
+import { TerminalPage } from '../text/layout.ts';
+import { wrapMessageLine } from '../text/steps.ts';
+import { expandAdviceLines, formatEventLines, isNoteFinding, type EventLogLine } from '../phrases/journal.ts';
 import { severityTones } from '../phrases/outcome.ts';
-import { liveFrame, type FrameStyle } from './frame.ts';
-import type { Screen } from './screen.ts';
+import { renderLiveFrame, type LiveViewStyle } from './frame.ts';
+import type { RedrawableScreen } from './screen.ts';
 
-export interface LiveOptions {
+export interface LiveViewOptions {
   /** The terminal screen to draw on. An error from it ends the live view, but not the cluster's start. */
-  readonly screen: Promise<Screen>;
+  readonly screen: Promise<RedrawableScreen>;
   /** Prints text directly to the terminal. It is used for messages that arrive after the live view is closed. */
   readonly write: (text: string) => void;
   /** Returns the terminal's present style. The view calls it before each drawing, because a terminal may be resized. */
-  readonly style: () => FrameStyle;
+  readonly style: () => LiveViewStyle;
   readonly clock: Clock;
 }
 
-export interface Live {
-  readonly sink: EventSink;
+export interface LiveTerminalView {
+  readonly sink: RunEventListener;
   /**
    * Prints messages that are not events of the run, such as warnings, above the progress lines that are being redrawn.
    */
@@ -45,26 +45,29 @@ const suspendThresholdMs: Milliseconds = 2000;
 /** The least time between two drawings, because events come in bursts. */
 const minDrawIntervalMs: Milliseconds = 50;
 
-export function startLive({ screen: opening, write, style, clock }: LiveOptions): Live {
+export function startLiveTerminalView({ screen: opening, write, style, clock }: LiveViewOptions): LiveTerminalView {
   const closing = new AbortController();
   // If the screen fails to open, the error is handled at the first drawing. This empty handler keeps Node.js from
   // reporting an unhandled rejection until then.
   opening.catch(logError);
 
-  let state = initialState;
+  let state = initialRunState;
   let clockOffset = 0;
   const pendingEvents: FormattedEvent[] = [];
   const pendingMessages: string[] = [];
   let wake: AbortController | undefined;
   let drawnAt = clock.now();
 
-  const draw = (screen: Screen, hasFrame: boolean) => {
+  const draw = (screen: RedrawableScreen, hasFrame: boolean) => {
     const current = style();
     const now = clock.now();
     if (now - drawnAt > suspendThresholdMs) screen.leave();
     drawnAt = now;
-    const lines = [...renderPermanentLines(pendingEvents.splice(0), new Page(current)), ...pendingMessages.splice(0)];
-    screen.draw(lines, hasFrame ? liveFrame(state, now - clockOffset, current) : [], current.columns);
+    const lines = [
+      ...renderPermanentLines(pendingEvents.splice(0), new TerminalPage(current)),
+      ...pendingMessages.splice(0),
+    ];
+    screen.draw(lines, hasFrame ? renderLiveFrame(state, now - clockOffset, current) : [], current.columns);
   };
 
   const drawUntilClosed = async () => {
@@ -91,9 +94,9 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   return {
     sink(event) {
       const before = state;
-      state = apply(state, event);
+      state = applyRunEvent(state, event);
       if (event.type === 'run-started') clockOffset = clock.now() - event.at;
-      pendingEvents.push({ event, lines: withAdvice(event, narrate(event, before, state)) });
+      pendingEvents.push({ event, lines: expandAdviceLines(event, formatEventLines(event, before, state)) });
       drawSoon();
     },
     err(text) {
@@ -114,7 +117,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
 
 interface FormattedEvent {
   readonly event: RunEvent;
-  readonly lines: readonly Line[];
+  readonly lines: readonly EventLogLine[];
 }
 
 /**
@@ -136,20 +139,16 @@ const shownByFrame: ReadonlySet<RunEvent['type']> = new Set<RunEvent['type']>([
 /** If more prerequisites than this are met at once, they share one line. */
 const maxMetLines = 8;
 
-function renderPermanentLines(pendingEvents: readonly FormattedEvent[], page: Page): string[] {
+function renderPermanentLines(pendingEvents: readonly FormattedEvent[], page: TerminalPage): string[] {
   const met = pendingEvents.flatMap(({ event }) => (event.type === 'prerequisite-met' ? [event.name] : []));
   const areMetSummarized = met.length > maxMetLines;
-  if (areMetSummarized) page.add(page.clean(`${met.length} prerequisites met: ${joinNames(met, 5)}`));
+  if (areMetSummarized) page.add(page.sanitize(`${met.length} prerequisites met: ${joinNames(met, 5)}`));
 
   for (const { event, lines } of pendingEvents) {
-    if (
-      shownByFrame.has(event.type) ||
-      isLeftToTheReport(event) ||
-      (areMetSummarized && event.type === 'prerequisite-met')
-    )
+    if (shownByFrame.has(event.type) || isNoteFinding(event) || (areMetSummarized && event.type === 'prerequisite-met'))
       continue;
     for (const { level, text } of lines) {
-      const folded = foldLine(page.clean(text), page.style.columns);
+      const folded = wrapMessageLine(page.sanitize(text), page.style.columns);
       page.add(...folded.map(line => (level === 'info' ? line : page.paint(line, severityTones[level]))));
     }
   }

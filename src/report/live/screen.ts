@@ -1,9 +1,9 @@
 /** Redraws lines in place at the end of the output on a terminal. */
 import { Writable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
-import { widthOf } from '../text/wrap.ts';
+import { displayWidth } from '../text/wrap.ts';
 
-export interface Screen {
+export interface RedrawableScreen {
   /**
    * Erases the previous progress lines, prints the `permanent` lines, and draws the new progress lines (`frame`) below
    * them. Lines that are wider than the terminal are wrapped.
@@ -21,7 +21,7 @@ export interface Screen {
  * takes 30 ms. It changes no terminal setting and never hides the cursor, so nothing needs restoring if muster is
  * killed. Each drawing calls `write` at most once, and errors from `write` reach the caller.
  */
-export async function openScreen(write: (text: string) => void): Promise<Screen> {
+export async function openRedrawableScreen(write: (text: string) => void): Promise<RedrawableScreen> {
   const { createLogUpdate } = await import('log-update');
 
   let drawing = '';
@@ -47,7 +47,7 @@ export async function openScreen(write: (text: string) => void): Promise<Screen>
       drawing += permanent.map(line => `${line}\n`).join('');
       if (frame.length > 0) update(frame.join('\n'));
       if (drawing !== '') write(`${eraseRewrappedRows(rows, columns)}${drawing}`);
-      rows = frame.flatMap(line => splitIntoRowWidths(widthOf(stripVTControlCharacters(line)), columns));
+      rows = frame.flatMap(line => splitIntoRowWidths(displayWidth(stripVTControlCharacters(line)), columns));
     },
     leave() {
       update.done();

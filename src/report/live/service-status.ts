@@ -2,21 +2,26 @@
  * While a run lasts, sends systemd the status line for `systemctl status muster`, and extends the start timeout of
  * muster.service.
  */
-import { restartStatus } from '../../engine/ending.ts';
-import type { EventSink } from '../../engine/event.ts';
-import { apply, initialState, type RunState } from '../../engine/state.ts';
+import { exitCodeForSystemdRestart } from '../../engine/ending.ts';
+import type { RunEventListener } from '../../engine/event.ts';
+import { applyRunEvent, initialRunState, type RunState } from '../../engine/state.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
-import { bootOf } from '../boot-so-far.ts';
-import { logRemover } from '../private-logs.ts';
-import { prefixed, present, safeLine } from '../text/layout.ts';
-import { cut, widthOf } from '../text/wrap.ts';
-import { toReport } from '../to-report.ts';
-import { longestWaitWords } from '../phrases/boot.ts';
-import { obstacleWords, outcomeMeaning, outcomeWords, stopMeaning } from '../phrases/outcome.ts';
-import { noLimit, sinceBoot } from '../phrases/phase.ts';
-import { describeNow } from '../phrases/run.ts';
+import { summarizeBoot } from '../boot-so-far.ts';
+import { createLogQuoteRedactor } from '../private-logs.ts';
+import { dropEmpty, prefixIfPresent, sanitizeLine } from '../text/layout.ts';
+import { displayWidth, truncateToWidth } from '../text/wrap.ts';
+import { buildReport } from '../to-report.ts';
+import { describeLongestBootWait } from '../phrases/boot.ts';
+import {
+  describeClusterObstacles,
+  formatOutcomeLabel,
+  outcomeDescriptions,
+  stopCauseDescriptions,
+} from '../phrases/outcome.ts';
+import { getElapsedAcrossRuns, noTimeLimitText } from '../phrases/phase.ts';
+import { describeCurrentActivity } from '../phrases/run.ts';
 
 interface StatusNotifierOptions {
   /** Sends assignments such as `STATUS=…` to systemd, as sd_notify(3) does. The promise never rejects. */
@@ -27,7 +32,7 @@ interface StatusNotifierOptions {
 }
 
 interface StatusNotifier {
-  readonly sink: EventSink;
+  readonly sink: RunEventListener;
   /**
    * Sends the run's outcome to systemd as the final status line. Resolves when it is sent and the periodic updates have
    * stopped.
@@ -68,9 +73,9 @@ const minExtensionPeriodMs: Milliseconds = 3 * 3_600_000;
  * Reports changes to systemd at most once a second, and the outcome at the end. It updates the elapsed time every ten
  * seconds at first, and every two minutes after ten minutes.
  */
-export function createStatusNotifier({ notify, clock, longest }: StatusNotifierOptions): StatusNotifier {
+export function createSystemdStatusNotifier({ notify, clock, longest }: StatusNotifierOptions): StatusNotifier {
   const closing = new AbortController();
-  let state = initialState;
+  let state = initialRunState;
   let clockOffset: Milliseconds = 0;
   let hasChanged = false;
   let wake: AbortController | undefined;
@@ -87,7 +92,7 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
     const isRollingBack = state.services.rows().some(({ status }) => status === 'stopping');
     const isWorking = !end && (!stop || isRollingBack);
 
-    const assignments = [`STATUS=${statusLine(state, now)}`];
+    const assignments = [`STATUS=${formatSystemdStatusLine(state, now)}`];
     if (isWorking && now - run.at < mayLast) assignments.push(`EXTEND_TIMEOUT_USEC=${timeoutExtensionMs * 1000}`);
     await notify(assignments);
   };
@@ -115,7 +120,7 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
 
   return {
     sink(event) {
-      state = apply(state, event);
+      state = applyRunEvent(state, event);
       if (event.type === 'run-started') clockOffset = clock.now() - event.at;
       hasChanged = true;
       sending ??= sendUntilClosed();
@@ -137,41 +142,46 @@ const maxColumns = 120;
  * Describes the run in one line for `systemctl status`: what it waits for and since when, or how it ended. `now` uses
  * the same clock as the run's events. The line is empty before the run begins.
  */
-export function statusLine(state: RunState, now: Milliseconds): string {
+export function formatSystemdStatusLine(state: RunState, now: Milliseconds): string {
   // The status line is cut with `...` instead of a Unicode ellipsis, because a serial console may lack UTF-8.
-  return cut(safeLine(redactLogQuotes(describeRun(state, now), state)), maxColumns, { utf8: false });
+  return truncateToWidth(sanitizeLine(redactLogQuotes(describeRun(state, now), state)), maxColumns, { utf8: false });
 }
 
 /** systemd shows the status line to every user. */
 function redactLogQuotes(text: string, { services }: RunState): string {
   const logs = services.rows().flatMap(({ log, attempts }) => [log, ...attempts.map(attempt => attempt.log)]);
-  return logRemover(logs)(text);
+  return createLogQuoteRedactor(logs)(text);
 }
 
 function describeRun(state: RunState, now: Milliseconds): string {
   const { run, end, held, stop } = state;
   if (!run) return '';
   if (!end) {
-    const text = held ? describeHeld(held) : describeNow(state, now);
+    const text = held ? describeHeld(held) : describeCurrentActivity(state, now);
     const isOnlyStarting = !held && state.gatePassedAt !== undefined && run.earlier?.isOver === false;
-    return present(stop && stopMeaning[stop.cause], isOnlyStarting && describeBootWait(state), text).join('; ');
+    return dropEmpty(stop && stopCauseDescriptions[stop.cause], isOnlyStarting && describeBootWait(state), text).join(
+      '; ',
+    );
   }
 
   // The final status line stays for the whole boot, but a problem of the running cluster may be gone in seconds. So the
   // line says "at that time" and points to `muster status`.
-  const obstacle = prefixed('see muster status; at that time: ', obstacleWords(state.findings).effect);
-  const reason = obstacle || end.reason || outcomeMeaning[end.outcome];
+  const obstacle = prefixIfPresent(
+    'see muster status; at that time: ',
+    describeClusterObstacles(state.findings).effect,
+  );
+  const reason = obstacle || end.reason || outcomeDescriptions[end.outcome];
   if (end.outcome === 'held') return describeHeld({ ...end, reason });
-  const took = formatDuration(sinceBoot(state, end.at));
-  if (end.exitCode === restartStatus && run.trigger === 'boot')
-    return `still waiting after ${took}, ${noLimit}: ${reason}`;
-  const waited = run.earlier ? prefixed('; ', describeBootWait(state)) : '';
-  return `${outcomeWords(end)} after ${took}: ${reason}${waited}`;
+  const took = formatDuration(getElapsedAcrossRuns(state, end.at));
+  if (end.exitCode === exitCodeForSystemdRestart && run.trigger === 'boot')
+    return `still waiting after ${took}, ${noTimeLimitText}: ${reason}`;
+  const waited = run.earlier ? prefixIfPresent('; ', describeBootWait(state)) : '';
+  return `${formatOutcomeLabel(end)} after ${took}: ${reason}${waited}`;
 }
 
 function describeBootWait(state: RunState): string {
-  const report = toReport(state);
-  return prefixed('the boot waited ', longestWaitWords(report && bootOf(report)));
+  const report = buildReport(state);
+  return prefixIfPresent('the boot waited ', describeLongestBootWait(report && summarizeBoot(report)));
 }
 
 /**
@@ -179,7 +189,7 @@ function describeBootWait(state: RunState): string {
  * reason is cut to leave room for the advice.
  */
 function describeHeld({ reason, advice, step = advice }: Omit<NonNullable<RunState['held']>, 'type'>): string {
-  const tail = step === '' ? '' : `; ${safeLine(step)}`;
-  const room = Math.max(20, maxColumns - 'HELD: '.length - widthOf(tail));
-  return `HELD: ${cut(safeLine(reason), room, { utf8: false })}${tail}`;
+  const tail = step === '' ? '' : `; ${sanitizeLine(step)}`;
+  const room = Math.max(20, maxColumns - 'HELD: '.length - displayWidth(tail));
+  return `HELD: ${truncateToWidth(sanitizeLine(reason), room, { utf8: false })}${tail}`;
 }

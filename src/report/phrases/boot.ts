@@ -1,17 +1,17 @@
 /** Says how long a boot waited, for what, and what ended the wait. */
-import type { BootSoFar, BootWait } from '../../engine/event.ts';
+import type { BootDelayPeriod, BootRunsSummary } from '../../engine/event.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { prefixed } from '../text/layout.ts';
-import { shortestWait } from './phase.ts';
+import { prefixIfPresent } from '../text/layout.ts';
+import { minReportedWaitMs } from './phase.ts';
 
-/** The summary of a boot names at most this many causes, and none that is shorter than `shortestWait`. */
+/** The summary of a boot names at most this many causes, and none that is shorter than `minReportedWaitMs`. */
 const maxCauses = 3;
 
-const getWaitLength = ({ fromMs, toMs }: BootWait): Milliseconds => toMs - fromMs;
+const getWaitLength = ({ fromMs, toMs }: BootDelayPeriod): Milliseconds => toMs - fromMs;
 
 /** Returns the waits that explain the boot, in order of time. Of two waits at once, the one that ended last counts. */
-export function causesOf(waits: readonly BootWait[]): BootWait[] {
-  const causes: BootWait[] = [];
+export function findCriticalBootWaits(waits: readonly BootDelayPeriod[]): BootDelayPeriod[] {
+  const causes: BootDelayPeriod[] = [];
   let cursor = Infinity;
   for (;;) {
     const begun = waits.flatMap(wait => (wait.fromMs < cursor ? { ...wait, toMs: Math.min(wait.toMs, cursor) } : []));
@@ -22,13 +22,13 @@ export function causesOf(waits: readonly BootWait[]): BootWait[] {
   }
 }
 
-function findMainCauses({ waits }: BootSoFar, limit: number): BootWait[] {
-  const causes = causesOf(waits).filter(wait => getWaitLength(wait) >= shortestWait);
+function findMainCauses({ waits }: BootRunsSummary, limit: number): BootDelayPeriod[] {
+  const causes = findCriticalBootWaits(waits).filter(wait => getWaitLength(wait) >= minReportedWaitMs);
   const longest = causes.toSorted((a, b) => getWaitLength(b) - getWaitLength(a)).slice(0, limit);
   return causes.filter(wait => longest.includes(wait));
 }
 
-function describeCause(wait: BootWait): string {
+function describeCause(wait: BootDelayPeriod): string {
   const words = {
     prerequisite: `for ${wait.name}`,
     held: 'for a release',
@@ -39,13 +39,13 @@ function describeCause(wait: BootWait): string {
 }
 
 /** Names the boot's longest wait, as in `2h 55min for san`. The text is empty if the boot did not wait. */
-export function longestWaitWords(boot: BootSoFar | undefined): string {
+export function describeLongestBootWait(boot: BootRunsSummary | undefined): string {
   const [longest] = boot ? findMainCauses(boot, 1) : [];
   return longest ? describeCause(longest) : '';
 }
 
 /** Returns the labelled lines that describe a boot's wait, such as `Waited` with `2h 55min for san: connection refused`. */
-export function bootLines(boot: BootSoFar): Readonly<Record<'Waited' | 'Until', string>> {
-  const causes = findMainCauses(boot, maxCauses).map(wait => describeCause(wait) + prefixed(': ', wait.detail));
+export function describeBootWaits(boot: BootRunsSummary): Readonly<Record<'Waited' | 'Until', string>> {
+  const causes = findMainCauses(boot, maxCauses).map(wait => describeCause(wait) + prefixIfPresent(': ', wait.detail));
   return { Waited: causes.join('; then '), Until: boot.endedBy };
 }

@@ -1,75 +1,83 @@
 /** Puts each event of a run into words, for the journal, plain output and the live view. */
-import { noCause } from '../../cluster/remedies.ts';
+import { unknownCauseMessage } from '../../cluster/remedies.ts';
 import { corosync } from '../../cluster/units.ts';
-import type { AnnouncedPrerequisite, RunEvent, SkipCause } from '../../engine/event.ts';
-import { describeBypass, startedOutside } from '../../engine/outside-start.ts';
+import type { RunEvent, RunPlanPrerequisite, ServiceSkipCause } from '../../engine/event.ts';
+import { describeBypassedPrerequisites, startedExternallyMessage } from '../../engine/outside-start.ts';
 import {
-  apply,
-  initialState,
-  isToldByAnother,
-  toldAtOnce,
-  waitBeginOf,
+  applyRunEvent,
+  getWaitStartTime,
+  initialRunState,
+  isReportedByStatusEvent,
+  maxUnthrottledReports,
   type PrerequisiteEvent,
   type PrerequisiteState,
   type RunState,
   type ServiceEvent,
   type ServiceState,
 } from '../../engine/state.ts';
-import { withinDeadline } from '../../engine/wait.ts';
+import { formatWithinDeadline } from '../../engine/wait.ts';
 import type { Observation } from '../../kinds/condition.ts';
-import { hasCommand } from '../../lib/advice.ts';
+import { remedyHasCommand } from '../../lib/advice.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { count, joinNames, mostNamed, times } from '../../lib/text.ts';
-import { factOf } from '../../systemd/failures.ts';
-import { clean, prefixed, present, timed } from '../text/layout.ts';
-import { logSteps } from '../text/steps.ts';
-import { describeCluster, outcomeMeaning, outcomeWords, stopMeaning, toneOf, withCode } from './outcome.ts';
-import { forCorosync, gateWords, isAtTheGate, unmetPrerequisites } from './run.ts';
+import { formatCount, formatTimes, joinNames, maxListedNames } from '../../lib/text.ts';
+import { describeUnitStatus } from '../../systemd/failures.ts';
+import { dropEmpty, prefixDuration, prefixIfPresent, sanitizeLineForCharset } from '../text/layout.ts';
+import { formatAdviceForLog } from '../text/steps.ts';
 import {
-  described,
-  inBrackets,
-  isForCorosync,
-  marksOf,
-  nextAttempt,
-  noLimit,
-  notChecked,
-  queueWords,
-  settledWords,
-  phases,
-  shortestWait,
-  waitedFor,
-  waitingWords,
+  appendCodeToMessage,
+  describeClusterState,
+  formatOutcomeLabel,
+  getOutcomeTone,
+  outcomeDescriptions,
+  stopCauseDescriptions,
+} from './outcome.ts';
+import { describeWaitResults, forCorosyncSuffix, isCorosyncPrerequisite, listUnmetPrerequisites } from './run.ts';
+import {
+  describeNextAttempt,
+  describeServiceWait,
+  describeWaitForJobsAhead,
+  describeWhenWaitEnded,
+  explainWhyUnchecked,
+  formatInParentheses,
+  getTotalWaitTime,
+  isAwaitedBeforeCorosync,
+  listPrerequisiteRemarks,
+  minReportedWaitMs,
+  noTimeLimitText,
+  phaseDescriptions,
+  prependDescription,
 } from './phase.ts';
 
-export interface Line {
+export interface EventLogLine {
   readonly level: 'info' | 'warning' | 'error';
-  /** The text may still hold control characters, so pass it through `safeLine` before printing it. */
+  /** The text may still hold control characters, so pass it through `sanitizeLine` before printing it. */
   readonly text: string;
   /** What to do about the fact in `text`. */
   readonly advice?: string;
 }
 
 /** Returns a function that turns the events of one run into lines. It must get every event, in order. */
-export function createNarrator(): (event: RunEvent) => Line[] {
-  let state = initialState;
+export function createEventFormatter(): (event: RunEvent) => EventLogLine[] {
+  let state = initialRunState;
   return event => {
     const before = state;
-    state = apply(before, event);
-    return withAdvice(event, narrate(event, before, state));
+    state = applyRunEvent(before, event);
+    return expandAdviceLines(event, formatEventLines(event, before, state));
   };
 }
 
 /** Returns a function that turns the events of one run into lines for a pipe or a file. */
-export function createProgressLines(style: { readonly utf8: boolean }): (event: RunEvent) => string[] {
-  const narrate = createNarrator();
-  return event => narrate(event).flatMap(({ text }) => (isLeftToTheReport(event) ? [] : clean(text, style)));
+export function createPlainProgressFormatter(style: { readonly utf8: boolean }): (event: RunEvent) => string[] {
+  const narrate = createEventFormatter();
+  return event =>
+    narrate(event).flatMap(({ text }) => (isNoteFinding(event) ? [] : sanitizeLineForCharset(text, style)));
 }
 
 /**
  * True if the event is a finding of the lowest severity, `note`. Progress output omits these, because the report that
  * follows on the same screen lists them.
  */
-export function isLeftToTheReport(event: RunEvent): boolean {
+export function isNoteFinding(event: RunEvent): boolean {
   return event.type === 'finding' && event.finding.severity === 'note';
 }
 
@@ -77,7 +85,7 @@ export function isLeftToTheReport(event: RunEvent): boolean {
  * Returns the log lines that describe one event of a run. Returns none if they would only repeat what another line of
  * the log says.
  */
-export function narrate(event: RunEvent, before: RunState, after: RunState): Line[] {
+export function formatEventLines(event: RunEvent, before: RunState, after: RunState): EventLogLine[] {
   if (event.type === 'prerequisite-watched' && before.waitBeganAt === undefined)
     return toLines('info', announceWait(after));
   if ('name' in event) return formatPrerequisiteEvent(event, before, after);
@@ -88,11 +96,11 @@ export function narrate(event: RunEvent, before: RunState, after: RunState): Lin
  * Turns each text into a log line of the given level. Empty and false texts are dropped, so that callers can write
  * `condition && text`.
  */
-function toLines(level: Line['level'], ...texts: (string | false)[]): Line[] {
-  return present(...texts).map(text => ({ level, text }));
+function toLines(level: EventLogLine['level'], ...texts: (string | false)[]): EventLogLine[] {
+  return dropEmpty(...texts).map(text => ({ level, text }));
 }
 
-function toLineWithAdvice(level: Line['level'], text: string, advice = ''): Line[] {
+function toLineWithAdvice(level: EventLogLine['level'], text: string, advice = ''): EventLogLine[] {
   return [{ level, text, advice }];
 }
 
@@ -100,22 +108,22 @@ function toLineWithAdvice(level: Line['level'], text: string, advice = ''): Line
  * Spells out the advice of an event's lines. A prerequisite's hint without a command is appended to its fact, and other
  * advice gets lines of its own.
  */
-export function withAdvice(event: RunEvent, lines: readonly Line[]): Line[] {
+export function expandAdviceLines(event: RunEvent, lines: readonly EventLogLine[]): EventLogLine[] {
   const subject = 'name' in event ? event.name : '';
   return lines.flatMap(({ level, text, advice = '' }) => {
-    if (subject !== '' && !hasCommand(advice)) return toLines(level, text + prefixed('; ', advice));
-    return toLines(level, text, ...logSteps(advice, subject));
+    if (subject !== '' && !remedyHasCommand(advice)) return toLines(level, text + prefixIfPresent('; ', advice));
+    return toLines(level, text, ...formatAdviceForLog(advice, subject));
   });
 }
 
 /** Returns the time of the boot's first invocation, on the clock of this run's events. */
-export function beginOf({ run }: RunState): Milliseconds {
+export function getFirstInvocationTime({ run }: RunState): Milliseconds {
   return (run?.at ?? 0) - (run?.attempt?.triedMs ?? 0);
 }
 
 type EventOf<Type extends RunEvent['type']> = Extract<RunEvent, { type: Type }>;
 
-function formatPrerequisiteEvent(event: PrerequisiteEvent, before: RunState, after: RunState): Line[] {
+function formatPrerequisiteEvent(event: PrerequisiteEvent, before: RunState, after: RunState): EventLogLine[] {
   const { name } = event;
   const { prerequisites, run } = after;
   const [previous, row] = [before.prerequisites.get(name), prerequisites.get(name)];
@@ -147,9 +155,9 @@ function formatSkipped(
   { name, at, reason, by }: EventOf<'prerequisite-skipped'>,
   previous: PrerequisiteState,
   state: RunState,
-): Line[] {
-  const waited = previous.status === 'watched' ? waitedFor(previous, state, at) : 0;
-  const length = waited < shortestWait ? '' : `; muster had waited ${formatDuration(waited)} for it`;
+): EventLogLine[] {
+  const waited = previous.status === 'watched' ? getTotalWaitTime(previous, state, at) : 0;
+  const length = waited < minReportedWaitMs ? '' : `; muster had waited ${formatDuration(waited)} for it`;
   return toLines(by === undefined ? 'info' : 'warning', `${name}: skipped: ${reason}${length}`);
 }
 
@@ -161,46 +169,57 @@ function formatObserved(
   { name, status, reason }: EventOf<'prerequisite-observed'>,
   previous: PrerequisiteState,
   row: PrerequisiteState,
-): Line[] {
+): EventLogLine[] {
   const isSame = previous.observation?.status === status && previous.observation.reason === reason;
-  if (isSame || isToldByAnother(previous, status) || row.told.untold > 0) return [];
+  if (isSame || isReportedByStatusEvent(previous, status) || row.reports.suppressed > 0) return [];
 
-  const suppressed = previous.told.untold;
-  const changes = suppressed > 0 ? ` (and ${count(suppressed, 'change')} since the last such line)` : '';
-  return toLineWithAdvice('info', unmetWords(name, { status, reason }) + changes, row.observation?.hint);
+  const suppressed = previous.reports.suppressed;
+  const changes = suppressed > 0 ? ` (and ${formatCount(suppressed, 'change')} since the last such line)` : '';
+  return toLineWithAdvice('info', describeUnmetObservation(name, { status, reason }) + changes, row.observation?.hint);
 }
 
-export function unmetWords(name: string, { status, reason }: Observation): string {
-  return `${name}: ${status === 'unknown' ? status : phases.prerequisite}: ${reason}`;
+export function describeUnmetObservation(name: string, { status, reason }: Observation): string {
+  return `${name}: ${status === 'unknown' ? status : phaseDescriptions.prerequisite}: ${reason}`;
 }
 
-function formatMet({ name, at }: EventOf<'prerequisite-met'>, row: PrerequisiteState, state: RunState): Line[] {
-  if (row.losses.untold > 0) return [];
-  const elapsed = at - beginOf(state);
+function formatMet({ name, at }: EventOf<'prerequisite-met'>, row: PrerequisiteState, state: RunState): EventLogLine[] {
+  if (row.losses.suppressed > 0) return [];
+  const elapsed = at - getFirstInvocationTime(state);
   // The wait of a later invocation has begun with the boot.
-  const waited = state.run?.attempt ? elapsed : at - (waitBeginOf(row) ?? at);
-  const when = settledWords('met', elapsed, waited);
-  return toLines('info', `${name}: ${when.join(', ')}${prefixed(': ', row.observation?.reason)}`);
+  const waited = state.run?.attempt ? elapsed : at - (getWaitStartTime(row) ?? at);
+  const when = describeWhenWaitEnded('met', elapsed, waited);
+  return toLines('info', `${name}: ${when.join(', ')}${prefixIfPresent(': ', row.observation?.reason)}`);
 }
 
-function formatLost({ name }: EventOf<'prerequisite-lost'>, row: PrerequisiteState): Line[] {
+function formatLost({ name }: EventOf<'prerequisite-lost'>, row: PrerequisiteState): EventLogLine[] {
   const { observation, losses, lost } = row;
-  if (losses.untold > 0) return [];
+  if (losses.suppressed > 0) return [];
 
-  const often = losses.count < toldAtOnce ? '' : timed(` ${times(lost)} in `, losses.lastAt - losses.firstAt);
-  const rarely = losses.count === toldAtOnce ? ' (from now on reported only now and then)' : '';
+  const often =
+    losses.count < maxUnthrottledReports
+      ? ''
+      : prefixDuration(` ${formatTimes(lost)} in `, losses.lastAt - losses.firstAt);
+  const rarely = losses.count === maxUnthrottledReports ? ' (from now on reported only now and then)' : '';
   const advice = lost > 1 ? hintToRepeat(row) : observation?.hint;
-  return toLineWithAdvice('warning', `${name}: lost${often}${prefixed(': ', observation?.reason)}${rarely}`, advice);
+  return toLineWithAdvice(
+    'warning',
+    `${name}: lost${often}${prefixIfPresent(': ', observation?.reason)}${rarely}`,
+    advice,
+  );
 }
 
-function formatLate(event: EventOf<'prerequisite-late'>, row: PrerequisiteState, deadline: Milliseconds): Line[] {
+function formatLate(
+  event: EventOf<'prerequisite-late'>,
+  row: PrerequisiteState,
+  deadline: Milliseconds,
+): EventLogLine[] {
   const { planned, observation, lost } = row;
-  const often = lost > 1 ? `; lost ${times(lost)}` : '';
-  const last = observation ? `last seen: ${observation.reason}${often}` : notChecked(row);
+  const often = lost > 1 ? `; lost ${formatTimes(lost)}` : '';
+  const last = observation ? `last seen: ${observation.reason}${often}` : explainWhyUnchecked(row);
 
   const limits = {
-    timeout: timed('within its timeout of ', planned.timeout),
-    deadline: withinDeadline(deadline),
+    timeout: prefixDuration('within its timeout of ', planned.timeout),
+    deadline: formatWithinDeadline(deadline),
     peers: 'before this node had to follow its peers, which may fence a late node',
   };
   const limit = limits[event.limit] || limits.deadline;
@@ -215,10 +234,10 @@ function formatLate(event: EventOf<'prerequisite-late'>, row: PrerequisiteState,
  */
 function hintToRepeat({ observation }: PrerequisiteState): string {
   const hint = observation?.hint ?? '';
-  return hasCommand(hint) ? '' : hint;
+  return remedyHasCommand(hint) ? '' : hint;
 }
 
-function getFailureLevel({ planned }: PrerequisiteState): Line['level'] {
+function getFailureLevel({ planned }: PrerequisiteState): EventLogLine['level'] {
   return planned.required ? 'error' : 'warning';
 }
 
@@ -226,7 +245,7 @@ function optionalMark({ planned }: PrerequisiteState): string {
   return planned.required ? '' : ' (optional)';
 }
 
-const skipDescriptions: Readonly<Record<SkipCause, string>> = {
+const skipDescriptions: Readonly<Record<ServiceSkipCause, string>> = {
   'earlier-service': 'a service before it did not start',
   requires: 'something that it requires is missing',
   outcome: 'the cluster cannot start now',
@@ -234,12 +253,12 @@ const skipDescriptions: Readonly<Record<SkipCause, string>> = {
   'dry-run': 'dry run',
 };
 
-function formatServiceEvent(event: ServiceEvent, before: RunState, after: RunState): Line[] {
+function formatServiceEvent(event: ServiceEvent, before: RunState, after: RunState): EventLogLine[] {
   const { unit } = event;
   const [previous, row] = [before.services.get(unit), after.services.get(unit)];
   if (!previous || !row) return [];
 
-  const at = formatDuration(event.at - beginOf(after));
+  const at = formatDuration(event.at - getFirstInvocationTime(after));
   const last = row.attempts.at(-1);
   const took = last ? formatDuration(event.at - last.requestedAt) : '0';
 
@@ -256,22 +275,25 @@ function formatServiceEvent(event: ServiceEvent, before: RunState, after: RunSta
     case 'service-attempt-ended':
       return formatAttemptEnded(event, took);
     case 'service-retry':
-      return toLines('info', `${unit}: ${nextAttempt(event.delay)}`);
+      return toLines('info', `${unit}: ${describeNextAttempt(event.delay)}`);
     case 'service-waiting':
       return toLines(
         'info',
-        event.prerequisites.length > 0 && `${unit}: ${waitingWords(previous, event.prerequisites)}`,
+        event.prerequisites.length > 0 && `${unit}: ${describeServiceWait(previous, event.prerequisites)}`,
       );
     case 'service-active':
       return toLines('info', `${unit}: active at ${at}, started in ${took}`);
     case 'service-observed':
       return formatReadiness(event, previous, row);
     case 'service-ready':
-      return toLines('info', `${unit}: ready at ${at}${prefixed(': ', event.detail)}`);
+      return toLines('info', `${unit}: ready at ${at}${prefixIfPresent(': ', event.detail)}`);
     case 'service-failed':
       return formatFailed(event, row);
     case 'service-stopping':
-      return toLines('warning', `${unit}: ${phases.stop}${timed(', which may take ', event.limit)}`);
+      return toLines(
+        'warning',
+        `${unit}: ${phaseDescriptions.stop}${prefixDuration(', which may take ', event.limit)}`,
+      );
     case 'service-stopped':
       return toLines('info', `${unit}: stopped at ${at}`);
     case 'service-skipped':
@@ -282,23 +304,27 @@ function formatServiceEvent(event: ServiceEvent, before: RunState, after: RunSta
   }
 }
 
-function formatAttemptEnded(event: EventOf<'service-attempt-ended'>, took: string): Line[] {
+function formatAttemptEnded(event: EventOf<'service-attempt-ended'>, took: string): EventLogLine[] {
   if (event.active) return [];
   const text = `${event.unit}: attempt ${event.attempt} ended after ${took}: ${event.detail || event.jobResult}`;
   return toLines('warning', text, ...quoteLog(event.log));
 }
 
-function formatReadiness(event: EventOf<'service-observed'>, previous: ServiceState, row: ServiceState): Line[] {
+function formatReadiness(
+  event: EventOf<'service-observed'>,
+  previous: ServiceState,
+  row: ServiceState,
+): EventLogLine[] {
   const { unit, status, reason } = event;
   if (status === 'met' || (previous.observed === status && previous.detail === reason)) return [];
-  if (previous.status === 'ready') return toLines('warning', `${unit}: ${phases.lost}: ${reason}`);
-  return toLines('info', `${unit}: ${row.status === 'active' ? `${phases.readiness}: ` : ''}${reason}`);
+  if (previous.status === 'ready') return toLines('warning', `${unit}: ${phaseDescriptions.lost}: ${reason}`);
+  return toLines('info', `${unit}: ${row.status === 'active' ? `${phaseDescriptions.readiness}: ` : ''}${reason}`);
 }
 
 /** Reports a failed service without repeating the detail or the log of its last attempt. */
-function formatFailed({ unit, detail, log }: EventOf<'service-failed'>, { attempts }: ServiceState): Line[] {
+function formatFailed({ unit, detail, log }: EventOf<'service-failed'>, { attempts }: ServiceState): EventLogLine[] {
   const last = attempts.at(-1);
-  const what = last?.detail === detail ? ` after ${count(last.number, 'attempt')}` : `: ${detail}`;
+  const what = last?.detail === detail ? ` after ${formatCount(last.number, 'attempt')}` : `: ${detail}`;
   const isSameLog = last?.log.join('\n') === log.join('\n');
   return toLines('error', `${unit}: failed${what}`, ...(isSameLog ? [] : quoteLog(log)));
 }
@@ -309,15 +335,15 @@ function quoteLog(log: readonly string[]): string[] {
 
 type WholeRunEvent = Exclude<RunEvent, PrerequisiteEvent | ServiceEvent>;
 
-function formatRunEvent(event: WholeRunEvent, before: RunState, after: RunState): Line[] {
+function formatRunEvent(event: WholeRunEvent, before: RunState, after: RunState): EventLogLine[] {
   switch (event.type) {
     case 'run-started': {
       const { version, host, prerequisites, services, dryRun, attempt } = event;
-      const plan = count(prerequisites.length, 'prerequisite') + prefixed(', then ', joinNames(services));
+      const plan = formatCount(prerequisites.length, 'prerequisite') + prefixIfPresent(', then ', joinNames(services));
       const dry = dryRun ? ' (dry run: nothing is started)' : '';
       return toLines(
         'info',
-        `muster ${version} on ${host}: ${plan}${dry}${timed('; this boot has tried for ', attempt?.triedMs)}`,
+        `muster ${version} on ${host}: ${plan}${dry}${prefixDuration('; this boot has tried for ', attempt?.triedMs)}`,
       );
     }
     case 'finding': {
@@ -334,36 +360,42 @@ function formatRunEvent(event: WholeRunEvent, before: RunState, after: RunState)
     case 'deadline-renewed':
       return [];
     case 'gate-blocked':
-      return toLines('info', event.jobs.length > 0 && `all prerequisites are met; ${queueWords(event.jobs)}`);
+      return toLines(
+        'info',
+        event.jobs.length > 0 && `all prerequisites are met; ${describeWaitForJobsAhead(event.jobs)}`,
+      );
     case 'gate-passed':
       return [{ level: 'info', text: describeEndOfWait(after) }];
     case 'stack-found':
       return toLines('warning', event.when === 'during-wait' && describeOutsideStart(after));
     case 'stack-paused':
-      return toLines('info', `${phases.pause}: the cluster starts in ${formatDuration(event.delay)} at the earliest`);
+      return toLines(
+        'info',
+        `${phaseDescriptions.pause}: the cluster starts in ${formatDuration(event.delay)} at the earliest`,
+      );
     case 'carrier-awaited':
-      return toLines('info', `${phases.carrier}, at most ${formatDuration(event.limit)}: ${event.reason}`);
+      return toLines('info', `${phaseDescriptions.carrier}, at most ${formatDuration(event.limit)}: ${event.reason}`);
     case 'carrier-wait-ended':
       return formatCarrierWaitEnded(event, before);
     case 'stack-staggered':
-      return toLines('info', `all prerequisites are met; ${phases.stagger}: ${formatDuration(event.delay)}`);
+      return toLines('info', `all prerequisites are met; ${phaseDescriptions.stagger}: ${formatDuration(event.delay)}`);
     case 'stack-settling':
-      return toLines('info', `${phases.settle}: ${formatDuration(event.duration)}`);
+      return toLines('info', `${phaseDescriptions.settle}: ${formatDuration(event.duration)}`);
     case 'stack-retry':
       return toLines('warning', `starting the stack again, attempt ${event.attempt} of ${event.of}: ${event.reason}`);
     case 'cluster-observed':
-      if (describeCluster(event.cluster) === describeCluster(before.cluster)) return [];
-      return toLines('info', prefixed('cluster: ', describeCluster(event.cluster)));
+      if (describeClusterState(event.cluster) === describeClusterState(before.cluster)) return [];
+      return toLines('info', prefixIfPresent('cluster: ', describeClusterState(event.cluster)));
     case 'lone-corosync':
       return toLines('warning', `${corosync}: ${describeLoneCorosync(event)}`);
     case 'stop-requested':
-      return toLines('warning', stopMeaning[event.cause]);
+      return toLines('warning', stopCauseDescriptions[event.cause]);
     case 'diagnosis': {
       // The journal gets only the diagnosed cause and the units' states, so that it stays short. Logs and command
       // output are in `muster report -v`.
       const { cause, units } = event.diagnosis;
-      const states = units.map(unit => `${unit.unit} ${factOf(unit)}`).join(', ');
-      const found = cause ? `${withCode(cause)}: ${cause.seen}` : noCause;
+      const states = units.map(unit => `${unit.unit} ${describeUnitStatus(unit)}`).join(', ');
+      const found = cause ? `${appendCodeToMessage(cause)}: ${cause.seen}` : unknownCauseMessage;
       return [
         ...toLines('error', `diagnosis: ${found}`),
         ...toLines('info', `checked: ${states}; details: muster report -v`),
@@ -373,22 +405,29 @@ function formatRunEvent(event: WholeRunEvent, before: RunState, after: RunState)
       return toLineWithAdvice('warning', `held: ${event.reason}`, event.advice);
     case 'run-ended': {
       const { at, outcome, reason, advice } = event;
-      const took = formatDuration(at - beginOf(before));
-      const level = ({ good: 'info', doubtful: 'warning', bad: 'error', none: 'info' } as const)[toneOf(outcome)];
-      const word = outcomeWords({ outcome, trigger: before.run?.trigger });
-      return toLineWithAdvice(level, `${word} after ${took}: ${reason || outcomeMeaning[outcome]}`, advice);
+      const took = formatDuration(at - getFirstInvocationTime(before));
+      const level = ({ good: 'info', doubtful: 'warning', bad: 'error', none: 'info' } as const)[
+        getOutcomeTone(outcome)
+      ];
+      const word = formatOutcomeLabel({ outcome, trigger: before.run?.trigger });
+      return toLineWithAdvice(level, `${word} after ${took}: ${reason || outcomeDescriptions[outcome]}`, advice);
     }
   }
 }
 
 function describeOutsideStart(state: RunState): string {
-  const unmet = unmetPrerequisites(state).filter(row => isAtTheGate(row) && row.planned.required && row.observation);
+  const unmet = listUnmetPrerequisites(state).filter(
+    row => isCorosyncPrerequisite(row) && row.planned.required && row.observation,
+  );
   const names = unmet.map(({ planned }) => planned.name);
-  const cause = names.length > 0 ? describeBypass('during-wait', names) : startedOutside;
-  return `the wait has ended after ${formatDuration(state.at - beginOf(state))}, because ${cause}`;
+  const cause = names.length > 0 ? describeBypassedPrerequisites('during-wait', names) : startedExternallyMessage;
+  return `the wait has ended after ${formatDuration(state.at - getFirstInvocationTime(state))}, because ${cause}`;
 }
 
-function formatCarrierWaitEnded({ at, isTimeOver }: EventOf<'carrier-wait-ended'>, { carrierWait }: RunState): Line[] {
+function formatCarrierWaitEnded(
+  { at, isTimeOver }: EventOf<'carrier-wait-ended'>,
+  { carrierWait }: RunState,
+): EventLogLine[] {
   if (!carrierWait) return [];
   const took = formatDuration(at - carrierWait.at);
   if (isTimeOver) return toLines('warning', `${carrierWait.reason} after ${took}, so muster continues without one`);
@@ -397,7 +436,7 @@ function formatCarrierWaitEnded({ at, isTimeOver }: EventOf<'carrier-wait-ended'
 
 function describeLoneCorosync({ state, detail }: EventOf<'lone-corosync'>): string {
   if (state === 'left') return `left running without pacemaker: ${detail}`;
-  return state === 'stopped' ? 'stopped' : `${phases.stop}: ${detail}`;
+  return state === 'stopped' ? 'stopped' : `${phaseDescriptions.stop}: ${detail}`;
 }
 
 /** The log line that announces the wait for prerequisites names at most this many of them. */
@@ -408,42 +447,47 @@ const maxChangedNames = 10;
 function announceWait({ run, prerequisites, isStackFound }: RunState): string {
   const planned = prerequisites.rows().flatMap(row => (row.status === 'skipped' ? [] : row.planned));
   // If cluster services are already running, muster checks each prerequisite only once and does not wait.
-  if (isStackFound) return `checking ${count(planned.length, 'prerequisite')} once, without waiting`;
+  if (isStackFound) return `checking ${formatCount(planned.length, 'prerequisite')} once, without waiting`;
 
   const { trigger = 'manual', deadline = 0 } = run ?? {};
-  const awaited = planned.filter(isForCorosync);
+  const awaited = planned.filter(isAwaitedBeforeCorosync);
   const isEndless = trigger !== 'manual' && awaited.some(({ required }) => required);
   const first = awaited.map(prerequisite =>
     describeAwaited(prerequisite, isEndless ? limitAtBoot(prerequisite, deadline) : prerequisite.timeout),
   );
-  const units = joinNames([...new Set(planned.flatMap(({ requiredBy }) => requiredBy))], mostNamed);
-  const later = prefixed(`; ${count(planned.length - first.length, 'more prerequisite')} only for `, units);
+  const units = joinNames([...new Set(planned.flatMap(({ requiredBy }) => requiredBy))], maxListedNames);
+  const later = prefixIfPresent(
+    `; ${formatCount(planned.length - first.length, 'more prerequisite')} only for `,
+    units,
+  );
   if (first.length === 0) return `nothing to wait for before corosync${later}`;
 
   const names = joinNames(first, maxAwaitedNames) + later;
-  if (isEndless) return `waiting, with ${noLimit}, for ${names}`;
+  if (isEndless) return `waiting, with ${noTimeLimitText}, for ${names}`;
   return `waiting at most ${formatDuration(deadline)} until all of these are met: ${names}`;
 }
 
-function limitAtBoot({ required, timeout }: AnnouncedPrerequisite, deadline: Milliseconds): Milliseconds | undefined {
+function limitAtBoot({ required, timeout }: RunPlanPrerequisite, deadline: Milliseconds): Milliseconds | undefined {
   return required ? undefined : Math.min(timeout ?? Infinity, deadline);
 }
 
-function describeAwaited(planned: AnnouncedPrerequisite, limit: Milliseconds | undefined): string {
+function describeAwaited(planned: RunPlanPrerequisite, limit: Milliseconds | undefined): string {
   const { name, kind, description, text, required } = planned;
-  const what = described(description, kind === 'corosync-config' ? 'a valid corosync.conf' : text);
-  return name + inBrackets([what + timed(', at most ', limit), ...marksOf({ required })]);
+  const what = prependDescription(description, kind === 'corosync-config' ? 'a valid corosync.conf' : text);
+  return (
+    name + formatInParentheses([what + prefixDuration(', at most ', limit), ...listPrerequisiteRemarks({ required })])
+  );
 }
 
 function describeEndOfWait(state: RunState): string {
   const all = state.prerequisites.rows();
-  const rows = all.filter(isAtTheGate);
+  const rows = all.filter(isCorosyncPrerequisite);
   if (rows.length === 0) return `nothing to wait for${all.length === 0 ? '' : ' before corosync'}`;
   // A later invocation does not know when the others were met, so it cannot name the last one.
   if (state.run?.attempt) {
     const missing = rows.flatMap(({ status, planned }) => (status === 'met' ? [] : planned.name));
-    const without = prefixed('; continued without ', joinNames(missing, mostNamed));
-    return `the wait has ended after ${formatDuration(state.at - beginOf(state))}${without}`;
+    const without = prefixIfPresent('; continued without ', joinNames(missing, maxListedNames));
+    return `the wait has ended after ${formatDuration(state.at - getFirstInvocationTime(state))}${without}`;
   }
 
   const settled = rows.map(({ planned: { name, required }, status, since }) => ({
@@ -451,16 +495,16 @@ function describeEndOfWait(state: RunState): string {
     required,
     met: status === 'met',
     skipped: status === 'skipped',
-    at: since - beginOf(state),
+    at: since - getFirstInvocationTime(state),
   }));
-  return gateWords(settled, ` prerequisites${rows.length < all.length ? forCorosync : ''}`);
+  return describeWaitResults(settled, ` prerequisites${rows.length < all.length ? forCorosyncSuffix : ''}`);
 }
 
 function describeReload(event: EventOf<'config-reloaded'>, previous: Milliseconds): string {
-  const facts = present(
-    prefixed('new: ', joinNames(event.added, maxChangedNames)),
-    prefixed('changed, so checked again: ', joinNames(event.changed, maxChangedNames)),
-    prefixed('removed: ', joinNames(event.removed, maxChangedNames)),
+  const facts = dropEmpty(
+    prefixIfPresent('new: ', joinNames(event.added, maxChangedNames)),
+    prefixIfPresent('changed, so checked again: ', joinNames(event.changed, maxChangedNames)),
+    prefixIfPresent('removed: ', joinNames(event.removed, maxChangedNames)),
     previous !== event.deadline && `deadline: ${formatDuration(event.deadline)} instead of ${formatDuration(previous)}`,
   );
   const what = facts.join('; ') || 'nothing that this run waits for has changed';

@@ -1,21 +1,26 @@
 /** Describes how a run ended, when and how it began, and what to do now. */
-import { corosync, lastOfTheCluster, pacemaker } from '../../cluster/units.ts';
-import { restartStatus, toSkip } from '../../engine/ending.ts';
-import { wayOut, type ClusterView, type Outcome, type StopCause } from '../../engine/event.ts';
+import { corosync, findLastClusterDaemon, pacemaker } from '../../cluster/units.ts';
+import { exitCodeForSystemdRestart, suggestSkipCommand } from '../../engine/ending.ts';
+import {
+  findRemedyForUnmeetablePrerequisite,
+  type ObservedClusterState,
+  type RunOutcome,
+  type RunStopCause,
+} from '../../engine/event.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { formatMoment } from '../../lib/iso-time.ts';
-import { clauses, count, joinNames, mostNamed } from '../../lib/text.ts';
-import { earlierOf } from '../boot-so-far.ts';
+import { formatTimestamp } from '../../lib/iso-time.ts';
+import { formatCount, joinClauses, joinNames, maxListedNames } from '../../lib/text.ts';
+import { getBootSummaryBeforeRun } from '../boot-so-far.ts';
 import type { Report, ReportedCluster } from '../report.ts';
-import { present, type Paint, type Tone } from '../text/layout.ts';
-import { createShortener } from '../text/repeated-causes.ts';
-import { unmetWhileUp } from '../wait-ending.ts';
-import type { ShownReport } from '../whole-boot.ts';
-import { bootLines } from './boot.ts';
-import { noLimit } from './phase.ts';
+import { dropEmpty, type StatusTone, type TextHighlight } from '../text/layout.ts';
+import { createRepeatedCauseShortener } from '../text/repeated-causes.ts';
+import { listBypassedPrerequisites } from '../wait-ending.ts';
+import type { WholeBootReport } from '../whole-boot.ts';
+import { describeBootWaits } from './boot.ts';
+import { noTimeLimitText } from './phase.ts';
 
 /** The meaning of each outcome, which is printed after its name. */
-export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
+export const outcomeDescriptions: Readonly<Record<RunOutcome, string>> = {
   ready: 'every service works',
   degraded: 'every service works, but something is missing or was skipped',
   held: 'this node may not join the cluster now',
@@ -29,33 +34,39 @@ export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
  * Replaces the descriptions of the outcomes `ready` and `degraded` in a dry run. It starts nothing, so it cannot claim
  * that every service works.
  */
-const dryRunDescriptions: Readonly<Partial<Record<Outcome, string>>> = {
+const dryRunDescriptions: Readonly<Partial<Record<RunOutcome, string>>> = {
   ready: 'nothing was started, and nothing is in the way',
   degraded: 'nothing was started, and only something optional or skipped is missing',
 };
 
 /** Returns an outcome in an administrator's words, for places that have no room for its meaning. */
-export function outcomeWords({ outcome, trigger }: { outcome: string | null; trigger?: string | undefined }): string {
+export function formatOutcomeLabel({
+  outcome,
+  trigger,
+}: {
+  outcome: string | null;
+  trigger?: string | undefined;
+}): string {
   if (outcome === 'late') return trigger === 'boot' ? 'not ready' : 'timed out';
   return outcome === 'degraded' ? 'partly ready' : (outcome ?? '-');
 }
 
 /** Says what the outcome of this run means. For a degraded run it also names what is missing. */
-export function meaningOf(outcome: Outcome, report: Report): string {
+export function explainRunOutcome(outcome: RunOutcome, report: Report): string {
   const { dryRun, services } = report;
-  const { effect } = obstacleWords(report.findings);
+  const { effect } = describeClusterObstacles(report.findings);
   if (effect !== '') return effect;
 
-  if (outcome === 'late' && report.trigger === 'boot') return `muster keeps waiting, with ${noLimit}`;
+  if (outcome === 'late' && report.trigger === 'boot') return `muster keeps waiting, with ${noTimeLimitText}`;
   if (outcome === 'late' && report.trigger === 'rehearsal') return 'the rehearsal ends here, but a boot keeps waiting';
 
   const missing = describeMissing(report);
-  if (missing === '') return (dryRun ? dryRunDescriptions[outcome] : undefined) ?? outcomeMeaning[outcome];
+  if (missing === '') return (dryRun ? dryRunDescriptions[outcome] : undefined) ?? outcomeDescriptions[outcome];
   const which = services.every(({ state }) => state === 'ready') ? 'every' : 'every required';
   return `${dryRun ? 'nothing was started' : `${which} service works`}; missing: ${missing}`;
 }
 
-export function withCode({ message, code }: { readonly message: string; readonly code: string }): string {
+export function appendCodeToMessage({ message, code }: { readonly message: string; readonly code: string }): string {
   return `${message} [${code}]`;
 }
 
@@ -63,13 +74,18 @@ export function withCode({ message, code }: { readonly message: string; readonly
  * Describes the problems that keep a running cluster from doing its work, for the summary `READY, but …`. Returns their
  * effects, reasons and remedies as three texts, which are empty if there is no such problem.
  */
-export function obstacleWords(findings: Report['findings']): Readonly<Record<'effect' | 'reason' | 'remedy', string>> {
+export function describeClusterObstacles(
+  findings: Report['findings'],
+): Readonly<Record<'effect' | 'reason' | 'remedy', string>> {
   const obstacles = findings.filter(({ effect }) => effect !== undefined);
-  const shown = obstacles.slice(0, mostNamed);
+  const shown = obstacles.slice(0, maxListedNames);
   const more = obstacles.length - shown.length;
   return {
-    effect: clauses(...shown.map(({ effect }) => effect), more > 0 ? `and ${count(more, 'more obstacle')}` : ''),
-    reason: shown.map(withCode).join('; '),
+    effect: joinClauses(
+      ...shown.map(({ effect }) => effect),
+      more > 0 ? `and ${formatCount(more, 'more obstacle')}` : '',
+    ),
+    reason: shown.map(appendCodeToMessage).join('; '),
     remedy: shown.map(({ remedy }) => remedy).join('; '),
   };
 }
@@ -78,7 +94,7 @@ function describeMissing(report: Report): string {
   const { outcome, prerequisites, services, events } = report;
   if (outcome !== 'degraded') return '';
   const onRequest = findSkippedOnRequest(events);
-  const unmet = new Set(unmetWhileUp(report).map(({ name }) => name));
+  const unmet = new Set(listBypassedPrerequisites(report).map(({ name }) => name));
   const names = prerequisites.flatMap(({ name, kind, state, seen, required }) => {
     if (onRequest.has(name)) return `${name} (skipped)`;
     if (state === 'met' || (state === 'skipped' && !unmet.has(name))) return [];
@@ -91,7 +107,7 @@ function describeMissing(report: Report): string {
 }
 
 /** Returns the prerequisites that kept a run from ending as ready. */
-export function missedPrerequisites({ outcome, prerequisites, events }: Report): Report['prerequisites'] {
+export function listMissedPrerequisites({ outcome, prerequisites, events }: Report): Report['prerequisites'] {
   if (outcome === 'degraded') {
     const onRequest = findSkippedOnRequest(events);
     return prerequisites.filter(({ name, state, seen }) => state !== 'met' && (seen !== null || onRequest.has(name)));
@@ -105,15 +121,15 @@ function findSkippedOnRequest(events: Report['events']): ReadonlySet<string> {
   return new Set(skips.flatMap(({ name, by }) => (by === undefined ? [] : [name])));
 }
 
-export function endedWell({ outcome }: Report): boolean {
+export function hasRunSucceeded({ outcome }: Report): boolean {
   return outcome === 'ready' || outcome === 'degraded';
 }
 
-export function paintOutcome(outcome: Outcome | null): Paint {
-  return outcome === null ? 'doubtful' : toneOf(outcome);
+export function getOutcomeHighlight(outcome: RunOutcome | null): TextHighlight {
+  return outcome === null ? 'doubtful' : getOutcomeTone(outcome);
 }
 
-export function toneOf(outcome: Outcome | null): Tone {
+export function getOutcomeTone(outcome: RunOutcome | null): StatusTone {
   if (outcome === null) return 'none';
   if (outcome === 'ready') return 'good';
   return outcome === 'degraded' || outcome === 'held' || outcome === 'interrupted' ? 'doubtful' : 'bad';
@@ -121,14 +137,16 @@ export function toneOf(outcome: Outcome | null): Tone {
 
 export const severityTones = { error: 'bad', warning: 'doubtful', note: 'none' } as const;
 
-export function bySeverity(findings: Report['findings']): [severity: string, findings: Report['findings']][] {
+export function groupFindingsBySeverity(
+  findings: Report['findings'],
+): [severity: string, findings: Report['findings']][] {
   return Object.keys(severityTones).map(severity => [
     severity,
     findings.filter(finding => finding.severity === severity),
   ]);
 }
 
-export const stopMeaning: Readonly<Record<StopCause, string>> = {
+export const stopCauseDescriptions: Readonly<Record<RunStopCause, string>> = {
   SIGINT: 'interrupted (SIGINT)',
   SIGTERM: 'told to stop (SIGTERM)',
   shutdown: 'the system is shutting down',
@@ -144,20 +162,22 @@ const triggerDescriptions = {
   rehearsal: 'rehearsal in virtual time, nothing was touched',
 };
 
-export function describeTrigger({ trigger, dryRun }: Pick<Report, 'trigger' | 'dryRun'>): string {
+export function describeRunTrigger({ trigger, dryRun }: Pick<Report, 'trigger' | 'dryRun'>): string {
   return dryRun ? `${triggerDescriptions[trigger]}, dry run: nothing was started` : triggerDescriptions[trigger];
 }
 
 /** Says when and how the run began, as in `2026-03-01 03:12:09 +01:00, by hand`. */
-export function describeStart(report: Pick<ShownReport, 'startedAt' | 'trigger' | 'dryRun' | 'lastRunMs'>): string {
-  return `${formatMoment(report.startedAt)}, ${report.lastRunMs === undefined ? describeTrigger(report) : 'at boot'}`;
+export function describeRunStart(
+  report: Pick<WholeBootReport, 'startedAt' | 'trigger' | 'dryRun' | 'lastRunMs'>,
+): string {
+  return `${formatTimestamp(report.startedAt)}, ${report.lastRunMs === undefined ? describeRunTrigger(report) : 'at boot'}`;
 }
 
 /** The summary at the top of a text, HTML or SVG report: the run's outcome, its reason and what to do. */
-export interface Heading {
+export interface ReportHeading {
   /** The outcome in capitals, such as `READY`. */
   readonly word: string;
-  readonly tone: Tone;
+  readonly tone: StatusTone;
   /** The text that follows the outcome, such as `after 8.2s on alpha: every service works`. */
   readonly sentence: string;
   /** The time at which the run began, what triggered it, and its exit status. */
@@ -170,7 +190,7 @@ export interface Heading {
  * True if the report's summary line with this label (`To do` or `Beware`) holds advice, which is printed as a list of
  * steps.
  */
-export function isAdvice(label: string): boolean {
+export function isAdviceLabel(label: string): boolean {
   return label === 'To do' || label === 'Beware';
 }
 
@@ -178,25 +198,30 @@ export function isAdvice(label: string): boolean {
  * Builds the summary at the top of a report: the run's outcome, its reason and what to do. `more` adds further lines,
  * as a map from label to text.
  */
-export function headingOf(report: ShownReport, more: Readonly<Record<string, string>> = {}): Heading {
+export function buildReportHeading(
+  report: WholeBootReport,
+  more: Readonly<Record<string, string>> = {},
+): ReportHeading {
   const { outcome, host, diagnosis, reason, advice, durationMs } = report;
-  const obstacles = obstacleWords(report.findings).reason;
+  const obstacles = describeClusterObstacles(report.findings).reason;
   const lines = {
     Why: obstacles || reason,
     Without: obstacles && describeMissing(report),
-    Cause: diagnosis?.cause ? withCode(diagnosis.cause) : '',
-    ...storyOf(report),
+    Cause: diagnosis?.cause ? appendCodeToMessage(diagnosis.cause) : '',
+    ...buildBootSummaryLines(report),
     Beware: hasLeftLoneCorosync(report) ? `${loneCorosyncWarning.message}; ${loneCorosyncWarning.remedy}` : '',
-    'To do': outcome === null ? adviceWhileWaiting(report) : advice,
+    'To do': outcome === null ? adviseOnUnmetPrerequisites(report) : advice,
   };
 
-  const shorten = createShortener(report);
+  const shorten = createRepeatedCauseShortener(report);
   const time = `${formatDuration(durationMs)} on ${host}`;
   return {
     word: outcome?.toUpperCase() ?? 'IN PROGRESS',
-    tone: toneOf(outcome),
-    sentence: outcome ? `after ${time}${obstacles ? ', but' : ':'} ${meaningOf(outcome, report)}` : `for ${time}`,
-    begun: describeStart(report) + describeExit(report),
+    tone: getOutcomeTone(outcome),
+    sentence: outcome
+      ? `after ${time}${obstacles ? ', but' : ':'} ${explainRunOutcome(outcome, report)}`
+      : `for ${time}`,
+    begun: describeRunStart(report) + describeExit(report),
     lines: Object.entries({ ...lines, ...more })
       .filter(([, text]) => text !== '')
       .map(([label, text]) => [label, shorten(text)]),
@@ -204,9 +229,9 @@ export function headingOf(report: ShownReport, more: Readonly<Record<string, str
 }
 
 /** Returns the lines that describe the boot's wait, if it took several runs or somebody has ended it. */
-export function storyOf(report: ShownReport): Readonly<Record<string, string>> {
+export function buildBootSummaryLines(report: WholeBootReport): Readonly<Record<string, string>> {
   const { boot, lastRunMs } = report;
-  const earlier = earlierOf(report);
+  const earlier = getBootSummaryBeforeRun(report);
   if (!boot) {
     if (earlier?.isOver !== false) return {};
     return { Boot: `began ${formatDuration(earlier.tookMs)} before this run; all of it: muster report` };
@@ -215,13 +240,13 @@ export function storyOf(report: ShownReport): Readonly<Record<string, string>> {
   if (lastRunMs === undefined && boot.endedBy === '') return {};
   return {
     Boot: earlier?.isOver ? `took ${formatDuration(boot.tookMs)}, before this run` : describeOutage(report),
-    ...bootLines(boot),
+    ...describeBootWaits(boot),
   };
 }
 
 /** Says for how long the node was out of its cluster, which a wait for a later service does not prolong. */
 function describeOutage({ services, prerequisites, durationMs, events }: Report): string {
-  const unit = lastOfTheCluster(services.map(({ unit }) => unit));
+  const unit = findLastClusterDaemon(services.map(({ unit }) => unit));
   const daemon = services.find(service => service.unit === unit);
   if (!daemon || events.some(event => event.type === 'stack-found' && event.when === 'before-muster')) return '';
   if (daemon.readyMs === null) return `this node has been out of its cluster for ${formatDuration(durationMs)}`;
@@ -229,24 +254,24 @@ function describeOutage({ services, prerequisites, durationMs, events }: Report)
   return isBehind ? '' : `this node was out of its cluster for ${formatDuration(daemon.readyMs)}`;
 }
 
-export function adviceWhileWaiting({ prerequisites, findings }: Report): string {
+export function adviseOnUnmetPrerequisites({ prerequisites, findings }: Report): string {
   const waiting = prerequisites.filter(row => row.seen !== null && row.seen !== 'met' && row.state !== 'met');
-  const ways = waiting.map(({ name }) => wayOut(findings, name));
+  const ways = waiting.map(({ name }) => findRemedyForUnmeetablePrerequisite(findings, name));
   const hint = ways.find(Boolean) ?? waiting.find(row => row.hint !== '')?.hint;
   const unmet = waiting.filter(row => row.required && row.state === 'unmet');
-  return clauses(hint, toSkip(unmet, findings));
+  return joinClauses(hint, suggestSkipCommand(unmet, findings));
 }
 
 function describeExit({ exitCode, trigger }: Report): string {
   if (exitCode === null) return '';
-  const isRepeated = trigger === 'boot' && exitCode === restartStatus;
+  const isRepeated = trigger === 'boot' && exitCode === exitCodeForSystemdRestart;
   return `, exit code ${exitCode}${isRepeated ? ', so systemd starts muster again' : ''}`;
 }
 
 /** Describes the state of the cluster in one line, which is empty if nothing is known. */
-export function describeCluster(cluster: ReportedCluster | ClusterView | null | undefined): string {
+export function describeClusterState(cluster: ReportedCluster | ObservedClusterState | null | undefined): string {
   const { quorate, waitForAll, dc = null, standby, maintenance } = cluster ?? {};
-  return present(
+  return dropEmpty(
     quorate && 'quorate',
     quorate === false && `not quorate${waitForAll ? ', waiting for all nodes (wait_for_all)' : ''}`,
     dc !== null && `DC ${dc}`,
@@ -271,13 +296,19 @@ const lonePacemakerWarning = {
   remedy: 'let muster repair it, which asks before any restart: muster up --recover',
 } as const;
 
-export type Attention = typeof loneCorosyncWarning | typeof pacemakerPendingNotice | typeof lonePacemakerWarning;
+export type LoneDaemonWarning =
+  | typeof loneCorosyncWarning
+  | typeof pacemakerPendingNotice
+  | typeof lonePacemakerWarning;
 
 /**
  * Returns a notice with its remedy if only one of corosync and pacemaker runs. Returns null if both are up, both are
  * down, or a state is unknown.
  */
-export function attentionOf(units: readonly { unit: string; active: string }[], inProgress: boolean): Attention | null {
+export function findLoneDaemonWarning(
+  units: readonly { unit: string; active: string }[],
+  inProgress: boolean,
+): LoneDaemonWarning | null {
   const stateOf = (name: string) => units.find(({ unit }) => unit === name)?.active ?? '';
   // A unit that is being started or stopped is neither up nor down.
   const runsWithout = (up: string, down: string) =>
@@ -287,7 +318,7 @@ export function attentionOf(units: readonly { unit: string; active: string }[], 
 }
 
 /** Lists the units that this run stopped and did not start again in a later attempt. */
-export function stoppedAgain({ events }: Report): string[] {
+export function listRolledBackUnits({ events }: Report): string[] {
   return events.slice(events.findLastIndex(({ type }) => type === 'stack-retry') + 1).flatMap(event => {
     if (event.type === 'service-stopped') return event.unit;
     return event.type === 'lone-corosync' && event.state === 'stopped' ? corosync : [];
@@ -300,7 +331,7 @@ export function stoppedAgain({ events }: Report): string[] {
  */
 function hasLeftLoneCorosync(report: Report): boolean {
   const { outcome, diagnosis, events } = report;
-  if (outcome === null || stoppedAgain(report).includes(corosync)) return false;
+  if (outcome === null || listRolledBackUnits(report).includes(corosync)) return false;
 
   // An interrupted run has no diagnosis with the units' states, so its events must tell whether it left corosync
   // running without pacemaker.
@@ -310,5 +341,5 @@ function hasLeftLoneCorosync(report: Report): boolean {
   if (diagnosis.units.some(({ unit, exitStatus }) => unit === pacemaker && exitStatus === 100)) return false;
 
   const daemons = diagnosis.units.map(({ unit, activeState }) => ({ unit, active: activeState }));
-  return attentionOf(daemons, false) === loneCorosyncWarning;
+  return findLoneDaemonWarning(daemons, false) === loneCorosyncWarning;
 }

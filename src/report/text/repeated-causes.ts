@@ -1,6 +1,6 @@
 /** Prints a long cause in full only once, because several parts of a report quote the same one. */
-import type { ShownReport } from '../whole-boot.ts';
-import { Page, type Paint, type Style } from './layout.ts';
+import type { WholeBootReport } from '../whole-boot.ts';
+import { TerminalPage, type TerminalStyle, type TextHighlight } from './layout.ts';
 
 /** A cause of up to this many characters is easier to read again than to look up. */
 const maxRepeatedLength = 120;
@@ -10,7 +10,7 @@ const firstWords = /^.{1,50}(?= )/u;
 type Shortener = (text: string) => string;
 
 /** Returns a function that must get the texts in their printed order. It shortens the causes that it has seen before. */
-export function createShortener({ prerequisites, services, events, boot }: ShownReport): Shortener {
+export function createRepeatedCauseShortener({ prerequisites, services, events, boot }: WholeBootReport): Shortener {
   const details = [...prerequisites, ...services, ...(boot?.waits ?? [])].map(({ detail }) => detail);
   const reasons = events.flatMap(event => (event.type === 'prerequisite-observed' ? event.reason : []));
   // The events of a stored report are not validated.
@@ -31,15 +31,15 @@ export function createShortener({ prerequisites, services, events, boot }: Shown
   };
 }
 
-export class PageWithoutRepeats extends Page {
+export class PageWithoutRepeatedCauses extends TerminalPage {
   readonly #shorten: Shortener;
 
-  constructor(style: Style, report: ShownReport) {
+  constructor(style: TerminalStyle, report: WholeBootReport) {
     super(style);
-    this.#shorten = createShortener(report);
+    this.#shorten = createRepeatedCauseShortener(report);
   }
 
-  override say(label: string, text: string, word?: string, highlight?: Paint): void {
-    super.say(label, this.#shorten(text), word, highlight);
+  override addWrapped(label: string, text: string, word?: string, highlight?: TextHighlight): void {
+    super.addWrapped(label, this.#shorten(text), word, highlight);
   }
 }

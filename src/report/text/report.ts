@@ -3,43 +3,43 @@
  * of importance.
  */
 import { stripVTControlCharacters } from 'node:util';
-import { noCause } from '../../cluster/remedies.ts';
-import type { Diagnosis } from '../../cluster/evidence.ts';
+import { unknownCauseMessage } from '../../cluster/remedies.ts';
+import type { StartFailureDiagnosis } from '../../cluster/evidence.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { count, joinNames } from '../../lib/text.ts';
-import { factOf } from '../../systemd/failures.ts';
-import { criticalChain, lengthOf, type ChainSegment } from '../critical-chain.ts';
-import { settledAtGate } from '../key-times.ts';
+import { formatCount, joinNames } from '../../lib/text.ts';
+import { describeUnitStatus } from '../../systemd/failures.ts';
+import { findCriticalChain, getIntervalLength, type CriticalChainSegment } from '../critical-chain.ts';
+import { listWaitResultsAtClusterStart } from '../key-times.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from '../report.ts';
 import {
-  bySeverity,
-  describeCluster,
-  headingOf,
-  isAdvice,
-  paintOutcome,
+  appendCodeToMessage,
+  buildReportHeading,
+  describeClusterState,
+  getOutcomeHighlight,
+  groupFindingsBySeverity,
+  isAdviceLabel,
+  listRolledBackUnits,
   severityTones,
-  stoppedAgain,
-  withCode,
 } from '../phrases/outcome.ts';
-import { allMetWords, forCorosync, gateWords } from '../phrases/run.ts';
+import { describeWaitResults, describeWhenAllWereMet, forCorosyncSuffix } from '../phrases/run.ts';
 import {
-  attemptWords,
-  checkWords,
-  daemonName,
-  described,
-  inBrackets,
-  isUnseen,
-  marksOf,
-  serviceTones,
-  phaseName,
-  stateWord,
-  toneOfPrerequisite,
+  describeStartAttempt,
+  describeWhatIsChecked,
+  formatInParentheses,
+  formatPrerequisiteState,
+  getPhaseLabel,
+  getPrerequisiteTone,
+  listPrerequisiteRemarks,
+  prependDescription,
+  stripServiceSuffix,
+  toneByServiceState,
+  wasNeverChecked,
 } from '../phrases/phase.ts';
-import { Page, prefixed, type Style } from './layout.ts';
-import { PageWithoutRepeats } from './repeated-causes.ts';
-import { cut, padEnd, widthOf } from './wrap.ts';
+import { prefixIfPresent, TerminalPage, type TerminalStyle } from './layout.ts';
+import { PageWithoutRepeatedCauses } from './repeated-causes.ts';
+import { displayWidth, padEnd, truncateToWidth } from './wrap.ts';
 
-export interface TextOptions extends Style {
+export interface TextReportOptions extends TerminalStyle {
   /**
    * True if every prerequisite and all evidence of a diagnosis are listed. Otherwise only the prerequisites that were
    * met last are listed.
@@ -52,50 +52,50 @@ export interface TextOptions extends Style {
   readonly rows?: number | undefined;
 }
 
-export function renderText(report: Report, options: TextOptions): string {
+export function renderTextReport(report: Report, options: TextReportOptions): string {
   const { all, rows, columns } = options;
-  const page = all ? new Page(options) : new PageWithoutRepeats(options, report);
+  const page = all ? new TerminalPage(options) : new PageWithoutRepeatedCauses(options, report);
 
   addHead(page, report);
   const head = [...page.lines];
-  page.say('  started: ', headingOf(report).begun);
+  page.addWrapped('  started: ', buildReportHeading(report).begun);
 
-  const waitedFor = addChain(page, report, all);
+  const waitedFor = addCriticalChainSection(page, report, all);
   addPrerequisites(page, report, all, waitedFor);
   addServices(page, report);
-  if (describeCluster(report.cluster)) {
-    page.section('Cluster');
-    page.say('  ', describeCluster(report.cluster));
+  if (describeClusterState(report.cluster)) {
+    page.addSection('Cluster');
+    page.addWrapped('  ', describeClusterState(report.cluster));
   }
 
   // Findings with an `effect` keep the running cluster from working. The summary at the top already lists them, so they
   // are not repeated here.
   const findings = report.findings.filter(({ effect }) => effect === undefined);
-  addFindings(page, findings);
+  addFindingsSection(page, findings);
   if (report.defects.length > 0) {
-    page.section();
-    page.say('', 'Bugs in muster; report them with the output of: muster report --format json');
-    for (const defect of report.defects) page.say('  ', defect);
+    page.addSection();
+    page.addWrapped('', 'Bugs in muster; report them with the output of: muster report --format json');
+    for (const defect of report.defects) page.addWrapped('  ', defect);
   }
   if (report.diagnosis) addDiagnosis(page, report, report.diagnosis, all);
 
   // A report that is taller than the terminal repeats its summary at the end, because a serial console cannot scroll
   // back.
-  const heightOf = (line: string) => Math.max(1, Math.ceil(widthOf(stripVTControlCharacters(line)) / columns));
+  const heightOf = (line: string) => Math.max(1, Math.ceil(displayWidth(stripVTControlCharacters(line)) / columns));
   if (rows !== undefined && page.lines.reduce((sum, line) => sum + heightOf(line), 0) >= rows) page.add('', ...head);
   return String(page);
 }
 
 /** Adds the summary at the top of the report: the outcome, its reason and cause, any warning, and what to do. */
-function addHead(page: Page, report: Report): void {
-  const { word, sentence, lines } = headingOf(report);
+function addHead(page: TerminalPage, report: Report): void {
+  const { word, sentence, lines } = buildReportHeading(report);
   const lead = report.trigger === 'rehearsal' ? 'REHEARSAL: ' : '';
-  page.section();
-  page.say(`${lead}${word} `, sentence, word, paintOutcome(report.outcome));
+  page.addSection();
+  page.addWrapped(`${lead}${word} `, sentence, word, getOutcomeHighlight(report.outcome));
   for (const [label, text] of lines) {
     const first = `  ${label.toLowerCase()}:`.padEnd(11);
-    if (isAdvice(label)) page.remedy(first, text);
-    else page.say(first, text);
+    if (isAdviceLabel(label)) page.addRemedy(first, text);
+    else page.addWrapped(first, text);
   }
 }
 
@@ -109,22 +109,25 @@ const maxShownWaits = 8;
  * Adds the "Waited for" section, with one line for each prerequisite, service or pause that delayed the run. Returns
  * the names that it has listed.
  */
-export function addChain(page: Page, report: Report, all: boolean): string[] {
-  const chain = report.durationMs < shortRunMs ? [] : criticalChain(report);
-  const longest = chain.toSorted((a, b) => lengthOf(b) - lengthOf(a)).slice(0, maxShownWaits);
-  const shown = chain.filter(segment => all || (longest.includes(segment) && lengthOf(segment) >= minShownWaitMs));
+export function addCriticalChainSection(page: TerminalPage, report: Report, all: boolean): string[] {
+  const chain = report.durationMs < shortRunMs ? [] : findCriticalChain(report);
+  const longest = chain.toSorted((a, b) => getIntervalLength(b) - getIntervalLength(a)).slice(0, maxShownWaits);
+  const shown = chain.filter(
+    segment => all || (longest.includes(segment) && getIntervalLength(segment) >= minShownWaitMs),
+  );
   if (shown.length === 0) return [];
 
-  const nameOf = (segment: ChainSegment) => cut(page.clean(phaseName(segment)), 26, page.style);
-  const names = Math.max(...shown.map(nameOf).map(widthOf));
+  const nameOf = (segment: CriticalChainSegment) =>
+    truncateToWidth(page.sanitize(getPhaseLabel(segment)), 26, page.style);
+  const names = Math.max(...shown.map(nameOf).map(displayWidth));
   const left = chain.length - shown.length;
   const more = left > 0 ? `; ${left} shorter ${left === 1 ? 'wait is' : 'waits are'} hidden (-v shows all)` : '';
 
-  page.section();
-  page.say('', `Waited for, in this order${more}`, 'Waited for');
+  page.addSection();
+  page.addWrapped('', `Waited for, in this order${more}`, 'Waited for');
   for (const segment of shown)
-    page.say(
-      `  ${formatDuration(lengthOf(segment)).padStart(9)}  ${padEnd(nameOf(segment), names)}  `,
+    page.addWrapped(
+      `  ${formatDuration(getIntervalLength(segment)).padStart(9)}  ${padEnd(nameOf(segment), names)}  `,
       segment.caption,
     );
   return shown.map(({ name }) => name);
@@ -142,7 +145,7 @@ const maxShownUnmet = 20;
  * Adds the "Prerequisites" section. The met ones come first in order of time, then the unmet optional ones. The unmet
  * required ones come last, because they decided the outcome.
  */
-function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: readonly string[]): void {
+function addPrerequisites(page: TerminalPage, report: Report, all: boolean, waitedFor: readonly string[]): void {
   const timeOf = ({ metMs, waitedMs }: ReportedPrerequisite) => metMs ?? waitedMs;
   const sorted = report.prerequisites.toSorted((a, b) => rank(a) - rank(b) || timeOf(a) - timeOf(b));
   if (sorted.length === 0) return;
@@ -155,12 +158,15 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   const [hiddenMet, hiddenUnmet] = [surplus(met, maxShownMet), surplus(unmet, maxShownUnmet)];
   const shown = sorted.filter(row => !hiddenMet.has(row) && !hiddenUnmet.has(row));
 
-  const widths = { names: page.widest(shown, 20), states: Math.max(7, ...shown.map(row => stateWord(row).length)) };
+  const widths = {
+    names: page.measureNameColumn(shown, 20),
+    states: Math.max(7, ...shown.map(row => formatPrerequisiteState(row).length)),
+  };
   const hints = new Set<string>();
-  const advice = headingOf(report).lines.find(([label]) => label === 'To do')?.[1] ?? '';
+  const advice = buildReportHeading(report).lines.find(([label]) => label === 'To do')?.[1] ?? '';
 
-  page.section();
-  page.say('', `Prerequisites: ${summarizePrerequisites(report, met.length)}`, 'Prerequisites');
+  page.addSection();
+  page.addWrapped('', `Prerequisites: ${summarizePrerequisites(report, met.length)}`, 'Prerequisites');
   if (hiddenMet.size > 0) page.add(`  met: ${hiddenMet.size} more (-v lists all)`);
   for (const row of shown) {
     const indent = addPrerequisiteRow(page, row, widths);
@@ -168,29 +174,31 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
     // it.
     if (row.state === 'met' || hints.has(row.hint) || advice.includes(row.hint)) continue;
     hints.add(row.hint);
-    page.remedy(indent, row.hint);
+    page.addRemedy(indent, row.hint);
   }
   if (hiddenUnmet.size > 0) page.add(`  not met: ${hiddenUnmet.size} more (-v shows all)`);
 }
 
 /** Adds one prerequisite, with columns of the given widths for its state and name. Returns the indent of its description. */
 function addPrerequisiteRow(
-  page: Page,
+  page: TerminalPage,
   row: ReportedPrerequisite,
   { names, states }: Record<'names' | 'states', number>,
 ): string {
-  const word = stateWord(row);
-  const tone = toneOfPrerequisite(row);
-  const name = page.clean(row.name);
-  const fact = described(row.description, row.detail || checkWords(row)) + inBrackets(marksOf(row));
+  const word = formatPrerequisiteState(row);
+  const tone = getPrerequisiteTone(row);
+  const name = page.sanitize(row.name);
+  const fact =
+    prependDescription(row.description, row.detail || describeWhatIsChecked(row)) +
+    formatInParentheses(listPrerequisiteRemarks(row));
   const before = `  ${word.padEnd(states)} ${formatDuration(row.waitedMs).padStart(9)}  `;
   const indent = ' '.repeat(before.length + names + 2);
 
   // A prerequisite's name that is wider than its column gets its own line, and the description follows below it.
-  if (widthOf(name) > names) {
+  if (displayWidth(name) > names) {
     page.add(before.replace(word, page.paint(word, tone)) + name);
-    page.say(indent, fact);
-  } else page.say(`${before}${padEnd(name, names)}  `, fact, word, tone);
+    page.addWrapped(indent, fact);
+  } else page.addWrapped(`${before}${padEnd(name, names)}  `, fact, word, tone);
   return indent;
 }
 
@@ -201,49 +209,50 @@ function rank({ state, required }: ReportedPrerequisite): number {
 
 function summarizePrerequisites(report: Report, met: number): string {
   const all = report.prerequisites.length;
-  const uncheckedCount = report.prerequisites.filter(isUnseen).length;
+  const uncheckedCount = report.prerequisites.filter(wasNeverChecked).length;
   if (uncheckedCount === all) return `none of ${all} checked`;
 
-  const settled = settledAtGate(report) ?? [];
+  const settled = listWaitResultsAtClusterStart(report) ?? [];
   const metThen = new Set(settled.flatMap(result => (result.met ? result.name : [])));
-  if (met > 1 && met === all && met === metThen.size) return `${met} of ${met} ${allMetWords(settled)}`;
+  if (met > 1 && met === all && met === metThen.size) return `${met} of ${met} ${describeWhenAllWereMet(settled)}`;
 
-  const when = all === 1 && met === 1 ? '' : gateWords(settled, settled.length < all ? forCorosync : '');
+  const when =
+    all === 1 && met === 1 ? '' : describeWaitResults(settled, settled.length < all ? forCorosyncSuffix : '');
   const isLost = report.prerequisites.some(({ name, state }) => state !== 'met' && metThen.has(name));
   const unchecked = uncheckedCount === 0 ? '' : `, ${uncheckedCount} not checked`;
-  return `${met} of ${all} met${isLost ? ' at the end' : ''}${unchecked}${prefixed('; ', when)}`;
+  return `${met} of ${all} met${isLost ? ' at the end' : ''}${unchecked}${prefixIfPresent('; ', when)}`;
 }
 
 /**
  * Adds the services with their times since the start of the run. They form a table unless the terminal is too narrow.
  */
-function addServices(page: Page, { services, reason }: Report): void {
+function addServices(page: TerminalPage, { services, reason }: Report): void {
   if (services.length === 0) return;
 
   const titles = ['requested', 'active', 'ready'];
   const timesOf = (service: ReportedService) =>
     [service.requestedMs, service.activeMs, service.readyMs].map(formatPreciseTime);
-  const names = Math.min(30, Math.max(8, ...services.map(({ unit }) => widthOf(page.clean(unit)))));
+  const names = Math.min(30, Math.max(8, ...services.map(({ unit }) => displayWidth(page.sanitize(unit)))));
   const width = Math.max(10, ...services.flatMap(timesOf).map(time => time.length + 2));
   const columns = (cells: string[]) => cells.map((cell, i) => cell.padStart(i === 0 ? width - 1 : width)).join('');
   const head = ' '.repeat(names + 5) + columns(titles);
   const isTable = `Services${head}`.length <= page.style.columns;
 
-  page.section('Services', isTable ? head : '');
+  page.addSection('Services', isTable ? head : '');
   for (const service of services) {
     const { unit, state, detail } = service;
-    const row = `  ${padEnd(page.clean(unit), isTable ? names : 0)}  ${page.paint(state, serviceTones[state])}`;
+    const row = `  ${padEnd(page.sanitize(unit), isTable ? names : 0)}  ${page.paint(state, toneByServiceState[state])}`;
     if (service.foundActive && state !== 'failed') page.add(`${row}, was up`);
     else if (isTable) page.add(row + ' '.repeat(9 - state.length) + columns(timesOf(service)));
     else {
       const times = timesOf(service).flatMap((time, index) => (time === '-' ? [] : `${titles[index] ?? ''} ${time}`));
       page.add(row);
-      if (service.requestedMs !== null) page.say('    ', times.join(', '));
+      if (service.requestedMs !== null) page.addWrapped('    ', times.join(', '));
     }
 
     // A service that was not started often has the same reason as the whole run. The summary at the top shows that
     // reason, so it is not repeated.
-    if (page.clean(detail) && (state !== 'skipped' || detail !== reason)) page.say('    ', detail);
+    if (page.sanitize(detail) && (state !== 'skipped' || detail !== reason)) page.addWrapped('    ', detail);
     addAttempts(page, service);
   }
 }
@@ -252,18 +261,18 @@ function addServices(page: Page, { services, reason }: Report): void {
  * Lists a service's start attempts if there was more than one, and the journal lines of those that failed. Identical
  * journal lines are not repeated.
  */
-function addAttempts(page: Page, { attempts, log }: ReportedService): void {
+function addAttempts(page: TerminalPage, { attempts, log }: ReportedService): void {
   const logs = attempts.map(attempt => attempt.log.join('\n'));
   for (const [index, attempt] of attempts.entries()) {
-    if (attempts.length > 1) page.say('    ', attemptWords(attempt, index + 1));
+    if (attempts.length > 1) page.addWrapped('    ', describeStartAttempt(attempt, index + 1));
     if (logs[index] !== logs[index - 1]) addLog(page, attempt.log);
   }
   if (!logs.includes(log.join('\n'))) addLog(page, log);
 }
 
 /** Adds log lines without wrapping them, so that people can search for them and copy them. */
-function addLog(page: Page, log: readonly string[]): void {
-  for (const line of log) page.add(page.paint(`      | ${page.clean(line)}`, 'none'));
+function addLog(page: TerminalPage, log: readonly string[]): void {
+  for (const line of log) page.add(page.paint(`      | ${page.sanitize(line)}`, 'none'));
 }
 
 /** Formats a time with hundredths of a second, which shows how little time passes between corosync and pacemaker. */
@@ -279,31 +288,37 @@ function formatPreciseTime(at: Milliseconds | null): string {
  * Adds the "Diagnosis" section, which shows the cause and the evidence if the cluster did not come up. The remedy is in
  * the summary at the top instead.
  */
-function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Diagnosis, all: boolean): void {
-  page.section('Diagnosis');
+function addDiagnosis(
+  page: TerminalPage,
+  report: Report,
+  { cause, units, outputs }: StartFailureDiagnosis,
+  all: boolean,
+): void {
+  page.addSection('Diagnosis');
   if (cause) {
-    page.say('  cause:   ', withCode(cause));
-    page.say('  seen:    ', cause.seen);
-    page.say('  means:   ', cause.why);
-  } else page.add(`  ${noCause}`);
+    page.addWrapped('  cause:   ', appendCodeToMessage(cause));
+    page.addWrapped('  seen:    ', cause.seen);
+    page.addWrapped('  means:   ', cause.why);
+  } else page.add(`  ${unknownCauseMessage}`);
 
-  if (units.length > 0) page.say('  ', describeWhenChecked(units, report));
+  if (units.length > 0) page.addWrapped('  ', describeWhenChecked(units, report));
   for (const unit of units) {
-    page.say(`  ${page.clean(unit.unit)} `, factOf(unit));
+    page.addWrapped(`  ${page.sanitize(unit.unit)} `, describeUnitStatus(unit));
     if (all) addLog(page, unit.log);
   }
 
   for (const { command, exitCode, problem, lines, cut } of all ? outputs : []) {
     const end = problem || (exitCode === 0 ? '' : `exit status ${exitCode}`);
-    page.say(`  ${page.clean(command)}${end ? ': ' : ''}`, end);
+    page.addWrapped(`  ${page.sanitize(command)}${end ? ': ' : ''}`, end);
     addLog(page, lines);
-    if (cut > 0) page.add(`      | and ${count(cut, 'more line')}`);
+    if (cut > 0) page.add(`      | and ${formatCount(cut, 'more line')}`);
   }
   if (all) return;
 
   // Without `-v`, the report mentions only those commands that failed while muster collected evidence for the
   // diagnosis. The sections "Services" and "Cluster" already show what the successful ones found.
-  for (const { command, problem } of outputs) if (problem) page.say(`  ${command.split(' ')[0] ?? ''}: `, problem);
+  for (const { command, problem } of outputs)
+    if (problem) page.addWrapped(`  ${command.split(' ')[0] ?? ''}: `, problem);
   page.add('  for the logs and the output of all commands: muster report -v');
 }
 
@@ -311,20 +326,20 @@ function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Dia
  * Returns the line above the units' states in the diagnosis, such as `state after the last attempt:`. It names the
  * moment, because muster may have stopped a service since then.
  */
-function describeWhenChecked(units: Diagnosis['units'], report: Report): string {
-  const stoppedUnits = stoppedAgain(report);
+function describeWhenChecked(units: StartFailureDiagnosis['units'], report: Report): string {
+  const stoppedUnits = listRolledBackUnits(report);
   const stopped = units.filter(({ unit, activeState }) => activeState === 'active' && stoppedUnits.includes(unit));
-  const names = joinNames(stopped.map(({ unit }) => daemonName(unit)));
+  const names = joinNames(stopped.map(({ unit }) => stripServiceSuffix(unit)));
   const wasTried = report.services.some(({ attempts }) => attempts.length > 0);
   const before = names && `, before ${names} ${stopped.length === 1 ? 'was' : 'were'} stopped`;
   return `state ${wasTried ? 'after the last attempt' : 'at the end of the run'}${before}:`;
 }
 
 /** Adds the findings under their heading, errors first. Every command shows findings in this form. */
-export function addFindings(page: Page, findings: Report['findings']): void {
-  if (findings.length > 0) page.section('Findings');
-  for (const { code, severity, message, remedy } of bySeverity(findings).flatMap(([, found]) => found)) {
-    page.say(`  ${severity.padEnd(9)}`, `${code}: ${message}`, severity, severityTones[severity]);
-    page.remedy(`           ${page.style.utf8 ? '→' : '->'} `, remedy);
+export function addFindingsSection(page: TerminalPage, findings: Report['findings']): void {
+  if (findings.length > 0) page.addSection('Findings');
+  for (const { code, severity, message, remedy } of groupFindingsBySeverity(findings).flatMap(([, found]) => found)) {
+    page.addWrapped(`  ${severity.padEnd(9)}`, `${code}: ${message}`, severity, severityTones[severity]);
+    page.addRemedy(`           ${page.style.utf8 ? '→' : '->'} `, remedy);
   }
 }

@@ -2,9 +2,9 @@
  * Recognises disks that a cluster resource attaches or creates. `muster init` must not make them prerequisites, because
  * they appear only after the cluster has started.
  */
-import type { Cib, Resource } from '../../cluster/cib.ts';
-import { isBelow } from '../../checks/cluster-provides.ts';
-import type { NodeEvidence } from './evidence.ts';
+import type { Cib, CibResource } from '../../cluster/cib.ts';
+import { isPathProvidedBy } from '../../checks/cluster-provides.ts';
+import type { NodeInventory } from './evidence.ts';
 
 /**
  * Matches the resource agents that attach a disk to this node, such as an iSCSI or cloud disk. muster cannot predict
@@ -43,7 +43,10 @@ type DeviceOrigin =
  * Returns a function that says whether a device that a resource needs exists without the cluster, or is created by
  * another resource.
  */
-export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string, user: Resource) => DeviceOrigin {
+export function createDeviceOriginClassifier(
+  cib: Cib,
+  { provided }: NodeInventory,
+): (path: string, user: CibResource) => DeviceOrigin {
   const ofAgents = (isWanted: (agent: string) => boolean) => cib.resources.filter(({ agent }) => isWanted(agent));
   const attaching = ofAgents(agent => attaches.test(agent));
   const bringing = [...attaching, ...ofAgents(agent => stacks.test(agent))];
@@ -55,7 +58,7 @@ export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string,
     // another resource.
     const others = provided.filter(({ by }) => by.id !== id);
     if (afterAttaching.has(id) || path.startsWith('/dev/drbd')) return { is: 'cluster' };
-    if (others.some(provision => isBelow(path, provision) || isInVolumeGroup(path, provision.by)))
+    if (others.some(provision => isPathProvidedBy(path, provision) || isInVolumeGroup(path, provision.by)))
       return { is: 'cluster' };
 
     if (anonymous.test(path) && bringing.some(other => other.id !== id)) return { is: 'hidden' };
@@ -68,7 +71,7 @@ export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string,
  * True if `path` is a logical volume in the volume group that this LVM resource activates. Such a volume does not
  * appear before the cluster starts.
  */
-function isInVolumeGroup(path: string, { parameters }: Resource): boolean {
+function isInVolumeGroup(path: string, { parameters }: CibResource): boolean {
   const group = parameters.get('vgname') ?? parameters.get('volgrpname') ?? '';
   const prefixes = [`/dev/${group}/`, `/dev/mapper/${group.replaceAll('-', '--')}-`];
   return group !== '' && prefixes.some(prefix => path.startsWith(prefix));
@@ -78,7 +81,7 @@ function isInVolumeGroup(path: string, { parameters }: Resource): boolean {
  * Finds the resources that pacemaker starts after one of the resources in `firsts`, directly or indirectly. Maps the id
  * of each to the id of that earlier resource.
  */
-function findLaterResources(firsts: readonly Resource[], { startsBefore }: Cib): ReadonlyMap<string, string> {
+function findLaterResources(firsts: readonly CibResource[], { startsBefore }: Cib): ReadonlyMap<string, string> {
   const followers = new Map<string, string>();
   for (const { id } of firsts) for (const next of startsBefore.get(id) ?? []) followers.set(next, id);
   // Iterating a Map also visits the entries added meanwhile, so this loop finds resources that follow indirectly too.

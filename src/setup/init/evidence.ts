@@ -2,29 +2,35 @@
  * Reads the node's configuration, such as corosync.conf, the CIB and fstab, from which `muster init` writes
  * muster.yaml.
  */
-import { cibPath, readCib, type Cib, type Resource } from '../../cluster/cib.ts';
-import { usualConf } from '../../cluster/corosync-conf.ts';
-import { deviceOf, fstabPath, readFstab, serversOf, type Server } from '../../cluster/fstab.ts';
-import { resolvedAddresses } from '../../cluster/host-names.ts';
-import { automaticTargets, type IscsiTarget } from '../../cluster/iscsi.ts';
+import { cibPath, readCib, type Cib, type CibResource } from '../../cluster/cib.ts';
+import { defaultCorosyncConfPath } from '../../cluster/corosync-conf.ts';
+import {
+  fstabPath,
+  getMountSourceDevice,
+  parseFstab,
+  parseMountServers,
+  type FileServerAddress,
+} from '../../cluster/fstab.ts';
+import { resolveHostWithDnsFallback } from '../../cluster/host-names.ts';
+import { readAutoLoginIscsiTargets, type IscsiTarget } from '../../cluster/iscsi.ts';
 import { pacemaker } from '../../cluster/units.ts';
-import { clusterProvides, drbdFolder, type Provided } from '../../checks/cluster-provides.ts';
-import { findNeeds } from '../../checks/cluster/needs/find-needs.ts';
-import type { Need } from '../../checks/cluster/needs/need.ts';
-import { collect } from '../../lib/flat-map-async.ts';
-import { look } from '../../checks/node-facts.ts';
-import { readConfig } from '../../config/read-config.ts';
-import { readLinks, type LinkAddress } from '../../kinds/ip.ts';
+import { drbdConfigFolder, listProvidedByResources, type ProvidedByResource } from '../../checks/cluster-provides.ts';
+import { findUnitsNeededByResources } from '../../checks/cluster/needs/find-needs.ts';
+import type { UnitNeededByResources } from '../../checks/cluster/needs/need.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import { createNodeFacts } from '../../checks/node-facts.ts';
+import { parseConfig } from '../../config/read-config.ts';
+import { readNetworkLinks, type LinkAddress } from '../../kinds/ip.ts';
 import { logErrorAndUse } from '../../lib/debug-log.ts';
-import { asMeant, misreading } from '../../lib/saved-text.ts';
-import { messageOf, shortList } from '../../lib/text.ts';
+import { findEncodingFault, repairEncodingFaults } from '../../lib/saved-text.ts';
+import { formatShortList, getErrorMessage } from '../../lib/text.ts';
 import type { Ports } from '../../ports.ts';
-import { daemonSettings, type DaemonSettings } from '../../systemd/environment-file.ts';
+import { readDaemonEnvironmentFile, type DaemonEnvironmentFile } from '../../systemd/environment-file.ts';
 import { isUp, type UnitFile } from '../../systemd/systemd.ts';
 
 type UnitFileState = Pick<UnitFile, 'name' | 'state'>;
 
-export interface NodeEvidence {
+export interface NodeInventory {
   readonly hostname: string;
   readonly corosyncConf: string | undefined;
   /**
@@ -34,8 +40,8 @@ export interface NodeEvidence {
   readonly hasAuthkey: boolean;
   readonly hosts: string;
   readonly cib: Cib | undefined;
-  readonly provided: readonly Provided[];
-  readonly needs: readonly Need[];
+  readonly provided: readonly ProvidedByResource[];
+  readonly needs: readonly UnitNeededByResources[];
   readonly fstab: string;
   /** The texts of DRBD's resource files. */
   readonly drbd: readonly string[];
@@ -60,7 +66,7 @@ export interface NodeEvidence {
    * does not resolve.
    */
   readonly resolved: ReadonlyMap<string, readonly string[]>;
-  readonly sbd: DaemonSettings;
+  readonly sbd: DaemonEnvironmentFile;
   readonly dropIns: readonly Readonly<Record<'unit' | 'path' | 'text', string>>[];
   /** The unit files of the node, or undefined if neither systemd nor systemctl has answered. */
   readonly unitFiles: readonly UnitFileState[] | undefined;
@@ -75,7 +81,7 @@ export interface NodeEvidence {
   readonly misread: readonly string[];
 }
 
-export const authkeyPath = '/etc/pacemaker/authkey';
+export const pacemakerAuthkeyPath = '/etc/pacemaker/authkey';
 const withDropIns = ['corosync.service', 'pacemaker.service', 'pcsd.service', 'resource-agents-deps.target'];
 /**
  * The folders in which `muster init` looks for drop-ins of the cluster daemons. It skips /run, where resource agents
@@ -92,18 +98,18 @@ interface InventoryPorts extends Pick<Ports, 'files' | 'commands'> {
  * Collects the configuration that `muster init` needs, such as corosync.conf, the CIB and fstab. It lists unreadable
  * sources in `unseen` and continues.
  */
-export async function gather(ports: InventoryPorts, signal: AbortSignal): Promise<NodeEvidence> {
+export async function collectNodeInventory(ports: InventoryPorts, signal: AbortSignal): Promise<NodeInventory> {
   const { files, commands } = ports;
   const unseen: string[] = [];
   const misread: string[] = [];
 
   const orNoteUnreadable = <Value>(what: string, pending: Promise<Value>) =>
-    pending.catch((error: unknown) => void unseen.push(`${what}: cannot be read (${messageOf(error)})`));
+    pending.catch((error: unknown) => void unseen.push(`${what}: cannot be read (${getErrorMessage(error)})`));
   const read = async (path: string) => {
     const text = await orNoteUnreadable(path, files.read(path));
-    const wrong = misreading(path, text ?? '');
+    const wrong = findEncodingFault(path, text ?? '');
     if (wrong !== undefined) misread.push(`${wrong.message}; ${wrong.remedy}`);
-    return asMeant(path, text);
+    return repairEncodingFaults(path, text);
   };
   const isThere = async (path: string) => (await orNoteUnreadable(path, files.entry(path))) !== undefined;
   const list = async (folder: string) => (await orNoteUnreadable(folder, files.list(folder))) ?? [];
@@ -112,21 +118,23 @@ export async function gather(ports: InventoryPorts, signal: AbortSignal): Promis
     return Promise.all(paths.sort().map(async path => ({ path, text: (await read(path)) ?? '' })));
   };
 
-  const dropIns = collect(withDropIns, unit =>
-    collect(dropInRoots, async root => (await readAll(`${root}/${unit}.d`, '.conf')).map(file => ({ unit, ...file }))),
+  const dropIns = flatMapAsync(withDropIns, unit =>
+    flatMapAsync(dropInRoots, async root =>
+      (await readAll(`${root}/${unit}.d`, '.conf')).map(file => ({ unit, ...file })),
+    ),
   );
-  const reading = await readLinks({ commands }, signal);
+  const reading = await readNetworkLinks({ commands }, signal);
   if (!('links' in reading)) unseen.push(`the network interfaces: ${reading.problem}`);
   const found = {
     hostname: ((await read('/proc/sys/kernel/hostname')) ?? '').trim(),
-    corosyncConf: await read(usualConf),
-    hasAuthkey: await isThere(authkeyPath),
+    corosyncConf: await read(defaultCorosyncConfPath),
+    hasAuthkey: await isThere(pacemakerAuthkeyPath),
     hosts: (await read('/etc/hosts')) ?? '',
     cib: await orNoteUnreadable(cibPath, readCib(files)),
     fstab: (await read(fstabPath)) ?? '',
-    drbd: (await readAll(drbdFolder, '.res')).map(({ text }) => text),
-    iscsiTargets: (await orNoteUnreadable('the records of iSCSI targets', automaticTargets(files))) ?? [],
-    sbd: await daemonSettings('sbd', { read }),
+    drbd: (await readAll(drbdConfigFolder, '.res')).map(({ text }) => text),
+    iscsiTargets: (await orNoteUnreadable('the records of iSCSI targets', readAutoLoginIscsiTargets(files))) ?? [],
+    sbd: await readDaemonEnvironmentFile('sbd', { read }),
     usesMultipath:
       (await isThere('/etc/multipath.conf')) ||
       /^\//m.test((await read('/etc/multipath/wwids')) ?? '') ||
@@ -147,43 +155,46 @@ export async function gather(ports: InventoryPorts, signal: AbortSignal): Promis
   const unresolved = [...resolved].flatMap(([name, addresses]) => (addresses.length === 0 ? name : []));
   if (unresolved.length > 0)
     unseen.push(
-      `${shortList(unresolved)}: no address found, so muster cannot tell whether this cluster serves that name`,
+      `${formatShortList(unresolved)}: no address found, so muster cannot tell whether this cluster serves that name`,
     );
 
-  const provided = clusterProvides(found.cib, found.drbd);
+  const provided = listProvidedByResources(found.cib, found.drbd);
   return { ...found, provided, needs, resolved, physicalVolumes, missingDevices, unseen, misread };
 }
 
 async function readResourceNeeds(
-  resources: readonly Resource[],
+  resources: readonly CibResource[],
   ports: InventoryPorts,
   signal: AbortSignal,
-): Promise<Need[]> {
+): Promise<UnitNeededByResources[]> {
   if (resources.length === 0) return [];
   // The node has no file yet, and the search reads nothing from it.
-  const { config } = readConfig([{ file: 'muster.yaml', text: 'version: 1' }]);
-  return config ? findNeeds(look(config, ports, { signal, network: ports.network }), ports.systemd) : [];
+  const { config } = parseConfig([{ file: 'muster.yaml', text: 'version: 1' }]);
+  return config
+    ? findUnitsNeededByResources(createNodeFacts(config, ports, { signal, network: ports.network }), ports.systemd)
+    : [];
 }
 
 async function resolveServers(
-  { fstab, cib, iscsiTargets, hosts }: Pick<NodeEvidence, 'fstab' | 'cib' | 'iscsiTargets' | 'hosts'>,
+  { fstab, cib, iscsiTargets, hosts }: Pick<NodeInventory, 'fstab' | 'cib' | 'iscsiTargets' | 'hosts'>,
   { network }: InventoryPorts,
   signal: AbortSignal,
-): Promise<NodeEvidence['resolved']> {
+): Promise<NodeInventory['resolved']> {
   const ofResources = (cib?.resources ?? []).flatMap(({ agent, parameters }) => {
     const value = (name: string) => parameters.get(name) ?? '';
-    if (agent.endsWith(':Filesystem')) return serversOf({ source: value('device'), type: value('fstype') });
-    return agent.endsWith(':iscsi') && value('portal') ? portalOf(value('portal')) : [];
+    if (agent.endsWith(':Filesystem')) return parseMountServers({ source: value('device'), type: value('fstype') });
+    return agent.endsWith(':iscsi') && value('portal') ? parseIscsiPortal(value('portal')) : [];
   });
 
-  const servers = [...readFstab(fstab).flatMap(serversOf), ...ofResources].map(({ host }) => host);
+  const servers = [...parseFstab(fstab).flatMap(parseMountServers), ...ofResources].map(({ host }) => host);
   const names = [...new Set([...servers, ...iscsiTargets.flatMap(target => target.hosts)])];
-  const resolve = async (name: string) => [name, await resolvedAddresses(name, hosts, network, signal)] as const;
+  const resolve = async (name: string) =>
+    [name, await resolveHostWithDnsFallback(name, hosts, network, signal)] as const;
   return new Map(await Promise.all(names.map(resolve)));
 }
 
 /** Splits the `portal` parameter of an iscsi cluster resource into host and port, by default 3260. */
-export function portalOf(text: string): Server {
+export function parseIscsiPortal(text: string): FileServerAddress {
   // An IPv6 address without brackets counts as a host as a whole, so that its last group is not mistaken for a port.
   const [, six, name, port = '3260'] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(text) ?? [];
   return { host: six ?? name ?? text, port };
@@ -194,10 +205,10 @@ export function portalOf(text: string): Server {
  * link, because muster could not wait for that disk.
  */
 async function readPhysicalVolumes(
-  resources: readonly Resource[],
+  resources: readonly CibResource[],
   { commands, files }: InventoryPorts,
   signal: AbortSignal,
-): Promise<NodeEvidence['physicalVolumes']> {
+): Promise<NodeInventory['physicalVolumes']> {
   if (!resources.some(({ agent }) => /:LVM(-activate)?$/.test(agent))) return new Map();
   // `--readonly` keeps `pvs` from taking LVM locks. `--foreign` and `--shared` include the volume groups that are
   // active on other nodes.
@@ -221,14 +232,16 @@ async function readPhysicalVolumes(
  * pacemaker is down, because a disk may then just be late.
  */
 async function findMissingDevices(
-  resources: readonly Resource[],
+  resources: readonly CibResource[],
   { systemd, files }: InventoryPorts,
 ): Promise<Set<string>> {
   const [state] = await systemd.list([pacemaker]).catch(logErrorAndUse([]));
   if (!isUp(state)) return new Set();
-  const paths = resources.flatMap(({ parameters }) => [...parameters.values()].flatMap(value => deviceOf(value) ?? []));
+  const paths = resources.flatMap(({ parameters }) =>
+    [...parameters.values()].flatMap(value => getMountSourceDevice(value) ?? []),
+  );
   const isMissing = async (path: string) => (await files.type(path).catch(logErrorAndUse('unreadable'))) === undefined;
-  return new Set(await collect([...new Set(paths)], async path => ((await isMissing(path)) ? [path] : [])));
+  return new Set(await flatMapAsync([...new Set(paths)], async path => ((await isMissing(path)) ? [path] : [])));
 }
 
 /**
@@ -250,19 +263,19 @@ async function readUnitFileStates(
 }
 
 /** True if only another unit can start this one, because it is disabled or cannot be enabled (`static`). */
-export function isIdle({ unitFiles }: NodeEvidence, unit: string): boolean {
+export function isUnitDisabledOrStatic({ unitFiles }: NodeInventory, unit: string): boolean {
   return (
     unitFiles?.some(({ name, state }) => name === unit && /^(disabled|static|indirect|linked)/.test(state)) === true
   );
 }
 
 /** True if systemd starts the unit at boot. */
-export function isEnabled({ unitFiles }: NodeEvidence, unit: string): boolean {
+export function isUnitEnabledInInventory({ unitFiles }: NodeInventory, unit: string): boolean {
   return unitFiles?.some(({ name, state }) => name === unit && /^enabled/.test(state)) === true;
 }
 
 /** True if the unit has a file and is not masked, or if muster could not list the unit files. */
-export function exists({ unitFiles }: NodeEvidence, unit: string): boolean {
+export function isUnitAvailable({ unitFiles }: NodeInventory, unit: string): boolean {
   return unitFiles?.some(({ name, state }) => name === unit && !/^masked/.test(state)) !== false;
 }
 
@@ -270,8 +283,10 @@ export function exists({ unitFiles }: NodeEvidence, unit: string): boolean {
  * True if this node runs pacemaker_remote in place of corosync and pacemaker. A missing corosync.conf is not enough,
  * because the cluster may not be set up yet. So pacemaker_remote must also be enabled, or corosync be absent.
  */
-export function isRemoteNode(inventory: NodeEvidence): boolean {
+export function isPacemakerRemoteNode(inventory: NodeInventory): boolean {
   if (inventory.corosyncConf !== undefined || inventory.unitFiles === undefined) return false;
-  if (!exists(inventory, 'pacemaker_remote.service')) return false;
-  return isEnabled(inventory, 'pacemaker_remote.service') || !exists(inventory, 'corosync.service');
+  if (!isUnitAvailable(inventory, 'pacemaker_remote.service')) return false;
+  return (
+    isUnitEnabledInInventory(inventory, 'pacemaker_remote.service') || !isUnitAvailable(inventory, 'corosync.service')
+  );
 }

@@ -1,25 +1,29 @@
 /** Proposes the mounts and services that the resources need from outside the cluster. */
-import { entryFor, labelOf, type Need } from '../../checks/cluster/needs/need.ts';
+import {
+  formatNeededUnit,
+  proposePrerequisiteForNeed,
+  type UnitNeededByResources,
+} from '../../checks/cluster/needs/need.ts';
 import { cibPath } from '../../cluster/cib.ts';
-import { joinNames, mostNamed, shortList } from '../../lib/text.ts';
-import type { NodeEvidence } from './evidence.ts';
-import { whyLeftOut, serverProposals } from './mounts.ts';
-import { keyOf, type Part, type Proposal } from './proposal.ts';
+import { formatShortList, joinNames, maxListedNames } from '../../lib/text.ts';
+import type { NodeInventory } from './evidence.ts';
+import { findReasonToOmitMount, proposeMountServers } from './mounts.ts';
+import { getProposalKey, type ProposedConfigSection, type ProposedPrerequisite } from './proposal.ts';
 
-export function needsPart(inventory: NodeEvidence): Part {
+export function proposeResourceDependencySection(inventory: NodeInventory): ProposedConfigSection {
   // Only the inventory has the addresses of this node, behind which Pacemaker may run the server of a mount.
   const needs = inventory.needs.filter(
-    ({ mount }) => mount === undefined || whyLeftOut(mount, inventory) === undefined,
+    ({ mount }) => mount === undefined || findReasonToOmitMount(mount, inventory) === undefined,
   );
   return {
     heading: 'The mounts and services that the resources need, and that the boot starts.',
     proposals: needs.flatMap(proposeForNeed),
-    taken: needs.length > 0 ? [`${cibPath}: resources need ${shortList(needs.map(labelOf))}`] : [],
+    taken: needs.length > 0 ? [`${cibPath}: resources need ${formatShortList(needs.map(formatNeededUnit))}`] : [],
   };
 }
 
-function proposeForNeed(need: Need): Proposal[] {
-  const servers = need.mount ? serverProposals(need.mount) : [];
-  const reason = `for ${joinNames(need.resources, mostNamed)}`;
-  return [...servers, { ...entryFor(need), after: servers.map(keyOf), reason }];
+function proposeForNeed(need: UnitNeededByResources): ProposedPrerequisite[] {
+  const servers = need.mount ? proposeMountServers(need.mount) : [];
+  const reason = `for ${joinNames(need.resources, maxListedNames)}`;
+  return [...servers, { ...proposePrerequisiteForNeed(need), after: servers.map(getProposalKey), reason }];
 }

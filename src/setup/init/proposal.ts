@@ -1,25 +1,25 @@
 /**
  * Defines the prerequisites that `muster init` proposes for muster.yaml, and the timeout that each type of them gets.
  */
-import { safeDelay } from '../../cluster/startup-fencing.ts';
+import { getMaxStartDelayWithoutFencing } from '../../cluster/startup-fencing.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import type { Value } from '../../lib/yaml-line.ts';
+import type { YamlFlowValue } from '../../lib/yaml-line.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
-import type { NodeEvidence } from './evidence.ts';
+import type { NodeInventory } from './evidence.ts';
 
 /** A prerequisite that `muster init` proposes for the file. */
-export interface Proposal {
+export interface ProposedPrerequisite {
   /** The preferred name. `propose` adds a number if another proposal has it too. */
   readonly name: string;
   /**
    * The keys and values of the entry in muster.yaml. The first key gives the type of prerequisite, such as `device` or
    * `tcp`.
    */
-  readonly fields: Readonly<Record<string, Value>>;
+  readonly fields: Readonly<Record<string, YamlFlowValue>>;
   /** The time after which the cluster starts without this prerequisite. */
   readonly limit: Milliseconds;
   /**
-   * The proposed prerequisites that must be met before this one. Each is identified by its `keyOf` value, because names
+   * The proposed prerequisites that must be met before this one. Each is identified by its `getProposalKey` value, because names
    * are assigned later.
    */
   readonly after?: readonly string[];
@@ -28,9 +28,9 @@ export interface Proposal {
 }
 
 /** One section of the generated muster.yaml, such as the storage or the fence devices. */
-export interface Part {
+export interface ProposedConfigSection {
   readonly heading: string;
-  readonly proposals: readonly Proposal[];
+  readonly proposals: readonly ProposedPrerequisite[];
   /**
    * The units that systemd must stop after pacemaker at shutdown, because resources need them to stop. muster does not
    * wait for them at boot.
@@ -46,7 +46,7 @@ export interface Part {
  * The timeouts of the prerequisites that `muster init` proposes. A guessed prerequisite gets a finite one, so that a
  * wrong guess delays the cluster but cannot keep it down.
  */
-export const limits = {
+export const proposedTimeoutsMs = {
   /**
    * No timeout. It applies only to prerequisites without which pacemaker cannot start, or that the administrator has
    * asked to require.
@@ -74,39 +74,51 @@ export const limits = {
  * Returns the timeout for prerequisites that a node can work without. It stays below pacemaker's dc-deadtime, after
  * which peers fence a node that they have not seen.
  */
-export function briefLimit({ cib }: NodeEvidence): Milliseconds {
-  return safeDelay(cib);
+export function getFencingSafeTimeout({ cib }: NodeInventory): Milliseconds {
+  return getMaxStartDelayWithoutFencing(cib);
 }
 
 /** Describes in one line what a proposal waits for. */
-export function thingOf({ fields }: Proposal): string {
-  const texts = (of: Value): string[] => (typeof of === 'object' ? Object.values(of).flatMap(texts) : [String(of)]);
+export function describeProposalTarget({ fields }: ProposedPrerequisite): string {
+  const texts = (of: YamlFlowValue): string[] =>
+    typeof of === 'object' ? Object.values(of).flatMap(texts) : [String(of)];
   return 'iscsi' in fields ? 'iSCSI' : texts(Object.values(fields)[0] ?? '').join(' or ');
 }
 
 /** Returns a key that is equal for proposals that wait for the same thing, such as a mount point and its unit. */
-export function keyOf(proposal: Proposal): string {
+export function getProposalKey(proposal: ProposedPrerequisite): string {
   const [kind = ''] = Object.keys(proposal.fields);
-  const thing = thingOf(proposal);
+  const thing = describeProposalTarget(proposal);
   return kind === 'mount' ? `unit ${mountUnitName(thing) ?? thing}` : `${kind} ${thing}`;
 }
 
 /** Makes the name of a prerequisite from any text, so that `/srv/data` becomes `srv-data`. */
-export function nameFrom(text: string, fallback: string): string {
+export function toPrerequisiteName(text: string, fallback: string): string {
   const name = text.replaceAll(/[^A-Za-z0-9_.]+/g, '-').replaceAll(/^[^A-Za-z0-9]+|[-.]+$/g, '');
   return name.slice(0, 48) || fallback;
 }
 
-export function hostAndPort(host: string, port: string): string {
+export function joinHostAndPort(host: string, port: string): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-export function serverProposal(host: string, port: string, rest: Pick<Proposal, 'limit' | 'reason'>): Proposal {
-  return { name: nameFrom(`server-${host}`, 'server'), fields: { tcp: hostAndPort(host, port) }, ...rest };
+export function proposeTcpPrerequisite(
+  host: string,
+  port: string,
+  rest: Pick<ProposedPrerequisite, 'limit' | 'reason'>,
+): ProposedPrerequisite {
+  return {
+    name: toPrerequisiteName(`server-${host}`, 'server'),
+    fields: { tcp: joinHostAndPort(host, port) },
+    ...rest,
+  };
 }
 
-export function deviceProposal(path: string, rest: Pick<Proposal, 'limit' | 'reason'>): Proposal {
+export function proposeDevicePrerequisite(
+  path: string,
+  rest: Pick<ProposedPrerequisite, 'limit' | 'reason'>,
+): ProposedPrerequisite {
   const name = path.split('/').at(-1) ?? '';
   const isByTag = /^\/dev\/disk\/by-(uuid|label)\//.test(path);
-  return { name: nameFrom(isByTag ? `disk-${name}` : name, 'disk'), fields: { device: path }, ...rest };
+  return { name: toPrerequisiteName(isByTag ? `disk-${name}` : name, 'disk'), fields: { device: path }, ...rest };
 }

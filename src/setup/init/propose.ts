@@ -1,19 +1,30 @@
 /** Builds the text of muster.yaml for `muster init`, from the configuration found on the node. It does no I/O. */
-import { quorumOptions } from '../../cluster/corosync-conf.ts';
+import { parseQuorumOptions } from '../../cluster/corosync-conf.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import type { Value } from '../../lib/yaml-line.ts';
-import { exists, isRemoteNode, type NodeEvidence } from './evidence.ts';
-import { fstabPart } from './mounts.ts';
-import { needsPart } from './needs.ts';
-import { fencingPart, interfacePart, quorumPart, remotePart } from './network.ts';
-import { keyOf, limits, thingOf, type Part, type Proposal } from './proposal.ts';
-import { render } from './render.ts';
-import { sbdPart } from './sbd.ts';
-import { shortened } from './shorten.ts';
-import { storagePart } from './storage.ts';
-import { daemonPart, dropInPart, timePart } from './units.ts';
+import type { YamlFlowValue } from '../../lib/yaml-line.ts';
+import { isPacemakerRemoteNode, isUnitAvailable, type NodeInventory } from './evidence.ts';
+import { proposeFstabSection } from './mounts.ts';
+import { proposeResourceDependencySection } from './needs.ts';
+import {
+  proposeFenceDeviceSection,
+  proposeInterfaceSection,
+  proposeQuorumDeviceSection,
+  proposeRemoteNodeSection,
+} from './network.ts';
+import {
+  describeProposalTarget,
+  getProposalKey,
+  proposedTimeoutsMs,
+  type ProposedConfigSection,
+  type ProposedPrerequisite,
+} from './proposal.ts';
+import { renderProposedConfig } from './render.ts';
+import { proposeSbdSection } from './sbd.ts';
+import { shortenConfigSection } from './shorten.ts';
+import { proposeStorageSection } from './storage.ts';
+import { proposeResourceDaemonSection, proposeSectionFromDropIns, proposeTimeSyncSection } from './units.ts';
 
-export interface Starter {
+export interface ProposedConfigFile {
   readonly text: string;
   /**
    * Lines for the output of `muster init`: what it found in each source, such as /etc/fstab, and which sources it could
@@ -27,38 +38,42 @@ export interface Starter {
   readonly choice: readonly string[];
 }
 
-export function propose(inventory: NodeEvidence, schemaPath: string, { requireStorage = false } = {}): Starter {
-  const daemons = daemonPart(inventory);
-  const storage = storagePart(inventory, requireStorage);
+export function proposeConfigFile(
+  inventory: NodeInventory,
+  schemaPath: string,
+  { requireStorage = false } = {},
+): ProposedConfigFile {
+  const daemons = proposeResourceDaemonSection(inventory);
+  const storage = proposeStorageSection(inventory, requireStorage);
   const found = [
-    isRemoteNode(inventory) ? remotePart(inventory) : quorumPart(inventory),
-    sbdPart(inventory),
+    isPacemakerRemoteNode(inventory) ? proposeRemoteNodeSection(inventory) : proposeQuorumDeviceSection(inventory),
+    proposeSbdSection(inventory),
     storage,
-    interfacePart(inventory),
-    fencingPart(inventory),
-    needsPart(inventory),
-    fstabPart(inventory),
+    proposeInterfaceSection(inventory),
+    proposeFenceDeviceSection(inventory),
+    proposeResourceDependencySection(inventory),
+    proposeFstabSection(inventory),
     daemons,
-    dropInPart(inventory, daemons.stopAfterPacemaker ?? []),
-    timePart(inventory),
+    proposeSectionFromDropIns(inventory, daemons.stopAfterPacemaker ?? []),
+    proposeTimeSyncSection(inventory),
   ];
 
-  const parts = mergeDuplicates(found.map(shortened));
+  const parts = mergeDuplicates(found.map(shortenConfigSection));
   return {
-    text: render({ parts, services: unusualServices(inventory), schemaPath }, inventory),
+    text: renderProposedConfig({ parts, services: unusualServices(inventory), schemaPath }, inventory),
     taken: [...parts.flatMap(({ taken }) => taken), ...inventory.unseen, ...inventory.misread],
     choice: explainStorageChoice(storage, requireStorage),
   };
 }
 
-function explainStorageChoice({ proposals }: Part, requireStorage: boolean): string[] {
+function explainStorageChoice({ proposals }: ProposedConfigSection, requireStorage: boolean): string[] {
   if (!requireStorage) {
     return [
-      `if the storage of a resource stays away, the cluster starts without it after ${formatDuration(limits.storage)}`,
+      `if the storage of a resource stays away, the cluster starts without it after ${formatDuration(proposedTimeoutsMs.storage)}`,
       'to keep this node down until it is there: muster init --force --require-storage',
     ];
   }
-  if (proposals.some(({ limit }) => limit === limits.required))
+  if (proposals.some(({ limit }) => limit === proposedTimeoutsMs.required))
     return ['the storage of the resources is required, so one missing disk or server keeps this node down'];
   return ['--require-storage had no effect, because muster found no disk or server that it is sure of'];
 }
@@ -67,27 +82,27 @@ function explainStorageChoice({ proposals }: Part, requireStorage: boolean): str
  * Merges proposed prerequisites that wait for the same thing, and keeps the longest timeout. If different ones share a
  * name, it appends a number.
  */
-function mergeDuplicates(parts: readonly Part[]): Part[] {
+function mergeDuplicates(parts: readonly ProposedConfigSection[]): ProposedConfigSection[] {
   const alike = Map.groupBy(
     parts.flatMap(({ proposals }) => proposals),
-    keyOf,
+    getProposalKey,
   );
   const nameByKey = new Map<string, string>();
   const names = new Set(['corosync-config']);
 
-  const assignName = (proposal: Proposal): Proposal[] => {
+  const assignName = (proposal: ProposedPrerequisite): ProposedPrerequisite[] => {
     // Drop a duplicate prerequisite, and one whose path or name has control characters or undecodable bytes. Those
     // would make muster.yaml invalid.
-    if (/\p{Cc}|\ufffd/u.test(thingOf(proposal)) || nameByKey.has(keyOf(proposal))) return [];
+    if (/\p{Cc}|\ufffd/u.test(describeProposalTarget(proposal)) || nameByKey.has(getProposalKey(proposal))) return [];
     let { name } = proposal;
     for (let number = 2; names.has(name); number += 1) name = `${proposal.name}-${number}`;
     names.add(name);
-    nameByKey.set(keyOf(proposal), name);
+    nameByKey.set(getProposalKey(proposal), name);
     return [{ ...proposal, name }];
   };
 
-  const resolveTimeoutAndAfter = (proposal: Proposal): Proposal => {
-    const limit = Math.max(...(alike.get(keyOf(proposal)) ?? []).map(duplicate => duplicate.limit));
+  const resolveTimeoutAndAfter = (proposal: ProposedPrerequisite): ProposedPrerequisite => {
+    const limit = Math.max(...(alike.get(getProposalKey(proposal)) ?? []).map(duplicate => duplicate.limit));
     const after = [...new Set(proposal.after)].flatMap(key => nameByKey.get(key) ?? []);
     return { ...proposal, limit, fields: after.length > 0 ? { ...proposal.fields, after } : proposal.fields };
   };
@@ -100,14 +115,16 @@ function mergeDuplicates(parts: readonly Part[]): Part[] {
  * Returns the `services:` list for a pacemaker_remote node or one without pacemaker. Other nodes get undefined, because
  * a written copy of the default list would become wrong when the node changes.
  */
-function unusualServices(inventory: NodeEvidence): Value[] | undefined {
-  const pcsd = exists(inventory, 'pcsd.service') ? [{ unit: 'pcsd', required: false }] : [];
-  if (isRemoteNode(inventory)) return ['pacemaker_remote', ...pcsd];
+function unusualServices(inventory: NodeInventory): YamlFlowValue[] | undefined {
+  const pcsd = isUnitAvailable(inventory, 'pcsd.service') ? [{ unit: 'pcsd', required: false }] : [];
+  if (isPacemakerRemoteNode(inventory)) return ['pacemaker_remote', ...pcsd];
 
   // A node may have corosync but no pacemaker, because some platforms bring their own resource manager.
-  const isCorosyncAlone = exists(inventory, 'corosync.service') && !exists(inventory, 'pacemaker.service');
+  const isCorosyncAlone =
+    isUnitAvailable(inventory, 'corosync.service') && !isUnitAvailable(inventory, 'pacemaker.service');
   if (!isCorosyncAlone) return undefined;
   const hasDevice =
-    quorumOptions(inventory.corosyncConf ?? '').hasDevice && exists(inventory, 'corosync-qdevice.service');
+    parseQuorumOptions(inventory.corosyncConf ?? '').hasDevice &&
+    isUnitAvailable(inventory, 'corosync-qdevice.service');
   return ['corosync', ...(hasDevice ? ['corosync-qdevice'] : []), ...pcsd];
 }

@@ -1,14 +1,14 @@
 /** Writes the text of the prerequisites file, with a comment for each entry that says where it comes from. */
-import { writeDuration } from '../../lib/duration.ts';
-import { printable } from '../../lib/terminal-text.ts';
-import { inOneLine, type Value } from '../../lib/yaml-line.ts';
-import { isRemoteNode, type NodeEvidence } from './evidence.ts';
-import { limits, type Part, type Proposal } from './proposal.ts';
+import { formatExactDuration } from '../../lib/duration.ts';
+import { replaceControlCharacters } from '../../lib/terminal-text.ts';
+import { formatYamlFlowValue, type YamlFlowValue } from '../../lib/yaml-line.ts';
+import { isPacemakerRemoteNode, type NodeInventory } from './evidence.ts';
+import { proposedTimeoutsMs, type ProposedConfigSection, type ProposedPrerequisite } from './proposal.ts';
 
 interface ProposedContent {
-  readonly parts: readonly Part[];
+  readonly parts: readonly ProposedConfigSection[];
   /** The entries of `services:`, or undefined if the default is right. muster works out the default at each boot. */
-  readonly services: readonly Value[] | undefined;
+  readonly services: readonly YamlFlowValue[] | undefined;
   readonly schemaPath: string;
 }
 
@@ -18,7 +18,10 @@ stack: { followPeers: true }`;
 const ownService = `  # To wait for a service of your own, remove the # in the next line and change the names.
   # mystore: { unit: mystore.service }`;
 
-export function render({ parts, services, schemaPath }: ProposedContent, inventory: NodeEvidence): string {
+export function renderProposedConfig(
+  { parts, services, schemaPath }: ProposedContent,
+  inventory: NodeInventory,
+): string {
   const { hostname, unseen } = inventory;
   const stopLater = [...new Set(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker))];
   const head = [
@@ -32,7 +35,7 @@ export function render({ parts, services, schemaPath }: ProposedContent, invento
     head.map(text => comment(text)).join('\n#\n'),
     'version: 1',
     '# For all prerequisites together. After that, muster keeps trying at boot, but `muster up` by hand ends.\ndeadline: 10min',
-    ...(isRemoteNode(inventory) ? [] : [followPeers]),
+    ...(isPacemakerRemoteNode(inventory) ? [] : [followPeers]),
     `prerequisites:\n${[...parts.flatMap(section), ownService].join('\n\n')}`,
     ...list(
       'Resources may need these units to stop. muster does not wait for them, because they may start only on demand.',
@@ -44,26 +47,29 @@ export function render({ parts, services, schemaPath }: ProposedContent, invento
   return `${blocks.join('\n\n')}\n`;
 }
 
-function list(remark: string, key: string, items: readonly Value[]): string[] {
+function list(remark: string, key: string, items: readonly YamlFlowValue[]): string[] {
   if (items.length === 0) return [];
-  return [[comment(remark), `${key}:`, ...items.map(item => `  - ${inOneLine(item)}`)].join('\n')];
+  return [[comment(remark), `${key}:`, ...items.map(item => `  - ${formatYamlFlowValue(item)}`)].join('\n')];
 }
 
-function section({ heading, proposals, remarks = [] }: Part): string[] {
+function section({ heading, proposals, remarks = [] }: ProposedConfigSection): string[] {
   const lines = [...proposals.flatMap(entry), ...remarks.map(remark => comment(remark, '  '))];
   return lines.length > 0 ? [[comment(heading, '  '), ...lines].join('\n')] : [];
 }
 
-function entry({ name, fields, limit, reason }: Proposal): string[] {
+function entry({ name, fields, limit, reason }: ProposedPrerequisite): string[] {
   const sentence = reason.replace(/^[a-z](?=[a-z]*[ ,;])/, letter => letter.toUpperCase());
-  const all = limit === limits.required ? fields : { ...fields, timeout: writeDuration(limit), required: false };
-  return [comment(`${sentence}:`, '  '), `  ${inOneLine(name)}: ${inOneLine(all)}`];
+  const all =
+    limit === proposedTimeoutsMs.required
+      ? fields
+      : { ...fields, timeout: formatExactDuration(limit), required: false };
+  return [comment(`${sentence}:`, '  '), `  ${formatYamlFlowValue(name)}: ${formatYamlFlowValue(all)}`];
 }
 
 function comment(text: string, indent = ''): string {
   const width = 116 - indent.length;
   const lines: string[] = [];
-  for (const next of printable(text).replaceAll('\ufffd', '?').split(' ')) {
+  for (const next of replaceControlCharacters(text).replaceAll('\ufffd', '?').split(' ')) {
     const last = lines.at(-1);
     if (last !== undefined && last.length + next.length < width) lines[lines.length - 1] = `${last} ${next}`;
     else lines.push(`${indent}# ${next}`);

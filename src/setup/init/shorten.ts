@@ -1,12 +1,19 @@
 /** Keeps the muster.yaml that `muster init` writes short, even for a cluster with hundreds of file systems. */
-import { mostMatches } from '../../kinds/path-pattern.ts';
-import { count, joinNames, mostNamed } from '../../lib/text.ts';
-import { keyOf, limits, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
+import { maxGlobMatches } from '../../kinds/path-pattern.ts';
+import { formatCount, joinNames, maxListedNames } from '../../lib/text.ts';
+import {
+  describeProposalTarget,
+  getProposalKey,
+  proposedTimeoutsMs,
+  toPrerequisiteName,
+  type ProposedConfigSection,
+  type ProposedPrerequisite,
+} from './proposal.ts';
 
 /** muster shortens a section of the file that has more entries than this. */
 const maxEntries = 12;
 
-export interface LeftOut {
+export interface OmittedPrerequisite {
   readonly thing: string;
   /**
    * Why `muster init` does not wait for the thing, such as `it is disabled`. The text completes the sentence `X is left
@@ -19,12 +26,12 @@ export interface LeftOut {
  * Returns the comments for muster.yaml that say what `muster init` left out and why. Things with the same reason share
  * one comment.
  */
-export function leftOutRemarks(all: readonly LeftOut[]): string[] {
+export function describeOmittedPrerequisites(all: readonly OmittedPrerequisite[]): string[] {
   return Array.from(
     Map.groupBy(all, ({ because }) => because),
     ([because, alike]) => {
       const things = [...new Set(alike.map(({ thing }) => thing))];
-      const subject = things.length === 1 ? things.join() : `Each of ${joinNames(things, mostNamed)}`;
+      const subject = things.length === 1 ? things.join() : `Each of ${joinNames(things, maxListedNames)}`;
       return `${subject} is left out, because ${because}.`;
     },
   );
@@ -34,36 +41,46 @@ export function leftOutRemarks(all: readonly LeftOut[]): string[] {
  * Shortens a section of muster.yaml that has more than `maxEntries` prerequisites. Similar devices merge into one
  * wildcard entry with `count:`. Optional entries beyond the maximum are dropped and named in a comment.
  */
-export function shortened(part: Part): Part {
+export function shortenConfigSection(part: ProposedConfigSection): ProposedConfigSection {
   const unique = withoutRepeats(part.proposals);
   if (unique.length <= maxEntries) return { ...part, proposals: unique };
 
   const devices = unique.filter(({ fields }) => 'device' in fields);
   const others = unique.filter(({ fields }) => !('device' in fields));
   const all = [...mergeIntoPatterns(devices), ...others];
-  const kept = all.filter(({ limit }, place) => place < maxEntries || limit === limits.required);
+  const kept = all.filter(({ limit }, place) => place < maxEntries || limit === proposedTimeoutsMs.required);
   const because = 'this file has to stay short; add it if the cluster needs it';
   const dropped = all
     .filter(proposal => !kept.includes(proposal))
-    .map(proposal => ({ thing: thingOf(proposal), because }));
-  return { ...part, proposals: kept, remarks: [...(part.remarks ?? []), ...leftOutRemarks(dropped)] };
+    .map(proposal => ({ thing: describeProposalTarget(proposal), because }));
+  return { ...part, proposals: kept, remarks: [...(part.remarks ?? []), ...describeOmittedPrerequisites(dropped)] };
 }
 
 /** Removes duplicates among the proposed prerequisites, and keeps the one with the longest timeout. */
-function withoutRepeats(proposals: readonly Proposal[]): Proposal[] {
-  const alike = [...Map.groupBy(proposals, keyOf).values()];
+function withoutRepeats(proposals: readonly ProposedPrerequisite[]): ProposedPrerequisite[] {
+  const alike = [...Map.groupBy(proposals, getProposalKey).values()];
   return alike.map(same => same.reduce((longest, other) => (other.limit > longest.limit ? other : longest)));
 }
 
-function mergeIntoPatterns(devices: readonly Proposal[]): Proposal[] {
-  const groups = Map.groupBy(devices, proposal => `${proposal.limit} ${getDeviceFamily(thingOf(proposal))}`);
+function mergeIntoPatterns(devices: readonly ProposedPrerequisite[]): ProposedPrerequisite[] {
+  const groups = Map.groupBy(
+    devices,
+    proposal => `${proposal.limit} ${getDeviceFamily(describeProposalTarget(proposal))}`,
+  );
   return [...groups.values()].flatMap(group => {
     const [first] = group;
     if (first === undefined || group.length === 1) return group;
-    const device = patternFor(group.map(thingOf));
-    const fields = { device, count: Math.min(group.length, mostMatches) };
-    const reason = `${count(group.length, 'device')}, such as ${first.reason}`;
-    return [{ name: nameFrom(device.replace(/^\/dev\/(disk\/)?/, ''), 'disks'), fields, limit: first.limit, reason }];
+    const device = patternFor(group.map(describeProposalTarget));
+    const fields = { device, count: Math.min(group.length, maxGlobMatches) };
+    const reason = `${formatCount(group.length, 'device')}, such as ${first.reason}`;
+    return [
+      {
+        name: toPrerequisiteName(device.replace(/^\/dev\/(disk\/)?/, ''), 'disks'),
+        fields,
+        limit: first.limit,
+        reason,
+      },
+    ];
   });
 }
 

@@ -3,31 +3,31 @@ import { hash } from 'node:crypto';
 import { cibPath } from '../../cluster/cib.ts';
 import { fstabPath } from '../../cluster/fstab.ts';
 import type { Config } from '../../config/config.ts';
-import { runFolder } from '../../gate/units.ts';
+import { musterRunFolder } from '../../gate/units.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Ports } from '../../ports.ts';
 import type { UnitState } from '../../systemd/systemd.ts';
 
 /** The first line is a digest of the inputs and of the states of the needed units. The others name these units. */
-const cachePath = `${runFolder}/needs`;
+const cachePath = `${musterRunFolder}/needs`;
 
 /** systemd makes its generator folder anew at each reload, so that stands for all unit files. */
 const inputPaths = [cibPath, fstabPath, '/run/systemd/generator'];
 /** No input shows a new symbolic link or a change in the name service. */
 const lifetime: Milliseconds = 3_600_000;
 
-export async function readInputs({ prerequisites }: Config, { files, clock }: Ports): Promise<string> {
+export async function computeNeedsCacheKey({ prerequisites }: Config, { files, clock }: Ports): Promise<string> {
   const changes = await Promise.all(inputPaths.map(async path => (await files.entry(path))?.changedAt));
   return JSON.stringify([changes, prerequisites, Math.floor(clock.now() / lifetime)]);
 }
 
-export async function isStillSound(cacheKey: string, { files, systemd }: Ports): Promise<boolean> {
+export async function areNeedsCachedAsMet(cacheKey: string, { files, systemd }: Ports): Promise<boolean> {
   const [digest, ...units] = ((await files.read(cachePath)) ?? '').split('\n');
   return digest === computeDigest(cacheKey, await systemd.list(units));
 }
 
-export async function rememberSound(cacheKey: string, units: readonly UnitState[], { files }: Ports): Promise<void> {
+export async function cacheNeedsAsMet(cacheKey: string, units: readonly UnitState[], { files }: Ports): Promise<void> {
   // A full /run only costs the next check some time.
   await files
     .write(cachePath, [computeDigest(cacheKey, units), ...units.map(({ id }) => id)].join('\n'), 0o600)

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
@@ -34,7 +34,7 @@ export const boot: Bench = {
     await ordered.write('/etc/systemd/system/multi-user.target.d/stack.conf', `[Unit]\nWants=${cluster.join(' ')}\n`);
     await addUnit(slow, 'script.service', script('1'));
     await addUnit(fast, 'script.service', script('0.1'));
-    const turns = await inTurn(scale.runs(8), {
+    const turns = await measureAlternately(scale.runs(8), {
       muster: () => measureBoot(own),
       'muster, after parking': () => measureBoot(own, longWait),
       'systemd, After=': () => measureBoot(ordered),

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { program } from '../support/programs.ts';
 import { TimedRun } from '../support/timed-run.ts';
@@ -26,7 +26,7 @@ export const chain: Bench = {
       const measure = async (length: number) => ({
         [wall]: await new TimedRun([...program.here, 'rehearse', '--quiet', '--config', fileOf(length)]).took(),
       });
-      const turns = await inTurn(
+      const turns = await measureAlternately(
         scale.runs(5),
         Object.fromEntries(lengths.map(length => [String(length), () => measure(length)])),
       );

@@ -1,7 +1,7 @@
 import { Lab } from '../../harnesses/lab/lab.ts';
 import { sh } from '../../tiers/lab/support/resource-site.ts';
 import { awaitBootRun } from '../../tiers/lab/support/site.ts';
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { addStorage, cpuOfCheck, installMuster } from '../support/cluster-node.ts';
 
@@ -43,7 +43,7 @@ export const coldCheck: Bench = {
       await sh(node, `cd /run/muster; rm -f ${caches}`);
       return { [cpu]: await cpuOfCheck(node) };
     };
-    const turns = await inTurn(scale.runs(10), {
+    const turns = await measureAlternately(scale.runs(10), {
       cold: without('checked.json needs answer-*'),
       hourly: without('checked.json needs'),
       warm: without(''),

@@ -1,4 +1,4 @@
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { UnitFacts } from '../../harnesses/lab/unit-facts.ts';
@@ -39,7 +39,7 @@ export const coldStart: Bench = {
         [ready]: took,
       };
     };
-    const turns = await inTurn(scale.runs(6), {
+    const turns = await measureAlternately(scale.runs(6), {
       'muster up': () => measure('muster up'),
       'systemctl in sequence': () => measure(`set -e; ${sequence}${untilReady}`),
       'pcs cluster start --wait': () => measure(`set -e; pcs cluster start --wait; systemctl start pcsd`),

@@ -5,7 +5,7 @@ import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { stopStack } from '../../tiers/lab/support/site.ts';
 import { installMuster, runOn } from '../support/cluster-node.ts';
-import { childOf, costDuring } from '../support/process-cost.ts';
+import { costDuring, findChildPid } from '../support/process-cost.ts';
 import { program } from '../support/programs.ts';
 
 const config = 'version: 1\nservices: [corosync, pacemaker]\n';
@@ -61,7 +61,7 @@ async function share(scale: Scale): Promise<number> {
   // Until pacemaker answers.
   await sleep(4_000);
   const milliseconds = scale.quick ? 4_000 : 10_000;
-  const { cpu } = await costDuring(await childOf(run.pid), () => sleep(milliseconds));
+  const { cpu } = await costDuring(await findChildPid(run.pid), () => sleep(milliseconds));
   await run.end('SIGKILL');
   return (cpu / milliseconds) * 100;
 }

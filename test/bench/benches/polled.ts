@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import type { Check } from '../figures.ts';
 import { costDuring } from '../support/process-cost.ts';
 import { program } from '../support/programs.ts';
@@ -32,7 +32,7 @@ export const polled: Bench = {
       await run.took();
       return { 'all open: start -> app is requested': requestedAt - run.startedAt };
     };
-    const turns = await inTurn(
+    const turns = await measureAlternately(
       scale.runs(10),
       Object.fromEntries(counts.map(count => [String(count), () => measure(count)])),
     );

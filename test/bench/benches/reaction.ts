@@ -1,4 +1,4 @@
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import { medianOf, ratio, summarise } from '../figures.ts';
 import { BusTap } from '../support/bus-tap.ts';
 import { program } from '../support/programs.ts';
@@ -43,7 +43,7 @@ export const reaction: Bench = {
       await script.took();
       return (await timesOf('app.service')).figures;
     };
-    const turns = await inTurn(scale.runs(50), {
+    const turns = await measureAlternately(scale.runs(50), {
       muster: async () => {
         await fromNothing();
         tap.reset();

@@ -1,8 +1,11 @@
-import { crmMonCommand, readCrmMon } from '../../../src/cluster/crm-mon.ts';
-import { stoppedOf, wholeResources } from '../../../src/checks/cluster/resources/resource-list.ts';
+import { crmMonCommand, parseCrmMonOutput } from '../../../src/cluster/crm-mon.ts';
+import {
+  findUnexpectedlyStoppedResources,
+  groupResourceInstances,
+} from '../../../src/checks/cluster/resources/resource-list.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { addStorage, cpuOfCheck, installMuster, runOn, site } from '../support/cluster-node.ts';
 
@@ -46,14 +49,15 @@ export const resources: Bench = {
     await writeRunningResources(node);
 
     const answer = await node.exec(crmMonCommand);
-    const view = readCrmMon({ ...answer, spawnError: undefined });
+    const view = parseCrmMonOutput({ ...answer, spawnError: undefined });
     if ('reason' in view || view.resources.length !== many) throw new Error('crm_mon does not show the resources');
     const began = process.cpuUsage();
-    if (stoppedOf(wholeResources(view), view).length > 0) throw new Error('some resources are stopped');
+    if (findUnexpectedlyStoppedResources(groupResourceInstances(view), view).length > 0)
+      throw new Error('some resources are stopped');
     // A check runs this code once, so only its first and slowest time counts.
     const { user, system } = process.cpuUsage(began);
 
-    const turns = await inTurn(scale.runs(10), {
+    const turns = await measureAlternately(scale.runs(10), {
       check: async () => ({ [cpu]: await cpuOfCheck(node) }),
       search: () => Promise.resolve({ [cpu]: (user + system) / 1000 }),
     });

@@ -1,4 +1,4 @@
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import { addStorage, installMuster, runOn, site } from '../support/cluster-node.ts';
@@ -38,7 +38,7 @@ export const running: Bench = {
       Object.fromEntries(
         programs.map(({ name, onNode }) => [`muster ${verb}, ${name}`, () => measure(...onNode, ...verb.split(' '))]),
       );
-    const turns = await inTurn(scale.runs(20), {
+    const turns = await measureAlternately(scale.runs(20), {
       ...muster('up'),
       'bash, as up': () => measure('bash', '-c', everything),
       ...muster('check'),

@@ -1,4 +1,4 @@
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { BusTap } from '../support/bus-tap.ts';
 import { emptyNode, programs } from '../support/programs.ts';
@@ -32,7 +32,7 @@ export const startup: Bench = {
       };
       return [name, measure] as const;
     });
-    const turns = await inTurn(scale.runs(30), {
+    const turns = await measureAlternately(scale.runs(30), {
       'node -e 0': async () => ({ [end]: await new TimedRun(emptyNode).took() }),
       ...Object.fromEntries(own),
     });

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inTurn, type Bench, type Measured, type Scale } from '../bench.ts';
+import { measureAlternately, type Bench, type Measured, type Scale } from '../bench.ts';
 import { pairedDifference, ratio, type Check, type Series } from '../figures.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
@@ -45,7 +45,7 @@ async function compare(title: string, services: readonly string[], scale: Scale)
   if (minimal) await setUpMinimum(minimal, services);
 
   const figure = `multi-user.target, ${title}`;
-  const turns = await inTurn(scale.runs(10), {
+  const turns = await measureAlternately(scale.runs(10), {
     muster: async () => ({ [figure]: await timeToTarget(own) }),
     'systemctl enable': async () => ({ [figure]: await timeToTarget(enabled) }),
     ...(minimal && { [minimum]: async () => ({ [figure]: await timeToTarget(minimal) }) }),

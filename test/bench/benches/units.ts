@@ -1,4 +1,4 @@
-import { inTurn, type Bench } from '../bench.ts';
+import { measureAlternately, type Bench } from '../bench.ts';
 import { medianOf, ratio, type Series } from '../figures.ts';
 import { BusTap } from '../support/bus-tap.ts';
 import { program } from '../support/programs.ts';
@@ -56,7 +56,7 @@ export const units: Bench = {
       peaks.set(count, [...(peaks.get(count) ?? []), peak]);
       return { [verdict]: requestedAt - run.startedAt, [judged]: requestedAt - watchedAt };
     };
-    const turns = await inTurn(
+    const turns = await measureAlternately(
       scale.runs(10),
       Object.fromEntries(counts.map(count => [String(count), () => measure(count)])),
     );

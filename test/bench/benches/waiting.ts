@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Bench } from '../bench.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import { installMuster, runOn } from '../support/cluster-node.ts';
-import { childOf, costDuring } from '../support/process-cost.ts';
+import { costDuring, findChildPid } from '../support/process-cost.ts';
 import { program } from '../support/programs.ts';
 
 /** One of each kind that has events. None is met, and nothing happens. */
@@ -35,7 +35,7 @@ export const waiting: Bench = {
     // Until what it looks at once more after its start is over.
     await sleep(10_000);
     const seconds = scale.quick ? 15 : 60;
-    const { cpu, wakeUps } = await costDuring(await childOf(run.pid), () => sleep(seconds * 1_000));
+    const { cpu, wakeUps } = await costDuring(await findChildPid(run.pid), () => sleep(seconds * 1_000));
     await run.end('SIGKILL');
     return {
       series: [],

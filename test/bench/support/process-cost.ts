@@ -19,7 +19,7 @@ export async function costDuring(pid: number, wait: () => Promise<unknown>): Pro
 }
 
 /** The one child of a process: of nsenter, what runs in the node. */
-export async function childOf(pid: number): Promise<number> {
+export async function findChildPid(pid: number): Promise<number> {
   const [child, ...more] = await childrenOf(pid);
   if (child === undefined || more.length > 0)
     throw new Error(`process ${pid} has ${more.length} children more than one`);

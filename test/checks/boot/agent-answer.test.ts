@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
+import { forecastSetup, type Setup } from '../../outlook/support/running-node.ts';
 import { primitive } from '../support/cib.ts';
 import {
   app,
@@ -75,14 +75,14 @@ it.each<Row>([
 });
 
 it('says what is missing, and for which resource', async () => {
-  expect(await nextBootOf(together(site(app), says('no /opt/app')))).toMatchObject({
+  expect(await forecastSetup(together(site(app), says('no /opt/app')))).toMatchObject({
     summary: 'this node could not run app',
     reasons: [{ message: 'app (ocf:lab:Service) is not installed here: /opt/app does not exist' }],
   });
 });
 
 it('quotes an agent briefly, without passwords and escapes', async () => {
-  const [doubt = ''] = (await nextBootOf(together(site(app), says(`\x1b[2J password=hunter2 ${'x '.repeat(500)}`))))
+  const [doubt = ''] = (await forecastSetup(together(site(app), says(`\x1b[2J password=hunter2 ${'x '.repeat(500)}`))))
     .unknown;
   expect([doubt.includes('hunter2'), doubt.includes('\x1b'), doubt.length < 300]).toEqual([false, false, true]);
 });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { inSandbox } from '../../../src/checks/boot/agent-sandbox.ts';
+import { buildSandboxedCommand } from '../../../src/checks/boot/agent-sandbox.ts';
 
 it('passes the command as arguments, which no shell reads', () => {
-  const argv = inSandbox(['agent', '$(word)']);
+  const argv = buildSandboxedCommand(['agent', '$(word)']);
   expect(argv.toSpliced(-4, 1).join(' ')).toBe(
     'unshare --pid --fork --kill-child --mount-proc --propagation=slave --net --ipc sh -ec sh agent $(word)',
   );
@@ -19,5 +19,5 @@ it.each([
   ['puts its stubs first', 'PATH="/run/bin:$PATH" "$@" >&2'],
   ['ends with muster', /trap '' PIPE; while .* echo; .* kill -KILL \$job\) &\nwait \$job$/],
 ])('%s', (_, part) => {
-  expect(inSandbox([]).at(-2)).toMatch(part);
+  expect(buildSandboxedCommand([]).at(-2)).toMatch(part);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { inSandbox } from '../../../src/checks/boot/agent-sandbox.ts';
-import { nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
+import { buildSandboxedCommand } from '../../../src/checks/boot/agent-sandbox.ts';
+import { forecastSetup, type Setup } from '../../outlook/support/running-node.ts';
 import { bans } from '../cluster/resources/support/cluster.ts';
 import { primitive } from '../support/cib.ts';
 import {
@@ -27,7 +27,7 @@ const many = (count: number, agentOf: (index: number) => string, parameter = '/b
     ).join(''),
   );
 const validations = async (...setups: Setup[]) =>
-  (await nextBootOf(together(...setups))).calls.filter(call => call.includes('--validate'));
+  (await forecastSetup(together(...setups))).calls.filter(call => call.includes('--validate'));
 
 it.each<Row>([
   ['is content', 'starts'],
@@ -50,13 +50,13 @@ it.each([
   [{ exitCode: 1, stderr: 'setpriv: refused' }, 'muster cannot isolate the agent of app: setpriv: refused'],
   [{ exitCode: 125, stderr: 'mount: refused' }, 'muster cannot isolate the agent of app: mount: refused'],
 ])('does not take %o for sound', async (answer, doubt) => {
-  expect((await nextBootOf(together(site(app), validates(answer)))).unknown).toEqual([doubt]);
+  expect((await forecastSetup(together(site(app), validates(answer)))).unknown).toEqual([doubt]);
 });
 
 it('asks for the checks of this node, in the sandbox', async () => {
   const command =
     'OCF_CHECK_LEVEL=10 CIB_file=/var/lib/pacemaker/cib/cib.xml crm_resource --validate --resource app -V';
-  expect(await validations(site(app))).toEqual([inSandbox([command]).join(' ')]);
+  expect(await validations(site(app))).toEqual([buildSandboxedCommand([command]).join(' ')]);
 });
 
 it.each(['systemd:app', 'ocf:pacemaker:remote', 'lsb:app', 'stonith:app'])('does not run %s', async agent => {
@@ -68,7 +68,7 @@ it('finds a missing agent beside one that hangs', async () => {
 });
 
 it('reports a timeout only for agents that have had their full time limit', async () => {
-  const { unknown } = await nextBootOf(
+  const { unknown } = await forecastSetup(
     together(
       many(9, index => `ocf:lab:A${index}`),
       hangs,
@@ -101,13 +101,13 @@ it.each<[string, number, Setup]>([
   ['a standby', 0, site(configured, inStandby)],
 ])('after %s, monitoring runs the agent %i times', async (_, count, change) => {
   const monitored = together(site(configured), { isQuick: true, written: new Map() });
-  await nextBootOf(monitored);
+  await forecastSetup(monitored);
   expect(await validations(monitored, { it: 'path: /etc' }, change)).toHaveLength(count);
 });
 
 it('runs the agent again when its storage has come', async () => {
   const monitored = together(site(fs + app), { isQuick: true, written: new Map() });
-  await nextBootOf(monitored);
+  await forecastSetup(monitored);
   const active = site(fs + app, { shown: runningOn('n1', 'fs', 'app') });
   expect(await validations(monitored, { it: 'path: /etc' }, active)).toHaveLength(1);
 });
@@ -125,6 +125,6 @@ it('clears an alarm as soon as the agent succeeds', async () => {
 });
 
 it('states that it cannot check the resources of a remote node', async () => {
-  const { limits } = await nextBootOf({ file: 'services: [pacemaker_remote]' });
+  const { limits } = await forecastSetup({ file: 'services: [pacemaker_remote]' });
   expect(limits).toEqual(['the resources, because a remote node has no copy of the CIB']);
 });

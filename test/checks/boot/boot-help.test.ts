@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { describeServerWait, unprovedAreas } from '../../../src/checks/boot/boot-help.ts';
-import type { BootWait } from '../../../src/engine/event.ts';
+import { describeLongWaitForServer, findAreasUnprovedByBoot } from '../../../src/checks/boot/boot-help.ts';
+import type { BootDelayPeriod } from '../../../src/engine/event.ts';
 import type { Report, ReportedPrerequisite } from '../../../src/report/report.ts';
 import { goodBoot } from '../../report/support/runs.ts';
 import { reportOf } from '../../report/support/stream.ts';
@@ -9,7 +9,7 @@ const template = reportOf(goodBoot());
 const entry = (changes: Partial<ReportedPrerequisite>): Partial<Report> => ({
   prerequisites: [{ ...template.prerequisites[0]!, name: 'it', kind: 'link', required: true, waitedMs: 0, ...changes }],
 });
-const after = (kind: BootWait['kind'], name: string, toMs: number): Partial<Report> => ({
+const after = (kind: BootDelayPeriod['kind'], name: string, toMs: number): Partial<Report> => ({
   earlier: { tookMs: 20_000, isOver: false, endedBy: '', waits: [{ kind, name, detail: '', fromMs: 1000, toMs }] },
 });
 const readyAfter = (unit: string, waited: number): Partial<Report> => ({
@@ -49,11 +49,13 @@ it.each<Row>([
   ['a later quorum', readyAfter('corosync.service', 16_000), { network: 'waited 16s for quorum' }],
   ['a slow pacemaker', readyAfter('pacemaker.service', 16_000), {}],
 ])('what a boot with %s leaves unproved', (_, changes, areas) => {
-  expect(unprovedAreas({ ...template, ...entry({}), ...changes })).toEqual(areas);
+  expect(findAreasUnprovedByBoot({ ...template, ...entry({}), ...changes })).toEqual(areas);
 });
 
 it.each(['tcp', 'http', 'ping', 'resolve', 'iscsi', 'mount'])('a slow %s may hide a repair of the network', kind => {
-  expect(describeServerWait({ ...template, ...entry({ kind, text: 'a 10.127.0.1', waitedMs: 15_001 }) })).toBe(late);
+  expect(describeLongWaitForServer({ ...template, ...entry({ kind, text: 'a 10.127.0.1', waitedMs: 15_001 }) })).toBe(
+    late,
+  );
 });
 
 it.each<Partial<ReportedPrerequisite>>([
@@ -62,5 +64,7 @@ it.each<Partial<ReportedPrerequisite>>([
   { state: 'late' },
   ...['tcp 127.0.0.1:80', 'tcp [::1]:80', 'http http://localhost/', 'ping localhost'].map(text => ({ text })),
 ])('a wait with %j hides no such repair', changes => {
-  expect(describeServerWait({ ...template, ...entry({ kind: 'tcp', waitedMs: 15_001, ...changes }) })).toBeUndefined();
+  expect(
+    describeLongWaitForServer({ ...template, ...entry({ kind: 'tcp', waitedMs: 15_001, ...changes }) }),
+  ).toBeUndefined();
 });

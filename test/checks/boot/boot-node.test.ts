@@ -1,13 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { bootNodeOf, patienceOf, seenBy } from '../../../src/checks/boot/boot-node.ts';
-import { goodStartPath } from '../../../src/checks/boot/start-note.ts';
+import {
+  createNextBootContext,
+  getCheckTimeoutMs,
+  scopeContextToPrerequisite,
+} from '../../../src/checks/boot/boot-node.ts';
+import { goodStartRecordPath } from '../../../src/checks/boot/start-note.ts';
 import { createRejoinGuard } from '../../../src/engine/guard.ts';
-import { millisecondsOf } from '../../../src/lib/iso-time.ts';
-import type { RunningNode } from '../../../src/outlook/outlook.ts';
+import { isoTimeToEpochMs } from '../../../src/lib/iso-time.ts';
+import type { PrerequisiteForecastContext } from '../../../src/outlook/outlook.ts';
 import type { Report } from '../../../src/report/report.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
-import { askNode, nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
+import { askNode, forecastSetup, type Setup } from '../../outlook/support/running-node.ts';
 import { goodBoot } from '../../report/support/runs.ts';
 import { reportOf } from '../../report/support/stream.ts';
 import { config as configOf, files } from '../support/node.ts';
@@ -20,7 +24,7 @@ async function nodeOf(
   prerequisites: string,
   lastBootRun: () => Promise<Report | undefined>,
   changedAt = 0,
-): Promise<RunningNode> {
+): Promise<PrerequisiteForecastContext> {
   const config = configOf(`prerequisites: { ${prerequisites} }`);
   const host = createVirtualHost();
   const systemd = createVirtualSystemd(host.clock);
@@ -28,8 +32,10 @@ async function nodeOf(
   const ports = { ...host, systemd, files: { ...files({}), entry: () => Promise.resolve(entry) } };
   const { signal } = new AbortController();
   const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config.rejoin });
-  const node = await host.clock.run(bootNodeOf({ config, ports, signal, isThorough: true, lastBootRun, guard }));
-  return seenBy(config.prerequisites[0]!, node);
+  const node = await host.clock.run(
+    createNextBootContext({ config, ports, signal, isThorough: true, lastBootRun, guard }),
+  );
+  return scopeContextToPrerequisite(config.prerequisites[0]!, node);
 }
 
 describe('the last boot', () => {
@@ -66,7 +72,7 @@ describe('the last boot', () => {
     [0, 'met'],
     [1, 'changed'],
   ])('with a file that changed %d ms after its start counts as %s', async (later, fared) => {
-    const node = await nodeOf(data, () => Promise.resolve(bootWith({})), millisecondsOf(template.startedAt) + later);
+    const node = await nodeOf(data, () => Promise.resolve(bootWith({})), isoTimeToEpochMs(template.startedAt) + later);
     expect(await node.lastBoot(['/etc/fstab'])).toBe(fared);
   });
 
@@ -83,7 +89,7 @@ describe('the last boot', () => {
   it.each<[NonNullable<Setup['lastBoot']>, string]>([['skipped', 'it: the last boot did not get it']])(
     'casts doubt on an enabled unit that was %s then',
     async (lastBoot, doubt) => {
-      const { unknown } = await nextBootOf({ it: 'unit: store', enabled: ['store.service'], lastBoot });
+      const { unknown } = await forecastSetup({ it: 'unit: store', enabled: ['store.service'], lastBoot });
       expect(unknown).toContain(doubt);
     },
   );
@@ -97,7 +103,7 @@ it('knows which units muster starts and to which targets it logs in', async () =
 
 const boot = { unproved: { network: 'saw no other node' } };
 const wasAlone = {
-  [goodStartPath]: JSON.stringify({ schema: 'muster.good-start/1', start: '', bootId: '', states: {}, boot }),
+  [goodStartRecordPath]: JSON.stringify({ schema: 'muster.good-start/1', start: '', bootId: '', states: {}, boot }),
 };
 const newUnit = ['/etc/systemd/system/a.service'];
 
@@ -107,18 +113,18 @@ it.each<[string, string, Setup]>([
   ['a change after a long wait', 'changed', { waitedMs: 20_000, changed: newUnit }],
 ])('%s counts as %s', async (_, result, setup) => {
   const ask = askNode({ lastBoot: 'met', ...setup }, node =>
-    seenBy(node.config.prerequisites[0]!, node).lastBoot(['/etc/other', '/etc/systemd/system']),
+    scopeContextToPrerequisite(node.config.prerequisites[0]!, node).lastBoot(['/etc/other', '/etc/systemd/system']),
   );
   expect(await ask).toBe(result);
 });
 
 it('gives a thorough check more time', () => {
-  expect([true, false].map(isThorough => patienceOf({ isThorough }))).toEqual([30_000, 7000]);
+  expect([true, false].map(isThorough => getCheckTimeoutMs({ isThorough }))).toEqual([30_000, 7000]);
 });
 
 it('does not advise removing what muster has added', async () => {
   const advice = askNode({}, node =>
-    Promise.resolve(node.config.prerequisites.map(entry => seenBy(entry, node).toRemove)),
+    Promise.resolve(node.config.prerequisites.map(entry => scopeContextToPrerequisite(entry, node).toRemove)),
   );
   expect(await advice).toEqual(['remove it from the prerequisites', '']);
 });

@@ -2,13 +2,13 @@ import { expect, it } from 'vitest';
 import {
   checkCibAccess,
   checkCorosyncOptions,
-  checkLibraries,
-  checkStartState,
+  checkDaemonLibraries,
+  checkStandbyStartState,
 } from '../../../src/checks/boot/daemons.ts';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
 import { cibPath } from '../../../src/cluster/cib.ts';
 import { cib } from '../support/cib.ts';
-import { answerOf, merged, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
+import { forecastCode, mergeSetups, summarizeCheck, type Setup } from '../../outlook/support/running-node.ts';
 
 const usual: Setup = {
   files: {
@@ -37,7 +37,7 @@ it.each<[string, string, Setup]>([
     { files: { ...standby, '/proc/0/environ': 'PCMK_node_start_state=standby\0' } },
   ],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf(merged(usual, setup))).toBe(answer);
+  expect(await forecastCode(mergeSetups(usual, setup))).toBe(answer);
 });
 
 it.each([
@@ -50,7 +50,7 @@ it.each([
     files: { '/etc/default/corosync': `COROSYNC_OPTIONS="${option}"` },
     commands: { '/usr/sbin/corosync -t': { exitCode: 8, stderr: 'bad' } },
   };
-  expect(await wordsOf(merged(usual, setup), checkCorosyncOptions)).toMatch(words);
+  expect(await summarizeCheck(mergeSetups(usual, setup), checkCorosyncOptions)).toMatch(words);
 });
 
 it.each([
@@ -60,9 +60,11 @@ it.each([
   [{ exitCode: 1, stdout: '/a:\n\tlibc.so (0x1)\n/b:\n/c:\n\tlibc.so (0x1)' }, /^cannot-know: ldd cannot read \/b,/],
   [{ exitCode: 1 }, /^cannot-know/],
 ])('the answer %j of ldd gives %s, except for a script', async (answer, words) => {
-  const setup = merged(usual, { commands: { 'ldd -r /usr/sbin/corosync': answer } });
-  expect(await wordsOf(setup, checkLibraries)).toMatch(words);
-  expect(await wordsOf(merged(setup, { files: { '/usr/sbin/corosync': '#!/bin/sh' } }), checkLibraries)).toBe('passed');
+  const setup = mergeSetups(usual, { commands: { 'ldd -r /usr/sbin/corosync': answer } });
+  expect(await summarizeCheck(setup, checkDaemonLibraries)).toMatch(words);
+  expect(
+    await summarizeCheck(mergeSetups(setup, { files: { '/usr/sbin/corosync': '#!/bin/sh' } }), checkDaemonLibraries),
+  ).toBe('passed');
 });
 
 it.each([
@@ -71,7 +73,7 @@ it.each([
   ['/opt/usr/sbin/sbd', /^passed/],
 ])('a damaged %s gives %s', async (program, words) => {
   const files = { '/lib/systemd/system/pacemaker.service': `[Service]\nExecStart=${program}` };
-  expect(await wordsOf({ files, commands: { ldd: { exitCode: 1 } } }, checkLibraries)).toMatch(words);
+  expect(await summarizeCheck({ files, commands: { ldd: { exitCode: 1 } } }, checkDaemonLibraries)).toMatch(words);
 });
 
 const helpers = ['based', 'fenced', 'execd', 'attrd', 'schedulerd', 'controld'].map(
@@ -81,8 +83,8 @@ const helpers = ['based', 'fenced', 'execd', 'attrd', 'schedulerd', 'controld'].
 it.each(helpers)('%s must be executable, and load', async helper => {
   const modes = Object.fromEntries(helpers.map(path => [path, 0o755]));
   const setup = { changed: helpers, modes, commands: { [`…${helper}`]: { exitCode: 1 } } };
-  expect(await wordsOf(setup, checkLibraries)).toMatch(/^cannot-know/);
-  expect(await wordsOf({ ...setup, modes: { ...modes, [helper]: 0o644 } }, checkLibraries)).toContain(
+  expect(await summarizeCheck(setup, checkDaemonLibraries)).toMatch(/^cannot-know/);
+  expect(await summarizeCheck({ ...setup, modes: { ...modes, [helper]: 0o644 } }, checkDaemonLibraries)).toContain(
     `failed: pacemaker needs ${helper}`,
   );
 });
@@ -96,7 +98,7 @@ it.each([
   ['knet_compression_model: lz9', /^cannot-know.*compress_lz9.so does not exist/],
 ])('the modules of knet for %j give %s', async (totem, words) => {
   const files = {
-    [usualConf]: `totem {\n${totem}\n}`,
+    [defaultCorosyncConfPath]: `totem {\n${totem}\n}`,
     '/lib/kronosnet/crypto_nss.so': '',
     '/lib/kronosnet/crypto_openssl.so': '',
   };
@@ -104,7 +106,7 @@ it.each([
     'ldd -r': { stdout: 'libknet.so.1 => /lib/libknet.so.1 (0x1)' },
     'ldd /lib/kronosnet/crypto_nss.so': { stdout: 'libnss3.so => not found' },
   };
-  expect(await wordsOf(merged(usual, { files, commands }), checkLibraries)).toMatch(words);
+  expect(await summarizeCheck(mergeSetups(usual, { files, commands }), checkDaemonLibraries)).toMatch(words);
 });
 
 it.each([
@@ -115,7 +117,7 @@ it.each([
   ['', 0o600, /^cannot-know/],
 ])('a CIB of %j with the mode %d gives %s', async (stdout, mode, words) => {
   const setup = { commands: { [`stat --format=%U %G ${cibPath}`]: { stdout } }, modes: { [cibPath]: mode } };
-  expect(await wordsOf(merged(usual, setup), checkCibAccess)).toMatch(words);
+  expect(await summarizeCheck(mergeSetups(usual, setup), checkCibAccess)).toMatch(words);
 });
 
 it.each<[string, RegExp, Setup]>([
@@ -125,5 +127,5 @@ it.each<[string, RegExp, Setup]>([
 ])('the start state %s in a file overrides the unit, and gives %s', async (state, words, setup) => {
   const unit = '/lib/systemd/system/pacemaker.service';
   const files = { [unit]: `${standby[unit]}EnvironmentFile=/etc/a`, '/etc/a': `PCMK_node_start_state=${state}` };
-  expect(await wordsOf({ ...setup, files }, checkStartState)).toMatch(words);
+  expect(await summarizeCheck({ ...setup, files }, checkStandbyStartState)).toMatch(words);
 });

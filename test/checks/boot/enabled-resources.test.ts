@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { checkResourceUnits } from '../../../src/checks/boot/enabled-resources.ts';
-import { look } from '../../../src/checks/node-facts.ts';
-import { noFiles } from '../../../src/rehearsal/script.ts';
-import { nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
+import { checkEnabledResourceUnits } from '../../../src/checks/boot/enabled-resources.ts';
+import { createNodeFacts } from '../../../src/checks/node-facts.ts';
+import { emptyFileSystem } from '../../../src/rehearsal/script.ts';
+import { forecastSetup, type Setup } from '../../outlook/support/running-node.ts';
 import { clone, service } from '../../support/cib-configuration.ts';
 import { cib, primitive } from '../support/cib.ts';
 import { fakeSystemd } from '../support/fake-systemd.ts';
@@ -100,7 +100,7 @@ it.each<Row>([
 });
 
 it('says what the boot would do, and how to prevent it', async () => {
-  expect(await nextBootOf(together(site(appUnit), enabled('app')))).toMatchObject({
+  expect(await forecastSetup(together(site(appUnit), enabled('app')))).toMatchObject({
     summary: 'this node would start app while a peer runs it',
     reasons: [{ remedy: 'leave its start to the cluster: systemctl disable app.service' }],
   });
@@ -109,8 +109,8 @@ it('says what the boot would do, and how to prevent it', async () => {
 it('names a unit behind an OCF agent once, whatever its aliases', async () => {
   const unit = { id: 'mariadb.service', unitFileState: 'enabled' };
   const systemd = fakeSystemd({ 'mariadb.service': unit, 'mysql.service': unit });
-  const files = { ...noFiles, read: () => Promise.resolve(cib(primitive('db', 'ocf:heartbeat:mysql'))) };
-  expect(await checkResourceUnits(look(config(''), { systemd, files }))).toMatchObject([
+  const files = { ...emptyFileSystem, read: () => Promise.resolve(cib(primitive('db', 'ocf:heartbeat:mysql'))) };
+  expect(await checkEnabledResourceUnits(createNodeFacts(config(''), { systemd, files }))).toMatchObject([
     { severity: 'warning', message: expect.stringMatching(/^mariadb.service is enabled, .* starts the same program/) },
   ]);
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { checkFstab } from '../../../src/checks/boot/fstab.ts';
 import { cibPath } from '../../../src/cluster/cib.ts';
 import { cib, primitive } from '../support/cib.ts';
-import { answerOf, merged, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
+import { forecastCode, mergeSetups, summarizeCheck, type Setup } from '../../outlook/support/running-node.ts';
 
 const line = (text: string, more = {}): Setup => ({
   files: { '/etc/fstab': text, '/run/udev/control': '', ...more },
@@ -28,7 +28,7 @@ it.each<[string, string, Setup]>([
     { ...line('/dev/sdb /srv/a xfs defaults', { '/dev/sdb': '' }), changed: ['/etc/fstab'] },
   ],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf(setup)).toBe(answer);
+  expect(await forecastCode(setup)).toBe(answer);
 });
 
 type Row = [string, RegExp, Setup?];
@@ -78,9 +78,9 @@ it.each<Row>([
   ['/b /a none bind', /^passed/, file],
   ['/b /folder none bind', /^cannot-know/, file],
 ])('the line %s gives %s', async (text, words, setup = {}) => {
-  expect(await wordsOf(merged(line(text), setup), checkFstab)).toMatch(words);
+  expect(await summarizeCheck(mergeSetups(line(text), setup), checkFstab)).toMatch(words);
 });
 
 it('waits for no device without udev', async () => {
-  expect(await wordsOf({ files: { '/etc/fstab': '/dev/gone /a xfs rw' } }, checkFstab)).toBe('passed');
+  expect(await summarizeCheck({ files: { '/etc/fstab': '/dev/gone /a xfs rw' } }, checkFstab)).toBe('passed');
 });

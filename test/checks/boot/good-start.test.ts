@@ -1,9 +1,20 @@
 import { hash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { checkChanges, isOlderThanStart, noteGoodStart } from '../../../src/checks/boot/good-start.ts';
-import { goodStartPath } from '../../../src/checks/boot/start-note.ts';
+import {
+  checkChangesSinceGoodStart,
+  isFileOlderThanReaderStart,
+  recordGoodStart,
+} from '../../../src/checks/boot/good-start.ts';
+import { goodStartRecordPath } from '../../../src/checks/boot/start-note.ts';
 import type { FakeUnit } from '../support/fake-systemd.ts';
-import { askNode, merged, nextBootOf, up, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
+import {
+  askNode,
+  forecastSetup,
+  mergeSetups,
+  summarizeCheck,
+  up,
+  type Setup,
+} from '../../outlook/support/running-node.ts';
 import { cmap, key, ring } from './support/ring.ts';
 
 const dropIn = '/etc/systemd/system/corosync.service.d/site.conf';
@@ -18,33 +29,35 @@ it.each<[string, string | undefined, string[]]>([
   ['is removed', undefined, named],
 ])('a drop-in that %s', async (_, text, unknown) => {
   const written = new Map<string, string>();
-  await nextBootOf({ files: { [dropIn]: before }, written, notes: true });
+  await forecastSetup({ files: { [dropIn]: before }, written, notes: true });
   const change = text === undefined ? {} : { files: { [dropIn]: text }, changed: [dropIn] };
-  expect(await nextBootOf({ ...change, written })).toMatchObject({ unknown });
+  expect(await forecastSetup({ ...change, written })).toMatchObject({ unknown });
 });
 
 it('does not record a file that is newer than the start', async () => {
   const setup = { files: { [dropIn]: before }, changed: [dropIn], written: new Map(), notes: true };
-  expect(await nextBootOf(setup)).toMatchObject({ outcome: 'unknown', unknown: named });
+  expect(await forecastSetup(setup)).toMatchObject({ outcome: 'unknown', unknown: named });
 });
 
 it('needs no record of a file that is older than the start', async () => {
-  expect((await nextBootOf({ files: { [dropIn]: before, [goodStartPath]: 'damaged' } })).outcome).toBe('starts');
+  expect((await forecastSetup({ files: { [dropIn]: before, [goodStartRecordPath]: 'damaged' } })).outcome).toBe(
+    'starts',
+  );
 });
 
 it('has no doubt about the unit of an upgraded package', async () => {
   const unit = '/usr/lib/systemd/system/corosync.service';
-  expect((await nextBootOf({ files: { [unit]: before }, changed: [unit] })).outcome).toBe('starts');
+  expect((await forecastSetup({ files: { [unit]: before }, changed: [unit] })).outcome).toBe('starts');
 });
 
 it('does not promise a start that has never happened', async () => {
-  expect((await nextBootOf({ isDown: true })).unknown).toEqual(['muster has not seen the cluster run on this node']);
+  expect((await forecastSetup({ isDown: true })).unknown).toEqual(['muster has not seen the cluster run on this node']);
 });
 
 it('remembers a removed file of the network beyond a restart of the daemons', async () => {
   const written = new Map<string, string>();
-  await nextBootOf({ files: { '/etc/systemd/network/port.network': 'Bond=bond0' }, written, notes: true });
-  const { unknown } = await nextBootOf({
+  await forecastSetup({ files: { '/etc/systemd/network/port.network': 'Bond=bond0' }, written, notes: true });
+  const { unknown } = await forecastSetup({
     units: { 'corosync.service': { invocationId: 'next' } },
     written,
     notes: true,
@@ -58,7 +71,7 @@ it.each([
   ['/etc/systemd/system/muster.service.d/site.conf', '[Service]\nExecStartPre=/gone'],
   ['/etc/fstab', 'nas:/a /data nfs vers=4.9'],
 ])('names a new %s', async (path, text) => {
-  const { unknown } = await nextBootOf({ it: 'mount: /data', files: { [path]: text }, changed: [path] });
+  const { unknown } = await forecastSetup({ it: 'mount: /data', files: { [path]: text }, changed: [path] });
   expect(unknown).toContain(`${path} has changed since the last good start`);
 });
 
@@ -67,7 +80,12 @@ const alone: Setup = { commands: { 'corosync-cmapctl': { stdout: cmap.replaceAll
 
 function bootNumber(boot: string, start = boot): Setup {
   const files = { '/proc/sys/kernel/random/boot_id': boot };
-  return merged(ring, { files, units: { 'corosync.service': { invocationId: start } }, lastBoot: 'met', notes: true });
+  return mergeSetups(ring, {
+    files,
+    units: { 'corosync.service': { invocationId: start } },
+    lastBoot: 'met',
+    notes: true,
+  });
 }
 
 describe('after a first good boot', () => {
@@ -84,8 +102,8 @@ describe('after a first good boot', () => {
   async function afterBoots(...later: Setup[]): Promise<string> {
     const written = new Map<string, string>();
     let words = '';
-    for (const setup of [merged(bootNumber('1'), { files: { [rules]: 'old' } }), ...later])
-      words = await wordsOf({ ...setup, written }, checkChanges);
+    for (const setup of [mergeSetups(bootNumber('1'), { files: { [rules]: 'old' } }), ...later])
+      words = await summarizeCheck({ ...setup, written }, checkChangesSinceGoodStart);
     return words;
   }
 
@@ -133,12 +151,15 @@ describe('after a first good boot', () => {
     ['proves nothing by a later run', { ...edited, ...earlier(true) }, 'did not end with a good start'],
     ['proves nothing by a run by hand', { ...edited, report: { trigger: 'manual' } }, 'did not end with a good start'],
   ])('the next boot %s', async (_, setup, words) => {
-    expect(await afterBoots(merged(bootNumber('2'), setup))).toContain(words);
+    expect(await afterBoots(mergeSetups(bootNumber('2'), setup))).toContain(words);
   });
 
   it('a restart after the rescue does not make the boot a proof', async () => {
     expect(
-      await afterBoots(merged(bootNumber('2'), { ...edited, ...alone }), merged(bootNumber('2', '3'), edited)),
+      await afterBoots(
+        mergeSetups(bootNumber('2'), { ...edited, ...alone }),
+        mergeSetups(bootNumber('2', '3'), edited),
+      ),
     ).toBe(noPeer);
   });
 });
@@ -146,10 +167,12 @@ describe('after a first good boot', () => {
 it.each<[string, Setup, string]>([
   ['with its peer', ring, 'passed'],
   ['as the only node', {}, 'passed'],
-  ['alone', merged(ring, alone), key],
+  ['alone', mergeSetups(ring, alone), key],
   ['no more', { units: { 'corosync.service': { activeState: 'inactive' } } }, key],
 ])('a new key of a corosync that runs %s', async (_, setup, words) => {
-  expect(await wordsOf(merged(setup, { files: { [key]: 'new' }, changed: [key] }), checkChanges)).toContain(words);
+  expect(
+    await summarizeCheck(mergeSetups(setup, { files: { [key]: 'new' }, changed: [key] }), checkChangesSinceGoodStart),
+  ).toContain(words);
 });
 
 it.each([
@@ -157,9 +180,11 @@ it.each([
   [0o500, '/var/lib/corosync has changed'],
 ])('a state folder with the mode %d', async (mode, words) => {
   const setup = { files: { '/var/lib/corosync/a': '' }, changeTimes: { '/var/lib/corosync': 1 }, written: new Map() };
-  expect(await wordsOf(setup, checkChanges)).toBe('passed');
-  await wordsOf({ ...setup, notes: true }, checkChanges);
-  expect(await wordsOf({ ...setup, notes: true, modes: { '/var/lib/corosync': mode } }, checkChanges)).toContain(words);
+  expect(await summarizeCheck(setup, checkChangesSinceGoodStart)).toBe('passed');
+  await summarizeCheck({ ...setup, notes: true }, checkChangesSinceGoodStart);
+  expect(
+    await summarizeCheck({ ...setup, notes: true, modes: { '/var/lib/corosync': mode } }, checkChangesSinceGoodStart),
+  ).toContain(words);
 });
 
 it.each<[string | undefined, FakeUnit, number]>([
@@ -174,7 +199,7 @@ it.each<[string | undefined, FakeUnit, number]>([
   const now = await askNode({}, ({ ports }) => Promise.resolve(ports.clock.now()));
   const isRead = (at: number) =>
     askNode({ units, files: { '/a': '' }, changeTimes: { '/a': at - now } }, node =>
-      isOlderThanStart({ path: '/a', ...(reader && { reader }) }, node),
+      isFileOlderThanReaderStart({ path: '/a', ...(reader && { reader }) }, node),
     );
   expect([await isRead(time), await isRead(time + 1)]).toEqual([true, false]);
 });
@@ -184,9 +209,9 @@ it('accepts the digest that 0.4.0 has recorded for a script', async () => {
   const files = {
     [dropIn]: '[Service]\nExecStartPre=/opt/a',
     '/opt/a': '#!/bin/sh\n true',
-    [goodStartPath]: JSON.stringify(note),
+    [goodStartRecordPath]: JSON.stringify(note),
   };
-  expect(await wordsOf({ files, changed: ['/opt/a'] }, checkChanges)).toBe('passed');
+  expect(await summarizeCheck({ files, changed: ['/opt/a'] }, checkChangesSinceGoodStart)).toBe('passed');
 });
 
 it.each([
@@ -199,15 +224,15 @@ it.each([
     return Promise.reject(new Error('full'));
   };
   await askNode({ isDown }, ({ config, ports }) =>
-    noteGoodStart(config, { ...ports, files: { ...ports.files, write } }),
+    recordGoodStart(config, { ...ports, files: { ...ports.files, write } }),
   );
   expect(modes).toEqual(expected);
 });
 
 const releasedNote = JSON.stringify({ schema: 'muster.good-start/1', start: '1', bootId: '1', states: {} });
 const upgraded = (noteTime: number): Setup => ({
-  files: { [goodStartPath]: releasedNote },
-  changeTimes: { [rules]: -90_000, [goodStartPath]: noteTime },
+  files: { [goodStartRecordPath]: releasedNote },
+  changeTimes: { [rules]: -90_000, [goodStartRecordPath]: noteTime },
 });
 
 it.each<[string, boolean, Setup]>([
@@ -222,6 +247,9 @@ it.each<[string, boolean, Setup]>([
   [rules, false, upgraded(-90_000)],
 ])('a first boot without peers records %s: %s', async (path, isNoted, setup) => {
   const written = new Map<string, string>();
-  await wordsOf(merged(merged(bootNumber('2'), setup), { ...alone, files: { [path]: 'odd' }, written }), checkChanges);
-  expect(written.get(goodStartPath)?.includes(path)).toBe(isNoted);
+  await summarizeCheck(
+    mergeSetups(mergeSetups(bootNumber('2'), setup), { ...alone, files: { [path]: 'odd' }, written }),
+    checkChangesSinceGoodStart,
+  );
+  expect(written.get(goodStartRecordPath)?.includes(path)).toBe(isNoted);
 });

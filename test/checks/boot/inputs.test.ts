@@ -1,12 +1,14 @@
 import { expect, it } from 'vitest';
-import { areaOf, inputsOf, type Input } from '../../../src/checks/boot/inputs.ts';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
-import { askNode, merged, type Setup } from '../../outlook/support/running-node.ts';
+import { getConfigAreaOfPath, listStartInputFiles, type StartInputFile } from '../../../src/checks/boot/inputs.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
+import { askNode, mergeSetups, type Setup } from '../../outlook/support/running-node.ts';
 
 const inEtc = (names: string): string[] => names.split(/\s+/).map(name => `/etc/${name}`);
 
-async function inputAt(path: string, setup: Setup = {}): Promise<Input | undefined> {
-  return (await askNode(merged({ files: { [path]: '' } }, setup), inputsOf)).find(input => input.path === path);
+async function inputAt(path: string, setup: Setup = {}): Promise<StartInputFile | undefined> {
+  return (await askNode(mergeSetups({ files: { [path]: '' } }, setup), listStartInputFiles)).find(
+    input => input.path === path,
+  );
 }
 
 it.each(
@@ -18,18 +20,18 @@ it.each(
 )('only a boot with its peers proves %s', async path => {
   const input = await inputAt(path);
   expect(input?.unchecked('odd NAME=a')).toContain('odd');
-  expect([input?.reader, areaOf(path)]).toEqual([undefined, 'network']);
+  expect([input?.reader, getConfigAreaOfPath(path)]).toEqual([undefined, 'network']);
 });
 
 it.each(
   inEtc(`firewalld/firewalld.conf firewalld/zones/a firewalld/services/a nftables/a nftables.d/a passwd group
     nsswitch.conf resolv.conf corosync/uidgid.d/a ld.so.cache`),
 )('the checks cover %s', async path => {
-  expect([(await inputAt(path))?.unchecked('a'), areaOf(path)]).toEqual(['', undefined]);
+  expect([(await inputAt(path))?.unchecked('a'), getConfigAreaOfPath(path)]).toEqual(['', undefined]);
 });
 
 it('assigns a path to an area by whole path components', () => {
-  expect(inEtc('fstab netplanner').map(areaOf)).toEqual(['mounts', undefined]);
+  expect(inEtc('fstab netplanner').map(getConfigAreaOfPath)).toEqual(['mounts', undefined]);
 });
 
 const service = '[Service]\nEnvironmentFile=-/etc/default/a\nExecStart=/usr/bin/a\n';
@@ -39,7 +41,7 @@ const site: Setup = {
   it: 'unit: a',
   files: {
     [unitFile]: service + programs.map(path => `ExecStartPre=${path}\n`).join(''),
-    [usualConf]: 'totem {\nkeyfile: /etc/key\n}\nlogging {\nlogfile: /var/log/a/b\n}',
+    [defaultCorosyncConfPath]: 'totem {\nkeyfile: /etc/key\n}\nlogging {\nlogfile: /var/log/a/b\n}',
   },
 };
 const text = '#!a\nRestart=no\nPCMK_debug=1\n';
@@ -81,5 +83,5 @@ it('has the script of an optional unit', async () => {
 });
 
 it('has no file of corosync on a remote node', async () => {
-  expect(await inputAt(usualConf, { file: 'services: [pacemaker_remote]' })).toBeUndefined();
+  expect(await inputAt(defaultCorosyncConfPath, { file: 'services: [pacemaker_remote]' })).toBeUndefined();
 });

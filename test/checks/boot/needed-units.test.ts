@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isPlainPath } from '../../../src/checks/boot/needed-units.ts';
+import { isLiteralAbsolutePath } from '../../../src/checks/boot/needed-units.ts';
 import type { Setup } from '../../outlook/support/running-node.ts';
 import { primitive } from '../support/cib.ts';
 import { appUnit, site, unitFile, verdictOn, type Row } from './support/resource-site.ts';
@@ -41,5 +41,5 @@ it.each<Row>([
 });
 
 it.each(['a', '/%i', '/$a', '/*', '/?', '/[a]', '/\\x', '/"', "/'"])('leaves the path %s to systemd', path => {
-  expect(isPlainPath(path)).toBe(false);
+  expect(isLiteralAbsolutePath(path)).toBe(false);
 });

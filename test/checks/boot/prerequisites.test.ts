@@ -1,26 +1,38 @@
 import { describe, expect, it } from 'vitest';
 import {
-  checkCommands,
+  checkCommandPrerequisites,
   checkCorosyncConfig,
   checkOptionalPrerequisites,
-  checkPrerequisites,
-  ofPrerequisites,
+  checkPrerequisitesAtNextBoot,
+  toPrerequisiteBootCheck,
 } from '../../../src/checks/boot/prerequisites.ts';
-import { answerOf, askNode, nextBootOf, up, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
+import {
+  askNode,
+  forecastCode,
+  forecastSetup,
+  summarizeCheck,
+  up,
+  type Setup,
+} from '../../outlook/support/running-node.ts';
 
 it('does not call a prerequisite lost that is unmet while the cluster is down', async () => {
-  expect(await answerOf({ it: 'path: /gone', isDown: true })).toBe('unknown');
+  expect(await forecastCode({ it: 'path: /gone', isDown: true })).toBe('unknown');
 });
 
 it('has no doubt about a command if an alternative is certain', async () => {
-  expect(await answerOf({ it: 'any: [{ command: [probe] }, { path: / }]', isQuick: true })).toBe('starts');
+  expect(await forecastCode({ it: 'any: [{ command: [probe] }, { path: / }]', isQuick: true })).toBe('starts');
 });
 
 const optional = (fields: string): Setup => ({ it: `${fields}, required: false, timeout: 5s` });
 const later = (fields: string): Setup => ({
   file: `prerequisites: { it: { ${fields} } }\nservices: [corosync, pacemaker, { unit: a, requires: [it] }]`,
 });
-const checks = { checkPrerequisites, checkCommands, checkCorosyncConfig, checkOptionalPrerequisites };
+const checks = {
+  checkPrerequisites: checkPrerequisitesAtNextBoot,
+  checkCommands: checkCommandPrerequisites,
+  checkCorosyncConfig,
+  checkOptionalPrerequisites,
+};
 
 it.each<[Setup, string[]]>([
   [{ it: 'path: /gone' }, ['checkPrerequisites']],
@@ -31,7 +43,7 @@ it.each<[Setup, string[]]>([
   [later('path: /gone, required: false, timeout: 5s'), []],
 ])('%j concerns only %j', async (setup, names) => {
   for (const [name, check] of Object.entries(checks))
-    expect((await wordsOf(setup, check)) !== 'passed', name).toBe(names.includes(name));
+    expect((await summarizeCheck(setup, check)) !== 'passed', name).toBe(names.includes(name));
 });
 
 it.each([
@@ -41,7 +53,7 @@ it.each([
   ['command: [probe]', 15_001, 'unknown'],
 ])('%s after a wait of %d ms: %s', async (fields, waitedMs, answer) => {
   const units = { 'a.service': { inactiveEnterAt: 1 } };
-  expect(await answerOf({ it: fields, enabled: ['a.service'], units, lastBoot: 'met', waitedMs })).toBe(answer);
+  expect(await forecastCode({ it: fields, enabled: ['a.service'], units, lastBoot: 'met', waitedMs })).toBe(answer);
 });
 
 it.each([
@@ -50,13 +62,16 @@ it.each([
   [{ spawnError: 'ENOENT' }, false, 'cannot-know: systemd-tmpfiles is not installed'],
 ])('a tool that answers %j raises no alarm', async (answer, isQuick, words) => {
   expect(
-    await wordsOf({ it: 'path: /tmp/a', isQuick, commands: { 'systemd-tmpfiles': answer } }, checkPrerequisites),
+    await summarizeCheck(
+      { it: 'path: /tmp/a', isQuick, commands: { 'systemd-tmpfiles': answer } },
+      checkPrerequisitesAtNextBoot,
+    ),
   ).toContain(words);
 });
 
 it('says whether muster or corosync would wait', async () => {
   const setup = { it: 'path: /gone', commands: { 'corosync -t': { exitCode: 8 } } };
-  expect((await askNode(setup, checkPrerequisites)).results).toMatchObject([
+  expect((await askNode(setup, checkPrerequisitesAtNextBoot)).results).toMatchObject([
     { prerequisite: 'it', nextBoot: { names: ['it'], waiter: 'muster' } },
   ]);
   expect((await askNode(setup, checkCorosyncConfig)).results).toMatchObject([{ nextBoot: { waiter: 'corosync' } }]);
@@ -67,14 +82,14 @@ it.each([
   ['it', 'warning', 'cannot-know', { nextBoot: { is: 'unknown' } }],
   ['other', 'error', 'passed', {}],
 ] as const)('a finding about %s with the severity %s ends as %s', async (prerequisite, severity, status, effect) => {
-  const check = ofPrerequisites(() => [{ code: 'circular', severity, message: '', remedy: '', prerequisite }]);
+  const check = toPrerequisiteBootCheck(() => [{ code: 'circular', severity, message: '', remedy: '', prerequisite }]);
   expect(await askNode({}, check)).toMatchObject({ status, results: [effect] });
 });
 
 describe('an optional prerequisite', () => {
   it('that would be lost is named with its remedy, and raises no alarm', async () => {
     expect(
-      await nextBootOf({ ...optional('unit: a'), units: { 'a.service': { ...up, unitFileState: 'disabled' } } }),
+      await forecastSetup({ ...optional('unit: a'), units: { 'a.service': { ...up, unitFileState: 'disabled' } } }),
     ).toMatchObject({
       outcome: 'unknown',
       summary: 'this node may start without it',
@@ -94,11 +109,13 @@ describe('an optional prerequisite', () => {
   });
 
   it.each(['ping: nas', 'http: "http://nas/"', 'resolve: nas', 'peers: all'])('is not probed with %s', async fields => {
-    expect(await wordsOf({ ...optional(fields), lastBoot: 'skipped' }, checkOptionalPrerequisites)).toBe('passed');
+    expect(await summarizeCheck({ ...optional(fields), lastBoot: 'skipped' }, checkOptionalPrerequisites)).toBe(
+      'passed',
+    );
   });
 
   it('does not run its command', async () => {
-    expect((await nextBootOf(optional('command: [probe]'))).calls).not.toContain('probe');
+    expect((await forecastSetup(optional('command: [probe]'))).calls).not.toContain('probe');
   });
 
   it('that a unit attaches is lost with that unit, and not with a new one', async () => {
@@ -110,8 +127,8 @@ describe('an optional prerequisite', () => {
       written: new Map(),
       notes: true,
     };
-    expect(await answerOf(setup)).toBe('starts');
-    expect(await answerOf({ ...setup, changed: ['/etc/systemd/system/b.service'] })).toBe('starts');
-    expect(await answerOf({ ...setup, enabled: [] })).toBe('unknown');
+    expect(await forecastCode(setup)).toBe('starts');
+    expect(await forecastCode({ ...setup, changed: ['/etc/systemd/system/b.service'] })).toBe('starts');
+    expect(await forecastCode({ ...setup, enabled: [] })).toBe('unknown');
   });
 });

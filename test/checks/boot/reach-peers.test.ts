@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
-import { checkVotes, checkWayToPeers } from '../../../src/checks/boot/reach-peers.ts';
+import { checkQuorumAfterReboot, checkRoutesToPeers } from '../../../src/checks/boot/reach-peers.ts';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
 import { cmap, conf, network, networkFile, ring } from './support/ring.ts';
-import { answerOf, merged, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
+import { forecastCode, mergeSetups, summarizeCheck, type Setup } from '../../outlook/support/running-node.ts';
 
 /** n2 has left. `present` are the ids of the members, and `needed` is the quorum. */
 function withoutPeer(option: string, present: readonly number[], needed: number): Setup {
   const votes = `Quorate: ${present.length >= needed ? 'Yes' : 'No'}\nExpected votes: ${present.length + 1}\nTotal votes: ${present.length}\nQuorum: ${needed}\n`;
   const rows = present.map(id => ` ${id} 1 n${id}${id === 1 ? ' (local)' : ''}\n`).join('');
   return {
-    files: { [usualConf]: conf.replace('quorum {', `quorum {\n${option}`) },
+    files: { [defaultCorosyncConfPath]: conf.replace('quorum {', `quorum {\n${option}`) },
     commands: {
       'corosync-cmapctl': { stdout: cmap.replace(/joined\n$/, 'left\n') },
       'corosync-quorumtool': { stdout: votes + rows },
@@ -29,7 +29,7 @@ it.each<[string, string, Setup]>([
   ['a prefix without the peer', 'network-not-saved', { files: { [networkFile]: narrow } }],
   ['that prefix and a gateway', 'unknown', { files: { [networkFile]: `${narrow}Gateway=10.77.0.1\n` } }],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf(merged(ring, setup))).toBe(answer);
+  expect(await forecastCode(mergeSetups(ring, setup))).toBe(answer);
 });
 
 const lone = withoutPeer('', [1], 2);
@@ -47,12 +47,12 @@ it.each<[string, RegExp, Setup]>([
   ],
   ['an answer without votes', /^cannot-know/, { commands: { 'corosync-quorumtool': {} } }],
 ])('the votes of %s', async (_, words, setup) => {
-  expect(await wordsOf(merged(merged(ring, lone), setup), checkVotes)).toMatch(words);
+  expect(await summarizeCheck(mergeSetups(mergeSetups(ring, lone), setup), checkQuorumAfterReboot)).toMatch(words);
 });
 
 it('does not finish while corosync hangs', async () => {
-  const setup = merged(merged(ring, lone), { commands: { 'corosync-quorumtool': { takes: Infinity } } });
-  await expect(wordsOf(setup, checkVotes)).rejects.toThrow('no answer');
+  const setup = mergeSetups(mergeSetups(ring, lone), { commands: { 'corosync-quorumtool': { takes: Infinity } } });
+  await expect(summarizeCheck(setup, checkQuorumAfterReboot)).rejects.toThrow('no answer');
 });
 
 const twoRings = (address: string): Setup => ({
@@ -73,5 +73,5 @@ it.each<[string, RegExp, Setup]>([
   ['a second ring that comes back', /^passed/, twoRings('10.78.0.11')],
   ['one ring without its route and one without its address', /^failed/, twoRings('10.78.0.99')],
 ])('the way to the peer with %s', async (_, words, setup) => {
-  expect(await wordsOf(merged(ring, setup), checkWayToPeers)).toMatch(words);
+  expect(await summarizeCheck(mergeSetups(ring, setup), checkRoutesToPeers)).toMatch(words);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { checkResourceNetwork } from '../../../src/checks/boot/resource-network.ts';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { askNode, merged, nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
+import { askNode, forecastSetup, mergeSetups, type Setup } from '../../outlook/support/running-node.ts';
 import { avoids } from '../../support/cib-configuration.ts';
 import { bans, cibOf, crmMonOf, runs } from '../cluster/resources/support/cluster.ts';
 import { primitive } from '../support/cib.ts';
@@ -16,7 +16,7 @@ function site(resources: string, constraints = ''): Setup {
     besides: constraints && bans(['app-avoids-n1', 'app', 'n1']),
     shown: runs('app', 'n2'),
   };
-  return merged(ring, {
+  return mergeSetups(ring, {
     links: { lo: [], eth1: [{ local: '10.77.0.100', prefixlen: 24 }], eth0: [{ local: '10.77.0.11', prefixlen: 24 }] },
     files: { [cibPath]: cibOf(cluster), [state]: `NETWORK_FILE=${networkFile}`, '/etc/hosts': '10.99.0.1 router' },
     commands: {
@@ -78,11 +78,11 @@ it.each<[string, string, Setup, RegExp]>([
   ['an old fence device', primitive('app', 'stonith:fence_ipmilan', { ipaddr: 'router' }), {}, noGateway],
   ['a resource of another node', ping(), site(ping(), avoids('app', 'n1')), fine],
 ])('%s', async (_, resources, setup, words) => {
-  const { status, results } = await askNode(merged(site(resources), setup), checkResourceNetwork);
+  const { status, results } = await askNode(mergeSetups(site(resources), setup), checkResourceNetwork);
   expect(`${status} ${JSON.stringify(results)}`).toMatch(words);
 });
 
 it('is part of the forecast', async () => {
   const files = { '/usr/lib/ocf/resource.d/heartbeat/ping': '' };
-  expect((await nextBootOf(merged(site(ping()), { files }))).unknown.join()).toContain('app: a route');
+  expect((await forecastSetup(mergeSetups(site(ping()), { files }))).unknown.join()).toContain('app: a route');
 });

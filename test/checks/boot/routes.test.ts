@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { nextHopTo, routeTo } from '../../../src/checks/boot/routes.ts';
-import { savedSettingsOf } from '../../../src/outlook/network/network.ts';
-import { askNode, merged, type Setup } from '../../outlook/support/running-node.ts';
+import { createRouteRequirement, findNextHop } from '../../../src/checks/boot/routes.ts';
+import { readSavedLinkSettings } from '../../../src/outlook/network/network.ts';
+import { askNode, mergeSetups, type Setup } from '../../outlook/support/running-node.ts';
 import { network, networkFile, ring } from './support/ring.ts';
 
 const gateway = 'Gateway=10.77.0.1\n';
@@ -36,13 +36,13 @@ it.each<[string, string, boolean | undefined, Setup?]>([
   ['that gateway on an unused card', gateway, true, rival([otherFile], 'fe80::1')],
 ])('settings with %s', async (...[, lines, expected, more = {}]) => {
   const commands = { 'ip route get 10.99.0.1': { stdout: '10.99.0.1 via 10.77.0.1 dev eth0 src 10.77.0.11' } };
-  const setup = merged(
-    merged({ ...ring, commands, changed: [networkFile] }, { files: { [networkFile]: network + lines } }),
+  const setup = mergeSetups(
+    mergeSetups({ ...ring, commands, changed: [networkFile] }, { files: { [networkFile]: network + lines } }),
     more,
   );
   const isSaved = await askNode(setup, async node => {
-    const thing = await routeTo('10.99.0.1', (await nextHopTo('10.99.0.1', node))!, node);
-    return thing.isConfiguredIn((await savedSettingsOf(thing.link, node))!);
+    const thing = await createRouteRequirement('10.99.0.1', (await findNextHop('10.99.0.1', node))!, node);
+    return thing.isConfiguredIn((await readSavedLinkSettings(thing.link, node))!);
   });
   expect(isSaved).toBe(expected);
 });
@@ -52,7 +52,9 @@ it.each([
   ['fd00::1', false],
 ])('a router advertises the gateway %s: %s', async (via, expected) => {
   const isSaved = await askNode(ring, async node =>
-    (await routeTo('fd99::1', { link: 'eth0', via }, node)).isConfiguredIn((await savedSettingsOf('eth0', node))!),
+    (await createRouteRequirement('fd99::1', { link: 'eth0', via }, node)).isConfiguredIn(
+      (await readSavedLinkSettings('eth0', node))!,
+    ),
   );
   expect(isSaved).toBe(expected);
 });

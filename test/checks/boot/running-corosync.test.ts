@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import {
-  cmapCommand,
+  corosyncCmapctlCommand,
+  getCorosyncNodeName,
+  getLastReloadStatus,
+  getRingPort,
   hasSeenNoPeer,
-  joinedIds,
-  lastReload,
-  nameOf,
-  portOf,
-  runningRing,
+  listJoinedNodeIds,
+  readCorosyncMembership,
 } from '../../../src/checks/boot/running-corosync.ts';
-import { askNode, merged, type Setup } from '../../outlook/support/running-node.ts';
+import { askNode, mergeSetups, type Setup } from '../../outlook/support/running-node.ts';
 import { afterReload, cmap, ring, socketLine } from './support/ring.ts';
 
 const settings = new Map([
@@ -22,11 +22,11 @@ const settings = new Map([
 ]);
 
 test('a node without a name is called by its address, or by its id', () => {
-  expect(['1', '2', '3'].map(id => nameOf(id, settings))).toEqual(['n1', '10.77.0.12', 'node 3']);
+  expect(['1', '2', '3'].map(id => getCorosyncNodeName(id, settings))).toEqual(['n1', '10.77.0.12', 'node 3']);
 });
 
 test('only the status of a member says that it has joined', () => {
-  expect(joinedIds(settings)).toEqual(['1']);
+  expect(listJoinedNodeIds(settings)).toEqual(['1']);
 });
 
 test.each<[string, [string, string][], number]>([
@@ -34,11 +34,11 @@ test.each<[string, [string, string][], number]>([
   ['corosync 2', [['totem.rrp_mode', 'passive']], 5405],
   ['a port of its own', [['totem.interface.1.mcastport', '6000']], 6000],
 ])('the port of the second ring with %s', (_, totem, port) => {
-  expect(portOf(1, new Map(totem))).toBe(port);
+  expect(getRingPort(1, new Map(totem))).toBe(port);
 });
 
 test('asks for every section that is compared', () => {
-  expect(cmapCommand.join(' ')).toBe(
+  expect(corosyncCmapctlCommand.join(' ')).toBe(
     'corosync-cmapctl totem. quorum. nodelist. system. nozzle. resources.watchdog_ config. runtime.members. runtime.totem.pg.mrp.srp.members. runtime.votequorum.',
   );
 });
@@ -51,10 +51,10 @@ test.each([
   ['1', '1', 'failed'],
 ])('a reload with the progress %j and the status %j: %s', (progress, status, result) => {
   const keys = Object.entries({ 'config.totemconfig_reload_in_progress': progress, 'config.reload_status': status });
-  expect(lastReload(new Map(keys.filter(([, value]) => value !== '')))).toBe(result);
+  expect(getLastReloadStatus(new Map(keys.filter(([, value]) => value !== '')))).toBe(result);
 });
 
-const answering = (stdout: string): Setup => merged(ring, { commands: { 'corosync-cmapctl': { stdout } } });
+const answering = (stdout: string): Setup => mergeSetups(ring, { commands: { 'corosync-cmapctl': { stdout } } });
 
 test.each<[string, Setup, string | undefined, boolean]>([
   ['two nodes', ring, '10.77.0.12', false],
@@ -66,7 +66,7 @@ test.each<[string, Setup, string | undefined, boolean]>([
   ['a cluster of one', {}, undefined, false],
   ['a remote node', { ...ring, file: 'services: [pacemaker_remote]' }, undefined, false],
 ])('the peers of %s', async (_, setup, address, isAlone) => {
-  expect((await askNode(setup, runningRing))?.peers[0]?.addresses.get(0)).toBe(address);
+  expect((await askNode(setup, readCorosyncMembership))?.peers[0]?.addresses.get(0)).toBe(address);
   expect(await askNode(setup, hasSeenNoPeer)).toBe(isAlone);
 });
 
@@ -82,6 +82,6 @@ test.each([
     ...afterReload(),
     'corosync-cfgtool -s': { stdout: `ID 1, transport ${transport}` },
   };
-  const found = (await askNode(merged(ring, { commands }), runningRing))!;
-  expect([portOf(0, found.settings), found.doubt !== undefined]).toEqual([port, hasDoubt]);
+  const found = (await askNode(mergeSetups(ring, { commands }), readCorosyncMembership))!;
+  expect([getRingPort(0, found.settings), found.doubt !== undefined]).toEqual([port, hasDoubt]);
 });

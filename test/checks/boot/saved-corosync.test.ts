@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { checkRingSettings } from '../../../src/checks/boot/saved-corosync.ts';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
+import { checkSavedCorosyncSettings } from '../../../src/checks/boot/saved-corosync.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
 import { afterReload, cmap, conf, key, ring } from './support/ring.ts';
-import { answerOf, merged, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
+import { forecastCode, mergeSetups, summarizeCheck, type Setup } from '../../outlook/support/running-node.ts';
 
 const edit = (old: string, text: string): Setup => ({
-  files: { [usualConf]: conf.replace(old, text) },
-  changed: [usualConf],
+  files: { [defaultCorosyncConfPath]: conf.replace(old, text) },
+  changed: [defaultCorosyncConfPath],
 });
 const inTotem = (line: string): Setup => edit('secauth: on', `secauth: on\n${line}`);
 const alone = 'would-not-join';
@@ -39,7 +39,7 @@ it.each<[string, string, Setup]>([
   ['another name of the cluster', 'unknown', edit('lab', 'prod')],
   ['a new key without a note of the old one', 'unknown', { changed: [key] }],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf(merged(ring, setup))).toBe(answer);
+  expect(await forecastCode(mergeSetups(ring, setup))).toBe(answer);
 });
 
 const reloaded = afterReload();
@@ -128,7 +128,7 @@ it.each<[string, RegExp, Setup]>([
     },
   ],
 ])('the comparison of %s gives %s', async (_, words, setup) => {
-  expect(await wordsOf(merged(ring, setup), checkRingSettings)).toMatch(words);
+  expect(await summarizeCheck(mergeSetups(ring, setup), checkSavedCorosyncSettings)).toMatch(words);
 });
 
 it.each<[string, string, Setup]>([
@@ -148,13 +148,15 @@ it.each<[string, string, Setup]>([
     'starts',
     {
       ...running(cmap.replace(/.*secauth.*/, '')),
-      files: { [key]: 'other', [usualConf]: conf.replace('secauth: on', '') },
+      files: { [key]: 'other', [defaultCorosyncConfPath]: conf.replace('secauth: on', '') },
     },
   ],
   ['is newer than a reload', 'unknown', { commands: reloaded }],
 ])('a key that %s: %s', async (_, answer, setup) => {
   const written = new Map<string, string>();
-  await answerOf({ ...ring, written, notes: true });
+  await forecastCode({ ...ring, written, notes: true });
   expect([...written.values()].join()).not.toContain('secret');
-  expect(await answerOf(merged(ring, { written, changed: [key], files: { [key]: 'other' }, ...setup }))).toBe(answer);
+  expect(await forecastCode(mergeSetups(ring, { written, changed: [key], files: { [key]: 'other' }, ...setup }))).toBe(
+    answer,
+  );
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { goodStartPath, readNote } from '../../../src/checks/boot/start-note.ts';
+import { goodStartRecordPath, readGoodStartRecord } from '../../../src/checks/boot/start-note.ts';
 import { askNode } from '../../outlook/support/running-node.ts';
 
 const record = { schema: 'muster.good-start/1', start: 'a', bootId: 'b', states: { '/etc/hosts': 'c' } };
@@ -9,5 +9,5 @@ it.each([
   ['ignores a truncated record', '{"schema":', undefined],
   ['ignores a record of another schema', JSON.stringify({ ...record, schema: 'muster.good-start/2' }), undefined],
 ])('%s', async (_, text, expected) => {
-  expect(await askNode({ files: { [goodStartPath]: text } }, readNote)).toEqual(expected);
+  expect(await askNode({ files: { [goodStartRecordPath]: text } }, readGoodStartRecord)).toEqual(expected);
 });

@@ -1,7 +1,12 @@
 import { beforeEach, expect, it } from 'vitest';
-import { checkHold, checkLastStart, checkServicesLoad, vitalServices } from '../../../src/checks/boot/starter.ts';
+import {
+  checkLastStartSucceeded,
+  checkRejoinGuardHold,
+  checkServicesLoad,
+  listEssentialServices,
+} from '../../../src/checks/boot/starter.ts';
 import type { RejoinGuard } from '../../../src/engine/guard.ts';
-import { nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
+import { forecastSetup, type Setup } from '../../outlook/support/running-node.ts';
 import { goodBoot } from '../../report/support/runs.ts';
 import { reportOf } from '../../report/support/stream.ts';
 import { ChangingNode } from '../support/changing-node.ts';
@@ -30,12 +35,12 @@ it.each<[string, string, Setup]>([
     },
   ],
 ])('without an enabled muster: %s, %s (%#)', async (outcome, words, setup) => {
-  expect(await nextBootOf(setup)).toMatchObject({ outcome, summary: expect.stringContaining(words) });
+  expect(await forecastSetup(setup)).toMatchObject({ outcome, summary: expect.stringContaining(words) });
 });
 
 it('only required services up to pacemaker can keep the cluster down', () => {
   const file = 'services: [a, { unit: b, required: false }, corosync, pacemaker, c]';
-  expect(vitalServices(config(file))).toEqual(['a.service', 'corosync.service', 'pacemaker.service']);
+  expect(listEssentialServices(config(file))).toEqual(['a.service', 'corosync.service', 'pacemaker.service']);
 });
 
 it.each([
@@ -68,8 +73,8 @@ it.each([
   [{ held, trouble: 'full' }, 'active', 'failed'],
 ] as const)('a guard with %j whose unit is %s: %s', async (seen, activeState, status) => {
   node.units['muster-guard.service'] = { activeState };
-  const guard = { look: () => Promise.resolve(seen) } as unknown as RejoinGuard;
-  expect((await checkHold({ ...(await node.bootNode()), guard })).status).toBe(status);
+  const guard = { previewDecision: () => Promise.resolve(seen) } as unknown as RejoinGuard;
+  expect((await checkRejoinGuardHold({ ...(await node.bootNode()), guard })).status).toBe(status);
 });
 
 it.each([
@@ -82,8 +87,8 @@ it.each([
   async (outcome, activeState, inactiveExitAt, status) => {
     node.units['pacemaker.service'] = { activeState, inactiveExitAt };
     const run = { ...reportOf(goodBoot()), outcome, startedAt: new Date(100).toISOString(), durationMs: 200 };
-    expect((await checkLastStart({ ...(await node.bootNode()), lastBootRun: () => Promise.resolve(run) })).status).toBe(
-      status,
-    );
+    expect(
+      (await checkLastStartSucceeded({ ...(await node.bootNode()), lastBootRun: () => Promise.resolve(run) })).status,
+    ).toBe(status);
   },
 );

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { answerOf, nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
+import { forecastCode, forecastSetup, type Setup } from '../../outlook/support/running-node.ts';
 import { appUnit, avoiding, fs, inStandby, site, together, unitFile } from './support/resource-site.ts';
 
 const says = (stderr: string): Setup => ({ commands: { '…systemd-analyze verify': { exitCode: 1, stderr } } });
@@ -46,7 +46,7 @@ it.each<[string, string, Setup]>([
   ['no tool', 'unknown', { commands: { unshare: { exitCode: undefined, spawnError: 'ENOENT' } } }],
   ['a slow tool', 'unknown', { commands: { unshare: { takes: Infinity } } }],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf(setup)).toBe(answer);
+  expect(await forecastCode(setup)).toBe(answer);
 });
 
 it.each([
@@ -61,6 +61,6 @@ it.each([
     /--man=no --generators=yes "\$@" sh srv.mount default.target corosync.service .* app.service$/,
   ],
 ])('systemd-analyze %s', async (_, part) => {
-  const { calls } = await nextBootOf(together(site(fs + appUnit), unitFile('[Unit]\nRequires=srv.mount')));
+  const { calls } = await forecastSetup(together(site(fs + appUnit), unitFile('[Unit]\nRequires=srv.mount')));
   expect(calls.find(call => call.includes('systemd-analyze'))).toMatch(part);
 });

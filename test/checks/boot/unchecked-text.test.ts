@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import {
-  uncheckedEnvironment,
-  uncheckedFstab,
-  uncheckedScript,
-  uncheckedUdevRules,
-  uncheckedUnit,
-  withoutLayout,
+  extractUdevNamingRules,
+  extractUncheckedFstabEntries,
+  stripCommentsAndWhitespace,
+  stripHarmlessEnvironmentVariables,
+  stripHarmlessUnitSettings,
+  stripScriptComments,
 } from '../../../src/checks/boot/unchecked-text.ts';
 
 const words = (text: string): string[] => text.split(/\s+/);
@@ -16,15 +16,15 @@ it.each([
   ['a \\\n\nb', 'a \\\n\nb'],
   ['# a \\\n\nb', 'b'],
 ])('%j without its layout is %j', (text, part) => {
-  expect(withoutLayout(text)).toBe(part);
+  expect(stripCommentsAndWhitespace(text)).toBe(part);
 });
 
 it('only comments and empty lines of a script do not count', () => {
-  expect(uncheckedScript('#!/bin/sh\r\n  # a\n\n  b \\\n# c\n;;\n')).toBe('#!/bin/sh\r\n  b \\\n# c\n;;');
+  expect(stripScriptComments('#!/bin/sh\r\n  # a\n\n  b \\\n# c\n;;\n')).toBe('#!/bin/sh\r\n  b \\\n# c\n;;');
 });
 
 it('only the rules of udev that give names count', () => {
-  expect(uncheckedUdevRules('NAME="a"\nMODE="0600"\nNAME:="b"\nSYMLINK+="c"')).toBe(
+  expect(extractUdevNamingRules('NAME="a"\nMODE="0600"\nNAME:="b"\nSYMLINK+="c"')).toBe(
     'NAME="a"\nNAME:="b"\nSYMLINK+="c"',
   );
 });
@@ -36,7 +36,7 @@ describe('a unit', () => {
       SyslogFacility SyslogLevel LogLevelMax LogRateLimitIntervalSec LogRateLimitBurst MemoryAccounting TasksAccounting
       IOAccounting IPAccounting IOWeight`),
   )('may change %s', key => {
-    expect(uncheckedUnit(`[Unit]\n[Install]\n[Service]\n${key}=1\n${key} = 2`)).toBe('');
+    expect(stripHarmlessUnitSettings(`[Unit]\n[Install]\n[Service]\n${key}=1\n${key} = 2`)).toBe('');
   });
 
   it.each([
@@ -46,15 +46,15 @@ describe('a unit', () => {
     'Restart=no \\\nRestartSec=1',
     'Description=a \\\n[Service]',
   ])('is not checked with %j', line => {
-    expect(uncheckedUnit(`[Service]\n${line}`)).toBe(line);
+    expect(stripHarmlessUnitSettings(`[Service]\n${line}`)).toBe(line);
   });
 
   it.each(words('Requires BindsTo Conflicts ConditionHost AssertHost DefaultDependencies'))('has %s in [Unit]', key => {
-    expect(uncheckedUnit(`[Unit]\n${key}=a\n[Service]\n${key}=b`)).toBe(`${key}=a\n[Service]${key}=b`);
+    expect(stripHarmlessUnitSettings(`[Unit]\n${key}=a\n[Service]\n${key}=b`)).toBe(`${key}=a\n[Service]${key}=b`);
   });
 
   it('has changed if it loses a heading', () => {
-    expect(uncheckedUnit('User=a\n[Unit]\nUser=a')).toBe('[]User=a\n[Unit]User=a');
+    expect(stripHarmlessUnitSettings('User=a\n[Unit]\nUser=a')).toBe('[]User=a\n[Unit]User=a');
   });
 });
 
@@ -68,11 +68,11 @@ it.each([
     line,
   ]),
 ])('the unchecked part of the variable %s is %j', (line, part) => {
-  expect(uncheckedEnvironment(line)).toBe(part);
+  expect(stripHarmlessEnvironmentVariables(line)).toBe(part);
 });
 
 describe('/etc/fstab', () => {
-  const partOf = (text: string) => uncheckedFstab(text, new Set(['data.mount']));
+  const partOf = (text: string) => extractUncheckedFstabEntries(text, new Set(['data.mount']));
 
   it.each([
     ' # a\n\r\n',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mayHaveLostUnit } from '../../../src/checks/boot/unit-changes.ts';
+import { mayHaveLostUnitSinceBoot } from '../../../src/checks/boot/unit-changes.ts';
 import { askNode, type Setup } from '../../outlook/support/running-node.ts';
 
 const inFolder = (name: string): string => `/etc/systemd/system/${name}`;
@@ -35,5 +35,5 @@ it.each<[string, boolean, string[] | undefined, Setup]>([
   ['a changed folder of links without a note', true, undefined, changed('multi-user.target.wants')],
   ['a changed unit without a note', true, undefined, changed('a.service')],
 ])('%s may lose something: %s', async (_, mayLose, atBoot, setup) => {
-  expect(await askNode(setup, node => mayHaveLostUnit(atBoot?.map(inFolder), 0, node))).toBe(mayLose);
+  expect(await askNode(setup, node => mayHaveLostUnitSinceBoot(atBoot?.map(inFolder), 0, node))).toBe(mayLose);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { answerOf, type Setup } from '../../outlook/support/running-node.ts';
+import { forecastCode, type Setup } from '../../outlook/support/running-node.ts';
 import { appUnit, avoiding, fs, site, together, unitFile, verdictOn, type Row } from './support/resource-site.ts';
 
 const dropIn = '/etc/systemd/system/corosync.service.d/site.conf';
@@ -73,7 +73,7 @@ it.each<[string, string, Setup]>([
   ['a required oneshot that has ended', 'starts', requires('a.service', 'inactive')],
   ['a required device that is missing', fails, requires('dev-sdx.device', 'inactive')],
 ])('corosync.service with %s: %s', async (_, answer, setup) => {
-  expect(await answerOf(setup)).toBe(answer);
+  expect(await forecastCode(setup)).toBe(answer);
 });
 
 it.each<Row>([

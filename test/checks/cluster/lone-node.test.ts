@@ -1,19 +1,23 @@
 import { expect, test } from 'vitest';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
-import { droppedByDevice, onSampleFile, unconnectedRemote } from '../../../src/checks/cluster/lone-node.ts';
-import type { Obstacle } from '../../../src/messages/findings.ts';
-import type { QuorumAfter } from '../../../src/services/quorum-after.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
+import {
+  detectLoopbackCluster,
+  detectQdeviceDisconnects,
+  detectUnconnectedRemoteNode,
+} from '../../../src/checks/cluster/lone-node.ts';
+import type { ClusterObstacle } from '../../../src/messages/findings.ts';
+import type { VotesAfterLeaving } from '../../../src/services/quorum-after.ts';
 import { createWorld, type World } from '../../engine/support/world.ts';
 import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
 import { viewOf } from './resources/support/cluster.ts';
 
 function worldWith(conf: string): World {
   const world = createWorld({ needs: {}, daemons: {}, units: [], cluster: {}, cmdline: '' });
-  world.host.files.put(usualConf, { text: conf });
+  world.host.files.put(defaultCorosyncConfPath, { text: conf });
   return world;
 }
 
-const alone: QuorumAfter = {
+const alone: VotesAfterLeaving = {
   ...{ own: 1, address: '127.0.0.1', staying: [], totalVotes: 1, remainingVotes: 0, expectedVotes: 1, quorum: 1 },
   ...{ isQuorateNow: true, hasTieBreaker: false },
 };
@@ -33,7 +37,7 @@ test.each([
   ['the sample file after its logging section', `logging {\n}\n${sample}`, undefined, 'ring-loopback'],
   ['a cluster of one node and a remote node', ownFile, withRemoteNode, undefined],
 ])('a node on 127.0.0.1 with %s', async (_, conf, view, code) => {
-  expect((await onSampleFile(alone, view, worldWith(conf).ports))?.code).toBe(code);
+  expect((await detectLoopbackCluster(alone, view, worldWith(conf).ports))?.code).toBe(code);
 });
 
 const dropped = 'Unhandled error when reading from server. Disconnecting from server';
@@ -47,17 +51,17 @@ test.each([
   const world = worldWith(corosyncConf(2).replace('two_node: 1', 'device {\nmodel: net\n}'));
   world.journal = log.join('\n');
   world.host.commands.answer(['corosync-qdevice-tool', '-s'], { stdout: `QNetd host: q:5403\nState: ${state}\n` });
-  const found = await world.host.clock.run(droppedByDevice(world.ports, new AbortController().signal));
+  const found = await world.host.clock.run(detectQdeviceDisconnects(world.ports, new AbortController().signal));
   expect(found?.code).toBe(code);
 });
 
-async function droppedBy(conf: string): Promise<Obstacle | undefined> {
+async function droppedBy(conf: string): Promise<ClusterObstacle | undefined> {
   const world = worldWith(conf);
   world.journal = `${dropped}\n${dropped}`;
   world.host.commands.answer(['corosync-qdevice-tool', '-s'], {
     stdout: 'QNetd host: arbiter:5403\nState: Connecting\n',
   });
-  return world.host.clock.run(droppedByDevice(world.ports, new AbortController().signal));
+  return world.host.clock.run(detectQdeviceDisconnects(world.ports, new AbortController().signal));
 }
 
 test('a quorum server that hangs up is named without its port, and keeps no resource from starting', async () => {
@@ -72,7 +76,7 @@ test('a quorum server is not checked once corosync.conf has no device', async ()
 });
 
 test('the sample file keeps no resource from starting', async () => {
-  expect(await onSampleFile(alone, undefined, worldWith(sample).ports)).toMatchObject({ blocks: false });
+  expect(await detectLoopbackCluster(alone, undefined, worldWith(sample).ports)).toMatchObject({ blocks: false });
 });
 
 const listening = '0: 00000000:0C31 00000000:0000 0A';
@@ -82,7 +86,7 @@ async function onRemoteNode(
   sockets: string | undefined,
   age: number,
   hostname?: string,
-): Promise<Obstacle | undefined> {
+): Promise<ClusterObstacle | undefined> {
   const { host, ports } = worldWith('');
   await host.files.remove('/proc');
   if (sockets !== undefined) host.files.put('/proc/net/tcp', { text: sockets });
@@ -92,7 +96,7 @@ async function onRemoteNode(
   const activeEnterAt = 100_000;
   const details = await host.clock.run(ports.systemd.details('pacemaker_remote.service'));
   const systemd = { ...ports.systemd, details: () => Promise.resolve({ ...details, activeEnterAt }) };
-  return unconnectedRemote({ ...ports, systemd, clock: { ...ports.clock, now: () => activeEnterAt + age } });
+  return detectUnconnectedRemoteNode({ ...ports, systemd, clock: { ...ports.clock, now: () => activeEnterAt + age } });
 }
 
 test.each([

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
-import type { CrmView } from '../../../src/cluster/crm-mon.ts';
-import { missingPeers, withoutQuorum } from '../../../src/checks/cluster/missing-peers.ts';
-import type { Obstacle } from '../../../src/messages/findings.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
+import type { CrmMonStatus } from '../../../src/cluster/crm-mon.ts';
+import { explainMissingPeers, simulateNoQuorumWarning } from '../../../src/checks/cluster/missing-peers.ts';
+import type { ClusterObstacle } from '../../../src/messages/findings.ts';
 import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
@@ -17,7 +17,7 @@ interface Situation {
   readonly waits?: boolean;
   /** The hosts of the peers that answer on the network. */
   readonly alive?: readonly string[];
-  readonly view?: CrmView;
+  readonly view?: CrmMonStatus;
   /** What corosync-cmapctl says about the members that corosync has seen. */
   readonly runtime?: string;
   readonly log?: string;
@@ -31,14 +31,14 @@ function quorumText(members: number, expected: number, quorum: number): string {
 }
 
 /** By default, n1 is alone and without quorum in a cluster of three, whose other nodes are silent. */
-async function obstaclesIn(situation: Situation): Promise<Obstacle[]> {
+async function obstaclesIn(situation: Situation): Promise<ClusterObstacle[]> {
   const { conf = corosyncConf(3), members = [1], expected = 3, quorum = 2, alive = [], view } = situation;
   const { waits = false, runtime = '', log = '' } = situation;
   const host = createVirtualHost({
     otherCommands: ([program]) => (program === 'journalctl' ? { stdout: log } : { exitCode: 1 }),
   });
   const { commands, files, network, clock } = host;
-  files.put(usualConf, { text: conf });
+  files.put(defaultCorosyncConfPath, { text: conf });
   for (const peer of [n2, n3]) network.set(`${peer}:2224`, alive.includes(peer) ? 'refused' : 'silent');
   network.setName('n2', [n2]);
   host.links.set('host0', { up: true, carrier: situation.carrier ?? true, addresses: ['10.77.0.11'] });
@@ -53,7 +53,7 @@ async function obstaclesIn(situation: Situation): Promise<Obstacle[]> {
 
   const systemd = createVirtualSystemd(clock, [{ name: 'corosync.service', initially: 'active' }]);
   const views = { view: undefined, askView: () => Promise.resolve(view) };
-  return clock.run(missingPeers(views, { ...host, systemd }, new AbortController().signal));
+  return clock.run(explainMissingPeers(views, { ...host, systemd }, new AbortController().signal));
 }
 
 async function codesIn(situation: Situation): Promise<string[]> {
@@ -64,7 +64,7 @@ async function remedyIn(situation: Situation): Promise<string | undefined> {
   return (await obstaclesIn(situation))[0]?.remedy;
 }
 
-function withN2(state: string, shown = ''): CrmView {
+function withN2(state: string, shown = ''): CrmMonStatus {
   return viewOf({ shown, states: ['expected_up="true"', `online="false" ${state}`] });
 }
 
@@ -140,7 +140,9 @@ describe('more expected votes than nodes', () => {
 
   test('have to be removed from corosync.conf if it sets them', async () => {
     const conf = corosyncConf(3).replace('quorum {', 'quorum {\nexpected_votes: 7');
-    expect(await remedyIn({ ...all, conf })).toBe(`remove expected_votes from ${usualConf} on all nodes; ${lower}`);
+    expect(await remedyIn({ ...all, conf })).toBe(
+      `remove expected_votes from ${defaultCorosyncConfPath} on all nodes; ${lower}`,
+    );
   });
 
   test('are not looked for in another section of corosync.conf', async () => {
@@ -241,7 +243,7 @@ test.each([
   [true, 'peer-unseen', 'corosync does not see n2', 'corosync gets no packets from there'],
   [false, 'peer-silent', 'this node waits for n2', 'there is no answer from n2'],
 ])('a rehearsal with a peer whose answer is %s gives %s', (answers, code, effect, words) => {
-  expect(withoutQuorum({ name: 'n2', answers }, false)).toMatchObject([
+  expect(simulateNoQuorumWarning({ name: 'n2', answers }, false)).toMatchObject([
     { code, blocks: true, effect: `${effect}, so no resource starts`, message: expect.stringContaining(words) },
   ]);
 });

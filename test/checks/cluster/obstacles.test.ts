@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
 import { crmMonCommand } from '../../../src/cluster/crm-mon.ts';
-import { examineRunningNode, findObstacles } from '../../../src/checks/run.ts';
-import type { Obstacle } from '../../../src/messages/findings.ts';
+import { checkRunningNode, findClusterObstacles } from '../../../src/checks/run.ts';
+import type { ClusterObstacle } from '../../../src/messages/findings.ts';
 import type { Report } from '../../../src/report/report.ts';
 import type { StatusDocument } from '../../../src/status/for-programs.ts';
 import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
@@ -204,9 +204,9 @@ test('a missing peer is reported although crm_mon does not answer', async () => 
   expect((await status(machine)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
 });
 
-function obstaclesOn({ world }: CliNode, daemon: string): Promise<Obstacle[]> {
+function obstaclesOn({ world }: CliNode, daemon: string): Promise<ClusterObstacle[]> {
   const running = { units: [`${daemon}.service`], view: undefined };
-  return world.host.clock.run(findObstacles(running, world.ports, new AbortController().signal));
+  return world.host.clock.run(findClusterObstacles(running, world.ports, new AbortController().signal));
 }
 
 test.each([
@@ -218,7 +218,7 @@ test.each([
   const notes: string[] = [];
   const running = { units: ['pacemaker.service'], view: undefined };
 
-  const asking = findObstacles(running, faulty, new AbortController().signal, note => notes.push(note.message));
+  const asking = findClusterObstacles(running, faulty, new AbortController().signal, note => notes.push(note.message));
 
   expect(await host.clock.run(asking)).toEqual([]);
   expect(notes).toEqual([`not checked: the disk of the daemons (${reason})`]);
@@ -309,6 +309,6 @@ test.each([
   });
   const running = { units: ['corosync.service', 'pacemaker.service'], view: undefined };
   const slow = { ...ports, commands: { ...ports.commands, run } };
-  const { failures: unchecked } = await host.clock.run(examineRunningNode(running, slow, new AbortController().signal));
+  const { failures: unchecked } = await host.clock.run(checkRunningNode(running, slow, new AbortController().signal));
   expect(unchecked).toContainEqual(expect.objectContaining({ subject, failure: `no answer from ${program}` }));
 });

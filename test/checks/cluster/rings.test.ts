@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { examineRings } from '../../../src/checks/cluster/rings.ts';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
+import { checkCorosyncRings } from '../../../src/checks/cluster/rings.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 import { cmap, conf } from '../boot/support/ring.ts';
@@ -25,7 +25,7 @@ async function examine({
 }) {
   const host = createVirtualHost({});
   const began = host.clock.now();
-  host.files.put(usualConf, { text });
+  host.files.put(defaultCorosyncConfPath, { text });
   const keys = ['nodelist.', 'runtime.members.', 'runtime.totem.pg.mrp.', 'runtime.votequorum.'];
   host.commands.answer(['corosync-cmapctl', ...keys], { stdout: settings, exitCode });
   host.commands.answer(['corosync-cmapctl', '-m', 'stats', 'stats.knet.'], () => ({
@@ -33,7 +33,7 @@ async function examine({
   }));
   const ports = { ...host, systemd: createVirtualSystemd(host.clock) };
   const { obstacles } = await host.clock.run(
-    examineRings({ units, view: undefined }, ports, new AbortController().signal),
+    checkCorosyncRings({ units, view: undefined }, ports, new AbortController().signal),
   );
   return { obstacles, calls: host.commands.calls.length };
 }

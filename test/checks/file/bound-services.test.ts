@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkBoundServices } from '../../../src/checks/file/bound-services.ts';
+import { checkPrerequisitesBoundToDaemons } from '../../../src/checks/file/bound-services.ts';
 import { pacemaker } from '../../../src/cluster/units.ts';
 import { factsWith } from '../support/looked.ts';
 
@@ -13,5 +13,5 @@ test.each([
     file: `prerequisites: ${entries}`,
     units: { 'store.service': { bindsTo: [pacemaker], ...order } },
   });
-  expect(await checkBoundServices(node)).toHaveLength(count);
+  expect(await checkPrerequisitesBoundToDaemons(node)).toHaveLength(count);
 });

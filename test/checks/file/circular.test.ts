@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { checkResourceCircles, checkStartedWithDaemons } from '../../../src/checks/file/circular.ts';
+import { checkCircularWaitsOnDaemons, checkCircularWaitsOnResources } from '../../../src/checks/file/circular.ts';
 import { cib, primitive } from '../support/cib.ts';
 import { factsWith, type Changes } from '../support/looked.ts';
 
 async function severitiesOf(fields: string, changes: Changes): Promise<string[]> {
   const file = `prerequisites: { it: { ${fields} } }\n${changes.file ?? ''}`;
   const node = factsWith({ ...changes, file });
-  return [...(await checkStartedWithDaemons(node)), ...(await checkResourceCircles(node))].map(
+  return [...(await checkCircularWaitsOnDaemons(node)), ...(await checkCircularWaitsOnResources(node))].map(
     ({ severity }) => severity,
   );
 }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { generatedDropIn } from '../../../src/gate/units.ts';
+import { generatedDropInPath } from '../../../src/gate/units.ts';
 import {
-  checkGap,
-  checkIscsiLogin,
-  checkOptional,
-  checkRequiredTimeouts,
-  checkRequires,
-  checkSleeps,
-  checkTimeouts,
-  isSleep,
-  unitTimeouts,
+  checkExecStartPreSleeps,
+  checkOptionalWithoutTimeout,
+  checkRequiredWithTimeout,
+  checkServiceRequiresField,
+  checkStepsBetweenCorosyncAndPacemaker,
+  checkSystemdStartTimeouts,
+  checkWaitsForIscsiLoginUnit,
+  isSleepCommand,
+  readUnitTimeouts,
 } from '../../../src/checks/file/delays.ts';
 import { findings } from '../support/start-findings.ts';
 import { plainService } from '../../support/unit-details.ts';
@@ -18,7 +18,7 @@ import { factsWith } from '../support/looked.ts';
 describe('a sleep before a service', () => {
   async function remediesOf(unit: string, argv: string[], file = '', dropInPaths: string[] = []): Promise<string[]> {
     const units = { [unit]: { dropInPaths, service: plainService({ execStartPre: [argv] }) } };
-    return (await checkSleeps(factsWith({ file, units }))).map(({ remedy }) => remedy);
+    return (await checkExecStartPreSleeps(factsWith({ file, units }))).map(({ remedy }) => remedy);
   }
   const byPrerequisite = 'add a prerequisite for what it waited for, if there is none; then remove the line';
 
@@ -47,7 +47,7 @@ describe('a sleep before a service', () => {
     const paths = [
       `${folder}/10-a.conf`,
       `${folder}/50-muster.conf`,
-      generatedDropIn('pcsd.service'),
+      generatedDropInPath('pcsd.service'),
       `${folder}/b.conf`,
     ];
     expect(await remediesOf('pcsd.service', ['/bin/sleep', '5'], '', paths)).toEqual([
@@ -63,7 +63,7 @@ describe('a sleep before a service', () => {
     [['/usr/bin/shred', 'sleep 5'], false],
     [['/bin/sh', '-c', 'nosleep 5'], false],
   ])('is recognised in the command %j: %s', (argv, expected) => {
-    expect(isSleep(argv)).toBe(expected);
+    expect(isSleepCommand(argv)).toBe(expected);
   });
 });
 
@@ -72,11 +72,13 @@ describe('the gap between corosync and pacemaker', () => {
 
   it.each(['[corosync, pcsd]', '[pcsd, pacemaker]'])('does not exist with the services %s', async services => {
     const units = running('/usr/local/bin/prepare');
-    expect(await checkGap(factsWith({ file: `services: ${services}`, units }))).toEqual([]);
+    expect(await checkStepsBetweenCorosyncAndPacemaker(factsWith({ file: `services: ${services}`, units }))).toEqual(
+      [],
+    );
   });
 
   it('leaves a sleep to its own finding', async () => {
-    expect(await checkGap(factsWith({ units: running('/bin/sleep', '5') }))).toEqual([]);
+    expect(await checkStepsBetweenCorosyncAndPacemaker(factsWith({ units: running('/bin/sleep', '5') }))).toEqual([]);
   });
 });
 
@@ -98,7 +100,9 @@ describe('a service after pacemaker with requires:', () => {
     ],
   ])('gets a note that names what else waits: %s', (services, message, remedy) => {
     const file = `prerequisites: { data: { path: /srv/ready } }\nservices: [${services}]`;
-    expect(checkRequires(factsWith({ file }))).toEqual([{ code: 'requires', severity: 'note', message, remedy }]);
+    expect(checkServiceRequiresField(factsWith({ file }))).toEqual([
+      { code: 'requires', severity: 'note', message, remedy },
+    ]);
   });
 });
 
@@ -107,7 +111,7 @@ it.each([
   [['a', 'b'], 'the optional prerequisites a and b have no timeout. If one is not met', 'give each a limit'],
 ])('the optional prerequisites %j without a timeout get one note', (names, message, remedy) => {
   const file = `prerequisites: { ${names.map(name => `${name}: { path: /${name}, required: false }`).join(', ')} }`;
-  expect(checkOptional(factsWith({ file }))).toMatchObject([
+  expect(checkOptionalWithoutTimeout(factsWith({ file }))).toMatchObject([
     { message: expect.stringContaining(message) as string, remedy: expect.stringContaining(remedy) as string },
   ]);
 });
@@ -120,26 +124,28 @@ describe('the time limits of systemd', () => {
     [0, []],
   ])('are raised only if they cut startTimeout short: %d ms', async (timeoutStartMs, remedies) => {
     const units = { 'corosync.service': { service: plainService({ type: 'notify', timeoutStartMs }) } };
-    const found = await checkTimeouts(factsWith({ file: 'services: [{ unit: corosync, startTimeout: 150s }]', units }));
+    const found = await checkSystemdStartTimeouts(
+      factsWith({ file: 'services: [{ unit: corosync, startTimeout: 150s }]', units }),
+    );
     expect(found.map(({ remedy }) => remedy)).toEqual(remedies);
   });
 
   it('name the setting that keeps muster from asking for more time', async () => {
     const units = { 'muster.service': { service: plainService({ notifyAccess: 'main' }) } };
-    const found = await checkTimeouts(factsWith({ units }));
+    const found = await checkSystemdStartTimeouts(factsWith({ units }));
     expect(found.map(({ message }) => message)).toEqual([expect.stringContaining('(NotifyAccess=main)')]);
   });
 
   it('say nothing of a muster.service that is not installed', async () => {
     const units = { 'muster.service': { loadState: 'not-found', service: plainService() } } as const;
-    expect(await checkTimeouts(factsWith({ units }))).toEqual([]);
+    expect(await checkSystemdStartTimeouts(factsWith({ units }))).toEqual([]);
   });
 
   it.each([
     ['enabled', 90_000],
     ['disabled', undefined],
   ])('count that of sbd only if it starts before pacemaker: %s', async (unitFileState, limit) => {
-    const { start } = await unitTimeouts(
+    const { start } = await readUnitTimeouts(
       factsWith({ units: { 'sbd.service': { unitFileState, service: plainService() } } }),
     );
     expect(start.get('sbd.service')).toBe(limit);
@@ -147,7 +153,7 @@ describe('the time limits of systemd', () => {
 
   it.each([0, Infinity])('leave out a limit of %d, which means unlimited', async limit => {
     const units = { 'corosync.service': { service: plainService({ timeoutStartMs: limit, timeoutStopMs: 5000 }) } };
-    expect(await unitTimeouts(factsWith({ file: 'services: [corosync]', units }))).toEqual({
+    expect(await readUnitTimeouts(factsWith({ file: 'services: [corosync]', units }))).toEqual({
       start: new Map(),
       stop: new Map([['corosync.service', 5000]]),
     });
@@ -156,7 +162,7 @@ describe('the time limits of systemd', () => {
 
 it('a wait for the iSCSI login unit to be inactive is no wait for a login', () => {
   const file = 'prerequisites: { quiet: { unit: iscsi.service, state: inactive } }';
-  expect(checkIscsiLogin(factsWith({ file }))).toEqual([]);
+  expect(checkWaitsForIscsiLoginUnit(factsWith({ file }))).toEqual([]);
 });
 
 describe('a timeout on a required prerequisite', () => {
@@ -166,7 +172,7 @@ describe('a timeout on a required prerequisite', () => {
   c: { path: /c }`;
 
   it('gets a note that names `required: false`', () => {
-    const [note, ...more] = checkRequiredTimeouts(factsWith({ file }));
+    const [note, ...more] = checkRequiredWithTimeout(factsWith({ file }));
     expect([note?.code, note?.severity, more]).toEqual(['still-required', 'note', []]);
     expect(note?.message).toMatch(/^a is required, so a boot waits for it without a limit/);
     expect(note?.remedy).toContain('`required: false`');

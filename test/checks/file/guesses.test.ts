@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { checkGuesses } from '../../../src/checks/file/guesses.ts';
-import { look } from '../../../src/checks/node-facts.ts';
+import { checkRiskyEntriesFromOldInit } from '../../../src/checks/file/guesses.ts';
+import { createNodeFacts } from '../../../src/checks/node-facts.ts';
 import { fakeSystemd } from '../support/fake-systemd.ts';
 import { config, files } from '../support/node.ts';
 
@@ -28,7 +28,9 @@ const entries = `prerequisites:
 
 async function messagesOf(head: string, save = (text: string) => text): Promise<string[]> {
   const saved = files({ 'muster.yaml': save(`${head}\nversion: 1\n${entries}`) });
-  const found = await checkGuesses(look(config(entries), { systemd: fakeSystemd({}), files: saved }));
+  const found = await checkRiskyEntriesFromOldInit(
+    createNodeFacts(config(entries), { systemd: fakeSystemd({}), files: saved }),
+  );
   return found.map(({ code, severity, message }) => `${code} ${severity}: ${message}`);
 }
 

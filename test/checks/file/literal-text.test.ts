@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
-import { checkLiteralText } from '../../../src/checks/file/literal-text.ts';
-import { readConfig } from '../../../src/config/read-config.ts';
+import { checkUnexpandedShellSyntax } from '../../../src/checks/file/literal-text.ts';
+import { parseConfig } from '../../../src/config/read-config.ts';
 import type { Finding } from '../../../src/messages/findings.ts';
 import { factsWith } from '../support/looked.ts';
 
 const fileWith = (fields: string): string => `prerequisites: { it: { ${fields} } }`;
-const foundIn = (fields: string): Promise<Finding[]> => checkLiteralText(factsWith({ file: fileWith(fields) }));
+const foundIn = (fields: string): Promise<Finding[]> =>
+  checkUnexpandedShellSyntax(factsWith({ file: fileWith(fields) }));
 
 it.each([
   ['[echo, nothing, "|", grep, -q, "a b"]', `[sh, -c, "echo nothing | grep -q 'a b'"]`],
@@ -78,7 +79,7 @@ it.each([
 
 it('leaves a path alone that exists under that very name', async () => {
   const facts = factsWith({ file: fileWith('path: /srv/$RECYCLE'), files: { '/srv/$RECYCLE': '' } });
-  expect(await checkLiteralText(facts)).toEqual([]);
+  expect(await checkUnexpandedShellSyntax(facts)).toEqual([]);
 });
 
 it.each([
@@ -89,8 +90,8 @@ it.each([
   ['command: [tool, --password, zqx, "|", wc]', false],
   ['http: "http://a:zqx@nas/$NODE"', false],
 ])('finds `%s` and repeats no secret', async (fields, isPrivate) => {
-  const { config } = readConfig([{ file: 'f', text: `version: 1\n${fileWith(fields)}`, isPrivate }]);
-  const found = config && (await checkLiteralText({ ...factsWith({}), config }));
+  const { config } = parseConfig([{ file: 'f', text: `version: 1\n${fileWith(fields)}`, isPrivate }]);
+  const found = config && (await checkUnexpandedShellSyntax({ ...factsWith({}), config }));
   expect(found).toHaveLength(1);
   expect(JSON.stringify(found)).not.toContain('zqx');
 });

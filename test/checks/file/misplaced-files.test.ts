@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { defaultFile } from '../../../src/config/load-config.ts';
-import { checkMisplacedFiles } from '../../../src/checks/file/misplaced-files.ts';
+import { defaultConfigPath } from '../../../src/config/load-config.ts';
+import { checkMisplacedConfigFiles } from '../../../src/checks/file/misplaced-files.ts';
 import { node } from '../../cli/support/node.ts';
 import { factsWith } from '../support/looked.ts';
 
@@ -37,10 +37,12 @@ test.each([
 ])('is silent about %s', async path => expect(await warningsWith(path)).toEqual([]));
 
 test.each([
-  [defaultFile, 5],
+  [defaultConfigPath, 5],
   ['/root/trial.yaml', 0],
 ])('of seven stray files, a run with %s names %d', async (source, count) => {
   const files = Object.fromEntries(Array.from({ length: 7 }, (_, i) => [`/etc/muster/muster.d/${i}.conf`, '']));
   const facts = factsWith({ files });
-  expect(await checkMisplacedFiles({ ...facts, config: { ...facts.config, sources: [source] } })).toHaveLength(count);
+  expect(await checkMisplacedConfigFiles({ ...facts, config: { ...facts.config, sources: [source] } })).toHaveLength(
+    count,
+  );
 });

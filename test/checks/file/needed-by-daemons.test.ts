@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { toSkip } from '../../../src/engine/ending.ts';
-import { checkNeededByDaemons } from '../../../src/checks/file/needed-by-daemons.ts';
+import { suggestSkipCommand } from '../../../src/engine/ending.ts';
+import { findUnskippablePrerequisites } from '../../../src/checks/file/needed-by-daemons.ts';
 import { factsWith } from '../support/looked.ts';
 
 const offer = 'to start without it: muster skip disk';
@@ -18,5 +18,5 @@ test.each([
     files: { '/etc/default/sbd': 'SBD_DEVICE=/dev/sdx\n' },
   });
   const [kind = ''] = entry.split(':');
-  expect(toSkip([{ name: 'disk', kind }], await checkNeededByDaemons(node))).toBe(advice);
+  expect(suggestSkipCommand([{ name: 'disk', kind }], await findUnskippablePrerequisites(node))).toBe(advice);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkOnDemand } from '../../../src/checks/file/on-demand.ts';
+import { checkSocketActivatedServices } from '../../../src/checks/file/on-demand.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
 import { factsWith } from '../support/looked.ts';
@@ -17,6 +17,6 @@ test.each([
   const stdout = '/run/uuidd/request uuidd.socket uuidd.service\n';
   commands.answer(['systemctl', 'list-sockets', '--no-legend', '--full'], { stdout });
   const node = factsWith({ file: `prerequisites: [${entry}]` });
-  const found = await checkOnDemand(node, commands, new AbortController().signal);
+  const found = await checkSocketActivatedServices(node, commands, new AbortController().signal);
   expect(found.map(({ code }) => code)).toEqual(codes);
 });

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { habitInCommand, habitInName } from '../../../src/checks/file/shell-habits.ts';
+import { findShellSyntaxInCommand, findShellSyntaxInField } from '../../../src/checks/file/shell-habits.ts';
 
 test('finds a pipe in a command, and suggests a shell', () => {
-  expect(habitInCommand(['ls', '|', 'wc'])).toMatchObject({ word: '|', meant: ['sh', '-c', 'ls | wc'] });
+  expect(findShellSyntaxInCommand(['ls', '|', 'wc'])).toMatchObject({ word: '|', meant: ['sh', '-c', 'ls | wc'] });
 });
 
 test('accepts a pipe that ssh passes to a remote shell', () => {
-  expect(habitInCommand(['ssh', 'nas', 'ls', '|', 'wc'])).toBeUndefined();
+  expect(findShellSyntaxInCommand(['ssh', 'nas', 'ls', '|', 'wc'])).toBeUndefined();
 });
 
 test('a lowercase $name is a variable in a path, but not in a header', () => {
-  expect(habitInName('path', '/srv/$name')?.what).toBe('a variable');
-  expect(habitInName('headers', '$name')).toBeUndefined();
+  expect(findShellSyntaxInField('path', '/srv/$name')?.what).toBe('a variable');
+  expect(findShellSyntaxInField('headers', '$name')).toBeUndefined();
 });

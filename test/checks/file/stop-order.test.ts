@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest';
-import { generatedDropIn, stopOrderTarget, stopOrderUnit } from '../../../src/gate/units.ts';
+import { generatedDropInPath, stopOrderTarget, stopOrderUnit } from '../../../src/gate/units.ts';
 import { cibPath } from '../../../src/cluster/cib.ts';
 import { findings } from '../support/start-findings.ts';
-import { look, type NodeFacts } from '../../../src/checks/node-facts.ts';
+import { createNodeFacts, type NodeFacts } from '../../../src/checks/node-facts.ts';
 import {
+  checkInstalledStopOrder,
   checkStopAfterPacemaker,
   checkStopOrder,
-  checkWrittenOrder,
-  unitsToStopLater,
-  writtenStopOrder,
+  findUnitsToStopAfterPacemaker,
+  readInstalledStopOrder,
 } from '../../../src/checks/file/stop-order.ts';
 import { cib, primitive } from '../support/cib.ts';
 import { fakeSystemd, type FakeUnit } from '../support/fake-systemd.ts';
 import { config, files, node, programs } from '../support/node.ts';
 
-const dropIn = generatedDropIn(stopOrderTarget);
+const dropIn = generatedDropInPath(stopOrderTarget);
 const written = { [dropIn]: '# muster\n[Unit]\nAfter=store.service\n' };
 const store: FakeUnit = { unitFileState: 'enabled', wantedBy: ['multi-user.target'] };
 
@@ -24,7 +24,7 @@ function facts(
   file = 'prerequisites: { store: { unit: store } }',
 ): NodeFacts {
   const systemd = fakeSystemd(node({ 'store.service': store, ...units }));
-  return look(config(file), { systemd, files: files({ ...programs, ...content }) });
+  return createNodeFacts(config(file), { systemd, files: files({ ...programs, ...content }) });
 }
 
 test.each([
@@ -49,25 +49,27 @@ test.each<[string, Record<string, FakeUnit>, Record<string, string>]>([
   ['comes after pacemaker now', { 'store.service': { ...store, after: ['pacemaker.service'] } }, {}],
 ])('a unit that %s leaves the order, and is reported while it is written there', async (_, units, content) => {
   const changed = facts(units, { ...written, ...content });
-  expect(await unitsToStopLater(changed)).toEqual([]);
-  expect(await checkWrittenOrder(changed)).toMatchObject([
+  expect(await findUnitsToStopAfterPacemaker(changed)).toEqual([]);
+  expect(await checkInstalledStopOrder(changed)).toMatchObject([
     { code: 'stop-order', message: expect.stringMatching(/^store\.service is in muster's stop order/) as string },
   ]);
-  expect(await checkWrittenOrder(facts({}, written))).toEqual([]);
+  expect(await checkInstalledStopOrder(facts({}, written))).toEqual([]);
 });
 
 test('the helpers of an NFS server leave the order with it', async () => {
   const nfs = { [cibPath]: cib(primitive('nfs', 'systemd:nfs-server')) };
-  expect(await unitsToStopLater(facts({}, nfs, 'stopAfterPacemaker: [rpc-statd, store]'))).toEqual(['store.service']);
+  expect(await findUnitsToStopAfterPacemaker(facts({}, nfs, 'stopAfterPacemaker: [rpc-statd, store]'))).toEqual([
+    'store.service',
+  ]);
 });
 
 test('a drop-in that cannot be read orders nothing', async () => {
-  expect(await writtenStopOrder(files({ [dropIn]: new Error('EACCES') }))).toEqual([]);
+  expect(await readInstalledStopOrder(files({ [dropIn]: new Error('EACCES') }))).toEqual([]);
 });
 
 test('a line of the drop-in that is commented out orders nothing', async () => {
   const text = '[Unit]\n#After=old.service\nAfter=store.service\n';
-  expect(await writtenStopOrder(files({ [dropIn]: text }))).toEqual(['store.service']);
+  expect(await readInstalledStopOrder(files({ [dropIn]: text }))).toEqual(['store.service']);
 });
 
 test.each([

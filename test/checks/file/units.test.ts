@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkDeadlock, checkUnits } from '../../../src/checks/file/units.ts';
+import { checkStartOrderDeadlocks, checkUnitsCanStart } from '../../../src/checks/file/units.ts';
 import type { FakeUnit } from '../support/fake-systemd.ts';
 import { factsWith, type Changes } from '../support/looked.ts';
 
@@ -17,7 +17,7 @@ describe('a unit that nothing starts', () => {
     ['is left to muster if it cannot be enabled', { unitFileState: 'static' }, [byMuster]],
     ['is not reported while it is starting all the same', { activeState: 'activating' }, []],
   ])('%s', async (_, store, remedies) => {
-    const found = await checkUnits(factsWith({ file, units: { 'store.service': store } }));
+    const found = await checkUnitsCanStart(factsWith({ file, units: { 'store.service': store } }));
     expect(found.map(({ remedy }) => remedy)).toEqual(remedies);
   });
 });
@@ -43,7 +43,9 @@ describe('a deadlock', () => {
       'app.service, which muster starts only after pcsd.service, and pcsd.service requires it',
     ],
   ])('on %s says who waits for whom', async (_, changes, what) => {
-    expect(await checkDeadlock(factsWith(changes))).toMatchObject([{ message: `prerequisite it waits for ${what}` }]);
+    expect(await checkStartOrderDeadlocks(factsWith(changes))).toMatchObject([
+      { message: `prerequisite it waits for ${what}` },
+    ]);
   });
 
   it.each([
@@ -59,13 +61,13 @@ describe('a deadlock', () => {
     ],
   ])('by an order after %s says which order to remove', async (after, way, advice) => {
     const units = { 'late.service': { after: ['muster.service'] }, 'store.service': { after: [after] } };
-    expect(await checkDeadlock(factsWith({ file, units }))).toMatchObject([
+    expect(await checkStartOrderDeadlocks(factsWith({ file, units }))).toMatchObject([
       { message: expect.stringContaining(way) as string, remedy: `${advice}; or remove it from the prerequisites` },
     ]);
   });
 
   it('on muster itself is an error', async () => {
-    const found = await checkDeadlock(factsWith({ file: 'prerequisites: { it: { unit: muster } }' }));
+    const found = await checkStartOrderDeadlocks(factsWith({ file: 'prerequisites: { it: { unit: muster } }' }));
     expect(found).toMatchObject([{ code: 'deadlock', severity: 'error' }]);
   });
 
@@ -80,6 +82,6 @@ describe('a deadlock', () => {
       { units: { 'store.service': { requires: ['pcsd.service'], after: ['pcsd.service'] } } },
     ],
   ])('is not reported if %s', async (_, changes) => {
-    expect(await checkDeadlock(factsWith({ file, ...changes }))).toEqual([]);
+    expect(await checkStartOrderDeadlocks(factsWith({ file, ...changes }))).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkWaitForAll } from '../../../src/checks/file/wait-for-all.ts';
+import { checkWaitForAllBlocksPeers } from '../../../src/checks/file/wait-for-all.ts';
 import { factsWith } from '../support/looked.ts';
 
 const nodes = [1, 2].map(id => `node {\nnodeid: ${id}\nring0_addr: 10.0.0.${id}\n}\n`).join('');
@@ -13,5 +13,5 @@ test.each([
     file: `prerequisites: { data: { path: /srv, required: ${isRequired} } }`,
     files: { '/etc/corosync/corosync.conf': `quorum {\n${setting}\n}\nnodelist {\n${nodes}}\n` },
   });
-  expect((await checkWaitForAll(facts)).map(({ code }) => code)).toEqual(expected);
+  expect((await checkWaitForAllBlocksPeers(facts)).map(({ code }) => code)).toEqual(expected);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { checkAutostart, daemonTriggers } from '../../../src/checks/node/autostart.ts';
-import { loadEnabled, look } from '../../../src/checks/node-facts.ts';
+import { checkClusterAutostart, findUnitsTriggeringDaemons } from '../../../src/checks/node/autostart.ts';
+import { createNodeFacts, loadEnabledUnits } from '../../../src/checks/node-facts.ts';
 import type { Finding } from '../../../src/messages/findings.ts';
 import { plainService } from '../../support/unit-details.ts';
 import { fakeSystemd, type FakeUnit } from '../support/fake-systemd.ts';
@@ -10,11 +10,11 @@ const enabled: FakeUnit = { unitFileState: 'enabled' };
 type Units = Readonly<Record<string, FakeUnit>>;
 
 const factsOf = (units: Units, text = '') =>
-  look(config(text), { systemd: fakeSystemd(node(units)), files: files({}) });
+  createNodeFacts(config(text), { systemd: fakeSystemd(node(units)), files: files({}) });
 const beforeInstall: Units = { 'muster.service': { unitFileState: 'disabled' } };
 
 async function found(units: Units, text = ''): Promise<Finding[]> {
-  return (await checkAutostart(factsOf(units, text))).filter(({ code }) => code === 'autostart');
+  return (await checkClusterAutostart(factsOf(units, text))).filter(({ code }) => code === 'autostart');
 }
 
 /** Each as `unit`, or as `unit > daemon`. */
@@ -122,7 +122,7 @@ test('the search ends despite a dependency cycle', async () => {
 
 test('all enabled units are loaded by one call, templates left out', async () => {
   const systemd = fakeSystemd(node({ 'getty@.service': enabled, 'cron.service': enabled }));
-  await loadEnabled(systemd);
+  await loadEnabledUnits(systemd);
   expect(systemd.calls).toEqual(['unitFiles', 'list 5']);
 });
 
@@ -176,7 +176,7 @@ describe('with muster in front of the daemons', () => {
 
   test('a timer counts as a trigger only if it runs at boot and starts a daemon directly', async () => {
     const units = { ...ofBackup, 'a.timer': timer, 'off.timer': { ...timer, unitFileState: 'disabled' } };
-    expect(await daemonTriggers(factsOf(units))).toEqual(['a.timer']);
+    expect(await findUnitsTriggeringDaemons(factsOf(units))).toEqual(['a.timer']);
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkClusterMounts } from '../../../src/checks/node/cluster-mounts.ts';
+import { checkMountsThatNeedCluster } from '../../../src/checks/node/cluster-mounts.ts';
 import { factsWith } from '../support/looked.ts';
 
 test.each([
@@ -10,5 +10,5 @@ test.each([
     files: { '/etc/fstab': `/dev/sdb /srv xfs ${option}` },
     units: { 'srv.mount': { after: ['pacemaker.service'] } },
   });
-  expect((await checkClusterMounts(facts)).map(({ code }) => code)).toEqual(expected);
+  expect((await checkMountsThatNeedCluster(facts)).map(({ code }) => code)).toEqual(expected);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkCommandOwners } from '../../../src/checks/node/command-owners.ts';
+import { checkCommandsWritableByOthers } from '../../../src/checks/node/command-owners.ts';
 import type { FileEntry } from '../../../src/ports.ts';
 import { factsWith } from '../support/looked.ts';
 
@@ -20,7 +20,7 @@ function entryOf(path: string): FileEntry {
 async function messagesFor(file: string): Promise<string[]> {
   const node = factsWith({ file });
   const files = { ...node.files, entry: (path: string) => Promise.resolve(entryOf(path)) };
-  return (await checkCommandOwners({ ...node, files })).map(({ message }) => message);
+  return (await checkCommandsWritableByOthers({ ...node, files })).map(({ message }) => message);
 }
 
 describe('a command', () => {

@@ -1,21 +1,23 @@
 import { expect, it } from 'vitest';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
 import {
   checkQuorumDevice,
   checkQuorumProvider,
   checkRequireQuorum,
   checkRingLoopback,
 } from '../../../src/checks/node/corosync-conf.ts';
-import { notApplicable } from '../../../src/checks/outcome.ts';
+import { checkNotApplicable } from '../../../src/checks/outcome.ts';
 import { factsWith } from '../support/looked.ts';
 
 function conf(address: string, quorum = ''): Record<string, string> {
-  return { [usualConf]: `nodelist {\nnode {\nname: n1\nring0_addr: ${address}\n}\n}\nquorum {\n${quorum}}\n` };
+  return {
+    [defaultCorosyncConfPath]: `nodelist {\nnode {\nname: n1\nring0_addr: ${address}\n}\n}\nquorum {\n${quorum}}\n`,
+  };
 }
 
 it('corosync without pacemaker needs no quorum provider', async () => {
   expect(await checkQuorumProvider(factsWith({ file: 'services: [corosync]', files: conf('n1') }))).toEqual(
-    notApplicable,
+    checkNotApplicable,
   );
 });
 
@@ -28,7 +30,10 @@ it('requireQuorum beside wait_for_all is an error if a failure is to stop the cl
 it('a remote node is not blamed for a corosync.conf that it does not use', async () => {
   const files = conf('127.0.0.1', 'device {\nmodel: net\n}\n');
   const facts = factsWith({ file: 'services: [pacemaker_remote]', files });
-  expect([await checkQuorumDevice(facts), await checkRingLoopback(facts)]).toEqual([notApplicable, notApplicable]);
+  expect([await checkQuorumDevice(facts), await checkRingLoopback(facts)]).toEqual([
+    checkNotApplicable,
+    checkNotApplicable,
+  ]);
 });
 
 it.each([
@@ -42,7 +47,7 @@ it.each([
 
 it('the only node of a cluster may have a loopback address in /etc/hosts', async () => {
   const files = { ...conf('n1'), '/etc/hosts': '127.0.1.1 n1\n' };
-  expect(await checkRingLoopback(factsWith({ files }))).toEqual(notApplicable);
+  expect(await checkRingLoopback(factsWith({ files }))).toEqual(checkNotApplicable);
 });
 
 it('two_node beside a quorum device keeps the node down', async () => {

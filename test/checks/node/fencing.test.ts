@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
-import { checkFencing, checkSbd, checkSbdQuorum } from '../../../src/checks/node/fencing.ts';
-import { look } from '../../../src/checks/node-facts.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
+import {
+  checkSbdStartDelay,
+  checkSbdTimeoutAgainstQdevice,
+  checkStartupFencingRisk,
+} from '../../../src/checks/node/fencing.ts';
+import { createNodeFacts } from '../../../src/checks/node-facts.ts';
 import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
 import { plainService } from '../../support/unit-details.ts';
 import { cib } from '../support/cib.ts';
@@ -24,14 +28,14 @@ it.each([
     '/etc/corosync/corosync.conf': 'quorum {\n  device {\n    model: net\n  }\n}\n',
     '/var/lib/pacemaker/cib/cib.xml': cib('', { 'stonith-watchdog-timeout': value }),
   };
-  const facts = look(config(), { systemd: fakeSystemd(node()), files: files(content) });
-  expect(await checkSbdQuorum(facts)).toMatchObject([{ code: 'timeouts', remedy }]);
+  const facts = createNodeFacts(config(), { systemd: fakeSystemd(node()), files: files(content) });
+  expect(await checkSbdTimeoutAgainstQdevice(facts)).toMatchObject([{ code: 'timeouts', remedy }]);
 });
 
 describe('a node that may join late', () => {
   async function remediesOf(file: string, options: Record<string, string> = {}): Promise<string[]> {
-    const content = { [usualConf]: corosyncConf(3), [cibPath]: cib('', options) };
-    const found = await checkFencing(factsWith({ file, files: content }));
+    const content = { [defaultCorosyncConfPath]: corosyncConf(3), [cibPath]: cib('', options) };
+    const found = await checkStartupFencingRisk(factsWith({ file, files: content }));
     // Every remedy begins with the changes to the cluster, so only those to the file tell the cases apart.
     return found.map(({ remedy }) => remedy.replace(/^.* --update TIME/, ''));
   }
@@ -80,7 +84,7 @@ describe('the start delay of sbd', () => {
 
   it('that uses up the time limit of its unit needs a limit that is a fifth longer', async () => {
     const units = { 'sbd.service': { service: plainService({ timeoutStartMs: 90_000 }) } };
-    expect((await checkSbd(factsWith({ units, files: delayed('90') }))).results).toMatchObject([
+    expect((await checkSbdStartDelay(factsWith({ units, files: delayed('90') }))).results).toMatchObject([
       { severity: 'error', remedy: expect.stringMatching(/^set TimeoutStartSec=108s .* edit sbd\.service/) as string },
     ]);
   });
@@ -92,12 +96,12 @@ describe('the start delay of sbd', () => {
   ])('with a msgwait of %s: %s', async (msgwait, status) => {
     const units = { 'sbd.service': { service: plainService({ timeoutStartMs: 90_000 }) } };
     const facts = factsWith({ units, files: delayed('yes\nSBD_DEVICE=/dev/sdx') });
-    expect((await checkSbd(facts, () => Promise.resolve(msgwait))).status).toBe(status);
+    expect((await checkSbdStartDelay(facts, () => Promise.resolve(msgwait))).status).toBe(status);
   });
 
   it('is reported at boot without reading the disk', async () => {
     const content = { '/etc/default/sbd': 'SBD_DEVICE=/dev/sdx\nSBD_DELAY_START=yes\n' };
-    expect((await checkSbd(factsWith({ files: content }))).results).toMatchObject([
+    expect((await checkSbdStartDelay(factsWith({ files: content }))).results).toMatchObject([
       { code: 'gap', message: expect.stringContaining('for the msgwait of its disk') as string },
     ]);
   });
@@ -115,6 +119,6 @@ describe('the start delay of sbd', () => {
       { file: 'services: [pacemaker_remote]', units: { 'sbd_remote.service': { unitFileState: 'enabled' } } },
     ],
   ])('is harmless if %s', async (_, changes) => {
-    expect((await checkSbd(factsWith({ ...changes, files: delayed('30') }))).results).toEqual([]);
+    expect((await checkSbdStartDelay(factsWith({ ...changes, files: delayed('30') }))).results).toEqual([]);
   });
 });

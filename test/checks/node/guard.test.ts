@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkGuard, checkGuardWatches } from '../../../src/checks/node/guard.ts';
+import { checkRejoinGuardEnabled, checkRejoinGuardRunning } from '../../../src/checks/node/guard.ts';
 import type { FakeUnit } from '../support/fake-systemd.ts';
 import { factsWith } from '../support/looked.ts';
 
@@ -8,14 +8,14 @@ const enabled: FakeUnit = { unitFileState: 'enabled' };
 
 it('an enabled guard that systemd cannot load notices no crash', async () => {
   const units = { 'muster-guard.service': { ...enabled, loadState: 'bad-setting' } } as const;
-  expect(await checkGuard(factsWith({ file: pause, units }))).toMatchObject([
+  expect(await checkRejoinGuardEnabled(factsWith({ file: pause, units }))).toMatchObject([
     { code: 'guard-missing', message: expect.stringContaining('muster-guard.service is bad-setting') as string },
   ]);
 });
 
 it('a guard that is enabled only until the next boot notices no crash after it', async () => {
   const units = { 'muster-guard.service': { unitFileState: 'enabled-runtime' } };
-  expect(await checkGuard(factsWith({ file: pause, units }))).toMatchObject([{ code: 'guard-missing' }]);
+  expect(await checkRejoinGuardEnabled(factsWith({ file: pause, units }))).toMatchObject([{ code: 'guard-missing' }]);
 });
 
 it.each<[string, string, FakeUnit]>([
@@ -24,5 +24,5 @@ it.each<[string, string, FakeUnit]>([
   ['it has to be enabled first', pause, { unitFileState: 'disabled' }],
 ])('does not advise starting the guard beside a running corosync if %s', async (_, file, guard) => {
   const units = { 'muster-guard.service': guard, 'corosync.service': { activeState: 'active' } } as const;
-  expect(await checkGuardWatches(factsWith({ file, units }))).toEqual([]);
+  expect(await checkRejoinGuardRunning(factsWith({ file, units }))).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { usualConf } from '../../../src/cluster/corosync-conf.ts';
-import { checkPeers } from '../../../src/checks/node/peers.ts';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
+import { compareCorosyncConfWithPeers } from '../../../src/checks/node/peers.ts';
 import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
@@ -9,7 +9,7 @@ import { factsWith } from '../support/looked.ts';
 it('advises a comparison with the peer that differs, and a login only to the one that is silent', async () => {
   const conf = corosyncConf(4);
   const files = {
-    [usualConf]: conf,
+    [defaultCorosyncConfPath]: conf,
     '/proc/sys/kernel/hostname': 'n1\n',
     '/var/lib/pcsd/known-hosts': JSON.stringify({ known_hosts: { n1: {}, n2: {}, n3: {}, n4: {} } }),
   };
@@ -19,7 +19,9 @@ it('advises a comparison with the peer that differs, and a login only to the one
   commands.answer(ask('n3'), { stdout: conf.replace('10.77.0.11', '10.77.0.21') });
   commands.answer(ask('n4'), { exitCode: 1, stderr: 'Error: Unable to authenticate to n4' });
 
-  expect(await checkPeers(factsWith({ files }), commands, new AbortController().signal)).toMatchObject([
+  expect(
+    await compareCorosyncConfWithPeers(factsWith({ files }), commands, new AbortController().signal),
+  ).toMatchObject([
     { remedy: expect.stringMatching(/^compare: pcs cluster corosync n3 \| diff /) as string },
     {
       message: expect.stringContaining('(Unable to authenticate to n4)') as string,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { look } from '../../../src/checks/node-facts.ts';
-import { checkPrograms, checkVersions } from '../../../src/checks/node/programs.ts';
+import { createNodeFacts } from '../../../src/checks/node-facts.ts';
+import { checkMinimumVersions, checkProgramsInstalled } from '../../../src/checks/node/programs.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
 import { fakeSystemd } from '../support/fake-systemd.ts';
@@ -13,12 +13,12 @@ it.each([
   ['clock: synchronised, daemon: chrony', ['chronyc']],
   ['command: [/usr/sbin/ip, link]', []],
 ])('the prerequisite `%s` misses %j on a plain node', async (fields, missing) => {
-  const found = await checkPrograms(factsWith({ file: `prerequisites: { it: { ${fields} } }` }));
+  const found = await checkProgramsInstalled(factsWith({ file: `prerequisites: { it: { ${fields} } }` }));
   expect(found.map(({ message }) => message.split(' ')[0])).toEqual(missing);
 });
 
 it('a node without the packages of the cluster misses their programs', async () => {
-  const found = await checkPrograms(look(config(), { systemd: fakeSystemd({}), files: files({}) }));
+  const found = await checkProgramsInstalled(createNodeFacts(config(), { systemd: fakeSystemd({}), files: files({}) }));
   expect(found.map(({ message }) => message.split(' ')[0])).toEqual(['crm_mon', 'corosync-quorumtool', 'corosync']);
 });
 
@@ -32,6 +32,6 @@ it.each([
   commands.answer(['corosync', '-v'], { stdout: "Corosync Cluster Engine, version '2.4.5'\n" });
   commands.answer(['crm_mon', '--version'], { stdout: `${pacemaker}\n` });
   const facts = factsWith({ units: { 'muster.service': { loadState: 'not-found' } } });
-  const found = await checkVersions(facts, commands, new AbortController().signal);
+  const found = await checkMinimumVersions(facts, commands, new AbortController().signal);
   expect(found.map(({ message }) => message.split(' ', 2).join(' '))).toEqual(old);
 });

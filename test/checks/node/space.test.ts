@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fullDisk, isFull } from '../../../src/checks/node/space.ts';
+import { findFullDaemonDisk, isFileSystemFull } from '../../../src/checks/node/space.ts';
 import { files } from '../support/node.ts';
 
 it.each([
@@ -7,10 +7,10 @@ it.each([
   [256 * 1024, false],
 ])('whether a file system with %d free bytes is full: %s', async (free, expected) => {
   const space = () => Promise.resolve({ free, size: 2 ** 30, hasInodes: true });
-  expect(await isFull('/var/lib', { space })).toBe(expected);
+  expect(await isFileSystemFull('/var/lib', { space })).toBe(expected);
 });
 
 it('a full disk is a warning that does not block the cluster', async () => {
-  const found = await fullDisk(['corosync.service'], files({ '/var/lib/corosync': 'full' }));
+  const found = await findFullDaemonDisk(['corosync.service'], files({ '/var/lib/corosync': 'full' }));
   expect(found).toMatchObject([{ code: 'disk-full', severity: 'warning', blocks: false }]);
 });

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { isPassive, unitsStartedBy, unwrap } from '../../../src/checks/starters/commands.ts';
+import {
+  isWaitTestOrLogCommand,
+  listUnitsStartedByCommand,
+  stripWrapperCommands,
+} from '../../../src/checks/starters/commands.ts';
 
 test.each([
   ['sudo -u root timeout 60 systemctl start pacemaker', ['pacemaker.service']],
@@ -8,7 +12,7 @@ test.each([
   ['pcs cluster start n1', ['corosync.service', 'pacemaker.service']],
   ['pcs cluster start n2', []],
 ])('on n1, `%s` starts %j', (line, expected) => {
-  expect(unitsStartedBy(unwrap(line.split(' ')), name => name === 'n1')).toEqual(expected);
+  expect(listUnitsStartedByCommand(stripWrapperCommands(line.split(' ')), name => name === 'n1')).toEqual(expected);
 });
 
 test.each([
@@ -16,5 +20,5 @@ test.each([
   ['nc nas 2049', false],
   ['mount /srv', false],
 ])('`%s` only waits, tests or logs: %s', (line, expected) => {
-  expect(isPassive(line.split(' '))).toBe(expected);
+  expect(isWaitTestOrLogCommand(line.split(' '))).toBe(expected);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readCronJobs } from '../../../src/checks/starters/cron.ts';
-import { createReader } from '../../../src/checks/starters/reader.ts';
+import { createBoundedFileReader } from '../../../src/checks/starters/reader.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { memoryTree } from '../../setup/support/memory-tree.ts';
 
@@ -10,7 +10,7 @@ test('reads the jobs that run at boot or hourly, from the tables that cron reads
   tree.put('/etc/cron.d/old.bak', '@reboot root /skipped\n');
   tree.put('/var/spool/cron/crontabs/root', '@reboot /boot\n0 3 * * * /nightly\n*/5 * * * * /often\n');
   const clock = createVirtualClock();
-  const reader = createReader(tree, { clock, signal: new AbortController().signal });
+  const reader = createBoundedFileReader(tree, { clock, signal: new AbortController().signal });
   expect(await clock.run(readCronJobs(reader))).toMatchObject([
     { line: 1, command: '/boot' },
     { line: 3, command: '/often' },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { enabledMark } from '../../../src/gate/enabled.ts';
-import { nextBootOf } from '../../outlook/support/running-node.ts';
+import { daemonsEnabledFlagPath } from '../../../src/gate/enabled.ts';
+import { forecastSetup } from '../../outlook/support/running-node.ts';
 import { enabledUnit, findingsOn, scriptUnit, start } from './support/site.ts';
 
 const withoutMuster = { 'muster.service': { unitFileState: 'disabled' } };
@@ -10,7 +10,7 @@ const timer = enabledUnit('OnBootSec=9', 'pacemaker.timer');
 test('advises installing muster before the script is switched off', async () => {
   const [before] = await findingsOn(scriptUnit(start), { units: withoutMuster });
   expect(before?.remedy).toMatch(/: muster install; only then .*: systemctl disable old.service$/);
-  const [disabled] = await findingsOn({ ...scriptUnit(start), [enabledMark]: '' });
+  const [disabled] = await findingsOn({ ...scriptUnit(start), [daemonsEnabledFlagPath]: '' });
   expect(disabled?.remedy).toContain(': systemctl enable pacemaker corosync; only then');
 });
 
@@ -25,7 +25,7 @@ test('leaves the script alone if the file lists no daemon', async () => {
 });
 
 test.each([enabledUnit(`ExecStart=${start}`), timer])('the forecast is unknown with %j', async files => {
-  expect(await nextBootOf({ files, units: withoutMuster })).toMatchObject({
+  expect(await forecastSetup({ files, units: withoutMuster })).toMatchObject({
     outcome: 'unknown',
     summary: 'a script or a timer may start the cluster without muster',
   });

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
-import { createReader, type Reader } from '../../../src/checks/starters/reader.ts';
-import type { Files } from '../../../src/ports.ts';
-import { noFiles } from '../../../src/rehearsal/script.ts';
+import { createBoundedFileReader, type BoundedFileReader } from '../../../src/checks/starters/reader.ts';
+import type { FileSystemPort } from '../../../src/ports.ts';
+import { emptyFileSystem } from '../../../src/rehearsal/script.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 
 /** Every path is a file with this content, except /dead, which hangs. */
-function readerOf(content: string, clock = createVirtualClock()): Reader {
-  const files: Files = {
-    ...noFiles,
+function readerOf(content: string, clock = createVirtualClock()): BoundedFileReader {
+  const files: FileSystemPort = {
+    ...emptyFileSystem,
     type: path => (path === '/dead' ? new Promise(() => undefined) : Promise.resolve('file')),
     read: (_path, _limit, decode = String) => Promise.resolve(decode(Buffer.from(content))),
   };
-  return createReader(files, { clock, signal: new AbortController().signal });
+  return createBoundedFileReader(files, { clock, signal: new AbortController().signal });
 }
 
 test.each([

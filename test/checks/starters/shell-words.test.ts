@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { assign, expandWords, unknown } from '../../../src/checks/starters/shell-words.ts';
+import {
+  applyShellAssignment,
+  expandShellWords,
+  unknownValueMarker,
+} from '../../../src/checks/starters/shell-words.ts';
 
 test.each([
   ['$UNITS', ['a', 'b']],
@@ -7,9 +11,9 @@ test.each([
   ["'$UNITS'", ['$UNITS']],
   ['${UNSET:-c}', ['c']],
   ['$1', ['start']],
-  ['$(date)', [unknown]],
+  ['$(date)', [unknownValueMarker]],
 ])('expands %s to %j', (word, expected) => {
   const scope = { variables: new Map<string, string>(), args: ['/opt/old', 'start'] };
-  assign('UNITS="a b"', scope);
-  expect(expandWords([word], scope)).toEqual(expected);
+  applyShellAssignment('UNITS="a b"', scope);
+  expect(expandShellWords([word], scope)).toEqual(expected);
 });

@@ -1,5 +1,5 @@
 /** Findings about what starts the cluster at boot, past muster or not at all. */
-import { enabledMark } from '../../../src/gate/enabled.ts';
+import { daemonsEnabledFlagPath } from '../../../src/gate/enabled.ts';
 import type { Case } from './case.ts';
 import type { FakeUnit } from './fake-systemd.ts';
 
@@ -10,7 +10,10 @@ const daemons = { 'corosync.service': started, 'pacemaker.service': started };
 const device: FakeUnit = { ...enabled, requires: ['corosync.service'] };
 const startsFolder = '/etc/systemd/system/muster-starts.target.wants';
 const filesOf020 = Object.fromEntries(
-  [enabledMark, `${startsFolder}/corosync.service`, `${startsFolder}/pacemaker.service`].map(path => [path, '']),
+  [daemonsEnabledFlagPath, `${startsFolder}/corosync.service`, `${startsFolder}/pacemaker.service`].map(path => [
+    path,
+    '',
+  ]),
 );
 const unitsOf020 = {
   'muster-gate.service': disabled,
@@ -37,7 +40,7 @@ export const autostartCases: Case[] = [
   },
   {
     when: 'muster stands in front of the enabled daemons',
-    files: { [enabledMark]: '' },
+    files: { [daemonsEnabledFlagPath]: '' },
     units: { ...daemons, 'corosync-qdevice.service': device },
     found: [],
   },
@@ -65,7 +68,7 @@ export const autostartCases: Case[] = [
   },
   {
     when: 'somebody has disabled the cluster',
-    files: { [enabledMark]: '[Unit]\n' },
+    files: { [daemonsEnabledFlagPath]: '[Unit]\n' },
     found: ['not-at-boot note: the cluster is disabled on this node'],
   },
   {

@@ -1,8 +1,8 @@
 /** A node whose time and files a test changes between two questions. */
-import { bootNodeOf, type BootNode } from '../../../src/checks/boot/boot-node.ts';
+import { createNextBootContext, type NextBootContext } from '../../../src/checks/boot/boot-node.ts';
 import { createRejoinGuard } from '../../../src/engine/guard.ts';
-import type { FileEntry, Files, Ports } from '../../../src/ports.ts';
-import { noFiles } from '../../../src/rehearsal/script.ts';
+import type { FileEntry, FileSystemPort, Ports } from '../../../src/ports.ts';
+import { emptyFileSystem } from '../../../src/rehearsal/script.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 import { fakeSystemd, type FakeUnit } from './fake-systemd.ts';
@@ -20,8 +20,8 @@ export class ChangingNode {
   readonly host = createVirtualHost({ otherCommands: () => ({ stdout: this.cmap }) });
   readonly #entries = new Map<string, FileEntry>();
 
-  readonly files: Files = {
-    ...noFiles,
+  readonly files: FileSystemPort = {
+    ...emptyFileSystem,
     read: path => Promise.resolve(this.written.get(path)?.text),
     write: (path, text, mode) => Promise.resolve(void this.written.set(path, { text, mode })),
     entry: path => Promise.resolve(this.#entries.get(path)),
@@ -49,11 +49,11 @@ export class ChangingNode {
     });
   }
 
-  bootNode(isThorough = false): Promise<BootNode> {
+  bootNode(isThorough = false): Promise<NextBootContext> {
     const { ports } = this;
     const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config().rejoin });
     const { signal } = new AbortController();
-    return bootNodeOf({
+    return createNextBootContext({
       config: config(this.file),
       ports,
       guard,

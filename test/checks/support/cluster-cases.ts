@@ -1,5 +1,5 @@
 /** Findings about what the cluster brings up itself, and about how long it waits for a node. */
-import { generatedDropIn, stopOrderTarget } from '../../../src/gate/units.ts';
+import { generatedDropInPath, stopOrderTarget } from '../../../src/gate/units.ts';
 import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
 import type { Case } from './case.ts';
 import { cib, primitive } from './cib.ts';
@@ -230,7 +230,7 @@ export const clusterCases: Case[] = [
     units: { 'nginx.service': {} },
     files: {
       ...resources(web),
-      [generatedDropIn(stopOrderTarget)]: '[Unit]\nAfter=nginx.service\nAfter=store.service\n',
+      [generatedDropInPath(stopOrderTarget)]: '[Unit]\nAfter=nginx.service\nAfter=store.service\n',
     },
     found: ['stop-order warning: nginx.service … wait for each other'],
   },

@@ -1,4 +1,4 @@
-import { look, type NodeFacts } from '../../../src/checks/node-facts.ts';
+import { createNodeFacts, type NodeFacts } from '../../../src/checks/node-facts.ts';
 import type { Case } from './case.ts';
 import { fakeSystemd } from './fake-systemd.ts';
 import { config, files, node, programs } from './node.ts';
@@ -7,5 +7,8 @@ export type Changes = Pick<Case, 'file' | 'units' | 'files'>;
 
 /** Returns the facts of the usual node with these changes, for a test of a single check. */
 export function factsWith({ file, units, files: content }: Changes): NodeFacts {
-  return look(config(file), { systemd: fakeSystemd(node(units)), files: files({ ...programs, ...content }) });
+  return createNodeFacts(config(file), {
+    systemd: fakeSystemd(node(units)),
+    files: files({ ...programs, ...content }),
+  });
 }

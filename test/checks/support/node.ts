@@ -1,13 +1,13 @@
 /** A cluster node as a distribution installs it, to be changed by each test, and a configuration from the text of a file. */
-import { readConfig } from '../../../src/config/read-config.ts';
+import { parseConfig } from '../../../src/config/read-config.ts';
 import type { Config } from '../../../src/config/config.ts';
-import type { FileType, Files } from '../../../src/ports.ts';
-import { noFiles } from '../../../src/rehearsal/script.ts';
+import type { FileSystemPort, FileType } from '../../../src/ports.ts';
+import { emptyFileSystem } from '../../../src/rehearsal/script.ts';
 import { plainService } from '../../support/unit-details.ts';
 import type { FakeUnit } from './fake-systemd.ts';
 
 export function config(text = ''): Config {
-  const read = readConfig([{ file: 'muster.yaml', text: `version: 1\n${text}` }]);
+  const read = parseConfig([{ file: 'muster.yaml', text: `version: 1\n${text}` }]);
   if (!read.config) throw new Error(JSON.stringify(read.diagnostics));
   return read.config;
 }
@@ -57,7 +57,9 @@ export function node(changes: Readonly<Record<string, FakeUnit>> = {}): Record<s
 }
 
 /** Files by path: text, or the error that looking at it throws. A folder with the text `full` has no space. */
-export function files(content: Readonly<Record<string, string | Error>>): Pick<Files, 'read' | 'type'> & Files {
+export function files(
+  content: Readonly<Record<string, string | Error>>,
+): Pick<FileSystemPort, 'read' | 'type'> & FileSystemPort {
   const at = (path: string) => {
     const found = content[path];
     if (found instanceof Error) throw found;
@@ -67,7 +69,7 @@ export function files(content: Readonly<Record<string, string | Error>>): Pick<F
     throw new Error('not expected here');
   };
   return {
-    ...noFiles,
+    ...emptyFileSystem,
     read: path => Promise.resolve().then(() => at(path)),
     type: path => Promise.resolve().then((): FileType | undefined => (at(path) === undefined ? undefined : 'file')),
     list: folder => {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { Call } from '../../../src/cli/call.ts';
+import { CommandContext } from '../../../src/cli/call.ts';
 import { node } from '../support/node.ts';
 import { silentConsole } from '../support/parser.ts';
 
 test('a notice removes terminal escapes from the text that it quotes', () => {
   let told = '';
   const console = { ...silentConsole, err: (text: string) => void (told += text) };
-  const { notice } = new Call({ console, system: node().system }, { format: 'text' });
+  const { notice } = new CommandContext({ console, system: node().system }, { format: 'text' });
   notice('nothing-to-skip', { why: 'ring0 is late: \u001b[2J\u001b]0;owned\u0007' });
   expect(told).toContain('ring0 is late: ');
   expect(told).not.toMatch(/[\u001b\u0007]/);

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { verbs as allVerbs } from '../../../src/cli/verbs.ts';
+import { verbDefinitions } from '../../../src/cli/verbs.ts';
 import { exitStatusMeanings } from '../../../src/messages/exit-status.ts';
 import { node } from '../support/node.ts';
 import { parser } from '../support/parser.ts';
 
-const verbs = allVerbs.map(({ name }) => name);
+const verbs = verbDefinitions.map(({ name }) => name);
 
 describe('--help', () => {
   test('begins with what to try, and has every exit status', async () => {

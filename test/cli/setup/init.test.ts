@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { example } from '../../../src/setup/embedded.ts';
-import { byHand, packaged, starterFile } from '../../../src/setup/layout.ts';
+import { exampleConfigText } from '../../../src/setup/embedded.ts';
+import { manualInstallPaths, packageInstallPaths, renderExampleConfig } from '../../../src/setup/layout.ts';
 import { memoryTree } from '../../setup/support/memory-tree.ts';
 import { configFile, node, type NodeOptions } from '../support/node.ts';
 
@@ -50,18 +50,21 @@ describe('muster init', () => {
   });
 
   test('replaces the starter file of a package or of muster install, as long as nobody has touched it', async () => {
-    const untouched = fresh({ file: example });
+    const untouched = fresh({ file: exampleConfigText });
     const { code, err } = await untouched.testNode.run('init');
     expect([code, err]).toEqual([0, expect.stringContaining('wrote /etc/muster/muster.yaml')]);
     expect(untouched.tree.text(configFile)).toContain('from the configuration of n1');
-    const touched = fresh({ file: `${example}# mine\n` });
+    const touched = fresh({ file: `${exampleConfigText}# mine\n` });
     expect((await touched.testNode.run('init')).err).toContain('file-exists');
   });
 
-  test.each([byHand, packaged])('replaces the starter file that 0.2.0 has written with $command', async layout => {
-    const earlier = readFileSync(new URL('../../interface/stored/0.2.0/starter.yaml', import.meta.url), 'utf8');
-    expect((await fresh({ file: starterFile(earlier, layout) }).testNode.run('init')).code).toBe(0);
-  });
+  test.each([manualInstallPaths, packageInstallPaths])(
+    'replaces the starter file that 0.2.0 has written with $command',
+    async layout => {
+      const earlier = readFileSync(new URL('../../interface/stored/0.2.0/starter.yaml', import.meta.url), 'utf8');
+      expect((await fresh({ file: renderExampleConfig(earlier, layout) }).testNode.run('init')).code).toBe(0);
+    },
+  );
 
   test('--require-storage says so if it found nothing to require', async () => {
     const { code, err } = await fresh().testNode.run('init', '--require-storage');

@@ -1,4 +1,4 @@
-import type { CliContext, System } from '../../../src/cli/context.ts';
+import type { CliContext, HostSystemAccess } from '../../../src/cli/context.ts';
 import { runCli } from '../../../src/cli/program.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
@@ -6,7 +6,7 @@ import { machine } from '../../setup/support/machine.ts';
 import { node as virtualNode } from './node.ts';
 
 /** The command line on a machine in memory. */
-export function commandLine(changes: Partial<System> = {}, node = machine()) {
+export function commandLine(changes: Partial<HostSystemAccess> = {}, node = machine()) {
   let out = '';
   let err = '';
   const released: string[] = [];
@@ -17,7 +17,7 @@ export function commandLine(changes: Partial<System> = {}, node = machine()) {
   const clock = createVirtualClock();
   const virtual = virtualNode().system.host;
   const succeeded = { exitCode: 0, signal: undefined, timedOut: false, spawnError: undefined, stdout: '', stderr: '' };
-  const host: System['host'] = {
+  const host: HostSystemAccess['host'] = {
     ...virtual,
     files: {
       ...virtual.files,

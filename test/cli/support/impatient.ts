@@ -1,8 +1,8 @@
 import type { Clock } from '../../../src/ports.ts';
-import { SystemdError, type Patience, type Systemd } from '../../../src/systemd/systemd.ts';
+import { SystemdError, type BusCallTimeouts, type Systemd } from '../../../src/systemd/systemd.ts';
 
 interface Connection {
-  readonly patience: Patience;
+  readonly patience: BusCallTimeouts;
   readonly clock: Clock;
   readonly closed: () => void;
 }

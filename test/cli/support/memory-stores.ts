@@ -1,10 +1,10 @@
 import { basename, dirname } from 'node:path';
-import type { Clock, Files } from '../../../src/ports.ts';
-import { noFiles } from '../../../src/rehearsal/script.ts';
+import type { Clock, FileSystemPort } from '../../../src/ports.ts';
+import { emptyFileSystem } from '../../../src/rehearsal/script.ts';
 import { fileEntry } from '../../support/file-entry.ts';
 
 export interface MemoryStores {
-  readonly files: Files;
+  readonly files: FileSystemPort;
   /** The text of a file by its whole path. */
   text(path: string): string | undefined;
   put(path: string, text: string): void;
@@ -39,7 +39,7 @@ export function memoryStores(
     names: () => [...files.keys()].toSorted(),
     fail: (folder, message) => void broken.set(folder, message),
     files: {
-      ...noFiles,
+      ...emptyFileSystem,
       list: folder =>
         attempt(folder, () => [...files.keys()].filter(path => dirname(path) === folder).map(path => basename(path))),
       entry: path => attempt(path, () => files.get(path) && fileEntry(files.get(path)?.modifiedMs)),

@@ -1,12 +1,12 @@
 /** A whole node in memory with the command line on it: daemons, files, records and the lock, in virtual time. */
-import { runChecks } from '../../../src/checks/start-checks.ts';
-import type { CliContext, System } from '../../../src/cli/context.ts';
+import { runRequestedChecks } from '../../../src/checks/start-checks.ts';
+import type { CliContext, HostSystemAccess } from '../../../src/cli/context.ts';
 import { runCli } from '../../../src/cli/program.ts';
-import type { Files, Ports } from '../../../src/ports.ts';
+import type { FileSystemPort, Ports } from '../../../src/ports.ts';
 import type { VirtualRequest } from '../../harnesses/simulation/systemd.ts';
 import { createWorld, type World, type WorldOptions } from '../../engine/support/world.ts';
 import { memoryTree, type MemoryTree } from '../../setup/support/memory-tree.ts';
-import { sayVersions } from '../../support/new-enough.ts';
+import { stubSupportedVersions } from '../../support/new-enough.ts';
 import { impatient } from './impatient.ts';
 import { memoryStores, type MemoryStores } from './memory-stores.ts';
 
@@ -16,11 +16,11 @@ export const bootId = '3f1a9b52-6f6e-4c1d-9a55-0d0c5c0e7a11';
 export interface NodeOptions extends Partial<Omit<WorldOptions, 'needs'>> {
   /** The prerequisites file; undefined: there is none. Default: {@link oneFile}. */
   readonly file?: string | undefined;
-  readonly system?: Partial<System>;
+  readonly system?: Partial<HostSystemAccess>;
   /** Takes what is written outside of muster's own folders. */
   readonly tree?: MemoryTree;
   /** What is different for a path in those folders. */
-  readonly own?: (path: string) => Partial<Files>;
+  readonly own?: (path: string) => Partial<FileSystemPort>;
   readonly console?: Partial<CliContext['console']>;
 }
 
@@ -48,7 +48,7 @@ export interface CliNode {
   readonly world: World;
   readonly stores: MemoryStores;
   /** The machine as a process on this node sees it. */
-  readonly system: System;
+  readonly system: HostSystemAccess;
   /** What was asked of systemd that changes something, as `start corosync`. */
   requests(): string[];
   /** Connections to systemd: how many were made, how many are open. */
@@ -70,7 +70,7 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
   for (const program of ['crm_mon', 'corosync', 'corosync-quorumtool', 'ip']) files.put(`/usr/sbin/${program}`);
   links.set('eth0', { up: true, carrier: true, addresses: ['10.77.0.11'] });
   commands.answer(['corosync', '-t'], { exitCode: 0 });
-  sayVersions(commands);
+  stubSupportedVersions(commands);
   // What is in them is watched as files, too.
   const stores = memoryStores(clock, (path, text) => {
     files.put(path, { text });
@@ -79,7 +79,7 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
   const connections = { made: 0, open: 0 };
   let pids = 400;
 
-  const systemFor = (pid: number): System => ({
+  const systemFor = (pid: number): HostSystemAccess => ({
     host: {
       ...world.ports,
       files: wholeDisk(files, tree ?? memoryTree(), path => ({ ...stores.files, ...own?.(path) })),
@@ -105,7 +105,12 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
     notify: undefined,
     // The copy proves that the request can pass to a real child process.
     runChecksInChild: (request, onChecked, signal) =>
-      runChecks(structuredClone(request), { ...systemFor(pid).host, systemd: world.systemd }, onChecked, signal),
+      runRequestedChecks(
+        structuredClone(request),
+        { ...systemFor(pid).host, systemd: world.systemd },
+        onChecked,
+        signal,
+      ),
     writeHeartbeat: () => undefined,
     program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
     stopOnSignals: stop => {
@@ -178,13 +183,13 @@ function requestLine({ method, subject }: VirtualRequest): string {
 }
 
 /** The whole disk of the node: what was not put there is not there. */
-function wholeDisk(files: Files, tree: MemoryTree, own: (path: string) => Files): Files {
+function wholeDisk(files: FileSystemPort, tree: MemoryTree, own: (path: string) => FileSystemPort): FileSystemPort {
   const orNothing = <Value>(look: Promise<Value>) =>
     look.catch((error: unknown) => {
       if (error instanceof Error && error.message.startsWith('virtual files: unexpected')) return undefined;
       throw error;
     });
-  const at = (path: string, other: Files) =>
+  const at = (path: string, other: FileSystemPort) =>
     /^\/(run\/muster|var\/lib\/muster\/(boots|guard))\b/.test(path) ? own(path) : other;
   return {
     ...tree,

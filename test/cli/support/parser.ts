@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { CliContext } from '../../../src/cli/context.ts';
-import { createProgram } from '../../../src/cli/program.ts';
+import { createCommanderProgram } from '../../../src/cli/program.ts';
 
 export const silentConsole: CliContext['console'] = {
   out: () => undefined,
@@ -22,5 +22,5 @@ export function parser(): Command {
       throw new Error('the parser must not touch the machine');
     },
   };
-  return createProgram(context, '1', () => undefined);
+  return createCommanderProgram(context, '1', () => undefined);
 }

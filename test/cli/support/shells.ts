@@ -3,7 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bashCompletion, fishCompletion, zshCompletion } from '../../../src/cli/completion-scripts.ts';
+import {
+  renderBashCompletion,
+  renderFishCompletion,
+  renderZshCompletion,
+} from '../../../src/cli/completion-scripts.ts';
 
 export interface Shells extends Disposable {
   readonly folder: string;
@@ -95,9 +99,9 @@ export function startShells(): Shells {
   write('muster', fakeMuster);
   chmodSync(join(folder, 'muster'), 0o755);
   write('hostile-names', hostileNames.map(name => `${name}\n`).join(''));
-  write('muster.bash', bashCompletion());
-  write('muster.zsh', zshCompletion());
-  write('muster.fish', fishCompletion());
+  write('muster.bash', renderBashCompletion());
+  write('muster.zsh', renderZshCompletion());
+  write('muster.fish', renderFishCompletion());
   write('.zshrc', zshDriver);
   const env = { PATH: `${folder}:/usr/bin:/bin`, HOME: folder, ZDOTDIR: folder, LANG: 'C.UTF-8', TERM: 'dumb' };
   const ask = (program: string, argv: readonly string[], lines: readonly string[]) => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { readCrmMon } from '../../../src/cluster/crm-mon.ts';
-import { judgeResource } from '../../../src/kinds/resource.ts';
-import { judgeNode } from '../../../src/services/pacemaker.ts';
+import { parseCrmMonOutput } from '../../../src/cluster/crm-mon.ts';
+import { judgeClusterResource } from '../../../src/kinds/resource.ts';
+import { evaluateNodeReadiness } from '../../../src/services/pacemaker.ts';
 import { ended } from '../../services/fixtures.ts';
 
 /** What differs between the versions, by the schemas and sources of pacemaker. */
@@ -79,12 +79,15 @@ function crmMon({ api, options, node, separator, promoted, resource }: Form): st
 }
 
 it.each(Object.entries(forms))('the output of Pacemaker %s gives the same cluster state', (_, form) => {
-  const view = readCrmMon(ended(0, crmMon(form)));
+  const view = parseCrmMonOutput(ended(0, crmMon(form)));
   if ('reason' in view) throw new Error(view.reason);
-  expect(judgeNode(view, 'n1')).toMatchObject({ status: 'met', reason: 'node n1 is online; DC is n2' });
+  expect(evaluateNodeReadiness(view, 'n1')).toMatchObject({ status: 'met', reason: 'node n1 is online; DC is n2' });
   expect(view.resources.find(({ id }) => id === 'dlm')?.agent).toBe('ocf:pacemaker:controld');
-  expect(judgeResource('db-clone', view, 'n1')).toEqual({ status: 'met', reason: 'db-clone is active here (n1)' });
-  expect(judgeResource('vip', view, 'n1')).toMatchObject({
+  expect(judgeClusterResource('db-clone', view, 'n1')).toEqual({
+    status: 'met',
+    reason: 'db-clone is active here (n1)',
+  });
+  expect(judgeClusterResource('vip', view, 'n1')).toMatchObject({
     reason: 'vip is stopped, because vip_start_0 failed on n1: no such interface',
   });
   expect([view.toBeFenced, view.stopsAll, view.noQuorumPolicy]).toEqual([[], false, 'stop']);

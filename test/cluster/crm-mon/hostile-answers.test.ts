@@ -1,9 +1,9 @@
 /** crm_mon's XML has names and values that anybody chose who may change the CIB. */
 import { expect, it } from 'vitest';
-import { readCrmMon } from '../../../src/cluster/crm-mon.ts';
+import { parseCrmMonOutput } from '../../../src/cluster/crm-mon.ts';
 
 const answered = (stdout: string) =>
-  readCrmMon({ exitCode: 0, signal: undefined, timedOut: false, spawnError: undefined, stdout, stderr: '' });
+  parseCrmMonOutput({ exitCode: 0, signal: undefined, timedOut: false, spawnError: undefined, stdout, stderr: '' });
 
 const laughs = ['<!ENTITY l0 "ha">'];
 for (let i = 1; i < 12; i += 1) laughs.push(`<!ENTITY l${i} "${`&l${i - 1};`.repeat(10)}">`);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isSince } from '../../../src/cluster/logs.ts';
+import { isLogLineSince } from '../../../src/cluster/logs.ts';
 
 test.each([
   ['2026-12-21T09:14:03.900', 'Dec 21 09:14:03 n1 corosync', true],
@@ -9,5 +9,5 @@ test.each([
   ['2026-12-31T23:59:50', 'Jan  1 00:00:10 n1 corosync', true],
   ['2027-01-02T08:00:00', 'corosync started', false],
 ])('a start at %s, and the line "%s"', (since, line, isOfIt) => {
-  expect(isSince(line, new Date(since))).toBe(isOfIt);
+  expect(isLogLineSince(line, new Date(since))).toBe(isOfIt);
 });

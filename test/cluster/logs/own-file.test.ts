@@ -3,13 +3,13 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { linesInOwnFile } from '../../../src/cluster/logs.ts';
-import type { Commands } from '../../../src/ports.ts';
+import { readDaemonLogFile } from '../../../src/cluster/logs.ts';
+import type { CommandRunner } from '../../../src/ports.ts';
 import { temporaryFolder } from '../../host/support/temporary-folder.ts';
 
 const lineOf = (text: string): string => `Nov 22 11:40:47 [71] n1 corosync error   [MAIN  ] ${text}\n`;
 
-const commands: Commands = {
+const commands: CommandRunner = {
   run([program = '', ...args], { timeout }) {
     const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: 'utf8', timeout });
     if (error) throw error;
@@ -22,7 +22,7 @@ const commands: Commands = {
 function linesIn(path: string): Promise<string[]> {
   const files = { read: () => Promise.resolve(`logging {\n  to_syslog: no\n  logfile: ${path}\n}\n`) };
   const options = { timeout: 60_000, signal: new AbortController().signal };
-  return linesInOwnFile('corosync.service', { commands, files }, new Date('2026-11-22T11:40:46'), options);
+  return readDaemonLogFile('corosync.service', { commands, files }, new Date('2026-11-22T11:40:46'), options);
 }
 
 test.each([3, 5000])('gives at most the last 50 of %i lines', async length => {

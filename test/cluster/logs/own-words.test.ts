@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mayYetSpeak, ownWords } from '../../../src/cluster/logs.ts';
+import { extractExitReason, mayStillLogExitReason } from '../../../src/cluster/logs.ts';
 
 const corosyncLog = [
   'Starting corosync.service - Corosync Cluster Engine...',
@@ -113,7 +113,7 @@ test.each([
   { title: 'nothing logged', unit: 'pcsd.service', log: [] },
   { title: 'a unit whose words are not known', unit: 'other.service', log: corosyncLog },
 ])('$title', ({ unit, log, says }) => {
-  expect(ownWords(unit, log)).toBe(says);
+  expect(extractExitReason(unit, log)).toBe(says);
 });
 
 test.each([
@@ -134,5 +134,5 @@ test.each([
   ],
   ['a unit whose words are not known', 'other.service', [], false],
 ])('the log shows whether %s may still log its exit reason', (_, unit, log, expected) => {
-  expect(mayYetSpeak(unit, log)).toBe(expected);
+  expect(mayStillLogExitReason(unit, log)).toBe(expected);
 });

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { invocationOf, lastLog, strayLinesCommand, type LogPorts } from '../../../src/cluster/logs.ts';
+import {
+  buildJournalCommandForUntaggedLines,
+  getUnitInvocation,
+  readFinalUnitLog,
+  type LogPorts,
+} from '../../../src/cluster/logs.ts';
 import type { Clock, CommandResult } from '../../../src/ports.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';
@@ -35,7 +40,10 @@ function answering(
 
 test('takes the lines of one invocation, not those of the attempt before', async () => {
   const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n\ntwo\n' } });
-  expect(await lastLog(commands, { unit: 'corosync.service', id: 'abc', since }, running)).toEqual(['one', 'two']);
+  expect(await readFinalUnitLog(commands, { unit: 'corosync.service', id: 'abc', since }, running)).toEqual([
+    'one',
+    'two',
+  ]);
   expect(commands.calls.at(-1)).toBe(
     'journalctl --quiet --no-pager --output=cat --lines=10 _SYSTEMD_INVOCATION_ID=abc _UID=0 + INVOCATION_ID=abc _UID=0',
   );
@@ -43,17 +51,17 @@ test('takes the lines of one invocation, not those of the attempt before', async
 
 test('reads the log again a few times while the exit reason is missing', async () => {
   const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n' } });
-  await lastLog(commands, { unit: 'corosync.service', id: 'abc' }, running);
+  await readFinalUnitLog(commands, { unit: 'corosync.service', id: 'abc' }, running);
   expect(commands.calls).toHaveLength(10);
   const stdout = '  [MAIN  ] No.\nCorosync Cluster Engine exiting with status 8\n';
   const says = answering({ journalctl: { exitCode: 0, stdout } });
-  await lastLog(says, { unit: 'corosync.service', id: 'abc' }, running);
+  await readFinalUnitLog(says, { unit: 'corosync.service', id: 'abc' }, running);
   expect(says.calls).toHaveLength(1);
 });
 
 test('reads again where the journal has nothing at all yet of a daemon that has just died', async () => {
   const commands = answering({ journalctl: { exitCode: 0, stdout: '' } });
-  await lastLog(commands, { unit: 'corosync.service', id: 'abc' }, running);
+  await readFinalUnitLog(commands, { unit: 'corosync.service', id: 'abc' }, running);
   expect(commands.calls).toHaveLength(10);
 });
 
@@ -67,7 +75,7 @@ test.each([
     clock,
     otherCommands: () => ({ takes: 7, stdout: clock.now() < 500 ? before : words }),
   });
-  await clock.run(lastLog(host, { unit: 'corosync.service', id: 'abc' }, running));
+  await clock.run(readFinalUnitLog(host, { unit: 'corosync.service', id: 'abc' }, running));
   expect(clock.now()).toBe(took);
 });
 
@@ -79,7 +87,11 @@ test.each([
   const end = "dlm.service: Failed with result 'exit-code'.";
   const host = createVirtualHost({ clock, otherCommands: () => ({ takes: 7, stdout: clock.now() < 500 ? '' : end }) });
   await clock.run(
-    lastLog(host, invocationOf({ ...plainUnit('dlm.service'), activeState, service: plainService() }, 'b'), running),
+    readFinalUnitLog(
+      host,
+      getUnitInvocation({ ...plainUnit('dlm.service'), activeState, service: plainService() }, 'b'),
+      running,
+    ),
   );
   expect(clock.now()).toBe(took);
 });
@@ -95,26 +107,26 @@ test.each([
 ])('looks for stray lines of a unit since %s', async (_, changed, second) => {
   const clock = { ...createVirtualClock(), now: () => 50_000, wallTime: () => new Date(100_000) };
   const sbd = { ...plainUnit('sbd.service'), inactiveExitAt: 40_000, service: plainService(), ...changed };
-  expect((await strayLinesCommand(sbd, 60, { clock, files: withUsers })).slice(-6).join(' ')).toBe(
+  expect((await buildJournalCommandForUntaggedLines(sbd, 60, { clock, files: withUsers })).slice(-6).join(' ')).toBe(
     `--since=@${second} _SYSTEMD_UNIT=sbd.service _UID=0 + SYSLOG_IDENTIFIER=sbd _UID=0`,
   );
 });
 
 test('does not take the lines of `corosync -t` for those of a corosync that never ran', async () => {
   const unit = { ...plainUnit('corosync.service'), service: plainService() };
-  const argv = await strayLinesCommand(unit, 60, { clock: createVirtualClock(), files: withUsers });
+  const argv = await buildJournalCommandForUntaggedLines(unit, 60, { clock: createVirtualClock(), files: withUsers });
   expect(argv.slice(-2)).toEqual(['_SYSTEMD_UNIT=corosync.service', '_UID=0']);
 });
 
 test('reads no second time where the journal cannot be read', async () => {
   const commands = answering({});
-  await lastLog(commands, { unit: 'corosync.service', id: 'abc' }, running);
+  await readFinalUnitLog(commands, { unit: 'corosync.service', id: 'abc' }, running);
   expect(commands.calls).toHaveLength(1);
 });
 
 test('selects the last process and invocation of a unit', () => {
   const details = { ...plainUnit('corosync.service'), invocationId: 'abc', service: plainService({ lastPid: 71 }) };
-  expect(invocationOf(details, 'b')).toEqual({
+  expect(getUnitInvocation(details, 'b')).toEqual({
     unit: 'corosync.service',
     id: 'abc',
     user: '',
@@ -126,7 +138,11 @@ test('selects the last process and invocation of a unit', () => {
 
 test('asks for the boot by its id, of a unit that systemd has forgotten', async () => {
   const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n' } });
-  await lastLog(commands, { unit: 'app.service', id: '', bootId: '3f1a9b52-6f6e-4c1d-9a55-000000000001' }, running);
+  await readFinalUnitLog(
+    commands,
+    { unit: 'app.service', id: '', bootId: '3f1a9b52-6f6e-4c1d-9a55-000000000001' },
+    running,
+  );
   expect(commands.calls).toEqual([
     'journalctl --quiet --no-pager --output=cat --lines=10 --unit app.service --boot=3f1a9b526f6e4c1d9a55000000000001',
   ]);
@@ -135,7 +151,7 @@ test('asks for the boot by its id, of a unit that systemd has forgotten', async 
 test('takes the lines of its process, too, of which the journal did not learn the unit', async () => {
   const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n' } });
   const bootId = '3f1a9b52-6f6e-4c1d-9a55-000000000001';
-  await lastLog(commands, { unit: 'corosync.service', id: 'abc', bootId, pid: 71 }, running);
+  await readFinalUnitLog(commands, { unit: 'corosync.service', id: 'abc', bootId, pid: 71 }, running);
   expect(commands.calls.at(-1)).toMatch(
     / INVOCATION_ID=abc _UID=0 \+ _PID=71 _BOOT_ID=3f1a9b526f6e4c1d9a55000000000001 _UID=0$/,
   );
@@ -149,7 +165,7 @@ test('adds the errors that pcsd wrote into a file only, of this run', async () =
     '',
   ].join('\n');
   const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n' }, ...ownFile(stdout) });
-  expect(await lastLog(commands, { unit: 'pcsd.service', id: 'abc', since }, running)).toEqual([
+  expect(await readFinalUnitLog(commands, { unit: 'pcsd.service', id: 'abc', since }, running)).toEqual([
     'one',
     'E, [2026-11-22T11:40:48.402 #00000]    ERROR -- : Unable to start pcsd daemon',
   ]);
@@ -169,7 +185,7 @@ test.each([
   const conf = 'logging {\n  to_syslog: no\n  to_logfile: yes\n  logfile: /var/log/cluster/corosync.log\n}\n';
   const answers = { journalctl: { exitCode: 0, stdout: 'one\n' }, ...ownFile(stdout) };
   const ports = answering(answers, conf);
-  expect(await lastLog(ports, { unit: 'corosync.service', id: 'abc', since }, running)).toEqual([
+  expect(await readFinalUnitLog(ports, { unit: 'corosync.service', id: 'abc', since }, running)).toEqual([
     'one',
     '[MAIN  ] Corosync Cluster Engine starting up',
     '[QUORUM] Quorum provider: corosync_votequorum failed to initialize.',
@@ -181,7 +197,7 @@ test.each([
 test('reads no file of a corosync that logs to the journal', async () => {
   const conf = 'logging {\n  to_syslog: yes\n  to_logfile: yes\n  logfile: /var/log/cluster/corosync.log\n}\n';
   const ports = answering({ journalctl: { exitCode: 0, stdout: 'one\n' } }, conf);
-  await lastLog(ports, { unit: 'corosync.service', id: 'abc', since }, running);
+  await readFinalUnitLog(ports, { unit: 'corosync.service', id: 'abc', since }, running);
   expect(ports.calls.filter(call => !call.startsWith('journalctl'))).toEqual([]);
 });
 
@@ -195,12 +211,12 @@ test('adds the errors that pacemaker_remote wrote into a file only, of this run'
     line('11:40:47', 'error: one'),
   ].join('\n');
   const commands = answering({ journalctl: { exitCode: 0, stdout: ' error: one\n' }, ...ownFile(stdout) });
-  expect(await lastLog(commands, { unit: 'pacemaker_remote.service', id: 'abc', since }, running)).toEqual([
+  expect(await readFinalUnitLog(commands, { unit: 'pacemaker_remote.service', id: 'abc', since }, running)).toEqual([
     ' error: one',
     'error: Failed to create TLS listener: shutting down and staying down',
   ]);
 });
 
 test.each([{ since }, {}])('is empty when neither can be read (%j)', async run => {
-  expect(await lastLog(answering({}), { unit: 'pcsd.service', id: '', ...run }, running)).toEqual([]);
+  expect(await readFinalUnitLog(answering({}), { unit: 'pcsd.service', id: '', ...run }, running)).toEqual([]);
 });

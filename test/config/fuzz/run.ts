@@ -7,8 +7,8 @@
  * that with a large one the peak tells how long it was idle, and not what a file needs.
  */
 import { argv, cpuUsage, exit, resourceUsage, stdout } from 'node:process';
-import { printDiagnostics } from '../../../src/config/print-diagnostic.ts';
-import { readConfig } from '../../../src/config/read-config.ts';
+import { formatConfigDiagnostics } from '../../../src/config/print-diagnostic.ts';
+import { parseConfig } from '../../../src/config/read-config.ts';
 import { mutant } from './mutate.ts';
 
 const [count, first] = [Number(argv[2] ?? 100_000), Number(argv[3] ?? 1)];
@@ -40,12 +40,12 @@ exit(failed === 0 ? 0 : 1);
 
 function isValid(text: string): boolean {
   const sources = [{ file: 'f.yaml', text }];
-  const { config, diagnostics } = readConfig(sources);
+  const { config, diagnostics } = parseConfig(sources);
   if (config) {
     if (!Object.isFrozen(config) || config.services.length === 0) throw new Error('a valid config that is not whole');
     return true;
   }
-  const printed = printDiagnostics(diagnostics, sources);
+  const printed = formatConfigDiagnostics(diagnostics, sources);
   if (diagnostics.length === 0 || !/^f\.yaml:\d+:\d+: ./.test(printed))
     throw new Error(`refused without a reason: ${printed}`);
   if (/\n\s+at .*\.ts:\d+/.test(printed)) throw new Error('a stack trace');

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { meantByItem, meantByEntry } from '../../../src/config/rewrite/entries.ts';
+import { guessPrerequisitesFromEntry, guessPrerequisitesFromItem } from '../../../src/config/rewrite/entries.ts';
 
 test('a plural kind yields one prerequisite for each subject', () => {
-  expect(meantByEntry('mounts', ['/a', '/b'], new Set())).toEqual([
+  expect(guessPrerequisitesFromEntry('mounts', ['/a', '/b'], new Set())).toEqual([
     { fields: { mount: '/a' } },
     { fields: { mount: '/b' } },
   ]);
 });
 
 test('`name` beside a kind becomes the name of the prerequisite', () => {
-  expect(meantByItem({ name: 'my data', mount: '/a' }, new Set())).toEqual([
+  expect(guessPrerequisitesFromItem({ name: 'my data', mount: '/a' }, new Set())).toEqual([
     { name: 'my-data', fields: { mount: '/a' } },
   ]);
 });

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { readConfig, type ReadResult } from '../../../src/config/read-config.ts';
+import { parseConfig, type ParseConfigResult } from '../../../src/config/read-config.ts';
 import { followHints } from '../support/follow-hint.ts';
 
-const read = (text: string, isPrivate = false): ReadResult => readConfig([{ file: 'muster.yaml', text, isPrivate }]);
+const read = (text: string, isPrivate = false): ParseConfigResult =>
+  parseConfig([{ file: 'muster.yaml', text, isPrivate }]);
 const top = (text: string): string => `version: 1\n${text}\n`;
 const under = (text: string): string => top(`prerequisites:\n${text.replaceAll(/^/gm, '  ')}`);
 
@@ -182,7 +183,7 @@ describe('a known field in the wrong place gets the corrected lines', () => {
 
   test('in a fragment, they still replace the earlier entry', () => {
     const texts = ['- a', '- a\n- required: false'].map(text => ({ file: 'f', text: under(text) }));
-    expect(readConfig(texts).diagnostics?.[0]?.hint).toContain('`- a: { unit: a, required: false }`');
+    expect(parseConfig(texts).diagnostics?.[0]?.hint).toContain('`- a: { unit: a, required: false }`');
   });
 
   test.each(['- a\n- start:true', '- a.service\n  start:true'])('%j names the missing space', typed => {
@@ -300,7 +301,7 @@ test('the version of a file that begins with `---` belongs below that line', () 
 test.each(['exec: pcs cluster start', 'command: [systemctl, start, pacemaker]', 'commands: [/opt/start]'])(
   'the top-level %s is not made a prerequisite, because it may be what to run after the wait',
   line => {
-    const { diagnostics } = readConfig([{ file: 'muster.yaml', text: `version: 1\n${line}` }]);
+    const { diagnostics } = parseConfig([{ file: 'muster.yaml', text: `version: 1\n${line}` }]);
     expect(diagnostics?.[0]?.hint).toContain('only if it is a test');
   },
 );

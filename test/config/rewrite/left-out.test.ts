@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { needlessHint, switchesOff } from '../../../src/config/rewrite/left-out.ts';
+import { hintForUnneededKey, isDisablingField } from '../../../src/config/rewrite/left-out.ts';
 
 test('the hint for an unneeded key applies only beside its kind', () => {
-  expect(needlessHint('source', ['mount'])).toContain('/etc/fstab');
-  expect(needlessHint('source', ['tcp'])).toBeUndefined();
+  expect(hintForUnneededKey('source', ['mount'])).toContain('/etc/fstab');
+  expect(hintForUnneededKey('source', ['tcp'])).toBeUndefined();
 });
 
 test('`enabled: no` disables an entry, and `skip: no` does not', () => {
-  expect(switchesOff('enabled', 'no')).toBe(true);
-  expect(switchesOff('skip', 'no')).toBe(false);
+  expect(isDisablingField('enabled', 'no')).toBe(true);
+  expect(isDisablingField('skip', 'no')).toBe(false);
 });

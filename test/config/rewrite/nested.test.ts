@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { unwrapped } from '../../../src/config/rewrite/nested.ts';
+import { flattenNestedFields } from '../../../src/config/rewrite/nested.ts';
 
 test('a Kubernetes probe becomes a URL', () => {
-  expect(unwrapped({ readinessProbe: { httpGet: { port: 8080, path: '/up' } } })).toEqual({
+  expect(flattenNestedFields({ readinessProbe: { httpGet: { port: 8080, path: '/up' } } })).toEqual({
     http: 'http://127.0.0.1:8080/up',
   });
 });
 
 test('the timeout of a health check limits a single check', () => {
-  expect(unwrapped({ healthcheck: { timeout: '5s' } })).toEqual({ tryTimeout: '5s' });
+  expect(flattenNestedFields({ healthcheck: { timeout: '5s' } })).toEqual({ tryTimeout: '5s' });
 });

@@ -1,12 +1,15 @@
 import { expect, test } from 'vitest';
-import { fromFields } from '../../../src/config/rewrite/other-tools.ts';
+import { translateForeignFields } from '../../../src/config/rewrite/other-tools.ts';
 
 test('a bare number of seconds gets its unit, and a disk its path', () => {
-  expect(fromFields({ disk: 'sdb', timeout: 30 }, new Set())).toEqual({ device: '/dev/sdb', timeout: '30s' });
+  expect(translateForeignFields({ disk: 'sdb', timeout: 30 }, new Set())).toEqual({
+    device: '/dev/sdb',
+    timeout: '30s',
+  });
 });
 
 test('several subjects become `all`, with the shared options outside', () => {
-  expect(fromFields({ mount: ['/a', '/b'], required: false }, new Set())).toEqual({
+  expect(translateForeignFields({ mount: ['/a', '/b'], required: false }, new Set())).toEqual({
     all: [{ mount: '/a' }, { mount: '/b' }],
     required: false,
   });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { withoutStates } from '../../../src/config/rewrite/wanted-state.ts';
+import { translateForeignStateFields } from '../../../src/config/rewrite/wanted-state.ts';
 
 test('the state and error handling of Ansible become `start` and `required`', () => {
-  expect(withoutStates({ unit: 'a', state: 'started', ignore_errors: true }, new Set())).toEqual({
+  expect(translateForeignStateFields({ unit: 'a', state: 'started', ignore_errors: true }, new Set())).toEqual({
     unit: 'a',
     start: true,
     required: false,
@@ -11,6 +11,6 @@ test('the state and error handling of Ansible become `start` and `required`', ()
 
 test('a retry count is dropped with a remark', () => {
   const remarks = new Set<string>();
-  expect(withoutStates({ path: '/a', retries: 3 }, remarks)).toEqual({ path: '/a' });
+  expect(translateForeignStateFields({ path: '/a', retries: 3 }, remarks)).toEqual({ path: '/a' });
   expect([...remarks]).toEqual([expect.stringContaining('`retries`')]);
 });

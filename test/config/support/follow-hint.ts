@@ -11,7 +11,7 @@ import {
   type Node,
   type Pair,
 } from 'yaml';
-import type { Diagnostic } from '../../../src/config/diagnostic.ts';
+import type { ConfigDiagnostic } from '../../../src/config/diagnostic.ts';
 
 type Step = (file: Document, place: Place, snippets: readonly string[], advice: string) => void;
 /** The nodes around the underlined text, the outermost first. */
@@ -76,7 +76,7 @@ const steps: readonly (readonly [RegExp, Step])[] = [
 ];
 
 /** These hints are about text that is no YAML yet. */
-function followInLines(text: string, { line }: Diagnostic, advice: string, snippets: readonly string[]): string {
+function followInLines(text: string, { line }: ConfigDiagnostic, advice: string, snippets: readonly string[]): string {
   const lines = text.split('\n');
   const [, indent = '', content = ''] = /^( *)(.*)/.exec(lines[line - 1] ?? '') ?? [];
   const withLine = (changed: string) => lines.with(line - 1, indent + changed).join('\n');
@@ -92,7 +92,7 @@ function followInLines(text: string, { line }: Diagnostic, advice: string, snipp
 }
 
 /** Returns the text after the hints of all problems have been followed once. Remarks after a `;` are ignored. */
-export function followHints(text: string, problems: readonly Diagnostic[]): string {
+export function followHints(text: string, problems: readonly ConfigDiagnostic[]): string {
   const file = parseDocument(text);
   const places = problems.map(problem => placeOf(file, text, problem));
   let edited = text;
@@ -107,7 +107,7 @@ export function followHints(text: string, problems: readonly Diagnostic[]): stri
   return edited === text ? String(file) : edited;
 }
 
-function placeOf(file: Document, text: string, { line, column }: Diagnostic): Place {
+function placeOf(file: Document, text: string, { line, column }: ConfigDiagnostic): Place {
   const offset = text.split('\n', line - 1).reduce((sum, earlierLine) => sum + earlierLine.length + 1, column - 1);
   let place: Place = [];
   visit(file, (_, node, path) => {

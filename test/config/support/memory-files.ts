@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { FileEntry, FileType, Files } from '../../../src/ports.ts';
+import type { FileEntry, FileSystemPort, FileType } from '../../../src/ports.ts';
 
 export interface MemoryEntry {
   readonly text?: string;
@@ -14,7 +14,7 @@ export interface MemoryEntry {
 /** Files by absolute path; folders above them are there and root's, unless they are given. */
 export function memoryFiles(
   entriesByPath: Readonly<Record<string, MemoryEntry>>,
-): Pick<Files, 'read' | 'list' | 'entry' | 'type'> {
+): Pick<FileSystemPort, 'read' | 'list' | 'entry' | 'type'> {
   const entries = new Map<string, MemoryEntry>([['/', { type: 'directory' }]]);
   for (const path of Object.keys(entriesByPath)) {
     const parts = path.split('/').slice(1);

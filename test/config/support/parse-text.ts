@@ -1,16 +1,16 @@
 /** Parses the lines of a muster.yaml that follow `version: 1`. */
 import type { Config } from '../../../src/config/config.ts';
-import { summarise, type Diagnostic } from '../../../src/config/diagnostic.ts';
-import { readConfig } from '../../../src/config/read-config.ts';
+import { summarizeConfigDiagnostics, type ConfigDiagnostic } from '../../../src/config/diagnostic.ts';
+import { parseConfig } from '../../../src/config/read-config.ts';
 
-const parse = (text: string) => readConfig([{ file: 'muster.yaml', text: `version: 1\n${text}\n` }]);
+const parse = (text: string) => parseConfig([{ file: 'muster.yaml', text: `version: 1\n${text}\n` }]);
 
 export function parseValid(text: string): Config {
   const { config, diagnostics } = parse(text);
-  if (!config) throw new Error(summarise(diagnostics));
+  if (!config) throw new Error(summarizeConfigDiagnostics(diagnostics));
   return config;
 }
 
-export function listProblems(text: string): readonly Diagnostic[] {
+export function listProblems(text: string): readonly ConfigDiagnostic[] {
   return parse(text).diagnostics ?? [];
 }

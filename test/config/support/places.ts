@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import type { Diagnostic } from '../../../src/config/diagnostic.ts';
+import type { ConfigDiagnostic } from '../../../src/config/diagnostic.ts';
 
 /** Every place is a stretch of one line of the text, or the point right behind the line. */
-export function expectPlacesInside(diagnostics: readonly Diagnostic[] | undefined, text: string): void {
+export function expectPlacesInside(diagnostics: readonly ConfigDiagnostic[] | undefined, text: string): void {
   const lines = text.replace(/^\ufeff/, '').split(/\r?\n/);
   for (const { line, column, length, message } of diagnostics ?? []) {
     const characters = Array.from(lines[line - 1] ?? '').length;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { lastValidPath } from '../../../src/config/last-valid.ts';
+import { lastValidConfigPath } from '../../../src/config/last-valid.ts';
 import { memoryTree } from '../../setup/support/memory-tree.ts';
 import { configFile, node, oneFile } from '../../cli/support/node.ts';
 
@@ -32,8 +32,8 @@ function machine(options: { readonly file?: string } = {}) {
 test('a valid file that was used is kept for root alone, and serves a boot that finds a typo', async () => {
   const { tree, told, files, boot, byHand } = machine();
   expect((await byHand('up')).code).toBe(0);
-  expect(tree.content.get(lastValidPath)).toMatchObject({ mode: 0o600 });
-  const kept = tree.text(lastValidPath);
+  expect(tree.content.get(lastValidConfigPath)).toMatchObject({ mode: 0o600 });
+  const kept = tree.text(lastValidConfigPath);
   files.put(configFile, { text: typo });
 
   const { code, err } = await boot();
@@ -43,7 +43,7 @@ test('a valid file that was used is kept for root alone, and serves a boot that 
     /last-valid-used: the prerequisites file has 1 problem: .*, so this boot uses the last valid one/,
   );
   expect(told).toEqual([expect.stringMatching(/^muster: the file has 1 problem: .*paht.*; to do: muster check$/)]);
-  expect(tree.text(lastValidPath)).toBe(kept);
+  expect(tree.text(lastValidConfigPath)).toBe(kept);
   const report = JSON.parse((await byHand('report', '--format', 'json')).out) as { findings: unknown[] };
   expect(report.findings).toContainEqual(expect.objectContaining({ code: 'last-valid-file', severity: 'error' }));
   expect((await byHand('status')).out).toMatch(/file: +1 problem: [^]*muster check/);
@@ -65,7 +65,7 @@ test.each([
   ],
 ])('a boot with a typo ends with 78 where %s', async (_, kept) => {
   const { tree, boot } = machine({ file: typo });
-  if (kept !== undefined) tree.put(lastValidPath, kept);
+  if (kept !== undefined) tree.put(lastValidConfigPath, kept);
   expect(await boot()).toMatchObject({ code: 78 });
 });
 

@@ -1,6 +1,6 @@
 /** What other users cannot read in the file, they cannot read in any output or record either. */
 import { describe, expect, test } from 'vitest';
-import { readConfig } from '../../../src/config/read-config.ts';
+import { parseConfig } from '../../../src/config/read-config.ts';
 import { mutant } from '../../config/fuzz/mutate.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import { memoryTree } from '../../setup/support/memory-tree.ts';
@@ -104,7 +104,7 @@ describe('an invalid file that others cannot read', () => {
       const text = mutant(seed, originals);
       const path = seed % 2 === 0 ? configFile : dropIn;
       const sources = [...(path === dropIn ? [{ file: configFile, text: waiting }] : []), { file: path, text }];
-      if (!mark.test(text) || readConfig(sources).config) continue;
+      if (!mark.test(text) || parseConfig(sources).config) continue;
       tried += 1;
       expect(await everyWayWith(text, path), `seed ${seed}`).not.toMatch(mark);
     }

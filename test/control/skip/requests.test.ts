@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { skipFileName, writeSkips } from '../../../src/report/skip-file.ts';
+import { serializeSkipRequests, skipRequestFileName } from '../../../src/report/skip-file.ts';
 import { node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
 
 const waiting = 'version: 1\nprerequisites:\n  data: { path: /srv/data }\n  san: { path: /srv/san, required: false }\n';
-const skipFile = `/run/muster/${skipFileName}`;
+const skipFile = `/run/muster/${skipRequestFileName}`;
 
 /** A node whose run has waited for 3 s. */
 async function waitingNode(
@@ -158,11 +158,11 @@ the run continues, and the node will count as partly ready; now: waiting for san
   test('requests for an earlier or another run have no effect', async () => {
     const testNode = node({ file: waiting });
     const startedAt = '2025-01-01T00:00:00.000Z';
-    testNode.stores.put(skipFile, writeSkips({ pid: 401, startedAt }, [{ name: 'data', by: 'root' }]));
+    testNode.stores.put(skipFile, serializeSkipRequests({ pid: 401, startedAt }, [{ name: 'data', by: 'root' }]));
     const run = await testNode.begin('up');
     await testNode.world.host.clock.advance(1000);
     expect(testNode.stores.text(skipFile)).toBeUndefined();
-    testNode.stores.put(skipFile, writeSkips({ pid: 402, startedAt }, [{ name: 'data', by: 'root' }]));
+    testNode.stores.put(skipFile, serializeSkipRequests({ pid: 402, startedAt }, [{ name: 'data', by: 'root' }]));
     await testNode.world.host.clock.advance(1000);
     testNode.stores.put(skipFile, 'damaged');
     testNode.world.host.files.put('/srv/san');

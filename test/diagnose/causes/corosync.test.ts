@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { recognise } from '../../../src/diagnose/diagnosis.ts';
+import { findKnownCause } from '../../../src/diagnose/diagnosis.ts';
 import { evidence, output, unit } from '../simulated.ts';
 
 it('with udpu the address that corosync-cfgtool shows is the one of a peer', () => {
@@ -10,7 +10,7 @@ it('with udpu the address that corosync-cfgtool shows is the one of a peer', () 
     output('corosync-cfgtool -s', [...links, ...nodes]),
     output('ip -brief address', ['lo  UNKNOWN  127.0.0.1/8', 'host0@if3  UP  10.77.0.11/24']),
   ];
-  expect(recognise(evidence({ culprit: 'corosync.service', reasonCode: 'waits-for-all', outputs }))?.code).toBe(
+  expect(findKnownCause(evidence({ culprit: 'corosync.service', reasonCode: 'waits-for-all', outputs }))?.code).toBe(
     'waiting-for-peers',
   );
 });
@@ -43,7 +43,7 @@ describe('reads the output of other versions of corosync-cfgtool', () => {
       output('ip -brief address', ['lo  UNKNOWN  127.0.0.1/8', `eth1  UP  ${address}/24`]),
     ];
     const units = [unit('corosync', { log })];
-    return recognise(evidence({ culprit: 'corosync.service', reasonCode: 'not-quorate', outputs, units }))?.code;
+    return findKnownCause(evidence({ culprit: 'corosync.service', reasonCode: 'not-quorate', outputs, units }))?.code;
   };
 
   it.each([
@@ -77,5 +77,5 @@ it.each([
   ],
 ])('recognises the message of corosync 2.4.5 for %s', (code, line) => {
   const units = [unit('corosync', { activeState: 'failed', result: 'exit-code', exitStatus: 8, log: [line] })];
-  expect(recognise(evidence({ culprit: 'corosync.service', units }))?.code).toBe(code);
+  expect(findKnownCause(evidence({ culprit: 'corosync.service', units }))?.code).toBe(code);
 });

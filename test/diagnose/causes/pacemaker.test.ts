@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { recognise } from '../../../src/diagnose/diagnosis.ts';
+import { findKnownCause } from '../../../src/diagnose/diagnosis.ts';
 import { evidence, unit } from '../simulated.ts';
 
 const cib = '/var/lib/pacemaker/cib';
@@ -99,7 +99,7 @@ const rows = (name: string, table: typeof words) =>
   table.flatMap(([code, versions, line]) => versions.map(version => [name, version, line, code] as const));
 
 it.each([...rows('pacemaker', words), ...rows('pacemaker_remote', remoteWords)])('%s %s: %s', (name, _, line, code) => {
-  const found = recognise(evidence({ culprit: `${name}.service`, units: [unit(name, { log: [` ${line}`] })] }));
+  const found = findKnownCause(evidence({ culprit: `${name}.service`, units: [unit(name, { log: [` ${line}`] })] }));
   expect(String(found?.code)).toBe(code);
 });
 
@@ -109,5 +109,5 @@ it('an unreadable CIB is not blamed on its schema, although Pacemaker 3 says mis
     ' error: Local CIB query resulted in an error: Permission denied',
     ' error: The cluster is mis-configured - shutting down and staying down',
   ];
-  expect(recognise(evidence({ units: [unit('pacemaker', { log })] }))?.code).toBe('cib-permissions');
+  expect(findKnownCause(evidence({ units: [unit('pacemaker', { log })] }))?.code).toBe('cib-permissions');
 });

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { Case } from '../../../src/cluster/evidence.ts';
-import { recognise } from '../../../src/diagnose/diagnosis.ts';
+import type { DiagnosisInput } from '../../../src/cluster/evidence.ts';
+import { findKnownCause } from '../../../src/diagnose/diagnosis.ts';
 import { evidence, output, simulated, unit } from '../simulated.ts';
 
 describe('a denial of the kernel is a cause only if it concerns the daemon that failed', () => {
-  const denied = simulated['access-denied'] as Case;
-  const findCode = (line: string) => recognise({ ...denied, outputs: [output('journalctl --dmesg', [line])] })?.code;
+  const denied = simulated['access-denied'] as DiagnosisInput;
+  const findCode = (line: string) =>
+    findKnownCause({ ...denied, outputs: [output('journalctl --dmesg', [line])] })?.code;
   const apparmor = (comm: string, name: string, profile = comm) =>
     `audit: type=1400 audit(1.2:3): apparmor="DENIED" operation="open" profile="/usr/sbin/${profile}" name="${name}" pid=7 comm="${comm}" requested_mask="r"`;
 
@@ -22,13 +23,13 @@ describe('a denial of the kernel is a cause only if it concerns the daemon that 
     const culprit = 'corosync-qdevice.service';
     const units = [{ ...denied.units[0]!, unit: culprit, activeState: 'failed' }];
     const outputs = [output('journalctl --dmesg', [apparmor('corosync-qdevic', '/etc/corosync/qdevice')])];
-    expect(recognise({ ...denied, culprit, units, outputs })?.code).toBe('access-denied');
+    expect(findKnownCause({ ...denied, culprit, units, outputs })?.code).toBe('access-denied');
   });
 
   it('that only auditd has logged', () => {
     const line = 'type=AVC msg=audit(1.2:3): avc:  denied  { read } for  pid=7 comm="corosync" name="authkey"';
     const outputs = [output('journalctl --dmesg', []), output('ausearch --input-logs', ['----', line])];
-    expect(recognise({ ...denied, outputs })?.code).toBe('access-denied');
+    expect(findKnownCause({ ...denied, outputs })?.code).toBe('access-denied');
   });
 
   it.each([
@@ -42,5 +43,5 @@ describe('a denial of the kernel is a cause only if it concerns the daemon that 
 it('a quorum device without a host is not called missing', () => {
   const log = ['Qdevice net daemon address is not defined (quorum.device.net.host)'];
   const units = [unit('corosync-qdevice', { activeState: 'failed', result: 'exit-code', exitStatus: 1, log })];
-  expect(recognise(evidence({ culprit: 'corosync-qdevice.service', units }))).toBeUndefined();
+  expect(findKnownCause(evidence({ culprit: 'corosync-qdevice.service', units }))).toBeUndefined();
 });

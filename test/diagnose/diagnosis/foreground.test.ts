@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { recognise } from '../../../src/diagnose/diagnosis.ts';
+import { findKnownCause } from '../../../src/diagnose/diagnosis.ts';
 import { evidence, output, unit, type Story } from '../simulated.ts';
 
 const joining = { reasonCode: 'pending' } as const;
@@ -79,12 +79,12 @@ test.each<[string, Story, string | undefined]>([
     'quorum-lost',
   ],
 ])('ignores a symptom that did not cause the failure: %s', (_, story, code) => {
-  expect(recognise(evidence(story))?.code).toBe(code);
+  expect(findKnownCause(evidence(story))?.code).toBe(code);
 });
 
 test('a missing disk of sbd is the cause even if the unit has timed out', () => {
   const sbd = unit('sbd', { activeState: 'failed', result: 'timeout', log: [diskMissing] });
-  expect(recognise(evidence({ units: [sbd] }))).toMatchObject({
+  expect(findKnownCause(evidence({ units: [sbd] }))).toMatchObject({
     code: 'sbd-device',
     seen: expect.stringContaining('/dev/disk/by-id/x') as string,
   });

@@ -1,12 +1,12 @@
 /** Evidence that resembles a cause must not be taken for it, because the remedy would mislead. */
 import { expect, it } from 'vitest';
-import type { Case } from '../../../src/cluster/evidence.ts';
-import { recognise } from '../../../src/diagnose/diagnosis.ts';
+import type { DiagnosisInput } from '../../../src/cluster/evidence.ts';
+import { findKnownCause } from '../../../src/diagnose/diagnosis.ts';
 import { evidence, output, unit } from '../simulated.ts';
 
 const tools = ['corosync-quorumtool -s', 'corosync-cfgtool -s'];
 
-function withSilent(silent: readonly string[]): Case {
+function withSilent(silent: readonly string[]): DiagnosisInput {
   const outputs = tools.map(tool => ({
     ...output(tool, []),
     problem: silent.includes(tool) ? 'no answer within 3s' : '',
@@ -15,11 +15,11 @@ function withSilent(silent: readonly string[]): Case {
 }
 
 it('corosync hangs only if neither of its tools gets an answer', () => {
-  expect(recognise(withSilent(tools))).toMatchObject({
+  expect(findKnownCause(withSilent(tools))).toMatchObject({
     code: 'corosync-hangs',
     seen: 'corosync-quorumtool and corosync-cfgtool: no answer within 3s',
   });
-  expect(recognise(withSilent(tools.slice(1)))).toBeUndefined();
+  expect(findKnownCause(withSilent(tools.slice(1)))).toBeUndefined();
 });
 
 it.each([
@@ -31,7 +31,7 @@ it.each([
     output('corosync-cfgtool -s', [heading, 'LINK ID 0 udp', '\taddr\t= 10.77.0.11']),
     { ...output('ip -brief address', ['lo  UNKNOWN  127.0.0.1/8']), cut },
   ];
-  const found = recognise(evidence({ culprit: 'corosync.service', reasonCode: 'not-quorate', outputs }));
+  const found = findKnownCause(evidence({ culprit: 'corosync.service', reasonCode: 'not-quorate', outputs }));
   expect(found?.code === 'ring-address-lost').toBe(isLost);
 });
 
@@ -40,11 +40,13 @@ it.each([
   ['corosync', false],
 ])('exit status 67 means a missing user only for pacemaker: %s', (name, isUser) => {
   const failed = unit(name, { activeState: 'failed', subState: 'failed', result: 'exit-code', exitStatus: 67 });
-  expect(recognise(evidence({ culprit: failed.unit, units: [failed] }))?.code === 'hacluster-missing').toBe(isUser);
+  expect(findKnownCause(evidence({ culprit: failed.unit, units: [failed] }))?.code === 'hacluster-missing').toBe(
+    isUser,
+  );
 });
 
 it('a denial is not the cause while the daemon runs in spite of it', () => {
   const denial = 'audit: apparmor="DENIED" operation="open" name="/etc/hosts" comm="corosync"';
   const outputs = [output('journalctl --dmesg', [denial])];
-  expect(recognise(evidence({ culprit: 'corosync.service', outputs }))).toBeUndefined();
+  expect(findKnownCause(evidence({ culprit: 'corosync.service', outputs }))).toBeUndefined();
 });

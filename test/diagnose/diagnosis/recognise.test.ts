@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Case } from '../../../src/cluster/evidence.ts';
-import { catalogue, recognise } from '../../../src/diagnose/diagnosis.ts';
+import type { DiagnosisInput } from '../../../src/cluster/evidence.ts';
+import { findKnownCause, knownFailureCauses } from '../../../src/diagnose/diagnosis.ts';
 import { evidence, simulated, unit } from '../simulated.ts';
 
 /** What real nodes of Debian 12 and 13 showed when they were brought into this state. */
@@ -72,18 +72,18 @@ const fixtures = ['bookworm', 'trixie'].flatMap(suite =>
   readdirSync(new URL(`${suite}/`, folder)).map(file => ({ suite, name: file.replace(/\.json$/, '') })),
 );
 const read = ({ suite, name }: { readonly suite: string; readonly name: string }) =>
-  JSON.parse(readFileSync(new URL(`${suite}/${name}.json`, folder), 'utf8')) as Case;
+  JSON.parse(readFileSync(new URL(`${suite}/${name}.json`, folder), 'utf8')) as DiagnosisInput;
 
 describe('finds the cause in evidence from a real node', () => {
   it.each(fixtures)('$suite, $name', fixture => {
     expect(Object.keys(real)).toContain(fixture.name);
-    expect(recognise(read(fixture))?.code).toBe(real[fixture.name]);
+    expect(findKnownCause(read(fixture))?.code).toBe(real[fixture.name]);
   });
 });
 
 describe('finds the cause in simulated evidence', () => {
   it.each(Object.entries(simulated))('%s', (code, evidence) => {
-    expect(recognise(evidence)?.code).toBe(code);
+    expect(findKnownCause(evidence)?.code).toBe(code);
   });
 });
 
@@ -102,7 +102,7 @@ describe("pacemaker's log lines about the CIB", () => {
       ' warning: Primary configuration corrupt or unusable, trying backups in /var/lib/pacemaker/cib',
       ' warning: Continuing with an empty configuration.',
     );
-    expect(recognise(first)?.code).toBe('no-dc-yet');
+    expect(findKnownCause(first)?.code).toBe('no-dc-yet');
   });
 
   it.each([
@@ -113,54 +113,54 @@ describe("pacemaker's log lines about the CIB", () => {
     ['2.1.9', ' error: Archived unusable file /var/lib/pacemaker/cib/cib.xml as /var/lib/pacemaker/cib/cib.auto.x1'],
     ['3.0.2', ' error: Archived cib.xml and cib.xml.sig in /var/lib/pacemaker/cib/cib.auto.x1 after digest mismatch'],
   ])('a copy that does not fit its digest is damaged: %s', (_, line) => {
-    expect(recognise(withLog(line))?.code).toBe('cib-corrupt');
+    expect(findKnownCause(withLog(line))?.code).toBe('cib-corrupt');
   });
 });
 
 it('a node that pacemaker does not list has changed its name, even while crm_mon shows no DC', () => {
   const noDc = read({ suite: 'bookworm', name: 'no-dc' });
-  expect(recognise({ ...noDc, reasonCode: undefined })?.seen).toContain('Current DC: NONE');
-  expect(recognise({ ...noDc, reasonCode: 'not-listed' })?.code).toBe('node-unknown');
+  expect(findKnownCause({ ...noDc, reasonCode: undefined })?.seen).toContain('Current DC: NONE');
+  expect(findKnownCause({ ...noDc, reasonCode: 'not-listed' })?.code).toBe('node-unknown');
 });
 
 it('every cause of the catalogue has a real or a simulated case', () => {
   const covered = new Set([...fixtures.map(({ name }) => real[name]), ...Object.keys(simulated)]);
-  expect(catalogue.map(({ code }) => code).filter(code => !covered.has(code))).toEqual([]);
+  expect(knownFailureCauses.map(({ code }) => code).filter(code => !covered.has(code))).toEqual([]);
 });
 
 it('fills every placeholder of the message and the remedy', () => {
   for (const evidence of [...fixtures.map(read), ...Object.values(simulated)]) {
-    const found = recognise(evidence);
+    const found = findKnownCause(evidence);
     expect(`${found?.message} ${found?.remedy}`).not.toMatch(/\{\w+\}/);
   }
 });
 
 it('a cause of the cluster is not looked for when pcsd or a service of the site failed', () => {
   const evidence = read({ suite: 'bookworm', name: 'authkey-missing' });
-  expect(recognise({ ...evidence, culprit: 'pcsd.service' })).toBeUndefined();
-  expect(recognise({ ...evidence, culprit: 'site.service' })).toBeUndefined();
-  expect(recognise({ ...evidence, culprit: '' })).toBeUndefined();
+  expect(findKnownCause({ ...evidence, culprit: 'pcsd.service' })).toBeUndefined();
+  expect(findKnownCause({ ...evidence, culprit: 'site.service' })).toBeUndefined();
+  expect(findKnownCause({ ...evidence, culprit: '' })).toBeUndefined();
 });
 
 it("matches the code of muster's own reason, and not its text", () => {
   const reason = 'node n1 is pending: it is joining';
-  expect(recognise(evidence({ reason, reasonCode: 'not-listed' }))).toMatchObject({
+  expect(findKnownCause(evidence({ reason, reasonCode: 'not-listed' }))).toMatchObject({
     code: 'node-unknown',
     seen: reason,
   });
-  expect(recognise(evidence({ reason }))).toBeUndefined();
+  expect(findKnownCause(evidence({ reason }))).toBeUndefined();
 });
 
 it('sbd of a remote node is a unit of its own, and the remedy names it', () => {
   const failed = unit('sbd_remote', { activeState: 'failed', subState: 'failed', result: 'timeout' });
-  const found = recognise(evidence({ culprit: 'pacemaker_remote.service', units: [failed] }));
+  const found = findKnownCause(evidence({ culprit: 'pacemaker_remote.service', units: [failed] }));
   expect(found).toMatchObject({ code: 'sbd-start-timeout', remedy: expect.stringMatching(/sbd_remote\.service$/) });
 });
 
 // corosync says `bindnet` of this node's own name.
 it.each(['node', 'bindnet'])('finds an unresolvable %s address in the output of corosync -t alone', word => {
   const reason = `prerequisite corosync-config was not met within its timeout: failed to parse ${word} address 'n9'`;
-  expect(recognise({ reason, culprit: 'corosync-config', units: [], outputs: [] })).toMatchObject({
+  expect(findKnownCause({ reason, culprit: 'corosync-config', units: [], outputs: [] })).toMatchObject({
     code: 'node-name-unresolvable',
     message: 'the node address n9 in corosync.conf does not resolve',
     seen: reason,
@@ -168,7 +168,7 @@ it.each(['node', 'bindnet'])('finds an unresolvable %s address in the output of 
 });
 
 it('a cause that drove its unit into the start limit also resets that limit', () => {
-  const todoOf = (name: string) => recognise(read({ suite: 'bookworm', name }))?.remedy;
+  const todoOf = (name: string) => findKnownCause(read({ suite: 'bookworm', name }))?.remedy;
   expect(todoOf('start-limit')).toBe(
     `${todoOf('conf-missing')}; reset the start limit: systemctl reset-failed corosync.service`,
   );

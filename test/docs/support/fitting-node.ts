@@ -1,4 +1,4 @@
-import { leavesOf } from '../../../src/kinds/spec.ts';
+import { listLeafSpecs } from '../../../src/kinds/spec.ts';
 import { mountUnitName } from '../../../src/systemd/unit-name.ts';
 import type { FakeUnit } from '../../checks/support/fake-systemd.ts';
 import { config } from '../../checks/support/node.ts';
@@ -8,7 +8,7 @@ import { up, type Setup } from '../../outlook/support/running-node.ts';
 /** A running node that has booted with this file, and has each thing in it in the usual way. */
 export function fittingNode(text: string): Setup {
   const file = text.replace(/^version: 1$/m, '');
-  const leaves = config(file).prerequisites.flatMap(({ spec }) => leavesOf(spec));
+  const leaves = config(file).prerequisites.flatMap(({ spec }) => listLeafSpecs(spec));
   const files: Record<string, string> = { '/etc/fstab': '', '/proc/1/mountinfo': '' };
   const units: Record<string, FakeUnit> = {};
   const links: Record<string, string[]> = { eth0: [] };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { defaultService } from '../../../src/config/read-entries.ts';
+import { createDefaultService } from '../../../src/config/read-entries.ts';
 import { resource } from '../support/crm-elements.ts';
 import { event } from '../support/needs.ts';
 import { play, schedules, type Schedule } from '../support/schedule.ts';
@@ -224,7 +224,7 @@ schedules([
   {
     title: 'a service after pacemaker that does not start is no reason either',
     units: [{ name: 'app.service', starts: [{ ends: { exitStatus: 1 } }] }],
-    services: ['corosync.service', 'pacemaker.service', { ...defaultService('app.service'), attempts: 1 }],
+    services: ['corosync.service', 'pacemaker.service', { ...createDefaultService('app.service'), attempts: 1 }],
     stack: { attempts: 3, onFailure: 'stop' },
     comes: ['0s start corosync', '0.3s start pacemaker', '0.3s start app', '2.3s failed 1'],
   },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { stackOf, type StackState } from '../../../src/engine/context.ts';
+import { getClusterStackState, type ClusterStackState } from '../../../src/engine/context.ts';
 import type { UnitState } from '../../../src/systemd/systemd.ts';
 import { plainUnit } from '../../support/unit-details.ts';
 import { contextOf, silentStates } from '../support/context.ts';
@@ -7,7 +7,7 @@ import { configOf } from '../support/schedule.ts';
 
 const up: Partial<UnitState> = { activeState: 'active', subState: 'running' };
 
-test.each<[StackState, string, Partial<UnitState>, Partial<UnitState>]>([
+test.each<[ClusterStackState, string, Partial<UnitState>, Partial<UnitState>]>([
   ['down', 'nothing runs', {}, {}],
   ['corosync-alone', 'nobody starts pacemaker', up, {}],
   ['starting', 'pacemaker is queued behind an sbd that sleeps', up, { job: { id: 7, type: 'start' } }],
@@ -20,5 +20,5 @@ test.each<[StackState, string, Partial<UnitState>, Partial<UnitState>]>([
     ]),
   );
   const config = configOf({ services: [...states.keys()] });
-  expect(stackOf(contextOf({ config, unitStates: silentStates(unit => states.get(unit)) }))).toBe(stack);
+  expect(getClusterStackState(contextOf({ config, unitStates: silentStates(unit => states.get(unit)) }))).toBe(stack);
 });

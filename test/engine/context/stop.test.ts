@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { Stop, Stopped } from '../../../src/engine/stop-signal.ts';
+import { RunStopController, RunStoppedError } from '../../../src/engine/stop-signal.ts';
 
 function stopWithRecord() {
   const told: string[] = [];
-  const stop = new Stop(cause => told.push(cause));
-  const causeInEffect = () => (stop.signal.aborted ? (stop.signal.reason as Stopped).cause : undefined);
+  const stop = new RunStopController(cause => told.push(cause));
+  const causeInEffect = () => (stop.signal.aborted ? (stop.signal.reason as RunStoppedError).cause : undefined);
   return { stop, told, causeInEffect };
 }
 
@@ -13,7 +13,7 @@ describe('the stop request', () => {
     const { stop, told, causeInEffect } = stopWithRecord();
     stop.request('SIGTERM');
     expect(causeInEffect()).toBe('SIGTERM');
-    expect(stop.signal.reason).toBeInstanceOf(Stopped);
+    expect(stop.signal.reason).toBeInstanceOf(RunStoppedError);
     expect(told).toEqual(['SIGTERM']);
     expect(stop.shutdown.aborted).toBe(false);
   });

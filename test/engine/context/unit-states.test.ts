@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { createUnitStates } from '../../../src/engine/unit-states.ts';
-import { Wakeup } from '../../../src/engine/wakeup.ts';
+import { createUnitStateCache } from '../../../src/engine/unit-states.ts';
+import { ChangeNotifier } from '../../../src/engine/wakeup.ts';
 import type { UnitState } from '../../../src/systemd/systemd.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { plainUnit } from '../../support/unit-details.ts';
@@ -10,9 +10,9 @@ test('a unit is followed only once systemd has reported its state', async () => 
   const watch = (_: string, tell: (state: UnitState) => void) => {
     clock.schedule(500, () => tell({ ...plainUnit('a.service'), activeState: 'active' }));
   };
-  const states = createUnitStates(
+  const states = createUnitStateCache(
     { watch, list: () => Promise.resolve([]) },
-    new Wakeup(),
+    new ChangeNotifier(),
     new AbortController().signal,
   );
   await clock.run(states.follow(['a.service']));
@@ -29,7 +29,7 @@ test('the answer to a refresh does not replace a signal that came meanwhile', as
     clock.schedule(100, () => tell(inState('active')));
   };
   const list = (): Promise<UnitState[]> => clock.sleep(200, signal).then(() => [inState('activating')]);
-  const states = createUnitStates({ watch, list }, new Wakeup(), signal);
+  const states = createUnitStateCache({ watch, list }, new ChangeNotifier(), signal);
   await states.follow(['a.service']);
   await clock.run(states.refresh(['a.service']));
   expect(states.get('a.service')).toMatchObject({ activeState: 'active' });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Wakeup } from '../../../src/engine/wakeup.ts';
+import { ChangeNotifier } from '../../../src/engine/wakeup.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 
 const stopped = new Error('stopped');
@@ -7,9 +7,9 @@ const stopped = new Error('stopped');
 describe('a loop that sleeps until something changes', () => {
   function sleeper() {
     const clock = createVirtualClock();
-    const wakeup = new Wakeup();
+    const wakeup = new ChangeNotifier();
     const stop = new AbortController();
-    const next = (at = Infinity) => wakeup.next(clock, at, stop.signal).then(() => clock.now());
+    const next = (at = Infinity) => wakeup.waitForChange(clock, at, stop.signal).then(() => clock.now());
     return { clock, wakeup, stop, next };
   }
 
@@ -21,29 +21,29 @@ describe('a loop that sleeps until something changes', () => {
 
   test('wakes at a change, and leaves no timer', async () => {
     const { clock, wakeup, next } = sleeper();
-    clock.schedule(100, () => wakeup.poke());
+    clock.schedule(100, () => wakeup.notify());
     expect(await clock.run(next(300))).toBe(100);
     expect(clock.pending()).toBe(0);
   });
 
   test('without a time only a change wakes it', async () => {
     const { clock, wakeup, next } = sleeper();
-    clock.schedule(5000, () => wakeup.poke());
+    clock.schedule(5000, () => wakeup.notify());
     expect(await clock.run(next())).toBe(5000);
   });
 
   test('a change while nobody sleeps is not lost, and many count as one', async () => {
     const { clock, wakeup, next } = sleeper();
-    wakeup.poke();
-    wakeup.poke();
+    wakeup.notify();
+    wakeup.notify();
     expect(await clock.run(next(300))).toBe(0);
     expect(await clock.run(next(300))).toBe(300);
   });
 
   test('a change right after a wake-up is not lost', async () => {
     const { clock, wakeup, next } = sleeper();
-    clock.schedule(100, () => wakeup.poke());
-    await clock.run(next(300).then(() => wakeup.poke()));
+    clock.schedule(100, () => wakeup.notify());
+    await clock.run(next(300).then(() => wakeup.notify()));
     expect(await clock.run(next(300))).toBe(100);
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { timedOut, within } from '../../../src/lib/async.ts';
+import { timedOut, withTimeout } from '../../../src/lib/async.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 
 const stopped = new Error('stopped');
@@ -15,7 +15,7 @@ describe('a promise within a limit', () => {
     const clock = createVirtualClock();
     const signal = new AbortController().signal;
     const value = clock.sleep(takes, signal).then(() => 'value');
-    expect(await clock.run(within(value, limit, clock, signal))).toBe(expected);
+    expect(await clock.run(withTimeout(value, limit, clock, signal))).toBe(expected);
     expect(clock.now()).toBe(Math.min(takes, limit));
     await clock.runUntilIdle();
     expect(clock.pending()).toBe(0);
@@ -23,9 +23,9 @@ describe('a promise within a limit', () => {
 
   test('its failure is passed on, and leaves no timer', async () => {
     const clock = createVirtualClock();
-    await expect(clock.run(within(Promise.reject(stopped), 300, clock, new AbortController().signal))).rejects.toBe(
-      stopped,
-    );
+    await expect(
+      clock.run(withTimeout(Promise.reject(stopped), 300, clock, new AbortController().signal)),
+    ).rejects.toBe(stopped);
     expect(clock.pending()).toBe(0);
   });
 
@@ -33,7 +33,7 @@ describe('a promise within a limit', () => {
     const clock = createVirtualClock();
     const signal = new AbortController().signal;
     const fails = clock.sleep(500, signal).then(() => Promise.reject(stopped));
-    expect(await clock.run(within(fails, 300, clock, signal))).toBe(timedOut);
+    expect(await clock.run(withTimeout(fails, 300, clock, signal))).toBe(timedOut);
     await clock.runUntilIdle();
   });
 
@@ -41,8 +41,8 @@ describe('a promise within a limit', () => {
     const clock = createVirtualClock();
     const stop = new AbortController();
     clock.schedule(100, () => stop.abort(stopped));
-    await expect(clock.run(within(never, 300, clock, stop.signal))).rejects.toBe(stopped);
+    await expect(clock.run(withTimeout(never, 300, clock, stop.signal))).rejects.toBe(stopped);
     expect([clock.now(), clock.pending()]).toEqual([100, 0]);
-    await expect(within(never, 300, clock, stop.signal)).rejects.toBe(stopped);
+    await expect(withTimeout(never, 300, clock, stop.signal)).rejects.toBe(stopped);
   });
 });

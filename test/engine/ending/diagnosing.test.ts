@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { toReport } from '../../../src/report/to-report.ts';
+import { buildReport } from '../../../src/report/to-report.ts';
 import { onlyCrmsh } from '../../support/only-crmsh.ts';
 import { play, type Schedule } from '../support/schedule.ts';
 
@@ -33,7 +33,7 @@ async function diagnose(failing: Failing, { log = '', toolsHang = false } = {}) 
     },
   });
   const types = events.map(({ type }) => type);
-  return { result, types, report: toReport(state), took: world.host.clock.now() };
+  return { result, types, report: buildReport(state), took: world.host.clock.now() };
 }
 
 describe('a diagnosis is made', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exitCodeOf } from '../../../src/engine/ending.ts';
+import { getExitCodeForOutcome } from '../../../src/engine/ending.ts';
 
 test.each([
   ['ready', undefined, 0],
@@ -13,5 +13,5 @@ test.each([
   ['interrupted', 'SIGTERM', 143],
   ['interrupted', 'shutdown', 143],
 ] as const)('%s, after %s: exit code %i', (outcome, cause, code) => {
-  expect(exitCodeOf(outcome, cause)).toBe(code);
+  expect(getExitCodeForOutcome(outcome, cause)).toBe(code);
 });

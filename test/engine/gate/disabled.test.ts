@@ -1,15 +1,15 @@
 import { describe } from 'vitest';
-import { bootLink, enabledMark } from '../../../src/gate/enabled.ts';
+import { daemonsEnabledFlagPath, enablementSymlinkPath } from '../../../src/gate/enabled.ts';
 import { event } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../support/stories.ts';
 import type { World } from '../support/world.ts';
 
-const link = bootLink('pacemaker.service');
+const link = enablementSymlinkPath('pacemaker.service');
 const disable = ({ host }: World) => host.files.remove(link);
 const enabled = {
   '0s': ({ host }: World) => {
-    host.files.put(enabledMark);
+    host.files.put(daemonsEnabledFlagPath);
     host.files.put(link);
   },
 };

@@ -1,30 +1,30 @@
 import { expect, test } from 'vitest';
-import { BootQueue } from '../../../src/engine/boot-queue.ts';
+import { BootJobQueue } from '../../../src/engine/boot-queue.ts';
 import { watchJobsAhead } from '../../../src/engine/gate.ts';
-import { Wakeup } from '../../../src/engine/wakeup.ts';
-import type { JobEnd } from '../../../src/systemd/systemd.ts';
+import { ChangeNotifier } from '../../../src/engine/wakeup.ts';
+import type { FinishedJob } from '../../../src/systemd/systemd.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { plainUnit } from '../../support/unit-details.ts';
 import { contextOf, silentStates } from '../support/context.ts';
 
 test('a target that was asked for counts as queued before systemd has announced its job, until the job has ended', async () => {
   const target = 'resource-agents-deps.target';
-  const { promise: ended, resolve: end } = Promise.withResolvers<JobEnd>();
+  const { promise: ended, resolve: end } = Promise.withResolvers<FinishedJob>();
   // These states never show the job, because its signal is still on its way.
   const unitStates = silentStates(unit => plainUnit(unit));
   const clock = createVirtualClock();
-  const wakeup = new Wakeup();
+  const wakeup = new ChangeNotifier();
   const systemd = { start: () => Promise.resolve({ job: { id: 7, ended } }) };
   const context = contextOf({ clock, systemd, unitStates, wakeup });
   const pacemaker = { ...plainUnit('pacemaker.service'), after: ['corosync.service', target] };
-  context.progress.facts.set('pacemaker.service', pacemaker);
+  context.progress.unitFacts.set('pacemaker.service', pacemaker);
 
-  const gate = await watchJobsAhead(context, new BootQueue(context));
-  expect(gate.blockers()).toEqual([`${target}/start`]);
+  const gate = await watchJobsAhead(context, new BootJobQueue(context));
+  expect(gate.listBlockingJobs()).toEqual([`${target}/start`]);
   end({ result: 'done', unit: plainUnit(target) });
   await ended;
-  expect(gate.blockers()).toEqual([]);
+  expect(gate.listBlockingJobs()).toEqual([]);
   // Nothing else happens then that would wake the wait at the gate.
-  await clock.run(wakeup.next(clock, 60_000, new AbortController().signal));
+  await clock.run(wakeup.waitForChange(clock, 60_000, new AbortController().signal));
   expect(clock.now()).toBe(0);
 });

@@ -1,11 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import type { Rejoin } from '../../../src/config/config.ts';
+import type { RejoinSettings } from '../../../src/config/config.ts';
 import { decideRejoin } from '../../../src/engine/guard.ts';
 import { crash, history, minute } from './support/history.ts';
 
-const start: Rejoin = { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined, pause: 0 };
-const hold: Rejoin = { ...start, afterUncleanShutdown: 'hold' };
-const most = (maxUncleanBoots: number, within?: number): Rejoin => ({ ...start, maxUncleanBoots, within });
+const start: RejoinSettings = {
+  afterUncleanShutdown: 'start',
+  maxUncleanBoots: undefined,
+  within: undefined,
+  pause: 0,
+};
+const hold: RejoinSettings = { ...start, afterUncleanShutdown: 'hold' };
+const most = (maxUncleanBoots: number, within?: number): RejoinSettings => ({ ...start, maxUncleanBoots, within });
 const hour = 60 * minute;
 
 describe('hold', () => {

@@ -1,10 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import type { Rejoin } from '../../../src/config/config.ts';
-import { createRejoinGuard, emptyGuardRecord, parseRecord, printRecord } from '../../../src/engine/guard.ts';
+import type { RejoinSettings } from '../../../src/config/config.ts';
+import {
+  createRejoinGuard,
+  emptyGuardRecord,
+  parseGuardRecord,
+  serializeGuardRecord,
+} from '../../../src/engine/guard.ts';
 import { createVolatileFolder, createVolatileStore, type FolderContent } from './support/volatile-folder.ts';
 
 const clock = { wallTime: () => new Date('2026-03-01T00:00:00Z') };
-const hold: Rejoin = { afterUncleanShutdown: 'hold', maxUncleanBoots: 2, within: undefined, pause: 0 };
+const hold: RejoinSettings = { afterUncleanShutdown: 'hold', maxUncleanBoots: 2, within: undefined, pause: 0 };
 
 class PowerCut extends Error {}
 
@@ -35,12 +40,12 @@ async function allCuts(before: FolderContent, act: (guard: Guard) => Promise<unk
 
 const recordIn = (content: FolderContent) => {
   const text = content['record.json'];
-  return text === undefined ? emptyGuardRecord : parseRecord(text);
+  return text === undefined ? emptyGuardRecord : parseGuardRecord(text);
 };
 
 const clean = {
   clean: 'run-1\n',
-  'record.json': printRecord({ ...emptyGuardRecord, seen: { run: 'run-1', end: 'clean' } }),
+  'record.json': serializeGuardRecord({ ...emptyGuardRecord, seen: { run: 'run-1', end: 'clean' } }),
 };
 const crashed = { running: 'run-1\n' };
 
@@ -50,33 +55,35 @@ describe('the power goes while muster writes its record', () => {
     ['of a node that was stopped in order', clean],
     ['of a node that crashed', crashed],
   ])('%s: the old one is there or the new one, never half of one', async (_, before) => {
-    const { during, after } = await allCuts(before, guard => guard.enter());
+    const { during, after } = await allCuts(before, guard => guard.decideAndRecordWait());
     expect(during.length).toBeGreaterThan(10);
     for (const content of [...during, ...after]) expect(recordIn(content), JSON.stringify(content)).toBeDefined();
   });
 
   test('a reset counts once the wait is recorded, even if unsynced writes are lost', async () => {
-    const { after } = await allCuts(clean, guard => guard.enter());
+    const { after } = await allCuts(clean, guard => guard.decideAndRecordWait());
     for (const content of after) {
       const { guard, folder } = guardOn(content, 'boot-3');
-      await guard.enter();
+      await guard.decideAndRecordWait();
       expect(recordIn(folder.content())?.unclean).toEqual([{ at: '2026-03-01T00:00:00.000Z', what: 'waiting' }]);
     }
   });
 
   test('a crash is held and counted once, wherever the power goes while it is judged', async () => {
-    const { during, after } = await allCuts(crashed, guard => guard.enter());
+    const { during, after } = await allCuts(crashed, guard => guard.decideAndRecordWait());
     for (const content of [...during, ...after]) {
       const { guard, folder } = guardOn(content, 'boot-3');
-      expect((await guard.enter()).held?.reason).toContain('not stopped in order');
+      expect((await guard.decideAndRecordWait()).held?.reason).toContain('not stopped in order');
       expect(recordIn(folder.content())?.unclean).toHaveLength(1);
     }
   });
 
   test('a confirmed release survives, and an interrupted one leaves a valid record', async () => {
     const { during, after } = await allCuts(crashed, guard => guard.release(false));
-    for (const content of after) expect((await guardOn(content, 'boot-3').guard.look()).held).toBeUndefined();
-    for (const content of during) expect((await guardOn(content, 'boot-3').guard.look()).trouble).toBeUndefined();
+    for (const content of after)
+      expect((await guardOn(content, 'boot-3').guard.previewDecision()).held).toBeUndefined();
+    for (const content of during)
+      expect((await guardOn(content, 'boot-3').guard.previewDecision()).trouble).toBeUndefined();
   });
 });
 

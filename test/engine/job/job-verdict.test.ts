@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { judgeJobEnd, judgeRefusal } from '../../../src/engine/job.ts';
-import { describeFall, hasFallen } from '../../../src/engine/service-failure.ts';
+import { classifyRefusedStart, classifyStartJobResult } from '../../../src/engine/job.ts';
+import { describeServiceExit, isDownWithoutRestart } from '../../../src/engine/service-failure.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 import type { ServiceDetails, UnitCondition, UnitDetails } from '../../../src/systemd/systemd.ts';
@@ -188,7 +188,7 @@ describe('how a start job ended', () => {
       /exit status 100/,
     ],
   ])('%s', (...[, result, unit, is, detail]) => {
-    const verdict = judgeJobEnd({ result, unit });
+    const verdict = classifyStartJobResult({ result, unit });
     expect('outcome' in verdict ? `${verdict.is} ${verdict.outcome}` : verdict.is).toBe(is);
     if (detail) expect(verdict).toMatchObject({ detail: expect.stringMatching(detail) as string });
   });
@@ -209,7 +209,7 @@ describe('what systemd refuses is hopeless', () => {
     ],
     ['AccessDenied', 'Permission denied', 'failed', /Permission denied \(AccessDenied\)/],
   ])('%s', (...[error, message, outcome, detail]) => {
-    expect(judgeRefusal('a.service', { error, message })).toMatchObject({
+    expect(classifyRefusedStart('a.service', { error, message })).toMatchObject({
       is: 'hopeless',
       outcome,
       detail: expect.stringMatching(detail) as string,
@@ -232,12 +232,12 @@ describe('whether a service that was active is down', () => {
       false,
     ],
   ])('%s', (...[, change, fallen]) => {
-    expect(hasFallen(down(change))).toBe(fallen);
+    expect(isDownWithoutRestart(down(change))).toBe(fallen);
   });
 
   test('the message says how long it was up', () => {
     const unit = failed({ result: 'signal', mainExitCode: 2, mainExitStatus: 9 });
-    expect(describeFall({ ...unit, activeEnterAt: 1000, activeExitAt: 2500 }).detail).toBe(
+    expect(describeServiceExit({ ...unit, activeEnterAt: 1000, activeExitAt: 2500 }).detail).toBe(
       'it was up for 1.5s, then it was killed (signal 9)',
     );
   });
@@ -247,10 +247,10 @@ describe('whether a service that was active is down', () => {
       { service: { mainExitCode: 1, mainExitStatus: 100 }, activeEnterAt: 1000, activeExitAt: 16_000 },
       pacemaker,
     );
-    expect(describeFall(unit)).toMatchObject({ reasonCode: 'ended-for-good', hopeless: true });
-    expect(describeFall(unit).detail).toMatch(/up for 15s, then it shut down for good .*fenced/);
+    expect(describeServiceExit(unit)).toMatchObject({ reasonCode: 'ended-for-good', hopeless: true });
+    expect(describeServiceExit(unit).detail).toMatch(/up for 15s, then it shut down for good .*fenced/);
     const remote = { ...unit, id: 'pacemaker_remote.service', name: 'pacemaker_remote.service' };
-    expect(describeFall(remote)).toMatchObject({ reasonCode: 'ended-for-good', hopeless: true });
-    expect(describeFall(remote).detail).toMatch(/shut down for good .*cannot accept connections/);
+    expect(describeServiceExit(remote)).toMatchObject({ reasonCode: 'ended-for-good', hopeless: true });
+    expect(describeServiceExit(remote).detail).toMatch(/shut down for good .*cannot accept connections/);
   });
 });

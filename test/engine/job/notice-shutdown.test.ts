@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { noticeShutdown } from '../../../src/engine/shutdown.ts';
-import { impossibleUnit } from '../../../src/systemd/properties.ts';
+import { stopRunIfShuttingDown } from '../../../src/engine/shutdown.ts';
+import { createNotFoundUnitState } from '../../../src/systemd/properties.ts';
 import { contextOf } from '../support/context.ts';
 
 // systemd 239 still says `starting` if a shutdown begins before the boot has ended.
@@ -15,9 +15,9 @@ test.each([
   const context = contextOf({
     systemd: {
       systemState: () => Promise.resolve(state),
-      list: units => Promise.resolve(units.map(unit => ({ ...impossibleUnit(unit), job }))),
+      list: units => Promise.resolve(units.map(unit => ({ ...createNotFoundUnitState(unit), job }))),
     },
   });
-  await noticeShutdown(context);
+  await stopRunIfShuttingDown(context);
   expect(context.stop.signal.aborted).toBe(stops);
 });

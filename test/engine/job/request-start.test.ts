@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
-import { requestStart } from '../../../src/engine/job.ts';
-import { Stop, Stopped } from '../../../src/engine/stop-signal.ts';
+import { requestUnitStart } from '../../../src/engine/job.ts';
+import { RunStopController, RunStoppedError } from '../../../src/engine/stop-signal.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 import { contextOf } from '../support/context.ts';
 
 test('nothing is requested once the stop request has taken effect, wherever the request comes from', async () => {
   const systemd = createVirtualSystemd(createVirtualClock(), [{ name: 'store.service' }]);
-  const stop = new Stop();
+  const stop = new RunStopController();
   const context = contextOf({ stop, systemd });
-  await requestStart(context, 'store.service');
+  await requestUnitStart(context, 'store.service');
   expect(systemd.requests).toHaveLength(1);
   stop.request('SIGTERM');
-  expect(() => requestStart(context, 'store.service')).toThrow(Stopped);
+  expect(() => requestUnitStart(context, 'store.service')).toThrow(RunStoppedError);
   expect(systemd.requests).toHaveLength(1);
 });

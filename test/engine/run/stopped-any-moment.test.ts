@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import type { StopCause } from '../../../src/engine/event.ts';
+import type { RunStopCause } from '../../../src/engine/event.ts';
 import { event } from '../support/needs.ts';
 import { powerOff, signal } from '../support/orders.ts';
 import { schedules, type Schedule } from '../support/schedule.ts';
@@ -13,7 +13,7 @@ describe.each(causes)('%s at any moment', cause => {
   schedules(moments.map(moment => interruptedAt(moment, cause)));
 });
 
-function interruptedAt(moment: number, cause: StopCause): Schedule {
+function interruptedAt(moment: number, cause: RunStopCause): Schedule {
   const requests: [number, string][] = [
     [1000, 'start corosync'],
     [1300, 'start pacemaker'],

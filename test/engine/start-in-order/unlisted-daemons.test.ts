@@ -1,11 +1,11 @@
 /** A file that lists no daemon, on a node where only pacemaker is enabled and pulls in corosync. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
-import { bootLink } from '../../../src/gate/enabled.ts';
+import { enablementSymlinkPath } from '../../../src/gate/enabled.ts';
 import { lateBy, waitsForData, type Boot } from '../../gate/support/boot.ts';
 
 async function disable({ world }: Boot): Promise<void> {
-  await world.host.files.remove(bootLink(pacemaker));
+  await world.host.files.remove(enablementSymlinkPath(pacemaker));
   await world.systemd.disable([pacemaker]);
 }
 

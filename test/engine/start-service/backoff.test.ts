@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Backoff } from '../../../src/config/config.ts';
+import type { BackoffSettings } from '../../../src/config/config.ts';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { play } from '../support/schedule.ts';
 
-const usual: Backoff = { initial: 2000, max: 30_000, factor: 2, jitter: false };
+const usual: BackoffSettings = { initial: 2000, max: 30_000, factor: 2, jitter: false };
 
 /** Lets corosync fail seven times. Returns the pauses that muster announced, and those that it made. */
-async function pausesOf(backoff: Backoff, random: number): Promise<{ announced: number[]; made: number[] }> {
+async function pausesOf(backoff: BackoffSettings, random: number): Promise<{ announced: number[]; made: number[] }> {
   const events: RunEvent[] = [];
   await play({
     title: 'corosync always fails',
@@ -25,7 +25,7 @@ async function pausesOf(backoff: Backoff, random: number): Promise<{ announced: 
   };
 }
 
-test.each<[string, Partial<Backoff>, number, number[]]>([
+test.each<[string, Partial<BackoffSettings>, number, number[]]>([
   ['grow up to the limit', {}, 0, [2000, 4000, 8000, 16_000, 30_000, 30_000]],
   ['stay the same with a factor of 1', { factor: 1 }, 0, [2000, 2000, 2000, 2000, 2000, 2000]],
   ['are left out if the first is 0', { initial: 0 }, 0, [0, 0, 0, 0, 0, 0]],

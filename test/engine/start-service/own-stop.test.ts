@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { defaultService } from '../../../src/config/read-entries.ts';
-import { Progress } from '../../../src/engine/context.ts';
-import { Start } from '../../../src/engine/start-service.ts';
-import type { JobEnd, JobRequest, Systemd } from '../../../src/systemd/systemd.ts';
+import { createDefaultService } from '../../../src/config/read-entries.ts';
+import { RunProgress } from '../../../src/engine/context.ts';
+import { ServiceStarter } from '../../../src/engine/start-service.ts';
+import type { FinishedJob, JobRequestResult, Systemd } from '../../../src/systemd/systemd.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { plainUnit } from '../../support/unit-details.ts';
 import { contextOf, silentStates } from '../support/context.ts';
@@ -17,9 +17,9 @@ test.each([
 ])('a start that stands against the stop of a corosync %s', async (_, started, what) => {
   const clock = createVirtualClock();
   const pacemaker = plainUnit('pacemaker.service');
-  const ended = Promise.resolve<JobEnd>({ result: 'done', unit: { ...pacemaker, activeState: 'active' } });
-  const refusals: JobRequest[] = [{ refused: { error: 'TransactionIsDestructive', message } }];
-  const progress = new Progress();
+  const ended = Promise.resolve<FinishedJob>({ result: 'done', unit: { ...pacemaker, activeState: 'active' } });
+  const refusals: JobRequestResult[] = [{ refused: { error: 'TransactionIsDestructive', message } }];
+  const progress = new RunProgress();
   for (const unit of started) progress.started.add(unit);
   const systemd: Partial<Systemd> = {
     start: () => Promise.resolve(refusals.shift() ?? { job: { id: 7, ended } }),
@@ -29,6 +29,6 @@ test.each([
   };
   const config = configOf({ deadline: '1min' });
   const context = contextOf({ clock, systemd, progress, config, unitStates: silentStates(() => undefined) });
-  const end = await clock.run(new Start(context, defaultService('pacemaker.service')).run());
+  const end = await clock.run(new ServiceStarter(context, createDefaultService('pacemaker.service')).run());
   expect(end.is === 'active' ? 'asked for again' : 'given up').toBe(what);
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
 import {
-  apply,
-  eventsOf,
-  initialState,
+  applyRunEvent,
+  initialRunState,
+  listRunEvents,
   type PrerequisiteStatus,
   type RunState,
   type ServiceStatus,
@@ -98,11 +98,11 @@ describe('a prerequisite', () => {
 
   it.each(cases)('follows the table: $from, $step', ({ from, step }) => {
     const before = after(...toPrerequisite[from].map(way => prerequisiteEvents[way]));
-    expect([before.prerequisites.get('a')?.status, defectsOf(eventsOf(before))]).toEqual([from, []]);
-    const next = apply(before, { at: 9, ...prerequisiteEvents[step] });
+    expect([before.prerequisites.get('a')?.status, defectsOf(listRunEvents(before))]).toEqual([from, []]);
+    const next = applyRunEvent(before, { at: 9, ...prerequisiteEvents[step] });
     const legal = prerequisiteTransitions[from][step];
     if (legal) expect(next.prerequisites.get('a')?.status).toBe(legal);
-    expect(defectsOf(eventsOf(next))).toEqual(legal ? [] : [`${step} out of order: a is ${from}`]);
+    expect(defectsOf(listRunEvents(next))).toEqual(legal ? [] : [`${step} out of order: a is ${from}`]);
   });
 
   it('counts its losses and keeps the time of the last meeting', () => {
@@ -127,7 +127,8 @@ describe('a prerequisite', () => {
   it('keeps a hint only as long as the reason that it belongs to', () => {
     const watched = begun().emit(prerequisiteEvents['prerequisite-watched']);
     const seen = watched.observe('a', 'broken', 'masked', 'systemctl unmask a').events;
-    const broken = (reason: string) => apply(fold(seen), { at: 9, type: 'prerequisite-broken', name: 'a', reason });
+    const broken = (reason: string) =>
+      applyRunEvent(fold(seen), { at: 9, type: 'prerequisite-broken', name: 'a', reason });
     expect(broken('masked').prerequisites.get('a')?.observation?.hint).toBe('systemctl unmask a');
     expect(broken('gone').prerequisites.get('a')?.observation?.hint).toBeUndefined();
   });
@@ -138,11 +139,11 @@ describe('a service', () => {
 
   it.each(cases)('follows the table: $from, $step', ({ from, step }) => {
     const before = after(...toService[from].map(way => serviceEvents[way]));
-    expect([before.services.get(corosync)?.status, defectsOf(eventsOf(before))]).toEqual([from, []]);
-    const next = apply(before, { at: 9, ...serviceEvents[step] });
+    expect([before.services.get(corosync)?.status, defectsOf(listRunEvents(before))]).toEqual([from, []]);
+    const next = applyRunEvent(before, { at: 9, ...serviceEvents[step] });
     const legal = serviceTransitions[from][step];
     if (legal) expect(next.services.get(corosync)?.status).toBe(legal);
-    expect(defectsOf(eventsOf(next))).toHaveLength(legal ? 0 : 1);
+    expect(defectsOf(listRunEvents(next))).toHaveLength(legal ? 0 : 1);
   });
 
   it('keeps each attempt with its times, result and journal lines', () => {
@@ -199,14 +200,14 @@ describe('a run', () => {
 
   it('counts as defects what comes before the start, after the end, and a second start', () => {
     const [start, ...rest] = runs.heldBoot() as [RunEvent, ...RunEvent[]];
-    expect(whyIllegal(initialState, { at: 0, type: 'gate-passed' })).toBe('the run has not started');
+    expect(whyIllegal(initialRunState, { at: 0, type: 'gate-passed' })).toBe('the run has not started');
     expect(whyIllegal(fold([start]), start)).toBe('the run has started already');
     const ended = fold(rest, fold([start]));
     expect(whyIllegal(ended, { at: 9999, type: 'gate-passed' })).toBe('the run has ended');
   });
 
   it('ends its wait only once', () => {
-    expect(defectsOf(eventsOf(after({ type: 'gate-passed' }, { type: 'gate-passed' })))).toHaveLength(1);
+    expect(defectsOf(listRunEvents(after({ type: 'gate-passed' }, { type: 'gate-passed' })))).toHaveLength(1);
   });
 
   it('keeps the first stop request', () => {
@@ -223,10 +224,10 @@ describe('a run', () => {
     const again = events.map((_, i) => fold(events.slice(0, i + 1)));
     const running: RunState[] = [];
     events.reduce((state, event) => {
-      const next = apply(state, event);
+      const next = applyRunEvent(state, event);
       running.push(next);
       return next;
-    }, initialState);
+    }, initialRunState);
     const view = (state: RunState) => [state.prerequisites.rows(), state.services.rows(), state.waitEndedAt];
     expect(running.map(view)).toEqual(states.map(view));
     expect(again.map(view)).toEqual(states.map(view));
@@ -234,7 +235,7 @@ describe('a run', () => {
 
   it('gives back all events in their order, illegal ones too', () => {
     const events = begun().emit({ type: 'prerequisite-met', name: 'nobody' }, { type: 'gate-passed' }).events;
-    expect(eventsOf(fold(events))).toEqual(events);
+    expect(listRunEvents(fold(events))).toEqual(events);
   });
 
   it('takes any sequence of events without throwing', () => {
@@ -242,11 +243,11 @@ describe('a run', () => {
     let seed = 1;
     const next = () => (seed = (seed * 48_271) % 0x7fff_ffff) / 0x7fff_ffff;
     for (let round = 0; round < 300; round++) {
-      let state = next() < 0.9 ? fold(begun().events) : initialState;
+      let state = next() < 0.9 ? fold(begun().events) : initialRunState;
       for (let at = 0; at < 40; at++) {
-        state = apply(state, { ...(bodies[Math.floor(next() * bodies.length)] as RunEventBody), at });
+        state = applyRunEvent(state, { ...(bodies[Math.floor(next() * bodies.length)] as RunEventBody), at });
       }
-      expect(eventsOf(state).length).toBeGreaterThanOrEqual(40);
+      expect(listRunEvents(state).length).toBeGreaterThanOrEqual(40);
       expect(state.services.get(pacemaker)?.status ?? 'none').toMatch(/^[a-z]+$/);
     }
   });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { table } from '../../../src/engine/table.ts';
+import { createImmutableTable } from '../../../src/engine/table.ts';
 
-const numbers = (size: number) => table(Array.from({ length: size }, (_, i) => [`row${i}`, i] as const));
+const numbers = (size: number) => createImmutableTable(Array.from({ length: size }, (_, i) => [`row${i}`, i] as const));
 
-describe('table', () => {
+describe('createImmutableTable', () => {
   it.each([0, 1, 2, 3, 10, 99, 100, 101, 1000])('finds every one of %i rows and keeps their order', size => {
     const all = numbers(size);
     expect(all.size).toBe(size);
@@ -21,7 +21,7 @@ describe('table', () => {
   });
 
   it('takes the later of two rows with one name', () => {
-    const merged = table([
+    const merged = createImmutableTable([
       ['a', 1],
       ['b', 2],
       ['a', 3],

@@ -1,6 +1,6 @@
 /** muster never stops corosync under a pacemaker that may still run resources. */
 import { expect, test } from 'vitest';
-import { stopInOrder } from '../../../src/engine/stop-in-order.ts';
+import { stopUnitsInReverseOrder } from '../../../src/engine/stop-in-order.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { createWorld } from '../support/world.ts';
 
@@ -20,7 +20,7 @@ async function stop(units: readonly string[], ofPacemaker: Partial<VirtualUnit>)
     },
   };
 
-  const stopping = stopInOrder(units, { ...ports, systemd }, () => undefined, new AbortController().signal);
+  const stopping = stopUnitsInReverseOrder(units, { ...ports, systemd }, () => undefined, new AbortController().signal);
   return { services: await host.clock.run(stopping), requested };
 }
 

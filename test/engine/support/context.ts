@@ -1,11 +1,11 @@
 /** Builds a whole `RunContext` on a virtual node, for tests of a single part of the engine. */
-import { diagnose } from '../../../src/diagnose/diagnosis.ts';
-import { Orders } from '../../../src/engine/admin-requests.ts';
-import { Progress, type RunContext } from '../../../src/engine/context.ts';
-import { probesOf } from '../../../src/engine/probes.ts';
-import { Stop } from '../../../src/engine/stop-signal.ts';
-import { createUnitStates } from '../../../src/engine/unit-states.ts';
-import { Wakeup } from '../../../src/engine/wakeup.ts';
+import { diagnoseFailure } from '../../../src/diagnose/diagnosis.ts';
+import { AdminRequestQueue } from '../../../src/engine/admin-requests.ts';
+import { RunProgress, type RunContext } from '../../../src/engine/context.ts';
+import { createRunProbes } from '../../../src/engine/probes.ts';
+import { RunStopController } from '../../../src/engine/stop-signal.ts';
+import { createUnitStateCache } from '../../../src/engine/unit-states.ts';
+import { ChangeNotifier } from '../../../src/engine/wakeup.ts';
 import type { Ports } from '../../../src/ports.ts';
 import type { Systemd, UnitState } from '../../../src/systemd/systemd.ts';
 import { configOf } from './schedule.ts';
@@ -21,22 +21,22 @@ interface Changes extends Partial<Omit<RunContext, 'ports'>> {
 export function contextOf({ clock, systemd, ...changes }: Changes = {}): RunContext {
   const node = createWorld({ needs: {}, daemons: {}, units: [], cluster: {}, cmdline: 'quiet' }).ports;
   const ports: Ports = { ...node, clock: clock ?? node.clock, systemd: { ...node.systemd, ...systemd } };
-  const { wakeup = new Wakeup(), finished = new AbortController().signal, emit = () => undefined } = changes;
+  const { wakeup = new ChangeNotifier(), finished = new AbortController().signal, emit = () => undefined } = changes;
 
   return {
     config: configOf({}),
     ports,
-    advisor: { diagnose, findObstacles: () => Promise.resolve([]) },
+    advisor: { diagnose: diagnoseFailure, findObstacles: () => Promise.resolve([]) },
     identity: { host: 'n1', bootId: 'boot', trigger: 'manual', pid: 1, version: '1' },
-    firstDeadline: 600_000,
+    configuredDeadline: 600_000,
     dryRun: false,
-    probes: probesOf(ports),
+    probes: createRunProbes(ports),
     emit,
-    stop: new Stop(),
-    unitStates: createUnitStates(ports.systemd, wakeup, finished),
+    stop: new RunStopController(),
+    unitStates: createUnitStateCache(ports.systemd, wakeup, finished),
     wakeup,
-    adminRequests: new Orders({ wakeup, emit, finished }),
-    progress: new Progress(),
+    adminRequests: new AdminRequestQueue({ wakeup, emit, finished }),
+    progress: new RunProgress(),
     beganAt: ports.clock.wallTime(),
     finished,
     ...changes,

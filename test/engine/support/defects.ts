@@ -1,8 +1,8 @@
 /** Which event may follow which. Every run that a test plays must obey these tables. */
 import type { RunEvent } from '../../../src/engine/event.ts';
 import {
-  apply,
-  initialState,
+  applyRunEvent,
+  initialRunState,
   type PrerequisiteEvent,
   type PrerequisiteStatus,
   type RunState,
@@ -186,10 +186,10 @@ export const serviceTransitions: Transitions<ServiceStatus, ServiceStep> = {
 /** Describes each event that is out of order. */
 export function defectsOf(events: readonly RunEvent[]): string[] {
   const defects: string[] = [];
-  let state = initialState;
+  let state = initialRunState;
   for (const event of events) {
     const reason = whyIllegal(state, event);
-    if (reason === undefined) state = apply(state, event);
+    if (reason === undefined) state = applyRunEvent(state, event);
     else defects.push(`${event.type} out of order: ${reason}`);
   }
   return defects;

@@ -1,9 +1,9 @@
 /** Stop requests, as `happens` of a schedule. */
-import type { StopCause } from '../../../src/engine/event.ts';
+import type { RunStopCause } from '../../../src/engine/event.ts';
 import type { World } from './world.ts';
 
 export const signal =
-  (...causes: StopCause[]) =>
+  (...causes: RunStopCause[]) =>
   (world: World) =>
     causes.forEach(cause => world.signal(cause));
 /** As at a power-off: systemd takes no starts any more, and says so to muster by SIGTERM, which finds that out. */

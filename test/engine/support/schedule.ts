@@ -1,18 +1,18 @@
 /** Schedules: what happens to a node in virtual time, and what must come of it. */
 import { expect, test } from 'vitest';
-import { findObstacles } from '../../../src/checks/run.ts';
-import { behindTheGate, servicesBehindTheCluster } from '../../../src/config/behind-the-gate.ts';
+import { findClusterObstacles } from '../../../src/checks/run.ts';
+import { findDeferredPrerequisites, listServicesAfterPacemaker } from '../../../src/config/behind-the-gate.ts';
 import type { Config, Service } from '../../../src/config/config.ts';
-import { defaults } from '../../../src/config/fields.ts';
-import { defaultService } from '../../../src/config/read-entries.ts';
-import { diagnose } from '../../../src/diagnose/diagnosis.ts';
-import type { RunRequest } from '../../../src/engine/begin-run.ts';
+import { configDefaults } from '../../../src/config/fields.ts';
+import { createDefaultService } from '../../../src/config/read-entries.ts';
+import { diagnoseFailure } from '../../../src/diagnose/diagnosis.ts';
+import type { StartupRunOptions } from '../../../src/engine/begin-run.ts';
 import type { RunResult } from '../../../src/engine/end-run.ts';
-import type { RunEvent, Trigger } from '../../../src/engine/event.ts';
-import { run } from '../../../src/engine/run.ts';
-import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
+import type { RunEvent, RunTrigger } from '../../../src/engine/event.ts';
+import { runStartup } from '../../../src/engine/run.ts';
+import { applyRunEvent, initialRunState, type RunState } from '../../../src/engine/state.ts';
 import type { Finding } from '../../../src/messages/findings.ts';
-import type { Daemon } from '../../../src/rehearsal/virtual-node.ts';
+import type { VirtualDaemonName } from '../../../src/rehearsal/virtual-node.ts';
 import type { Cluster } from '../../harnesses/simulation/cluster.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { defectsOf } from './defects.ts';
@@ -25,7 +25,7 @@ export interface Schedule {
   readonly title: string;
   readonly needs?: Readonly<Record<string, Need>>;
   /** What differs from the daemons of Debian. */
-  readonly daemons?: Partial<Record<Daemon, Partial<VirtualUnit>>>;
+  readonly daemons?: Partial<Record<VirtualDaemonName, Partial<VirtualUnit>>>;
   readonly units?: readonly VirtualUnit[];
   readonly cluster?: Partial<Cluster>;
   readonly cmdline?: string;
@@ -42,7 +42,7 @@ export interface Schedule {
   readonly services?: readonly (string | ({ readonly unit: string } & Partial<Service>))[];
   readonly dryRun?: boolean;
   /** Default: by hand, with an `attempt` at boot. */
-  readonly trigger?: Trigger;
+  readonly trigger?: RunTrigger;
   /** The number of this invocation of muster.service. */
   readonly attempt?: number;
   /** How long the earlier invocations have taken. */
@@ -88,7 +88,7 @@ function identityOf({
   attempt,
   tried = '0s',
   trigger = attempt === undefined ? 'manual' : 'boot',
-}: Schedule): RunRequest['identity'] {
+}: Schedule): StartupRunOptions['identity'] {
   const again = attempt !== undefined &&
     attempt > 1 && { attempt: { number: attempt, triedMs: ms(tried), last: 'late' } };
   return { host: 'n1', bootId: 'boot', trigger, pid: 1, version: '1', ...again };
@@ -107,7 +107,7 @@ export interface Played {
 export async function play(schedule: Schedule): Promise<Played> {
   const world = createWorld({ needs: {}, daemons: {}, units: [], cluster: {}, cmdline: 'quiet', ...schedule });
   const { clock } = world.host;
-  let state = initialState;
+  let state = initialRunState;
   const events: RunEvent[] = [];
   const told: string[] = [];
   const wrongs: string[] = [];
@@ -122,16 +122,16 @@ export async function play(schedule: Schedule): Promise<Played> {
   scheduleChanges(schedule, world);
   if (schedule.earlier) await clock.run(schedule.earlier(world));
   const result = await clock.run(
-    run({
+    runStartup({
       config: configOf(schedule),
       ports: watchful.ports,
-      advisor: { diagnose, findObstacles },
+      advisor: { diagnose: diagnoseFailure, findObstacles: findClusterObstacles },
       identity: identityOf(schedule),
       dryRun: schedule.dryRun ?? false,
       lastOwnStop: ms(schedule.lastOwnStop ?? '0s'),
       sinks: [
         event => {
-          state = apply(state, event);
+          state = applyRunEvent(state, event);
           events.push(event);
           told.push(lineOf(event));
           if (event.type === 'service-requested') watchful.tellRequested(event.unit);
@@ -179,13 +179,14 @@ function whatIsWrong(
   if (world.stop?.signal.aborted) return 'the run has been stopped';
   if (watchful.outstanding.has(unit)) return 'its last start has not ended';
   const foundUp = state.services.rows().some(({ foundActive }) => foundActive);
-  const behind = behindTheGate(configOf(schedule));
+  const behind = findDeferredPrerequisites(configOf(schedule));
   if (unit === 'corosync.service' && !foundUp && !watchful.expected.has(unit))
     return 'nothing was done ahead for its start';
   if (unit === 'corosync.service' && !together && isUsual(schedule) && !world.isActive('pacemaker'))
     return 'it is asked for without pacemaker';
   if (unit === 'corosync.service' && !foundUp) return whatIsUnmet(at, schedule, state, name => !behind.has(name));
-  const required = servicesBehindTheCluster(configOf(schedule)).find(service => service.unit === unit)?.requires ?? [];
+  const required =
+    listServicesAfterPacemaker(configOf(schedule)).find(service => service.unit === unit)?.requires ?? [];
   // Of this attempt of the stack.
   const before = watchful.requests.findLast(
     request => request.unit === unit && ['start', 'stop'].includes(request.method),
@@ -237,7 +238,14 @@ function scheduleChanges({ needs = {}, happens = {}, signalDelay }: Schedule, wo
 }
 
 export function configOf(schedule: Omit<Schedule, 'title' | 'comes'>): Config {
-  const { needs = {}, deadline = '10min', onUnmet = 'first', stack, services = defaults.services, service } = schedule;
+  const {
+    needs = {},
+    deadline = '10min',
+    onUnmet = 'first',
+    stack,
+    services = configDefaults.services,
+    service,
+  } = schedule;
   return {
     sources: ['/etc/muster/muster.yaml'],
     deadline: ms(deadline),
@@ -246,14 +254,14 @@ export function configOf(schedule: Omit<Schedule, 'title' | 'comes'>): Config {
     prerequisites: Object.entries(needs).map(([name, need]) => prerequisiteOf(name, need)),
     services: services.map(entry => {
       const own = typeof entry === 'string' ? { unit: entry } : entry;
-      const standard = defaultService(own.unit);
+      const standard = createDefaultService(own.unit);
       return { ...standard, backoff: { ...standard.backoff, jitter: false }, ...service, ...own };
     }),
     stopAfterPacemaker: schedule.stopAfterPacemaker ?? [],
-    stack: { ...defaults.stack, ...stack },
-    rejoin: defaults.rejoin,
-    fallback: defaults.fallback,
-    publish: schedule.publish ?? defaults.publish,
+    stack: { ...configDefaults.stack, ...stack },
+    rejoin: configDefaults.rejoin,
+    fallback: configDefaults.fallback,
+    publish: schedule.publish ?? configDefaults.publish,
   };
 }
 

@@ -1,7 +1,7 @@
 /** Ports that note what is still open, and every request as it is made. */
 import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { Ports } from '../../../src/ports.ts';
-import type { Job, JobRequest } from '../../../src/systemd/systemd.ts';
+import type { JobRequestResult, SystemdJob } from '../../../src/systemd/systemd.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
 
 export type Method = 'start' | 'stop' | 'cancel' | 'reset';
@@ -62,14 +62,14 @@ export function watchPorts(
     requests.push(request);
   }
 
-  function follow(unit: string, job: Job): void {
+  function follow(unit: string, job: SystemdJob): void {
     units.set(job.id, unit);
     outstanding.add(unit);
     const end = (): void => void outstanding.delete(unit);
     job.ended.then(end, end);
   }
 
-  function ask(method: 'start' | 'stop', unit: string): Promise<JobRequest> {
+  function ask(method: 'start' | 'stop', unit: string): Promise<JobRequestResult> {
     const together = method === 'start' && unit === pacemaker && bringsCorosync();
     untold = together;
     note(method, together ? corosync : unit, together);

@@ -1,9 +1,13 @@
 /** A virtual node with its daemons, and what a schedule does to it. */
-import type { Orders } from '../../../src/engine/admin-requests.ts';
-import type { StopCause } from '../../../src/engine/event.ts';
-import type { Stop } from '../../../src/engine/stop-signal.ts';
+import type { AdminRequestQueue } from '../../../src/engine/admin-requests.ts';
+import type { RunStopCause } from '../../../src/engine/event.ts';
+import type { RunStopController } from '../../../src/engine/stop-signal.ts';
 import type { CommandResult, Ports } from '../../../src/ports.ts';
-import { clusterTargets, daemons, type Daemon } from '../../../src/rehearsal/virtual-node.ts';
+import {
+  virtualClusterTargets,
+  virtualDaemonUnits,
+  type VirtualDaemonName,
+} from '../../../src/rehearsal/virtual-node.ts';
 import { answerForCluster, healthy, type Cluster } from '../../harnesses/simulation/cluster.ts';
 import { createVirtualHost, type VirtualHost } from '../../harnesses/simulation/host.ts';
 import { createVirtualSystemd, type VirtualSystemd } from '../../harnesses/simulation/systemd.ts';
@@ -12,7 +16,7 @@ import type { Need } from './needs.ts';
 
 export interface WorldOptions {
   readonly needs: Readonly<Record<string, Need>>;
-  readonly daemons: Partial<Record<Daemon, Partial<VirtualUnit>>>;
+  readonly daemons: Partial<Record<VirtualDaemonName, Partial<VirtualUnit>>>;
   readonly units: readonly VirtualUnit[];
   readonly cluster: Partial<Cluster>;
   /** The kernel command line. */
@@ -27,16 +31,16 @@ export interface World {
   readonly ports: Ports;
   readonly cluster: Cluster;
   /** As systemd has it now, of the daemons. */
-  isActive(daemon: Daemon): boolean;
-  signal(cause: StopCause): void;
+  isActive(daemon: VirtualDaemonName): boolean;
+  signal(cause: RunStopCause): void;
   /** The run sets this when it begins. */
-  stop: Stop | undefined;
+  stop: RunStopController | undefined;
   /** What every log holds. */
   journal: string;
   /** A diagnosis gets no answer from any tool. */
   toolsHang: boolean;
   /** The run sets this when it begins. */
-  adminRequests: Orders | undefined;
+  adminRequests: AdminRequestQueue | undefined;
   /** Answers attrd_updater and crm_attribute. */
   takesAttributes: Ports['commands']['run'] | undefined;
 }
@@ -45,9 +49,12 @@ export function createWorld(options: WorldOptions): World {
   const { needs, daemons: changed, units, cluster: said, cmdline, random = 0.5 } = options;
   const host = createVirtualHost({ random: () => random });
   const { clock } = host;
-  const own = Object.entries(daemons).map(([name, unit]) => ({ ...unit, ...changed[name as Daemon] }));
+  const own = Object.entries(virtualDaemonUnits).map(([name, unit]) => ({
+    ...unit,
+    ...changed[name as VirtualDaemonName],
+  }));
   const needed = Object.entries(needs).flatMap(([name, { unit }]) => (unit ? [unit(name)] : []));
-  const others = clusterTargets.filter(({ name }) => !units.some(unit => unit.name === name));
+  const others = virtualClusterTargets.filter(({ name }) => !units.some(unit => unit.name === name));
   const systemd = createVirtualSystemd(clock, [...own, ...others, ...needed, ...units]);
   host.files.put('/needs/.folder');
   host.files.put('/proc/cmdline', { text: cmdline });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasFallen } from '../../../src/engine/service-failure.ts';
+import { isDownWithoutRestart } from '../../../src/engine/service-failure.ts';
 import type { UnitState } from '../../../src/systemd/systemd.ts';
 import { plainUnit } from '../../support/unit-details.ts';
 
@@ -17,5 +17,5 @@ test.each<[string, Partial<UnitState>, boolean]>([
   ['down between its end and its new start', { job: start }, false],
   ['up', { activeState: 'active', subState: 'running' }, false],
 ])('a daemon that is %s', (_, state, isLost) => {
-  expect(hasFallen({ ...plainUnit('pacemaker.service'), ...state })).toBe(isLost);
+  expect(isDownWithoutRestart({ ...plainUnit('pacemaker.service'), ...state })).toBe(isLost);
 });

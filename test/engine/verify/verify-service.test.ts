@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { defaultService } from '../../../src/config/read-entries.ts';
-import { Verification } from '../../../src/engine/verify.ts';
+import { createDefaultService } from '../../../src/config/read-entries.ts';
+import { ServiceVerifier } from '../../../src/engine/verify.ts';
 import type { UnitState } from '../../../src/systemd/systemd.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { plainUnit } from '../../support/unit-details.ts';
@@ -12,8 +12,8 @@ test('a daemon that has answered and is down since is ready only once it is up a
   const unitStates = silentStates(() => (clock.now() < 1000 ? restarts : { ...restarts, activeState: 'active' }));
   const context = contextOf({ clock, unitStates });
   // muster has no check for this service, so each check finds it ready.
-  const service = { ...defaultService('site.service'), readyTimeout: 60_000 };
-  const verification = new Verification(context, context.finished);
+  const service = { ...createDefaultService('site.service'), readyTimeout: 60_000 };
+  const verification = new ServiceVerifier(context, context.finished);
   verification.begin(service);
   expect(await clock.run(verification.finish(0))).toEqual({ failed: [], obstacles: [] });
   expect([...context.progress.ready]).toEqual(['site.service']);

@@ -3,7 +3,7 @@ import { event, polled } from '../support/needs.ts';
 import { play, schedules } from '../support/schedule.ts';
 import type { World } from '../support/world.ts';
 
-const skip = (name: string) => (world: World) => world.adminRequests?.give({ is: 'skip', name, by: 'alice (sudo)' });
+const skip = (name: string) => (world: World) => world.adminRequests?.submit({ is: 'skip', name, by: 'alice (sudo)' });
 const started = (at: number) => [
   `${at}s start corosync`,
   `${at + 0.3}s start pacemaker`,

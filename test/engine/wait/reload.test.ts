@@ -6,10 +6,10 @@ import { configOf, play, schedules, type Schedule } from '../support/schedule.ts
 import type { World } from '../support/world.ts';
 
 type Needs = Readonly<Record<string, Need>>;
-const give = (config: Config) => (world: World) => world.adminRequests?.give({ is: 'reload', config });
+const give = (config: Config) => (world: World) => world.adminRequests?.submit({ is: 'reload', config });
 const reload = (needs: Needs, more: Partial<Schedule> = {}) => give(configOf({ needs, ...more }));
 const invalid = (world: World) =>
-  world.adminRequests?.give({ is: 'keep', reason: '1 problem in it', problems: ['/etc/muster/muster.yaml:1:1: no'] });
+  world.adminRequests?.submit({ is: 'keep', reason: '1 problem in it', problems: ['/etc/muster/muster.yaml:1:1: no'] });
 const put = (name: string) => (world: World) => {
   world.host.files.put(`/needs/${name}`);
 };

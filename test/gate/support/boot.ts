@@ -1,11 +1,18 @@
 /** A virtual node at the moment of its boot at which the jobs of the enabled cluster wait behind the shut gate. */
-import { bootLink, enabledMark } from '../../../src/gate/enabled.ts';
-import { readParked } from '../../../src/gate/parked-list.ts';
-import type { Sign } from '../../../src/gate/heartbeat-file.ts';
-import { secondStandInOf, standInOf } from '../../../src/gate/stand-ins.ts';
-import { bootTarget, bootUnit, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
-import { clusterDaemons, corosync, pacemaker, pcsd } from '../../../src/cluster/units.ts';
-import type { Trigger } from '../../../src/engine/event.ts';
+import { daemonsEnabledFlagPath, enablementSymlinkPath } from '../../../src/gate/enabled.ts';
+import { readParkedUnits } from '../../../src/gate/parked-list.ts';
+import type { HeartbeatStatus } from '../../../src/gate/heartbeat-file.ts';
+import { secondStopMarkerName, stopMarkerName } from '../../../src/gate/stand-ins.ts';
+import {
+  gateUnit,
+  musterBootTarget,
+  musterServiceUnit,
+  musterWaitingTarget,
+  startRequestedTarget,
+  unparkUnit,
+} from '../../../src/gate/units.ts';
+import { clusterDaemonUnits, corosync, pacemaker, pcsd } from '../../../src/cluster/units.ts';
+import type { RunTrigger } from '../../../src/engine/event.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { Ports } from '../../../src/ports.ts';
 import { bootId, node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
@@ -42,7 +49,7 @@ export interface Boot extends CliNode {
   /** The heartbeats for the fallback, as `3s alive`. */
   readonly signs: readonly string[];
   /** Who runs the next command. Default: muster.service. */
-  trigger: Trigger;
+  trigger: RunTrigger;
   pass(time: Milliseconds): Promise<void>;
   at(time: Milliseconds, action: () => unknown): void;
   /** Starts or stops units at this time, as an administrator does. */
@@ -76,35 +83,35 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
     },
     units: [
       { name: 'sysinit.target', initially: 'active' },
-      { name: waitingTarget, initially: 'active', partOf: clusterDaemons },
-      { name: standInOf(waitingTarget), partOf: [waitingTarget] },
-      { name: bootTarget },
-      { name: requestedTarget, partOf: clusterDaemons },
-      { name: unparkUnit, starts: [{ ends: 'condition-unmet' }], wants: [requestedTarget] },
-      { name: gateUnit, ...never, wants: [bootTarget], before: [corosync, pacemaker, sbdUnit, ...gated] },
-      { name: bootUnit, ...never, initially: 'starting', wants: [waitingTarget] },
+      { name: musterWaitingTarget, initially: 'active', partOf: clusterDaemonUnits },
+      { name: stopMarkerName(musterWaitingTarget), partOf: [musterWaitingTarget] },
+      { name: musterBootTarget },
+      { name: startRequestedTarget, partOf: clusterDaemonUnits },
+      { name: unparkUnit, starts: [{ ends: 'condition-unmet' }], wants: [startRequestedTarget] },
+      { name: gateUnit, ...never, wants: [musterBootTarget], before: [corosync, pacemaker, sbdUnit, ...gated] },
+      { name: musterServiceUnit, ...never, initially: 'starting', wants: [musterWaitingTarget] },
       { name: multiUser, initially: 'starting', wants: [gateUnit, ...names], after: [gateUnit, ...waitedFor] },
       ...enabled,
       ...[...enabled, ...units].map(({ name }) => ({
-        name: standInOf(name),
+        name: stopMarkerName(name),
         partOf: [name],
-        after: [secondStandInOf(name)],
+        after: [secondStopMarkerName(name)],
       })),
-      ...enabled.map(({ name }) => ({ name: secondStandInOf(name), partOf: [name] })),
+      ...enabled.map(({ name }) => ({ name: secondStopMarkerName(name), partOf: [name] })),
       ...units,
     ],
     system: {
       identity: () => ({ host: 'n1', bootId, trigger: booted.trigger, pid, version: '0.3.0' }),
-      writeHeartbeat: (sign: Sign) => void signs.push(`${seconds(clock.now())} ${sign}`),
+      writeHeartbeat: (sign: HeartbeatStatus) => void signs.push(`${seconds(clock.now())} ${sign}`),
       ...options.system,
     },
   });
   const { systemd, host } = machine.world;
   const { clock } = host;
-  host.files.put(enabledMark);
-  host.files.put(bootLink(pacemaker));
+  host.files.put(daemonsEnabledFlagPath);
+  host.files.put(enablementSymlinkPath(pacemaker));
   // Of two conflicting targets, the real systemd starts only muster-boot.target.
-  const isNoRequest = () => systemd.administrator.stop(requestedTarget);
+  const isNoRequest = () => systemd.administrator.stop(startRequestedTarget);
   isNoRequest();
 
   const starts: { readonly unit: string; readonly at: Milliseconds }[] = [];
@@ -117,11 +124,11 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
     systemd.watch(unit, ({ activeState }) => note(activeState === 'active'), new AbortController().signal);
   }
   await clock.advance(0);
-  pid = (await systemd.details(bootUnit)).service?.mainPid ?? 0;
+  pid = (await systemd.details(musterServiceUnit)).service?.mainPid ?? 0;
 
   // The virtual systemd knows no OnSuccess=. The order between the stop markers keeps it from forgetting the second
   // one.
-  for (const marker of enabled.map(({ name }) => standInOf(name))) {
+  for (const marker of enabled.map(({ name }) => stopMarkerName(name))) {
     let wasActive = false;
     const note = (isActive: boolean): void => {
       const next = /^OnSuccess=(.*)/m.exec(tree.text(`/run/systemd/system/${marker}.d/70-muster.conf`) ?? '')?.[1];
@@ -157,7 +164,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
       isNoRequest();
     },
     parked: async () =>
-      (await readParked(ports))
+      (await readParkedUnits(ports))
         .filter(({ wasQueued }) => !wasQueued)
         .map(({ unit, role, isLate }) => `${unit} ${role}${isLate ? ' late' : ''}`),
     queued: async (...all) => (await systemd.list(all)).filter(({ job }) => job).map(({ name }) => name),

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 
-import { patience } from './poll.ts';
+import { minTimeoutMs } from './poll.ts';
 
 export interface RunOptions {
   /** Milliseconds until the command is killed; never less than the minimum of poll.ts. */
@@ -24,7 +24,7 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
   const result = await execa(file, args, {
     reject: false,
     input: options.input ?? '',
-    timeout: Math.max(options.timeout ?? 0, patience),
+    timeout: Math.max(options.timeout ?? 0, minTimeoutMs),
     killSignal: 'SIGKILL',
   });
   if (result.code !== undefined) throw new Error(`cannot run ${file}: ${result.code}`, { cause: result });
@@ -34,11 +34,11 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
 
 /** As `run`, but anything other than exit code 0 is an error that shows what the command said. Resolves with its stdout. */
 export async function runChecked(argv: readonly string[], options: RunOptions = {}): Promise<string> {
-  return outputOf(argv, await run(argv, options));
+  return requireOutput(argv, await run(argv, options));
 }
 
 /** What a command wrote to stdout. Throws unless its exit code was 0. */
-export function outputOf(argv: readonly string[], result: RunResult): string {
+export function requireOutput(argv: readonly string[], result: RunResult): string {
   if (result.exitCode === 0) return result.stdout;
   const end = result.timedOut ? 'ran out of time' : `exit code ${result.exitCode ?? result.signal ?? '?'}`;
   // A summary shows only the beginning of a message, and the command line can be long.

@@ -1,4 +1,4 @@
-import { outputOf, type RunOptions, type RunResult } from './run.ts';
+import { requireOutput, type RunOptions, type RunResult } from './run.ts';
 import { parseUnitFacts, unitFactsArguments, type UnitFacts } from './unit-facts.ts';
 
 /** That of an administrator's shell. */
@@ -17,7 +17,7 @@ export abstract class SystemdNode {
 
   /** As `exec`, but throws unless the exit code is 0; resolves with what it wrote to stdout. */
   async execChecked(argv: readonly string[], options?: RunOptions): Promise<string> {
-    return outputOf(argv, await this.exec(argv, options));
+    return requireOutput(argv, await this.exec(argv, options));
   }
 
   async systemctl(...args: string[]): Promise<string> {

@@ -5,7 +5,10 @@ import { expect } from 'vitest';
 import type { Suite } from './debian-tree.ts';
 
 /** Returns the release whose turn it is. Each file begins its round elsewhere, so that one run still meets every release. */
-export function inTurn(candidates: readonly Suite[], turn = Number(process.env['MUSTER_TURN'])): readonly Suite[] {
+export function pickSuitesForTurn(
+  candidates: readonly Suite[],
+  turn = Number(process.env['MUSTER_TURN']),
+): readonly Suite[] {
   if (!Number.isInteger(turn)) return candidates;
   const file = basename(expect.getState().testPath ?? '');
   const index = Math.abs(crc32(file) + turn) % candidates.length;

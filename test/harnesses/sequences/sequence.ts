@@ -36,7 +36,7 @@ export interface Sequence {
   readonly steps: readonly { readonly action: Action; readonly pauseMs: number }[];
 }
 
-export function sequenceOf(seed: number): Sequence {
+export function generateSequence(seed: number): Sequence {
   const random = generator(seed);
   const moment = choose(moments, random);
   const steps = Array.from({ length: 2 + below(4, random) }, () => ({

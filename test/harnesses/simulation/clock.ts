@@ -42,7 +42,9 @@ export function withControls(clock: plain.VirtualClock): VirtualClock {
 
   async function reach(isOver: () => boolean, { atMost, describe }: RunLimits = {}): Promise<void> {
     if (await drive(() => clock.advanceUntil(isOver, atMost))) return;
-    throw new Error(`virtual clock: ${plain.deadlock(clock.now(), clock.timers)}${describe ? `: ${describe()}` : ''}`);
+    throw new Error(
+      `virtual clock: ${plain.describeClockDeadlock(clock.now(), clock.timers)}${describe ? `: ${describe()}` : ''}`,
+    );
   }
 
   return {

@@ -4,7 +4,7 @@ import type { UnitState } from '../../../src/systemd/systemd.ts';
 import type { ScriptedAnswer } from './commands.ts';
 import type { LocalAnswer, VirtualHost } from './host.ts';
 import type { VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
-import { daemons, type Daemon } from '../../../src/rehearsal/virtual-node.ts';
+import { virtualDaemonUnits, type VirtualDaemonName } from '../../../src/rehearsal/virtual-node.ts';
 
 export interface Cluster {
   /** From pacemaker active to its node online; Infinity: its controller never joins. */
@@ -53,8 +53,9 @@ export const healthy: Cluster = {
 export function answerForCluster(host: VirtualHost, systemd: VirtualSystemd, cluster: Cluster): void {
   const { clock, commands } = host;
   const states = new Map<string, UnitState & { readonly since: Milliseconds }>();
-  const isActive = (daemon: Daemon | 'corosync-qdevice') => states.get(`${daemon}.service`)?.activeState === 'active';
-  for (const name of [...Object.values(daemons).map(({ name }) => name), qdevice]) {
+  const isActive = (daemon: VirtualDaemonName | 'corosync-qdevice') =>
+    states.get(`${daemon}.service`)?.activeState === 'active';
+  for (const name of [...Object.values(virtualDaemonUnits).map(({ name }) => name), qdevice]) {
     systemd.watch(name, state => states.set(name, { ...state, since: clock.now() }), new AbortController().signal);
   }
   commands.answer(['corosync', '-v'], { stdout: "Corosync Cluster Engine, version '3.1.9'\n" });

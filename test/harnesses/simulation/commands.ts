@@ -1,6 +1,6 @@
 /** Commands that answer by script, on the virtual clock. A command that no script knows throws, unless told otherwise. */
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { Clock, CommandResult, Commands } from '../../../src/ports.ts';
+import type { Clock, CommandResult, CommandRunner } from '../../../src/ports.ts';
 
 export interface ScriptedAnswer extends Partial<CommandResult> {
   /** How long it runs; past the caller's timeout it is killed, as really. Infinity for one that hangs. */
@@ -16,7 +16,7 @@ interface VirtualStream {
   readonly starts: number;
 }
 
-export interface VirtualCommands extends Commands {
+export interface VirtualCommands extends CommandRunner {
   /** From now on `argv` answers this way (exit code 0 unless it says otherwise). */
   answer(argv: readonly string[], answer: ScriptedAnswer | (() => ScriptedAnswer)): void;
   /** Makes `argv` a command that can be followed. */
@@ -45,7 +45,7 @@ export function createVirtualCommands(
   let runs = 0;
 
   async function run(
-    ...[argv, { timeout, signal, maxOutput = defaultMaxOutput }]: Parameters<Commands['run']>
+    ...[argv, { timeout, signal, maxOutput = defaultMaxOutput }]: Parameters<CommandRunner['run']>
   ): Promise<CommandResult> {
     signal.throwIfAborted();
     const name = argv.join(' ');
@@ -64,7 +64,7 @@ export function createVirtualCommands(
     return { ...ended, stdout: ended.stdout.slice(0, maxOutput), stderr: ended.stderr.slice(0, maxOutput) };
   }
 
-  function follow(...[argv, line, signal]: Parameters<Commands['follow']>): Promise<string> {
+  function follow(...[argv, line, signal]: Parameters<CommandRunner['follow']>): Promise<string> {
     const name = argv.join(' ');
     calls.push(name);
     const stream = streams.get(name);

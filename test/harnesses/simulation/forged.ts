@@ -1,15 +1,20 @@
 /** A rehearsal in which the real kinds and checks read forged files and outputs. */
 import type { Config } from '../../../src/config/config.ts';
-import { diagnose } from '../../../src/diagnose/diagnosis.ts';
-import { findObstacles } from '../../../src/checks/run.ts';
-import type { Scenario } from '../../../src/rehearsal/scenario.ts';
-import { playCourses, whileActive, type FakePorts, type VirtualNode } from '../../../src/rehearsal/virtual-node.ts';
+import { diagnoseFailure } from '../../../src/diagnose/diagnosis.ts';
+import { findClusterObstacles } from '../../../src/checks/run.ts';
+import type { RehearsalScenario } from '../../../src/rehearsal/scenario.ts';
+import {
+  schedulePrerequisiteTimelines,
+  setMetWhileUnitActive,
+  type SimulatedRunFakes,
+  type VirtualNode,
+} from '../../../src/rehearsal/virtual-node.ts';
 import { withControls } from './clock.ts';
 import { answerForCluster, healthy, type Cluster } from './cluster.ts';
 import { createVirtualHost } from './host.ts';
 import { corosyncConf, peerAddresses, propOf, remotePort, withoutContents, type Props } from './props.ts';
 
-export function forged(stage: VirtualNode): FakePorts {
+export function createFakePorts(stage: VirtualNode): SimulatedRunFakes {
   const { clock, systemd, random, scenario } = stage;
   const config = rehearsable(stage.config);
   const host = createVirtualHost({
@@ -33,11 +38,15 @@ export function forged(stage: VirtualNode): FakePorts {
   for (const address of peerAddresses) host.network.setUdp(`${address}:5405`, 'refused');
   answerForCluster(host, systemd, props.cluster);
 
-  playCourses({ ...stage, config }, spec => propOf(spec, props));
+  schedulePrerequisiteTimelines({ ...stage, config }, spec => propOf(spec, props));
   for (const { unit, ready } of config.services)
     if (unit === 'pacemaker_remote.service' && !ready)
-      whileActive(unit, scenario.services.get(unit)?.ready ?? 0, remotePort(props), stage);
-  return { config, ports: { ...host, systemd }, advisor: { diagnose, findObstacles } };
+      setMetWhileUnitActive(unit, scenario.services.get(unit)?.ready ?? 0, remotePort(props), stage);
+  return {
+    config,
+    ports: { ...host, systemd },
+    advisor: { diagnose: diagnoseFailure, findObstacles: findClusterObstacles },
+  };
 }
 
 function rehearsable(file: Config): Config {
@@ -51,7 +60,7 @@ function rehearsable(file: Config): Config {
   };
 }
 
-function clusterOf({ services, cluster }: Scenario): Cluster {
+function clusterOf({ services, cluster }: RehearsalScenario): Cluster {
   const ready = (unit: string) => services.get(unit)?.ready;
   const pcsd = ready('pcsd.service') === Infinity ? { reason: 'connection refused' } : healthy.pcsd;
   return { ...healthy, ...cluster, joins: ready('pacemaker.service') ?? healthy.joins, pcsd };

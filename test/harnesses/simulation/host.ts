@@ -3,16 +3,16 @@ import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { NetworkReasonCode } from '../../../src/lib/reason-code.ts';
 import type {
   Clock,
-  Connection,
+  ConnectResult,
+  DnsResult,
   FileEntry,
-  Files,
+  FileSystemPort,
+  FileSystemSpace,
   FileType,
-  HttpAnswer,
   HttpFailure,
-  NameAnswer,
-  Network,
+  HttpResponse,
   NetworkFailure,
-  Space,
+  NetworkPort,
 } from '../../../src/ports.ts';
 import { createVirtualClock, type VirtualClock } from './clock.ts';
 import {
@@ -22,7 +22,7 @@ import {
   type VirtualCommands,
   type VirtualLinks,
 } from './commands.ts';
-import { noFiles } from '../../../src/rehearsal/script.ts';
+import { emptyFileSystem } from '../../../src/rehearsal/script.ts';
 
 export interface VirtualHost {
   readonly clock: VirtualClock;
@@ -68,12 +68,12 @@ export interface VirtualFile {
   readonly changedAt?: number;
 }
 
-export interface VirtualFiles extends Files {
+export interface VirtualFiles extends FileSystemPort {
   /** Creates or replaces; the folders above it come to be as well. */
   put(path: string, file?: VirtualFile): void;
   /** Says that nothing is there, or removes it with all below it. */
   remove(path: string): Promise<void>;
-  setSpace(path: string, space: Space): void;
+  setSpace(path: string, space: FileSystemSpace): void;
   /** Every look at it throws this message. */
   fail(path: string, message: string): void;
   /** From now on changes are, or are not, told to those who watch. */
@@ -93,7 +93,7 @@ export function createVirtualFiles(): VirtualFiles {
   const known = new Map<string, Known>([['/', { there: { type: 'directory' } }]]);
   const watches = new Set<{ readonly path: string; readonly changed: () => void }>();
 
-  const spaces = new Map<string, Space>();
+  const spaces = new Map<string, FileSystemSpace>();
   let notifiesWatchers = true;
 
   function find(path: string): VirtualFile | undefined {
@@ -125,7 +125,7 @@ export function createVirtualFiles(): VirtualFiles {
   }
 
   return {
-    ...noFiles,
+    ...emptyFileSystem,
     put(path, file = {}) {
       for (const folder of foldersAbove(path)) {
         const state = known.get(folder);
@@ -199,15 +199,15 @@ function foldersAbove(path: string): string[] {
 // A network that answers by script, on the virtual clock. A target that no script knows throws.
 
 /** `silent`: packets vanish; only the caller's timeout ends the try. */
-export type ScriptedConnection = 'open' | 'refused' | 'silent' | Connection;
+export type ScriptedConnection = 'open' | 'refused' | 'silent' | ConnectResult;
 
 /** `silent`: the name server does not answer; `unknown`: the name does not resolve. */
 export type ScriptedName = readonly string[] | 'silent' | 'unknown';
 
 /** A string is the reason of a failure. */
-export type LocalAnswer = Awaited<ReturnType<Network['getLocal']>>;
+export type LocalAnswer = Awaited<ReturnType<NetworkPort['getLocal']>>;
 
-interface VirtualNetwork extends Network {
+interface VirtualNetwork extends NetworkPort {
   /** `target` is `host:port` or the path of a unix socket. */
   set(target: string, connection: ScriptedConnection, takes?: Milliseconds): void;
   /** `target` is the path of a unix socket or `host:port`; a string is the reason of a failure. */
@@ -217,7 +217,7 @@ interface VirtualNetwork extends Network {
   /** Sets whether this node can send a datagram from an address. By default it can. */
   setLocal(address: string, isThere: boolean): void;
   /** `url` as it is asked for; `silent` is as for connections. */
-  setUrl(url: string, answer: HttpAnswer | HttpFailure | 'silent'): void;
+  setUrl(url: string, answer: HttpResponse | HttpFailure | 'silent'): void;
   /** `name` as it is asked for, whatever the type; `server` when a server is asked. */
   setName(name: string, answer: ScriptedName, server?: string): void;
   readonly connecting: number;
@@ -225,7 +225,7 @@ interface VirtualNetwork extends Network {
 
 export function createVirtualNetwork(clock: Clock): VirtualNetwork {
   const targets = new Map<string, { readonly connection: ScriptedConnection; readonly takes: Milliseconds }>();
-  const urls = new Map<string, HttpAnswer | HttpFailure | 'silent'>();
+  const urls = new Map<string, HttpResponse | HttpFailure | 'silent'>();
   const names = new Map<string, ScriptedName>();
   const absent = new Set<string | undefined>();
   const udpPorts = new Map<string, NetworkReasonCode>();
@@ -241,7 +241,7 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     }
   }
 
-  async function connect(...[target, timeout, signal]: Parameters<Network['connect']>): Promise<Connection> {
+  async function connect(...[target, timeout, signal]: Parameters<NetworkPort['connect']>): Promise<ConnectResult> {
     signal.throwIfAborted();
     const name = 'path' in target ? target.path : `${target.host}:${target.port}`;
     const script = targets.get(name);
@@ -252,7 +252,7 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
   }
 
   async function probeUdp(
-    ...[{ address, port, from }, timeout, signal]: Parameters<Network['probeUdp']>
+    ...[{ address, port, from }, timeout, signal]: Parameters<NetworkPort['probeUdp']>
   ): Promise<NetworkFailure> {
     signal.throwIfAborted();
     const reasonCode = absent.has(from) ? 'no-local-address' : (udpPorts.get(`${address}:${port}`) ?? 'silent');
@@ -260,7 +260,7 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     return { reason: reasonCode, reasonCode };
   }
 
-  async function getLocal(...[target, path, , signal]: Parameters<Network['getLocal']>): Promise<LocalAnswer> {
+  async function getLocal(...[target, path, , signal]: Parameters<NetworkPort['getLocal']>): Promise<LocalAnswer> {
     signal.throwIfAborted();
     const name = `${'socket' in target ? target.socket : `${target.host}:${target.tlsPort}`} ${path}`;
     const page = pages.get(name);
@@ -268,7 +268,9 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     return Promise.resolve(page());
   }
 
-  async function get(...[{ url }, timeout, signal]: Parameters<Network['get']>): Promise<HttpAnswer | HttpFailure> {
+  async function get(
+    ...[{ url }, timeout, signal]: Parameters<NetworkPort['get']>
+  ): Promise<HttpResponse | HttpFailure> {
     signal.throwIfAborted();
     const answer = urls.get(url);
     if (answer === undefined) throw new Error(`virtual network: unexpected GET ${url}`);
@@ -277,7 +279,9 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     return { reason: 'no answer', reasonCode: 'silent' };
   }
 
-  async function resolve(...[{ name, server }, timeout, signal]: Parameters<Network['resolve']>): Promise<NameAnswer> {
+  async function resolve(
+    ...[{ name, server }, timeout, signal]: Parameters<NetworkPort['resolve']>
+  ): Promise<DnsResult> {
     signal.throwIfAborted();
     const answer = names.get(`${name} ${server ?? ''}`);
     if (answer === undefined) throw new Error(`virtual network: unexpected name ${name}`);
@@ -307,9 +311,9 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
   };
 }
 
-const timedOut: Connection = { open: false, reason: 'no answer', reasonCode: 'silent' };
+const timedOut: ConnectResult = { open: false, reason: 'no answer', reasonCode: 'silent' };
 
-function answerOf(connection: ScriptedConnection, name: string): Connection {
+function answerOf(connection: ScriptedConnection, name: string): ConnectResult {
   if (connection === 'open') return { open: true, address: name };
   if (connection === 'refused') return { open: false, reason: 'connection refused', reasonCode: 'refused' };
   return connection === 'silent' ? timedOut : connection;

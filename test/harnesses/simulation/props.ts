@@ -1,10 +1,10 @@
 /** What each kind looks at, put on the stage of a virtual node: a prop that can be there or not. */
-import { partsOf, type ConditionSpec } from '../../../src/kinds/spec.ts';
-import { bytesOf } from '../../../src/kinds/space.ts';
+import { listChildSpecs, type ConditionSpec } from '../../../src/kinds/spec.ts';
+import { parseFreeSpaceBytes } from '../../../src/kinds/space.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { FileType } from '../../../src/ports.ts';
 import { mountUnitName } from '../../../src/systemd/unit-name.ts';
-import { unitSwitch } from '../../../src/rehearsal/virtual-node.ts';
+import { createUnitPrerequisiteSetter } from '../../../src/rehearsal/virtual-node.ts';
 import type { Cluster } from './cluster.ts';
 import type { VirtualHost } from './host.ts';
 import type { VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
@@ -48,7 +48,7 @@ export function propOf(spec: ConditionSpec, stage: Props): Prop {
   const { files, network, links, commands } = host;
   switch (spec.kind) {
     case 'unit':
-      return unitSwitch(spec.settings, stage);
+      return createUnitPrerequisiteSetter(spec.settings, stage);
     case 'mount':
       return mountProp(spec.settings, stage);
     case 'device':
@@ -63,7 +63,7 @@ export function propOf(spec: ConditionSpec, stage: Props): Prop {
       return met => prop(met !== absent);
     }
     case 'space': {
-      const size = Math.max(2 ** 34, 2 * bytesOf(spec.settings.free, 0));
+      const size = Math.max(2 ** 34, 2 * parseFreeSpaceBytes(spec.settings.free, 0));
       return met => files.setSpace(spec.settings.space, { size, free: met ? size : 0, hasInodes: true });
     }
     case 'link':
@@ -117,11 +117,11 @@ export function propOf(spec: ConditionSpec, stage: Props): Prop {
     case 'all':
     case 'any':
     case 'atLeast': {
-      const parts = partsOf(spec).map(part => propOf(part, stage));
+      const parts = listChildSpecs(spec).map(part => propOf(part, stage));
       return (met, fails) => parts.forEach(part => part(met, fails));
     }
     case 'not': {
-      const parts = partsOf(spec).map(part => propOf(part, stage));
+      const parts = listChildSpecs(spec).map(part => propOf(part, stage));
       return met => parts.forEach(part => part(!met));
     }
   }

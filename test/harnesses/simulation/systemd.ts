@@ -2,18 +2,18 @@
 import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { VirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
 import {
-  VirtualManager,
-  type JobType,
-  type Transaction,
+  VirtualJobManager,
   type VirtualJob,
+  type VirtualJobTransaction,
+  type VirtualJobType,
 } from '../../../src/rehearsal/virtual/jobs.ts';
 import * as plain from '../../../src/rehearsal/virtual/systemd.ts';
-import type { Death, LiveUnit } from '../../../src/rehearsal/virtual/unit.ts';
-import { SystemdError, type JobRequest, type Refusal } from '../../../src/systemd/systemd.ts';
-import { endedJobDelay } from '../../../src/systemd/watch.ts';
+import type { VirtualProcessExit, VirtualUnitInstance } from '../../../src/rehearsal/virtual/unit.ts';
+import { SystemdError, type JobRequestResult, type SystemdRefusal } from '../../../src/systemd/systemd.ts';
+import { rereadAfterJobDelayMs } from '../../../src/systemd/watch.ts';
 import { FullUnit, type VirtualUnit } from './unit.ts';
 
-export type VirtualRequest = plain.VirtualRequest;
+export type VirtualRequest = plain.RecordedSystemdRequest;
 
 export interface VirtualSystemd extends plain.VirtualSystemd {
   /** Puts a unit file in place: in force with the next daemonReload(). */
@@ -22,7 +22,7 @@ export interface VirtualSystemd extends plain.VirtualSystemd {
   addDropIn(unit: string, text: string): void;
   erase(unit: string): void;
   daemonReload(): void;
-  kill(unit: string, death: Death): void;
+  kill(unit: string, death: VirtualProcessExit): void;
   /** `systemctl try-restart`, which leaves a unit that is down alone, and all that is part of it. */
   tryRestart(unit: string): void;
   /** The bus starts the owner of an activatable name for whoever calls it. */
@@ -39,7 +39,7 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
   const activatable = new Set<string>();
   const manager = new FullManager(clock);
   const bus = new SlowBus(clock);
-  const systemd = plain.serve(manager, bus);
+  const systemd = plain.exposeAsVirtualSystemd(manager, bus);
   daemonReload();
   for (const unit of manager.units.values()) {
     if (unit.file.initially === 'starting') manager.request('start', unit);
@@ -131,7 +131,7 @@ class SlowBus extends plain.VirtualBus {
     else this.clock.schedule(this.signalDelay, () => losses === this.losses && signal());
   }
 
-  override answer(answer: JobRequest): Promise<JobRequest> {
+  override answer(answer: JobRequestResult): Promise<JobRequestResult> {
     if (this.answerDelay === 0) return super.answer(answer);
     return new Promise(resolve => this.clock.schedule(this.answerDelay, () => resolve(answer)));
   }
@@ -139,16 +139,17 @@ class SlowBus extends plain.VirtualBus {
 
 type FullJob = VirtualJob & { readonly unit: FullUnit; cancelTimeout?: () => void };
 
-class FullManager extends VirtualManager {
+class FullManager extends VirtualJobManager {
   declare readonly units: Map<string, FullUnit>;
   isOf239 = false;
-  readonly #signalled = new Map<LiveUnit, string>();
+  readonly #signalled = new Map<VirtualUnitInstance, string>();
 
   /** muster's client learns of such an end only from JobRemoved, and reads the unit a moment later. */
-  override changed(unit: LiveUnit): void {
+  override changed(unit: VirtualUnitInstance): void {
     const isSame = this.#signalled.get(unit) === unit.activeState;
     this.#signalled.set(unit, unit.activeState);
-    if (this.isOf239 && isSame && unit.job === undefined) this.clock.schedule(endedJobDelay, () => super.changed(unit));
+    if (this.isOf239 && isSame && unit.job === undefined)
+      this.clock.schedule(rereadAfterJobDelayMs, () => super.changed(unit));
     else super.changed(unit);
   }
 
@@ -171,17 +172,19 @@ class FullManager extends VirtualManager {
     super.finish(job, result);
   }
 
-  override requestAlone(type: JobType, unit: FullUnit, ignoresOrder: boolean): Refusal | undefined {
+  override requestAlone(type: VirtualJobType, unit: FullUnit, ignoresOrder: boolean): SystemdRefusal | undefined {
     const refused = refusalByHand(type, unit) ?? (type === 'start' ? unit.loadProblem : undefined);
     return refused ?? super.requestAlone(type, unit, ignoresOrder);
   }
 
-  protected override plan(transaction: Transaction & { readonly anchor: FullUnit }): Refusal | undefined {
+  protected override plan(
+    transaction: VirtualJobTransaction & { readonly anchor: FullUnit },
+  ): SystemdRefusal | undefined {
     const refused = refusalByHand(transaction.type, transaction.anchor) ?? super.plan(transaction);
     return refused ?? (isCyclic([...transaction.jobs.keys()]) ? cyclic : undefined);
   }
 
-  protected override addStart(unit: FullUnit, transaction: Transaction): Refusal | undefined {
+  protected override addStart(unit: FullUnit, transaction: VirtualJobTransaction): SystemdRefusal | undefined {
     const refused = unit.loadProblem ?? super.addStart(unit, transaction);
     for (const name of unit.file.conflicts ?? []) {
       const other = this.find(name);
@@ -205,21 +208,21 @@ class FullManager extends VirtualManager {
   }
 }
 
-function refusalByHand(type: JobType, { file }: FullUnit): Refusal | undefined {
+function refusalByHand(type: VirtualJobType, { file }: FullUnit): SystemdRefusal | undefined {
   const message = `Operation refused, unit ${file.name} may be requested by dependency only (it is configured to refuse manual start/stop).`;
   const refuses = type === 'start' ? file.refuseManualStart : file.refuseManualStop;
   return refuses ? { error: 'OnlyByDependency', message } : undefined;
 }
 
-const cyclic: Refusal = {
+const cyclic: SystemdRefusal = {
   error: 'TransactionOrderIsCyclic',
   message: 'Transaction order is cyclic. See system logs for details.',
 };
 
-function isCyclic(units: readonly LiveUnit[]): boolean {
-  const done = new Set<LiveUnit>();
-  const path = new Set<LiveUnit>();
-  const visit = (unit: LiveUnit): boolean => {
+function isCyclic(units: readonly VirtualUnitInstance[]): boolean {
+  const done = new Set<VirtualUnitInstance>();
+  const path = new Set<VirtualUnitInstance>();
+  const visit = (unit: VirtualUnitInstance): boolean => {
     if (path.has(unit)) return true;
     if (done.has(unit)) return false;
     path.add(unit);

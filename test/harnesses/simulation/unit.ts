@@ -1,10 +1,10 @@
 /** The unit of rehearsals, with the settings and mishaps that only tests ask for. */
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { VirtualManager } from '../../../src/rehearsal/virtual/jobs.ts';
+import type { VirtualJobManager } from '../../../src/rehearsal/virtual/jobs.ts';
 import * as plain from '../../../src/rehearsal/virtual/unit.ts';
-import type { LoadState, Refusal, UnitCondition, UnitDetails } from '../../../src/systemd/systemd.ts';
+import type { LoadState, SystemdRefusal, UnitCondition, UnitDetails } from '../../../src/systemd/systemd.ts';
 
-export interface StartScript extends Omit<plain.StartScript, 'ends'> {
+export interface StartScript extends Omit<plain.VirtualStartBehaviour, 'ends'> {
   /** Default `active` (for a oneshot without RemainAfterExit=: finished). `never` ends by the unit's `timeoutStart` only. */
   readonly ends?:
     | 'active'
@@ -16,7 +16,7 @@ export interface StartScript extends Omit<plain.StartScript, 'ends'> {
     | { readonly signal: number };
 }
 
-export interface VirtualUnit extends Omit<plain.VirtualUnit, 'initially' | 'starts'> {
+export interface VirtualUnit extends Omit<plain.VirtualUnitDefinition, 'initially' | 'starts'> {
   readonly aliases?: readonly string[];
   readonly description?: string;
   /** `enabled`, `disabled`, … Default `disabled`; `masked` where the load state is. */
@@ -57,7 +57,7 @@ const loadProblems: Partial<Record<LoadState, readonly [error: string, words: st
 };
 
 /** What the unit of rehearsals understands of a file. BindsTo= pulls in like Requires=. */
-function plainScript({ initially, starts = [], ...file }: VirtualUnit): plain.VirtualUnit {
+function plainScript({ initially, starts = [], ...file }: VirtualUnit): plain.VirtualUnitDefinition {
   return {
     ...file,
     ...(initially === 'active' && { initially }),
@@ -68,14 +68,14 @@ function plainScript({ initially, starts = [], ...file }: VirtualUnit): plain.Vi
   };
 }
 
-export class FullUnit extends plain.LiveUnit {
-  declare protected readonly world: VirtualManager;
+export class FullUnit extends plain.VirtualUnitInstance {
+  declare protected readonly world: VirtualJobManager;
   file: VirtualUnit;
   unitFileState: string;
   /** For the start limit. */
   #recentStarts: Milliseconds[] = [];
 
-  constructor(world: VirtualManager, file: VirtualUnit) {
+  constructor(world: VirtualJobManager, file: VirtualUnit) {
     super(world, plainScript(file));
     const { loadState, initially } = file;
     this.file = file;
@@ -86,7 +86,7 @@ export class FullUnit extends plain.LiveUnit {
     this.exit({ exitStatus: 1 }, 'exit-code');
   }
 
-  get loadProblem(): Refusal | undefined {
+  get loadProblem(): SystemdRefusal | undefined {
     const problem = loadProblems[this.file.loadState ?? 'loaded'];
     return problem && { error: problem[0], message: `Unit ${this.file.name} ${problem[1]}.` };
   }
@@ -114,12 +114,12 @@ export class FullUnit extends plain.LiveUnit {
   }
 
   /** The job ends with the first failure, even of a unit that systemd will start again by itself. */
-  override fail(death: plain.Death, result = this.#resultOf(death)): void {
+  override fail(death: plain.VirtualProcessExit, result = this.#resultOf(death)): void {
     super.fail(death, result);
     this.#restartLater();
   }
 
-  override die(death: plain.Death): void {
+  override die(death: plain.VirtualProcessExit): void {
     if (this.activeState === 'activating' && this.starting.length > 0) this.fail(death);
     if (this.activeState !== 'active') return;
     const result = this.#resultOf(death);
@@ -142,7 +142,7 @@ export class FullUnit extends plain.LiveUnit {
     super.resetFailed();
   }
 
-  override collect(all: readonly plain.LiveUnit[]): boolean {
+  override collect(all: readonly plain.VirtualUnitInstance[]): boolean {
     const isCollected = super.collect(all);
     if (isCollected) this.#recentStarts = [];
     return isCollected;
@@ -176,7 +176,7 @@ export class FullUnit extends plain.LiveUnit {
     };
   }
 
-  protected override begin(start: plain.StartScript): void {
+  protected override begin(start: plain.VirtualStartBehaviour): void {
     const { starts = [], startLimit = { burst: Infinity, interval: 0 } } = this.file;
     const { ends } = starts[this.starts] ?? starts.at(-1) ?? {};
     const now = this.world.clock.now();
@@ -198,11 +198,11 @@ export class FullUnit extends plain.LiveUnit {
     }
   }
 
-  protected override started(start: plain.StartScript): void {
+  protected override started(start: plain.VirtualStartBehaviour): void {
     super.started(start, this.file.type !== 'oneshot' || this.file.remainAfterExit === true);
   }
 
-  protected override terminate(settle: plain.Settle): void {
+  protected override terminate(settle: plain.FinishJobCallback): void {
     const dead = () => {
       const { stopFails } = this.file;
       Object.assign(this.process, { mainPid: 0, result: stopFails ?? this.process.result });
@@ -217,7 +217,7 @@ export class FullUnit extends plain.LiveUnit {
   }
 
   /** It is activating until its ExecCondition= says no. */
-  #beginSkipped({ takes = 0 }: plain.StartScript): void {
+  #beginSkipped({ takes = 0 }: plain.VirtualStartBehaviour): void {
     super.begin({ ends: 'never' });
     this.plan(takes, () => {
       this.forgetPlans();
@@ -226,7 +226,7 @@ export class FullUnit extends plain.LiveUnit {
     });
   }
 
-  #resultOf({ exitStatus = 0, signal }: plain.Death): string {
+  #resultOf({ exitStatus = 0, signal }: plain.VirtualProcessExit): string {
     if (signal !== undefined) return 'signal';
     return exitStatus === 0 || exitStatus === this.file.successStatus ? 'success' : 'exit-code';
   }

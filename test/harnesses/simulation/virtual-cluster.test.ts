@@ -1,4 +1,4 @@
-import { clusterTargets, daemons } from '../../../src/rehearsal/virtual-node.ts';
+import { virtualClusterTargets, virtualDaemonUnits } from '../../../src/rehearsal/virtual-node.ts';
 import { answerForCluster, healthy } from './cluster.ts';
 import { createVirtualHost } from './host.ts';
 import { createVirtualSystemd } from './systemd.ts';
@@ -7,7 +7,7 @@ import { describeCluster, type ClusterNode } from '../../services/cluster-contra
 function openVirtualNode(): Promise<ClusterNode> {
   const host = createVirtualHost();
   const { clock } = host;
-  const systemd = createVirtualSystemd(clock, [...clusterTargets, ...Object.values(daemons)]);
+  const systemd = createVirtualSystemd(clock, [...virtualClusterTargets, ...Object.values(virtualDaemonUnits)]);
   const cluster = { ...healthy };
   answerForCluster(host, systemd, cluster);
   const set = (change: Partial<typeof cluster>) => {

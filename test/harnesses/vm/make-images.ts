@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { runChecked } from '../lab/run.ts';
 import { currentImages } from './images.ts';
 import { VmLab } from './vm-lab.ts';
-import { patience } from './vm-node.ts';
+import { vmTimeoutMs } from './vm-node.ts';
 
 const { tree, deb, plain, withMuster } = await currentImages();
 const folder = join(tree, 'images');
@@ -18,7 +18,9 @@ for (const name of await readdir(folder)) if (!wanted.includes(name)) await rm(j
 
 if (!existsSync(tree + plain)) {
   const script = join(import.meta.dirname, 'make-disk.sh');
-  await runChecked(['unshare', '--mount', '--propagation', 'private', script, tree, unfinished], { timeout: patience });
+  await runChecked(['unshare', '--mount', '--propagation', 'private', script, tree, unfinished], {
+    timeout: vmTimeoutMs,
+  });
   await rename(unfinished, tree + plain);
 }
 

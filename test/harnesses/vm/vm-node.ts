@@ -10,7 +10,7 @@ import { Agent } from './agent.ts';
 import { networks, type Network, type Outside, type Server } from './outside.ts';
 
 /** For what hangs. An emulated processor on a busy machine is some twenty times slower than a real one. */
-export const patience = 900_000;
+export const vmTimeoutMs = 900_000;
 
 export interface Disk {
   /** The node sees it as /dev/disk/by-id/virtio-NAME. */
@@ -57,7 +57,7 @@ export class VmNode extends SystemdNode {
     if (this.isRunning) throw new Error(`${this.name} runs already`);
     const qemu = await this.#outside.start(this.#qemuArguments(cmdline));
     this.#qemu = qemu;
-    this.#agent = await poll(`qemu of ${this.name} listens`, patience, () => {
+    this.#agent = await poll(`qemu of ${this.name} listens`, vmTimeoutMs, () => {
       if (qemu.hasEnded) throw new Error(`${this.name} did not boot: ${qemu.output}`);
       return Agent.open(this.#outside.path(`/run/${this.name}.agent`)).catch(() => undefined);
     });
@@ -75,7 +75,7 @@ export class VmNode extends SystemdNode {
 
   async exec(argv: readonly string[], { input, timeout = 0 }: RunOptions = {}): Promise<RunResult> {
     const pid = await this.#start(argv, input);
-    return await this.#runningAgent().resultOf(pid, Math.max(timeout, patience));
+    return await this.#runningAgent().resultOf(pid, Math.max(timeout, vmTimeoutMs));
   }
 
   /** Runs a script that ends at the first error. One script costs far less than many commands. */
@@ -130,7 +130,7 @@ export class VmNode extends SystemdNode {
   }
 
   async waitForOff(): Promise<void> {
-    await poll(`${this.name} is off`, patience, () => !this.isRunning, 200);
+    await poll(`${this.name} is off`, vmTimeoutMs, () => !this.isRunning, 200);
   }
 
   /** The switch drops the node's packets, and the carrier stays. */
@@ -174,7 +174,7 @@ export class VmNode extends SystemdNode {
 
   async #untilAnswering(): Promise<void> {
     try {
-      await poll(`${this.name} answers`, patience, () => this.#runningAgent().isAnswering());
+      await poll(`${this.name} answers`, vmTimeoutMs, () => this.#runningAgent().isAnswering());
     } catch (error) {
       throw new Error(`${this.name} did not boot:\n${this.#qemu?.output}\n${await this.console()}`, { cause: error });
     }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { outsideArgv, resultOutside } from '../../../src/host/commands.ts';
+import { buildSystemdRunCommand, parseSystemdRunResult } from '../../../src/host/commands.ts';
 import type { CommandResult } from '../../../src/ports.ts';
 
 const unit = 'muster-look-7-1.service';
@@ -7,7 +7,7 @@ const begun = `Running as unit: ${unit}; invocation ID: c9c317d55a004ce8b2d43ef7
 const told = (how: string, end: string): string =>
   `Finished with result: ${how}\nMain processes terminated with: ${end}\nService runtime: 12ms\nCPU time consumed: 2ms\n`;
 const answer = (stderr: string): CommandResult =>
-  resultOutside(
+  parseSystemdRunResult(
     { exitCode: 1, signal: undefined, timedOut: false, spawnError: undefined, stdout: 'out\n', stderr },
     unit,
     1000,
@@ -53,7 +53,7 @@ describe('a program that runs as a unit of its own', () => {
   it('that systemd did not run has no exit status, which would be taken for its answer', () => {
     const refusal = 'Failed to connect to bus: Connection refused';
     expect(answer(`${refusal}\n`)).toMatchObject({ exitCode: undefined, spawnError: refusal });
-    expect(resultOutside({ ...answer(''), spawnError: undefined, timedOut: true }, unit, 1000)).toMatchObject({
+    expect(parseSystemdRunResult({ ...answer(''), spawnError: undefined, timedOut: true }, unit, 1000)).toMatchObject({
       timedOut: false,
       spawnError: 'systemd does not answer',
     });
@@ -64,7 +64,7 @@ describe('a program that runs as a unit of its own', () => {
   });
 
   it('gets its arguments as they are, and ends in time even without muster', () => {
-    const argv = outsideArgv(['echo', '$HOME', 'a $$ b', '%n'], { unit, timeout: 300 });
+    const argv = buildSystemdRunCommand(['echo', '$HOME', 'a $$ b', '%n'], { unit, timeout: 300 });
     expect(argv.slice(argv.indexOf('--') + 1)).toEqual(['echo', '$$HOME', 'a $$$$ b', '%n']);
     expect(argv).toContain('--property=RuntimeMaxSec=300ms');
   });

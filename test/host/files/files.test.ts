@@ -16,7 +16,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { hostCommands } from '../../../src/host/commands.ts';
 import { hostFiles } from '../../../src/host/files.ts';
 import { createMountWatcher, createPathWatcher } from '../../../src/host/watchers.ts';
-import type { Commands, Files } from '../../../src/ports.ts';
+import type { CommandRunner, FileSystemPort } from '../../../src/ports.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
@@ -93,7 +93,7 @@ interface Watched {
   calls: number;
 }
 
-function watch(path: string, watcher: Files['watch'] = (...how) => hostFiles.watch(...how)): Watched {
+function watch(path: string, watcher: FileSystemPort['watch'] = (...how) => hostFiles.watch(...how)): Watched {
   const abort = new AbortController();
   onTestFinished(() => abort.abort());
   const listeners = new Set<() => void>();
@@ -235,7 +235,7 @@ describe('watching a path', () => {
 
   it('calls back after a mount or unmount, which inotify does not report', async () => {
     const told = Promise.withResolvers<(line: string) => void>();
-    const follow: Commands['follow'] = (_argv, line) => {
+    const follow: CommandRunner['follow'] = (_argv, line) => {
       told.resolve(line);
       return new Promise(() => undefined);
     };

@@ -6,7 +6,7 @@ import { createServer as createHttps, type ServerOptions } from 'node:https';
 import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { failureOf, hostNetwork } from '../../../src/host/network.ts';
+import { hostNetwork, toNetworkFailure } from '../../../src/host/network.ts';
 import { fullPort } from '../support/full-backlog.ts';
 import { namedByAddress, selfSigned } from '../support/self-signed.ts';
 import { duringTest } from '../support/signals.ts';
@@ -94,7 +94,7 @@ describe('connecting', () => {
     ['HPE_INVALID_CONSTANT', 'does not speak HTTP'],
     ['EWHATEVER', 'what it says'],
   ])('reports %s in words', (code, words) => {
-    expect(failureOf(Object.assign(new Error('what it says'), { code })).reason).toBe(words);
+    expect(toNetworkFailure(Object.assign(new Error('what it says'), { code })).reason).toBe(words);
   });
 });
 

@@ -4,9 +4,9 @@ import { hostNetwork } from '../../../src/host/network.ts';
 import { typeA, typeAAAA, typeTXT } from '../../support/dns-answer.ts';
 import { nameServer } from '../support/name-server.ts';
 import { duringTest } from '../support/signals.ts';
-import type { NameQuery } from '../../../src/ports.ts';
+import type { DnsQuery } from '../../../src/ports.ts';
 
-const resolve = (query: Partial<NameQuery> & Pick<NameQuery, 'name'>, timeout = 5000) =>
+const resolve = (query: Partial<DnsQuery> & Pick<DnsQuery, 'name'>, timeout = 5000) =>
   hostNetwork.resolve({ type: undefined, server: undefined, ...query }, timeout, duringTest());
 
 const zone = {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type * as Tls from 'node:tls';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { systemAuthorities } from '../../../src/host/network.ts';
+import { readSystemCaCertificates } from '../../../src/host/network.ts';
 import { authority } from '../support/certificates.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
@@ -15,9 +15,9 @@ it('reads them from the file of the system where Node is too old to do so', () =
   writeFileSync(file, authority.ca);
   vi.stubEnv('SSL_CERT_FILE', file);
   onTestFinished(() => void vi.unstubAllEnvs());
-  expect(systemAuthorities({} as typeof Tls)).toEqual([authority.ca]);
+  expect(readSystemCaCertificates({} as typeof Tls)).toEqual([authority.ca]);
   vi.stubEnv('SSL_CERT_FILE', undefined);
-  expect(systemAuthorities({} as typeof Tls).join()).toMatch(/^$|BEGIN (TRUSTED )?CERTIFICATE/);
+  expect(readSystemCaCertificates({} as typeof Tls).join()).toMatch(/^$|BEGIN (TRUSTED )?CERTIFICATE/);
 });
 
 const get = `

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { notifier } from '../../../src/host/sd-notify.ts';
+import { createSdNotifier } from '../../../src/host/sd-notify.ts';
 
 /** A program in the place of systemd-notify. */
 async function program(script: string): Promise<{ path: string; folder: string }> {
@@ -16,20 +16,23 @@ describe('sd_notify', () => {
   it('passes the assignments and NOTIFY_SOCKET to the program', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'muster-notify-'));
     const { path } = await program(`printf '%s\\n' "$NOTIFY_SOCKET" "$@" >${folder}/told`);
-    await notifier({ NOTIFY_SOCKET: '/run/n' }, path)?.(['STATUS=waiting for "a"; $b', 'EXTEND_TIMEOUT_USEC=1']);
+    await createSdNotifier(
+      { NOTIFY_SOCKET: '/run/n' },
+      path,
+    )?.(['STATUS=waiting for "a"; $b', 'EXTEND_TIMEOUT_USEC=1']);
     expect(await readFile(join(folder, 'told'), 'utf8')).toBe(
       '/run/n\nSTATUS=waiting for "a"; $b\nEXTEND_TIMEOUT_USEC=1\n',
     );
   });
 
   it('is unavailable without NOTIFY_SOCKET', () => {
-    expect(notifier({})).toBeUndefined();
-    expect(notifier({ NOTIFY_SOCKET: '' })).toBeUndefined();
+    expect(createSdNotifier({})).toBeUndefined();
+    expect(createSdNotifier({ NOTIFY_SOCKET: '' })).toBeUndefined();
   });
 
   it('hides NOTIFY_SOCKET from other programs', () => {
     const environment = { NOTIFY_SOCKET: '/run/n', PATH: '/bin' };
-    notifier(environment);
+    createSdNotifier(environment);
     expect(environment).toEqual({ PATH: '/bin' });
   });
 
@@ -38,11 +41,11 @@ describe('sd_notify', () => {
     ['is killed', 'kill -9 $$'],
   ])('resolves if the program %s', async (_, script) => {
     const { path } = await program(script);
-    await expect(notifier({ NOTIFY_SOCKET: '/run/n' }, path)?.(['STATUS=x'])).resolves.toBeUndefined();
+    await expect(createSdNotifier({ NOTIFY_SOCKET: '/run/n' }, path)?.(['STATUS=x'])).resolves.toBeUndefined();
   });
 
   it('resolves if the program is missing or the text cannot be sent', async () => {
-    const notify = notifier({ NOTIFY_SOCKET: '/run/n' }, '/nonexistent/systemd-notify');
+    const notify = createSdNotifier({ NOTIFY_SOCKET: '/run/n' }, '/nonexistent/systemd-notify');
     await expect(notify?.(['STATUS=x'])).resolves.toBeUndefined();
     await expect(notify?.(['STATUS=\0'])).resolves.toBeUndefined();
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kinds/condition.ts';
-import { conditionOf } from '../../../src/kinds/spec.ts';
+import { createCondition } from '../../../src/kinds/spec.ts';
 import { fixture } from '../../services/fixtures.ts';
 import { memberLists, multicast, twoRings, unicast, unicastByName } from '../../support/corosync-2.ts';
 import { whichFolders } from '../explanations/corosync-config.ts';
@@ -23,7 +23,7 @@ function worldWith(conf: string, addresses: readonly string[], answer = 'config-
 }
 
 function look(world: World, spec = specOf('corosync-config', { 'corosync-config': 'valid' })): Promise<Observation> {
-  return world.clock.run(conditionOf(spec, polling, world).look(new AbortController().signal));
+  return world.clock.run(createCondition(spec, polling, world).check(new AbortController().signal));
 }
 
 describe('corosync 2.4.5 has its ring addresses', () => {

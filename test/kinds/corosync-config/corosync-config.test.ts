@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kinds/condition.ts';
-import { conditionOf } from '../../../src/kinds/spec.ts';
+import { createCondition } from '../../../src/kinds/spec.ts';
 import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import type { UnitDetails } from '../../../src/systemd/systemd.ts';
 import { corosyncs, fixture } from '../../services/fixtures.ts';
@@ -15,7 +15,9 @@ const byMuster = { ...asWritten, mayStayUnproved: true } as const;
 const test = ['corosync', '-t'];
 
 async function lookAt(world: World, settings: typeof asWritten = asWritten): Promise<Observation> {
-  return world.clock.run(conditionOf(specOf('corosync-config', settings), polling, world).look(AbortSignal.any([])));
+  return world.clock.run(
+    createCondition(specOf('corosync-config', settings), polling, world).check(AbortSignal.any([])),
+  );
 }
 
 describe('corosync-config: explanations', () => testExplanations(corosyncConfig));
@@ -100,7 +102,7 @@ describe('corosync -t gets the start timeout of corosync.service', () => {
     ['5 min without a limit', unit({}, Infinity), 300_000],
   ])('a test that hangs counts as passed after %s', async (_, corosync, limit) => {
     const world = worldWith(silent, corosync);
-    const recorder = await record(conditionOf(specOf('corosync-config', byMuster), polling, world), world);
+    const recorder = await record(createCondition(specOf('corosync-config', byMuster), polling, world), world);
     await world.clock.advance(limit - 1);
     expect(recorder.reported).toEqual([]);
     await world.clock.advance(1);
@@ -118,7 +120,7 @@ describe('corosync -t gets the start timeout of corosync.service', () => {
     ['ends as no corosync does', { exitCode: 1 }],
   ])('a test that %s is retried until that timeout', async (_, answer) => {
     const world = worldWith(answer);
-    const recorder = await record(conditionOf(specOf('corosync-config', byMuster), polling, world), world);
+    const recorder = await record(createCondition(specOf('corosync-config', byMuster), polling, world), world);
     await world.clock.advance(80_000);
     expect(recorder.last.status).not.toBe('met');
     await world.clock.advance(20_000);
@@ -135,7 +137,7 @@ describe('corosync -t gets the start timeout of corosync.service', () => {
     ['of an answer that is no', { exitCode: 8, stderr: 'parse error in config: No valid name' }, {}, byMuster],
   ])('a test without a result never counts as passed %s', async (_, answer, corosync, settings) => {
     const world = worldWith(answer, corosync);
-    const recorder = await record(conditionOf(specOf('corosync-config', settings), polling, world), world);
+    const recorder = await record(createCondition(specOf('corosync-config', settings), polling, world), world);
     await world.clock.advance(400_000);
     expect(new Set(recorder.reported.map(({ status }) => status))).toEqual(new Set(['unmet']));
     recorder.abort.abort();

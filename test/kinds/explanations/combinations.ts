@@ -1,9 +1,9 @@
 import type { ConditionSpec } from '../../../src/kinds/spec.ts';
-import type { Connection } from '../../../src/ports.ts';
+import type { ConnectResult } from '../../../src/ports.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 
-type Answer = Connection | 'open' | 'refused' | 'silent';
+type Answer = ConnectResult | 'open' | 'refused' | 'silent';
 
 const portal = (last: number) => specOf('tcp', { tcp: { host: `10.9.0.${last}`, port: 3260 } });
 const portals = [portal(1), portal(2), portal(3)];

@@ -1,4 +1,4 @@
-import type { CertificateProblem, HttpAnswer, HttpFailure } from '../../../src/ports.ts';
+import type { CertificateProblem, HttpFailure, HttpResponse } from '../../../src/ports.ts';
 import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 
@@ -7,11 +7,11 @@ const ca = '/etc/ssl/site-ca.pem';
 
 type Row = Omit<Explanation, 'spec' | 'world'> & {
   readonly settings?: Partial<SettingsOf<'http'>>;
-  readonly answer?: HttpAnswer | HttpFailure | 'silent';
+  readonly answer?: HttpResponse | HttpFailure | 'silent';
   readonly world?: (world: World) => void;
 };
 
-const status = (code: number, body = ''): HttpAnswer => ({ status: code, body });
+const status = (code: number, body = ''): HttpResponse => ({ status: code, body });
 const certificate = (problem: CertificateProblem, reason: string): HttpFailure => ({ reason, certificate: problem });
 const untrusted = certificate('untrusted', 'its certificate is not signed by a trusted authority');
 

@@ -1,4 +1,4 @@
-import type { CommandResult, Connection } from '../../../src/ports.ts';
+import type { CommandResult, ConnectResult } from '../../../src/ports.ts';
 import type { VirtualLink } from '../../harnesses/simulation/commands.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
@@ -171,7 +171,7 @@ export const addresses: readonly Explanation[] = [
 ];
 
 const nas = specOf('tcp', { tcp: { host: 'nas.example.com', port: 2049 } });
-const answers = (connection: Connection | 'open' | 'refused' | 'silent') => (world: World) =>
+const answers = (connection: ConnectResult | 'open' | 'refused' | 'silent') => (world: World) =>
   world.network.set('nas.example.com:2049', connection);
 
 export const tcp: readonly Explanation[] = [

@@ -1,11 +1,11 @@
-import type { Connection } from '../../../src/ports.ts';
+import type { ConnectResult } from '../../../src/ports.ts';
 import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 import { pingOf } from './ping.ts';
 
 const file = '/etc/corosync/corosync.conf';
-const noRoute: Connection = { open: false, reason: 'no route to host', reasonCode: 'no-route' };
+const noRoute: ConnectResult = { open: false, reason: 'no route to host', reasonCode: 'no-route' };
 
 /** A corosync.conf with these nodes: the name and the addresses of its rings. */
 export function confOf(nodes: Readonly<Record<string, readonly string[]>>): string {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kinds/condition.ts';
-import { delayAfter, pollingCondition, type PolledCheck } from '../../../src/kinds/polling.ts';
+import { computePollDelay, createPollingCondition, type PolledCheck } from '../../../src/kinds/polling.ts';
 import { createWorld, leftovers, nothing, polling, record, type World } from '../support/world.ts';
 
 const met: Observation = { status: 'met', reason: 'there' };
@@ -25,7 +25,7 @@ function counting(world: World, answer: (count: number) => Observation, takes = 
       checks.running -= 1;
     }
   };
-  const poll: PolledCheck = { look: checkOnce, tryTimeout: 5000 };
+  const poll: PolledCheck = { check: checkOnce, tryTimeout: 5000 };
   return { checks, poll };
 }
 
@@ -33,7 +33,7 @@ describe('polling', () => {
   it('checks at once, then with backoff up to `every`', async () => {
     const world = createWorld();
     const { checks, poll } = counting(world, () => unmet);
-    const { abort } = await record(pollingCondition(poll, polling, world), world);
+    const { abort } = await record(createPollingCondition(poll, polling, world), world);
     await world.clock.advance(36_000);
     abort.abort();
     expect(checks.times).toEqual([0, 1000, 3000, 7000, 15_000, 25_000, 35_000]);
@@ -42,7 +42,7 @@ describe('polling', () => {
   it('goes on at `every` while met, and quickly again when it is lost', async () => {
     const world = createWorld();
     const { checks, poll } = counting(world, count => (count === 2 || count === 3 ? met : unmet));
-    const { abort } = await record(pollingCondition(poll, polling, world), world);
+    const { abort } = await record(createPollingCondition(poll, polling, world), world);
     await world.clock.advance(25_000);
     abort.abort();
     expect(checks.times).toEqual([0, 1000, 11_000, 21_000, 22_000, 24_000]);
@@ -51,7 +51,7 @@ describe('polling', () => {
   it('never begins a check before the last one has ended', async () => {
     const world = createWorld();
     const { checks, poll } = counting(world, () => unmet, 4000);
-    const { abort } = await record(pollingCondition(poll, polling, world), world);
+    const { abort } = await record(createPollingCondition(poll, polling, world), world);
     await world.clock.advance(20_000);
     abort.abort();
     expect([checks.overlapping, checks.times]).toEqual([1, [0, 5000, 11_000, 19_000]]);
@@ -60,7 +60,7 @@ describe('polling', () => {
   it('abandons a check that hangs, and checks again', async () => {
     const world = createWorld();
     const { checks, poll } = counting(world, () => met, Infinity);
-    const recorder = await record(pollingCondition(poll, polling, world), world);
+    const recorder = await record(createPollingCondition(poll, polling, world), world);
     await world.clock.advance(7000);
     expect(recorder.reported).toEqual([{ status: 'unknown', reason: 'no answer within 5s' }]);
     expect([checks.times, checks.running]).toEqual([[0, 7000], 1]);
@@ -74,7 +74,7 @@ describe('polling', () => {
     const { checks, poll } = counting(world, () => unmet, 500);
     let sendEvent = (): void => undefined;
     const { abort } = await record(
-      pollingCondition({ ...poll, subscribe: again => void (sendEvent = again) }, polling, world),
+      createPollingCondition({ ...poll, subscribe: again => void (sendEvent = again) }, polling, world),
       world,
     );
     await world.clock.advance(100);
@@ -93,7 +93,7 @@ describe('polling', () => {
     const world = createWorld();
     const { poll } = counting(world, look => (look < 3 ? met : unmet), 500);
     let sendEvent = (): void => undefined;
-    const condition = pollingCondition({ ...poll, subscribe: again => void (sendEvent = again) }, polling, world);
+    const condition = createPollingCondition({ ...poll, subscribe: again => void (sendEvent = again) }, polling, world);
     const { abort, reported } = await record(condition, world);
     const caughtUp = async () => {
       await world.clock.run(condition.catchUp?.() ?? Promise.reject(new Error('catchUp is missing')));
@@ -116,7 +116,7 @@ describe('polling', () => {
     [9, 1, 7500],
     [0, 0, 1000],
   ])('shortens the delay after try %i by jitter %f of at most a quarter', (tries, random, delay) =>
-    expect(delayAfter(tries, { ...polling, jitter: random > 0 }, () => random)).toBe(
+    expect(computePollDelay(tries, { ...polling, jitter: random > 0 }, () => random)).toBe(
       random > 0 && tries === 0 ? 750 : delay,
     ),
   );

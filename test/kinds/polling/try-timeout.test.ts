@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds, type ConditionSpec } from '../../../src/kinds/spec.ts';
+import { createCondition, prerequisiteKinds, type ConditionSpec } from '../../../src/kinds/spec.ts';
 import { createWorld, polling, type World } from '../support/world.ts';
 
 interface Case {
@@ -40,8 +40,10 @@ describe('tryTimeout', () => {
     const look = async (more: object) => {
       const world = createWorld();
       silence(world);
-      const spec = { kind, settings: kinds[kind].schema.parse({ [kind]: main, ...more }) } as ConditionSpec;
-      const { status } = await world.clock.run(conditionOf(spec, polling, world).look(new AbortController().signal));
+      const spec = { kind, settings: prerequisiteKinds[kind].schema.parse({ [kind]: main, ...more }) } as ConditionSpec;
+      const { status } = await world.clock.run(
+        createCondition(spec, polling, world).check(new AbortController().signal),
+      );
       return [status, world.clock.now()];
     };
     // A local socket is silent only if its path hangs, which says nothing about the daemon.
@@ -51,7 +53,7 @@ describe('tryTimeout', () => {
   });
 
   it.each(cases)('of $kind is a duration', ({ kind, main }) => {
-    const result = kinds[kind].schema.safeParse({ [kind]: main, tryTimeout: '5M' });
+    const result = prerequisiteKinds[kind].schema.safeParse({ [kind]: main, tryTimeout: '5M' });
     expect(result.error?.issues.map(({ message }) => message)).toEqual([
       '`5M` means months for systemd: for minutes, write `5min`',
     ]);

@@ -1,7 +1,7 @@
 /** Tables of explanations. Each row has a state of the node and the words that muster gives for it. */
 import { expect, it } from 'vitest';
 import type { ObservationStatus } from '../../../src/kinds/condition.ts';
-import { conditionOf, type ConditionSpec } from '../../../src/kinds/spec.ts';
+import { createCondition, type ConditionSpec } from '../../../src/kinds/spec.ts';
 import { createWorld, polling, type World } from './world.ts';
 
 export interface Explanation {
@@ -17,7 +17,7 @@ export function testExplanations(rows: readonly Explanation[]): void {
   it.each(rows)('$title: $status', async ({ spec, world: arrange, status, reason, hint }) => {
     const world = createWorld();
     arrange(world);
-    const seen = await world.clock.run(conditionOf(spec, polling, world).look(new AbortController().signal));
+    const seen = await world.clock.run(createCondition(spec, polling, world).check(new AbortController().signal));
     expect({ status: seen.status, reason: seen.reason, hint: seen.hint }).toEqual({ status, reason, hint });
   });
 }

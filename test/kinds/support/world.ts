@@ -1,5 +1,5 @@
 /** Virtual ports with a fake systemd, and a recorder for what a condition tells. */
-import type { Condition, Observation, Polling } from '../../../src/kinds/condition.ts';
+import type { Condition, Observation, PollingSchedule } from '../../../src/kinds/condition.ts';
 import { createVirtualHost, type VirtualHost } from '../../harnesses/simulation/host.ts';
 import { createFakeSystemd, type FakeSystemd } from './fake-systemd.ts';
 
@@ -8,7 +8,7 @@ export interface World extends VirtualHost {
 }
 
 /** Without jitter: looks at 0, 1, 3, 7, 15 and then every 10 seconds. */
-export const polling: Polling = { initial: 1000, factor: 2, every: 10_000, jitter: false };
+export const polling: PollingSchedule = { initial: 1000, factor: 2, every: 10_000, jitter: false };
 
 /** With a corosync that has not been started. */
 export function createWorld(): World {

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { catalogue } from '../../../src/diagnose/diagnosis.ts';
-import { stepsOf, withSteps } from '../../../src/lib/advice.ts';
+import { knownFailureCauses } from '../../../src/diagnose/diagnosis.ts';
+import { addRemedyStepsToJson, parseRemedySteps } from '../../../src/lib/advice.ts';
 import { shellQuote } from '../../../src/lib/shell.ts';
 
 test.each<[string, string[][]]>([
@@ -26,18 +26,18 @@ test.each<[string, string[][]]>([
   ['compare: grep name: /etc/corosync/corosync.conf', [['compare', 'grep name: /etc/corosync/corosync.conf']]],
   ['restore it: install -m 600 BACKUP /x; kill PID', [['restore it', 'install -m 600 BACKUP /x', 'kill PID']]],
 ])('the steps of "%s"', (advice, steps) => {
-  expect(stepsOf(advice).map(({ text, commands }) => [text, ...commands])).toEqual(steps);
+  expect(parseRemedySteps(advice).map(({ text, commands }) => [text, ...commands])).toEqual(steps);
 });
 
 test.each(['/srv/my data', "/srv/it's; rm -r x", '/srv/$(id)'])('the name %s stays one word of its command', name => {
-  const [step, ...others] = stepsOf(`look: ls ${shellQuote(name)}`);
+  const [step, ...others] = parseRemedySteps(`look: ls ${shellQuote(name)}`);
   expect([step?.commands.length, others]).toEqual([1, []]);
   const script = `ls() { printf %s "$1"; }; ${step?.commands[0] ?? ''}`;
   expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).toBe(name);
 });
 
 test('the commands of all causes are shell, and none is left among the words', () => {
-  const steps = catalogue.flatMap(({ remedy }) => stepsOf(remedy));
+  const steps = knownFailureCauses.flatMap(({ remedy }) => parseRemedySteps(remedy));
   const commands = steps.flatMap(step => step.commands);
   expect(commands.length).toBeGreaterThan(100);
   expect(
@@ -48,7 +48,7 @@ test('the commands of all causes are shell, and none is left among the words', (
 
 test('JSON gains the steps beside each advice, but not in events', () => {
   const events = [{ advice: 'muster up' }];
-  expect(withSteps({ advice: 'muster up', findings: [{ remedy: 'wait' }], events })).toEqual({
+  expect(addRemedyStepsToJson({ advice: 'muster up', findings: [{ remedy: 'wait' }], events })).toEqual({
     advice: 'muster up',
     steps: [{ text: '', commands: ['muster up'] }],
     findings: [{ remedy: 'wait', steps: [{ text: 'wait', commands: [] }] }],

@@ -1,7 +1,7 @@
 /** The parser knows commands by a list of programs. These tests know them by their shape, so they notice a gap in that list. */
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { stepsOf } from '../../../src/lib/advice.ts';
+import { parseRemedySteps } from '../../../src/lib/advice.ts';
 import { sourceTexts, type SourceText } from './source-texts.ts';
 
 const english =
@@ -10,7 +10,7 @@ const withoutAsides = (text: string): string => text.replaceAll(/`[^`]*`|\([^()]
 const withoutQuotes = (command: string): string => command.replaceAll(/'[^']*'|"[^"]*"/g, "''");
 
 function commandsLeftAsProse({ text, isAdvice }: Omit<SourceText, 'place'>): string[] {
-  return stepsOf(text).flatMap(step => {
+  return parseRemedySteps(text).flatMap(step => {
     const clauses = withoutAsides(step.text).split(': ');
     const hasOption = (clause: string) =>
       /^[a-z][\w-]*(?: [a-z]+)? (?:--?[a-zA-Z]|[a-z]+=)/.test(clause) && !english.test(clause);
@@ -21,7 +21,9 @@ function commandsLeftAsProse({ text, isAdvice }: Omit<SourceText, 'place'>): str
 }
 
 function proseTakenAsCommands({ text }: Pick<SourceText, 'text'>): string[] {
-  return stepsOf(text).flatMap(({ commands }) => commands.filter(command => english.test(withoutQuotes(command))));
+  return parseRemedySteps(text).flatMap(({ commands }) =>
+    commands.filter(command => english.test(withoutQuotes(command))),
+  );
 }
 
 describe('the checks of this file notice', () => {
@@ -55,7 +57,7 @@ describe('in the texts of the source', () => {
   });
 
   test('each advised command is shell', () => {
-    const commands = advice.flatMap(({ text }) => stepsOf(text).flatMap(step => step.commands));
+    const commands = advice.flatMap(({ text }) => parseRemedySteps(text).flatMap(step => step.commands));
     expect(commands.length).toBeGreaterThan(200);
     execFileSync('bash', ['-n'], { input: commands.join('\n') });
   });

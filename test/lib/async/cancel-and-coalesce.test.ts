@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
-import { ignoreAbort, oneAtATime, untilAborted } from '../../../src/lib/async.ts';
+import { coalesceCalls, ignoreAbort, untilAborted } from '../../../src/lib/async.ts';
 
 test('triggers during a call cause exactly one more call', async () => {
   const work = vi.fn(() => Promise.resolve());
-  const trigger = oneAtATime(work);
+  const trigger = coalesceCalls(work);
   trigger();
   trigger();
   trigger();

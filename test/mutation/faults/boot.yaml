@@ -18,7 +18,7 @@ src/gate/behind-the-gate.ts:
     becomes: "['inactive'].includes(facts.activeState)"
   pulled-in-unit-not-parked:
     means: a helper with RefuseManualStart= runs without the cluster
-    code: '|| startersOf(facts).some(starter => inQueue.has(starter))'
+    code: '|| listUnitsThatStart(facts).some(starter => inQueue.has(starter))'
     becomes: ''
 
 src/gate/parking.ts:
@@ -37,7 +37,7 @@ src/gate/parking.ts:
     becomes: ''
   parking-forgets-earlier:
     means: a second parking forgets the units of the first
-    code: mergeLists(listed, earlier)
+    code: mergeParkedLists(listed, earlier)
     becomes: listed
 
 src/gate/owed.ts:
@@ -60,7 +60,7 @@ src/gate/stops.ts:
     becomes: if (true) return
   cluster-stop-costs-start:
     means: a unit stays down because a stop of the cluster has taken its job
-    code: await Promise.all(propagated.map(unit => restoreStandIn(unit, ports.systemd)));
+    code: await Promise.all(propagated.map(unit => restoreStopMarker(unit, ports.systemd)));
     becomes: ''
 
 src/gate/signs-of-life.ts:
@@ -86,7 +86,7 @@ src/gate/waiting-units.ts:
   failed-jobs-forgotten:
     means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
     code: (await this.#readAll()).map(markParkedIfStopped)
-    becomes: (await readParked(ports)).map(markParkedIfStopped)
+    becomes: (await readParkedUnits(ports)).map(markParkedIfStopped)
   earlier-list-forgotten:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
     code: this.#remember(saved);
@@ -168,7 +168,7 @@ src/engine/stop-orders.ts:
     becomes: inactiveExitAt > 0
   conflict-holds-run-by-hand:
     means: muster up by hand does not overrule a conflicting unit
-    code: if (!isBoot(context)) return undefined;
+    code: if (!isBootRun(context)) return undefined;
     becomes: ''
 
 src/gate/enabled.ts:
@@ -189,7 +189,7 @@ src/gate/parked-list.ts:
   test: test/gate/parked-list.test.ts
   own-service-not-unparked:
     means: a start by hand leaves the parked services of the file down
-    code: role === 'own' && clusterDaemons.includes(unit)
+    code: role === 'own' && clusterDaemonUnits.includes(unit)
     becomes: role === 'own'
 
 src/gate/wait-record.ts:
@@ -214,11 +214,11 @@ src/engine/doomed-start.ts:
   test: test/engine/doomed-start.test.ts
   failing-start-pulls-guard:
     means: the restart of a corosync that must fail counts as a crash
-    code: if (service?.restart !== 'no' && usesGuard(config.rejoin)) return;
+    code: if (service?.restart !== 'no' && isRejoinGuardConfigured(config.rejoin)) return;
     becomes: ''
   failing-start-by-hand:
     means: muster up by hand lets corosync fail
-    code: if (!isBoot(context)) return;
+    code: if (!isBootRun(context)) return;
     becomes: ''
 
 src/engine/stop-sources.ts:
@@ -249,5 +249,5 @@ src/engine/ended-boot.ts:
     becomes: ''
   end-of-pause-missed:
     means: monitoring hears late of a wrong corosync.conf after a crash
-    code: dueAt, progress.pausedUntil]
-    becomes: dueAt]
+    code: parkingDueAt, progress.pausedUntil]
+    becomes: parkingDueAt]

@@ -59,8 +59,8 @@ src/engine/job.ts:
   queued-job-fails-the-run:
     test: test/engine/start-service/starting.test.ts
     means: a node whose sbd sleeps longer than the deadline never tries again
-    code: hopeless(detail, 'late')
-    becomes: hopeless(detail, 'failed')
+    code: createUnretryableFailure(detail, 'late')
+    becomes: createUnretryableFailure(detail, 'failed')
 
 src/engine/shutdown.ts:
   test: test/engine/run/shutdown.test.ts
@@ -86,7 +86,7 @@ src/engine/wait.ts:
   blocked-beyond-deadline:
     test: test/engine/gate/gate.test.ts
     means: a job that is queued ahead of pacemaker for ever holds the run for ever
-    code: "if (isDeadline) return { is: 'ended', ending: await blockedEnding(context, jobs) };"
+    code: "if (isDeadline) return { is: 'ended', ending: await createBlockedByJobsEnding(context, jobs) };"
     becomes: ''
   gate-ignored:
     test: test/engine/gate/gate.test.ts
@@ -110,7 +110,7 @@ src/engine/wait.ts:
   own-wait-skipped:
     test: test/engine/wait/requires.test.ts
     means: a service is started without what it requires
-    code: return this.waitsFor(service) ? this.#waitForRequires
+    code: return this.mustWaitBefore(service) ? this.#waitForRequires
     becomes: return false ? this.#waitForRequires
   own-wait-without-fresh-look:
     test: test/engine/wait/requires.test.ts
@@ -129,7 +129,7 @@ src/engine/wait.ts:
     becomes: ''
   not-hushed:
     means: what happens to a prerequisite after corosync was requested reads as if the run still waited
-    code: this.watchlist.hush(all);
+    code: this.watchlist.mute(all);
     becomes: ''
 
 src/engine/run-config.ts:
@@ -172,7 +172,7 @@ src/engine/admin-requests.ts:
     becomes: if (true) {
   order-wakes-nobody:
     means: muster skip is obeyed when something else happens
-    code: this.#run.wakeup.poke();
+    code: this.#run.wakeup.notify();
     becomes: ''
 
 src/engine/unit-states.ts:
@@ -195,8 +195,8 @@ src/engine/wakeup.ts:
     becomes: await
   wakeup-timer-not-cleared:
     means: each wait leaves a timer behind
-    code: using sleeping = scope();
-    becomes: const sleeping = scope();
+    code: using sleeping = createAbortScope();
+    becomes: const sleeping = createAbortScope();
 
 src/engine/stop-signal.ts:
   test: test/engine/context/stop.test.ts
@@ -230,7 +230,7 @@ src/engine/gate.ts:
   gate-not-woken:
     test: test/engine/gate/gate-requests.test.ts
     means: the end of a target's job is noticed only when something else happens
-    code: starting.delete(target); wakeup.poke();
+    code: starting.delete(target); wakeup.notify();
     becomes: starting.delete(target);
   only-first-service-followed:
     means: what only pacemaker is ordered after is not waited for
@@ -279,7 +279,7 @@ src/engine/decide-wait.ts:
   given-up-optional-holds-back:
     test: test/engine/wait/waiting.test.ts
     means: what comes after an optional prerequisite that was given up is never looked at
-    code: '|| (!snapshot?.required && isGivenUp(status?.is))'
+    code: '|| (!snapshot?.required && isBrokenOrLate(status?.is))'
     becomes: ''
   left-out-holds-back:
     test: test/engine/wait/left-out.test.ts
@@ -304,7 +304,7 @@ src/engine/stop-in-order.ts:
   test: test/engine/stop-in-order/lone-corosync.test.ts
   processes-ignored:
     means: corosync is stopped below what a failed pacemaker has left running
-    code: '? pacemakerState && (await leftOf(pacemakerState, ports))'
+    code: '? pacemakerState && (await describeLeftoverProcesses(pacemakerState, ports))'
     becomes: '? undefined'
   corosync-stopped-under-pacemaker:
     test: test/engine/stop-in-order/under-pacemaker.test.ts
@@ -346,18 +346,18 @@ src/engine/bring-up.ts:
   kernel-condition-not-read:
     test: test/engine/start-service/hopeless.test.ts
     means: a node booted with `nocluster` waits half an hour to hear that it may not join
-    code: const failure = condition && whyKeptByKernel(condition);
+    code: const failure = condition && explainKernelCondition(condition);
     becomes: const failure = undefined;
   watches-outlive-the-wait:
     means: every poll goes on while the run ends
-    code: waiter.watchlist.abandon();
+    code: waiter.watchlist.stopAll();
     becomes: ''
 
 src/engine/service-failure.ts:
   test: test/engine/verify/fall.test.ts
   restart-counts-as-fall:
     means: a daemon that systemd is about to start again counts as lost
-    code: if (state === undefined || restartIsDue(state)) return false;
+    code: if (state === undefined || isAutoRestartPending(state)) return false;
     becomes: if (state === undefined) return false;
   queued-start-counts-as-fall:
     means: a daemon between its end and its new start counts as lost
@@ -374,7 +374,7 @@ src/engine/verify.ts:
   looks-on-after-fall:
     test: test/engine/stop-in-order/lone-corosync.test.ts
     means: a daemon that went down is looked at until its time is up
-    code: if (hasFallen(details)) return describeFall(details);
+    code: if (isDownWithoutRestart(details)) return describeServiceExit(details);
     becomes: ''
   ready-timeout-ignored:
     test: test/engine/ending/diagnosing.test.ts
@@ -383,7 +383,7 @@ src/engine/verify.ts:
     becomes: ''
   proof-outlives-restart:
     means: a run ends ready although pacemaker was killed meanwhile, and has not joined again
-    code: isReady(check) && check.wentDown && !hasFallen(unitStates.get(check.unit))
+    code: isReady(check) && check.wentDown && !isDownWithoutRestart(unitStates.get(check.unit))
     becomes: 'false'
   fall-not-told:
     means: a service that systemd starts again is told as ready all the while
@@ -418,7 +418,7 @@ src/engine/end-run.ts:
   test: test/engine/start-service/outlast-stops.test.ts
   pcsd-forgotten:
     means: a node whose cluster does not come up cannot be looked after either
-    code: await startEvenIfHeld(context).catch(ignoreStopOrLostBus);
+    code: await startClusterIndependentServices(context).catch(ignoreStopOrLostBus);
     becomes: ''
   lone-corosync-forgotten:
     test: test/engine/stop-in-order/lone-corosync.test.ts
@@ -428,7 +428,7 @@ src/engine/end-run.ts:
   findings-not-awaited:
     test: test/engine/inquiry.test.ts
     means: the report comes without its findings
-    code: Promise.all([diagnostics.findings(),
+    code: Promise.all([diagnostics.checkSetUp(),
     becomes: Promise.all([[],
 
 src/engine/start-in-order.ts:
@@ -440,8 +440,8 @@ src/engine/start-in-order.ts:
   retry-without-gate:
     test: test/engine/start-service/starting.test.ts
     means: corosync is tried again while what it needs is gone
-    code: new Start(context, service, waiter, this.#joint)
-    becomes: new Start(context, service, undefined, this.#joint)
+    code: new ServiceStarter(context, service, waiter, this.#joint)
+    becomes: new ServiceStarter(context, service, undefined, this.#joint)
   last-service-not-verified:
     test: test/engine/verify/verifying.test.ts
     means: the run is ready though nobody has looked at pcsd
@@ -481,8 +481,8 @@ src/engine/start-service.ts:
     becomes: "return { is: 'active' };"
   retry-not-awaited:
     means: another attempt does not wait for the gate
-    code: this.#retryBlocker = await this.#waiter?.beforeRetry();
-    becomes: void this.#waiter?.beforeRetry();
+    code: this.#retryBlocker = await this.#waiter?.waitBeforeRetry();
+    becomes: void this.#waiter?.waitBeforeRetry();
   no-reset-failed:
     means: systemd's own start limit ends the attempts early
     code: await ports.systemd.resetFailed(this.service.unit);
@@ -535,7 +535,7 @@ src/engine/joint-start.ts:
   condition-of-the-site-ignored:
     test: test/engine/start-service/start-together.test.ts
     means: pacemaker is started though a condition may skip corosync
-    code: '&& corosyncConditions(context).length === 0'
+    code: '&& listCorosyncUnitConditions(context).length === 0'
     becomes: ''
 
 src/engine/state.ts:
@@ -588,7 +588,7 @@ src/engine/watch.ts:
     becomes: this.#latest.at < freshFor
   change-wakes-nobody:
     means: what is met is noticed at the deadline
-    code: this.#onChange(this); wakeup.poke();
+    code: this.#onChange(this); wakeup.notify();
     becomes: this.#onChange(this);
   watched-before-started:
     test: test/engine/prompting.test.ts
@@ -604,15 +604,15 @@ src/engine/watchlist.ts:
   watched-for-ever:
     test: test/engine/wait/requires.test.ts
     means: prerequisites that nobody waits for are polled until the run ends
-    code: Watch.end(others); const reason
+    code: PrerequisiteWatcher.end(others); const reason
     becomes: const reason
   reload-begins-anew:
     means: a reload of the file forgets since when the unchanged ones have been met, and their timeouts begin again
-    code: old && sameContent(old.prerequisite, prerequisite)
+    code: old && isEqualAsJson(old.prerequisite, prerequisite)
     becomes: 'false'
   removed-is-watched-on:
     means: what is not in the file any more is polled until the run ends
-    code: Watch.end(this.#filter(watch => watch !== watches.get(watch.name)));
+    code: PrerequisiteWatcher.end(this.#filter(watch => watch !== watches.get(watch.name)));
     becomes: ''
 src/engine/prompting.ts:
   test: test/engine/prompting.test.ts
@@ -626,7 +626,7 @@ src/engine/prompting.ts:
     becomes: ''
   failed-unit-left-down:
     means: a login that the array has refused once is not tried again before the deadline
-    code: if (isBoot(context)) startAfterFailures(
+    code: if (isBootRun(context)) startAfterFailures(
     becomes: if (false) startAfterFailures(
   job-while-nothing-waits:
     means: a new job of an optional unit delays a cluster whose prerequisites are met

@@ -27,5 +27,5 @@ src/kinds/unit.ts:
     becomes: "unit.activeState === 'active'"
   restarting-is-stopped:
     means: a unit that systemd is about to start again counts as stopped
-    code: 'if (restartIsDue(state)) return unmet(`${name} is down, and systemd starts it again`);'
+    code: if (isAutoRestartPending(state)) return unmet(`${name} is down, and systemd starts it again`);
     becomes: ''

@@ -23,14 +23,14 @@ src/checks/standing-alarms.ts:
   test: test/checks/standing-alarms.test.ts
   starter-forgotten-at-timeout:
     means: after a time-out, a node that starts without muster is judged as if muster started it
-    code: isReason(result) || 'startedBy' in result
-    becomes: isReason(result)
+    code: predictsBootFailure(result) || 'startedBy' in result
+    becomes: predictsBootFailure(result)
 
 src/checks/boot/required-mounts.ts:
   test: test/checks/boot/required-mounts.test.ts
   linked-mount-point-undefined:
     means: a required mount whose line in fstab goes through a link raises a false alarm
-    code: (await resolvePath(line.path, node)) === path
+    code: (await resolveSymlinks(line.path, node)) === path
     becomes: line.path === path
 
 src/checks/boot/routes.ts:
@@ -76,8 +76,8 @@ src/checks/boot/starter.ts:
   test: test/checks/boot/starter.test.ts
   guard-trouble-not-forecast:
     means: a guard that cannot record the shutdown holds the node without a warning
-    code: (trouble === undefined && isUp(await node.unit(guardUnit)))
-    becomes: isUp(await node.unit(guardUnit))
+    code: (trouble === undefined && isUp(await node.unit(rejoinGuardUnit)))
+    becomes: isUp(await node.unit(rejoinGuardUnit))
 
 src/checks/boot/resolve-path.ts:
   test: test/checks/boot/resolve-path.test.ts

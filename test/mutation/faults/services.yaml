@@ -6,8 +6,8 @@ src/services/corosync.ts:
     becomes: if (false)
   no-answer-is-ready:
     means: a corosync that does not answer counts as ready
-    code: if (exitCode !== 0 && exitCode !== notQuorate) return noAnswer
-    becomes: if (false) return noAnswer
+    code: if (exitCode !== 0 && exitCode !== notQuorateExitCode) return createNoAnswerResult
+    becomes: if (false) return createNoAnswerResult
   quorum-not-required:
     means: '`requireQuorum: true` is not heard, and a run without quorum ends ready'
     code: "requireQuorum ? 'unmet' : 'met'"

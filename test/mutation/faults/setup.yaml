@@ -26,11 +26,11 @@ src/setup/takeover.ts:
   test: test/setup/install/install.test.ts
   disabled-is-enabled-again:
     means: a second muster install enables the cluster again that an administrator has disabled with pcs cluster disable
-    code: if (!isFirst) return record.units.filter(unit => !isOfTheCluster(unit));
+    code: if (!isFirst) return record.units.filter(unit => !isClusterOrPcsdUnit(unit));
     becomes: ''
   left-for-the-boot:
     means: the gate is not enabled, so the boot starts pacemaker past muster, before its prerequisites hold
-    code: "...ownUnits.map(unit => unitStep('enable', unit, unitFiles)),"
+    code: "...ownUnits.map(unit => planEnableOrDisable('enable', unit, unitFiles)),"
     becomes: ''
   cluster-disable-ignored:
     means: muster starts the cluster at boot after pcs cluster disable, because the mark was never written
@@ -38,7 +38,7 @@ src/setup/takeover.ts:
     becomes: ''
   upgrade-enables-disabled:
     means: an upgrade of the package enables the cluster that somebody had disabled
-    code: const isFirst = (await files.type(enabledMark)) === undefined;
+    code: const isFirst = (await files.type(daemonsEnabledFlagPath)) === undefined;
     becomes: const isFirst = true;
     test: test/setup/takeover.test.ts
 
@@ -57,7 +57,7 @@ src/setup/uninstall.ts:
   test: test/setup/uninstall.test.ts
   daemons-left-disabled:
     means: after muster uninstall, the units that muster has disabled stay disabled
-    code: "...toEnable.map(unit => unitStep('enable', unit, unitFiles)),"
+    code: "...toEnable.map(unit => planEnableOrDisable('enable', unit, unitFiles)),"
     becomes: ''
   disabled-comes-back:
     means: muster uninstall enables a cluster that an administrator has disabled

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hasMac, hasName, identityOf } from '../../../src/outlook/network/identity.ts';
+import { matchesLinkMac, matchesLinkName, readLinkIdentity } from '../../../src/outlook/network/identity.ts';
 import { askNode } from '../support/running-node.ts';
 
 const identity = { names: ['eth0', 'ens3'], macs: ['aa:01', 'aa:02'], isPhysical: true };
@@ -9,11 +9,12 @@ it.each([
   [{}, { names: ['eth0'], macs: [], isPhysical: false }],
 ])('reads %j', async (row, expected) => {
   const commands = { 'ip -json link show dev eth0': { stdout: JSON.stringify([row]) } };
-  expect(await askNode({ commands }, node => identityOf('eth0', node))).toEqual(expected);
+  expect(await askNode({ commands }, node => readLinkIdentity('eth0', node))).toEqual(expected);
 });
 
 it('matches any name, and any spelling of a hardware address', () => {
-  for (const pattern of ['ens3', 'en*', 'eth?', 'eth[01]']) expect(hasName(identity, ['lo', pattern])).toBe(true);
-  expect(hasName(identity, ['eth', 'wl*'])).toBe(false);
-  expect([hasMac(identity, ['bb:01', 'AA-02']), hasMac(identity, ['bb:01'])]).toEqual([true, false]);
+  for (const pattern of ['ens3', 'en*', 'eth?', 'eth[01]'])
+    expect(matchesLinkName(identity, ['lo', pattern])).toBe(true);
+  expect(matchesLinkName(identity, ['eth', 'wl*'])).toBe(false);
+  expect([matchesLinkMac(identity, ['bb:01', 'AA-02']), matchesLinkMac(identity, ['bb:01'])]).toEqual([true, false]);
 });

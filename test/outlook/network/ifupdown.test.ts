@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ifupdownSettings } from '../../../src/outlook/network/ifupdown.ts';
-import { answerOf, askNode, merged, type Setup } from '../support/running-node.ts';
+import { readIfupdownSettings } from '../../../src/outlook/network/ifupdown.ts';
+import { askNode, forecastCode, mergeSetups, type Setup } from '../support/running-node.ts';
 
 const added = 'run-parts /etc/network/if-pre-up.d\nip addr add 10.88.0.11/255.255.255.0 dev eth1\n';
 const usual: Setup = {
@@ -51,10 +51,10 @@ it.each<[string, string, Setup]>([
     },
   ],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf(merged(usual, setup))).toBe(answer);
+  expect(await forecastCode(mergeSetups(usual, setup))).toBe(answer);
 });
 
-const settingsWith = (setup: Setup) => askNode({ ...usual, ...setup }, node => ifupdownSettings('eth1', node));
+const settingsWith = (setup: Setup) => askNode({ ...usual, ...setup }, node => readIfupdownSettings('eth1', node));
 
 it.each<[string, object]>([
   [

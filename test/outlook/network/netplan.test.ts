@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { askNetplan } from '../../../src/outlook/network/netplan.ts';
+import { runNetplanGenerator } from '../../../src/outlook/network/netplan.ts';
 import { askNode } from '../support/running-node.ts';
 
 it.each([
@@ -8,7 +8,7 @@ it.each([
   [1, '\nWARNING: too open\na.yaml: tab', 'netplan refuses its files: a.yaml: tab'],
 ])('reads the exit status %d with %j', async (exitCode, stderr, reason) => {
   const commands = { '…export NETPLAN_PARSER_IGNORE_ERRORS=1\n': { exitCode, stderr, stdout: '\0a\n1\n2\n\0b\n' } };
-  const { texts, refusal } = await askNode({ files: { '/lib/netplan/generate': '' }, commands }, askNetplan);
+  const { texts, refusal } = await askNode({ files: { '/lib/netplan/generate': '' }, commands }, runNetplanGenerator);
   expect(Object.fromEntries(texts)).toEqual({ a: '1\n2\n', b: '' });
   expect(refusal?.reason).toBe(reason);
 });
@@ -19,5 +19,5 @@ it.each([
   '…/run/systemd/network/* /run/NetworkManager/system-connections/*',
 ])('runs %s', async words => {
   const setup = { files: { '/lib/netplan/generate': '' }, commands: { [words]: { stdout: '\0a\n' } } };
-  expect((await askNode(setup, askNetplan)).texts.size).toBe(1);
+  expect((await askNode(setup, runNetplanGenerator)).texts.size).toBe(1);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { answerOf, type Setup } from '../support/running-node.ts';
+import { forecastCode, type Setup } from '../support/running-node.ts';
 
 const uuid = '368cc32b-1c8b-45ce-a1ff-7fcc027bcb47';
 const ifcfg = '/etc/sysconfig/network-scripts/ifcfg-lan: one';
@@ -60,7 +60,7 @@ it.each<[string, string, Setup]>([
   ['an ifcfg file that was switched off', 'unknown', { files: { [ifcfg]: `${onDisk}ONBOOT="no"\n` } }],
   ['an nmcli that fails', 'unknown', { commands: { nmcli: { exitCode: 8 } } }],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf({ ...managed(), ...setup })).toBe(answer);
+  expect(await forecastCode({ ...managed(), ...setup })).toBe(answer);
 });
 
 const [own, other] = [
@@ -148,7 +148,7 @@ it.each<[string, string, Setup]>([
 ])('a keyfile that %s: %s', async (_, answer, setup) => {
   const usual = { ...managed({}, own), files: { [own]: keyfile }, modes: { [own]: 0o600, [other]: 0o600 } };
   const changed = answer === lost ? ['/etc/NetworkManager/NetworkManager.conf'] : [];
-  expect(await answerOf({ ...usual, changed, ...setup, commands: { ...usual.commands, ...setup.commands } })).toBe(
+  expect(await forecastCode({ ...usual, changed, ...setup, commands: { ...usual.commands, ...setup.commands } })).toBe(
     answer,
   );
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { networkOutlook, savedSettingsOf } from '../../../src/outlook/network/network.ts';
-import { answerOf, askNode, merged, type Setup } from '../support/running-node.ts';
+import { forecastNetworkRequirement, readSavedLinkSettings } from '../../../src/outlook/network/network.ts';
+import { askNode, forecastCode, mergeSetups, type Setup } from '../support/running-node.ts';
 
 const folder = '/etc/systemd/network';
 const [port, early] = [`${folder}/port.network`, `${folder}/all.network`];
@@ -27,7 +27,9 @@ it.each<[string, Setup, string]>([
   ['has the files of this boot', { files: { [port]: '' }, changed: [] }, 'returns'],
 ])('a bridge whose card %s', async (_, setup, expected) => {
   const thing = { name: 'br0', link: 'br0', isConfiguredIn: () => true };
-  expect((await askNode(merged(bridged, setup), node => networkOutlook(thing, node))).is).toBe(expected);
+  expect((await askNode(mergeSetups(bridged, setup), node => forecastNetworkRequirement(thing, node))).is).toBe(
+    expected,
+  );
 });
 
 const lease = { '/run/dhclient.eth0.pid': '' };
@@ -49,7 +51,7 @@ it.each<[string, string[], Record<string, string>, string]>([
     },
     commands: { ifquery: { stdout: 'eth0' } },
   };
-  expect((await askNode(setup, node => savedSettingsOf('eth0', node)))?.manager).toBe(`${manager}.service`);
+  expect((await askNode(setup, node => readSavedLinkSettings('eth0', node)))?.manager).toBe(`${manager}.service`);
 });
 
 it.each([
@@ -58,9 +60,9 @@ it.each([
   ['::1', 'returns'],
   ['10.127.0.1', 'unknown'],
 ])('%s on lo: %s', async (name, expected) => {
-  expect((await askNode({}, node => networkOutlook({ name, link: 'lo', isConfiguredIn: () => true }, node))).is).toBe(
-    expected,
-  );
+  expect(
+    (await askNode({}, node => forecastNetworkRequirement({ name, link: 'lo', isConfiguredIn: () => true }, node))).is,
+  ).toBe(expected);
 });
 
 it.each([
@@ -72,7 +74,7 @@ it.each([
   'NetworkManager/system-connections',
 ])('a change in /etc/%s ends the evidence of the last boot', async name => {
   const setup: Setup = { it: 'link: eth0', links: { eth0: [] }, lastBoot: 'met' };
-  expect([await answerOf(setup), await answerOf({ ...setup, changed: [`/etc/${name}/a`] })]).toEqual([
+  expect([await forecastCode(setup), await forecastCode({ ...setup, changed: [`/etc/${name}/a`] })]).toEqual([
     'starts',
     'unknown',
   ]);

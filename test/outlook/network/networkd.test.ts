@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
-import { networkdSettings } from '../../../src/outlook/network/networkd.ts';
-import { answerOf, askNode, type Setup } from '../support/running-node.ts';
+import { readNetworkdSettings } from '../../../src/outlook/network/networkd.ts';
+import { askNode, forecastCode, type Setup } from '../support/running-node.ts';
 
 const own = '/etc/systemd/network/20-lan.network';
 const usual: Setup = {
@@ -129,10 +129,10 @@ it.each<[string, string, Setup]>([
   ['the route of a saved address', 'starts', { ...managed(saved), ...route('10.88.0.0/24', 'kernel') }],
   ['a route of a routing daemon', 'unknown', { ...managed(saved), ...route('10.89.0.0/24', 'bird') }],
 ])('%s: %s', async (_, answer, setup) => {
-  expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+  expect(await forecastCode({ ...usual, ...setup })).toBe(answer);
 });
 
-const settingsWith = (setup: Setup) => askNode({ ...usual, ...setup }, node => networkdSettings('eth1', node));
+const settingsWith = (setup: Setup) => askNode({ ...usual, ...setup }, node => readNetworkdSettings('eth1', node));
 const down = { obstacle: { reason: `${own} does not bring eth1 up at boot` } };
 
 it.each<[string, string, object]>([

@@ -1,10 +1,13 @@
 import { expect, it } from 'vitest';
-import { loadedProfiles, savedProfiles } from '../../../src/outlook/network/profiles.ts';
+import {
+  listLoadedNetworkManagerProfiles,
+  readSavedNetworkManagerProfiles,
+} from '../../../src/outlook/network/profiles.ts';
 import { askNode } from '../support/running-node.ts';
 
 const file = '/usr/lib/NetworkManager/system-connections/lan.nmconnection';
 const read = (text: string, mode = 0o600) =>
-  askNode({ files: { [file]: text }, modes: { [file]: mode } }, savedProfiles);
+  askNode({ files: { [file]: text }, modes: { [file]: mode } }, readSavedNetworkManagerProfiles);
 
 it.each<[string, object]>([
   ['', { isAutomatic: true, isRefused: false, dynamicFamilies: [4, 6], hasOtherRoutes: false }],
@@ -28,9 +31,12 @@ it('names a connection without an id after its file', async () => {
 });
 
 it.each(['.a', 'a~', 'a.swp', 'a.pem', 'a.der', 'a.nmmeta', 'a.Xy12Zq', 'folder/a'])('skips %s', async name => {
-  expect(await askNode({ files: { [`/etc/NetworkManager/system-connections/${name}`]: '' } }, savedProfiles)).toEqual(
-    [],
-  );
+  expect(
+    await askNode(
+      { files: { [`/etc/NetworkManager/system-connections/${name}`]: '' } },
+      readSavedNetworkManagerProfiles,
+    ),
+  ).toEqual([]);
 });
 
 it('takes the connections of netplan', async () => {
@@ -38,9 +44,9 @@ it('takes the connections of netplan', async () => {
     files: { '/lib/netplan/generate': '' },
     commands: { unshare: { stdout: '\0a.network\n\0b.nmconnection\n' } },
   };
-  expect(await askNode(setup, savedProfiles)).toMatchObject([{ file: 'b.nmconnection' }]);
+  expect(await askNode(setup, readSavedNetworkManagerProfiles)).toMatchObject([{ file: 'b.nmconnection' }]);
 });
 
 it('does not wake a NetworkManager that is down', async () => {
-  expect(await askNode({ commands: { nmcli: { stdout: 'a:b:c' } } }, loadedProfiles)).toEqual([]);
+  expect(await askNode({ commands: { nmcli: { stdout: 'a:b:c' } } }, listLoadedNetworkManagerProfiles)).toEqual([]);
 });

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { isInPrefix, parsePrefix, staticAddressing } from '../../../src/outlook/network/saved-settings.ts';
+import { isAddressInCidr, parseCidr, parseStaticAddressing } from '../../../src/outlook/network/saved-settings.ts';
 
 it.each(['', '10.0.0.1/', '10.0.0.1/33', '10.0.0.1/024', '10.0.0.1/8 # a', '10.0.0.1 a', 'fd00::1/129'])(
   'refuses %j',
   text => {
-    expect(parsePrefix(text)).toBeUndefined();
+    expect(parseCidr(text)).toBeUndefined();
   },
 );
 
@@ -18,7 +18,7 @@ it.each([
   ['10.1.0/16', '10.0.0.9', [], '10.1.0/16'],
   ['10.1.0.0/16', 'router', [], 'router'],
 ])('reads the route to %j via %j', (destination, gateway, routes, unparsed) => {
-  expect(staticAddressing([], [[destination, gateway]])).toEqual({ addresses: [], routes, unparsed });
+  expect(parseStaticAddressing([], [[destination, gateway]])).toEqual({ addresses: [], routes, unparsed });
 });
 
 it.each([
@@ -28,4 +28,4 @@ it.each([
   ['0.0.0.0/0', true],
   ['::/0', false],
   ['ipset:a', false],
-])('10.0.0.2 is in %s: %s', (prefix, expected) => expect(isInPrefix('10.0.0.2', prefix)).toBe(expected));
+])('10.0.0.2 is in %s: %s', (prefix, expected) => expect(isAddressInCidr('10.0.0.2', prefix)).toBe(expected));

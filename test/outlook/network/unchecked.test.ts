@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { uncheckedNetwork } from '../../../src/outlook/network/unchecked.ts';
+import { extractUncheckedNetworkLines } from '../../../src/outlook/network/unchecked.ts';
 
 const network = '/etc/systemd/network/a.network';
 const keyfile = '/etc/NetworkManager/system-connections/a';
@@ -123,20 +123,24 @@ describe.each([
     'match: { driver: a } ; set-name: a',
   ],
 ])('%s after %j', (path, before, covered, uncovered) => {
-  it.each(covered.split(' ; '))('covers %j', line => expect(uncheckedNetwork(path, before + line)).toBe(''));
+  it.each(covered.split(' ; '))('covers %j', line =>
+    expect(extractUncheckedNetworkLines(path, before + line)).toBe(''),
+  );
   it.each(uncovered.split(' ; '))('does not cover %j', line =>
-    expect(uncheckedNetwork(path, before + line)).not.toBe(''),
+    expect(extractUncheckedNetworkLines(path, before + line)).not.toBe(''),
   );
 });
 
 it('counts the interface of a line that is not covered, but not the covered lines beside it', () => {
-  expect(uncheckedNetwork(network, '[Match]\nName=a\n[Network]\nDNS=b\nBond=c')).toBe(
+  expect(extractUncheckedNetworkLines(network, '[Match]\nName=a\n[Network]\nDNS=b\nBond=c')).toBe(
     '[Match]\n[Match]Name=a\n[Network]Bond=c',
   );
 });
 
-it.each([network, netplan])('ignores a draft of %s', path => expect(uncheckedNetwork(`${path}.new`, 'a')).toBe(''));
+it.each([network, netplan])('ignores a draft of %s', path =>
+  expect(extractUncheckedNetworkLines(`${path}.new`, 'a')).toBe(''),
+);
 
 it('does not parse a huge file', () => {
-  expect(uncheckedNetwork(netplan, `network: { version: 2 }\n${'#'.repeat(65_536)}`)).not.toBe('');
+  expect(extractUncheckedNetworkLines(netplan, `network: { version: 2 }\n${'#'.repeat(65_536)}`)).not.toBe('');
 });

@@ -1,13 +1,17 @@
 /** A running node that stands still, for questions about its next boot. */
 import { createRejoinGuard } from '../../../src/engine/guard.ts';
-import { forecast } from '../../../src/checks/forecast.ts';
-import { bootNodeOf, type BootNode, type BootQuestion } from '../../../src/checks/boot/boot-node.ts';
-import type { Outcome } from '../../../src/checks/outcome.ts';
-import { noteGoodStart } from '../../../src/checks/boot/good-start.ts';
-import { describeSpec } from '../../../src/kinds/spec.ts';
-import type { FileType, Files, Ports } from '../../../src/ports.ts';
-import type { NextBoot } from '../../../src/outlook/next-boot.ts';
-import { noFiles } from '../../../src/rehearsal/script.ts';
+import { forecastNextBoot } from '../../../src/checks/forecast.ts';
+import {
+  createNextBootContext,
+  type NextBootContext,
+  type NextBootInputs,
+} from '../../../src/checks/boot/boot-node.ts';
+import type { CheckOutcome } from '../../../src/checks/outcome.ts';
+import { recordGoodStart } from '../../../src/checks/boot/good-start.ts';
+import { describeConditionSpec } from '../../../src/kinds/spec.ts';
+import type { FileSystemPort, FileType, Ports } from '../../../src/ports.ts';
+import type { NextBootVerdict } from '../../../src/outlook/next-boot.ts';
+import { emptyFileSystem } from '../../../src/rehearsal/script.ts';
 import type { Report } from '../../../src/report/report.ts';
 import { fakeSystemd, type FakeUnit } from '../../checks/support/fake-systemd.ts';
 import { config as configOf } from '../../checks/support/node.ts';
@@ -68,20 +72,23 @@ const usualFiles = {
   '/etc/corosync/corosync.conf': `${quorum}nodelist {\nnode {\nname: n1\nring0_addr: 127.0.0.1\n}\n}\n`,
 };
 
-export async function nextBootOf(setup: Setup): Promise<NextBoot & { readonly calls: readonly string[] }> {
+export async function forecastSetup(setup: Setup): Promise<NextBootVerdict & { readonly calls: readonly string[] }> {
   const { host, question } = await prepare(setup);
-  const { nextBoot } = await host.clock.run(forecast(question, 'verdict'));
+  const { nextBoot } = await host.clock.run(forecastNextBoot(question, 'verdict'));
   return { ...nextBoot, calls: host.commands.calls };
 }
 
 /** Asks one question instead of the whole forecast. */
-export async function askNode<Answer>(setup: Setup, ask: (node: BootNode) => Promise<Answer>): Promise<Answer> {
+export async function askNode<Answer>(setup: Setup, ask: (node: NextBootContext) => Promise<Answer>): Promise<Answer> {
   const { host, question } = await prepare(setup);
-  return host.clock.run(bootNodeOf(question).then(ask));
+  return host.clock.run(createNextBootContext(question).then(ask));
 }
 
 /** Gives the status of one check, followed by its messages. */
-export async function wordsOf(setup: Setup, check: (node: BootNode) => Promise<Outcome>): Promise<string> {
+export async function summarizeCheck(
+  setup: Setup,
+  check: (node: NextBootContext) => Promise<CheckOutcome>,
+): Promise<string> {
   const { status, results } = await askNode(setup, check);
   const words = results.flatMap(result => {
     if ('doubt' in result) return result.doubt;
@@ -95,7 +102,9 @@ function withoutLogShell(argv: readonly string[]): readonly string[] {
   return argv.some(word => word.includes('to_stderr:')) ? argv.slice(argv.indexOf('--') + 1) : argv;
 }
 
-async function prepare(setup: Setup): Promise<{ host: ReturnType<typeof createVirtualHost>; question: BootQuestion }> {
+async function prepare(
+  setup: Setup,
+): Promise<{ host: ReturnType<typeof createVirtualHost>; question: NextBootInputs }> {
   const { commands = {}, links = {}, silent = [], lastBoot, isQuick = false } = setup;
   const config = configOf(setup.file ?? `prerequisites: { it: { ${setup.it ?? 'path: /'} } }`);
   const answerOf = (argv: readonly string[]): ScriptedAnswer =>
@@ -130,14 +139,14 @@ async function prepare(setup: Setup): Promise<{ host: ReturnType<typeof createVi
     name,
     required,
     kind: spec.kind,
-    text: describeSpec(spec),
+    text: describeConditionSpec(spec),
     state: lastBoot === 'skipped' ? ('skipped' as const) : ('met' as const),
     waitedMs: lastBoot === 'late' ? 500_000 : (setup.waitedMs ?? 100),
   }));
   const run: Report | undefined = lastBoot && { ...template, prerequisites, ...setup.report };
   const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config.rejoin });
   const question = { config, ports, guard, isThorough: !isQuick, lastBootRun: () => Promise.resolve(run) };
-  if (setup.notes) await noteGoodStart(config, ports, run);
+  if (setup.notes) await recordGoodStart(config, ports, run);
   return { host, question: { ...question, signal: new AbortController().signal } };
 }
 
@@ -146,7 +155,7 @@ function isCalled(words: string, argv: readonly string[]): boolean {
 }
 
 /** Adds to the files, units and commands of a setup, and replaces its other fields. */
-export function merged(base: Setup, more: Setup): Setup {
+export function mergeSetups(base: Setup, more: Setup): Setup {
   const [files, units] = [
     { ...base.files, ...more.files },
     { ...base.units, ...more.units },
@@ -155,8 +164,8 @@ export function merged(base: Setup, more: Setup): Setup {
 }
 
 /** The code of the first reason, or else the outcome. */
-export async function answerOf(setup: Setup): Promise<string> {
-  const { reasons, outcome } = await nextBootOf(setup);
+export async function forecastCode(setup: Setup): Promise<string> {
+  const { reasons, outcome } = await forecastSetup(setup);
   return reasons[0]?.code ?? outcome;
 }
 
@@ -184,7 +193,7 @@ function filesOf(
     written,
   }: Setup,
   now: number,
-): Files {
+): FileSystemPort {
   const links = enabled.map(name => [`/etc/systemd/system/multi-user.target.wants/${name}`, ''] as const);
   const all = new Map(Object.entries({ ...usualFiles, ...Object.fromEntries(links), ...files }));
   for (const path of changed) if (!all.has(path)) all.set(path, '');
@@ -198,7 +207,7 @@ function filesOf(
     return below(path).length > 0 ? 'directory' : undefined;
   };
   return {
-    ...noFiles,
+    ...emptyFileSystem,
     read: path => Promise.resolve(all.get(path) ?? written?.get(path)),
     write: (path, text) => Promise.resolve(void written?.set(path, text)),
     remove: path => Promise.resolve(void written?.delete(path)),

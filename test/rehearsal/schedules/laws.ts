@@ -2,15 +2,19 @@
 import type { Config } from '../../../src/config/config.ts';
 import { planRun } from '../../../src/config/plan.ts';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import type { Rehearsal } from '../../../src/rehearsal/rehearse.ts';
-import { metAtOnce, type Course, type Scenario } from '../../../src/rehearsal/scenario.ts';
+import type { SimulatedRunResult } from '../../../src/rehearsal/rehearse.ts';
+import {
+  metAtOnceTimeline,
+  type PrerequisiteTimeline,
+  type RehearsalScenario,
+} from '../../../src/rehearsal/scenario.ts';
 import type { VirtualRequest } from '../../harnesses/simulation/systemd.ts';
-import { criticalChain } from '../../../src/report/critical-chain.ts';
+import { findCriticalChain } from '../../../src/report/critical-chain.ts';
 import { defectsOf } from '../../engine/support/defects.ts';
 
-export interface Evidence extends Rehearsal {
+export interface Evidence extends SimulatedRunResult {
   readonly config: Config;
-  readonly scenario: Scenario;
+  readonly scenario: RehearsalScenario;
 }
 
 export type Law = (evidence: Evidence) => string | undefined;
@@ -23,7 +27,7 @@ export const laws: Readonly<Record<string, Law>> = {
 
   'the critical chain covers the run without gap or overlap': ({ report }) => {
     let until = 0;
-    for (const { from, to } of criticalChain(report)) {
+    for (const { from, to } of findCriticalChain(report)) {
       if (from !== until || to <= from) return `a segment from ${from} to ${to} after one that ended at ${until}`;
       until = to;
     }
@@ -198,12 +202,12 @@ function isLeftToStart({ report }: Evidence): boolean {
 
 const livesOnEvents: readonly string[] = ['path', 'mount', 'unit', 'link', 'dbus', 'not'];
 
-function courseOf({ scenario }: Evidence, name: string): Course {
-  return scenario.prerequisites.get(name) ?? metAtOnce;
+function courseOf({ scenario }: Evidence, name: string): PrerequisiteTimeline {
+  return scenario.prerequisites.get(name) ?? metAtOnceTimeline;
 }
 
 /** Met at `until`, and without a break since `from`. A change at that very instant may have come before it or after it. */
-function heldSince(course: Course, from: number, until: number): boolean {
+function heldSince(course: PrerequisiteTimeline, from: number, until: number): boolean {
   const candidates = [course.findLast(({ at }) => at < until), ...course.filter(({ at }) => at === until)];
   return candidates.some(last => last?.met === true && last.at <= Math.max(0, from));
 }

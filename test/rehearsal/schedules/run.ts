@@ -5,9 +5,9 @@
  */
 import { argv, exit, stdout } from 'node:process';
 import * as fc from 'fast-check';
-import { rehearse } from '../../../src/rehearsal/rehearse.ts';
-import { writeScenario } from '../../../src/rehearsal/scenario-file.ts';
-import { forged } from '../../harnesses/simulation/forged.ts';
+import { simulateRun } from '../../../src/rehearsal/rehearse.ts';
+import { formatScenarioYaml } from '../../../src/rehearsal/scenario-file.ts';
+import { createFakePorts } from '../../harnesses/simulation/forged.ts';
 import { laws } from './laws.ts';
 import { configOf, schedule, type Schedule } from './schedule.ts';
 
@@ -38,7 +38,7 @@ exit(details.failed ? 1 : 0);
 async function whatIsWrong(generated: Schedule): Promise<string | undefined> {
   const config = configOf(generated);
   const { scenario } = generated;
-  const rehearsal = await rehearse(config, scenario, { ...options, createFakes: forged });
+  const rehearsal = await simulateRun(config, scenario, { ...options, createFakes: createFakePorts });
   const outcome = rehearsal.report.outcome ?? 'none';
   outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
   for (const [law, breach] of Object.entries(laws)) {
@@ -49,5 +49,5 @@ async function whatIsWrong(generated: Schedule): Promise<string | undefined> {
 }
 
 function inFull({ file, scenario }: Schedule): string {
-  return `--- muster.yaml\n${file}--- scenario.yaml\n${writeScenario(scenario)}`;
+  return `--- muster.yaml\n${file}--- scenario.yaml\n${formatScenarioYaml(scenario)}`;
 }

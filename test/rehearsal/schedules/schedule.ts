@@ -1,23 +1,23 @@
 /** A schedule that nobody thought of: a small file and what becomes of the node. Text, so that one that fails can be rehearsed by hand. */
 import * as fc from 'fast-check';
-import { readConfig } from '../../../src/config/read-config.ts';
+import { parseConfig } from '../../../src/config/read-config.ts';
 import type { Config } from '../../../src/config/config.ts';
-import { writeDuration, type Milliseconds } from '../../../src/lib/duration.ts';
+import { formatExactDuration, type Milliseconds } from '../../../src/lib/duration.ts';
 import {
-  fairWeather,
-  usualService,
-  type Course,
-  type Scenario,
-  type ServiceCourse,
+  defaultServiceBehaviour,
+  faultFreeScenario,
+  type PrerequisiteTimeline,
+  type RehearsalScenario,
+  type SimulatedServiceBehaviour,
 } from '../../../src/rehearsal/scenario.ts';
 
 export interface Schedule {
   readonly file: string;
-  readonly scenario: Scenario;
+  readonly scenario: RehearsalScenario;
 }
 
 export function configOf({ file }: Schedule): Config {
-  const { config, diagnostics } = readConfig([{ file: 'muster.yaml', text: file }]);
+  const { config, diagnostics } = parseConfig([{ file: 'muster.yaml', text: file }]);
   if (!config) throw new Error(`a schedule wrote an invalid file: ${JSON.stringify(diagnostics)}\n${file}`);
   return config;
 }
@@ -47,13 +47,13 @@ function oneIn<Value>(times: number, arbitrary: fc.Arbitrary<Value>): fc.Arbitra
 const moment = fc.oneof(fc.constant(0), fc.integer({ min: 1, max: 1.3 * deadline }));
 
 /** Met and lost in turn, at growing times. */
-const course: fc.Arbitrary<Course> = fc
+const course: fc.Arbitrary<PrerequisiteTimeline> = fc
   .uniqueArray(moment, { maxLength: 5 })
   .map(times => times.toSorted((a, b) => a - b).map((at, index) => ({ at, met: index % 2 === 0 })));
 
 interface Need {
   readonly kind: (name: string) => string;
-  readonly course: Course | undefined;
+  readonly course: PrerequisiteTimeline | undefined;
   readonly required: boolean;
   readonly timeout: Milliseconds | undefined;
   readonly stable: Milliseconds | undefined;
@@ -69,8 +69,8 @@ const need: fc.Arbitrary<Need> = fc.record({
   comesAfter: fc.uniqueArray(fc.nat({ max: 3 }), { maxLength: 2 }),
 });
 
-const service: fc.Arbitrary<ServiceCourse> = fc.oneof(
-  { arbitrary: fc.constant(usualService), weight: 4 },
+const service: fc.Arbitrary<SimulatedServiceBehaviour> = fc.oneof(
+  { arbitrary: fc.constant(defaultServiceBehaviour), weight: 4 },
   {
     arbitrary: fc.record({
       fails: fc.oneof(fc.nat({ max: 4 }), fc.constant(Infinity)),
@@ -101,16 +101,16 @@ export const schedule: fc.Arbitrary<Schedule> = fc
   .map(({ needs, onUnmet, implicit, attempts, services, quorate, shutdownAt, interruptAt, bus, seed }) => ({
     file: fileOf(needs, { onUnmet, implicit, attempts }),
     scenario: {
-      ...fairWeather,
+      ...faultFreeScenario,
       prerequisites: new Map(
         needs.flatMap(({ course: generated }, index) => (generated === undefined ? [] : [[nameOf(index), generated]])),
       ),
       services: new Map(
         services.flatMap((generated, index) =>
-          generated === usualService ? [] : [[`${daemons[index] ?? ''}.service`, generated] as const],
+          generated === defaultServiceBehaviour ? [] : [[`${daemons[index] ?? ''}.service`, generated] as const],
         ),
       ),
-      cluster: quorate ? fairWeather.cluster : { ...fairWeather.cluster, quorate },
+      cluster: quorate ? faultFreeScenario.cluster : { ...faultFreeScenario.cluster, quorate },
       shutdownAt,
       interruptAt,
       bus: bus && { lostAt: bus[0], backAt: bus[0] + bus[1] },
@@ -129,15 +129,15 @@ function fileOf(
     const fields = [
       kind(nameOf(index)),
       !required && 'required: false',
-      timeout !== undefined && `timeout: ${writeDuration(timeout)}`,
-      stable !== undefined && `stable: ${writeDuration(stable)}`,
+      timeout !== undefined && `timeout: ${formatExactDuration(timeout)}`,
+      stable !== undefined && `stable: ${formatExactDuration(stable)}`,
       before.length > 0 && `after: [${before.join(', ')}]`,
     ];
     return `  ${nameOf(index)}: { ${fields.filter(field => field !== false).join(', ')} }`;
   });
   return [
     'version: 1',
-    `deadline: ${writeDuration(deadline)}`,
+    `deadline: ${formatExactDuration(deadline)}`,
     `onUnmet: ${onUnmet}`,
     `implicit: ${String(implicit)}`,
     'prerequisites:',

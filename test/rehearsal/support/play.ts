@@ -1,14 +1,14 @@
 import { expect } from 'vitest';
 import type { Config } from '../../../src/config/config.ts';
-import { readConfig } from '../../../src/config/read-config.ts';
-import { rehearse, type Rehearsal, type RehearsalOptions } from '../../../src/rehearsal/rehearse.ts';
-import { readScenario } from '../../../src/rehearsal/scenario-file.ts';
+import { parseConfig } from '../../../src/config/read-config.ts';
+import { simulateRun, type SimulatedRunOptions, type SimulatedRunResult } from '../../../src/rehearsal/rehearse.ts';
+import { parseScenario } from '../../../src/rehearsal/scenario-file.ts';
 import { defectsOf } from '../../engine/support/defects.ts';
 
 export const startedAt = new Date('2026-01-01T00:00:00Z');
 
 export function configOf(text: string): Config {
-  const { config, diagnostics } = readConfig([{ file: 'muster.yaml', text }]);
+  const { config, diagnostics } = parseConfig([{ file: 'muster.yaml', text }]);
   if (!config) throw new Error(JSON.stringify(diagnostics));
   return config;
 }
@@ -16,18 +16,18 @@ export function configOf(text: string): Config {
 export async function play(
   file: string,
   scenario = '',
-  options: Pick<RehearsalOptions, 'createFakes'> = {},
-): Promise<Rehearsal> {
+  options: Pick<SimulatedRunOptions, 'createFakes'> = {},
+): Promise<SimulatedRunResult> {
   const config = configOf(file);
-  const read = readScenario({ file: 'scenario.yaml', text: `scenario: 1\n${scenario}` }, config);
+  const read = parseScenario({ file: 'scenario.yaml', text: `scenario: 1\n${scenario}` }, config);
   if (!read.scenario) throw new Error(JSON.stringify(read.diagnostics));
-  const rehearsal = await rehearse(config, read.scenario, { host: 'n1', version: '1', startedAt, ...options });
+  const rehearsal = await simulateRun(config, read.scenario, { host: 'n1', version: '1', startedAt, ...options });
   expect(defectsOf(rehearsal.report.events)).toEqual([]);
   return rehearsal;
 }
 
 /** `corosync 3s, pacemaker 3.3s, pcsd 3.3s: ready after 5.3s` */
-export function story({ report }: Rehearsal): string {
+export function story({ report }: SimulatedRunResult): string {
   const requests = report.services
     .filter(({ requestedMs }) => requestedMs !== null)
     .map(({ unit, requestedMs }) => `${unit.replace('.service', '')} ${(requestedMs ?? 0) / 1000}s`);

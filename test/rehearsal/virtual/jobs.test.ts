@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { VirtualManager } from '../../../src/rehearsal/virtual/jobs.ts';
+import { VirtualJobManager } from '../../../src/rehearsal/virtual/jobs.ts';
 import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
 
 test('a failed start fails the job of a unit that requires it', async () => {
   const clock = createVirtualClock(new Date(0));
-  const manager = new VirtualManager(clock);
+  const manager = new VirtualJobManager(clock);
   const units = [
     { name: 'a.service', starts: [{ ends: { exitStatus: 1 } }] },
     { name: 'b.service', requires: ['a.service'], after: ['a.service'] },

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { LiveUnit } from '../../../src/rehearsal/virtual/unit.ts';
+import { VirtualUnitInstance } from '../../../src/rehearsal/virtual/unit.ts';
 import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
 
 test('a hanging start fails at the start timeout', async () => {
   const clock = createVirtualClock(new Date(0));
-  const unit = new LiveUnit(
+  const unit = new VirtualUnitInstance(
     { clock, changed: () => undefined },
     { name: 'a.service', starts: [{ ends: 'never' }], timeoutStart: 7000 },
   );

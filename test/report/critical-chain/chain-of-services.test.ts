@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { timelineOf } from '../../../src/pictures/timeline.ts';
-import { spansOf } from '../../../src/report/spans.ts';
+import { buildTimeline } from '../../../src/pictures/timeline.ts';
+import { buildPhaseSpans } from '../../../src/report/spans.ts';
 import { event } from '../../engine/support/needs.ts';
 import { play } from '../../engine/support/schedule.ts';
 import { chainOf } from '../support/chain-of.ts';
@@ -153,7 +153,7 @@ describe('a service that is no longer ready', () => {
       .ready(pcsd, '');
 
   it('is not taken for one that is active', () => {
-    const { services } = spansOf(reportOf(fallen().emit(failed, end).events));
+    const { services } = buildPhaseSpans(reportOf(fallen().emit(failed, end).events));
     const own = services.filter(({ name }) => name === pacemaker).map(({ kind, from, to }) => [kind, from.at, to.at]);
     expect(own).toEqual([
       ['start', 300, 330],
@@ -174,7 +174,7 @@ describe('a service that is no longer ready', () => {
       .emit({ ...wentDown, reason: 'node n1 is pending' })
       .at(36_000)
       .ready(pacemaker, '');
-    const lane = timelineOf(reportOf(run.events, 40_000)).services[1];
+    const lane = buildTimeline(reportOf(run.events, 40_000)).services[1];
     expect(lane?.bars.map(({ from, style }) => `${from} ${style}`)).toContain('36000 held');
     expect(chainOf(reportOf(run.emit(end).events)).slice(-2)).toEqual([
       '2000 start pcsd.service, 30s: starting',

@@ -1,6 +1,6 @@
 import { describe, expect, it, test } from 'vitest';
 import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
-import { criticalChain, longestOf } from '../../../src/report/critical-chain.ts';
+import { findCriticalChain, rankWaitsByDuration } from '../../../src/report/critical-chain.ts';
 import { reportSchema } from '../../../src/report/report.ts';
 import { chainOf } from '../support/chain-of.ts';
 import * as runs from '../support/runs.ts';
@@ -242,8 +242,8 @@ test('a report whose events are damaged or unknown still has a chain', () => {
 });
 
 test('the ranking of waits adds up all segments of one cause', () => {
-  const chain = criticalChain(reportOf(runs.retriedBoot()));
-  expect(longestOf(chain).map(({ name, kind, took }) => `${name} ${kind} ${took}`)).toEqual([
+  const chain = findCriticalChain(reportOf(runs.retriedBoot()));
+  expect(rankWaitsByDuration(chain).map(({ name, kind, took }) => `${name} ${kind} ${took}`)).toEqual([
     'corosync.service backoff 6000',
     'san prerequisite 3100',
     'pacemaker.service readiness 2470',

@@ -1,16 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import { timelineOf } from '../../../src/pictures/timeline.ts';
-import { gateWait, gateWaitOf, type Settled } from '../../../src/report/key-times.ts';
-import { renderPrometheus } from '../../../src/report/prometheus.ts';
-import { renderText } from '../../../src/report/text/report.ts';
-import { createNarrator } from '../../../src/report/phrases/journal.ts';
-import { gateWords } from '../../../src/report/phrases/run.ts';
+import { buildTimeline } from '../../../src/pictures/timeline.ts';
+import {
+  summarizePrerequisiteWait,
+  summarizeWaitResults,
+  type PrerequisiteWaitResult,
+} from '../../../src/report/key-times.ts';
+import { renderPrometheusReport } from '../../../src/report/prometheus.ts';
+import { renderTextReport } from '../../../src/report/text/report.ts';
+import { createEventFormatter } from '../../../src/report/phrases/journal.ts';
+import { describeWaitResults } from '../../../src/report/phrases/run.ts';
 import { withoutNas } from '../support/run-without-nas.ts';
 import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';
 
 const style = { columns: 100, colour: false, utf8: true, all: false };
-const waitResult = (name: string, at: number, more: Partial<Settled> = {}): Settled => ({
+const waitResult = (name: string, at: number, more: Partial<PrerequisiteWaitResult> = {}): PrerequisiteWaitResult => ({
   ...{ name, at, required: true, met: true, skipped: false },
   ...more,
 });
@@ -20,7 +24,7 @@ describe('the time at which the required prerequisites were met, before an optio
   const report = reportOf(withoutNas());
 
   it('is in the text report, with the extra wait', () => {
-    expect(renderText(report, style)).toContain(
+    expect(renderTextReport(report, style)).toContain(
       'Prerequisites: 2 of 3 met; all required met after 4s, san last; waited 17s longer for nas\n' +
         '(optional), then continued without it\n',
     );
@@ -28,7 +32,7 @@ describe('the time at which the required prerequisites were met, before an optio
 
   it('is reported in the journal', () => {
     const lines = withoutNas()
-      .flatMap(createNarrator())
+      .flatMap(createEventFormatter())
       .map(({ text }) => text);
     expect(lines).toContain(
       'all required prerequisites met after 4s, san last; waited 17s longer for nas (optional), then continued without it',
@@ -36,15 +40,15 @@ describe('the time at which the required prerequisites were met, before an optio
   });
 
   it('has a line of its own in the picture, before that of the start', () => {
-    expect(timelineOf(report).moments.map(({ caption }) => caption)).toEqual([
+    expect(buildTimeline(report).moments.map(({ caption }) => caption)).toEqual([
       'required met, 4s',
       'start allowed, 21s',
     ]);
   });
 
   it('has a metric of its own', () => {
-    expect(renderPrometheus(report)).toContain('\nmuster_run_required_seconds 4\n');
-    expect(renderPrometheus(report)).toContain('\nmuster_run_gate_seconds 21\n');
+    expect(renderPrometheusReport(report)).toContain('\nmuster_run_required_seconds 4\n');
+    expect(renderPrometheusReport(report)).toContain('\nmuster_run_gate_seconds 21\n');
   });
 });
 
@@ -72,11 +76,11 @@ describe('the summary of the wait for prerequisites', () => {
       'continued without san',
     ],
   ])('reports %s', (_, all, words) => {
-    expect(gateWords(all)).toBe(words);
+    expect(describeWaitResults(all)).toBe(words);
   });
 
   it('is missing if a required prerequisite is unmet, or corosync was never allowed to start', () => {
-    expect(gateWait([waitResult('san', 4000, { met: false })])).toBeUndefined();
-    expect(gateWaitOf(reportOf(runs.lateBoot()))).toBeUndefined();
+    expect(summarizeWaitResults([waitResult('san', 4000, { met: false })])).toBeUndefined();
+    expect(summarizePrerequisiteWait(reportOf(runs.lateBoot()))).toBeUndefined();
   });
 });

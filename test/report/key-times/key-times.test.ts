@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { longestWait, queueWait } from '../../../src/report/key-times.ts';
+import { findSlowestPrerequisite, measureWaitForJobsAhead } from '../../../src/report/key-times.ts';
 import * as runs from '../support/runs.ts';
 import { prerequisite, reportOf, stream } from '../support/stream.ts';
 
 describe('the longest wait', () => {
   it('of a late run is that for the late prerequisite', () => {
     const report = reportOf(runs.lateBoot());
-    expect(longestWait(report)).toMatchObject({ name: 'san', state: 'late' });
-    expect(longestWait({ ...report, prerequisites: report.prerequisites.toReversed() })?.name).toBe('san');
+    expect(findSlowestPrerequisite(report)).toMatchObject({ name: 'san', state: 'late' });
+    expect(findSlowestPrerequisite({ ...report, prerequisites: report.prerequisites.toReversed() })?.name).toBe('san');
   });
 
   it('of a run that ended at once for something broken is none', () => {
     const report = reportOf(runs.brokenBoot());
     const waited = report.prerequisites.map(row => (row.state === 'unmet' ? { ...row, waitedMs: 500 } : row));
-    expect(longestWait({ ...report, prerequisites: waited })).toBeUndefined();
+    expect(findSlowestPrerequisite({ ...report, prerequisites: waited })).toBeUndefined();
   });
 
   it("is no prerequisite if systemd's jobs took longer", () => {
@@ -24,10 +24,13 @@ describe('the longest wait', () => {
       .emit({ type: 'gate-blocked', jobs: ['network-online.target/start'] })
       .at(20_000)
       .emit({ type: 'gate-passed' });
-    expect([longestWait(reportOf(events)), queueWait(reportOf(events))]).toEqual([undefined, 19_600]);
+    expect([findSlowestPrerequisite(reportOf(events)), measureWaitForJobsAhead(reportOf(events))]).toEqual([
+      undefined,
+      19_600,
+    ]);
   });
 
   it('of a successful run is the longest of all', () => {
-    expect(longestWait(reportOf(runs.goodBoot()))?.name).toBe('san');
+    expect(findSlowestPrerequisite(reportOf(runs.goodBoot()))?.name).toBe('san');
   });
 });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
-import { Delayed } from '../../../src/report/live/delayed.ts';
+import { DelayedActions } from '../../../src/report/live/delayed.ts';
 
 test('a second action under the same key replaces the first and keeps its time', async () => {
   const clock = createVirtualClock(new Date(0));
-  const delayed = new Delayed(clock);
+  const delayed = new DelayedActions(clock);
   const done: string[] = [];
   delayed.set('key', 100, () => done.push('first'));
   delayed.set('key', 900, () => done.push('second'));
@@ -14,7 +14,7 @@ test('a second action under the same key replaces the first and keeps its time',
 
 test('an action that was run early or cancelled does not run at its time', async () => {
   const clock = createVirtualClock(new Date(0));
-  const delayed = new Delayed(clock);
+  const delayed = new DelayedActions(clock);
   const done: string[] = [];
   for (const key of ['early', 'cancelled']) delayed.set(key, 100, () => done.push(key));
   delayed.runNow('early');

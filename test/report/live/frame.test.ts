@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { liveFrame, type FrameStyle } from '../../../src/report/live/frame.ts';
+import { renderLiveFrame, type LiveViewStyle } from '../../../src/report/live/frame.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, fold, gate, pacemaker, pcsd, prerequisite, stream } from '../support/stream.ts';
 
-const plain: FrameStyle = { columns: 80, rows: 24, colour: false, utf8: true };
+const plain: LiveViewStyle = { columns: 80, rows: 24, colour: false, utf8: true };
 const until = (events: readonly RunEvent[], time: number) => events.filter(({ at }) => at <= time);
-const frame = (events: readonly RunEvent[], now: number, style: Partial<FrameStyle> = {}) =>
-  `\n${liveFrame(fold(until(events, now)), now, { ...plain, ...style }).join('\n')}\n`;
+const frame = (events: readonly RunEvent[], now: number, style: Partial<LiveViewStyle> = {}) =>
+  `\n${renderLiveFrame(fold(until(events, now)), now, { ...plain, ...style }).join('\n')}\n`;
 
 describe('the live frame', () => {
   it('shows what is waited for, since when, until when, and what was seen last', () => {
@@ -38,7 +38,7 @@ describe('the live frame', () => {
 
   it.each([1, 2, 3, 5, 10, 20, 79, 80, 200])('fits %i columns and leaves the last one free', columns => {
     for (const now of [10, 2101, 3000, 5400, 7290, 14_000]) {
-      const lines = liveFrame(fold(until(runs.retriedBoot(), now)), now, { ...plain, columns });
+      const lines = renderLiveFrame(fold(until(runs.retriedBoot(), now)), now, { ...plain, columns });
       expect(lines.filter(line => line.length > Math.max(1, columns - 1))).toEqual([]);
     }
   });
@@ -196,12 +196,12 @@ describe('the live frame', () => {
     const names = Array.from({ length: 100 }, (_, i) => `p${i}`);
     const many = stream(names.map(name => prerequisite(name, 'unit', `unit ${name}`)));
     for (const name of names) many.emit({ type: 'prerequisite-watched', name });
-    const lines = liveFrame(fold(many.events), 0, { ...plain, rows: 12 });
+    const lines = renderLiveFrame(fold(many.events), 0, { ...plain, rows: 12 });
     expect([lines.length, lines.at(-1)]).toEqual([6, '  and 96 more: p4, p5, p6, p7, p8, p9 and 90 more']);
   });
 
   it('is empty before the start and after the end', () => {
-    expect(liveFrame(fold([]), 0, plain)).toEqual([]);
-    expect(liveFrame(fold(runs.goodBoot()), 9000, plain)).toEqual([]);
+    expect(renderLiveFrame(fold([]), 0, plain)).toEqual([]);
+    expect(renderLiveFrame(fold(runs.goodBoot()), 9000, plain)).toEqual([]);
   });
 });

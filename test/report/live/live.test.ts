@@ -2,24 +2,24 @@ import { setImmediate as drain } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
-import { startLive, type Live, type LiveOptions } from '../../../src/report/live/live.ts';
-import type { FrameStyle } from '../../../src/report/live/frame.ts';
-import { openScreen } from '../../../src/report/live/screen.ts';
-import { createProgressLines } from '../../../src/report/phrases/journal.ts';
+import { startLiveTerminalView, type LiveTerminalView, type LiveViewOptions } from '../../../src/report/live/live.ts';
+import type { LiveViewStyle } from '../../../src/report/live/frame.ts';
+import { openRedrawableScreen } from '../../../src/report/live/screen.ts';
+import { createPlainProgressFormatter } from '../../../src/report/phrases/journal.ts';
 import * as runs from '../support/runs.ts';
 import { createScreen } from '../support/screen.ts';
 import { gate, prerequisite, stream } from '../support/stream.ts';
 
-const plain: FrameStyle = { columns: 80, rows: 24, colour: false, utf8: true };
+const plain: LiveViewStyle = { columns: 80, rows: 24, colour: false, utf8: true };
 const until = (events: readonly RunEvent[], time: number) => events.filter(({ at }) => at <= time);
 
 /** log-update is loaded before the first event: clocks of tests do not wait for it. */
 async function startOn(
   { write }: { write: (text: string) => void },
-  { style, clock }: Pick<LiveOptions, 'style' | 'clock'>,
-): Promise<Live> {
-  const screen = await openScreen(write);
-  return startLive({ screen: Promise.resolve(screen), write, style, clock });
+  { style, clock }: Pick<LiveViewOptions, 'style' | 'clock'>,
+): Promise<LiveTerminalView> {
+  const screen = await openRedrawableScreen(write);
+  return startLiveTerminalView({ screen: Promise.resolve(screen), write, style, clock });
 }
 
 interface Showing {
@@ -190,7 +190,7 @@ describe('the live view', () => {
   it('does not disturb the run when nothing can be drawn at all', async () => {
     const clock = createVirtualClock();
     const screen = Promise.reject(new Error('no Intl.Segmenter'));
-    const view = startLive({ screen, write: () => undefined, style: () => plain, clock });
+    const view = startLiveTerminalView({ screen, write: () => undefined, style: () => plain, clock });
     for (const event of runs.goodBoot()) view.sink(event);
     await expect(view.close()).resolves.toBeUndefined();
   });
@@ -208,7 +208,7 @@ describe('the live view', () => {
 });
 
 it('leaves a note to the report, and reports a warning at once', () => {
-  const lines = createProgressLines({ utf8: true });
+  const lines = createPlainProgressFormatter({ utf8: true });
   const told = (severity: 'note' | 'warning') =>
     lines({ at: 0, type: 'finding', finding: { ...runs.stopOrder, code: 'gap', severity } });
   runs.loneNodeOfTwo().slice(0, 1).forEach(lines);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { openScreen } from '../../../src/report/live/screen.ts';
+import { openRedrawableScreen } from '../../../src/report/live/screen.ts';
 import { createScreen } from '../support/screen.ts';
 
 const long = (second: number) => `${second}s in progress on a node with a very long name`;
@@ -7,7 +7,7 @@ const long = (second: number) => `${second}s in progress on a node with a very l
 test('redrawing a line that is wider than the terminal erases no earlier output', async () => {
   const terminal = createScreen(20);
   terminal.write('$ muster status\n');
-  const screen = await openScreen(terminal.write);
+  const screen = await openRedrawableScreen(terminal.write);
   for (const second of [1, 2, 3]) screen.draw([], [long(second), 'ready'], 20);
   expect(terminal.text()).toBe(
     ['', '$ muster status', '3s in progress on a ', 'node with a very lon', 'g name', 'ready', ''].join('\n'),
@@ -17,7 +17,7 @@ test('redrawing a line that is wider than the terminal erases no earlier output'
 test('resizing the terminal erases no earlier output', async () => {
   const terminal = createScreen(20);
   terminal.write('above\n');
-  const screen = await openScreen(terminal.write);
+  const screen = await openRedrawableScreen(terminal.write);
   screen.draw([], [long(1), 'ready'], 20);
   terminal.resize(15);
   screen.draw([], [long(2), 'ready'], 15);
@@ -28,7 +28,7 @@ test('resizing the terminal erases no earlier output', async () => {
 
 test('permanent lines are not wrapped, and an unchanged frame is not written again', async () => {
   const terminal = createScreen(20);
-  const screen = await openScreen(terminal.write);
+  const screen = await openRedrawableScreen(terminal.write);
   screen.draw([long(1)], ['frame'], 20);
   const writes = terminal.writes();
   screen.draw([], ['frame'], 20);

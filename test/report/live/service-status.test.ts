@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
-import { createStatusNotifier, statusLine } from '../../../src/report/live/service-status.ts';
+import { createSystemdStatusNotifier, formatSystemdStatusLine } from '../../../src/report/live/service-status.ts';
 import { narrated } from '../support/narrated.ts';
-import { describeNow } from '../../../src/report/phrases/run.ts';
+import { describeCurrentActivity } from '../../../src/report/phrases/run.ts';
 import * as runs from '../support/runs.ts';
 import { fold, prerequisite, stream } from '../support/stream.ts';
 
 const byHand = (event: RunEvent): RunEvent => (event.type === 'run-started' ? { ...event, trigger: 'manual' } : event);
 const hour = 3_600_000;
-const line = (events: readonly RunEvent[], now: number) => statusLine(fold(events.filter(({ at }) => at <= now)), now);
+const line = (events: readonly RunEvent[], now: number) =>
+  formatSystemdStatusLine(fold(events.filter(({ at }) => at <= now)), now);
 
 describe('the line for systemctl status', () => {
   it.each([
@@ -62,7 +63,7 @@ describe('the line for systemctl status', () => {
       ),
       'waiting for data, 3min, no limit at boot: the first check has not finished',
     ],
-    ['nothing before the run began', statusLine(fold([]), 0), ''],
+    ['nothing before the run began', formatSystemdStatusLine(fold([]), 0), ''],
   ])('reports %s', (_, told, expected) => {
     expect(told).toBe(expected);
   });
@@ -110,7 +111,7 @@ function listen({
 }: { longest?: number; answer?: () => Promise<void> } = {}) {
   const clock = createVirtualClock();
   const received: { at: number; status: string; extends: boolean }[] = [];
-  const status = createStatusNotifier({
+  const status = createSystemdStatusNotifier({
     clock,
     longest: () => longest,
     notify: ([first = '', second]) => {
@@ -239,6 +240,8 @@ it('says that a node is held before pcsd is started, which may take its time', (
     ]
   `);
   const state = fold(begun);
-  expect(describeNow(state)).toMatch(/^held: corosync\.service has ConditionKernelCommandLine=!nocluster, /);
-  expect(statusLine(state, 0)).toMatch(/^HELD: corosync\.service has .*\.\.\.; if it may join again: /);
+  expect(describeCurrentActivity(state)).toMatch(
+    /^held: corosync\.service has ConditionKernelCommandLine=!nocluster, /,
+  );
+  expect(formatSystemdStatusLine(state, 0)).toMatch(/^HELD: corosync\.service has .*\.\.\.; if it may join again: /);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { missedPrerequisites, attentionOf } from '../../../src/report/phrases/outcome.ts';
+import { findLoneDaemonWarning, listMissedPrerequisites } from '../../../src/report/phrases/outcome.ts';
 import { corosync, pacemaker, reportOf } from '../support/stream.ts';
 import * as runs from '../support/runs.ts';
 
@@ -13,9 +13,9 @@ test.each([
     { unit: corosync, active: first },
     { unit: pacemaker, active: second },
   ];
-  expect(attentionOf(units, inProgress)?.is).toBe(warning);
+  expect(findLoneDaemonWarning(units, inProgress)?.is).toBe(warning);
 });
 
 test('a late run has missed its required prerequisites, but not the optional ones', () => {
-  expect(missedPrerequisites(reportOf(runs.lateBoot())).map(({ name }) => name)).toEqual(['data', 'san']);
+  expect(listMissedPrerequisites(reportOf(runs.lateBoot())).map(({ name }) => name)).toEqual(['data', 'san']);
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { describeNow } from '../../../src/report/phrases/run.ts';
+import { describeCurrentActivity } from '../../../src/report/phrases/run.ts';
 import * as runs from '../support/runs.ts';
 import { fold, prerequisite, stream } from '../support/stream.ts';
 
 describe('the description of the current activity', () => {
   const at = (events: readonly RunEvent[], time: number, now?: number) =>
-    describeNow(fold(events.filter(event => event.at <= time)), now);
+    describeCurrentActivity(fold(events.filter(event => event.at <= time)), now);
 
   it.each([
     [0, 'waiting for data and 1 more (and 1 optional): the first check has not finished'],
@@ -30,11 +30,15 @@ describe('the description of the current activity', () => {
     const names = ['a', 'b', 'c', 'd', 'e'];
     const many = stream(names.map(name => prerequisite(name, 'unit', `unit ${name}`)));
     for (const name of names) many.emit({ type: 'prerequisite-watched', name });
-    expect(describeNow(fold(many.events))).toBe('waiting for a and 4 more: the first check has not finished');
+    expect(describeCurrentActivity(fold(many.events))).toBe(
+      'waiting for a and 4 more: the first check has not finished',
+    );
   });
 
   it("names what is queued when only systemd's queue is waited for", () => {
     const events = stream([]).emit({ type: 'gate-blocked', jobs: ['time-sync.target/start'] }).events;
-    expect(describeNow(fold(events))).toBe('waiting for systemd jobs that come first: time-sync.target/start');
+    expect(describeCurrentActivity(fold(events))).toBe(
+      'waiting for systemd jobs that come first: time-sync.target/start',
+    );
   });
 });

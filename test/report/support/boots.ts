@@ -1,8 +1,8 @@
 /** Records of many boots, as they lie in the history. */
 import type { BootRecord } from '../../../src/report/history.ts';
-import { numberBoots, runsOf, type KeptRun } from '../../../src/report/kept-runs.ts';
+import { assignBootOffsets, listNumberedRuns, type StoredRun } from '../../../src/report/kept-runs.ts';
 import type { Report } from '../../../src/report/report.ts';
-import { compare, type Comparison } from '../../../src/report/compare.ts';
+import { compareRuns, type RunComparison } from '../../../src/report/compare.ts';
 import * as runs from './runs.ts';
 import { reportOf } from './stream.ts';
 
@@ -42,13 +42,13 @@ export function boot({ san = 3100, joined = 2598 }: { san?: number; joined?: num
 }
 
 /** The newest first, as the history has them. */
-export const kept = (...reports: readonly Report[]): KeptRun[] =>
-  numberBoots(
+export const kept = (...reports: readonly Report[]): StoredRun[] =>
+  assignBootOffsets(
     reports.map((report, index) => record(60 - index, report)),
     bootId(60),
-  ).flatMap(runsOf);
+  ).flatMap(listNumberedRuns);
 
-export function held(now: Report, ...others: readonly [Report, ...Report[]]): Comparison {
-  const [run, first, ...rest] = kept(now, ...others) as [KeptRun, KeptRun, ...KeptRun[]];
-  return compare(run, [first, ...rest]);
+export function held(now: Report, ...others: readonly [Report, ...Report[]]): RunComparison {
+  const [run, first, ...rest] = kept(now, ...others) as [StoredRun, StoredRun, ...StoredRun[]];
+  return compareRuns(run, [first, ...rest]);
 }

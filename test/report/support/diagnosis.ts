@@ -1,4 +1,4 @@
-import type { Diagnosis, UnitEvidence } from '../../../src/cluster/evidence.ts';
+import type { StartFailureDiagnosis, UnitEvidence } from '../../../src/cluster/evidence.ts';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { gatePassed } from './runs.ts';
 import { corosync, pacemaker, pcsd } from './stream.ts';
@@ -19,7 +19,7 @@ export const down: UnitEvidence = {
   ],
 };
 
-export const diagnosis: Diagnosis = {
+export const diagnosis: StartFailureDiagnosis = {
   cause: {
     code: 'authkey-missing',
     message: 'the cluster key /etc/corosync/authkey is missing',
@@ -51,7 +51,7 @@ export const diagnosis: Diagnosis = {
 export const remedy = 'copy /etc/corosync/authkey from a working node; then: muster up';
 
 /** corosync does not start, and the cause is known; without `cause` it is not. */
-export function diagnosedBoot(cause: Diagnosis['cause'] = diagnosis.cause): RunEvent[] {
+export function diagnosedBoot(cause: StartFailureDiagnosis['cause'] = diagnosis.cause): RunEvent[] {
   return gatePassed()
     .at(5201)
     .emit(

@@ -1,10 +1,10 @@
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { createNarrator } from '../../../src/report/phrases/journal.ts';
-import { safeLine } from '../../../src/report/text/layout.ts';
+import { createEventFormatter } from '../../../src/report/phrases/journal.ts';
+import { sanitizeLine } from '../../../src/report/text/layout.ts';
 
 const priorities = { info: '<6>', warning: '<4>', error: '<3>' };
 
 /** Returns the words for every event, each line with its priority. The journal takes only some of them. */
 export function narrated(events: readonly RunEvent[]): string[] {
-  return events.flatMap(createNarrator()).map(({ level, text }) => priorities[level] + safeLine(text));
+  return events.flatMap(createEventFormatter()).map(({ level, text }) => priorities[level] + sanitizeLine(text));
 }

@@ -1,9 +1,9 @@
 /** Builds streams of events as the engine emits them. */
-import type { ClusterView, AnnouncedPrerequisite, RunEvent, RunEventBody } from '../../../src/engine/event.ts';
-import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
+import type { ObservedClusterState, RunEvent, RunEventBody, RunPlanPrerequisite } from '../../../src/engine/event.ts';
+import { applyRunEvent, initialRunState, type RunState } from '../../../src/engine/state.ts';
 import type { ObservationStatus } from '../../../src/kinds/condition.ts';
 import type { Report } from '../../../src/report/report.ts';
-import { toReport } from '../../../src/report/to-report.ts';
+import { buildReport } from '../../../src/report/to-report.ts';
 
 /** `at` sets the clock for all that follow. */
 export interface Stream {
@@ -15,7 +15,7 @@ export interface Stream {
   /** Requested, started and active `took` after now, in one attempt; the clock stays. */
   start(unit: string, took: number, attempt?: number): Stream;
   ready(unit: string, detail: string): Stream;
-  cluster(cluster: Partial<ClusterView>): Stream;
+  cluster(cluster: Partial<ObservedClusterState>): Stream;
   readonly events: RunEvent[];
 }
 
@@ -27,12 +27,12 @@ export function prerequisite(
   name: string,
   kind: string,
   text: string,
-  more: Partial<AnnouncedPrerequisite> = {},
-): AnnouncedPrerequisite {
+  more: Partial<RunPlanPrerequisite> = {},
+): RunPlanPrerequisite {
   return { name, kind, text, required: true, timeout: undefined, after: [], requiredBy: [], ...more };
 }
 
-const unknownCluster: ClusterView = {
+const unknownCluster: ObservedClusterState = {
   quorate: undefined,
   waitForAll: undefined,
   dc: undefined,
@@ -42,7 +42,7 @@ const unknownCluster: ClusterView = {
 
 export type Start = Extract<RunEventBody, { type: 'run-started' }>;
 
-export function stream(prerequisites: readonly AnnouncedPrerequisite[], more: Partial<Start> = {}): Stream {
+export function stream(prerequisites: readonly RunPlanPrerequisite[], more: Partial<Start> = {}): Stream {
   const events: RunEvent[] = [];
   let now = 0;
   const self: Stream = {
@@ -98,12 +98,12 @@ export function stream(prerequisites: readonly AnnouncedPrerequisite[], more: Pa
 
 export const gate: RunEventBody = { type: 'gate-passed' };
 
-export function fold(events: readonly RunEvent[], state: RunState = initialState): RunState {
-  return events.reduce(apply, state);
+export function fold(events: readonly RunEvent[], state: RunState = initialRunState): RunState {
+  return events.reduce(applyRunEvent, state);
 }
 
 export function reportOf(events: readonly RunEvent[], now?: number): Report {
-  const report = toReport(fold(events), now);
+  const report = buildReport(fold(events), now);
   if (!report) throw new Error('the stream has no run-started');
   return report;
 }

@@ -1,5 +1,5 @@
 /** A node whose SAN does not answer, and on which the tests restart muster.service as systemd does. */
-import type { System } from '../../../src/cli/context.ts';
+import type { HostSystemAccess } from '../../../src/cli/context.ts';
 import type { Report } from '../../../src/report/report.ts';
 import { bootId, node, type CliNode, type Ended } from '../../cli/support/node.ts';
 
@@ -15,7 +15,7 @@ export interface StuckBoot extends CliNode {
 export function stuckBoot(more: string = '', otherEntries: string = '', every: string = '2s'): StuckBoot {
   const statusLines: string[] = [];
   let trigger: 'boot' | 'manual' = 'boot';
-  const system: Partial<System> = {
+  const system: Partial<HostSystemAccess> = {
     identity: () => ({ host: 'n1', bootId, trigger, pid: 400, version: '0.1.0' }),
     notify: ([status = '']) => Promise.resolve(void statusLines.push(status)),
   };

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { renderCheck, type Checked } from '../../../src/report/text/check.ts';
+import { renderCheckResults, type PrerequisiteCheckResult } from '../../../src/report/text/check.ts';
 
 const style = { columns: 80, colour: false, utf8: true };
 
 describe('the check', () => {
-  const checked: readonly Checked[] = [
+  const checked: readonly PrerequisiteCheckResult[] = [
     {
       name: 'data',
       kind: 'mount',
@@ -33,7 +33,7 @@ describe('the check', () => {
   ];
 
   it('lists what is required and not met at the end, with what to do', () => {
-    expect(renderCheck(checked, style)).toMatchInlineSnapshot(`
+    expect(renderCheckResults(checked, style)).toMatchInlineSnapshot(`
       "met      ring0  10.77.0.11: on ens3
       unmet    clock  not synchronised (optional)
       unmet    data   /srv/data: not mounted
@@ -44,7 +44,7 @@ describe('the check', () => {
   });
 
   it('does not count what is optional as missing', () => {
-    expect(renderCheck(checked.slice(1), style)).toContain('1 of 2 met; all required prerequisites are met');
-    expect(renderCheck([], style)).toBe('0 of 0 met; all required prerequisites are met\n');
+    expect(renderCheckResults(checked.slice(1), style)).toContain('1 of 2 met; all required prerequisites are met');
+    expect(renderCheckResults([], style)).toBe('0 of 0 met; all required prerequisites are met\n');
   });
 });

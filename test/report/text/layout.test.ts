@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { clean, safeLine } from '../../../src/report/text/layout.ts';
-import { cut, padEnd, padStart, widthOf, wrap } from '../../../src/report/text/wrap.ts';
+import { sanitizeLine, sanitizeLineForCharset } from '../../../src/report/text/layout.ts';
+import { displayWidth, padEnd, padStart, truncateToWidth, wrapText } from '../../../src/report/text/wrap.ts';
 
 const utf8 = { utf8: true };
 
@@ -12,11 +12,11 @@ describe('layout', () => {
     ['bell\u0007 nul\u0000 del\u007f csi\u009b', String.raw`bell\x07 nul\x00 del\x7f csi\x9b`],
     ['abc\u202edef', String.raw`abc\u202edef`],
   ])('makes %j safe', (text, safe) => {
-    expect(safeLine(text)).toBe(safe);
+    expect(sanitizeLine(text)).toBe(safe);
   });
 
   it('has a question mark for what a terminal without UTF-8 cannot show', () => {
-    expect(clean('größe 存', { utf8: false })).toBe('gr??e ?');
+    expect(sanitizeLineForCharset('größe 存', { utf8: false })).toBe('gr??e ?');
   });
 
   it.each([
@@ -26,22 +26,22 @@ describe('layout', () => {
     ['abcdef', 0, ''],
     ['存储服务器', 5, '存储…'],
   ])('cuts %s to %i columns', (text, columns, shown) => {
-    expect(cut(text, columns, utf8)).toBe(shown);
-    expect(widthOf(shown)).toBeLessThanOrEqual(columns);
+    expect(truncateToWidth(text, columns, utf8)).toBe(shown);
+    expect(displayWidth(shown)).toBeLessThanOrEqual(columns);
   });
 
   it('cuts with three dots where there is no ellipsis', () => {
-    expect(cut('abcdefgh', 6, { utf8: false })).toBe('abc...');
+    expect(truncateToWidth('abcdefgh', 6, { utf8: false })).toBe('abc...');
   });
 
   it('breaks lines at blanks and indents them as deep as the first begins', () => {
-    expect(wrap('  why: ', 'one two three four five six seven', 32)).toEqual([
+    expect(wrapText('  why: ', 'one two three four five six seven', 32)).toEqual([
       '  why: one two three four five',
       '       six seven',
     ]);
-    expect(wrap('', 'averyveryverylongword x', 8)).toEqual(['averyveryverylongword', 'x']);
-    expect(wrap('  ', '', 8)).toEqual(['']);
-    expect(wrap('', 'it waits 2h 5min more', 12)).toEqual(['it waits', '2h 5min more']);
+    expect(wrapText('', 'averyveryverylongword x', 8)).toEqual(['averyveryverylongword', 'x']);
+    expect(wrapText('  ', '', 8)).toEqual(['']);
+    expect(wrapText('', 'it waits 2h 5min more', 12)).toEqual(['it waits', '2h 5min more']);
   });
 
   it('pads by what a terminal shows', () => {

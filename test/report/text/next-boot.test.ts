@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import type { NextBoot } from '../../../src/outlook/next-boot.ts';
-import { renderNextBoot, warningAfterInstall } from '../../../src/report/text/next-boot.ts';
+import type { NextBootVerdict } from '../../../src/outlook/next-boot.ts';
+import { formatPostInstallWarning, renderNextBoot } from '../../../src/report/text/next-boot.ts';
 
-const text = (nextBoot: NextBoot): string => renderNextBoot(nextBoot, { columns: 100, colour: false, utf8: true });
+const text = (nextBoot: NextBootVerdict): string =>
+  renderNextBoot(nextBoot, { columns: 100, colour: false, utf8: true });
 const reason = {
   code: 'unit-not-at-boot',
   severity: 'warning',
@@ -28,6 +29,6 @@ test.each([
   ['unknown', false],
   ['starts', false],
 ] as const)('an installation on a node that %s ends with a warning: %s', (outcome, isWarned) => {
-  const warning = warningAfterInstall({ outcome, summary: 'this node', reasons: [reason], unknown: [] });
+  const warning = formatPostInstallWarning({ outcome, summary: 'this node', reasons: [reason], unknown: [] });
   expect(warning.includes('would NOT go well')).toBe(isWarned);
 });

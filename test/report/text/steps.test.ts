@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { catalogue } from '../../../src/diagnose/diagnosis.ts';
-import { stepsOf } from '../../../src/lib/advice.ts';
+import { knownFailureCauses } from '../../../src/diagnose/diagnosis.ts';
+import { parseRemedySteps } from '../../../src/lib/advice.ts';
 import { splitQuotedWords } from '../../../src/lib/quoted-words.ts';
-import { foldLine, logSteps, wrapSteps } from '../../../src/report/text/steps.ts';
+import { formatAdviceForLog, wrapAdviceSteps, wrapMessageLine } from '../../../src/report/text/steps.ts';
 
 const first = '  to do:   ';
 const advice = 'restore the owner: chown -R hacluster:haclient /var/lib/pacemaker/cib; wait; then: muster up';
 
 test('each step and each command has a line', () => {
-  expect(wrapSteps(first, advice, 80)).toEqual([
+  expect(wrapAdviceSteps(first, advice, 80)).toEqual([
     '  to do:   - restore the owner:',
     '               chown -R hacluster:haclient /var/lib/pacemaker/cib',
     '           - wait',
@@ -18,7 +18,7 @@ test('each step and each command has a line', () => {
 });
 
 test('on 40 columns the steps stand below their label, and a long command continues as in a shell', () => {
-  expect(wrapSteps(first, advice, 40)).toEqual([
+  expect(wrapAdviceSteps(first, advice, 40)).toEqual([
     '  to do:',
     '  - restore the owner:',
     '    chown -R hacluster:haclient \\',
@@ -30,20 +30,20 @@ test('on 40 columns the steps stand below their label, and a long command contin
 });
 
 test('a lone command stands beside its label', () => {
-  expect(wrapSteps(first, 'muster up', 40)).toEqual(['  to do:   muster up']);
+  expect(wrapAdviceSteps(first, 'muster up', 40)).toEqual(['  to do:   muster up']);
 });
 
 test.each([80, 40])(
   'on %i columns, each command of each cause can be pasted, and only a long word sticks out',
   columns => {
-    for (const { remedy } of catalogue) {
-      const lines = wrapSteps(first, remedy, columns);
+    for (const { remedy } of knownFailureCauses) {
+      const lines = wrapAdviceSteps(first, remedy, columns);
       const pasted = lines
         .join('\n')
         .replaceAll(/ \\\n +/g, ' ')
         .split('\n')
         .map(line => line.trim());
-      expect(pasted).toEqual(expect.arrayContaining(stepsOf(remedy).flatMap(({ commands }) => commands)));
+      expect(pasted).toEqual(expect.arrayContaining(parseRemedySteps(remedy).flatMap(({ commands }) => commands)));
       const tooLong = lines.filter(line => line.length > columns);
       expect(tooLong.filter(line => splitQuotedWords(line.replace(/ \\$/, ''), 'shell').length > 1)).toEqual([]);
     }
@@ -51,7 +51,7 @@ test.each([80, 40])(
 );
 
 test('a log says `to do` only of steps with commands, and has each command whole', () => {
-  expect(logSteps(`muster check; ${advice}`)).toEqual([
+  expect(formatAdviceForLog(`muster check; ${advice}`)).toEqual([
     'to do: muster check',
     'to do: restore the owner:',
     '    chown -R hacluster:haclient /var/lib/pacemaker/cib',
@@ -76,11 +76,11 @@ test.each<[string, string[]]>([
     ['    journalctl -b -u pacemaker.service \\', '      | tail -30'],
   ],
 ])('a message for 40 columns: %s', (line, folded) => {
-  expect(foldLine(line, 40)).toEqual(folded);
+  expect(wrapMessageLine(line, 40)).toEqual(folded);
 });
 
 test.each([80, 40])('an entry for the file stays on one line of its own, at %i columns', columns => {
   const entry = 'srv-vms: { unit: srv-vms.mount, start: true, timeout: 2min, required: false }';
-  const lines = wrapSteps(first, `add under \`prerequisites:\`: \`${entry}\`; then: muster plan`, columns);
+  const lines = wrapAdviceSteps(first, `add under \`prerequisites:\`: \`${entry}\`; then: muster plan`, columns);
   expect(lines.map(line => line.trim())).toContain(entry);
 });

@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import { askCrmMon, crmMonCommand, readCrmMon } from '../../../src/cluster/crm-mon.ts';
+import { crmMonCommand, parseCrmMonOutput, queryCrmMon } from '../../../src/cluster/crm-mon.ts';
 import type { CommandResult } from '../../../src/ports.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
 import { createVirtualFiles } from '../../harnesses/simulation/host.ts';
-import { judgeNode, pacemakerReadiness } from '../../../src/services/pacemaker.ts';
-import type { ReadinessLook } from '../../../src/services/readiness.ts';
+import { createPacemakerReadinessCheck, evaluateNodeReadiness } from '../../../src/services/pacemaker.ts';
+import type { ReadinessResult } from '../../../src/services/readiness.ts';
 import { ended, fixture, notInstalled, pacemakers, timedOut } from '../fixtures.ts';
 
 const signal = new AbortController().signal;
 
-function lookAt(result: CommandResult, nodeName: string | undefined): ReadinessLook {
-  const view = readCrmMon(result);
-  return 'reason' in view ? view : judgeNode(view, nodeName);
+function lookAt(result: CommandResult, nodeName: string | undefined): ReadinessResult {
+  const view = parseCrmMonOutput(result);
+  return 'reason' in view ? view : evaluateNodeReadiness(view, nodeName);
 }
 
 describe.each(pacemakers)('%s', version => {
@@ -106,7 +106,7 @@ test.each<[string, string, string, string]>([
   ['a time that ran out', 'op_key="a_stop_0" exitstatus="error" status="Timed Out"', 'a_stop_0', 'it timed out'],
 ])('a failed operation: %s', (_, attributes, operation, reason) => {
   const failures = `<failures><failure ${attributes} node="n1"/></failures>`;
-  const view = readCrmMon(ended(0, `<pacemaker-result><nodes/>${failures}</pacemaker-result>`));
+  const view = parseCrmMonOutput(ended(0, `<pacemaker-result><nodes/>${failures}</pacemaker-result>`));
   expect(view).toMatchObject({ failures: [{ operation, node: 'n1', reason }] });
 });
 
@@ -120,8 +120,8 @@ test("the node's name, which need not be the host's, is asked of crm_node at fir
   };
   const clock = createVirtualClock();
   const ports = { commands: { ...createVirtualCommands(clock), run }, clock, files: createVirtualFiles() };
-  const readiness = pacemakerReadiness(ports);
-  const look = async () => (await readiness.look(signal)).reason;
+  const readiness = createPacemakerReadinessCheck(ports);
+  const look = async () => (await readiness.check(signal)).reason;
 
   expect(await look()).toMatch(/no nodes/);
   expect(calls).toEqual(['crm_mon', 'crm_node']);
@@ -146,7 +146,7 @@ test('300 nodes with five resources each, of which crm_mon writes more than a me
   const stdout = `<pacemaker-result><nodes>${nodes.join('')}</nodes><resources>${resources.join('')}</resources></pacemaker-result>`;
   expect(stdout.length).toBeGreaterThan(1024 * 1024);
   commands.answer(crmMonCommand, { stdout });
-  expect(await askCrmMon({ commands }, signal)).toMatchObject({
+  expect(await queryCrmMon({ commands }, signal)).toMatchObject({
     nodes: { length: 300 },
     resources: { length: 1500 },
   });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { crmMonCommand, readCrmMon } from '../../../src/cluster/crm-mon.ts';
+import { crmMonCommand, parseCrmMonOutput } from '../../../src/cluster/crm-mon.ts';
 import type { CommandResult, Ports } from '../../../src/ports.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
 import { createVirtualFiles } from '../../harnesses/simulation/host.ts';
-import { judgeNode, pacemakerReadiness } from '../../../src/services/pacemaker.ts';
+import { createPacemakerReadinessCheck, evaluateNodeReadiness } from '../../../src/services/pacemaker.ts';
 
 function look(inside: string, nodeName: string | undefined = 'n1') {
   const stdout = `<pacemaker-result api-version="2.25">${inside}<status code="0" message="OK"/></pacemaker-result>`;
@@ -16,8 +16,8 @@ function look(inside: string, nodeName: string | undefined = 'n1') {
     stdout,
     stderr: '',
   };
-  const view = readCrmMon(result);
-  return 'reason' in view ? view : judgeNode(view, nodeName);
+  const view = parseCrmMonOutput(result);
+  return 'reason' in view ? view : evaluateNodeReadiness(view, nodeName);
 }
 
 const node = (attributes: string) => `<nodes><node name="n1" ${attributes}/></nodes>`;
@@ -46,7 +46,7 @@ test.each([
 });
 
 test('a frozen controller gives no name: the node has not joined, and it says what does not answer', () => {
-  const view = readCrmMon({
+  const view = parseCrmMonOutput({
     exitCode: 0,
     signal: undefined,
     timedOut: false,
@@ -54,7 +54,7 @@ test('a frozen controller gives no name: the node has not joined, and it says wh
     stdout: `<pacemaker-result>${node('online="false"')}</pacemaker-result>`,
     stderr: '',
   });
-  expect('nodes' in view && judgeNode(view, undefined)).toMatchObject({
+  expect('nodes' in view && evaluateNodeReadiness(view, undefined)).toMatchObject({
     status: 'unmet',
     reason: 'pacemaker-controld does not answer, so this node has not joined',
   });
@@ -72,7 +72,7 @@ test.each([
     const { readiness } = pacemakerWith(
       Array.from({ length: count }, (_, index) => `<node name="n${index + 1}" online="false"/>`),
     );
-    await readiness.look(new AbortController().signal);
+    await readiness.check(new AbortController().signal);
     expect(readiness.every).toBe(every);
   },
 );
@@ -93,7 +93,7 @@ test.each([
       if (modifiedAt === undefined) files.remove(log);
       else files.put(log, { modifiedAt });
       const before = commands.calls.length;
-      expect(await readiness.look(new AbortController().signal)).toMatchObject({ status: 'unmet' });
+      expect(await readiness.check(new AbortController().signal)).toMatchObject({ status: 'unmet' });
       seen.push(commands.calls.slice(before).filter(call => call === crmMonCommand.join(' ')).length);
       await clock.advance(500);
     }
@@ -103,7 +103,7 @@ test.each([
 
 test('an unanswered query is repeated even if the log is unchanged', async () => {
   const { readiness, clock, commands, files } = pacemakerWith(['<node name="n1" online="false"/>']);
-  const look = () => readiness.look(new AbortController().signal);
+  const look = () => readiness.check(new AbortController().signal);
   files.put('/var/log/pacemaker/pacemaker.log', { modifiedAt: 1 });
   await look();
   files.put('/var/log/pacemaker/pacemaker.log', { modifiedAt: 2 });
@@ -123,7 +123,7 @@ function pacemakerWith(nodes: readonly string[]) {
   commands.answer(crmMonCommand, { stdout: `<pacemaker-result><nodes>${nodes.join('')}</nodes></pacemaker-result>` });
   commands.answer(['crm_node', '--name'], { stdout: 'n1\n' });
   const ports: Partial<Ports> = { clock, commands, files };
-  return { readiness: pacemakerReadiness(ports as Ports), clock, commands, files };
+  return { readiness: createPacemakerReadinessCheck(ports as Ports), clock, commands, files };
 }
 
 test('a node does not count as online because another one is', () => {

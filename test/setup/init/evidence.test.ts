@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { isRemoteNode } from '../../../src/setup/init/evidence.ts';
+import { isPacemakerRemoteNode } from '../../../src/setup/init/evidence.ts';
 import { cib } from '../../checks/support/cib.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands, type ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
@@ -17,7 +17,7 @@ it.each<[string, Partial<Site>, boolean]>([
   ['has a corosync.conf too', { enabled: ['pacemaker_remote.service'], files: conf }, false],
   ['has no daemon yet', {}, false],
 ])('a node that %s is a remote node: %s', async (_, site, expected) => {
-  expect(isRemoteNode(await look({ ...bare, ...site }))).toBe(expected);
+  expect(isPacemakerRemoteNode(await look({ ...bare, ...site }))).toBe(expected);
 });
 
 it('names a file that its program misreads', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readConfig } from '../../../src/config/read-config.ts';
+import { parseConfig } from '../../../src/config/read-config.ts';
 import { ocf } from './support/resources.ts';
 import { written } from './support/written.ts';
 
@@ -17,6 +17,6 @@ it.each([
   ['with entries', site],
 ])('shows how to add a service to a file %s', async (_, changes) => {
   const text = (await written(guest, changes)).text.replace('# mystore:', 'mystore:');
-  const { config } = readConfig([{ file: 'muster.yaml', text }]);
+  const { config } = parseConfig([{ file: 'muster.yaml', text }]);
   expect(config?.prerequisites.map(({ name }) => name)).toContain('mystore');
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nameFrom } from '../../../src/setup/init/proposal.ts';
+import { toPrerequisiteName } from '../../../src/setup/init/proposal.ts';
 
 it.each([
   ['srv/my  data', 'srv-my-data'],
@@ -7,5 +7,5 @@ it.each([
   ['日本語', 'mount'],
   ['x'.repeat(100), 'x'.repeat(48)],
 ])('the name for %j is %s', (text, name) => {
-  expect(nameFrom(text, 'mount')).toBe(name);
+  expect(toPrerequisiteName(text, 'mount')).toBe(name);
 });

@@ -1,40 +1,42 @@
 import Ajv from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { fileSchema } from '../../../scripts/json-schema.ts';
-import { readConfig } from '../../../src/config/read-config.ts';
-import { clusterProvides, isBelow } from '../../../src/checks/cluster-provides.ts';
-import { propose } from '../../../src/setup/init/propose.ts';
-import { byHand } from '../../../src/setup/layout.ts';
+import { buildConfigJsonSchema } from '../../../scripts/json-schema.ts';
+import { parseConfig } from '../../../src/config/read-config.ts';
+import { isPathProvidedBy, listProvidedByResources } from '../../../src/checks/cluster-provides.ts';
+import { proposeConfigFile } from '../../../src/setup/init/propose.ts';
+import { manualInstallPaths } from '../../../src/setup/layout.ts';
 import { multicast, twoRings, unicast, withDevice } from '../../support/corosync-2.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands, type ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import { look } from './support/look.ts';
 import { sites } from './support/sites.ts';
 
-const schema = new Ajv().compile(fileSchema());
+const schema = new Ajv().compile(buildConfigJsonSchema());
 
 describe.each(Object.entries(sites))('on a node of the site %s', (name, site) => {
   it('writes this file, from these things', async () => {
-    const { text, taken } = propose(await look(site), byHand.schema);
+    const { text, taken } = proposeConfigFile(await look(site), manualInstallPaths.schema);
     await expect(text).toMatchFileSnapshot(`expected/${name}.yaml`);
     await expect(`${taken.join('\n')}\n`).toMatchFileSnapshot(`expected/${name}.txt`);
   });
 
   it('writes a valid one, for muster and for an editor', async () => {
-    const { text } = propose(await look(site), byHand.schema);
-    expect(readConfig([{ file: 'muster.yaml', text }]).diagnostics).toBeUndefined();
+    const { text } = proposeConfigFile(await look(site), manualInstallPaths.schema);
+    expect(parseConfig([{ file: 'muster.yaml', text }]).diagnostics).toBeUndefined();
     expect([schema(parse(text)), schema.errors]).toEqual([true, null]);
   });
 
   it('proposes nothing that the cluster itself provides', async () => {
     const evidence = await look(site);
-    const provided = evidence.cib ? clusterProvides(evidence.cib) : [];
-    const { config } = readConfig([{ file: 'muster.yaml', text: propose(evidence, byHand.schema).text }]);
+    const provided = evidence.cib ? listProvidedByResources(evidence.cib) : [];
+    const { config } = parseConfig([
+      { file: 'muster.yaml', text: proposeConfigFile(evidence, manualInstallPaths.schema).text },
+    ]);
     for (const { spec } of config?.prerequisites ?? []) {
       const [value] = Object.values(spec.settings) as unknown[];
       const text = String(value);
-      expect(provided.filter(provision => isBelow(text, provision)).map(({ by }) => by.id)).toEqual([]);
+      expect(provided.filter(provision => isPathProvidedBy(text, provision)).map(({ by }) => by.id)).toEqual([]);
       expect(provided.flatMap(({ units, addresses }) => [...units, ...addresses])).not.toContain(text);
     }
   });
@@ -50,7 +52,7 @@ it.each<[string, (text: string) => Buffer]>([
     /corosync\.conf|fstab|hosts/.test(path) ? save(text).toString() : text,
   ]);
   const files = Object.fromEntries(texts) as typeof site.files;
-  const { text } = propose(await look({ ...site, files }), byHand.schema);
+  const { text } = proposeConfigFile(await look({ ...site, files }), manualInstallPaths.schema);
   await expect(text).toMatchFileSnapshot('expected/iscsi-lvm.yaml');
 });
 
@@ -60,7 +62,10 @@ it('waits for no fence device of a cluster that does not fence', async () => {
   const off =
     '<cluster_property_set id="o"><nvpair id="s" name="stonith-enabled" value="false"/></cluster_property_set>';
   const text = site.files[path]?.replace('<crm_config/>', `<crm_config>${off}</crm_config>`) ?? '';
-  const starter = propose(await look({ ...site, files: { ...site.files, [path]: text } }), byHand.schema);
+  const starter = proposeConfigFile(
+    await look({ ...site, files: { ...site.files, [path]: text } }),
+    manualInstallPaths.schema,
+  );
   expect(starter.text).not.toContain('fence-');
 });
 
@@ -72,7 +77,7 @@ it.each<[string, string, Readonly<Record<string, string>>]>([
 ])('copies no ring address from a corosync.conf with %s', async (_, conf, expected) => {
   const files = { '/etc/corosync/corosync.conf': conf };
   const site = { hostname: 'hana', files, enabled: [], links: { eth0: ['10.77.0.11', '10.78.0.11'] } };
-  const { prerequisites } = parse(propose(await look(site), byHand.schema).text) as {
+  const { prerequisites } = parse(proposeConfigFile(await look(site), manualInstallPaths.schema).text) as {
     prerequisites: Record<string, { tcp?: string }> | null;
   };
   const found = Object.entries(prerequisites ?? {}).map(([name, { tcp }]) => [name, tcp]);
@@ -82,7 +87,7 @@ it.each<[string, string, Readonly<Record<string, string>>]>([
 it('takes a node with all the daemons and without corosync.conf for one whose cluster is to be set up', async () => {
   const site = sites['remote-node-without-key']!;
   const all = [...site.enabled, ...(site.disabled ?? [])];
-  const { text } = propose(await look({ ...site, enabled: [], disabled: all }), byHand.schema);
+  const { text } = proposeConfigFile(await look({ ...site, enabled: [], disabled: all }), manualInstallPaths.schema);
   expect(text).not.toMatch(/remote|services:/);
 });
 
@@ -90,7 +95,7 @@ it('names a disk as udev does that the cluster knows by a label with a blank', a
   const site = sites['nfs-server']!;
   const path = '/var/lib/pacemaker/cib/cib.xml';
   const files = { ...site.files, [path]: site.files[path]?.replace('UUID=0af1', 'LABEL=my data') ?? '' };
-  const { text } = propose(await look({ ...site, files }), byHand.schema);
+  const { text } = proposeConfigFile(await look({ ...site, files }), manualInstallPaths.schema);
   expect(text).toContain(JSON.stringify('/dev/disk/by-label/my\\x20data'));
 });
 
@@ -104,7 +109,7 @@ it('waits for no server at an address that the cluster itself brings up', async 
     [path]: site.files[path]?.replace('<resources>', `<resources>${vip}`) ?? '',
     '/etc/fstab': '10.0.0.100:/export /srv/export nfs defaults 0 0\nnas.example.com:/x /srv/x nfs defaults 0 0\n',
   };
-  const { text } = propose(await look({ ...site, files }), byHand.schema);
+  const { text } = proposeConfigFile(await look({ ...site, files }), manualInstallPaths.schema);
   expect(text).toContain('tcp: "nas.example.com:2049"');
   expect(text).not.toMatch(/(?:tcp|mount): .*(?:10\.0\.0\.100|srv\/export)/);
   expect(text).toContain('/srv/export is left out, because Pacemaker runs its server.');
@@ -129,7 +134,7 @@ describe('on a node whose configuration is only partly readable', () => {
       systemd: silentSystemd,
       commands: systemctlSays({ exitCode: 1 }),
     });
-    const { text, taken } = propose(evidence, byHand.schema);
+    const { text, taken } = proposeConfigFile(evidence, manualInstallPaths.schema);
     expect(taken).toContain('the unit files of systemd: cannot be read (EACCES: permission denied)');
     expect(text).toContain('link: eth0');
     expect(text).toContain('# This file may be incomplete: the unit files of systemd: cannot be read');
@@ -153,8 +158,11 @@ describe('on a node whose configuration is only partly readable', () => {
       '[Service\nExecStartPre=\nExecStartPre=/bin/sleep "\u001b[2J\n',
     ],
   ])('tolerates a broken %s', async (path, text) => {
-    const starter = propose(await look({ ...site, files: { ...site.files, [path]: text } }), byHand.schema);
-    expect(readConfig([{ file: 'muster.yaml', text: starter.text }]).diagnostics).toBeUndefined();
+    const starter = proposeConfigFile(
+      await look({ ...site, files: { ...site.files, [path]: text } }),
+      manualInstallPaths.schema,
+    );
+    expect(parseConfig([{ file: 'muster.yaml', text: starter.text }]).diagnostics).toBeUndefined();
     expect(starter.text).not.toMatch(/[\u0000-\u0008\u001b]/);
   });
 });
@@ -163,9 +171,9 @@ it('finds the disk of each volume of DRBD behind settings that are called alike'
   const site = sites['drbd']!;
   const volumes = [0, 1].map(n => `volume ${n} { device minor ${n}; disk /dev/vg_left/r0-${n}; meta-disk internal; }`);
   const text = `resource r0 { disk { on-io-error detach; } meta-disk internal; ${volumes.join(' ')} }`;
-  const proposed = propose(
+  const proposed = proposeConfigFile(
     await look({ ...site, files: { ...site.files, '/etc/drbd.d/r0.res': text } }),
-    byHand.schema,
+    manualInstallPaths.schema,
   );
   expect(proposed.text).toContain('drbd-r0: { device: /dev/vg_left/r0-0,');
   expect(proposed.text).toContain('drbd-r0-2: { device: /dev/vg_left/r0-1,');
@@ -181,7 +189,10 @@ it.each<[string, string, boolean]>([
   ['an automount in the older word', 'nas:/x /srv/x nfs comment=systemd.automount 0 0', false],
 ])('%s: mounted before muster runs, or to be waited for', async (_, line, isWaitedFor) => {
   const site = sites['drbd']!;
-  const { text } = propose(await look({ ...site, files: { ...site.files, '/etc/fstab': `${line}\n` } }), byHand.schema);
+  const { text } = proposeConfigFile(
+    await look({ ...site, files: { ...site.files, '/etc/fstab': `${line}\n` } }),
+    manualInstallPaths.schema,
+  );
   expect(text.includes(`${line.split(' ')[1]} in /etc/fstab`)).toBe(isWaitedFor);
 });
 
@@ -192,7 +203,7 @@ it.each(['/etc/multipath/conf.d/san.conf', '/dev/disk/by-id/dm-uuid-mpath-3600a0
     const named = ['/etc/multipath.conf', '/etc/systemd/system/resource-agents-deps.target.d/storage.conf'];
     const files = Object.fromEntries(Object.entries(site.files).filter(([file]) => !named.includes(file)));
     const text = async (more: Record<string, string>) =>
-      propose(await look({ ...site, files: { ...files, ...more } }), byHand.schema).text;
+      proposeConfigFile(await look({ ...site, files: { ...files, ...more } }), manualInstallPaths.schema).text;
     expect(await text({})).not.toContain('unit: multipathd.service');
     expect(await text({ [path]: '' })).toContain('unit: multipathd.service');
   },
@@ -202,7 +213,10 @@ it('pings a fence device that speaks SNMP', async () => {
   const site = sites['fencing']!;
   const path = '/var/lib/pacemaker/cib/cib.xml';
   const text = site.files[path]?.replace(/type="fence_\w+"/g, 'type="fence_apc_snmp"') ?? '';
-  const proposed = propose(await look({ ...site, files: { ...site.files, [path]: text } }), byHand.schema);
+  const proposed = proposeConfigFile(
+    await look({ ...site, files: { ...site.files, [path]: text } }),
+    manualInstallPaths.schema,
+  );
   expect(proposed.text).toMatch(/fence-\S+: \{ ping: /);
   expect(proposed.text).not.toMatch(/fence-\S+: \{ tcp: /);
 });
@@ -218,16 +232,19 @@ it.each([
   [[], undefined],
 ])('on a node with %j, the services are %j', async (enabled, services) => {
   const site = { ...sites['plain-address']!, enabled, disabled: [] };
-  const { text } = propose(await look(site), byHand.schema);
+  const { text } = proposeConfigFile(await look(site), manualInstallPaths.schema);
   expect((parse(text) as { services?: unknown }).services).toEqual(services);
-  expect(readConfig([{ file: 'muster.yaml', text }]).diagnostics).toBeUndefined();
+  expect(parseConfig([{ file: 'muster.yaml', text }]).diagnostics).toBeUndefined();
 });
 
 it('takes no prerequisite from a drop-in that muster has written', async () => {
   const site = sites['plain-address']!;
   const proposed = async (name: string) => {
     const files = { ...site.files, [`/etc/systemd/system/pcsd.service.d/${name}`]: '[Unit]\nAfter=web.service\n' };
-    return propose(await look({ ...site, files, enabled: [...site.enabled, 'web.service'] }), byHand.schema).text;
+    return proposeConfigFile(
+      await look({ ...site, files, enabled: [...site.enabled, 'web.service'] }),
+      manualInstallPaths.schema,
+    ).text;
   };
   expect(await proposed('site.conf')).toContain('web.service');
   expect(await proposed('60-muster.conf')).not.toContain('web.service');
@@ -238,9 +255,9 @@ it.each([
   [[], ['corosync']],
 ])('a node with a quorum device and %j, but without pacemaker, has the services %j', async (disabled, services) => {
   const files = { '/etc/corosync/corosync.conf': withDevice };
-  const { text } = propose(
+  const { text } = proposeConfigFile(
     await look({ hostname: 'n1', links: {}, files, enabled: ['corosync.service'], disabled }),
-    byHand.schema,
+    manualInstallPaths.schema,
   );
   expect(parse(text)).toMatchObject({ services });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { render } from '../../../src/setup/init/render.ts';
-import type { NodeEvidence } from '../../../src/setup/init/evidence.ts';
+import { renderProposedConfig } from '../../../src/setup/init/render.ts';
+import type { NodeInventory } from '../../../src/setup/init/evidence.ts';
 
 test.each([
   [Infinity, '{ mount: /srv/data }'],
@@ -8,8 +8,8 @@ test.each([
 ])('writes a prerequisite with the timeout %d as %s, below its reason', (limit, entry) => {
   const proposals = [{ name: 'data', fields: { mount: '/srv/data' }, limit, reason: 'for db' }];
   const parts = [{ heading: 'Storage.', proposals, taken: [] }];
-  const inventory = { hostname: 'n1', unseen: [] } as unknown as NodeEvidence;
-  expect(render({ parts, services: undefined, schemaPath: '' }, inventory)).toContain(
+  const inventory = { hostname: 'n1', unseen: [] } as unknown as NodeInventory;
+  expect(renderProposedConfig({ parts, services: undefined, schemaPath: '' }, inventory)).toContain(
     `  # For db:\n  data: ${entry}\n`,
   );
 });

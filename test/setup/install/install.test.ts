@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { enabledMark } from '../../../src/gate/enabled.ts';
+import { daemonsEnabledFlagPath } from '../../../src/gate/enabled.ts';
 import { config } from '../../checks/support/node.ts';
 import { scripts, stopOrder, takeover, unitFiles } from '../support/lines.ts';
 import { distribution, installed, machine, stack } from '../support/machine.ts';
@@ -225,7 +225,7 @@ test('without pacemaker, install says when to run it again, and later respects p
   expect(await node.install(plain)).toContainEqual(
     expect.stringMatching(/^note: pacemaker\.service is missing.*once that is fixed: muster install/),
   );
-  expect(node.tree.text(enabledMark)).toBeUndefined();
+  expect(node.tree.text(daemonsEnabledFlagPath)).toBeUndefined();
 });
 
 test('a file that was there before is put aside, and put back by uninstalling', async () => {

@@ -1,7 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { units } from '../../../src/setup/embedded.ts';
-import { byHand, filled, layoutOf, packaged } from '../../../src/setup/layout.ts';
+import { unitFileTemplates } from '../../../src/setup/embedded.ts';
+import {
+  detectInstallPaths,
+  fillUnitTemplate,
+  manualInstallPaths,
+  packageInstallPaths,
+} from '../../../src/setup/layout.ts';
 import { config } from '../../checks/support/node.ts';
 import { lastRemovals, scripts, takenBack, takeover, unitFiles } from '../support/lines.ts';
 import { distribution, installed, machine } from '../support/machine.ts';
@@ -9,7 +14,7 @@ import { nextBoot } from '../support/next-boot.ts';
 
 const plain = config();
 const storage = config('prerequisites: { store: { unit: store } }');
-const { 'muster.service': unit = '', 'muster-guard.service': guardUnit = '' } = units;
+const { 'muster.service': unit = '', 'muster-guard.service': guardUnit = '' } = unitFileTemplates;
 const unitByHand = '/etc/systemd/system/muster.service';
 
 function packagedMachine() {
@@ -100,7 +105,10 @@ test('an interrupted switch to the package leaves a node that starts, and a seco
 test('units of the package that somebody has made his own with systemctl edit --full are kept', async () => {
   const node = machine();
   node.usePackage();
-  const own = { 'muster.service': filled(unit, packaged), 'muster-guard.service': filled(guardUnit, packaged) };
+  const own = {
+    'muster.service': fillUnitTemplate(unit, packageInstallPaths),
+    'muster-guard.service': fillUnitTemplate(guardUnit, packageInstallPaths),
+  };
   for (const [name, text] of Object.entries(own)) node.tree.put(`/etc/systemd/system/${name}`, `${text}# ours\n`);
   await node.install(plain);
   expect(node.tree.text('/etc/systemd/system/muster-guard.service')).toMatch(/# ours\n$/);
@@ -125,7 +133,10 @@ test.each([
   ['without one, as older versions did', withoutShell],
 ])('a unit that an administrator has made of the package’s own is theirs, if it runs muster %s', async (_, form) => {
   const node = packagedMachine();
-  node.tree.put(unitByHand, form(filled(unit, packaged)).replace('TimeoutStopSec=2min', 'TimeoutStopSec=3min'));
+  node.tree.put(
+    unitByHand,
+    form(fillUnitTemplate(unit, packageInstallPaths)).replace('TimeoutStopSec=2min', 'TimeoutStopSec=3min'),
+  );
   await node.install(plain);
   expect(node.enabledUnits()).toEqual(installed);
   expect(node.tree.text(unitByHand)).toContain('3min');
@@ -135,8 +146,8 @@ test.each(['leaving', 'purged'])('the package script %s knows a boot unit by han
   const script = readFileSync(new URL(`../../../deploy/packages/scripts/${moment}`, import.meta.url), 'utf8');
   const isByHand = new RegExp(/grep -qs '(.*?)'/.exec(script)?.[1] ?? 'nothing', 'm');
   for (const form of [(text: string) => text, withoutShell]) {
-    expect(form(filled(unit, byHand))).toMatch(isByHand);
-    expect(form(filled(unit, packaged))).not.toMatch(isByHand);
+    expect(form(fillUnitTemplate(unit, manualInstallPaths))).toMatch(isByHand);
+    expect(form(fillUnitTemplate(unit, packageInstallPaths))).not.toMatch(isByHand);
   }
 });
 
@@ -154,20 +165,27 @@ test('a second muster beside that of a package is refused with the command that 
 test('only the command of the package itself counts as packaged, also where /usr/sbin is a link', async () => {
   const merged = { realPath: () => Promise.resolve('/usr/bin/muster') };
   const module = '/usr/lib/node_modules/muster/dist/muster.mjs';
-  expect(await layoutOf(merged, { form: 'executable', executable: '/usr/bin/muster' })).toBe(packaged);
-  expect(await layoutOf(merged, { form: 'executable', executable: '/root/muster' })).toBe(byHand);
-  expect(await layoutOf(merged, { form: 'bundle', bundle: module, runtime: '/usr/bin/node' })).toBe(byHand);
-  expect(await layoutOf(merged, { form: 'source' })).toBe(byHand);
+  expect(await detectInstallPaths(merged, { form: 'executable', executable: '/usr/bin/muster' })).toBe(
+    packageInstallPaths,
+  );
+  expect(await detectInstallPaths(merged, { form: 'executable', executable: '/root/muster' })).toBe(manualInstallPaths);
+  expect(await detectInstallPaths(merged, { form: 'bundle', bundle: module, runtime: '/usr/bin/node' })).toBe(
+    manualInstallPaths,
+  );
+  expect(await detectInstallPaths(merged, { form: 'source' })).toBe(manualInstallPaths);
 });
 
-test.each([byHand, packaged])('the units name what $command has beside it, and no placeholder is left', layout => {
-  const text = filled(Object.values(units).join(''), layout);
-  const programs = text
-    .match(/^Exec.*/gm)
-    ?.flatMap(line => line.match(/\/(?:usr\/\S+|etc\/systemd\/muster\S+)/g) ?? []);
-  expect(new Set(programs)).toEqual(new Set([layout.command, `${layout.folder}/muster-guard`, layout.fallback]));
-  expect(text).not.toMatch(/@\w+@/);
-});
+test.each([manualInstallPaths, packageInstallPaths])(
+  'the units name what $command has beside it, and no placeholder is left',
+  layout => {
+    const text = fillUnitTemplate(Object.values(unitFileTemplates).join(''), layout);
+    const programs = text
+      .match(/^Exec.*/gm)
+      ?.flatMap(line => line.match(/\/(?:usr\/\S+|etc\/systemd\/muster\S+)/g) ?? []);
+    expect(new Set(programs)).toEqual(new Set([layout.command, `${layout.folder}/muster-guard`, layout.fallback]));
+    expect(text).not.toMatch(/@\w+@/);
+  },
+);
 
 test('removes the copies that a removal during a wait has left in /run', async () => {
   const testNode = machine();

@@ -1,7 +1,7 @@
 /** Nodes as the released versions have left them, from test/interface/stored. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { recordPath } from '../../../src/setup/layout.ts';
+import { installRecordPath } from '../../../src/setup/layout.ts';
 import type { InstallRecord } from '../../../src/setup/steps.ts';
 import type { FakeUnit } from '../../checks/support/fake-systemd.ts';
 import { config } from '../../checks/support/node.ts';
@@ -28,7 +28,7 @@ services: [corosync, pacemaker, pcsd, exporter]`);
 /** 0.1.0 starts the daemons, and has disabled them. */
 export function nodeOf010(form: Form, others: Units = {}): Machine {
   const node = machine({ ...daemonsOff, ...others });
-  node.tree.put(recordPath, stored('0.1.0/install.json'));
+  node.tree.put(installRecordPath, stored('0.1.0/install.json'));
   node.tree.put('/var/lib/muster/replaced/usr-local-sbin-muster', 'an older script', 0o755);
   node.tree.put(earlierStopOrder, '# Written by muster from its prerequisites file\n[Unit]\nAfter=storage.service\n');
   node.tree.put(`${unitFolder}/multi-user.target.wants/muster.service`, '');
@@ -91,7 +91,7 @@ function withProgram(node: Machine, form: Form): Machine {
 }
 
 export function changeRecord(node: Machine, changes: Partial<InstallRecord>): void {
-  node.tree.put(recordPath, JSON.stringify({ ...node.record(), ...changes }));
+  node.tree.put(installRecordPath, JSON.stringify({ ...node.record(), ...changes }));
 }
 
 /** The files and links of muster that systemd reads. */

@@ -1,14 +1,14 @@
 /** A node with an in-memory disk and a systemd that stands still, on which muster can be installed and killed. */
 import type { Config } from '../../../src/config/config.ts';
-import { messageOf } from '../../../src/lib/text.ts';
-import type { CommandResult, Program } from '../../../src/ports.ts';
+import { getErrorMessage } from '../../../src/lib/text.ts';
+import type { CommandResult, RunningProgramFiles } from '../../../src/ports.ts';
 import { refreshDropIns } from '../../../src/setup/drop-ins.ts';
-import { units as unitTexts, unitScripts } from '../../../src/setup/embedded.ts';
-import { fixStopOrder, install } from '../../../src/setup/install.ts';
-import { filled, packaged } from '../../../src/setup/layout.ts';
-import { migrate } from '../../../src/setup/migrate.ts';
+import { unitFileTemplates, unitShellScripts } from '../../../src/setup/embedded.ts';
+import { installMuster, installStopOrderDropIns } from '../../../src/setup/install.ts';
+import { fillUnitTemplate, packageInstallPaths } from '../../../src/setup/layout.ts';
+import { migrateInstallation } from '../../../src/setup/migrate.ts';
 import type { InstallContext, InstallRecord } from '../../../src/setup/steps.ts';
-import { uninstall } from '../../../src/setup/uninstall.ts';
+import { uninstallMuster } from '../../../src/setup/uninstall.ts';
 import { fakeSystemd, type FakeSystemd, type FakeUnit } from '../../checks/support/fake-systemd.ts';
 import { node } from '../../checks/support/node.ts';
 import { memoryTree, type MemoryTree } from './memory-tree.ts';
@@ -40,7 +40,7 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
   };
   const units = node({
     ...Object.fromEntries(distribution.map(unit => [unit, enabled])),
-    ...Object.fromEntries(Object.keys(unitTexts).map(unit => [unit, { unitFileState: 'disabled' }])),
+    ...Object.fromEntries(Object.keys(unitFileTemplates).map(unit => [unit, { unitFileState: 'disabled' }])),
     ...others,
   });
   const tree = memoryTree(killed);
@@ -56,7 +56,11 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
   tree.put('/opt/node/bin/node', 'a node', 0o755);
   tree.put('/etc/muster/muster.yaml', 'version: 1\n');
   let trial: CommandResult = ok;
-  let program: Program = { form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' };
+  let program: RunningProgramFiles = {
+    form: 'bundle',
+    bundle: '/opt/muster/muster.mjs',
+    runtime: '/opt/node/bin/node',
+  };
   const commands: string[] = [];
   const failures = new Map<string, CommandResult>();
 
@@ -111,13 +115,13 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     commands,
     /** All that was done to the disk and by systemd. */
     changes,
-    install: (config: Config, dryRun?: boolean) => run(context => install(config, context), dryRun),
+    install: (config: Config, dryRun?: boolean) => run(context => installMuster(config, context), dryRun),
     /** At an upgrade of the package. */
-    migrate: (config: Config) => run(context => migrate(config, context)),
-    uninstall: (dryRun?: boolean) => run(uninstall, dryRun),
+    migrate: (config: Config) => run(context => migrateInstallation(config, context)),
+    uninstall: (dryRun?: boolean) => run(uninstallMuster, dryRun),
     /** Returns what decides the exit status of `muster uninstall`. */
-    uninstallSucceeds: (dryRun = false) => uninstall(context(dryRun)),
-    fix: (config: Config) => run(context => fixStopOrder(config, context)),
+    uninstallSucceeds: (dryRun = false) => uninstallMuster(context(dryRun)),
+    fix: (config: Config) => run(context => installStopOrderDropIns(config, context)),
     /** At the end of a run, and when pacemaker stops. */
     refresh: (config: Config) => run(context => refreshDropIns(config, context)),
     /** The process dies right before its change number `changes` from now on. */
@@ -128,13 +132,14 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
       void failures.set(word, { ...ok, exitCode: 1, ...failure }),
     /** From here on systemd does not take what the unit's file says. */
     refuse: (unit: string) => void Object.assign(units[unit] ?? {}, { loadState: 'bad-setting' }),
-    runAs: (other: Program) => (program = other),
+    runAs: (other: RunningProgramFiles) => (program = other),
     /** From here on muster is that of a package, which is unpacked. */
     usePackage() {
-      tree.put(packaged.command, 'of the package');
-      for (const name of Object.keys(unitScripts)) tree.put(`${packaged.folder}/${name}`, 'of the package');
-      for (const [name, text] of Object.entries(unitTexts))
-        tree.put(`${packaged.unitFolder}/${name}`, filled(text, packaged));
+      tree.put(packageInstallPaths.command, 'of the package');
+      for (const name of Object.keys(unitShellScripts))
+        tree.put(`${packageInstallPaths.folder}/${name}`, 'of the package');
+      for (const [name, text] of Object.entries(unitFileTemplates))
+        tree.put(`${packageInstallPaths.unitFolder}/${name}`, fillUnitTemplate(text, packageInstallPaths));
       program = { form: 'executable', executable: '/usr/sbin/muster' };
     },
     /** What systemd starts at boot by itself. */
@@ -150,8 +155,9 @@ function withLinks(systemd: FakeSystemd, tree: MemoryTree): FakeSystemd {
   const { content } = tree;
   const linksOf = (unit: string) =>
     [...content.keys()].filter(path => path.startsWith(unitFolder) && path.endsWith(`.wants/${unit}`));
-  const fileOf = (unit: string) => tree.text(`${unitFolder}/${unit}`) ?? tree.text(`${packaged.unitFolder}/${unit}`);
-  const isMissing = (unit: string) => unit in unitTexts && fileOf(unit) === undefined;
+  const fileOf = (unit: string) =>
+    tree.text(`${unitFolder}/${unit}`) ?? tree.text(`${packageInstallPaths.unitFolder}/${unit}`);
+  const isMissing = (unit: string) => unit in unitFileTemplates && fileOf(unit) === undefined;
   const setting = (key: string, unit: string) => {
     const texts = [tree.text(`${unitFolder}/${unit}.d/50-muster.conf`), fileOf(unit)].join('\n');
     return new RegExp(`^${key}=(.+)$`, 'm').exec(texts)?.[1]?.split(' ');
@@ -206,7 +212,7 @@ export async function killedEverywhere(
   for (let instant = 0; ; instant++) {
     const node = await prepare();
     node.killAfter(instant);
-    const failure = await verb(node).then(() => undefined, messageOf);
+    const failure = await verb(node).then(() => undefined, getErrorMessage);
     node.killAfter(Infinity);
     if (failure === undefined) return instant;
     if (!failure.includes('killed before')) throw new Error(failure);

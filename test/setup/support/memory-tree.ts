@@ -1,13 +1,13 @@
 /** A file system in memory for what install writes and reads. Every change is told before it happens. */
 import { createHash } from 'node:crypto';
-import type { Files } from '../../../src/ports.ts';
+import type { FileSystemPort } from '../../../src/ports.ts';
 
 interface MemoryFile {
   readonly text: string;
   readonly mode: number;
 }
 
-export interface MemoryTree extends Files {
+export interface MemoryTree extends FileSystemPort {
   readonly content: Map<string, MemoryFile>;
   /** Paths of `content` that are links to nothing. */
   readonly dangling: Set<string>;

@@ -1,6 +1,6 @@
 /** What the next boot of a machine would do, worked out from its disk. */
-import { enabledMark } from '../../../src/gate/enabled.ts';
-import { byHand, packaged } from '../../../src/setup/layout.ts';
+import { daemonsEnabledFlagPath } from '../../../src/gate/enabled.ts';
+import { manualInstallPaths, packageInstallPaths } from '../../../src/setup/layout.ts';
 import { unitFolder, type Machine } from './machine.ts';
 
 /** `as before`: systemd starts the whole cluster by itself. `half`: it starts corosync alone. */
@@ -10,7 +10,7 @@ export function nextBoot(node: Machine): Boot {
   const bySystemd = withoutMuster(node);
   if (!doesMusterRun(node)) return bySystemd;
   const state = node.systemd.stateOf('pacemaker.service');
-  const isLeftDown = state === 'masked' || (state === 'disabled' && node.tree.content.has(enabledMark));
+  const isLeftDown = state === 'masked' || (state === 'disabled' && node.tree.content.has(daemonsEnabledFlagPath));
   if (!hasGate(node) && bySystemd === 'as before') return bySystemd;
   if (!isLeftDown) return 'through muster';
   return hasGate(node) ? 'nothing' : bySystemd;
@@ -33,13 +33,13 @@ function doesMusterRun(node: Machine): boolean {
   const exists = (path: string) => content.has(path) && !dangling.has(path);
   // A unit below /etc wins over the package's.
   const program = exists(`${unitFolder}/muster.service`)
-    ? [byHand.command, `${byHand.folder}/muster.mjs`, `${byHand.folder}/node`]
-    : [packaged.command, `${packaged.unitFolder}/muster.service`];
-  const conditions = node.tree.text(enabledMark)?.match(/(?<=^ConditionPathExists=\|).+/gm);
+    ? [manualInstallPaths.command, `${manualInstallPaths.folder}/muster.mjs`, `${manualInstallPaths.folder}/node`]
+    : [packageInstallPaths.command, `${packageInstallPaths.unitFolder}/muster.service`];
+  const conditions = node.tree.text(daemonsEnabledFlagPath)?.match(/(?<=^ConditionPathExists=\|).+/gm);
   return node.enabledUnits().includes('muster.service') && program.every(exists) && (conditions?.some(exists) ?? true);
 }
 
 function hasGate({ tree, enabledUnits }: Machine): boolean {
-  const layout = tree.content.has(`${unitFolder}/muster-fallback.service`) ? byHand : packaged;
+  const layout = tree.content.has(`${unitFolder}/muster-fallback.service`) ? manualInstallPaths : packageInstallPaths;
   return enabledUnits().includes('muster-gate.service') && tree.content.has(layout.fallback);
 }

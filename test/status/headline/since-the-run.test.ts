@@ -1,16 +1,16 @@
 /** The headline corrects the last run by what has happened on the node since. */
 import { describe, expect, it } from 'vitest';
 import type { Report } from '../../../src/report/report.ts';
-import { firstWordOf, headlineOf, type Headline } from '../../../src/status/headline.ts';
-import type { BootUnit, Recheck, StatusView } from '../../../src/status/view.ts';
+import { buildStatusHeadline, formatHeadlineState, type StatusHeadline } from '../../../src/status/headline.ts';
+import type { MusterServiceStatus, RecheckResult, StatusView } from '../../../src/status/view.ts';
 import { goodBoot, lateBoot, loneCorosyncBoot } from '../../report/support/runs.ts';
 import { reportOf } from '../../report/support/stream.ts';
 import { daemon, fullDisk, notRunning, unknownNode, workingNode } from '../support/view.ts';
 
-type Row = [title: string, changes: Partial<StatusView>, expected: Partial<Headline>];
+type Row = [title: string, changes: Partial<StatusView>, expected: Partial<StatusHeadline>];
 
 function expectHeadline(...[, changes, expected]: Row): void {
-  expect(headlineOf({ ...workingNode, ...changes })).toMatchObject(expected);
+  expect(buildStatusHeadline({ ...workingNode, ...changes })).toMatchObject(expected);
 }
 
 const [corosync, pacemaker, pcsd] = [daemon('corosync'), daemon('pacemaker'), daemon('pcsd')];
@@ -21,8 +21,8 @@ const late = reportOf(lateBoot());
 const cause = { code: 'library-missing', message: 'a library is missing', why: '', seen: '' };
 const diagnosis = { cause, reason: '', culprit: 'pacemaker.service', units: [], outputs: [] };
 const failed: Report = { ...reportOf(loneCorosyncBoot()), diagnosis, reason: 'it did not start', advice: 'reinstall' };
-const unmet = (name: string): Recheck => ({ name, isResolved: false, fact: '' });
-const met = (name: string): Recheck => ({ name, isResolved: true, fact: `${name} is met now` });
+const unmet = (name: string): RecheckResult => ({ name, isResolved: false, fact: '' });
+const met = (name: string): RecheckResult => ({ name, isResolved: true, fact: `${name} is met now` });
 
 describe('a node on which corosync runs without pacemaker', () => {
   const usual = 'start pacemaker: muster up; or stop corosync: muster down';
@@ -175,7 +175,7 @@ describe('after a run that ended well', () => {
   ])('%s', expectHeadline);
 
   it('an old outcome is not written in capitals', () => {
-    expect(firstWordOf(headlineOf({ ...workingNode, daemons: [] }))).toBe('ready');
+    expect(formatHeadlineState(buildStatusHeadline({ ...workingNode, daemons: [] }))).toBe('ready');
   });
 });
 
@@ -222,8 +222,8 @@ describe('after a run that did not end well', () => {
 });
 
 describe('muster.service', () => {
-  const idle = unknownNode.bootUnit as BootUnit;
-  const failedWith = (exitStatus: number): BootUnit => ({
+  const idle = unknownNode.bootUnit as MusterServiceStatus;
+  const failedWith = (exitStatus: number): MusterServiceStatus => ({
     ...idle,
     active: 'failed',
     failure: { exitStatus, how: `exited with an error (status ${exitStatus})`, at: 9000 },

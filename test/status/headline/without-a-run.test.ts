@@ -1,25 +1,25 @@
 import { describe, expect, it } from 'vitest';
-import { renderStatus } from '../../../src/status/text.ts';
-import type { BootUnit, LiveDaemon, StatusView } from '../../../src/status/view.ts';
+import { renderStatusText } from '../../../src/status/text.ts';
+import type { DaemonStatus, MusterServiceStatus, StatusView } from '../../../src/status/view.ts';
 import * as runs from '../../report/support/runs.ts';
 import { shownAs } from '../../support/steps.ts';
 import { unknownNode } from '../support/view.ts';
 import { reportOf } from '../../report/support/stream.ts';
 
 const style = { columns: 80, colour: false, utf8: true };
-const up: readonly LiveDaemon[] = ['corosync.service', 'pacemaker.service'].map(unit => ({
+const up: readonly DaemonStatus[] = ['corosync.service', 'pacemaker.service'].map(unit => ({
   unit,
   active: 'active',
   enabled: 'disabled',
   ready: true,
   detail: '',
 }));
-const status = (view: Partial<StatusView>) => `\n${renderStatus({ ...unknownNode, ...view }, style)}`;
+const status = (view: Partial<StatusView>) => `\n${renderStatusText({ ...unknownNode, ...view }, style)}`;
 
 describe('the status', () => {
   describe('of a boot without a run', () => {
-    const installed = unknownNode.bootUnit as BootUnit;
-    const failed = (how: string, exitStatus?: number): BootUnit => ({
+    const installed = unknownNode.bootUnit as MusterServiceStatus;
+    const failed = (how: string, exitStatus?: number): MusterServiceStatus => ({
       ...installed,
       active: 'failed',
       failure: { exitStatus, how, at: 5000 },
@@ -98,7 +98,7 @@ describe('the status', () => {
   });
 
   it('distinguishes a new failure of muster.service from that of the last run', () => {
-    const bootUnit = (exitStatus: number): BootUnit => ({
+    const bootUnit = (exitStatus: number): MusterServiceStatus => ({
       isInstalled: true,
       isEnabled: true,
       active: 'failed',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { healthOf } from '../../../src/status/health.ts';
+import { assessNodeHealth } from '../../../src/status/health.ts';
 import type { StatusView } from '../../../src/status/view.ts';
 import { daemon, fullDisk, notRunning, stoppedResource, workingNode } from '../support/view.ts';
 
@@ -25,5 +25,5 @@ it.each<[string, Partial<StatusView>, string]>([
     'NO RUN: muster.service was not started; not working: pcsd.service',
   ],
 ])('the text for monitoring %s', (_, changes, text) => {
-  expect(healthOf({ ...workingNode, cluster, ...changes }).text).toBe(text);
+  expect(assessNodeHealth({ ...workingNode, cluster, ...changes }).text).toBe(text);
 });

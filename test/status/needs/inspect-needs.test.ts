@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { inspectNeeds } from '../../../src/status/needs/inspect-needs.ts';
+import { checkUnitsNeededByResources } from '../../../src/status/needs/inspect-needs.ts';
 import { node } from '../../cli/support/node.ts';
 import { config } from '../../checks/support/node.ts';
 import { fullDisk } from '../support/view.ts';
@@ -9,7 +9,7 @@ test('an error leaves the needs unchecked, and keeps the obstacles of other chec
   const files = { ...system.host.files, entry: () => Promise.reject(new Error('I/O error')) };
   const ports = { ...system.host, files, systemd: world.systemd };
   const input = { config: config(), source: { file: 'muster.yaml', text: '' }, obstacles: [fullDisk] };
-  expect(await inspectNeeds(input, { ports, signal: new AbortController().signal })).toMatchObject({
+  expect(await checkUnitsNeededByResources(input, { ports, signal: new AbortController().signal })).toMatchObject({
     obstacles: [fullDisk],
     unchecked: [{ reason: 'I/O error' }],
   });

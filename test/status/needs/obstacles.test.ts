@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { sceneOf } from '../../../src/checks/cluster/resources/scene.ts';
-import { readLiveCib } from '../../../src/cluster/live-cib.ts';
-import type { Obstacle } from '../../../src/messages/findings.ts';
-import { explainNeeds } from '../../../src/status/needs/obstacles.ts';
+import { buildClusterSnapshot } from '../../../src/checks/cluster/resources/scene.ts';
+import { parseLiveCib } from '../../../src/cluster/live-cib.ts';
+import type { ClusterObstacle } from '../../../src/messages/findings.ts';
+import { explainMissingOrLateUnits } from '../../../src/status/needs/obstacles.ts';
 import type { UnitDetails } from '../../../src/systemd/systemd.ts';
 import {
   bans,
@@ -32,11 +32,11 @@ function explain({
   file = '',
   requiredBy = ['app'],
   ...changes
-}: Case): Obstacle[] {
+}: Case): ClusterObstacle[] {
   const cluster = { resources: service('app'), shown: runs('app', 'n2'), ...changes };
   const need = { unit: { ...plainUnit('helper.service'), ...unit }, mount: undefined, resources: ['app'], requiredBy };
-  return explainNeeds([need], {
-    snapshot: sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!),
+  return explainMissingOrLateUnits([need], {
+    snapshot: buildClusterSnapshot(viewOf(cluster), parseLiveCib(cibOf(cluster))!),
     name: 'n1',
     realNames: new Map(['helper.service', 'alias.service'].map(name => [name, 'helper.service'])),
     config: config(file),

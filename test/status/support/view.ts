@@ -1,5 +1,5 @@
-import type { Obstacle } from '../../../src/messages/findings.ts';
-import type { LiveDaemon, StatusView } from '../../../src/status/view.ts';
+import type { ClusterObstacle } from '../../../src/messages/findings.ts';
+import type { DaemonStatus, StatusView } from '../../../src/status/view.ts';
 import { goodBoot } from '../../report/support/runs.ts';
 import { reportOf } from '../../report/support/stream.ts';
 
@@ -26,12 +26,12 @@ export const unknownNode: StatusView = {
 };
 
 /** Returns a daemon that runs and answers, unless `changes` says otherwise. */
-export function daemon(name: string, changes: Partial<LiveDaemon> = {}): LiveDaemon {
+export function daemon(name: string, changes: Partial<DaemonStatus> = {}): DaemonStatus {
   return { unit: `${name}.service`, active: 'active', enabled: 'enabled', ready: true, detail: 'works', ...changes };
 }
 
 /** Returns a daemon that is not asked, because systemd has it in another state than `active`. */
-export function notRunning(name: string, active = 'inactive'): LiveDaemon {
+export function notRunning(name: string, active = 'inactive'): DaemonStatus {
   return daemon(name, { active, ready: undefined, detail: '' });
 }
 
@@ -42,7 +42,7 @@ export const workingNode: StatusView = {
   daemons: [daemon('corosync'), daemon('pacemaker'), daemon('pcsd')],
 };
 
-export const fullDisk: Obstacle = {
+export const fullDisk: ClusterObstacle = {
   code: 'disk-full',
   severity: 'warning',
   effect: '/var is full',
@@ -51,7 +51,7 @@ export const fullDisk: Obstacle = {
   remedy: 'free some space',
 };
 
-export const stoppedResource: Obstacle = {
+export const stoppedResource: ClusterObstacle = {
   code: 'resource-failed',
   severity: 'warning',
   effect: 'db runs nowhere',

@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { liveFrame } from '../../../src/report/live/frame.ts';
-import { renderStatus } from '../../../src/status/text.ts';
-import type { BootUnit, LiveDaemon, StatusView } from '../../../src/status/view.ts';
+import { renderLiveFrame } from '../../../src/report/live/frame.ts';
+import { renderStatusText } from '../../../src/status/text.ts';
+import type { DaemonStatus, MusterServiceStatus, StatusView } from '../../../src/status/view.ts';
 import * as runs from '../../report/support/runs.ts';
 import { unknownNode } from '../support/view.ts';
 import { corosync, fold, gate, pacemaker, pcsd, prerequisite, reportOf, stream } from '../../report/support/stream.ts';
 
 const style = { columns: 80, colour: false, utf8: true };
-const daemons: readonly LiveDaemon[] = [
+const daemons: readonly DaemonStatus[] = [
   { unit: 'corosync.service', active: 'active', enabled: 'disabled', ready: true, detail: 'member of the cluster' },
   { unit: 'pacemaker.service', active: 'active', enabled: 'disabled', ready: false, detail: 'node alpha is pending' },
   { unit: 'pcsd.service', active: 'inactive', enabled: 'enabled', ready: undefined, detail: '' },
 ];
-const status = (view: Partial<StatusView>) => `\n${renderStatus({ ...unknownNode, daemons, ...view }, style)}`;
+const status = (view: Partial<StatusView>) => `\n${renderStatusText({ ...unknownNode, daemons, ...view }, style)}`;
 
 describe('the status', () => {
   it('shows what a run in progress waits for, with the time until now', () => {
@@ -69,7 +69,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
   nas  2s of 20s, optional  nas:2049: no answer within 2s
 `,
     );
-    const live = liveFrame(fold(settling.events), 2000, { ...style, rows: 24 });
+    const live = renderLiveFrame(fold(settling.events), 2000, { ...style, rows: 24 });
     for (const line of live.slice(1)) expect(text).toContain(`${line}\n`);
   });
 
@@ -80,7 +80,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     );
     const text = status({ report: reportOf(queued.events), running: { pid: 412, sinceWritten: 0 } });
     expect(text).toContain('  waiting for systemd jobs that come first: iscsi.service/start\n');
-    expect(liveFrame(fold(queued.events), 2000, { ...style, rows: 24 }).join('\n')).toContain(
+    expect(renderLiveFrame(fold(queued.events), 2000, { ...style, rows: 24 }).join('\n')).toContain(
       'systemd jobs that come first: iscsi.service/start',
     );
   });
@@ -240,7 +240,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     ['corosync without a pacemaker that failed', 'active', 'failed', 'STRANDED: corosync runs without pacemaker'],
     ['pacemaker without corosync', 'failed', 'active', 'NO COROSYNC: pacemaker runs without corosync'],
   ])('begins with %s, and says what to do', (_, corosync, pacemaker, first) => {
-    const [ringDaemon, second] = daemons as [LiveDaemon, LiveDaemon];
+    const [ringDaemon, second] = daemons as [DaemonStatus, DaemonStatus];
     const now = [
       { ...ringDaemon, active: corosync },
       { ...second, active: pacemaker },
@@ -259,7 +259,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     ['a pacemaker that is being started', 'active', 'activating'],
     ['a pacemaker that is being stopped', 'active', 'deactivating'],
   ])('does not call a node stranded that has %s', (_, corosync, pacemaker) => {
-    const [first, second] = daemons as [LiveDaemon, LiveDaemon];
+    const [first, second] = daemons as [DaemonStatus, DaemonStatus];
     const now = [
       { ...first, active: corosync },
       { ...second, active: pacemaker },
@@ -268,7 +268,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
   });
 
   it('does not call a node stranded while a run is about to start pacemaker', () => {
-    const [first, second] = daemons as [LiveDaemon, LiveDaemon];
+    const [first, second] = daemons as [DaemonStatus, DaemonStatus];
     const report = reportOf(runs.goodBoot().filter(({ at }) => at < 5521));
     const now = [first, { ...second, active: 'inactive', ready: undefined, detail: '' }];
     expect(status({ report, running: { pid: 412, sinceWritten: 0 }, daemons: now })).toMatch(
@@ -280,7 +280,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     const report = reportOf(runs.lateBoot().filter(({ at }) => at < 25_000));
     expect(status({ report })).toContain('ENDED WITHOUT A REPORT on alpha: muster was killed or the machine went down');
     expect(status({ report })).toContain('\n  to do:   continue from the current state:\n             muster up\n');
-    const bootUnit = { ...(unknownNode.bootUnit as BootUnit), active: 'activating', isStarting: true };
+    const bootUnit = { ...(unknownNode.bootUnit as MusterServiceStatus), active: 'activating', isStarting: true };
     expect(status({ report, bootUnit })).toContain(
       '\n  to do:   nothing, because muster.service keeps trying by itself until it works\n',
     );
@@ -301,7 +301,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
 
   it('names muster down while muster.service is about to start the cluster', () => {
     const down = daemons.map(daemon => ({ ...daemon, active: 'inactive' }));
-    const bootUnit = { ...(unknownNode.bootUnit as BootUnit), active: 'activating', isStarting: true };
+    const bootUnit = { ...(unknownNode.bootUnit as MusterServiceStatus), active: 'activating', isStarting: true };
     expect(status({ daemons: down, bootUnit })).toContain('muster down');
     expect(status({ daemons: down }) + status({ bootUnit })).not.toContain('muster down');
   });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEventBody } from '../../../src/engine/event.ts';
-import { renderStatus } from '../../../src/status/text.ts';
+import { renderStatusText } from '../../../src/status/text.ts';
 import type { StatusView } from '../../../src/status/view.ts';
 import { reportOf, stream } from '../../report/support/stream.ts';
 import { workingNode } from '../support/view.ts';
 
 function status(changes: Partial<StatusView>): string {
-  return renderStatus({ ...workingNode, ...changes }, { columns: 80, colour: false, utf8: true });
+  return renderStatusText({ ...workingNode, ...changes }, { columns: 80, colour: false, utf8: true });
 }
 
 describe('the status', () => {

@@ -1,26 +1,26 @@
 /** What becomes of a request while answers and signals get lost, by what is sent to systemd and what it tells afterwards. */
 import { EventEmitter } from 'node:events';
 import { expect, test } from 'vitest';
-import type { BusCall, CallEnd } from '../../../src/systemd/dbus-connection.ts';
-import { Jobs, type JobManager } from '../../../src/systemd/jobs.ts';
-import type { ManagerEvents } from '../../../src/systemd/manager.ts';
+import type { BusCall, BusCallResult } from '../../../src/systemd/dbus-connection.ts';
+import { SystemdJobTracker, type JobTrackerBusClient } from '../../../src/systemd/jobs.ts';
+import type { SystemdManagerEvents } from '../../../src/systemd/manager.ts';
 
 const unit = 'store.service';
-const accepted: CallEnd = { kind: 'reply', sender: ':1.0', body: ['/org/freedesktop/systemd1/job/7'] };
-const lost: CallEnd = { kind: 'lost', error: new Error('lost') };
+const accepted: BusCallResult = { kind: 'reply', sender: ':1.0', body: ['/org/freedesktop/systemd1/job/7'] };
+const lost: BusCallResult = { kind: 'lost', error: new Error('lost') };
 
 /** Builds jobs on a fake manager. `answers` are systemd's answers to the requests, in order. */
-function createManager(answers: CallEnd[]) {
+function createManager(answers: BusCallResult[]) {
   const requests: unknown[] = [];
   let properties: Readonly<Record<string, unknown>> = {};
   let meanwhile = (): void => undefined;
-  const manager: JobManager = {
+  const manager: JobTrackerBusClient = {
     isConnected: true,
-    events: new EventEmitter<ManagerEvents>(),
+    events: new EventEmitter<SystemdManagerEvents>(),
     batch: <T>(work: () => T) => work(),
     addMatch: () => undefined,
     removeMatch: () => undefined,
-    send({ member, body }: BusCall, settle: (end: CallEnd) => void = () => undefined) {
+    send({ member, body }: BusCall, settle: (end: BusCallResult) => void = () => undefined) {
       if (member === 'StartUnit') {
         requests.push(body);
         meanwhile();
@@ -30,7 +30,7 @@ function createManager(answers: CallEnd[]) {
     ask: () => Promise.reject(new Error('these tests follow no job of others')),
     readUnit: () => Promise.resolve([properties, properties]),
   };
-  const jobs = new Jobs(manager);
+  const jobs = new SystemdJobTracker(manager);
   return {
     events: manager.events,
     requests,

@@ -1,9 +1,9 @@
 /** Before version 251 systemd spins for ever once somebody has two references of one unit: here it is asked as that one would be. */
 import { EventEmitter } from 'node:events';
 import { expect, test } from 'vitest';
-import type { BusCall, CallEnd } from '../../../src/systemd/dbus-connection.ts';
-import { Jobs, type JobManager } from '../../../src/systemd/jobs.ts';
-import type { ManagerEvents } from '../../../src/systemd/manager.ts';
+import type { BusCall, BusCallResult } from '../../../src/systemd/dbus-connection.ts';
+import { SystemdJobTracker, type JobTrackerBusClient } from '../../../src/systemd/jobs.ts';
+import type { SystemdManagerEvents } from '../../../src/systemd/manager.ts';
 
 /** One connection at a time. Jobs run until they are ended. */
 function createManager() {
@@ -22,19 +22,19 @@ function createManager() {
       return [];
     },
   };
-  const manager: JobManager & { isConnected: boolean } = {
+  const manager: JobTrackerBusClient & { isConnected: boolean } = {
     isConnected: true,
-    events: new EventEmitter<ManagerEvents>(),
+    events: new EventEmitter<SystemdManagerEvents>(),
     batch: <T>(work: () => T) => work(),
     addMatch: () => undefined,
     removeMatch: () => undefined,
-    send({ member, body }: BusCall, settle: (end: CallEnd) => void = () => undefined) {
+    send({ member, body }: BusCall, settle: (end: BusCallResult) => void = () => undefined) {
       settle({ kind: 'reply', sender: ':1.0', body: answers[member]?.(String(body[0])) ?? [] });
     },
     ask: () => Promise.reject(new Error('these tests follow no job of others')),
     readUnit: () => Promise.resolve([{}, {}]),
   };
-  const jobs = new Jobs(manager);
+  const jobs = new SystemdJobTracker(manager);
   return {
     jobs,
     referenced,

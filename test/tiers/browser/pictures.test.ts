@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, test } from 'vitest';
-import { renderHtml } from '../../../src/pictures/html.ts';
-import { renderSvg } from '../../../src/pictures/svg.ts';
+import { renderHtmlReport } from '../../../src/pictures/html.ts';
+import { renderSvgReport } from '../../../src/pictures/svg.ts';
 import { pictured } from '../../report/support/pictures.ts';
 import { reportOf } from '../../report/support/stream.ts';
-import { Chromium, type Look } from './support/chromium.ts';
+import { Chromium, type Viewport } from './support/chromium.ts';
 import { pageTrouble, svgShapeTrouble, svgTextTrouble } from './support/geometry.ts';
 
 let browser: Chromium;
@@ -24,17 +24,17 @@ afterAll(async () => {
 });
 
 /** Shows the picture of a run; resolves with its address. */
-async function show(name: string, form: 'svg' | 'html', viewport: Look): Promise<string> {
+async function show(name: string, form: 'svg' | 'html', viewport: Viewport): Promise<string> {
   const report = reportOf(pictured[name] ?? [], 2900);
   const file = join(folder, `${name.replaceAll(' ', '-')}.${form}`);
-  await writeFile(file, form === 'svg' ? renderSvg(report) : renderHtml(report));
+  await writeFile(file, form === 'svg' ? renderSvgReport(report) : renderHtmlReport(report));
   const address = pathToFileURL(file).href;
   await browser.open(address, viewport);
   return address;
 }
 
-const wide: Look = { width: 1280, scheme: 'light' };
-const viewports: readonly Look[] = [wide, { ...wide, scheme: 'dark' }, { width: 400, scheme: 'light' }];
+const wide: Viewport = { width: 1280, scheme: 'light' };
+const viewports: readonly Viewport[] = [wide, { ...wide, scheme: 'dark' }, { width: 400, scheme: 'light' }];
 const background = 'getComputedStyle(document.body).backgroundColor';
 
 describe.each(Object.keys(pictured))('the HTML of a run: %s', name => {

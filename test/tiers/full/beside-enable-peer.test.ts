@@ -2,13 +2,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../harnesses/lab/poll.ts';
 import { boot, sanReturns } from '../lab/support/beside-enable/life.ts';
 import { configFor } from '../lab/support/beside-enable/phase-steps.ts';
 import { usesClusterAfter } from '../lab/support/beside-enable/unit-texts.ts';
 import { phases } from '../lab/support/boot-phases.ts';
 import { cluster, killPcsdSoon } from '../lab/support/site.ts';
-import { startsOfAll, story } from '../lab/support/story.ts';
+import { countStartsOfAll, story } from '../lab/support/story.ts';
 import { daemons, expectStartsAfter, untilFallbackHasEnded } from '../node/support/gated-node.ts';
 
 describe('the peer runs pcs cluster stop, and later pcs cluster start', () => {
@@ -17,7 +17,7 @@ describe('the peer runs pcs cluster stop, and later pcs cluster start', () => {
   let node: LabNode;
 
   async function untilPeerSucceeds(script: string): Promise<void> {
-    await poll(script, patience, async () => (await peer.exec(['sh', '-c', script])).exitCode === 0, 500);
+    await poll(script, minTimeoutMs, async () => (await peer.exec(['sh', '-c', script])).exitCode === 0, 500);
   }
 
   const untilOnline = (): Promise<void> => untilPeerSucceeds('crm_mon -1 | grep "Online:.* n2"');
@@ -66,7 +66,7 @@ describe('the peer runs pcs cluster stop, and later pcs cluster start', () => {
     await stopFromPeer();
     await node.execChecked(['sh', '-c', sanReturns]);
     await untilFallbackHasEnded(node);
-    expect(await startsOfAll(node, daemons), await story(node)).toEqual([0, 0]);
+    expect(await countStartsOfAll(node, daemons), await story(node)).toEqual([0, 0]);
     await startFromPeer();
     await expectStartsAfter(node, 'app.service', 'pacemaker.service');
   });

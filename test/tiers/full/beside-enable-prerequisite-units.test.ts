@@ -1,12 +1,12 @@
 /** The unit of a prerequisite is slow, or is stopped while muster waits. */
 import { expect } from 'vitest';
-import { patience, poll } from '../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../harnesses/lab/poll.ts';
 import { compareBesideEnable } from '../lab/support/beside-enable/compare.ts';
 import { boot, sanReturns, waitFor, withMuster, type Life } from '../lab/support/beside-enable/life.ts';
 import { bootInto, configFor } from '../lab/support/beside-enable/phase-steps.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../lab/support/beside-enable/unit-texts.ts';
-import { bootWaits, expectBootWaits, phases, untilMusterHasGoneOn, type Phase } from '../lab/support/boot-phases.ts';
-import { startsOf } from '../lab/support/story.ts';
+import { bootWaits, expectBootWaits, phases, untilTwoMoreHeartbeats, type Phase } from '../lab/support/boot-phases.ts';
+import { countStarts } from '../lab/support/story.ts';
 
 const slowPrerequisite: Life = {
   title: 'with an enabled prerequisite that takes longer than bootWait',
@@ -19,9 +19,9 @@ const slowPrerequisite: Life = {
   events: [
     {
       title: 'a unit after multi-user.target starts once, after pacemaker',
-      steps: [boot, ...[bootWaits.reach, untilMusterHasGoneOn, expectBootWaits].map(withMuster), 'touch /run/store'],
+      steps: [boot, ...[bootWaits.reach, untilTwoMoreHeartbeats, expectBootWaits].map(withMuster), 'touch /run/store'],
       wanted: 'up',
-      checks: [async muster => expect(await startsOf(muster, 'later.service')).toBe(1)],
+      checks: [async muster => expect(await countStarts(muster, 'later.service')).toBe(1)],
     },
   ],
 };
@@ -40,11 +40,16 @@ function startedByMuster(phase: Phase): Life {
           ...bootWithStore,
           'systemctl isolate --no-block multi-user.target',
           withMuster(node =>
-            poll('store has started again', patience, async () => (await startsOf(node, 'store.service')) === 2, 500),
+            poll(
+              'store has started again',
+              minTimeoutMs,
+              async () => (await countStarts(node, 'store.service')) === 2,
+              500,
+            ),
           ),
           withMuster(waitFor('store.service')),
           'systemctl stop store',
-          withMuster(untilMusterHasGoneOn),
+          withMuster(untilTwoMoreHeartbeats),
           '! systemctl is-active store',
           'systemctl start store',
           sanReturns,

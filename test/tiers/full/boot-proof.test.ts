@@ -1,8 +1,8 @@
 /** What a boot and a reload prove on two real nodes, and that asking leaves no line in a log. */
 import { expect, test } from 'vitest';
-import type { NextBoot } from '../../../src/outlook/next-boot.ts';
+import type { NextBootVerdict } from '../../../src/outlook/next-boot.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { patience } from '../../harnesses/lab/poll.ts';
+import { minTimeoutMs } from '../../harnesses/lab/poll.ts';
 import { sh } from '../lab/support/resource-site.ts';
 import { reboot, runningSite } from './support/next-boot/site.ts';
 
@@ -10,7 +10,9 @@ const conf = '/etc/corosync/corosync.conf';
 
 async function planAfter(node: LabNode, script: string): Promise<string> {
   await sh(node, script);
-  const { nextBoot } = JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { nextBoot: NextBoot };
+  const { nextBoot } = JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as {
+    nextBoot: NextBootVerdict;
+  };
   return [nextBoot.outcome, ...nextBoot.reasons.map(({ message }) => message), ...nextBoot.unknown].join('; ');
 }
 
@@ -65,7 +67,7 @@ test('the file of init covers optional entries, and a rescued boot is no proof',
   );
   await sh(n1, 'systemctl mask systemd-networkd-wait-online');
   await reboot(n1);
-  await n1.waitForUnit('muster.service', 'active', 2 * patience);
+  await n1.waitForUnit('muster.service', 'active', 2 * minTimeoutMs);
   const rescue = `ip address flush host0; ip link set host0 up master br0
 until corosync-quorumtool -l | grep -q n2; do sleep 0.3; done`;
   expect.soft(await planAfter(n1, rescue)).toMatch(/^unknown; .*no boot has proved .* saw no other node/);

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect } from 'vitest';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../harnesses/lab/poll.ts';
 import { awaitBootRun, clusterWasNeverStarted, deploy, dropIn, readReport } from '../lab/support/site.ts';
 import { it, provideData, untilMusterWaits, waitsForData } from '../node/support/gated-node.ts';
 
@@ -16,7 +16,7 @@ async function insertBug(node: LabNode, name: string, code: string): Promise<voi
 }
 
 async function untilLogged(node: LabNode, text: string): Promise<void> {
-  await poll(text, patience, async () => (await node.journal()).includes(text), 200);
+  await poll(text, minTimeoutMs, async () => (await node.journal()).includes(text), 200);
 }
 
 it.for([
@@ -24,13 +24,13 @@ it.for([
   ['rejection', 'Promise.reject(new Error("stray"))'],
 ])('after an uncaught %s muster starts again, and goes on waiting', async ([, bug], { node }) => {
   await deploy(node, { config: waitsForData });
-  await insertBug(node, 'runProcess', `process.on('SIGUSR2', () => { ${bug}; })`);
+  await insertBug(node, 'runCliAndExit', `process.on('SIGUSR2', () => { ${bug}; })`);
   await node.boot();
   await untilMusterWaits(node);
 
   await node.systemctl('kill', '--kill-who=main', '--signal=USR2', 'muster');
   await untilLogged(node, 'Error: stray');
-  await poll('muster has restarted', patience, async () => (await node.unit('muster.service')).restarts === 1);
+  await poll('muster has restarted', minTimeoutMs, async () => (await node.unit('muster.service')).restarts === 1);
   await node.waitForBoot();
   await untilMusterWaits(node);
 
@@ -47,7 +47,7 @@ it.for([
   ['rejects unawaited', 'Promise.reject(new Error("stray")); throw new Error("bad")', 'missing programs (bad)'],
 ] as const)('an advisory check that %s changes nothing about the start', async ([, bug, note], { node }) => {
   await deploy(node, { config: waitsForData });
-  await insertBug(node, 'checkPrograms', bug);
+  await insertBug(node, 'checkProgramsInstalled', bug);
   await node.boot();
   await node.waitForBoot();
 

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../harnesses/lab/poll.ts';
 import { awaitBootRun, clusterWasNeverStarted, deploy, readReport } from '../lab/support/site.ts';
 
 describe('a node that boots without a carrier while its peer runs', () => {
@@ -14,7 +14,7 @@ describe('a node that boots without a carrier while its peer runs', () => {
   async function bootUntilItWaits(): Promise<void> {
     await node.cut();
     await node.boot();
-    await poll('muster waits for the carrier', patience, async () =>
+    await poll('muster waits for the carrier', minTimeoutMs, async () =>
       /waiting for a ring, at most 15s: host0 has no carrier/.test(await node.journal('muster.service')),
     );
   }
@@ -45,7 +45,7 @@ describe('a node that boots without a carrier while its peer runs', () => {
   it('starts alone after 15 s even if muster is killed meanwhile, and names the interface', async () => {
     await bootUntilItWaits();
     await node.systemctl('kill', '--signal=KILL', 'muster.service');
-    await node.waitForUnit('muster.service', 'active', patience);
+    await node.waitForUnit('muster.service', 'active', minTimeoutMs);
 
     const { events, outcome, attempt } = await readReport(node);
     expect([outcome, attempt?.number]).toEqual(['ready', 2]);
@@ -54,7 +54,11 @@ describe('a node that boots without a carrier while its peer runs', () => {
     expect(await runMuster('status', '--check')).toContain('host0 has no carrier');
 
     await node.heal();
-    await poll('it is quorate', patience, async () => (await node.exec(['corosync-quorumtool', '-s'])).exitCode === 0);
+    await poll(
+      'it is quorate',
+      minTimeoutMs,
+      async () => (await node.exec(['corosync-quorumtool', '-s'])).exitCode === 0,
+    );
   });
 
   it('names the bridge whose port has no carrier', async () => {
@@ -63,10 +67,14 @@ describe('a node that boots without a carrier while its peer runs', () => {
     await node.delAddress();
     const bridge = 'ip link add br0 up type bridge && ip link set host0 master br0';
     await node.execChecked(['sh', '-c', `${bridge} && ip address add ${node.address}/24 dev br0`]);
-    await poll('muster names the bridge', patience, async () =>
+    await poll('muster names the bridge', minTimeoutMs, async () =>
       (await runMuster('check')).includes('br0 has no carrier'),
     );
     await node.heal();
-    await poll('the bridge has a carrier', patience, async () => !(await runMuster('check')).includes('no carrier'));
+    await poll(
+      'the bridge has a carrier',
+      minTimeoutMs,
+      async () => !(await runMuster('check')).includes('no carrier'),
+    );
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
-import { eventually, sh, statusOf } from '../lab/support/resource-site.ts';
+import { eventually, readStatus, sh } from '../lab/support/resource-site.ts';
 import { deploy } from '../lab/support/site.ts';
 import { addSecondRing, cutSecondRing, secondAddress } from './support/second-ring.ts';
 
@@ -9,7 +9,7 @@ test.each(['bullseye', 'trixie'] as const)(
   async suite => {
     await using lab = await Lab.create({ nodes: 2, suite, daemons: 'dummy-pcsd' });
     const [n1, n2] = [lab.node('n1'), lab.node('n2')];
-    const codes = async (): Promise<string[]> => (await statusOf(n1)).obstacles.map(({ code }) => code);
+    const codes = async (): Promise<string[]> => (await readStatus(n1)).obstacles.map(({ code }) => code);
     await addSecondRing(lab);
     let conf = await n1.read('/etc/corosync/corosync.conf');
     for (const node of lab.nodes)

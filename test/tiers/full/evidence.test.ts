@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { eventually, sh, statusOf } from '../lab/support/resource-site.ts';
-import { addUnit, awaitBootRun, deploy, dropIn, findingsOf, readReport } from '../lab/support/site.ts';
+import { eventually, readStatus, sh } from '../lab/support/resource-site.ts';
+import { addUnit, awaitBootRun, deploy, dropIn, readFindings, readReport } from '../lab/support/site.ts';
 
 const file = '/etc/muster/muster.yaml';
 const config = 'version: 1\nservices: [corosync, pacemaker]\n';
@@ -36,11 +36,11 @@ test.each([
   ['pkill -KILL -x corosync', false],
 ])('after `%s`, stoppedOnPurpose is %s', async (command, stoppedOnPurpose) => {
   await sh(node, command);
-  await eventually(async () => expect(await statusOf(node)).toMatchObject({ health: 'CRITICAL', stoppedOnPurpose }));
+  await eventually(async () => expect(await readStatus(node)).toMatchObject({ health: 'CRITICAL', stoppedOnPurpose }));
 });
 
 test('shows a failed unit only beside a problem, and keeps its line out of the report', async () => {
-  expect(await statusOf(node)).toMatchObject({ health: 'OK', failedUnits: [] });
+  expect(await readStatus(node)).toMatchObject({ health: 'OK', failedUnits: [] });
 
   await node.muster(['down']);
   await node.write(file, `${config}prerequisites: { data: { path: /srv/data, timeout: 1s } }\n`);
@@ -55,8 +55,8 @@ test('is not OK without an enabled pacemaker that the file leaves out', async ()
   await node.write(file, 'version: 1\nservices: [corosync]\n');
   await node.muster(['up']);
   await node.systemctl('stop', 'pacemaker');
-  expect((await statusOf(node)).health).toBe('CRITICAL');
-  expect(await findingsOf(node)).toContainEqual(
+  expect((await readStatus(node)).health).toBe('CRITICAL');
+  expect(await readFindings(node)).toContainEqual(
     expect.objectContaining({ code: 'daemon-unlisted', severity: 'error' }),
   );
 });
@@ -65,7 +65,7 @@ test('leaves a waiting boot alone if down --strict refuses', async () => {
   await node.write(file, `${config}prerequisites: [ssh.service]\n`);
   await node.poweroff();
   await node.boot();
-  await eventually(async () => expect((await statusOf(node)).inProgress).toBe(true));
+  await eventually(async () => expect((await readStatus(node)).inProgress).toBe(true));
   expect((await node.muster(['down', '--strict'])).stderr).toContain('no-return');
   await node.systemctl('start', 'ssh');
   await node.waitForUnit('muster.service', 'active', 150_000);
@@ -76,7 +76,7 @@ test('counts crashes in a row', async () => {
     await node.crash();
     await node.boot();
     await awaitBootRun(node);
-    expect(await statusOf(node)).toMatchObject({ crashesInARow });
+    expect(await readStatus(node)).toMatchObject({ crashesInARow });
   }
   expect((await node.muster(['status'])).stdout).toMatch(/2 times in a row[^]*maxUncleanBoots/);
   expect(await codesOfRun()).toContain('crashes-in-a-row');

@@ -3,8 +3,8 @@ import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { breaks } from '../lab/support/breaks.ts';
-import { deploy, dropIn, serviceOf, upByHand, type ByHand } from '../lab/support/site.ts';
-import { startsOf, story } from '../lab/support/story.ts';
+import { deploy, dropIn, findService, upByHand, type ByHand } from '../lab/support/site.ts';
+import { countStarts, story } from '../lab/support/story.ts';
 
 const quickly = 'attempts: 2, backoff: { initial: 100ms }';
 const config = `version: 1
@@ -48,7 +48,7 @@ describe('a daemon that fails', () => {
 
   it('pacemaker is masked: broken, and corosync is not even started', async () => {
     await node.systemctl('mask', 'pacemaker.service');
-    const starts = await startsOf(node, 'corosync.service');
+    const starts = await countStarts(node, 'corosync.service');
     const run = await up();
     expect(run.report, await explain(run)).toMatchObject({
       outcome: 'broken',
@@ -58,7 +58,7 @@ describe('a daemon that fails', () => {
     expect(run.exitCode).toBe(4);
     expect(run.report.advice).toMatch(/systemctl unmask pacemaker\.service; then: muster up$/);
     expect(await states()).toEqual(['inactive', 'inactive', 'active']);
-    expect(await startsOf(node, 'corosync.service')).toBe(starts);
+    expect(await countStarts(node, 'corosync.service')).toBe(starts);
     expect(run.report.findings.map(({ code }) => code)).toContain('unit-masked');
   });
 
@@ -70,11 +70,11 @@ describe('a daemon that fails', () => {
     expect(run.report.reason).toBe(
       'pacemaker.service did not start, because it failed in an extra command of its unit file (ExecStartPre=/bin/false, exit status 1)',
     );
-    expect(serviceOf(run.report, 'corosync.service')).toMatchObject({
+    expect(findService(run.report, 'corosync.service')).toMatchObject({
       state: 'failed',
       detail: 'stopped: pacemaker is down, and a node without it must not vote',
     });
-    expect(serviceOf(run.report, 'pacemaker.service').attempts).toHaveLength(2);
+    expect(findService(run.report, 'pacemaker.service').attempts).toHaveLength(2);
     expect((await states()).slice(0, 2), await explain(run)).toEqual(['inactive', 'inactive']);
   });
 
@@ -89,7 +89,7 @@ describe('a daemon that fails', () => {
     );
     expect(run.report.diagnosis?.cause?.code, await explain(run)).toBe('controller-stuck');
     expect(run.report.advice).toMatch(/^check its state: .*; then: systemctl stop pacemaker corosync && muster up$/);
-    expect(serviceOf(run.report, 'corosync.service').state).toBe('ready');
+    expect(findService(run.report, 'corosync.service').state).toBe('ready');
     expect(await states()).toEqual(['active', 'active', 'active']);
   });
 
@@ -119,11 +119,11 @@ describe('a daemon that fails', () => {
       expect(run.report.reason).toMatch(/^pcsd\.service did not start, because it /);
       expect(run.report.reason, await explain(run)).toContain(`: ${says}`);
       expect(run.report.advice).toMatch(/^corosync and pacemaker work; .*; then: muster up$/);
-      const [attempt] = serviceOf(run.report, 'pcsd.service').attempts;
+      const [attempt] = findService(run.report, 'pcsd.service').attempts;
       expect(attempt?.jobResult).toBe('failed');
       expect(attempt?.log.at(-1)).toContain(says);
       for (const unit of ['corosync.service', 'pacemaker.service'])
-        expect(serviceOf(run.report, unit).state, await explain(run)).toBe('ready');
+        expect(findService(run.report, unit).state, await explain(run)).toBe('ready');
       expect(await states()).toEqual(['active', 'active', 'failed']);
     },
   );
@@ -156,8 +156,8 @@ describe('a corosync that dies', () => {
       /^corosync\.service does not work, because it was up for .*, then it was killed \(signal 9\)$/,
     );
     expect(run.report.durationMs).toBeLessThan(20_000);
-    expect(serviceOf(run.report, 'corosync.service').log.join('\n')).toContain('code=killed, status=9/KILL');
-    expect(serviceOf(run.report, 'pacemaker.service')).toMatchObject({
+    expect(findService(run.report, 'corosync.service').log.join('\n')).toContain('code=killed, status=9/KILL');
+    expect(findService(run.report, 'pacemaker.service')).toMatchObject({
       state: 'active',
       detail: expect.stringMatching(/^corosync went down/) as string,
     });
@@ -186,7 +186,7 @@ describe('a lone node of two', () => {
       exitCode: 0,
       cluster: { quorate: false, waitForAll: true },
     });
-    expect(serviceOf(run.report, 'corosync.service').detail).toBe(
+    expect(findService(run.report, 'corosync.service').detail).toBe(
       'in the membership (1 node), not quorate until it has seen all nodes once (wait_for_all)',
     );
     const { stdout } = await node.muster(['report']);

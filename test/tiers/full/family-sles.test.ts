@@ -1,7 +1,7 @@
 import { compareBesideEnable } from '../lab/support/beside-enable/compare.ts';
-import { mainEventsOf } from '../lab/support/beside-enable/family-events.ts';
+import { listMainEvents } from '../lab/support/beside-enable/family-events.ts';
 import { sles } from '../lab/support/families.ts';
-import { tellLifeOf } from './support/life-of-a-node.ts';
+import { testNodeLifecycle } from './support/life-of-a-node.ts';
 
-tellLifeOf(sles);
-compareBesideEnable([mainEventsOf(sles)]);
+testNodeLifecycle(sles);
+compareBesideEnable([listMainEvents(sles)]);

@@ -12,9 +12,9 @@ import {
   timesAsked,
   withoutWaitForAll,
 } from '../lab/support/fence-agent.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
 import { awaitBootRun, clusterWasNeverStarted, deploy, readReport } from '../lab/support/site.ts';
-import { startsOf, story } from '../lab/support/story.ts';
+import { countStarts, story } from '../lab/support/story.ts';
 
 const daemons = ['corosync.service', 'pacemaker.service'] as const;
 const start = (node: LabNode) => node.systemctl('start', ...daemons);
@@ -50,16 +50,16 @@ describe('a ring that is cut', () => {
     await node.systemctl('stop', ...daemons);
   });
   afterEach(async () => {
-    await HandRun.endAll(node);
+    await ManualRun.endAll(node);
     await node.heal();
     await node.systemctl('stop', ...daemons);
   });
   afterAll(() => lab.down());
 
   it.each(cuts)('$title ends in a report of the quorum that there is, restarts nothing, and heals', async ({ at }) => {
-    const before = await Promise.all(daemons.map(unit => startsOf(node, unit)));
+    const before = await Promise.all(daemons.map(unit => countStarts(node, unit)));
     if (at === undefined) await node.cut();
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     if (at !== undefined) {
       const { type, ...match } = at;
       await run.until(type, match);
@@ -77,7 +77,7 @@ describe('a ring that is cut', () => {
     });
     await node.heal();
     await seesBoth(node);
-    expect(await Promise.all(daemons.map(unit => startsOf(node, unit)))).toEqual(before.map(count => count + 1));
+    expect(await Promise.all(daemons.map(unit => countStarts(node, unit)))).toEqual(before.map(count => count + 1));
   });
 });
 
@@ -120,6 +120,6 @@ describe('a peer that fences this node while it waits', () => {
     expect(await readReport(node), await story(node)).toMatchObject({ outcome: 'ready', cluster: { quorate: true } });
     await seesBoth(peer);
     expect(await timesAsked(peer), await story(peer)).toBe(1);
-    for (const unit of daemons) expect(await startsOf(node, unit)).toBe(1);
+    for (const unit of daemons) expect(await countStarts(node, unit)).toBe(1);
   });
 });

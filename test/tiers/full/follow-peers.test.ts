@@ -5,7 +5,7 @@ import { suites, type Suite } from '../../harnesses/lab/debian-tree.ts';
 import { Lab, placeCib } from '../../harnesses/lab/lab.ts';
 import type { LabNode, RingAtBoot } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
 import { fenceDevice, installFenceAgent, timesAsked } from '../lab/support/fence-agent.ts';
 import { awaitBootRun, clusterWasNeverStarted, deploy } from '../lab/support/site.ts';
 
@@ -51,7 +51,7 @@ async function fencings({ nodes }: Lab): Promise<number> {
   return counts.reduce((sum, count) => sum + count);
 }
 
-describe.each(inTurn(suites))('the third node of %s', suite => {
+describe.each(pickSuitesForTurn(suites))('the third node of %s', suite => {
   it('joins in time with followPeers', async () => {
     await using lab = await withoutStorageOnN3(suite, true);
     for (const node of lab.nodes) expect(await awaitBootRun(node)).toBe('active');

@@ -10,7 +10,7 @@ import { Box } from '../../harnesses/lab/box.ts';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { leftovers, tracesOf, type Traces } from '../lab/support/traces.ts';
+import { collectTraces, leftovers, type Traces } from '../lab/support/traces.ts';
 
 const systemds = [
   { suite: 'bookworm', systemd: 252, pacemaker: '2.1' },
@@ -169,7 +169,7 @@ describe('nothing is left of a lab', () => {
     const lab = await Lab.create();
     await lab.node('n1').boot();
     await lab.node('n1').waitForBoot();
-    const traces = await tracesOf(lab.box);
+    const traces = await collectTraces(lab.box);
     expect(traces.pids.length).toBeGreaterThan(5);
     expect(await leftovers(traces)).not.toEqual([]);
     await lab.down();
@@ -183,7 +183,7 @@ describe('nothing is left of a lab', () => {
     let traces: Traces;
     try {
       const [line] = (await once(createInterface({ input: owner.stdout }), 'line')) as [string];
-      traces = await tracesOf(Box.attach(Number(line)));
+      traces = await collectTraces(Box.attach(Number(line)));
       expect(traces.pids.length).toBeGreaterThan(5);
     } finally {
       owner.kill(signal);

@@ -1,21 +1,21 @@
 /** A node that is alone by mistake, on real nodes: what `muster status` says, and its remedy up to a resource that runs. */
 import { describe, expect, it } from 'vitest';
-import type { Obstacle } from '../../../src/messages/findings.ts';
+import type { ClusterObstacle } from '../../../src/messages/findings.ts';
 import { corosyncConf, quickCib } from '../../harnesses/lab/cluster-files.ts';
 import { suites, type Suite } from '../../harnesses/lab/debian-tree.ts';
 import { Lab, placeCib, type LabOptions } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
 import { conf } from '../lab/support/breaks.ts';
 import {
   awaitObstacles,
   awaitRunning,
   eventually,
-  follow,
+  followRemedy,
   installServiceAgent,
+  readStatus,
   sh,
-  statusOf,
 } from '../lab/support/resource-site.ts';
 import { deploy, upByHand } from '../lab/support/site.ts';
 import { service } from '../../support/cib-configuration.ts';
@@ -36,16 +36,16 @@ async function site(suite: Suite, nodes: number, daemons: LabOptions['daemons'] 
   return lab;
 }
 
-async function obstacleAfterUp(node: LabNode, code: string): Promise<Obstacle> {
+async function obstacleAfterUp(node: LabNode, code: string): Promise<ClusterObstacle> {
   await sh(node, 'muster up');
   const { obstacles, headline } = await awaitObstacles(node, code);
   expect(headline?.word).toBe('READY');
   return obstacles[0]!;
 }
 
-function obstacleThatSays(node: LabNode, words: string): Promise<Obstacle> {
+function obstacleThatSays(node: LabNode, words: string): Promise<ClusterObstacle> {
   return eventually(async () => {
-    const [obstacle] = (await statusOf(node)).obstacles;
+    const [obstacle] = (await readStatus(node)).obstacles;
     expect(obstacle?.message).toContain(words);
     return obstacle!;
   });
@@ -61,7 +61,7 @@ async function startPcsd(lab: Lab, ...names: readonly string[]): Promise<void> {
   await sh(lab.node('n1'), `pcs host auth ${names.join(' ')} -u hacluster -p lab`);
 }
 
-describe.each(inTurn(suites))('a node of %s', suite => {
+describe.each(pickSuitesForTurn(suites))('a node of %s', suite => {
   it('with the sample file of the package', async () => {
     await using lab = await site(suite, 2);
     const [n1, n2] = [lab.node('n1'), lab.node('n2')];
@@ -71,10 +71,10 @@ describe.each(inTurn(suites))('a node of %s', suite => {
     const obstacle = await obstacleAfterUp(n1, 'ring-loopback');
     expect(obstacle.message).toContain('sample file');
     expect((await n1.muster(['report'])).stdout).toMatch(/^READY .*, but this node forms a cluster of its own/);
-    await follow(n1, obstacle, stop);
+    await followRemedy(n1, obstacle, stop);
     await n1.write(conf, corosyncConf(2));
     await sh(n2, 'muster up');
-    await follow(n1, obstacle, 'muster up');
+    await followRemedy(n1, obstacle, 'muster up');
     await works(n1);
   });
 
@@ -85,9 +85,9 @@ describe.each(inTurn(suites))('a node of %s', suite => {
     const stopped = await obstacleThatSays(n1, 'Its cluster is stopped');
 
     await n2.write(conf, corosyncConf(2).replace('totem {', 'totem {\ninterface {\nlinknumber: 0\nmcastport: 5415\n}'));
-    await follow(n2, stopped, 'muster up');
+    await followRemedy(n2, stopped, 'muster up');
     const other = await obstacleThatSays(n2, 'uses another port');
-    await follow(n2, other, `grep -e mcastport -e _addr ${conf}`);
+    await followRemedy(n2, other, `grep -e mcastport -e _addr ${conf}`);
     await n2.write(conf, corosyncConf(2));
     await sh(n2, `${stop} && muster up`);
     await works(n1);
@@ -101,7 +101,7 @@ describe.each(inTurn(suites))('a node of %s', suite => {
     const obstacle = await obstacleAfterUp(n1, 'votes-too-high');
     expect(obstacle.remedy).toContain('remove expected_votes');
     await n1.write(conf, corosyncConf(1));
-    await follow(n1, obstacle, 'corosync-cfgtool -R && corosync-quorumtool -e 1');
+    await followRemedy(n1, obstacle, 'corosync-cfgtool -R && corosync-quorumtool -e 1');
     await works(n1);
   });
 
@@ -115,7 +115,7 @@ describe.each(inTurn(suites))('a node of %s', suite => {
     expect((await n1.muster(['explain', 'peer-silent'])).stdout).toMatch(/pcs\s+cluster\s+node\s+remove/);
     await sh(n1, 'stonith_admin --confirm n2; stonith_admin --confirm n3');
     const [obstacle] = (await awaitObstacles(n1, 'peer-fenced')).obstacles;
-    await follow(n1, obstacle!, 'corosync-quorumtool -e 1');
+    await followRemedy(n1, obstacle!, 'corosync-quorumtool -e 1');
     const remove = /pcs cluster node remove [^;]+/.exec(obstacle!.remedy)?.[0] ?? '';
     await sh(n1, remove.replace('NODE', 'n2 n3'));
     await sh(n1, `${stop} && muster up`);
@@ -131,7 +131,7 @@ describe.each(inTurn(suites))('a node of %s', suite => {
     await sh(n2, 'muster up');
     await n1.muster(['up'], { timeout: 200_000 });
 
-    const { headline } = await statusOf(n1);
+    const { headline } = await readStatus(n1);
     expect(headline?.why).toContain('[config-version-differs]');
     expect(headline?.remedy).toContain(`copy ${conf} from a working node`);
     await n1.write(conf, ofVersion(5));
@@ -156,7 +156,7 @@ describe.each(inTurn(suites))('a node of %s', suite => {
     expect(report.advice).toContain('`name:`');
     await sh(n2, /systemctl kill -s STOP[^;]+/.exec(report.advice)?.[0] ?? 'false');
     await n2.write('/etc/muster/muster.yaml', config);
-    await follow(n2, { remedy: report.advice }, 'muster up');
+    await followRemedy(n2, { remedy: report.advice }, 'muster up');
     await works(n2);
   });
 
@@ -182,7 +182,7 @@ describe.each(inTurn(suites))('a node of %s', suite => {
     expect(await sh(server, 'journalctl -u corosync-qnetd | tail')).toMatch(/certificate/i);
     await n2.heal();
     await sh(n2, 'systemctl start corosync pacemaker');
-    await follow(n1, obstacle!, 'pcs quorum device remove');
+    await followRemedy(n1, obstacle!, 'pcs quorum device remove');
     await sh(n1, add);
     await works(n1);
   });
@@ -204,7 +204,7 @@ describe.each(inTurn(suites))('a node of %s', suite => {
     await upByHand(remote, 'version: 1\nservices: [pacemaker_remote]\n');
     const { obstacles, health } = await awaitObstacles(remote, 'remote-unconnected');
     expect(health).toBe('WARNING');
-    await follow(member, obstacles[0]!, 'pcs resource cleanup n2');
+    await followRemedy(member, obstacles[0]!, 'pcs resource cleanup n2');
     await works(member);
     await awaitObstacles(remote);
   });

@@ -5,8 +5,8 @@ import type { SavedFinding } from '../../../src/engine/event.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { awaitBootRun, cluster, deploy, killPcsdSoon, readReport, serviceOf } from '../lab/support/site.ts';
-import { startsOf, story } from '../lab/support/story.ts';
+import { awaitBootRun, cluster, deploy, findService, killPcsdSoon, readReport } from '../lab/support/site.ts';
+import { countStarts, story } from '../lab/support/story.ts';
 
 /** Says at its stop what pacemaker is doing. */
 const store = (name: string) => `[Service]
@@ -153,7 +153,7 @@ describe('a node that was started by', () => {
     );
     const waiting = lab.node('n2');
     await waiting.waitForUnit('network-online.target');
-    expect(await startsOf(waiting, 'corosync.service'), await story(waiting)).toBe(0);
+    expect(await countStarts(waiting, 'corosync.service'), await story(waiting)).toBe(0);
     addressAt = Number(process.hrtime.bigint() / 1_000_000n);
     await waiting.addAddress();
     for (const { name } of oldWays) {
@@ -162,7 +162,7 @@ describe('a node that was started by', () => {
       expect((await readReport(node)).outcome, await story(node)).toBe('ready');
       const [corosync, pacemaker] = await node.units('corosync.service', 'pacemaker.service');
       expect(corosync!.activeEnter).toBeLessThanOrEqual(pacemaker!.inactiveExit);
-      expect(await startsOf(node, 'corosync.service'), await story(node)).toBe(1);
+      expect(await countStarts(node, 'corosync.service'), await story(node)).toBe(1);
     }
     const corosync = await waiting.unit('corosync.service');
     expect(corosync.inactiveExit).toBeGreaterThanOrEqual(addressAt);
@@ -224,11 +224,11 @@ describe('a node of three that was started by a site script', () => {
     expect(report.cluster?.quorate).toBe(true);
     const staggered = report.events.find(({ type }) => type === 'stack-staggered');
     expect(staggered).toMatchObject({ delay: expect.any(Number) as number });
-    expect(serviceOf(report, 'pcsd.service')).toMatchObject({
+    expect(findService(report, 'pcsd.service')).toMatchObject({
       state: 'ready',
       detail: expect.stringContaining('dlm is active here (n1)') as string,
     });
-    for (const unit of cluster) expect(serviceOf(report, unit).attempts, await story(node)).toHaveLength(1);
+    for (const unit of cluster) expect(findService(report, unit).attempts, await story(node)).toHaveLength(1);
     expect(report.findings.filter(({ severity }) => severity === 'error')).toEqual([]);
     expect(report.findings.map(({ code }) => code)).toContain('standby-left');
     await poll('the others see it', 20_000, async () =>

@@ -10,11 +10,11 @@ import {
   awaitRunning,
   configure,
   eventually,
-  follow,
+  followRemedy,
+  readStatus,
   sh,
-  statusOf,
 } from '../lab/support/resource-site.ts';
-import { addUnit, awaitBootRun, clusterWasNeverStarted, deploy, findingsOf } from '../lab/support/site.ts';
+import { addUnit, awaitBootRun, clusterWasNeverStarted, deploy, readFindings } from '../lab/support/site.ts';
 
 const file = '/etc/muster/muster.yaml';
 const emptyFile = 'version: 1\nprerequisites:\n';
@@ -68,7 +68,7 @@ async function expectCleanBoot(node: LabNode, unit: string): Promise<void> {
   await node.poweroff();
   await node.boot();
   await eventually(async () => {
-    const prerequisites = (await statusOf(node)).run?.prerequisites ?? [];
+    const prerequisites = (await readStatus(node)).run?.prerequisites ?? [];
     expect(prerequisites.filter(({ seen }) => seen !== 'met')).toMatchObject([
       { detail: expect.stringContaining(unit) },
     ]);
@@ -100,7 +100,7 @@ describe('a resource that needs something late', { timeout: 600_000 }, () => {
     expect(obstacles[0]?.message).toContain('app failed to start without it');
     await sh(node, `touch ${ready}; systemctl start ${unit}`);
     await awaitObstacles(node, 'dependency-late', 'resource-failed');
-    await follow(node, obstacles[1]!, 'pcs resource cleanup app');
+    await followRemedy(node, obstacles[1]!, 'pcs resource cleanup app');
     await awaitRunning(node, 'app');
 
     const [late] = (await awaitObstacles(node, 'dependency-late')).obstacles;
@@ -157,10 +157,10 @@ describe('a resource that needs something late', { timeout: 600_000 }, () => {
 
     const { health, obstacles } = await awaitObstacles(passive, 'dependency-missing');
     expect(health).toBe('WARNING');
-    expect((await findingsOf(passive)).map(({ code }) => code)).not.toContain('resource-not-installed');
+    expect((await readFindings(passive)).map(({ code }) => code)).not.toContain('resource-not-installed');
 
     await sh(passive, `touch ${ready}`);
-    await follow(passive, obstacles[0]!, 'systemctl start srv-vms.mount');
+    await followRemedy(passive, obstacles[0]!, 'systemctl start srv-vms.mount');
     expect((await awaitObstacles(passive)).health).toBe('OK');
     await sh(passive, 'umount /srv/vms');
     await awaitObstacles(passive, 'dependency-missing');

@@ -1,7 +1,7 @@
 /** The forecast for changes on the passive node of a real cluster. With MUSTER_PROOF=true, reboots check the labels of the changes instead. */
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Lab } from '../../harnesses/lab/lab.ts';
-import { ask, forecastOf, isAlarm, isGreen, record, type Forecast } from './support/web-cluster/answers.ts';
+import { ask, isAlarm, isGreen, readForecast, record, type Forecast } from './support/web-cluster/answers.ts';
 import { harmful, harmless, runScript, type Change } from './support/web-cluster/changes.ts';
 import { awaitHealthy, awaitSettled, reboot, webCluster } from './support/web-cluster/cluster.ts';
 import { rebootAndTakeOver, recover } from './support/web-cluster/proof.ts';
@@ -35,12 +35,12 @@ async function greenCluster(): Promise<Lab> {
 /** A doubt that one change leaves behind would hide a wrong `starts` for the next. */
 async function restoreBaseline(lab: Lab, after: string): Promise<void> {
   const n2 = lab.node('n2');
-  const leftOver = await forecastOf(n2);
+  const leftOver = await readForecast(n2);
   if (isGreen(leftOver)) return;
   await record('next-boot-changes', { label: 'baseline', name: `reboot after ${after}`, ...leftOver });
   await reboot(n2);
   await awaitHealthy(lab);
-  const rebooted = await forecastOf(n2);
+  const rebooted = await readForecast(n2);
   expect(isGreen(rebooted), `the unchanged node: ${JSON.stringify(rebooted)}`).toBe(true);
 }
 
@@ -49,7 +49,7 @@ function forecastAfter({ name, apply, undo }: Change, label: string): Promise<Fo
     const n2 = lab.node('n2');
     await runScript(n2, apply);
     await awaitSettled(lab.node('n1'));
-    const forecast = await forecastOf(n2);
+    const forecast = await readForecast(n2);
     const down = await ask(n2, 'down', '--strict', '--dry-run');
     await record('next-boot-changes', { label, name, ...forecast, down });
     await runScript(n2, undo);

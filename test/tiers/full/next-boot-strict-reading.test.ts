@@ -1,6 +1,6 @@
 /** Asks for the forecast after each of many edits on one node. The files beside this one prove forecasts by a reboot. */
 import { expect, test } from 'vitest';
-import type { NextBoot } from '../../../src/outlook/next-boot.ts';
+import type { NextBootVerdict } from '../../../src/outlook/next-boot.ts';
 import { sh } from '../lab/support/resource-site.ts';
 import { runningSite, type Manager } from './support/next-boot/site.ts';
 
@@ -54,7 +54,7 @@ test.each(Object.keys(edits) as Manager[])('the forecast follows each edit on a 
   for (const [script, says] of edits[manager]) {
     await sh(node, script);
     const { stdout } = await node.muster(['plan', '--format', 'json']);
-    const { outcome, reasons, unknown } = (JSON.parse(stdout) as { nextBoot: NextBoot }).nextBoot;
+    const { outcome, reasons, unknown } = (JSON.parse(stdout) as { nextBoot: NextBootVerdict }).nextBoot;
     expect.soft([outcome, ...reasons.map(({ message }) => message), ...unknown].join('; '), script).toMatch(says);
     await sh(node, `cd /etc; rm -r ${saved}; tar -xf /root/saved.tar`);
   }

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { service } from '../../support/cib-configuration.ts';
-import { configure, eventually, installServiceAgent, sh, statusOf } from '../lab/support/resource-site.ts';
+import { configure, eventually, installServiceAgent, readStatus, sh } from '../lab/support/resource-site.ts';
 import { awaitBootRun, deploy } from '../lab/support/site.ts';
 
 const probe = '/usr/local/bin/probe';
@@ -34,7 +34,7 @@ afterAll(() => lab.down());
 async function runsAfter(change: string): Promise<number> {
   await sh(node, `${change}; touch /run/before`);
   await eventually(async () =>
-    expect((await statusOf(node)).nextBoot).toEqual(expect.not.objectContaining({ unfinished: expect.anything() })),
+    expect((await readStatus(node)).nextBoot).toEqual(expect.not.objectContaining({ unfinished: expect.anything() })),
   );
   return Number(await sh(node, 'find /run/muster -name "answer-*" -newer /run/before | wc -l'));
 }
@@ -47,7 +47,7 @@ test('runs an agent and corosync -t only for their own inputs and for packages',
 });
 
 test('a healthy node is OK and will start, and its cache is not rewritten', async () => {
-  expect(await statusOf(node)).toMatchObject({ health: 'OK', unchecked: [], nextBoot: { unknown: [] } });
+  expect(await readStatus(node)).toMatchObject({ health: 'OK', unchecked: [], nextBoot: { unknown: [] } });
   const cache = await sh(node, 'cat /run/muster/checked.json');
   expect(await check()).not.toContain('not checked');
   expect(await sh(node, 'cat /run/muster/checked.json')).toBe(cache);

@@ -2,7 +2,7 @@
 import { describe } from 'vitest';
 import { contractSuites } from '../../harnesses/lab/debian-tree.ts';
 import { debian } from '../lab/support/families.ts';
-import { tellLifeOf } from './support/life-of-a-node.ts';
+import { testNodeLifecycle } from './support/life-of-a-node.ts';
 
 for (const suite of ['bullseye', 'bookworm-backports'] as const)
-  describe.runIf(contractSuites.includes(suite))(suite, () => tellLifeOf(debian(suite)));
+  describe.runIf(contractSuites.includes(suite))(suite, () => testNodeLifecycle(debian(suite)));

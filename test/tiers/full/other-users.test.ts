@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../harnesses/lab/poll.ts';
-import { deploy, dropIn, findingsOf, upByHand } from '../lab/support/site.ts';
+import { minTimeoutMs, poll } from '../../harnesses/lab/poll.ts';
+import { deploy, dropIn, readFindings, upByHand } from '../lab/support/site.ts';
 
 const asNobody = 'setpriv --reuid=nobody --regid=nogroup --clear-groups';
 const failing = "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'cat /root/secret; sleep 1; exit 1'\n";
@@ -25,7 +25,7 @@ afterAll(() => lab.down());
 async function expectOnlyRootSees(): Promise<void> {
   await poll(
     'root sees the line',
-    patience,
+    minTimeoutMs,
     async () => (await node.muster(['report'])).stdout.includes('hunter2'),
     500,
   );
@@ -66,7 +66,7 @@ test('a line that another user logs as corosync is no cause', async () => {
 test('plan warns of a script that another user can change', async () => {
   await sh('install -o nobody -d /srv/app; install /bin/true /srv/app/check');
   await node.write('/etc/muster/muster.yaml', 'version: 1\nprerequisites: { app: { command: [/srv/app/check] } }\n');
-  const untrusted = async () => (await findingsOf(node)).filter(({ code }) => code === 'command-untrusted');
+  const untrusted = async () => (await readFindings(node)).filter(({ code }) => code === 'command-untrusted');
   const [finding] = await untrusted();
   await sh(finding!.remedy.split('; ')[0]!);
   expect(await untrusted()).toEqual([]);

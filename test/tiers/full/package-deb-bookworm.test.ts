@@ -1,4 +1,4 @@
 import { dpkg } from '../lab/support/package-manager.ts';
-import { tellPackageStory } from '../lab/support/package-story.ts';
+import { testPackageLifecycle } from '../lab/support/package-story.ts';
 
-tellPackageStory('bookworm', dpkg);
+testPackageLifecycle('bookworm', dpkg);

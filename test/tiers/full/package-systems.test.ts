@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildPackages } from '../../../scripts/build-packages.ts';
 import { root } from '../../../scripts/packages/description.ts';
-import { currentRelease, releaseOf } from '../../../scripts/packages/release.ts';
+import { createRelease, currentRelease } from '../../../scripts/packages/release.ts';
 import { dpkg, rpm } from '../lab/support/package-manager.ts';
 import { buildSystemPackage, type RpmSystem } from '../lab/support/rpm-system.ts';
 
@@ -30,7 +30,7 @@ describe('the .rpm', () => {
   let newer = '';
 
   beforeAll(async () => {
-    [newer = ''] = await buildPackages(scratch, releaseOf('99.0.0'), ['rpm'], 'none');
+    [newer = ''] = await buildPackages(scratch, createRelease('99.0.0'), ['rpm'], 'none');
   });
 
   const dnf = (folder: string, ...argv: readonly string[]) =>

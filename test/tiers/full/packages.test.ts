@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { buildPackages } from '../../../scripts/build-packages.ts';
 import { root } from '../../../scripts/packages/description.ts';
-import { currentRelease, releaseOf } from '../../../scripts/packages/release.ts';
+import { createRelease, currentRelease } from '../../../scripts/packages/release.ts';
 
 const release = currentRelease();
 const deb = join(root, `dist/muster_${release.deb}_${release.architecture.deb}.deb`);
@@ -158,7 +158,7 @@ describe('the packages', () => {
   });
 
   it('sort a release candidate before its release', () => {
-    expect(releaseOf('1.0.0-rc.1')).toMatchObject({ deb: '1.0.0~rc.1', rpm: '1.0.0~rc.1' });
+    expect(createRelease('1.0.0-rc.1')).toMatchObject({ deb: '1.0.0~rc.1', rpm: '1.0.0~rc.1' });
     expect(() => run('dpkg', '--compare-versions', '1.0.0~rc.1', 'lt', '1.0.0')).not.toThrow();
   });
 });

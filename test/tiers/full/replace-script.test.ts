@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { untilMusterHasGoneOn, untilWaitIsRecorded } from '../lab/support/boot-phases.ts';
+import { untilTwoMoreHeartbeats, untilWaitIsRecorded } from '../lab/support/boot-phases.ts';
 import { currentPackageOnHost, dpkg } from '../lab/support/package-manager.ts';
-import { awaitBootRun, cluster, clusterWasNeverStarted, findingsOf, readReport } from '../lab/support/site.ts';
+import { awaitBootRun, cluster, clusterWasNeverStarted, readFindings, readReport } from '../lab/support/site.ts';
 import { bringUncompressed } from '../lab/support/uncompressed-deb.ts';
 import { lateMark, scriptSites, setUpSite, witness, type ScriptSite } from './support/script-sites.ts';
 
@@ -35,12 +35,12 @@ function sedCommandFor(advice: string): string {
 
 /** Follows the advice, and returns the shell command that undoes its edit. */
 async function switchScriptOff(node: LabNode): Promise<string> {
-  const { remedy = '' } = (await findingsOf(node)).find(({ code }) => code === 'autostart') ?? {};
+  const { remedy = '' } = (await readFindings(node)).find(({ code }) => code === 'autostart') ?? {};
   const [, path, line = ''] = / at (\S+):(\d+)/.exec(remedy) ?? [];
   const edit = sedCommandFor(remedy);
   if (path !== undefined) await shell(node, `cp -p ${path} /root/original; sed -i '${line}${edit}' ${path}`);
   await runPrintedCommands(node, remedy);
-  expect((await findingsOf(node)).map(({ code }) => code)).not.toContain('autostart');
+  expect((await readFindings(node)).map(({ code }) => code)).not.toContain('autostart');
   return path === undefined ? 'true' : `cp -p /root/original ${path}`;
 }
 
@@ -49,7 +49,7 @@ async function install(node: LabNode, { service, starter, port }: ScriptSite): P
   await node.execChecked(dpkg.install('/root/muster.deb'));
   expect(await shell(node, 'muster init')).toContain(starter);
   await addEntry(node, `mine: ${service}`);
-  for (const { code, remedy } of await findingsOf(node))
+  for (const { code, remedy } of await readFindings(node))
     if (code === 'listener-untested') await addEntry(node, remedy.split('`').at(-2) ?? '');
   expect(/127\.0\.0\.1:(\d+)/.exec(await node.read(file))?.[1]).toBe(port?.toString());
   expect(await shell(node, 'muster install')).toContain(starter);
@@ -60,7 +60,7 @@ async function expectWaitForLateService(node: LabNode): Promise<void> {
   await reboot(node);
   await untilWaitIsRecorded(node);
   await node.waitForUnit('pcsd.service');
-  await untilMusterHasGoneOn(node);
+  await untilTwoMoreHeartbeats(node);
   expect(await clusterWasNeverStarted(node), 'the cluster waits').toBe(true);
 
   await shell(node, `rm ${lateMark}`);

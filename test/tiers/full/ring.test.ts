@@ -4,9 +4,9 @@ import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
-import { awaitBootRun, deploy, readReport, serviceOf } from '../lab/support/site.ts';
-import { monotonic, startsOf, story } from '../lab/support/story.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
+import { awaitBootRun, deploy, findService, readReport } from '../lab/support/site.ts';
+import { countStarts, monotonic, story } from '../lab/support/story.ts';
 
 const late = 6_000;
 
@@ -35,7 +35,7 @@ const cases = [
   },
 ] as const;
 
-describe.each(inTurn(suites))('two nodes of %s whose ring addresses come 6 s late', suite => {
+describe.each(pickSuitesForTurn(suites))('two nodes of %s whose ring addresses come 6 s late', suite => {
   let lab: Lab;
   let addedAt: number;
 
@@ -57,7 +57,7 @@ describe.each(inTurn(suites))('two nodes of %s whose ring addresses come 6 s lat
   it.each(cases)('$name ($title) has started nothing by then', async ({ name, withoutAddress, before }) => {
     const node = lab.node(name);
     expect((await node.exec(['corosync', '-t'])).exitCode).toBe(withoutAddress);
-    expect(await startsOf(node, 'corosync.service'), await story(node)).toBe(0);
+    expect(await countStarts(node, 'corosync.service'), await story(node)).toBe(0);
     await poll('the journal says why', 10_000, async () => (await node.journal('muster.service')).includes(before));
   });
 
@@ -82,10 +82,10 @@ describe.each(inTurn(suites))('two nodes of %s whose ring addresses come 6 s lat
 
     it('starts corosync once, after the address is there, and soon', async () => {
       const corosync = await node.unit('corosync.service');
-      expect(await startsOf(node, 'corosync.service'), await story(node)).toBe(1);
+      expect(await countStarts(node, 'corosync.service'), await story(node)).toBe(1);
       expect(corosync.inactiveExit).toBeGreaterThan(addedAt);
       expect(corosync.inactiveExit).toBeLessThan(addedAt + 4_000);
-      expect(serviceOf(report, 'corosync.service').attempts).toHaveLength(1);
+      expect(findService(report, 'corosync.service').attempts).toHaveLength(1);
     });
 
     it('has no failed unit and no failed start in its journal', async () => {

@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Lab } from '../../harnesses/lab/lab.ts';
 import { sh } from '../lab/support/resource-site.ts';
-import { forecastOf, isGreen, record } from './support/web-cluster/answers.ts';
+import { isGreen, readForecast, record } from './support/web-cluster/answers.ts';
 import { awaitHealthy, awaitSettled, reboot, serves, webCluster } from './support/web-cluster/cluster.ts';
 
 let lab: Lab;
@@ -24,7 +24,7 @@ async function administer(script: string, ...effects: readonly RegExp[]): Promis
 
 async function expectGreen(name: string): Promise<void> {
   for (const node of lab.nodes) {
-    const forecast = await forecastOf(node);
+    const forecast = await readForecast(node);
     await record('routine-operations', { name, node: node.name, ...forecast });
     expect.soft(isGreen(forecast), `${node.name}: ${JSON.stringify(forecast)}`).toBe(true);
   }

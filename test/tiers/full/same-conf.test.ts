@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { deploy, findingsOf } from '../lab/support/site.ts';
+import { deploy, readFindings } from '../lab/support/site.ts';
 
 const confPath = '/etc/corosync/corosync.conf';
 
@@ -27,7 +27,7 @@ describe.each(suites)('two nodes with the pcs of %s', suite => {
   afterAll(() => lab.down());
 
   const found = async () =>
-    (await findingsOf(node)).filter(({ code }) => code !== 'not-at-boot').map(({ code, message }) => [code, message]);
+    (await readFindings(node)).filter(({ code }) => code !== 'not-at-boot').map(({ code, message }) => [code, message]);
 
   it('are not compared where pcs may not ask the other', async () => {
     expect(await found()).toEqual([]);

@@ -2,19 +2,19 @@
 import { describe, expect, test } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../harnesses/lab/poll.ts';
-import { bootHasEnded, bootWaits, phases, untilMusterHasGoneOn, type Phase } from '../lab/support/boot-phases.ts';
+import { minTimeoutMs, poll } from '../../harnesses/lab/poll.ts';
+import { bootHasEnded, bootWaits, phases, untilTwoMoreHeartbeats, type Phase } from '../lab/support/boot-phases.ts';
 import {
   addUnit,
   awaitBootRun,
   clusterWasNeverStarted,
   deploy,
   dropIn,
-  findingsOf,
+  findService,
+  readFindings,
   readReport,
-  serviceOf,
 } from '../lab/support/site.ts';
-import { startsOf } from '../lab/support/story.ts';
+import { countStarts } from '../lab/support/story.ts';
 import { expectStartsAfter, it, provideData, untilMusterWaits } from '../node/support/gated-node.ts';
 
 const store = 'store.service';
@@ -29,7 +29,7 @@ async function bootWith(node: LabNode, { fields }: Phase, entry = store): Promis
 }
 
 async function expectClusterWaits(node: LabNode): Promise<void> {
-  await untilMusterHasGoneOn(node);
+  await untilTwoMoreHeartbeats(node);
   expect(await clusterWasNeverStarted(node), 'the cluster waits').toBe(true);
 }
 
@@ -54,11 +54,11 @@ describe('a service that runs on demand', () => {
     await node.systemctl('daemon-reload');
     await provideData(node);
     await expectReady(node);
-    expect((await findingsOf(node)).map(({ code }) => code)).toContain('on-demand');
+    expect((await readFindings(node)).map(({ code }) => code)).toContain('on-demand');
 
     await node.systemctl('stop', 'corosync');
     expect(await node.muster(['up'])).toMatchObject({ exitCode: 0 });
-    expect(await startsOf(node, store)).toBe(1);
+    expect(await countStarts(node, store)).toBe(1);
   });
 
   it.concurrent('is unmet after a stop, until somebody starts it', async ({ node }) => {
@@ -91,7 +91,7 @@ describe('a service that depends on the parked cluster', () => {
     await expectClusterWaits(node);
     await provideData(node);
     await expectReady(node);
-    expect(await startsOf(node, store)).toBe(1);
+    expect(await countStarts(node, store)).toBe(1);
 
     await node.systemctl('stop', 'corosync');
     await node.waitForUnit(store, 'inactive');
@@ -121,7 +121,7 @@ describe('a service that depends on the parked cluster', () => {
     await expectClusterWaits(node);
     await provideData(node);
     await expectReady(node);
-    expect(await startsOf(node, store)).toBe(1);
+    expect(await countStarts(node, store)).toBe(1);
   });
 
   /** A prerequisite after multi-user.target makes muster park in spite of a bound service. */
@@ -177,7 +177,7 @@ describe('a service that requests pacemaker itself', () => {
         await bootWith(node, phase);
         expect(await awaitBootRun(node)).toBe('active');
         await node.waitForUnit(store);
-        expect(await startsOf(node, store)).toBe(1);
+        expect(await countStarts(node, store)).toBe(1);
       });
 
   it.concurrent('by Wants= is started without the cluster', async ({ node }) => {
@@ -212,9 +212,9 @@ it('a service that keeps crashing does not count, and the check warns of it', as
     `[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=${command}\nRestart=always\nRestartSec=1\n`,
   );
   await bootWith(node, bootHasEnded);
-  await poll('it has crashed', patience, async () => (await node.unit(store)).restarts > 0);
+  await poll('it has crashed', minTimeoutMs, async () => (await node.unit(store)).restarts > 0);
   await provideData(node);
-  await poll('it keeps crashing', patience, async () => (await node.unit(store)).restarts > 4);
+  await poll('it keeps crashing', minTimeoutMs, async () => (await node.unit(store)).restarts > 4);
   await expectClusterWaits(node);
   await node.write('/run/repaired', '');
   await expectReady(node);
@@ -223,7 +223,7 @@ it('a service that keeps crashing does not count, and the check warns of it', as
   const { exitCode, stdout } = await node.muster(['status', '--check']);
   expect(stdout).toContain('store.service keeps crashing');
   expect(exitCode).toBe(1);
-  expect((await findingsOf(node)).map(({ code }) => code)).toContain('crash-loop');
+  expect((await readFindings(node)).map(({ code }) => code)).toContain('crash-loop');
 });
 
 test('with two nodes, plan says that a required entry can keep both down, and its way out ends the note', async () => {
@@ -231,7 +231,7 @@ test('with two nodes, plan says that a required entry can keep both down, and it
   const node = lab.node('n1');
   const codesWith = async (entry: string): Promise<string[]> => {
     await node.write('/etc/muster/muster.yaml', `version: 1\nprerequisites: [${entry}]\n`);
-    return (await findingsOf(node)).map(({ code }) => code);
+    return (await readFindings(node)).map(({ code }) => code);
   };
   await node.boot();
   await node.waitForBoot();
@@ -261,7 +261,7 @@ test('a service after pacemaker waits for a resource, and gets its attempts', as
 
   await poll(
     'muster misses the resource',
-    patience,
+    minTimeoutMs,
     async () => (await node.muster(['status'])).stdout.includes('does not exist'),
     500,
   );
@@ -269,6 +269,6 @@ test('a service after pacemaker waits for a resource, and gets its attempts', as
   await node.execChecked(['cibadmin', '--create', '--scope', 'resources', '--xml-text', resource]);
   await expectReady(node);
   await expectStartsAfter(node, 'api.service', 'backend.service');
-  expect(await startsOf(node, 'api.service')).toBe(2);
-  expect(serviceOf(await readReport(node), 'api.service').attempts).toHaveLength(2);
+  expect(await countStarts(node, 'api.service')).toBe(2);
+  expect(findService(await readReport(node), 'api.service').attempts).toHaveLength(2);
 });

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Finding } from '../../../src/messages/findings.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
-import { addUnit, awaitBootRun, cluster, findingsOf, killPcsdSoon } from '../lab/support/site.ts';
+import { addUnit, awaitBootRun, cluster, killPcsdSoon, readFindings } from '../lab/support/site.ts';
 
 const script = `#!/bin/sh
 until [ -e /run/store ]; do sleep 0.2; done
@@ -17,7 +17,7 @@ let lab: Lab;
 let node: LabNode;
 
 const shell = (text: string): Promise<string> => node.execChecked(['sh', '-ec', text]);
-const autostart = async (): Promise<Finding[]> => (await findingsOf(node)).filter(({ code }) => code === 'autostart');
+const autostart = async (): Promise<Finding[]> => (await readFindings(node)).filter(({ code }) => code === 'autostart');
 const links = (): Promise<string> => shell('find /etc/systemd/system -type l | sort');
 const follow = (advice = ''): Promise<string> =>
   shell(advice.match(/(?<=: )systemctl [^;\n]+/g)?.join('\n') ?? 'false');

@@ -1,6 +1,6 @@
 /** What muster says of real agents on an active and a passive node, and what asking them leaves behind. */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import type { NextBoot } from '../../../src/outlook/next-boot.ts';
+import type { NextBootVerdict } from '../../../src/outlook/next-boot.ts';
 import { primitive } from '../../checks/support/cib.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
@@ -81,8 +81,9 @@ beforeAll(async () => {
 });
 afterAll(() => lab.down());
 
-async function forecastOf(node: LabNode): Promise<NextBoot> {
-  return (JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { nextBoot: NextBoot }).nextBoot;
+async function forecastOf(node: LabNode): Promise<NextBootVerdict> {
+  return (JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { nextBoot: NextBootVerdict })
+    .nextBoot;
 }
 
 async function change(node: LabNode, script: string, undo: string): Promise<void> {

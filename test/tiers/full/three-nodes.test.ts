@@ -4,9 +4,9 @@ import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab, placeCib } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
-import { deploy, serviceOf, upByHand } from '../lab/support/site.ts';
-import { startsOf, story } from '../lab/support/story.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
+import { deploy, findService, upByHand } from '../lab/support/site.ts';
+import { countStarts, story } from '../lab/support/story.ts';
 
 const config = 'version: 1\n';
 const asksForQuorum = `version: 1
@@ -15,7 +15,7 @@ services: [{ unit: corosync, readyTimeout: 3s }, pacemaker, pcsd]
 `;
 
 /** One after the other, on the same three nodes: each is what the one before left. Nothing waits for all here. */
-describe.each(inTurn(suites))('three nodes of %s', suite => {
+describe.each(pickSuitesForTurn(suites))('three nodes of %s', suite => {
   let lab: Lab;
   let n1: LabNode;
   let n2: LabNode;
@@ -55,10 +55,10 @@ describe.each(inTurn(suites))('three nodes of %s', suite => {
       outcome: 'ready',
       cluster: { quorate: false, waitForAll: false, dc: 'n1' },
     });
-    expect(serviceOf(report, 'corosync.service').detail).toBe('in the membership (1 node), not quorate');
-    expect(serviceOf(report, 'pacemaker.service').detail).toMatch(/^node n1 is online/);
+    expect(findService(report, 'corosync.service').detail).toBe('in the membership (1 node), not quorate');
+    expect(findService(report, 'pacemaker.service').detail).toMatch(/^node n1 is online/);
     expect(report.diagnosis).toBeNull();
-    expect(await startsOf(n1, 'corosync.service')).toBe(1);
+    expect(await countStarts(n1, 'corosync.service')).toBe(1);
   });
 
   it('the first one, when quorum is required: reports that no peer is there', async () => {
@@ -68,13 +68,13 @@ describe.each(inTurn(suites))('three nodes of %s', suite => {
       /^corosync\.service does not work, because .*in the membership \(1 node\), not quorate$/,
     );
     expect(report.diagnosis?.cause?.code, details).toBe('peers-unreachable');
-    expect(await startsOf(n1, 'corosync.service')).toBe(1);
+    expect(await countStarts(n1, 'corosync.service')).toBe(1);
   });
 
   it('the second one brings the quorum', async () => {
     const { report, details } = await up(n2, asksForQuorum.replace('3s', '30s'));
     expect(report, details).toMatchObject({ outcome: 'ready', cluster: { quorate: true, dc: await dcOf(n1) } });
-    expect(serviceOf(report, 'corosync.service').detail).toBe('in the membership (2 nodes), quorate');
+    expect(findService(report, 'corosync.service').detail).toBe('in the membership (2 nodes), quorate');
     const first = await up(n1);
     expect(first.report, first.details).toMatchObject({ outcome: 'ready', cluster: { quorate: true } });
   });
@@ -83,8 +83,8 @@ describe.each(inTurn(suites))('three nodes of %s', suite => {
     const { report, details } = await up(n3);
     const dc = await dcOf(n1);
     expect(report, details).toMatchObject({ outcome: 'ready', cluster: { quorate: true, dc } });
-    expect(serviceOf(report, 'corosync.service').detail).toBe('in the membership (3 nodes), quorate');
-    expect(serviceOf(report, 'pacemaker.service').detail).toBe(`node n3 is online; DC is ${dc}`);
+    expect(findService(report, 'corosync.service').detail).toBe('in the membership (3 nodes), quorate');
+    expect(findService(report, 'pacemaker.service').detail).toBe(`node n3 is online; DC is ${dc}`);
   });
 
   it('two survivors are ready and quorate; a single survivor is ready without quorum', async () => {
@@ -99,8 +99,8 @@ describe.each(inTurn(suites))('three nodes of %s', suite => {
       outcome: 'ready',
       cluster: { quorate: false, waitForAll: false },
     });
-    expect(serviceOf(last.report, 'pacemaker.service').detail).toMatch(/^node n3 is online/);
-    expect(await startsOf(n3, 'corosync.service')).toBe(1);
+    expect(findService(last.report, 'pacemaker.service').detail).toMatch(/^node n3 is online/);
+    expect(await countStarts(n3, 'corosync.service')).toBe(1);
   });
 
   it('one that comes back joins the last one: quorate again', async () => {
@@ -108,6 +108,6 @@ describe.each(inTurn(suites))('three nodes of %s', suite => {
     await n1.waitForBoot();
     const { report, details } = await up(n1);
     expect(report, details).toMatchObject({ outcome: 'ready', cluster: { quorate: true } });
-    expect(serviceOf(report, 'corosync.service').detail).toBe('in the membership (2 nodes), quorate');
+    expect(findService(report, 'corosync.service').detail).toBe('in the membership (2 nodes), quorate');
   });
 });

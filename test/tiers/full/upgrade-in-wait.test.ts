@@ -10,7 +10,7 @@ import {
   type ReleasedVersion,
 } from '../lab/support/released-packages.ts';
 import { awaitBootRun } from '../lab/support/site.ts';
-import { startsOf } from '../lab/support/story.ts';
+import { countStarts } from '../lab/support/story.ts';
 import { bringUncompressed } from '../lab/support/uncompressed-deb.ts';
 import {
   addSiteUnits,
@@ -31,7 +31,7 @@ import {
   expectWaitGoesOn,
   needsData,
   signalMain,
-  untilNextAttempt,
+  untilNextInvocation,
 } from '../node/support/waiting-node.ts';
 
 interface Wait extends Phase {
@@ -92,7 +92,7 @@ describe.each(waits)('an upgrade of $version $when', wait => {
   it.concurrent('lets the new program start all in order at the next invocation', async ({ node }) => {
     await upgradeInWait(node, wait);
     await signalMain(node, 'muster.service', 'KILL');
-    await untilNextAttempt(node);
+    await untilNextInvocation(node);
     await expectWaitGoesOn(node);
     await expectOrderKept(node);
     expect(await untilFallbackHasEnded(node)).toMatchObject({ result: 'success' });
@@ -129,6 +129,6 @@ describe.each(versionsWithGate)('an upgrade while %s holds the node', version =>
       await expectLeftDown(node);
       await node.execChecked(command.split(' '));
       for (const unit of dependants) await expectStartsAfter(node, unit, 'pacemaker.service');
-      expect(await startsOf(node, follower)).toBe(1);
+      expect(await countStarts(node, follower)).toBe(1);
     });
 });

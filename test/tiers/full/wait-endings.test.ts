@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../harnesses/lab/poll.ts';
 import { phases, untilWaitIsRecorded } from '../lab/support/boot-phases.ts';
 import { awaitBootRun, deploy } from '../lab/support/site.ts';
 
@@ -12,7 +12,7 @@ describe('what muster says of a wait', () => {
   const runMuster = async (...args: string[]): Promise<string> =>
     (await node.muster(args)).stdout.replaceAll(/\s+/g, ' ');
   const untilStatus = (words: RegExp): Promise<boolean> =>
-    poll(`the status matches ${words.source}`, patience, async () => words.test(await runMuster('status')));
+    poll(`the status matches ${words.source}`, minTimeoutMs, async () => words.test(await runMuster('status')));
 
   async function boot(fields: string): Promise<void> {
     const entries = 'prerequisites: { store: { path: /srv/store }, etc: { path: /etc } }';
@@ -52,9 +52,9 @@ describe('what muster says of a wait', () => {
 
   it('does not report a second invocation as a wait of minutes', async () => {
     await boot('deadline: 3s\n');
-    await poll('muster tries again', patience, async () => (await node.unit('muster.service')).restarts > 0);
+    await poll('muster tries again', minTimeoutMs, async () => (await node.unit('muster.service')).restarts > 0);
     await node.write('/srv/store', '');
-    await node.waitForUnit('muster.service', 'active', patience);
+    await node.waitForUnit('muster.service', 'active', minTimeoutMs);
     expect(await runMuster('status')).toContain('until: store was met');
     expect(await runMuster('plan', '--format', 'json')).not.toContain('waited minutes');
   });

@@ -3,8 +3,8 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
-import { deploy, serviceOf, upByHand } from './support/site.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
+import { deploy, findService, upByHand } from './support/site.ts';
 import { story } from './support/story.ts';
 
 const config = `version: 1
@@ -39,7 +39,7 @@ const rule = `<rsc_location id="app-not-degraded" rsc="app"><rule id="app-rule" 
 const preferred = '<rsc_location id="app-rather-n1" rsc="app" node="n1" score="100"/>';
 
 /** One after the other, on the same two nodes: each is what the one before left. */
-describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
+describe.each(pickSuitesForTurn(suites))('two nodes of %s that publish', suite => {
   let lab: Lab;
   let n1: LabNode;
   let n2: LabNode;
@@ -157,7 +157,7 @@ describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
       const started = await up(n1, waiting);
       expect(started.report, started.details).toMatchObject({ outcome: 'ready', cluster: { standby: false } });
       expect(started.report.findings.map(({ code }) => code)).toContain('standby-left');
-      expect(serviceOf(started.report, 'pcsd.service').detail).toMatch(/^app is active on n[12]$/);
+      expect(findService(started.report, 'pcsd.service').detail).toMatch(/^app is active on n[12]$/);
       await runsOn(n1, n2);
     },
   );
@@ -165,7 +165,7 @@ describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
   it.runIf(isFull)('a service after pacemaker is ready when the resource is active here', async () => {
     const { report, details } = await up(n1, config.replace('- pcsd', '- { unit: pcsd, ready: { resource: app } }'));
     expect(report, details).toMatchObject({ outcome: 'ready' });
-    expect(serviceOf(report, 'pcsd.service').detail).toBe('app is active here (n1)');
+    expect(findService(report, 'pcsd.service').detail).toBe('app is active here (n1)');
   });
 
   it.runIf(isFull)('an ineffective standby: leave is reported, and the run is still ready', async () => {

@@ -4,7 +4,7 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { breaks } from './support/breaks.ts';
-import { deploy, dropIn, killCluster, serviceOf, upByHand } from './support/site.ts';
+import { deploy, dropIn, findService, killCluster, upByHand } from './support/site.ts';
 import { story } from './support/story.ts';
 
 /** corosync fails by itself here, and not already in muster's own look at its file. */
@@ -105,11 +105,11 @@ describe.each(suites)('what keeps the stack of a %s node from coming up', suite 
     expect(report.findings.map(({ code }) => code)).toContain('quorum-provider');
     expect(report.diagnosis?.cause?.code, details).toBe('quorum-provider-missing');
     expect(report.advice).toMatch(/corosync_votequorum.*; then: systemctl stop pacemaker corosync && muster up$/);
-    const corosync = serviceOf(report, 'corosync.service');
+    const corosync = findService(report, 'corosync.service');
     expect(corosync.detail, details).toMatch(/^it cannot become ready: corosync runs without votequorum/);
     const failed = report.events.find(event => event.type === 'service-failed' && event.unit === 'corosync.service');
     expect((failed?.at ?? Infinity) - (corosync.activeMs ?? 0), details).toBeLessThan(10_000);
-    expect(serviceOf(report, 'pacemaker.service')).toMatchObject({ state: 'active' });
+    expect(findService(report, 'pacemaker.service')).toMatchObject({ state: 'active' });
   });
 
   it('a corosync that hangs (SIGSTOP): its tools are given up, and the run ends', async () => {

@@ -3,7 +3,7 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
 import { deploy } from './support/site.ts';
 import { story } from './support/story.ts';
 
@@ -24,7 +24,7 @@ esac
 const resources = `<primitive id="slow" class="ocf" provider="lab" type="slow"/>`;
 const onlyOnFirst = `<rsc_location id="where" rsc="slow" node="n1" score="100"/>`;
 
-describe.each(inTurn(suites))('muster down on a cluster of three, %s', suite => {
+describe.each(pickSuitesForTurn(suites))('muster down on a cluster of three, %s', suite => {
   let lab: Lab;
   const node = (name: string) => lab.node(name);
   const down = (member: LabNode, ...options: string[]) => member.muster(['down', ...options], { timeout: 120_000 });

@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { Outcome, RunEvent } from '../../../src/engine/event.ts';
+import type { RunEvent, RunOutcome } from '../../../src/engine/event.ts';
 import { withDefects } from '../../engine/support/defects.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { HandRun } from './support/hand-run.ts';
-import { cluster, deploy, dropIn, killCluster, readReport, serviceOf } from './support/site.ts';
-import { startsOf } from './support/story.ts';
+import { ManualRun } from './support/hand-run.ts';
+import { cluster, deploy, dropIn, findService, killCluster, readReport } from './support/site.ts';
+import { countStarts } from './support/story.ts';
 
 const quickly = 'attempts: 2, backoff: { initial: 100ms }, readyTimeout: 8s';
 const config = `version: 1
@@ -29,7 +29,7 @@ interface Fault {
   readonly at?: { readonly type: RunEvent['type']; readonly unit: string };
   readonly strike?: string;
   readonly restore?: string;
-  readonly outcome: Outcome;
+  readonly outcome: RunOutcome;
   readonly exitCode: number;
   readonly reason: RegExp;
   readonly advice?: RegExp;
@@ -144,7 +144,7 @@ describe('a fault on the node', () => {
   let restore: string | undefined;
 
   const units = (fault: Fault) => cluster.slice(0, fault.states.length);
-  const starts = (fault: Fault) => Promise.all(units(fault).map(unit => startsOf(node, unit)));
+  const starts = (fault: Fault) => Promise.all(units(fault).map(unit => countStarts(node, unit)));
   const states = async (fault: Fault) => (await node.units(...units(fault))).map(({ activeState }) => activeState);
   const shell = (script: string) => node.exec(['sh', '-c', script], { timeout: 60_000 });
 
@@ -159,7 +159,7 @@ describe('a fault on the node', () => {
     await node.waitForBoot();
   });
   afterEach(async () => {
-    await HandRun.endAll(node);
+    await ManualRun.endAll(node);
     await shell(`${killCluster}; systemctl stop pcsd; systemctl reset-failed`);
     if (restore !== undefined) await shell(restore);
     restore = undefined;
@@ -171,7 +171,7 @@ describe('a fault on the node', () => {
     const before = await starts(fault);
     await node.write('/etc/muster/muster.yaml', fault.config ?? config);
     if (fault.arrange !== undefined) await shell(fault.arrange);
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     if (fault.at !== undefined) {
       await run.until(fault.at.type, { unit: fault.at.unit });
       await shell(fault.strike ?? 'true');
@@ -187,7 +187,7 @@ describe('a fault on the node', () => {
     if (fault.advice !== undefined) expect(report.advice).toMatch(fault.advice);
     expect(found, story).toEqual(fault.states);
     // Neither muster nor systemd started more than the report has.
-    const attempts = units(fault).map(unit => serviceOf(report, unit).attempts.length);
+    const attempts = units(fault).map(unit => findService(report, unit).attempts.length);
     expect(
       after.map((count, index) => count - (before[index] ?? 0)),
       story,

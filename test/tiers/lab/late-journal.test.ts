@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
 import { deploy, upByHand } from './support/site.ts';
 
 const config = 'version: 1\nimplicit: false\nservices: [{ unit: corosync, attempts: 1 }, pacemaker]\n';
@@ -18,7 +18,7 @@ ExecStart=sh -c '! ${logs} Opening device /dev/sbd failed'
 RequiredBy=corosync.service
 `;
 
-describe.each(inTurn(suites))('the late journal of %s hides no cause', suite => {
+describe.each(pickSuitesForTurn(suites))('the late journal of %s hides no cause', suite => {
   it.each([
     ['on standard output', 'echo'],
     ['by syslog', 'logger -t sbd'],

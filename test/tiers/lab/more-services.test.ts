@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { deploy, readReport, serviceOf } from './support/site.ts';
+import { deploy, findService, readReport } from './support/site.ts';
 
 const exporter = "[Service]\nExecStart=/bin/sh -c 'sleep 2; exec nc -l -k 127.0.0.1 9664'\n";
 const config = (app: string) => `version: 1
@@ -38,7 +38,7 @@ describe('additional services on a real node', () => {
     const { exitCode, stderr } = await node.muster(['up']);
     expect(exitCode, stderr).toBe(0);
     const report = await readReport(node);
-    const extra = serviceOf(report, 'exporter.service');
+    const extra = findService(report, 'exporter.service');
     expect(extra.state).toBe('ready');
     expect(extra.readyMs! - extra.activeMs!).toBeGreaterThan(1500);
     const [pacemaker, after] = await node.units('pacemaker.service', 'exporter.service');

@@ -1,17 +1,17 @@
 /** muster predicts the next boot of a changed node, the node reboots, and the test compares. */
 import { describe, expect, it } from 'vitest';
-import type { NextBoot } from '../../../src/outlook/next-boot.ts';
-import { afterStart } from '../../../src/outlook/units.ts';
+import type { NextBootVerdict } from '../../../src/outlook/next-boot.ts';
+import { serviceStartGraceMs } from '../../../src/outlook/units.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../harnesses/lab/poll.ts';
 import { harmful, harmless, type Change } from './support/next-boot/changes.ts';
 import { file, reboot, setUpSite } from './support/next-boot/site.ts';
 import { monotonic } from './support/story.ts';
 
 interface Played {
-  readonly nextBoot: NextBoot;
+  readonly nextBoot: NextBootVerdict;
   /** The line of `muster status --check`. */
   readonly check: string;
   readonly cameBack: boolean;
@@ -25,14 +25,16 @@ async function play({ script, isOfDaemons, boots = 1 }: Change, deadline: string
   const node = lab.node('n1');
   await setUpSite(node);
   await node.boot();
-  await node.waitForUnit('muster.service', 'active', patience);
-  await node.waitForBoot(patience);
+  await node.waitForUnit('muster.service', 'active', minTimeoutMs);
+  await node.waitForBoot(minTimeoutMs);
   // muster takes what appears just after the start of a service for the work of that service.
   const bootedAt = monotonic();
-  await poll('the boot is past', patience, () => monotonic() > bootedAt + afterStart);
+  await poll('the boot is past', minTimeoutMs, () => monotonic() > bootedAt + serviceStartGraceMs);
 
   await node.execChecked(['sh', '-ec', script]);
-  const { nextBoot } = JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { nextBoot: NextBoot };
+  const { nextBoot } = JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as {
+    nextBoot: NextBootVerdict;
+  };
   const check = (await node.muster(['status', '--check'])).stdout;
 
   await node.execChecked(['sed', '-i', `s/^deadline:.*/deadline: ${deadline}/`, file]);
@@ -46,7 +48,7 @@ async function play({ script, isOfDaemons, boots = 1 }: Change, deadline: string
 
 /** False once the boot has ended and muster has either ended too, or has waited in vain for a whole attempt. */
 async function comesBack(node: LabNode): Promise<boolean> {
-  await node.waitForBoot(patience);
+  await node.waitForBoot(minTimeoutMs);
   const decide = async (): Promise<'up' | 'down' | false> => {
     const [muster, pacemaker] = await node.units('muster.service', 'pacemaker.service');
     if (pacemaker?.activeState === 'active') return 'up';
@@ -54,7 +56,7 @@ async function comesBack(node: LabNode): Promise<boolean> {
     // On a busy machine the first attempt may end before everything is there.
     return muster.restarts > 0 && (await node.muster(['check'])).exitCode !== 0 && 'down';
   };
-  return (await poll('the boot is decided', patience, decide, 500)) === 'up';
+  return (await poll('the boot is decided', minTimeoutMs, decide, 500)) === 'up';
 }
 
 const chosen = <Row extends Change>(rows: readonly Row[]): Row[] => rows.filter(({ quick }) => isFull || quick);

@@ -6,9 +6,9 @@ import { contractSuites, isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
 import { enableFencing, endFencing, installFenceAgent } from './support/fence-agent.ts';
-import { awaitBootRun, deploy, findingsOf, readReport } from './support/site.ts';
+import { awaitBootRun, deploy, readFindings, readReport } from './support/site.ts';
 
 const firewall = 'ipproto 17 dport 5405 blackhole';
 const sh = (node: LabNode, script: string) => node.execChecked(['sh', '-ec', script], { timeout: 120_000 });
@@ -46,7 +46,7 @@ async function works(node: LabNode, warning = ''): Promise<void> {
   expect((await has(node, warning)) === '').toBe(warning === '');
 }
 
-describe.each(inTurn(contractSuites))('two nodes of %s that are READY', suite => {
+describe.each(pickSuitesForTurn(contractSuites))('two nodes of %s that are READY', suite => {
   let lab: Lab;
   let n1: LabNode;
   let n2: LabNode;
@@ -85,7 +85,7 @@ describe.each(inTurn(contractSuites))('two nodes of %s that are READY', suite =>
     await sh(n1, '! cat /dev/zero >/mnt/big; crm_attribute -n kept -v yes');
     await poll('the write fails', 60_000, async () => (await n1.journal()).includes('disk writes after'), 200);
     expect((await n1.muster(['up'])).stdout).toMatch(/^READY .*, but \/var\/lib\/pacemaker is full/);
-    expect((await findingsOf(n1)).map(({ code }) => code)).toContain('disk-full');
+    expect((await readFindings(n1)).map(({ code }) => code)).toContain('disk-full');
     await sh(n1, 'rm /mnt/big');
     await follow(
       n1,
@@ -137,7 +137,7 @@ describe.each(inTurn(contractSuites))('two nodes of %s that are READY', suite =>
   });
 });
 
-it.runIf(isFull).each(inTurn(contractSuites))(
+it.runIf(isFull).each(pickSuitesForTurn(contractSuites))(
   'both nodes of %s name the fencing of one that is online',
   async suite => {
     await using lab = await Lab.create({ nodes: 2, suite, daemons: 'dummy-pcsd' });

@@ -3,7 +3,7 @@ import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { deploy, readReport } from './support/site.ts';
-import { entries, story, type Entry } from './support/story.ts';
+import { readJournalEntries, story, type Entry } from './support/story.ts';
 
 const config = `version: 1
 prerequisites:
@@ -68,7 +68,7 @@ describe('a node that is powered off', () => {
 
 /** What systemd tells of the units of the cluster: any word of theirs means that somebody asked for them. */
 async function startedUnits(node: LabNode): Promise<string[]> {
-  const units = new Set((await entries(node, '_PID=1')).map(({ unit }) => unit));
+  const units = new Set((await readJournalEntries(node, '_PID=1')).map(({ unit }) => unit));
   return ['corosync.service', 'pacemaker.service', 'pcsd.service'].filter(unit => units.has(unit));
 }
 
@@ -77,7 +77,7 @@ async function describeNode(node: LabNode): Promise<string> {
 }
 
 async function fromMuster(node: LabNode): Promise<Entry[]> {
-  return await entries(node, 'SYSLOG_IDENTIFIER=muster');
+  return await readJournalEntries(node, 'SYSLOG_IDENTIFIER=muster');
 }
 
 async function waitForLine(node: LabNode, pattern: RegExp): Promise<void> {

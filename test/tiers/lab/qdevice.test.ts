@@ -4,7 +4,7 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
 import { deploy } from './support/site.ts';
 import { story } from './support/story.ts';
 
@@ -21,7 +21,7 @@ interface ServiceReport {
   readonly requestedMs: number;
 }
 
-describe.each(inTurn(suites))('two nodes with a quorum device on a third, %s', suite => {
+describe.each(pickSuitesForTurn(suites))('two nodes with a quorum device on a third, %s', suite => {
   let lab: Lab;
   let node: LabNode;
   const up = async () => {

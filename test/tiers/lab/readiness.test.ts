@@ -3,8 +3,8 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { deploy, serviceOf, upByHand } from './support/site.ts';
-import { startsOf, story } from './support/story.ts';
+import { deploy, findService, upByHand } from './support/site.ts';
+import { countStarts, story } from './support/story.ts';
 
 const config = 'version: 1\n';
 const conf = '/etc/corosync/corosync.conf';
@@ -38,8 +38,8 @@ describe.each(suites)('two nodes of %s', suite => {
     const { report, details } = await up(n1);
     expect(report, details).toMatchObject({ outcome: 'ready', cluster: { quorate: false, waitForAll: true } });
     expect(report.diagnosis).toBeNull();
-    expect(serviceOf(report, 'pacemaker.service').detail).toMatch(/^node alpha is online/);
-    expect(await startsOf(n1, 'corosync.service')).toBe(1);
+    expect(findService(report, 'pacemaker.service').detail).toMatch(/^node alpha is online/);
+    expect(await countStarts(n1, 'corosync.service')).toBe(1);
   });
 
   it('the second one joins: ready and quorate', async () => {
@@ -67,7 +67,7 @@ describe.each(suites)('two nodes of %s', suite => {
     );
     const { report, details } = await up(n2);
     expect(report, details).toMatchObject({ outcome: 'ready' });
-    expect(serviceOf(report, 'corosync.service').detail).toMatch(/^in the membership \(1 node\)/);
+    expect(findService(report, 'corosync.service').detail).toMatch(/^in the membership \(1 node\)/);
   });
 });
 

@@ -3,14 +3,14 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
 import { deploy } from './support/site.ts';
 import { story } from './support/story.ts';
 
 const shell = (node: LabNode, script: string) => node.execChecked(['sh', '-c', script]);
 const controld = '/usr/lib/pacemaker/pacemaker-controld';
 
-describe.each(inTurn(suites))('recovery by hand on one of two nodes, %s', suite => {
+describe.each(pickSuitesForTurn(suites))('recovery by hand on one of two nodes, %s', suite => {
   let lab: Lab;
   let node: LabNode;
   const up = (...options: string[]) => node.muster(['up', ...options], { timeout: 200_000 });

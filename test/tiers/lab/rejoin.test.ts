@@ -4,9 +4,9 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
 import { awaitBootRun, killPcsdSoon, readReport } from './support/site.ts';
-import { startsOf, story } from './support/story.ts';
+import { countStarts, story } from './support/story.ts';
 
 const hold = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n';
 const folder = '/var/lib/muster/guard';
@@ -46,7 +46,7 @@ async function waitForOutcome(node: LabNode, outcome: string): Promise<void> {
   );
 }
 
-describe.each(inTurn(suites))('a node with afterUncleanShutdown: hold on %s', suite => {
+describe.each(pickSuitesForTurn(suites))('a node with afterUncleanShutdown: hold on %s', suite => {
   let lab: Lab;
   let node: LabNode;
 
@@ -75,8 +75,8 @@ describe.each(inTurn(suites))('a node with afterUncleanShutdown: hold on %s', su
     const { outcome, reason } = await readReport(node);
     expect([outcome, reason], await story(node)).toEqual(['held', expect.stringContaining('was not stopped in order')]);
     expect(await node.unit('muster.service')).toMatchObject({ subState: 'failed', execMainStatus: 3, restarts: 0 });
-    expect(await startsOf(node, 'corosync.service')).toBe(0);
-    expect(await startsOf(node, 'pacemaker.service')).toBe(0);
+    expect(await countStarts(node, 'corosync.service')).toBe(0);
+    expect(await countStarts(node, 'pacemaker.service')).toBe(0);
     expect((await node.unit('pcsd.service')).activeState).toBe('active');
     const status = (await node.muster(['status'])).stdout;
     expect(status).toMatch(/^HELD on n1/);
@@ -245,7 +245,7 @@ describe.runIf(isFull)('a soft-reboot', () => {
   });
 });
 
-describe.runIf(isFull).each(inTurn(suites))('a node that starts by itself on %s', suite => {
+describe.runIf(isFull).each(pickSuitesForTurn(suites))('a node that starts by itself on %s', suite => {
   let lab: Lab;
   let node: LabNode;
 

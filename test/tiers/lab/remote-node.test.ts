@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { crmMonCommand, readCrmMon, type CrmView } from '../../../src/cluster/crm-mon.ts';
+import { crmMonCommand, parseCrmMonOutput, type CrmMonStatus } from '../../../src/cluster/crm-mon.ts';
 import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
 import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { inTurn } from '../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../harnesses/lab/turns.ts';
 import { breaks } from './support/breaks.ts';
-import { HandRun } from './support/hand-run.ts';
+import { ManualRun } from './support/hand-run.ts';
 import { awaitBootRun, deploy, readReport } from './support/site.ts';
 import { story } from './support/story.ts';
 
@@ -21,16 +21,16 @@ const remote = `<primitive id="n2" class="ocf" provider="pacemaker" type="remote
 const dummy = `<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>`;
 const location = `<rsc_location id="web-on-n2" rsc="web" node="n2" score="100"/>`;
 
-describe.each(inTurn(suites))('a remote node of a one-node cluster, %s', suite => {
+describe.each(pickSuitesForTurn(suites))('a remote node of a one-node cluster, %s', suite => {
   let lab: Lab;
   let member: LabNode;
   let node: LabNode;
   const units = ['pacemaker_remote.service', 'pcsd.service', 'corosync.service', 'pacemaker.service'];
   const states = async () => (await node.units(...units)).map(({ activeState }) => activeState);
   const crmMon = () => member.exec(crmMonCommand);
-  const view = (): Promise<CrmView> =>
+  const view = (): Promise<CrmMonStatus> =>
     poll('pacemaker answers', 30_000, async () => {
-      const read = readCrmMon({ ...(await crmMon()), spawnError: undefined });
+      const read = parseCrmMonOutput({ ...(await crmMon()), spawnError: undefined });
       return 'reason' in read ? undefined : read;
     });
   const webRunsOn = (name: string) =>
@@ -87,7 +87,7 @@ describe.each(inTurn(suites))('a remote node of a one-node cluster, %s', suite =
     await node.systemctl('daemon-reload');
     await node.systemctl('start', 'pcsd-ruby');
     await node.systemctl('stop', '--no-block', 'pcsd-ruby');
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('service-observed', { unit: 'pcsd.service', status: 'unmet' });
     await node.write('/root/may-stop', '');
     const first = await run.ended;

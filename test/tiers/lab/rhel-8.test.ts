@@ -1,7 +1,7 @@
 /** One boot of the node that stands in for RHEL 8. `npm run test:full` has its whole life. */
 import { expect, test } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
-import { patience } from '../../harnesses/lab/poll.ts';
+import { minTimeoutMs } from '../../harnesses/lab/poll.ts';
 import { bootHasEnded } from './support/boot-phases.ts';
 import { relayUnit, rhel8 } from './support/families.ts';
 import { deploy, readReport } from './support/site.ts';
@@ -21,7 +21,7 @@ test('a prerequisite that comes after the boot starts the cluster at once', asyn
   await bootHasEnded.reach(node);
 
   await node.write('/srv/san', '');
-  await node.waitForUnit('muster.service', 'active', patience);
+  await node.waitForUnit('muster.service', 'active', minTimeoutMs);
 
   const { outcome, attempt, events } = await readReport(node);
   expect({ outcome, attempt }).toEqual({ outcome: 'ready', attempt: null });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Report } from '../../../src/report/report.ts';
-import { logSteps } from '../../../src/report/text/steps.ts';
+import { formatAdviceForLog } from '../../../src/report/text/steps.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
@@ -89,7 +89,7 @@ describe('the first run of a boot ends at once if a required unit is broken', ()
       expect(report.prerequisites.find(prerequisite => prerequisite.name === 'storage')?.state).toBe('broken');
       const journal = await node.journal('muster.service');
       expect(journal).toContain(reason.replace('prerequisite storage is broken', 'storage: broken'));
-      for (const line of logSteps(report.advice, 'storage')) expect(journal).toContain(line);
+      for (const line of formatAdviceForLog(report.advice, 'storage')) expect(journal).toContain(line);
     });
 
     it('without a start of corosync or pacemaker, but pcsd works', async () => {

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
 import { cluster, deploy, readReport, slowDown, stopStack } from '../lab/support/site.ts';
-import { startsOf } from '../lab/support/story.ts';
+import { countStarts } from '../lab/support/story.ts';
 
 const config = `version: 1
 prerequisites:
@@ -17,8 +17,8 @@ describe('a run whose connection to systemd is disturbed', () => {
   let node: LabNode;
   let before: number[];
 
-  const starts = () => Promise.all(cluster.map(unit => startsOf(node, unit)));
-  const expectReady = async (run: HandRun) => {
+  const starts = () => Promise.all(cluster.map(unit => countStarts(node, unit)));
+  const expectReady = async (run: ManualRun) => {
     const { exitCode } = await run.ended;
     expect(exitCode).toBe(0);
     expect((await readReport(node)).outcome).toBe('ready');
@@ -38,7 +38,7 @@ describe('a run whose connection to systemd is disturbed', () => {
     before = await starts();
   });
   afterEach(async () => {
-    await HandRun.endAll(node);
+    await ManualRun.endAll(node);
     await stopStack(node);
     await node.systemctl('stop', 'storage.service');
     await node.execChecked(['rm', '-f', '/run/go']);
@@ -51,7 +51,7 @@ describe('a run whose connection to systemd is disturbed', () => {
     ['a restart of the bus', ['systemctl', 'restart', 'dbus.service']],
     ['kill -9 of the bus', ['systemctl', 'kill', '--signal=KILL', 'dbus.service']],
   ])('by %s, while it waits and while corosync starts, goes on to ready', async (_, disturbance) => {
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('prerequisite-observed', { name: 'storage' });
     await node.execChecked(disturbance);
     await node.systemctl('start', 'storage.service');
@@ -66,7 +66,7 @@ describe('a run whose connection to systemd is disturbed', () => {
   it('notices that corosync became active while the bus was down', async () => {
     await node.systemctl('start', 'storage.service');
     await node.write('/run/go', '');
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('service-starting', { unit: 'corosync.service' });
     await node.systemctl('stop', 'dbus.socket', 'dbus.service');
     await node.waitForUnit('corosync.service');

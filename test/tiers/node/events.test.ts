@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
 import { deploy } from '../lab/support/site.ts';
 
 const config = `version: 1
@@ -27,7 +27,7 @@ describe('muster follows events of the kernel and the bus', () => {
   let lab: Lab;
   let node: LabNode;
   let other: LabNode;
-  let run: HandRun;
+  let run: ManualRun;
 
   beforeAll(async () => {
     lab = await Lab.create({ daemons: 'dummy', nodes: 2 });
@@ -37,13 +37,13 @@ describe('muster follows events of the kernel and the bus', () => {
     await Promise.all(lab.nodes.map(member => member.boot()));
     await node.waitForBoot();
     await execute('mkdir -p /srv/replaced/below /srv/mounted');
-    run = await HandRun.start(node);
+    run = await ManualRun.start(node);
     const names = [...config.matchAll(/^ {2}(\w+): \{/gm)].map(match => match[1]!);
     await Promise.all(names.map(name => run.until('prerequisite-observed', { name })));
   });
   afterEach(async ({ task }) => {
     // What follows would wait in vain.
-    if (task.result?.state === 'fail') await HandRun.endAll(node);
+    if (task.result?.state === 'fail') await ManualRun.endAll(node);
   });
   afterAll(() => lab.down());
 

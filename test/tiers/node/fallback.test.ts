@@ -2,8 +2,8 @@
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { describe, expect } from 'vitest';
-import { fallbackUnit, gateUnit, generatedDropIn } from '../../../src/gate/units.ts';
-import { byHand, configPath } from '../../../src/setup/layout.ts';
+import { fallbackUnit, gateUnit, generatedDropInPath } from '../../../src/gate/units.ts';
+import { configPath, manualInstallPaths } from '../../../src/setup/layout.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
@@ -40,7 +40,7 @@ const hasStarted = 'so systemd has started the enabled cluster without waiting f
 
 /** `node.muster()` still works, because it runs the program of the checkout. */
 async function removeProgram(node: LabNode): Promise<void> {
-  await rm(await node.path(byHand.command));
+  await rm(await node.path(manualInstallPaths.command));
 }
 
 async function signalUnit(node: LabNode, unit: string, signal: string): Promise<void> {
@@ -134,7 +134,7 @@ describe.concurrent('systemd starts the cluster', () => {
 });
 
 describe('a change of the holds', () => {
-  const holds = generatedDropIn(fallbackUnit);
+  const holds = generatedDropInPath(fallbackUnit);
 
   it.runIf(isFull)('reaches the fallback at the end of a run, or the run says why not', async ({ node }) => {
     await deploySite(node, 'version: 1\n');

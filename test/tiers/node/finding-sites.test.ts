@@ -6,7 +6,7 @@ import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import type { Site } from '../lab/support/finding-site.ts';
 import { sites } from '../lab/support/finding-sites.ts';
-import { deploy, findingsOf } from '../lab/support/site.ts';
+import { deploy, readFindings } from '../lab/support/site.ts';
 import { withFacts } from '../../checks/support/facts.ts';
 
 describe('muster plan on a real node finds what is wrong with it, and nothing else', () => {
@@ -28,7 +28,7 @@ describe('muster plan on a real node finds what is wrong with it, and nothing el
     try {
       await node.write('/etc/muster/muster.yaml', `version: 1\n${site.config ?? ''}`);
       await node.systemctl('daemon-reload');
-      const found = (await findingsOf(node)).map(({ code, severity, message }) => `${code} ${severity}: ${message}`);
+      const found = (await readFindings(node)).map(({ code, severity, message }) => `${code} ${severity}: ${message}`);
       const expected = site.found.toSorted();
       expect(withFacts(found.sort(), expected)).toEqual(expected);
     } finally {

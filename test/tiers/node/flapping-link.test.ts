@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
 import { stopStack } from '../lab/support/site.ts';
 import { useNode } from './support/use-node.ts';
 
@@ -25,14 +25,14 @@ describe('a link that flaps', () => {
   const prepare = (off: LabNode) => off.write('/etc/systemd/system/slow-clock.service', slowClock);
   useNode(opened => (node = opened), { config, prepare });
   afterEach(async () => {
-    await HandRun.endAll(node);
+    await ManualRun.endAll(node);
     await node.heal();
     await stopStack(node);
     await node.execChecked(['rm', '-f', '/run/go']);
   });
 
   it('while something else is awaited is waited for again', async () => {
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('prerequisite-met', { name: 'ring' });
     await node.cut();
     await run.until('prerequisite-lost', { name: 'ring' });
@@ -52,7 +52,7 @@ describe('a link that flaps', () => {
   it('at the gate, while systemd has a job queued ahead, is waited for again', async () => {
     await node.systemctl('start', '--no-block', 'slow-clock.service');
     await node.write('/run/go', '');
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('gate-blocked');
     await node.cut();
     await run.until('prerequisite-lost', { name: 'ring' });
@@ -64,7 +64,7 @@ describe('a link that flaps', () => {
   });
 
   /** By its own word, which it writes down a quarter of a second late. */
-  async function expectWaiting(run: HandRun): Promise<void> {
+  async function expectWaiting(run: ManualRun): Promise<void> {
     const sees = async () => /^ +ring .*no carrier/m.test((await node.muster(['status'])).stdout);
     await poll('muster status tells of the link', 5_000, sees).catch(async (error: unknown) => {
       throw new Error(`${String(error)}\n${await run.story()}`, { cause: error });

@@ -1,13 +1,13 @@
 /** The jobs of a boot behind muster-gate.service: muster lets them through, or parks them and brings them back. */
 import { rm } from 'node:fs/promises';
 import { describe, expect } from 'vitest';
-import { fallbackUnit, gateUnit, waitingTarget } from '../../../src/gate/units.ts';
+import { fallbackUnit, gateUnit, musterWaitingTarget } from '../../../src/gate/units.ts';
 import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { addUnit, awaitBootRun, deploy, dropIn, readReport } from '../lab/support/site.ts';
-import { startsOf, startsOfAll } from '../lab/support/story.ts';
+import { countStarts, countStartsOfAll } from '../lab/support/story.ts';
 import {
   addSiteUnits,
   addSlowUnit,
@@ -97,7 +97,7 @@ describe.concurrent('the gate', () => {
     await deploy(node, { config: waitsForData, atBoot: false });
     await node.boot();
     await node.systemctl('start', 'corosync.service');
-    for (const unit of [waitingTarget, fallbackUnit, gateUnit, 'muster.service'])
+    for (const unit of [musterWaitingTarget, fallbackUnit, gateUnit, 'muster.service'])
       expect(await node.systemctl('show', '--value', '--property=After', unit), unit).not.toContain('corosync');
   });
 
@@ -165,13 +165,13 @@ describe.concurrent('the gate', () => {
       async () => (await node.unit('muster.service')).invocationId !== invocationId,
     );
     await untilParked(node);
-    expect(await startsOf(node, gateUnit)).toBe(1);
+    expect(await countStarts(node, gateUnit)).toBe(1);
 
     for (const verb of ['isolate', 'start']) {
       await node.systemctl(verb, 'multi-user.target');
       await untilParked(node);
     }
-    expect(await startsOf(node, gateUnit)).toBe(3);
+    expect(await countStarts(node, gateUnit)).toBe(3);
     await expectReadyOnceDataIsThere(node);
   });
 });
@@ -183,7 +183,7 @@ describe.concurrent('parking', () => {
     expect(await node.waitForBoot()).toBe('running');
     await expectReadyOnceDataIsThere(node);
     expect(await readReport(node)).toMatchObject({ outcome: 'ready' });
-    expect(await startsOf(node, 'muster.service')).toBe(1);
+    expect(await countStarts(node, 'muster.service')).toBe(1);
   });
 
   it('lets `pcs cluster start` return, and the parked units follow', async ({ node }) => {
@@ -238,7 +238,7 @@ describe.concurrent('parking', () => {
     await deploySite(node);
     await bootAndPark(node);
     for (const unit of daemons) await node.systemctl('try-restart', unit);
-    expect(await node.unit(waitingTarget)).toMatchObject({ activeState: 'active' });
+    expect(await node.unit(musterWaitingTarget)).toMatchObject({ activeState: 'active' });
     await expectReadyOnceDataIsThere(node);
   });
 
@@ -282,7 +282,7 @@ describe.runIf(isFull).concurrent.each([
     await boot(node);
     // systemd would kill a unit that hangs only after 90 s.
     expect(await node.poweroff()).toBeLessThan(60_000);
-    expect(await startsOfAll(node, behindTheGate)).toEqual(behindTheGate.map(() => 0));
-    expect(await startsOf(node, fallbackUnit)).toBe(1);
+    expect(await countStartsOfAll(node, behindTheGate)).toEqual(behindTheGate.map(() => 0));
+    expect(await countStarts(node, fallbackUnit)).toBe(1);
   });
 });

@@ -3,7 +3,7 @@ import type { Report } from '../../../src/report/report.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { awaitBootRun, deploy, dropIn, readReport } from '../lab/support/site.ts';
-import { startsOf } from '../lab/support/story.ts';
+import { countStarts } from '../lab/support/story.ts';
 
 describe('a boot in which systemd would skip corosync', () => {
   let lab: Lab;
@@ -67,7 +67,7 @@ describe('a boot in which systemd would skip corosync', () => {
       const [corosync, pacemaker] = await node.units('corosync.service', 'pacemaker.service');
       expect(corosync).toMatchObject({ activeState: 'inactive', inactiveExit: 0 });
       expect(pacemaker).toMatchObject({ activeState: 'inactive', inactiveExit: 0 });
-      expect(await startsOf(node, 'pacemaker.service')).toBe(0);
+      expect(await countStarts(node, 'pacemaker.service')).toBe(0);
     });
 
     it('but with pcsd', async () => {

@@ -4,9 +4,9 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
-import { cluster, dropIn, goOn, holdBack, stopStack } from '../lab/support/site.ts';
-import { startsOfAll } from '../lab/support/story.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
+import { blockStart, cluster, dropIn, stopStack, unblockStart } from '../lab/support/site.ts';
+import { countStartsOfAll } from '../lab/support/story.ts';
 import { useNode } from './support/use-node.ts';
 
 const config = `version: 1
@@ -30,15 +30,15 @@ describe('a run that was killed', () => {
   useNode(opened => (node = opened), { config, prepare });
   afterEach(() => stopStack(node));
 
-  const starts = () => startsOfAll(node, cluster);
+  const starts = () => countStartsOfAll(node, cluster);
   const killedAt = async (point: string) => {
     await node.write('/run/go', '');
-    const run = await HandRun.start(node, {
+    const run = await ManualRun.start(node, {
       under: ['env', 'NODE_OPTIONS=--import=/opt/kill-at.mts', `KILL_AT=${point}`],
     });
     expect((await run.ended).exitCode).toBeUndefined();
   };
-  const expectReadyByOneMore = async (before: readonly number[], run: HandRun) => {
+  const expectReadyByOneMore = async (before: readonly number[], run: ManualRun) => {
     expect((await run.ended).exitCode).toBe(0);
     expect(run.events).toContainEqual(expect.objectContaining({ type: 'run-ended', outcome: 'ready' }));
     expect(run.events).not.toContainEqual(
@@ -50,12 +50,12 @@ describe('a run that was killed', () => {
   describe.runIf(isFull)('is followed by one that', () => {
     it('starts everything once, when it was killed while it waited', async () => {
       const before = await starts();
-      const run = await HandRun.start(node);
+      const run = await ManualRun.start(node);
       await run.until('prerequisite-observed', { name: 'go' });
       await run.signal('KILL');
       await run.ended;
       await node.write('/run/go', '');
-      await expectReadyByOneMore(before, await HandRun.start(node));
+      await expectReadyByOneMore(before, await ManualRun.start(node));
     });
 
     it.each([
@@ -70,17 +70,17 @@ describe('a run that was killed', () => {
     ])('starts each daemon at most once over both, and is ready, when it was killed at "%s"', async point => {
       const before = await starts();
       await killedAt(point);
-      await expectReadyByOneMore(before, await HandRun.start(node));
+      await expectReadyByOneMore(before, await ManualRun.start(node));
     });
 
     it('goes on from there, when it was killed while corosync was starting', async () => {
       const before = await starts();
-      await holdBack(node, corosync);
+      await blockStart(node, corosync);
       await killedAt(`after-reply ${pacemaker}`);
       expect((await node.unit(corosync)).activeState).toBe('activating');
-      const next = await HandRun.start(node);
+      const next = await ManualRun.start(node);
       await next.until('service-starting', { unit: corosync });
-      await goOn(node, corosync);
+      await unblockStart(node, corosync);
       await expectReadyByOneMore(before, next);
     });
   });
@@ -104,15 +104,15 @@ describe('a run that was killed', () => {
 
     it('leaves both to come up, while corosync is queued', async () => {
       await dropIn(node, corosync, '[Unit]\nWants=first.service\nAfter=first.service\n');
-      await holdBack(node, first);
+      await blockStart(node, first);
       await node.write('/run/go', '');
-      const run = await HandRun.start(node);
+      const run = await ManualRun.start(node);
       await node.waitForUnit(first, 'activating');
       await run.signal('KILL');
       await run.ended;
       expect((await node.unit(corosync)).activeState).toBe('inactive');
       await dropIn(node, corosync, '');
-      await goOn(node, first);
+      await unblockStart(node, first);
       expect(await comeToRest()).toEqual(['active', 'active']);
     });
 
@@ -120,13 +120,13 @@ describe('a run that was killed', () => {
       ['corosync starts', corosync],
       ['corosync is active and pacemaker starts', pacemaker],
     ])('leaves both to come up, while %s', async (_, unit) => {
-      await holdBack(node, unit);
+      await blockStart(node, unit);
       await node.write('/run/go', '');
-      const run = await HandRun.start(node);
+      const run = await ManualRun.start(node);
       await node.waitForUnit(unit, 'activating');
       await run.signal('KILL');
       await run.ended;
-      await goOn(node, unit);
+      await unblockStart(node, unit);
       expect(await comeToRest()).toEqual(['active', 'active']);
     });
   });

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Report } from '../../../src/report/report.ts';
-import { logSteps } from '../../../src/report/text/steps.ts';
+import { formatAdviceForLog } from '../../../src/report/text/steps.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { awaitBootRun, cluster, clusterWasNeverStarted, deploy, readReport, stopStack } from '../lab/support/site.ts';
-import { startsOf } from '../lab/support/story.ts';
+import { countStarts } from '../lab/support/story.ts';
 
 const config = `version: 1
 deadline: 20s
@@ -70,7 +70,7 @@ describe('a boot whose deadline passes', () => {
     ]);
     const journal = await node.journal('muster.service');
     expect(journal).toContain('with no limit at boot, for san (127.0.0.1:3260: connection refused)');
-    for (const line of logSteps(report.advice, 'san')) expect(journal).toContain(line);
+    for (const line of formatAdviceForLog(report.advice, 'san')) expect(journal).toContain(line);
   });
 
   it('goes on waiting in a new run, and starts the cluster once the prerequisite is met', async () => {
@@ -79,20 +79,20 @@ describe('a boot whose deadline passes', () => {
       return facts.restarts > 0 && facts.subState === 'start' && facts;
     });
     expect(again.activeState).toBe('activating');
-    expect(await startsOf(node, 'corosync.service')).toBe(0);
+    expect(await countStarts(node, 'corosync.service')).toBe(0);
     await node.execChecked(['systemd-run', '--unit=san', '--', 'nc', '-l', '-k', '127.0.0.1', '3260']);
     await node.waitForUnit('muster.service', 'active', 40_000);
     const last = await readReport(node);
     expect(last).toMatchObject({ outcome: 'ready', exitCode: 0, trigger: 'boot', attempt: { last: 'late: san' } });
     expect(last.attempt?.number).toBeGreaterThan(1);
     for (const unit of await node.units(...cluster)) expect(unit.activeState).toBe('active');
-    expect(await startsOf(node, 'corosync.service')).toBe(1);
+    expect(await countStarts(node, 'corosync.service')).toBe(1);
   });
 
   it('starts one hook of the documentation at each deadline, and the other once the node is ready', async () => {
     const { attempt } = await readReport(node);
-    await poll('the hook is started', 10_000, async () => (await startsOf(node, hooks.ready)) > 0);
-    const starts = await Promise.all([startsOf(node, hooks.trouble), startsOf(node, hooks.ready)]);
+    await poll('the hook is started', 10_000, async () => (await countStarts(node, hooks.ready)) > 0);
+    const starts = await Promise.all([countStarts(node, hooks.trouble), countStarts(node, hooks.ready)]);
     expect(starts).toEqual([(attempt?.number ?? 0) - 1, 1]);
   });
 
@@ -119,7 +119,7 @@ describe('a boot whose deadline passes', () => {
   it('starts no hook for a wait that is stopped', async () => {
     await stopStack(node);
     await node.write('/etc/muster/muster.yaml', 'version: 1\nprerequisites: { go: { path: /run/go } }\n');
-    const starts = () => Promise.all(Object.values(hooks).map(unit => startsOf(node, unit)));
+    const starts = () => Promise.all(Object.values(hooks).map(unit => countStarts(node, unit)));
     const before = await starts();
     await node.systemctl('start', '--no-block', 'muster.service');
     await poll('it waits', 10_000, async () => /^ +(unmet|go) /m.test((await node.muster(['status'])).stdout));

@@ -3,7 +3,7 @@ import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { startNameServer, startTimeClient, startTimeServer } from '../lab/support/daemons.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
 import { deploy, readReport } from '../lab/support/site.ts';
 import { findInUdev, forgetInUdev, provideUdev } from '../lab/support/udev.ts';
 
@@ -41,7 +41,7 @@ const units = {
 describe('local prerequisites on a real node', () => {
   let lab: Lab;
   let node: LabNode;
-  let run: HandRun;
+  let run: ManualRun;
 
   beforeAll(async () => {
     lab = await Lab.create({ daemons: 'dummy' });
@@ -54,13 +54,13 @@ describe('local prerequisites on a real node', () => {
     await node.waitForBoot();
     await provideUdev(node);
     await node.systemctl('start', 'backup.service');
-    run = await HandRun.start(node);
+    run = await ManualRun.start(node);
     const checked = ['go', 'once', 'idle', 'data', 'lun', 'chrony', 'nas', 'system'];
     await Promise.all(checked.map(name => run.until('prerequisite-observed', { name })));
   });
   afterEach(async ({ task }) => {
     // What follows would wait in vain.
-    if (task.result?.state === 'fail') await HandRun.endAll(node);
+    if (task.result?.state === 'fail') await ManualRun.endAll(node);
   });
   afterAll(() => lab.down());
 

@@ -3,8 +3,16 @@ import { withDefects } from '../../engine/support/defects.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
-import { cluster, clusterWasNeverStarted, deploy, goOn, holdBack, readReport, stopStack } from '../lab/support/site.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
+import {
+  blockStart,
+  cluster,
+  clusterWasNeverStarted,
+  deploy,
+  readReport,
+  stopStack,
+  unblockStart,
+} from '../lab/support/site.ts';
 
 const held = 'version: 1\nprerequisites:\n  go: { path: /run/go }\n  san: { tcp: "127.0.0.1:3260" }\n';
 const hangUp = ['systemctl', 'kill', '--kill-who=main', '-s', 'HUP', 'muster'];
@@ -22,7 +30,7 @@ describe('requests to a waiting run', () => {
       (await node.muster(['status'])).stdout.includes('san  ') ? true : undefined,
     );
   });
-  afterEach(() => HandRun.endAll(node));
+  afterEach(() => ManualRun.endAll(node));
   afterAll(() => lab.down());
 
   it('a reload is refused at once, and does no harm', async () => {
@@ -64,8 +72,8 @@ describe('requests to a waiting run', () => {
   it('muster skip ends a held wait: the cluster starts, degraded', async () => {
     await stopStack(node);
     await node.write('/etc/muster/muster.yaml', held);
-    await holdBack(node, 'corosync.service');
-    const run = await HandRun.start(node);
+    await blockStart(node, 'corosync.service');
+    const run = await ManualRun.start(node);
     await run.until('prerequisite-met', { name: 'go' });
     await run.until('prerequisite-observed', { name: 'san' });
     const wrong = await node.muster(['skip', 'sann']);
@@ -79,7 +87,7 @@ describe('requests to a waiting run', () => {
     expect(performance.now() - begun).toBeLessThan(10_000);
     const late = await node.muster(['skip', 'go']);
     expect(late.stderr).toContain('go is already met');
-    await goOn(node, 'corosync.service');
+    await unblockStart(node, 'corosync.service');
     expect((await run.ended).exitCode).toBe(0);
     const report = await readReport(node);
     expect(withDefects(report)).toMatchObject({ outcome: 'degraded', defects: [] });

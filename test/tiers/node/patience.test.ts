@@ -3,7 +3,7 @@ import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { addSlowOneshot, addUnit, clusterWasNeverStarted, deploy, mask, readReport } from '../lab/support/site.ts';
-import { startsOf } from '../lab/support/story.ts';
+import { countStarts } from '../lab/support/story.ts';
 
 const config = 'version: 1\nbootWait: 3s\nprerequisites:\n  login: { unit: login.service }\n';
 /** As open-iscsi.service: it gives up when the SAN is away, and nothing starts it again. */
@@ -71,7 +71,7 @@ describe('a login that failed at boot', () => {
     await repaired.waitForUnit('pacemaker.service', 'active', 60_000);
     await repaired.waitForUnit('muster.service', 'active', 60_000);
     expect(await readReport(repaired)).toMatchObject({ outcome: 'ready', trigger: 'boot' });
-    expect(await startsOf(repaired, 'corosync.service')).toBe(1);
+    expect(await countStarts(repaired, 'corosync.service')).toBe(1);
   });
 
   it('is not waited for any more after muster down, but after muster release', async () => {

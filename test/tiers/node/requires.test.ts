@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { placeCib } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
-import { findingsOf, readReport, serviceOf } from '../lab/support/site.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
+import { findService, readFindings, readReport } from '../lab/support/site.ts';
 import { cib, primitive } from '../../checks/support/cib.ts';
 import { useNode } from './support/use-node.ts';
 
@@ -35,7 +35,7 @@ describe('a service that requires a mount which the cluster brings up', () => {
   useNode(opened => (node = opened), { config, prepare });
 
   it('waits when the cluster is up, and is started as soon as it is mounted', async () => {
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('service-waiting', { unit: 'web-monitor.service' });
     await run.until('service-ready', { unit: 'pacemaker.service' });
     expect((await node.unit('web-monitor.service')).activeState).toBe('inactive');
@@ -52,18 +52,18 @@ describe('a service that requires a mount which the cluster brings up', () => {
       state: 'met',
       requiredBy: ['web-monitor.service'],
     });
-    expect(report.gateMs!).toBeLessThan(serviceOf(report, 'pacemaker.service').readyMs!);
+    expect(report.gateMs!).toBeLessThan(findService(report, 'pacemaker.service').readyMs!);
   });
 
   it('gets a note, and is not reported as a cycle', async () => {
-    const found = (await findingsOf(node)).map(({ code, severity, message }) => `${code} ${severity}: ${message}`);
+    const found = (await readFindings(node)).map(({ code, severity, message }) => `${code} ${severity}: ${message}`);
     expect(found.filter(text => text.startsWith('circular') || text.startsWith('deadlock'))).toEqual([]);
     expect(found).toContainEqual(expect.stringContaining('requires note: web-monitor.service requires www'));
   });
 
   it('is waited for once more by a run that finds the cluster up', async () => {
     await node.systemctl('stop', 'web-monitor.service', 'storage.service');
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('service-waiting', { unit: 'web-monitor.service' });
     await node.systemctl('start', 'storage.service');
     expect((await run.ended).exitCode).toBe(0);

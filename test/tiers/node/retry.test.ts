@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Report } from '../../../src/report/report.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { HandRun, type HandRunEnd } from '../lab/support/hand-run.ts';
-import { deploy, readReport, serviceOf } from '../lab/support/site.ts';
-import { startsOf } from '../lab/support/story.ts';
+import { ManualRun, type HandRunEnd } from '../lab/support/hand-run.ts';
+import { deploy, findService, readReport } from '../lab/support/site.ts';
+import { countStarts } from '../lab/support/story.ts';
 
 /** Without the look at corosync.conf beforehand, so that corosync itself finds the mistake. */
 const config = `version: 1
@@ -22,7 +22,7 @@ describe('a corosync whose configuration is broken, and mended by hand after two
   let node: LabNode;
   let end: HandRunEnd;
   let report: Report;
-  const attempts = () => serviceOf(report, 'corosync.service').attempts;
+  const attempts = () => findService(report, 'corosync.service').attempts;
 
   beforeAll(async () => {
     lab = await Lab.create({ daemons: 'dummy' });
@@ -32,7 +32,7 @@ describe('a corosync whose configuration is broken, and mended by hand after two
     await node.write(corosyncConf, valid.replace('version: 2', 'version: 9'));
     await node.boot();
     await node.waitForBoot();
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('service-retry', { unit: 'corosync.service', attempt: 3 }, 60_000);
     await node.write(corosyncConf, valid);
     end = await run.ended;
@@ -44,7 +44,7 @@ describe('a corosync whose configuration is broken, and mended by hand after two
   it('is started at the third attempt, and the node becomes ready', () => {
     expect(end.exitCode).toBe(0);
     expect(report).toMatchObject({ outcome: 'ready', exitCode: 0 });
-    expect(serviceOf(report, 'corosync.service')).toMatchObject({ state: 'ready', foundActive: false });
+    expect(findService(report, 'corosync.service')).toMatchObject({ state: 'ready', foundActive: false });
   });
 
   it('is reported with each attempt, its reason and its own journal lines', () => {
@@ -70,10 +70,10 @@ describe('a corosync whose configuration is broken, and mended by hand after two
   });
 
   it('is asked for no more often than the report says, and pacemaker only once it is up', async () => {
-    expect(await startsOf(node, 'corosync.service')).toBe(3);
-    expect(await startsOf(node, 'pacemaker.service')).toBe(1);
+    expect(await countStarts(node, 'corosync.service')).toBe(3);
+    expect(await countStarts(node, 'pacemaker.service')).toBe(1);
     expect((await node.unit('corosync.service')).restarts).toBe(0);
-    const [pacemaker] = serviceOf(report, 'pacemaker.service').attempts;
+    const [pacemaker] = findService(report, 'pacemaker.service').attempts;
     expect(pacemaker?.requestedMs).toBeGreaterThanOrEqual(attempts()[2]?.endedMs ?? Infinity);
   });
 

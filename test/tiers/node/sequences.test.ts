@@ -9,7 +9,7 @@ import { defaultSuite } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { findBreaches } from '../../harnesses/sequences/laws.ts';
-import { describeSequence, sequenceOf } from '../../harnesses/sequences/sequence.ts';
+import { describeSequence, generateSequence } from '../../harnesses/sequences/sequence.ts';
 import { installSite, play } from '../../harnesses/sequences/site.ts';
 
 /** One for each moment. They stop a unit while muster restarts, through a requirement, and so that it fails. */
@@ -33,7 +33,7 @@ function chooseSeeds(): number[] {
 
 /** Returns the text of the failure, if the sequence breaks a law. */
 async function playSeed(node: LabNode, seed: number): Promise<string | undefined> {
-  const sequence = sequenceOf(seed);
+  const sequence = generateSequence(seed);
   const trace = await play(node, sequence);
   const breaches = findBreaches(trace);
   if (breaches.length === 0) return undefined;

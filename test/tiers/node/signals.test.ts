@@ -1,8 +1,15 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
-import { clusterWasNeverStarted, goOn, holdBack, readReport, serviceOf, stopStack } from '../lab/support/site.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
+import {
+  blockStart,
+  clusterWasNeverStarted,
+  findService,
+  readReport,
+  stopStack,
+  unblockStart,
+} from '../lab/support/site.ts';
 import { useNode } from './support/use-node.ts';
 
 const config = `version: 1
@@ -15,7 +22,7 @@ describe('a run by hand or of the boot unit', () => {
   useNode(opened => (node = opened), { config });
 
   const waitingRun = async () => {
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('prerequisite-observed', { name: 'go' });
     return run;
   };
@@ -25,7 +32,7 @@ describe('a run by hand or of the boot unit', () => {
       poll('the boot unit has the lock', 10_000, async () => (await node.read('/run/muster/lock')).includes('boot'));
 
     it('of two that begin at once, one waits and the other exits with 75', async () => {
-      const runs = await Promise.all([HandRun.start(node), HandRun.start(node)]);
+      const runs = await Promise.all([ManualRun.start(node), ManualRun.start(node)]);
       const first = await Promise.race(runs.map(async run => ({ run, end: await run.ended })));
       expect(first.end.exitCode).toBe(75);
       const other = runs.find(run => run !== first.run) ?? first.run;
@@ -109,27 +116,27 @@ describe('a run by hand or of the boot unit', () => {
     afterEach(() => stopStack(node));
 
     it('by SIGTERM ends at once, and pacemaker follows corosync', async () => {
-      await holdBack(node, 'corosync.service');
+      await blockStart(node, 'corosync.service');
       await node.write('/run/go', '');
-      const run = await HandRun.start(node);
+      const run = await ManualRun.start(node);
       await run.until('service-starting', { unit: 'corosync.service' });
       await run.signal('TERM');
       expect((await run.ended).exitCode).toBe(143);
       const report = await readReport(node);
       expect(report.outcome).toBe('interrupted');
       expect(report.reason).toContain('still starting: corosync.service, pacemaker.service');
-      expect(serviceOf(report, 'pcsd.service').state).toBe('skipped');
-      await goOn(node, 'corosync.service');
+      expect(findService(report, 'pcsd.service').state).toBe('skipped');
+      await unblockStart(node, 'corosync.service');
       await node.waitForUnit('pacemaker.service');
       expect((await node.unit('corosync.service')).activeState).toBe('active');
     });
 
     it('by systemctl stop leaves both to come up', async () => {
-      await holdBack(node, 'corosync.service');
+      await blockStart(node, 'corosync.service');
       await node.systemctl('start', '--no-block', 'muster.service');
       await node.waitForUnit('corosync.service', 'activating');
       await node.systemctl('stop', 'muster.service');
-      await goOn(node, 'corosync.service');
+      await unblockStart(node, 'corosync.service');
       await node.waitForUnit('pacemaker.service');
       expect(await node.unit('muster.service')).toMatchObject({ activeState: 'inactive', result: 'success' });
       expect((await node.unit('corosync.service')).activeState).toBe('active');

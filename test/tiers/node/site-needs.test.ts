@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { addUnit, awaitBootRun, clusterWasNeverStarted, findingsOf, readReport } from '../lab/support/site.ts';
+import { addUnit, awaitBootRun, clusterWasNeverStarted, readFindings, readReport } from '../lab/support/site.ts';
 import { useNode } from './support/use-node.ts';
 
 /** Answers as the metadata services of Azure and AWS do. */
@@ -54,7 +54,7 @@ it('a boot waits for the 60th device, for free space, and for servers that want 
 it('a * without a meaning is a warning at boot, and an error in plan and check', async () => {
   const star = (severity: string): unknown => expect.objectContaining({ code: 'not-a-pattern', severity });
   expect((await readReport(node)).findings).toContainEqual(star('warning'));
-  expect(await findingsOf(node)).toContainEqual(star('error'));
+  expect(await readFindings(node)).toContainEqual(star('error'));
   expect((await node.muster(['check'])).exitCode).toBe(1);
   expect((await node.muster(['check', 'maps'])).exitCode).toBe(0);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { installAtBoot } from '../lab/support/deploy.ts';
-import { addUnit, awaitBootRun, dropIn, enable, findingsOf, readReport } from '../lab/support/site.ts';
-import { entries, story } from '../lab/support/story.ts';
+import { addUnit, awaitBootRun, dropIn, enable, readFindings, readReport } from '../lab/support/site.ts';
+import { readJournalEntries, story } from '../lab/support/story.ts';
 import { useNode } from './support/use-node.ts';
 
 const config = `version: 1
@@ -37,7 +37,7 @@ describe('a power-off with a resource that takes its time to stop', () => {
   it('takes its storage away while it stops, if the file has changed since muster ran; muster plan warns of that', async () => {
     await awaitBootRun(node);
     await node.write('/etc/muster/muster.yaml', config);
-    const found = (await findingsOf(node)).find(({ code }) => code === 'stop-order');
+    const found = (await readFindings(node)).find(({ code }) => code === 'stop-order');
     expect(found?.message).toContain('storage.service');
     expect(found?.remedy).toContain('muster plan --fix');
     await node.poweroff();
@@ -49,7 +49,7 @@ describe('a power-off with a resource that takes its time to stop', () => {
     await node.write('/var/log/resource', '');
     await node.boot();
     await awaitBootRun(node);
-    expect((await findingsOf(node)).map(({ code }) => code)).not.toContain('stop-order');
+    expect((await readFindings(node)).map(({ code }) => code)).not.toContain('stop-order');
     await node.poweroff();
     expect(await node.read('/var/log/resource')).toBe('stopped\n');
     expect(await stopped(node, 'storage.service')).toBeGreaterThan(await stopped(node, 'pacemaker.service'));
@@ -97,7 +97,7 @@ prerequisites:
 
 /** When systemd said that a unit was stopped, in the newest boot. */
 async function stopped(node: LabNode, unit: string): Promise<number> {
-  const logged = await entries(node, '_PID=1', `UNIT=${unit}`);
+  const logged = await readJournalEntries(node, '_PID=1', `UNIT=${unit}`);
   const last = logged.findLast(({ message }) => message.startsWith('Stopped '));
   if (last === undefined) throw new Error(`${unit} was not stopped\n${await story(node)}`);
   return last.at;

@@ -3,11 +3,11 @@ import { describe, expect } from 'vitest';
 import { gateUnit } from '../../../src/gate/units.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../harnesses/lab/poll.ts';
 import { runsOnlyOnce } from '../lab/support/beside-enable/unit-texts.ts';
 import { bootHasEnded, bootWaits } from '../lab/support/boot-phases.ts';
 import { addUnit, awaitBootRun, dropIn } from '../lab/support/site.ts';
-import { monotonic, startsOf, startsOfAll } from '../lab/support/story.ts';
+import { countStarts, countStartsOfAll, monotonic } from '../lab/support/story.ts';
 import {
   expectStartsAfter,
   it,
@@ -21,7 +21,7 @@ import {
   deployFor,
   expectOrderKept,
   signalMain,
-  untilNextAttempt,
+  untilNextInvocation,
   usesCluster,
 } from './support/waiting-node.ts';
 
@@ -31,7 +31,7 @@ describe.runIf(isFull)('muster parks the jobs', () => {
     await bootInto(node, { ...bootWaits, fields: `bootWait: ${bootWait}ms\n` });
     const { inactiveExit: shutAt } = await node.unit(gateUnit);
     // A count that begins again shows only if a good part of the time has passed.
-    await poll('half of the time has passed', patience, () => monotonic() - shutAt > bootWait / 2, 500);
+    await poll('half of the time has passed', minTimeoutMs, () => monotonic() - shutAt > bootWait / 2, 500);
     const killedAt = monotonic();
     await signalMain(node, 'muster.service', 'KILL');
     await bootHasEnded.reach(node);
@@ -44,7 +44,7 @@ describe.runIf(isFull)('muster parks the jobs', () => {
 
   it.concurrent('when the deadline passes before bootWait', async ({ node }) => {
     await bootInto(node, { ...bootHasEnded, fields: 'bootWait: 1h\ndeadline: 6s\n' });
-    await untilNextAttempt(node);
+    await untilNextInvocation(node);
     await provideData(node);
     await expectOrderKept(node);
   });
@@ -73,7 +73,7 @@ describe('after the jobs are parked', () => {
     await provideData(node);
     await expectStartsAfter(node, 'last.service', 'pacemaker.service');
     await untilFallbackHasEnded(node);
-    expect(await startsOfAll(node, ['last.service', 'done.service'])).toEqual([2, 1]);
+    expect(await countStartsOfAll(node, ['last.service', 'done.service'])).toEqual([2, 1]);
   });
 
   it.runIf(isFull).concurrent(
@@ -90,13 +90,13 @@ describe('after the jobs are parked', () => {
       await expectStartsAfter(node, 'pacemaker.service', 'sbd.service');
       await expectStartsAfter(node, 'corosync.service', 'muster-guard.service');
       await untilFallbackHasEnded(node);
-      expect(await startsOf(node, 'route.service')).toBe(1);
+      expect(await countStarts(node, 'route.service')).toBe(1);
 
       // Any later start of corosync runs the oneshot again, as on an enabled node.
       await pcsCluster(node, 'stop');
       await node.execChecked(['rmdir', '/run/route']);
       await node.systemctl('start', 'corosync.service');
-      expect(await startsOf(node, 'route.service')).toBe(2);
+      expect(await countStarts(node, 'route.service')).toBe(2);
     },
   );
 
@@ -121,7 +121,7 @@ describe('after the jobs are parked', () => {
         await start(node);
         await expectOrderKept(node);
         expect(await untilFallbackHasEnded(node)).toMatchObject({ result: 'success' });
-        expect(await startsOfAll(node, retired)).toEqual([0, 0]);
+        expect(await countStartsOfAll(node, retired)).toEqual([0, 0]);
       },
     );
 });

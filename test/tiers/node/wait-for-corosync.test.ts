@@ -3,9 +3,9 @@ import { describe, expect } from 'vitest';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { bootHasEnded, bootWaits, expectBootWaits, untilMusterHasGoneOn } from '../lab/support/boot-phases.ts';
+import { bootHasEnded, bootWaits, expectBootWaits, untilTwoMoreHeartbeats } from '../lab/support/boot-phases.ts';
 import { awaitBootRun, readReport } from '../lab/support/site.ts';
-import { startsOf, startsOfAll } from '../lab/support/story.ts';
+import { countStarts, countStartsOfAll } from '../lab/support/story.ts';
 import { daemons, dependants, everStarted, follower, it } from './support/gated-node.ts';
 import { bootInto, deployFor, expectLeftDown, expectOrderKept, expectWhole } from './support/waiting-node.ts';
 
@@ -35,8 +35,8 @@ describe.runIf(isFull)('a mistake in corosync.conf', () => {
     await node.boot();
     await node.waitForUnit('corosync.service', 'failed');
     await node.waitForUnit('multi-user.target');
-    await untilMusterHasGoneOn(node);
-    expect(await startsOfAll(node, [...daemons, guard])).toEqual([1, 0, 0]);
+    await untilTwoMoreHeartbeats(node);
+    expect(await countStartsOfAll(node, [...daemons, guard])).toEqual([1, 0, 0]);
     await node.poweroff();
     await setVersion(node, 2);
     await node.boot();
@@ -51,7 +51,7 @@ describe.runIf(isFull)('a mistake in corosync.conf', () => {
 
   it.concurrent('starts no corosync in a pause', async ({ node }) => {
     await crashAndBootWithMistake(node, 'rejoin: { pause: 30min }\n');
-    await untilMusterHasGoneOn(node);
+    await untilTwoMoreHeartbeats(node);
     expect(await everStarted(node, ...daemons, guard)).toEqual([]);
   });
 });
@@ -61,7 +61,7 @@ describe.runIf(isFull)('a late ring address', () => {
     await using lab = await Lab.create({ daemons: 'dummy', ring: 'late' });
     const node = lab.node('n1');
     await bootInto(node, bootWaits, '');
-    await untilMusterHasGoneOn(node);
+    await untilTwoMoreHeartbeats(node);
     await expectBootWaits(node);
     await node.addAddress();
     await expectOrderKept(node);
@@ -72,10 +72,10 @@ describe.runIf(isFull)('a late ring address', () => {
     const node = lab.node('n1');
     await bootInto(node, bootHasEnded, '');
     await node.waitForUnit(follower);
-    await untilMusterHasGoneOn(node);
+    await untilTwoMoreHeartbeats(node);
     expect(await everStarted(node, ...daemons, ...dependants, guard)).toEqual([]);
     await node.addAddress();
     await expectWhole(node);
-    expect(await startsOf(node, follower)).toBe(1);
+    expect(await countStarts(node, follower)).toBe(1);
   });
 });

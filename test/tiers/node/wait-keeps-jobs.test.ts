@@ -2,9 +2,9 @@
 import { describe, expect } from 'vitest';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { bootHasEnded, bootWaits, untilMusterHasGoneOn } from '../lab/support/boot-phases.ts';
+import { bootHasEnded, bootWaits, untilTwoMoreHeartbeats } from '../lab/support/boot-phases.ts';
 import { addUnit, readReport } from '../lab/support/site.ts';
-import { startsOfAll } from '../lab/support/story.ts';
+import { countStartsOfAll } from '../lab/support/story.ts';
 import {
   daemons,
   dependants,
@@ -21,7 +21,7 @@ import {
   expectOrderKept,
   expectWaitGoesOn,
   needsData,
-  untilNextAttempt,
+  untilNextInvocation,
 } from './support/waiting-node.ts';
 
 async function expectBootEndsAfterCluster(node: LabNode): Promise<void> {
@@ -78,16 +78,16 @@ describe.runIf(isFull)('while the boot waits', () => {
     await bootInto(node, bootWaits);
     // systemd would kill a unit that hangs only after 90 s.
     expect(await node.poweroff()).toBeLessThan(60_000);
-    expect(await startsOfAll(node, waiting)).toEqual(waiting.map(() => 0));
+    expect(await countStartsOfAll(node, waiting)).toEqual(waiting.map(() => 0));
   });
 
   it.concurrent('a login that works at the second try keeps the start order', async ({ node }) => {
     await addUnit(node, 'login.service', oneshot('', '/usr/bin/test -e /srv/data'));
     await deployFor(node, bootWaits, 'prerequisites: [login]\n');
     await node.boot();
-    await untilNextAttempt(node);
+    await untilNextInvocation(node);
     expect(await readReport(node)).toMatchObject({ outcome: 'broken' });
-    await untilMusterHasGoneOn(node);
+    await untilTwoMoreHeartbeats(node);
     await bootWaits.reach(node);
     await provideData(node);
     await node.systemctl('restart', 'login.service');

@@ -1,14 +1,14 @@
 /** A request for a daemon returns during a wait, whatever has become of muster, and the units of the boot follow. */
 import { rm } from 'node:fs/promises';
 import { describe, expect } from 'vitest';
-import { fallbackNote } from '../../../src/gate/units.ts';
-import { byHand } from '../../../src/setup/layout.ts';
+import { fallbackReasonPath } from '../../../src/gate/units.ts';
+import { manualInstallPaths } from '../../../src/setup/layout.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { bootWaits, phases } from '../lab/support/boot-phases.ts';
 import { awaitBootRun, dropIn } from '../lab/support/site.ts';
-import { startsOfAll } from '../lab/support/story.ts';
+import { countStartsOfAll } from '../lab/support/story.ts';
 import {
   daemons,
   expectStartsAfter,
@@ -21,7 +21,7 @@ import { bootInto, expectOrderKept, expectWhole, signalMain } from './support/wa
 
 /** The fallback would also let a request through, but only after its time limit. */
 async function expectNoFallback(node: LabNode): Promise<void> {
-  expect(await node.read(fallbackNote).catch(() => '')).toBe('');
+  expect(await node.read(fallbackReasonPath).catch(() => '')).toBe('');
 }
 
 describe('a request while the boot waits', () => {
@@ -51,7 +51,7 @@ describe.runIf(isFull).each(phases)('$when', phase => {
       await signalMain(node, 'muster.service', 'KILL');
     },
     async 'is missing'(node) {
-      await rm(await node.path(byHand.command));
+      await rm(await node.path(manualInstallPaths.command));
       await signalMain(node, 'muster.service', 'KILL');
       await node.waitForUnit('muster.service', 'failed');
     },
@@ -75,7 +75,7 @@ describe.runIf(isFull).each(phases)('$when', phase => {
     await untilFallbackHasEnded(node);
     await awaitBootRun(node);
     await expectWhole(node);
-    expect(await startsOfAll(node, daemons)).toEqual([1, 1]);
+    expect(await countStartsOfAll(node, daemons)).toEqual([1, 1]);
   });
 
   for (const name of ['corosync', 'pacemaker'])

@@ -3,7 +3,7 @@ import { describe, expect } from 'vitest';
 import { fallbackUnit, gateUnit } from '../../../src/gate/units.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { bootWaits, phases, untilMusterHasGoneOn } from '../lab/support/boot-phases.ts';
+import { bootWaits, phases, untilTwoMoreHeartbeats } from '../lab/support/boot-phases.ts';
 import { addUnit, deploy, dropIn, readReport } from '../lab/support/site.ts';
 import { expectStartsAfter, it, oneshot, pcsCluster, provideData } from './support/gated-node.ts';
 import {
@@ -76,7 +76,7 @@ describe.each(phases)('$when', phase => {
       await dropIn(node, 'pacemaker.service', '[Unit]\nRequires=store.service\nAfter=store.service\n');
       await bootInto(node, phase);
       await node.systemctl('stop', 'store.service');
-      await untilMusterHasGoneOn(node);
+      await untilTwoMoreHeartbeats(node);
       await node.systemctl('start', 'store.service');
       await expectWaitGoesOn(node);
       await expectWhole(node);

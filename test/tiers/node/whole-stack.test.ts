@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { withDefects } from '../../engine/support/defects.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { tells } from '../../harnesses/lab/dummies/dummies.ts';
-import { HandRun } from '../lab/support/hand-run.ts';
-import { readReport, serviceOf } from '../lab/support/site.ts';
+import { replayToolOutput } from '../../harnesses/lab/dummies/dummies.ts';
+import { ManualRun } from '../lab/support/hand-run.ts';
+import { findService, readReport } from '../lab/support/site.ts';
 import { useNode } from './support/use-node.ts';
 
 const config = `version: 1
@@ -17,13 +17,13 @@ stack: { attempts: 3, stagger: 1s, settle: 1s, requireQuorum: true, onFailure: s
 describe('the stack as a whole, on a node without quorum', () => {
   let node: LabNode;
   const prepare = (off: LabNode) =>
-    tells(off, 'corosync-quorumtool', 'wait-for-all', text => text.replace('2Node WaitForAll', ''));
+    replayToolOutput(off, 'corosync-quorumtool', 'wait-for-all', text => text.replace('2Node WaitForAll', ''));
   useNode(opened => (node = opened), { config, prepare });
 
   it('is stopped in reverse and started again until there is quorum', async () => {
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('stack-retry', { attempt: 2 }, 40_000);
-    await tells(node, 'corosync-quorumtool', 'single');
+    await replayToolOutput(node, 'corosync-quorumtool', 'single');
     expect((await run.ended).exitCode).toBe(0);
     const types = run.events.map(event => ('unit' in event ? `${event.type} ${event.unit}` : event.type));
     expect(types.filter(type => /^service-stopped|^stack-(retry|settling)/.test(type))).toEqual([
@@ -33,17 +33,17 @@ describe('the stack as a whole, on a node without quorum', () => {
       'stack-settling',
     ]);
     const report = await readReport(node);
-    expect(serviceOf(report, 'corosync.service').attempts).toHaveLength(2);
-    expect(serviceOf(report, 'pcsd.service').attempts).toHaveLength(1);
+    expect(findService(report, 'corosync.service').attempts).toHaveLength(2);
+    expect(findService(report, 'pcsd.service').attempts).toHaveLength(1);
     expect(withDefects(report).defects).toEqual([]);
   });
 
   it('a corosync that is killed while it settles is a failure of corosync, and what pacemaker lost is left alone', async () => {
     await node.systemctl('stop', 'pcsd', 'pacemaker', 'corosync');
     await node.write('/etc/muster/muster.yaml', config.replace('settle: 1s', 'settle: 60s'));
-    const run = await HandRun.start(node);
+    const run = await ManualRun.start(node);
     await run.until('stack-settling', {}, 40_000);
-    await tells(node, 'crm_mon', 'corosync-killed');
+    await replayToolOutput(node, 'crm_mon', 'corosync-killed');
     await node.systemctl('kill', '--signal=KILL', 'corosync');
     expect((await run.ended).exitCode).toBe(1);
     expect(run.events.findLast(event => event.type === 'run-ended')).toMatchObject({

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connectSystemd } from '../../../src/systemd/dbus-systemd.ts';
-import { ManagerClient } from '../../../src/systemd/manager.ts';
+import { SystemdManagerClient } from '../../../src/systemd/manager.ts';
 import { SystemdError } from '../../../src/systemd/systemd.ts';
 import { run } from '../../harnesses/lab/run.ts';
 import { openRealWorld } from '../../systemd/real-world.ts';
@@ -21,7 +21,7 @@ function callsOfFirstClient({
   calls,
   contexts,
 }: {
-  calls: Parameters<ManagerClient['submit']>[];
+  calls: Parameters<SystemdManagerClient['submit']>[];
   contexts: unknown[];
 }) {
   const own = calls.filter(([{ member }], i) => contexts[i] === contexts[0] && !member.endsWith('Match'));
@@ -88,7 +88,7 @@ describe('muster on the bus of a real systemd', () => {
 
   it('reads 1,000 watched units in one round trip, as it does 10, and still gets the changes of each', async () => {
     const callsFor = async (count: number) => {
-      using submit = vi.spyOn(ManagerClient.prototype, 'submit');
+      using submit = vi.spyOn(SystemdManagerClient.prototype, 'submit');
       const systemd = connectSystemd(address());
       const all = Array.from({ length: count }, (_, i) => watch({ ...world, systemd }, `prerequisite-${i}.service`));
       await Promise.all(all.map(watcher => watcher.until(() => true)));

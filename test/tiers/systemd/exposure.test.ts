@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { units } from '../../../src/setup/embedded.ts';
-import { filled, packaged } from '../../../src/setup/layout.ts';
+import { unitFileTemplates } from '../../../src/setup/embedded.ts';
+import { fillUnitTemplate, packageInstallPaths } from '../../../src/setup/layout.ts';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { PrivateManager } from './support/private-manager.ts';
 
@@ -20,7 +20,7 @@ it.each(exposures.filter(([suite]) => suites.includes(suite)))(
   async (suite, unit, most) => {
     await using manager = await PrivateManager.start({ suite });
     const file = `/root/.config/systemd/user/${unit}`;
-    await manager.writeUnit(unit, filled(units[unit] ?? '', packaged));
+    await manager.writeUnit(unit, fillUnitTemplate(unitFileTemplates[unit] ?? '', packageInstallPaths));
     const analyze = ['systemd-analyze', 'security', '--offline=yes', '--no-pager', `--threshold=${most}`, file];
     const { exitCode, stdout, stderr } = await manager.exec(analyze);
     expect([exitCode, stderr], stdout).toEqual([0, '']);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { guardFolder, guardUnit } from '../../../src/engine/guard.ts';
-import { units, unitScripts } from '../../../src/setup/embedded.ts';
-import { filled, packaged } from '../../../src/setup/layout.ts';
+import { rejoinGuardFolder, rejoinGuardUnit } from '../../../src/engine/guard.ts';
+import { unitFileTemplates, unitShellScripts } from '../../../src/setup/embedded.ts';
+import { fillUnitTemplate, packageInstallPaths } from '../../../src/setup/layout.ts';
 import { contractSuites } from '../../harnesses/lab/debian-tree.ts';
 import { PrivateManager } from './support/private-manager.ts';
 
@@ -17,14 +17,14 @@ describe.each(contractSuites)('with a filter that knows no new system calls, on 
       suite,
       scope: 'system',
       units: {
-        'muster-guard': unitScripts['muster-guard']!,
-        [guardUnit]: filled(units[guardUnit]!, { ...packaged, folder }),
-        [`${guardUnit}.d/old.conf`]: oldFilter,
-        'corosync.service': `[Unit]\nWants=${guardUnit}\n${daemon}ExecStop=/bin/sh -c "test ! -e /run/fault"\n`,
+        'muster-guard': unitShellScripts['muster-guard']!,
+        [rejoinGuardUnit]: fillUnitTemplate(unitFileTemplates[rejoinGuardUnit]!, { ...packageInstallPaths, folder }),
+        [`${rejoinGuardUnit}.d/old.conf`]: oldFilter,
+        'corosync.service': `[Unit]\nWants=${rejoinGuardUnit}\n${daemon}ExecStop=/bin/sh -c "test ! -e /run/fault"\n`,
         'pacemaker.service': `[Unit]\nRequires=corosync.service\nAfter=corosync.service\n${daemon}`,
       },
     });
-    const marks = async () => (await manager.exec(['ls', guardFolder])).stdout.trim();
+    const marks = async () => (await manager.exec(['ls', rejoinGuardFolder])).stdout.trim();
     for (const [prepare, mark] of [
       ['true', 'clean'],
       ['touch /run/fault', 'running'],
@@ -32,13 +32,13 @@ describe.each(contractSuites)('with a filter that knows no new system calls, on 
       await manager.systemctlChecked('start', 'pacemaker.service');
       expect(await marks(), await manager.log()).toBe('running');
       await manager.exec(['sh', '-c', prepare]);
-      await manager.systemctlChecked('stop', 'corosync.service', guardUnit);
+      await manager.systemctlChecked('stop', 'corosync.service', rejoinGuardUnit);
       expect(await marks(), await manager.log()).toBe(mark);
     }
   });
 
   it('muster can run systemctl at boot', async () => {
-    const filter = [...units['muster.service']!.matchAll(/^SystemCall.*$/gm)].join('\n');
+    const filter = [...unitFileTemplates['muster.service']!.matchAll(/^SystemCall.*$/gm)].join('\n');
     const asks = '[Service]\nType=oneshot\nExecStart=/bin/sh -c "systemctl show --property=Version"\n';
     await using manager = await PrivateManager.start({
       suite,

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kinds/condition.ts';
-import { judgeMount } from '../../../src/kinds/mount.ts';
-import { unitCondition } from '../../../src/kinds/unit-condition.ts';
+import { createMountUnitRules } from '../../../src/kinds/mount.ts';
+import { createUnitCondition } from '../../../src/kinds/unit-condition.ts';
 import { connectSystemd } from '../../../src/systemd/dbus-systemd.ts';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';
@@ -28,7 +28,7 @@ describe.each(suites)('a mount whose device is missing, by the systemd of %s', s
     const systemd = connectSystemd({ bus: 'system', address: manager.busAddress });
     close = () => systemd.close();
     const ports = { ...createVirtualHost({ otherCommands: () => ({ exitCode: 1 }) }), systemd };
-    look = () => unitCondition(unit, judgeMount(path), ports).look(new AbortController().signal);
+    look = () => createUnitCondition(unit, createMountUnitRules(path), ports).check(new AbortController().signal);
   });
   afterAll(async () => {
     close();

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { planRun } from '../../../src/config/plan.ts';
-import { planDot } from '../../../src/report/plan-dot.ts';
+import { renderPlanAsGraphviz } from '../../../src/report/plan-dot.ts';
 import { config } from '../../checks/support/node.ts';
 
 test.each([0, 1, 10, 300])('Graphviz draws a plan with %i prerequisites, each a box of its own', count => {
@@ -10,7 +10,7 @@ test.each([0, 1, 10, 300])('Graphviz draws a plan with %i prerequisites, each a 
     return `  p${i}: { path: '/srv/"${i}\\n" & <b>'${after} }\n`;
   });
   const text = `implicit: false\nprerequisites:\n${lines.join('')}`;
-  const dot = planDot(planRun(config(count === 0 ? 'implicit: false' : text)), []);
+  const dot = renderPlanAsGraphviz(planRun(config(count === 0 ? 'implicit: false' : text)), []);
   const { status, stdout, stderr } = spawnSync('dot', ['-Tsvg'], { input: dot, encoding: 'utf8' });
   expect([status, stderr]).toEqual([0, '']);
   for (let i = 0; i < count; i++) {

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { verbs, visibleOptions } from '../../../src/cli/verbs.ts';
+import { listVisibleOptions, verbDefinitions } from '../../../src/cli/verbs.ts';
 import { hostileNames, startShells, type Shells } from '../../cli/support/shells.ts';
 
 let shells: Shells;
@@ -29,10 +29,10 @@ const cases: readonly [line: string, offers: string[]][] = [
   ['muster completion ', ['bash', 'fish', 'zsh']],
   ['muster up -c muster.zs', ['muster.zsh']],
 ];
-const verbLines = ['muster ', ...verbs.map(({ name }) => `muster ${name} --`)];
-const verbNames = [...verbs.map(({ name }) => name), 'help'].toSorted();
-const longs = verbs.map(verb =>
-  visibleOptions(verb)
+const verbLines = ['muster ', ...verbDefinitions.map(({ name }) => `muster ${name} --`)];
+const verbNames = [...verbDefinitions.map(({ name }) => name), 'help'].toSorted();
+const longs = verbDefinitions.map(verb =>
+  listVisibleOptions(verb)
     .map(({ long }) => long)
     .toSorted(),
 );

@@ -1,6 +1,6 @@
 /** A node whose file system lies on a multipath map over two iSCSI portals. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findingsOf, readReport } from '../lab/support/site.ts';
+import { readFindings, readReport } from '../lab/support/site.ts';
 import { IscsiArray } from '../../harnesses/vm/iscsi-array.ts';
 import { VmLab } from '../../harnesses/vm/vm-lab.ts';
 import type { VmNode } from '../../harnesses/vm/vm-node.ts';
@@ -187,7 +187,7 @@ it('a failed login unit with start: true is started again at boot, and ends a ru
   await array.map([dataLun]);
   await node.boot();
   await node.until(`[ "$(journalctl --boot --unit open-iscsi | grep -c 'Failed to start')" -ge 5 ]`);
-  expect((await findingsOf(node)).map(({ code }) => code)).toContain('iscsi-login');
+  expect((await readFindings(node)).map(({ code }) => code)).toContain('iscsi-login');
   expect(await node.muster(['up'])).toMatchObject({ exitCode: 4 });
   await untilMusterWaitsFor(node, 'login');
   await expectStartSoonAfter(node, () => array.exportTarget());

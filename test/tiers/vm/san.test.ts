@@ -1,6 +1,6 @@
 /** LVM-activate, and the recipes for disks of a SAN. qemu has no Fibre Channel, so iSCSI paths bear the names of one. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { findingsOf, readReport } from '../lab/support/site.ts';
+import { readFindings, readReport } from '../lab/support/site.ts';
 import { IscsiArray, type Lun } from '../../harnesses/vm/iscsi-array.ts';
 import { VmLab } from '../../harnesses/vm/vm-lab.ts';
 import type { VmNode } from '../../harnesses/vm/vm-node.ts';
@@ -166,7 +166,7 @@ it('plan warns once the boot would activate the volume group of the cluster', as
   await array.start([dataLun]);
   await node.boot();
   await untilMounted(node, '/srv/data');
-  const codes = async (): Promise<string[]> => (await findingsOf(node)).map(({ code }) => code);
+  const codes = async (): Promise<string[]> => (await readFindings(node)).map(({ code }) => code);
   expect(await codes()).not.toContain('boot-takes-storage');
   await node.sh('vgchange --setautoactivation y shared');
   expect(await codes()).toContain('boot-takes-storage');

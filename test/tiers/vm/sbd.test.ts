@@ -1,6 +1,6 @@
 /** A node with sbd, whose disk is a multipath map, and with an i6300esb watchdog. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { findingsOf, readReport, serviceOf } from '../lab/support/site.ts';
+import { findService, readFindings, readReport } from '../lab/support/site.ts';
 import { IscsiArray } from '../../harnesses/vm/iscsi-array.ts';
 import { VmLab } from '../../harnesses/vm/vm-lab.ts';
 import type { VmNode } from '../../harnesses/vm/vm-node.ts';
@@ -101,7 +101,7 @@ it('SBD_DELAY_START=yes with a long msgwait is found by plan, and is tried once'
   await node.sh(
     `muster down; sbd -d ${disk} -1 60 -4 120 create; sed -i 's/^SBD_DELAY_START=.*/SBD_DELAY_START=yes/' /etc/default/sbd`,
   );
-  const found = (await findingsOf(node)).find(({ code }) => code === 'timeouts');
+  const found = (await readFindings(node)).find(({ code }) => code === 'timeouts');
   expect(found).toMatchObject({
     severity: 'error',
     message: expect.stringMatching(/sbd waits 2min .* after 1min 30s/) as string,
@@ -109,7 +109,7 @@ it('SBD_DELAY_START=yes with a long msgwait is found by plan, and is tried once'
 
   expect(await node.muster(['up'])).toMatchObject({ exitCode: 1 });
   const report = await readReport(node);
-  expect([report.diagnosis?.cause?.code, serviceOf(report, 'pacemaker.service').attempts.length]).toEqual([
+  expect([report.diagnosis?.cause?.code, findService(report, 'pacemaker.service').attempts.length]).toEqual([
     'sbd-start-timeout',
     1,
   ]);

@@ -1,15 +1,21 @@
 /** muster and its fallback share files and rules. Here the real code of one side writes, and that of the other reads. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { spareFinishedOneshots } from '../../../src/gate/finished-oneshots.ts';
-import { readParked, writeList, writeParked, type ParkedUnit, type Role } from '../../../src/gate/parked-list.ts';
-import type { Sign } from '../../../src/gate/heartbeat-file.ts';
-import { requestedTarget, runFolder, unparkUnit } from '../../../src/gate/units.ts';
-import { writeWaitRecord } from '../../../src/gate/wait-record.ts';
+import { preventOneshotRerun } from '../../../src/gate/finished-oneshots.ts';
+import {
+  readParkedUnits,
+  writeParkedList,
+  writeParkedListAndUnparkFlag,
+  type ParkedUnit,
+  type ParkedUnitRole,
+} from '../../../src/gate/parked-list.ts';
+import type { HeartbeatStatus } from '../../../src/gate/heartbeat-file.ts';
+import { musterRunFolder, startRequestedTarget, unparkUnit } from '../../../src/gate/units.ts';
+import { writeBootWaitRecord } from '../../../src/gate/wait-record.ts';
 import { corosync } from '../../../src/cluster/units.ts';
-import type { Call } from '../../../src/cli/call.ts';
-import { takeLock } from '../../../src/control/take-lock.ts';
-import { createRejoinGuard, guardFolder, type RejoinGuard } from '../../../src/engine/guard.ts';
+import type { CommandContext } from '../../../src/cli/call.ts';
+import { acquireRunLock } from '../../../src/control/take-lock.ts';
+import { createRejoinGuard, rejoinGuardFolder, type RejoinGuard } from '../../../src/engine/guard.ts';
 import { acquireLock } from '../../../src/host/lock.ts';
 import type { Ports } from '../../../src/ports.ts';
 import { boot } from '../../gate/support/boot.ts';
@@ -50,16 +56,16 @@ describe('muster and the fallback decide a hold alike', () => {
     const guard = (): RejoinGuard =>
       createRejoinGuard({ files: filesOf(node), clock, bootId: thisBoot, rejoin: config(file).rejoin });
     const mark = (name: string, text = `run-${++run}\n`): void => {
-      for (const old of ['running', 'clean']) node.remove(`${guardFolder}/${old}`);
-      node.write(`${guardFolder}/${name}`, text);
+      for (const old of ['running', 'clean']) node.remove(`${rejoinGuardFolder}/${old}`);
+      node.write(`${rejoinGuardFolder}/${name}`, text);
     };
     const events: Readonly<Record<string, () => unknown>> = {
       boot: () => node.write('/proc/sys/kernel/random/boot_id', `${(thisBoot += '1')}\n`),
-      muster: () => guard().enter(),
+      muster: () => guard().decideAndRecordWait(),
       crash: () => mark('running'),
       'crash on a full disk': () => mark('running', ''),
       'orderly stop': () => mark('clean'),
-      'damaged record': () => node.write(`${guardFolder}/record.json`, '{'),
+      'damaged record': () => node.write(`${rejoinGuardFolder}/record.json`, '{'),
       release: () => guard().release(false),
       'release --once': () => guard().release(true),
     };
@@ -91,7 +97,7 @@ describe('muster and the fallback decide a hold alike', () => {
   ])('%s after %s: %s', async (file, history, isHeld) => {
     const node = parkedNode();
     configure(node, file);
-    const { held } = await (await liveThrough(node, file, history)).look();
+    const { held } = await (await liveThrough(node, file, history)).previewDecision();
     expect(held !== undefined).toBe(isHeld);
     expect(fallBack(node)).toMatchObject({ status: 1, started: isHeld ? [] : daemons });
   });
@@ -120,8 +126,8 @@ test('the lock leaves the services of the file to a `muster up` by hand, for as 
     identity: () => ({ pid: 4711, trigger: 'manual' }),
     lock: (path: string, holder: string) => acquireLock(node.root + path, holder),
   };
-  const caller = { system, runtime: runFolder, host: { clock: { wallTime: () => new Date(0) } } };
-  const lock = await takeLock(caller as unknown as Call, 'up');
+  const caller = { system, runtime: musterRunFolder, host: { clock: { wallTime: () => new Date(0) } } };
+  const lock = await acquireRunLock(caller as unknown as CommandContext, 'up');
   onTestFinished(() => lock.release());
   node.write('/proc/4711/stat', '');
   expect(node.run('unpark').started).toEqual([]);
@@ -129,7 +135,7 @@ test('the lock leaves the services of the file to a `muster up` by hand, for as 
   expect(node.run('unpark').started).toEqual(['agent.service']);
 });
 
-test.each<[Sign, string, Run['status']]>([
+test.each<[HeartbeatStatus, string, Run['status']]>([
   ['alive', 'running', 'still runs'],
   ['unable', 'running', 1],
   ['again', 'activating', 'still runs'],
@@ -148,8 +154,8 @@ test.each([
 ])('the wait record of %s', async (_, job, opened) => {
   const node = waitingNode();
   musterRuns(node);
-  node.set(requestedTarget, active);
-  await writeWaitRecord({ gateJob: job, since: 3000.5 }, portsOf(node) as unknown as Ports);
+  node.set(startRequestedTarget, active);
+  await writeBootWaitRecord({ gateJob: job, since: 3000.5 }, portsOf(node) as unknown as Ports);
   expect(openedAt(node.run('watch', { seconds: 3 }))).toBe(opened);
 });
 
@@ -158,7 +164,7 @@ test('the mark of a finished oneshot is where its condition looks for it', async
   const {
     ports: { systemd },
   } = await boot({ units: [{ name: route, type: 'oneshot' }], daemons: { corosync: { requires: [route] } } });
-  await spareFinishedOneshots(daemons, { files: filesOf(node), systemd });
+  await preventOneshotRerun(daemons, { files: filesOf(node), systemd });
   node.set('sysinit.target', { InvocationID: (await systemd.unit('sysinit.target')).invocationId });
   node.set(route, ended);
   const dropIn = node.read(`/run/systemd/system/${route}.d/60-muster-once.conf`) ?? '';
@@ -174,16 +180,16 @@ describe('the parked list', () => {
 
   test('the fallback requests a unit of each role with each set of flags', async () => {
     const node = idleNode();
-    const roles: readonly Role[] = ['own', 'needs', 'wants', 'follows', 'beyond'];
+    const roles: readonly ParkedUnitRole[] = ['own', 'needs', 'wants', 'follows', 'beyond'];
     const listed = roles
       .flatMap(role => either.flatMap(isLate => flags.map(set => ({ role, isLate, ...set }))))
       .filter(({ role, isLate }) => role !== 'beyond' || !isLate)
       .map((line, index) => ({ ...line, unit: `a\\x2d${index}.mount` }));
     for (const { unit } of listed) node.set(unit, { WantedBy: 'multi-user.target' });
-    await writeParked(listed, portsOf(node));
+    await writeParkedListAndUnparkFlag(listed, portsOf(node));
     clusterRuns(node);
     expect([...node.run('unpark').started, ...node.run('catch-up').started]).toEqual(listed.map(({ unit }) => unit));
-    expect(readdirSync(node.root + runFolder)).toEqual([]);
+    expect(readdirSync(node.root + musterRunFolder)).toEqual([]);
   });
 
   test('muster reads the lines that the fallback has changed or added', async () => {
@@ -192,10 +198,10 @@ describe('the parked list', () => {
     const app: ParkedUnit = { ...plain, unit: escapedMount, role: 'needs', isLate: true, wasQueued: true };
     const log: ParkedUnit = { ...plain, unit: 'log.service', role: 'follows', wasEnabled: false };
     node.set(app.unit, queued);
-    await writeList([app, log], portsOf(node));
+    await writeParkedList([app, log], portsOf(node));
     musterEnds(node);
     node.run('watch');
-    expect(await readParked(portsOf(node))).toEqual([
+    expect(await readParkedUnits(portsOf(node))).toEqual([
       { ...app, isWatched: true, wasQueued: false },
       { ...log, wasQueued: true },
       ...daemons.map(unit => ({ ...plain, unit, role: 'own' })),

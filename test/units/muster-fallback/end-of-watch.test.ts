@@ -1,6 +1,6 @@
 /** What the watcher leaves behind when muster ends in order. */
 import { describe, expect, test } from 'vitest';
-import { fallbackNote, gateUnit, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
+import { fallbackReasonPath, gateUnit, musterWaitingTarget, unparkUnit } from '../../../src/gate/units.ts';
 import { pacemaker } from '../../../src/cluster/units.ts';
 import type { Machine, Properties } from './support/machine.ts';
 import {
@@ -23,9 +23,9 @@ import {
 
 test('with an open gate and no list, it ends at once and removes the note of an earlier fallback', () => {
   const node = idleNode();
-  node.write(fallbackNote, 'earlier\n');
+  node.write(fallbackReasonPath, 'earlier\n');
   expect(node.run('watch')).toMatchObject({ status: 0, at: 1, orders: [] });
-  expect(node.has(fallbackNote)).toBe(false);
+  expect(node.has(fallbackReasonPath)).toBe(false);
 });
 
 test('it outlasts the stop and start with which `muster up` takes over', () => {
@@ -73,24 +73,27 @@ describe('while the gate takes long to end', () => {
 });
 
 describe('without the cluster', () => {
-  test.each([waitingTarget, wantedTarget])('a stop of %s parks the jobs and removes the login message', target => {
-    const node = waitingNode('app.service needs', 'log.service follows');
-    node.set(target, inactive);
-    node.write(loginMessage, 'muster waits for its prerequisites\n');
-    const run = node.run('watch');
-    expect([run.status, openedAt(run), run.started, node.has(loginMessage)]).toEqual([0, 2, ['log.service'], false]);
-    expect(node.lines(listPath)).toEqual([
-      ...daemonLines,
-      'app.service needs watched',
-      'log.service follows watched queued',
-    ]);
-  });
+  test.each([musterWaitingTarget, wantedTarget])(
+    'a stop of %s parks the jobs and removes the login message',
+    target => {
+      const node = waitingNode('app.service needs', 'log.service follows');
+      node.set(target, inactive);
+      node.write(loginMessage, 'muster waits for its prerequisites\n');
+      const run = node.run('watch');
+      expect([run.status, openedAt(run), run.started, node.has(loginMessage)]).toEqual([0, 2, ['log.service'], false]);
+      expect(node.lines(listPath)).toEqual([
+        ...daemonLines,
+        'app.service needs watched',
+        'log.service follows watched queued',
+      ]);
+    },
+  );
 
   test('a job that stops pacemaker requests no parked unit', () => {
     const node = parkedNode('agent.service own', 'app.service needs late');
     clusterRuns(node);
     node.set(pacemaker, { ActiveState: 'deactivating', ...queued, JobType: 'stop', JobState: 'running' });
-    node.set(waitingTarget, inactive);
+    node.set(musterWaitingTarget, inactive);
     musterEnds(node);
     expect(node.run('watch').started).toEqual([]);
     expect(node.lines(listPath)).toContain('app.service needs late');
@@ -128,7 +131,7 @@ describe('with the cluster', () => {
 
   test('after a stop and a start, the services of the file start too, and units beyond the boot wait for pacemaker', () => {
     const node = endedNode();
-    node.set(waitingTarget, inactive);
+    node.set(musterWaitingTarget, inactive);
     node.set(pacemaker, { ActiveState: 'activating', ...queued });
     expect(node.run('watch').started).toEqual(['agent.service', 'app.service']);
   });

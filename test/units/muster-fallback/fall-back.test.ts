@@ -1,6 +1,6 @@
 /** What the watcher does when muster cannot run. contract.test.ts has the holds that depend on crashes. */
 import { describe, expect, test } from 'vitest';
-import { bootUnit, fallbackNote, waitingTarget } from '../../../src/gate/units.ts';
+import { fallbackReasonPath, musterServiceUnit, musterWaitingTarget } from '../../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
 import type { Machine } from './support/machine.ts';
 import {
@@ -40,14 +40,14 @@ describe('without a hold', () => {
       'muster could not run for 15s, so systemd has started the enabled cluster without waiting for any prerequisite';
     expect(fallBack(node).said).toContain(`<2>${message}; see: journalctl -b -u muster\n`);
     expect(node.read('/dev/console')).toContain(`muster: ${message}`);
-    expect([node.lines(fallbackNote), node.has(loginMessage)]).toEqual([[message], false]);
+    expect([node.lines(fallbackReasonPath), node.has(loginMessage)]).toEqual([[message], false]);
   });
 
   test('muster.service is stopped, and that stop does not keep the cluster down', () => {
     const node = parkedNode();
-    node.set(bootUnit, { ActiveState: 'activating', ConsistsOf: wantedTarget });
+    node.set(musterServiceUnit, { ActiveState: 'activating', ConsistsOf: wantedTarget });
     const { orders, started } = fallBack(node);
-    expect([orders[0], started]).toEqual([`stop --no-block ${bootUnit}`, daemons]);
+    expect([orders[0], started]).toEqual([`stop --no-block ${musterServiceUnit}`, daemons]);
   });
 
   test('a target that is not installed does not count as a stop request', () => {
@@ -72,7 +72,7 @@ describe('the cluster stays down', () => {
       'somebody has stopped it',
       node => {
         musterExits(node, 'activating');
-        node.set(waitingTarget, inactive);
+        node.set(musterWaitingTarget, inactive);
       },
     ],
   ])('because %s, and only units that are merely ordered after it start', (reason, prepare) => {

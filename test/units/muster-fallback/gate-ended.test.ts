@@ -1,8 +1,14 @@
 /** A gate that ends although nobody has opened it parks the jobs behind it. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { standInOf } from '../../../src/gate/stand-ins.ts';
-import { bootTarget, fallbackUnit, gateUnit, isOfMuster, requestedTarget } from '../../../src/gate/units.ts';
+import { stopMarkerName } from '../../../src/gate/stand-ins.ts';
+import {
+  fallbackUnit,
+  gateUnit,
+  isMusterUnit,
+  musterBootTarget,
+  startRequestedTarget,
+} from '../../../src/gate/units.ts';
 import { corosync, pacemaker, qdevice } from '../../../src/cluster/units.ts';
 import type { Machine } from './support/machine.ts';
 import {
@@ -19,7 +25,7 @@ import {
 } from './support/scenes.ts';
 
 test.each<[string, (node: Machine) => void]>([
-  ['muster has opened the gate', node => node.set(bootTarget, inactive)],
+  ['muster has opened the gate', node => node.set(musterBootTarget, inactive)],
   ['the fallback has failed', node => node.set(fallbackUnit, { Result: 'exit-code' })],
   ['the fallback cannot start', node => node.set(fallbackUnit, { Result: 'resources' })],
   ['the node shuts down', node => node.begin('node-shuts-down')],
@@ -33,7 +39,7 @@ test.each<[string, (node: Machine) => void]>([
     'somebody has requested the waiting cluster',
     node => {
       node.write(`/run/muster/boot-waits.${sysinitId}`, '7 3000\n');
-      node.set(requestedTarget, active);
+      node.set(startRequestedTarget, active);
     },
   ],
   ['the gate has no job', node => node.set(gateUnit, inactive)],
@@ -48,14 +54,14 @@ test.each<[string, (node: Machine) => void]>([
   [
     'somebody stops all units of muster',
     node => {
-      node.set(bootTarget, inactive);
+      node.set(musterBootTarget, inactive);
       node.set(fallbackUnit, { ...queued, JobType: 'stop' });
     },
   ],
   [
     'the stop of all units of muster reaches the fallback last',
     node => {
-      node.set(bootTarget, inactive);
+      node.set(musterBootTarget, inactive);
       node.set(fallbackUnit, active);
       node.at(1, () => node.set(fallbackUnit, { Job: '99', JobType: 'stop' }));
     },
@@ -69,13 +75,13 @@ test.each<[string, (node: Machine) => void]>([
 
 test.each<[string, number, (node: Machine) => void]>([
   ['the daemons are queued', 2, () => undefined],
-  ['somebody has requested them', 0, node => node.set(requestedTarget, active)],
+  ['somebody has requested them', 0, node => node.set(startRequestedTarget, active)],
   ['they are parked', 0, node => node.set(pacemaker, inactive)],
   ['corosync runs', 0, node => node.set(corosync, active)],
   ['the fallback has ended', 0, node => node.set(fallbackUnit, inactive)],
 ])('if %s, an opened gate waits %i s for a stop of the fallback', (_, seconds, prepare) => {
   const node = waitingNode();
-  node.set(bootTarget, inactive);
+  node.set(musterBootTarget, inactive);
   node.set(fallbackUnit, active);
   prepare(node);
   expect(node.run('gate-ended')).toMatchObject({ status: 0, orders: [], at: seconds });
@@ -85,8 +91,8 @@ test('listed jobs are parked in reverse order and before the daemons, except tho
   const node = waitingNode(`${escapedMount} needs`, 'b.service follows', 'c.service wants', 'web.service beyond');
   node.set('c.service', { JobState: 'running' });
   expect(node.run('gate-ended').orders).toEqual([
-    `start --job-mode=ignore-dependencies ${standInOf(escapedMount)}`,
-    `start --job-mode=ignore-dependencies ${standInOf('b.service')}`,
+    `start --job-mode=ignore-dependencies ${stopMarkerName(escapedMount)}`,
+    `start --job-mode=ignore-dependencies ${stopMarkerName('b.service')}`,
     `stop --no-block --job-mode=ignore-dependencies -- b.service ${escapedMount}`,
     stopAlone(corosync, pacemaker),
   ]);
@@ -121,7 +127,7 @@ test('only the exact names of muster and sbd stay off the list', () => {
   const node = waitingNode();
   const ofTheSite = ['muster-metrics.service', 'sbd-disks.service'];
   const own = readdirSync('units').filter(name => /^muster.*\./.test(name));
-  expect([...own, ...ofTheSite].filter(isOfMuster)).toEqual(own);
+  expect([...own, ...ofTheSite].filter(isMusterUnit)).toEqual(own);
 
   const lost = [...ofTheSite, ...own.filter(unit => ![gateUnit, 'muster-boot.target'].includes(unit))];
   for (const unit of lost) node.set(unit, queued);
@@ -160,6 +166,6 @@ test('a service of the file goes after the daemons, and then the job of a unit t
 
 test('a request for the cluster in the moment of parking is made again', () => {
   const node = waitingNode();
-  node.set(corosync, { StartedMeanwhile: requestedTarget });
+  node.set(corosync, { StartedMeanwhile: startRequestedTarget });
   expect(node.run('gate-ended').started).toEqual([corosync, pacemaker]);
 });

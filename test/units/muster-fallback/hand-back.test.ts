@@ -1,8 +1,14 @@
 /** The removal of muster starts nothing early, and the parked units still start with the cluster. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { bootUnit, catchUpUnit, onceUnit, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
-import { clusterDaemons } from '../../../src/cluster/units.ts';
+import {
+  catchUpUnit,
+  musterServiceUnit,
+  musterWaitingTarget,
+  skipOneshotsUnit,
+  unparkUnit,
+} from '../../../src/gate/units.ts';
+import { clusterDaemonUnits } from '../../../src/cluster/units.ts';
 import type { Machine, Run } from './support/machine.ts';
 import {
   clusterRuns,
@@ -20,7 +26,7 @@ import {
 
 const copy = '/run/muster/muster-fallback';
 const runtimeUnits = '/run/systemd/system';
-const units = [unparkUnit, onceUnit, catchUpUnit, waitingTarget, wantedTarget];
+const units = [unparkUnit, skipOneshotsUnit, catchUpUnit, musterWaitingTarget, wantedTarget];
 
 function handBack(node: Machine, installed: readonly string[] = units): Run {
   for (const unit of installed) {
@@ -54,7 +60,7 @@ test('a waiting boot is parked before the gate opens', () => {
 test('each daemon wants a unit in /run that runs a copy of the script', () => {
   const node = parkedNode('app.service needs');
   handBack(node);
-  for (const daemon of clusterDaemons)
+  for (const daemon of clusterDaemonUnits)
     expect(node.read(`${runtimeUnits}/${daemon}.d/80-muster.conf`)).toBe(`[Unit]\nWants=${unparkUnit}\n`);
   expect(node.read(`${runtimeUnits}/${unparkUnit}`)).toContain(`ExecStart=/bin/sh ${node.root}${copy} unpark\n`);
   expect(units.filter(unit => node.has(`${runtimeUnits}/${unit}`))).toEqual(units);
@@ -100,13 +106,13 @@ test('the drop-ins for the stop markers are removed, even if no list names their
 
 test('a waiting run keeps its unit file until it has ended', () => {
   const node = parkedNode();
-  node.write(`/usr/${bootUnit}`, 'TimeoutStartSec=1h');
-  node.set(bootUnit, { FragmentPath: `${node.root}/usr/${bootUnit}` });
+  node.write(`/usr/${musterServiceUnit}`, 'TimeoutStartSec=1h');
+  node.set(musterServiceUnit, { FragmentPath: `${node.root}/usr/${musterServiceUnit}` });
   musterRuns(node);
   handBack(node);
-  expect(node.read(`${runtimeUnits}/${bootUnit}`)).toBe('TimeoutStartSec=1h');
+  expect(node.read(`${runtimeUnits}/${musterServiceUnit}`)).toBe('TimeoutStartSec=1h');
 
   clusterRuns(node);
   node.at(20, () => musterEnds(node));
-  expect([startCopy(node, catchUpUnit)?.at, node.has(`${runtimeUnits}/${bootUnit}`)]).toEqual([20, false]);
+  expect([startCopy(node, catchUpUnit)?.at, node.has(`${runtimeUnits}/${musterServiceUnit}`)]).toEqual([20, false]);
 });

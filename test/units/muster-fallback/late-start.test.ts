@@ -1,7 +1,7 @@
 /** The verbs that run when somebody starts the cluster after the boot has ended. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { standInOf } from '../../../src/gate/stand-ins.ts';
+import { stopMarkerName } from '../../../src/gate/stand-ins.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
 import type { Machine } from './support/machine.ts';
 import {
@@ -78,7 +78,7 @@ describe('unpark', () => {
   test('leaves a stopped unit of a list of 0.4.0 down, with its parts', () => {
     const [part, target, other] = ['db.service', 'site.target', 'other.service'];
     const node = requestedNode(...[part, target, other].map(unit => `${unit} follows enabled watched`));
-    for (const unit of [part, other]) node.set(standInOf(unit), { ActiveState: 'active' });
+    for (const unit of [part, other]) node.set(stopMarkerName(unit), { ActiveState: 'active' });
     node.set(target, { ConsistsOf: part });
     expect(node.run('unpark').started).toEqual([other]);
   });
@@ -94,7 +94,7 @@ describe('unpark', () => {
     const callsFor = (length: number): number => {
       const units = Array.from({ length }, (_, index) => `app${index}.service`);
       const node = requestedNode(...units.map(unit => `${unit} needs enabled watched`));
-      for (const unit of units) node.set(standInOf(unit), { ActiveState: 'active' });
+      for (const unit of units) node.set(stopMarkerName(unit), { ActiveState: 'active' });
       const { started, calls } = node.run('unpark');
       expect(started).toEqual(units);
       return calls.length;

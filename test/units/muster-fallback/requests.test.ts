@@ -1,6 +1,6 @@
 /** The watcher hears `pcs cluster start` while the boot waits, even if muster does not. */
 import { describe, expect, test } from 'vitest';
-import { requestedTarget, waitingTarget } from '../../../src/gate/units.ts';
+import { musterWaitingTarget, startRequestedTarget } from '../../../src/gate/units.ts';
 import { corosync } from '../../../src/cluster/units.ts';
 import type { Machine, Run } from './support/machine.ts';
 import {
@@ -17,7 +17,7 @@ import {
 } from './support/scenes.ts';
 
 function requestAt(node: Machine, second: number): Run {
-  node.at(second, () => node.set(requestedTarget, active));
+  node.at(second, () => node.set(startRequestedTarget, active));
   return node.run('watch', { seconds: second + 2 });
 }
 
@@ -36,7 +36,7 @@ test('a running muster gets one second to let a request through by itself', () =
 test('a request that a stop takes back in that second opens nothing', () => {
   const node = listeningNode();
   musterRuns(node);
-  node.at(2, () => node.set(requestedTarget, inactive));
+  node.at(2, () => node.set(startRequestedTarget, inactive));
   expect(requestAt(node, 1).orders).toEqual([]);
 });
 
@@ -75,7 +75,7 @@ describe('before muster has begun to wait', () => {
     node.environment['MUSTER_HOLDS'] = holds;
     for (const unit of ['muster.service', ...(isBootBusy ? ['slow.service'] : [])])
       node.set(unit, { Job: '9', JobState: 'running' });
-    node.at(2, () => node.set(requestedTarget, active));
+    node.at(2, () => node.set(startRequestedTarget, active));
     expect(openedAt(node.run('watch', { seconds: 26 }))).toBe(opened);
   });
 
@@ -88,7 +88,7 @@ describe('before muster has begun to wait', () => {
 
 test('a start after a stop wins, and brings back the units that have lost their jobs', () => {
   const node = waitingNode('app.service needs');
-  node.set(waitingTarget, inactive);
+  node.set(musterWaitingTarget, inactive);
   node.set('app.service', { ...inactive, WantedBy: 'multi-user.target' });
   const run = requestAt(node, 1);
   expect([run.started, run.orders.at(-1), openedAt(run)]).toEqual([['app.service'], opening, 1]);

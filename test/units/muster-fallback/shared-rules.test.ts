@@ -1,11 +1,16 @@
 /** muster and its fallback both decide which waiting units start with the cluster. Each case here runs on both. */
 import { describe, expect, test } from 'vitest';
-import { parkBoundUnits } from '../../../src/gate/bound-units.ts';
-import { startOwed } from '../../../src/gate/owed.ts';
-import { mergeLists, readParked } from '../../../src/gate/parked-list.ts';
-import { boundTargetOf, firstStopTarget, secondStandInOf, standInOf } from '../../../src/gate/stand-ins.ts';
-import { parkStoppedJobs } from '../../../src/gate/stops.ts';
-import { gateUnit, waitingTarget } from '../../../src/gate/units.ts';
+import { parkStoppedBoundUnits } from '../../../src/gate/bound-units.ts';
+import { requestPendingStarts } from '../../../src/gate/owed.ts';
+import { mergeParkedLists, readParkedUnits } from '../../../src/gate/parked-list.ts';
+import {
+  bindsToMarkerName,
+  firstClusterStopMarker,
+  secondStopMarkerName,
+  stopMarkerName,
+} from '../../../src/gate/stand-ins.ts';
+import { parkUnitsThatLostTheirJob } from '../../../src/gate/stops.ts';
+import { gateUnit, musterWaitingTarget } from '../../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
 import { systemdOf, showUnits, type Facts, type Units } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
@@ -19,27 +24,27 @@ const wanted: Facts = { wantedBy: ['multi-user.target'] };
 const job: Facts = { job: { id: 20, type: 'start' } };
 const ended: Facts = { conditionAt: 5, inactiveExitAt: 5, inactiveEnterAt: 9, stateChangeAt: 9 };
 const failedAt = (conditionAt: number): Facts => ({ ...ended, activeState: 'failed', conditionAt });
-const stopOf = (unit: string, activeExitAt = 20): Units => ({ [standInOf(unit)]: { activeExitAt } });
+const stopOf = (unit: string, activeExitAt = 20): Units => ({ [stopMarkerName(unit)]: { activeExitAt } });
 const downBetween = (activeExitAt: number, activeEnterAt: number): Facts => ({ ...up, activeExitAt, activeEnterAt });
 const needsDb: Facts = { ...wanted, requires: [db] };
 const needsCluster: Facts = { ...wanted, requires: [pacemaker] };
-const clusterStop: Units = { ...stopOf(app), [waitingTarget]: { activeExitAt: 19 } };
-const noSecondStop: Units = { [secondStandInOf(app)]: up };
-const secondStop: Units = { [secondStandInOf(app)]: { activeExitAt: 25 } };
-const dbRunsAgain: Units = { ...stopOf(app), [standInOf(db)]: downBetween(19, 30) };
+const clusterStop: Units = { ...stopOf(app), [musterWaitingTarget]: { activeExitAt: 19 } };
+const noSecondStop: Units = { [secondStopMarkerName(app)]: up };
+const secondStop: Units = { [secondStopMarkerName(app)]: { activeExitAt: 25 } };
+const dbRunsAgain: Units = { ...stopOf(app), [stopMarkerName(db)]: downBetween(19, 30) };
 const softReboot: Units = { 'sysinit.target': { ...up, inactiveEnterAt: 10 } };
 const twoClusterStops = (firstAt: number): Units => ({
   ...stopOf(app),
-  [firstStopTarget]: { activeExitAt: firstAt },
-  [waitingTarget]: { activeEnterAt: 25, activeExitAt: 30 },
+  [firstClusterStopMarker]: { activeExitAt: firstAt },
+  [musterWaitingTarget]: { activeEnterAt: 25, activeExitAt: 30 },
 });
 
 /** corosync is up at 40ms, and pacemaker at 50ms. Nobody has stopped anything. */
 const usual: Units = {
   [corosync]: { ...up, activeEnterAt: 40 },
   [pacemaker]: { ...up, activeEnterAt: 50 },
-  [waitingTarget]: up,
-  ...Object.fromEntries([app, db, disk].map(unit => [standInOf(unit), up])),
+  [musterWaitingTarget]: up,
+  ...Object.fromEntries([app, db, disk].map(unit => [stopMarkerName(unit), up])),
   [db]: {},
   [disk]: {},
 };
@@ -117,7 +122,7 @@ const queued: readonly Case[] = [
     'was stopped at an unknown time after a soft-reboot',
     'stays down',
     needsCluster,
-    { ...stopOf(app, 0), ...softReboot, [waitingTarget]: downBetween(8, 12) },
+    { ...stopOf(app, 0), ...softReboot, [musterWaitingTarget]: downBetween(8, 12) },
   ],
   ['was stopped by the first of two stops of the cluster', 'starts', needsCluster, twoClusterStops(19)],
   ['was stopped before two stops of the cluster', 'stays down', needsCluster, twoClusterStops(21)],
@@ -125,36 +130,46 @@ const queued: readonly Case[] = [
     'was stopped with the cluster at an unknown time',
     'starts',
     needsCluster,
-    { ...stopOf(app, 0), [waitingTarget]: {} },
+    { ...stopOf(app, 0), [musterWaitingTarget]: {} },
   ],
   [
     'was stopped before the cluster',
     'stays down',
     needsCluster,
-    { ...stopOf(app), [waitingTarget]: { activeExitAt: 21 } },
+    { ...stopOf(app), [musterWaitingTarget]: { activeExitAt: 21 } },
   ],
-  ['was stopped in a later wait', 'stays down', needsCluster, { ...stopOf(app), [waitingTarget]: downBetween(10, 15) }],
-  ['was stopped beside the cluster', 'stays down', wanted, { ...stopOf(app), [waitingTarget]: { activeExitAt: 19 } }],
+  [
+    'was stopped in a later wait',
+    'stays down',
+    needsCluster,
+    { ...stopOf(app), [musterWaitingTarget]: downBetween(10, 15) },
+  ],
+  [
+    'was stopped beside the cluster',
+    'stays down',
+    wanted,
+    { ...stopOf(app), [musterWaitingTarget]: { activeExitAt: 19 } },
+  ],
   ['was stopped with its requirement', 'stays down', needsDb, { ...stopOf(app), ...stopOf(db, 19) }],
   ['was stopped with a unit that runs again', 'starts', needsDb, { ...dbRunsAgain, ...noSecondStop }],
   [
     'was stopped before that unit',
     'stays down',
     needsDb,
-    { ...stopOf(app), ...noSecondStop, [standInOf(db)]: downBetween(21, 30) },
+    { ...stopOf(app), ...noSecondStop, [stopMarkerName(db)]: downBetween(21, 30) },
   ],
   ['was stopped after that unit', 'stays down', needsDb, { ...dbRunsAgain, ...secondStop }],
   [
     'was stopped after its stand-in was restored',
     'stays down',
     needsDb,
-    { ...dbRunsAgain, [secondStandInOf(app)]: downBetween(20, 21) },
+    { ...dbRunsAgain, [secondStopMarkerName(app)]: downBetween(20, 21) },
   ],
   [
     'had such a stop before a soft-reboot',
     'starts',
     needsDb,
-    { ...dbRunsAgain, ...softReboot, [secondStandInOf(app)]: downBetween(9, 20) },
+    { ...dbRunsAgain, ...softReboot, [secondStopMarkerName(app)]: downBetween(9, 20) },
   ],
   ['may have been stopped after that unit', 'stays down', needsDb, dbRunsAgain],
   ['was stopped after the cluster', 'stays down', needsCluster, { ...clusterStop, ...secondStop }],
@@ -167,7 +182,7 @@ const stopsTwice: Units = { ...jobIsLost, ...clusterStop, ...secondStop };
 
 const bound: readonly Case[] = [
   ['was stopped while the boot waits', 'stays down', hasRunBound, gateIsShut],
-  ['has ended without a stop', 'starts', hasRunBound, { ...gateIsShut, [standInOf(app)]: up }],
+  ['has ended without a stop', 'starts', hasRunBound, { ...gateIsShut, [stopMarkerName(app)]: up }],
   ['has stopped because a job has failed', 'starts', hasRunBound, jobIsLost],
   ['was stopped with the cluster', 'starts', hasRunBound, { ...jobIsLost, ...clusterStop }],
   ['was stopped with a cluster that is requested again', 'starts', hasRunBound, { ...gateIsShut, ...clusterStop }],
@@ -175,7 +190,7 @@ const bound: readonly Case[] = [
     'was stopped before the cluster',
     'stays down',
     hasRunBound,
-    { ...jobIsLost, [waitingTarget]: { activeExitAt: 21 } },
+    { ...jobIsLost, [musterWaitingTarget]: { activeExitAt: 21 } },
   ],
   ['was stopped after the cluster', 'stays down', hasRunBound, stopsTwice],
   [
@@ -189,15 +204,15 @@ const bound: readonly Case[] = [
 
 const boundAndParked: readonly Case[] = [
   ['parking has stopped', 'starts', hasRunBound, gateIsShut],
-  ['has run on, and was stopped', 'stays down', hasRunBound, { ...stopOf(app), [boundTargetOf(app)]: up }],
-  ['a reload has stopped', 'starts', hasRunBound, { ...stopOf(app), [boundTargetOf(app)]: { activeExitAt: 19 } }],
+  ['has run on, and was stopped', 'stays down', hasRunBound, { ...stopOf(app), [bindsToMarkerName(app)]: up }],
+  ['a reload has stopped', 'starts', hasRunBound, { ...stopOf(app), [bindsToMarkerName(app)]: { activeExitAt: 19 } }],
   [
     'was stopped before a reload',
     'stays down',
     hasRunBound,
-    { ...stopOf(app), [boundTargetOf(app)]: { activeExitAt: 21 } },
+    { ...stopOf(app), [bindsToMarkerName(app)]: { activeExitAt: 21 } },
   ],
-  ['has stopped at an unknown time', 'starts', hasRunBound, { ...stopOf(app, 0), [boundTargetOf(app)]: up }],
+  ['has stopped at an unknown time', 'starts', hasRunBound, { ...stopOf(app, 0), [bindsToMarkerName(app)]: up }],
   ['was stopped a second time', 'stays down', hasRunBound, { ...gateIsShut, ...secondStop }],
 ];
 
@@ -225,9 +240,12 @@ async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
     startAlone: () => (outcome = 'starts alone'),
   };
   const ports = { files: filesOf(node), systemd } as unknown as Ports;
-  const saved = await readParked(ports);
-  const listed = mergeLists([...(await parkBoundUnits(saved, ports)), ...(await parkStoppedJobs(saved, ports))], saved);
-  await startOwed(listed, listed, ports, new AbortController().signal);
+  const saved = await readParkedUnits(ports);
+  const listed = mergeParkedLists(
+    [...(await parkStoppedBoundUnits(saved, ports)), ...(await parkUnitsThatLostTheirJob(saved, ports))],
+    saved,
+  );
+  await requestPendingStarts(listed, listed, ports, new AbortController().signal);
   return outcome;
 }
 

@@ -1,7 +1,7 @@
 /** How long the watcher waits for muster, and what that wait costs. */
 import { describe, expect, test } from 'vitest';
-import { lifePath, type Sign } from '../../../src/gate/heartbeat-file.ts';
-import { bootUnit } from '../../../src/gate/units.ts';
+import { heartbeatPath, type HeartbeatStatus } from '../../../src/gate/heartbeat-file.ts';
+import { musterServiceUnit } from '../../../src/gate/units.ts';
 import type { Machine, Run, RunOptions } from './support/machine.ts';
 import {
   daemons,
@@ -21,14 +21,14 @@ describe('a muster that cannot run', () => {
   test.each<[string, (node: Machine) => void]>([
     ['has failed', () => undefined],
     ['waits for its restart without a sign', node => musterExits(node, 'activating')],
-    ['has a job that only waits for the gate', node => node.set(bootUnit, { ...inactive, ...queued })],
+    ['has a job that only waits for the gate', node => node.set(musterServiceUnit, { ...inactive, ...queued })],
     ['has only the last sign of an earlier attempt', node => writeHeartbeat(node, 'ended')],
   ])('gets 15s from the first poll that finds it so, if it %s', (_, prepare) => {
     const node = waitingNode();
     prepare(node);
     const run = fallBack(node);
     // A sign that the watcher has not seen before costs one more look.
-    expect([run.status, openedAt(run)]).toEqual([1, node.has(lifePath) ? 25 : 20]);
+    expect([run.status, openedAt(run)]).toEqual([1, node.has(heartbeatPath) ? 25 : 20]);
     expect(run.said).toContain('muster could not run for 15s');
   });
 
@@ -72,7 +72,7 @@ describe('silence', () => {
 
   test('no limit runs while muster waits for another job, such as a file system check', () => {
     const node = parkedNode();
-    node.set(bootUnit, { ...inactive, ...queued });
+    node.set(musterServiceUnit, { ...inactive, ...queued });
     node.set('fsck.service', { ...queued, JobState: 'running' });
     expect(node.run('watch', long)).toMatchObject({ status: 'still runs', orders: [] });
   });
@@ -92,7 +92,7 @@ describe('silence', () => {
 });
 
 describe('crashes', () => {
-  function watchAttempts(lastSigns: readonly Sign[]): Run {
+  function watchAttempts(lastSigns: readonly HeartbeatStatus[]): Run {
     const node = parkedNode();
     musterRuns(node);
     lastSigns.forEach((sign, index) => {

@@ -1,11 +1,11 @@
 /** Compares the saved rules of nftables with the running ones, which are known to work. */
-import type { Chain, Placed, Rule, Ruleset } from './ruleset.ts';
+import type { NftChain, NftRule, NftRuleset, NftTableRef } from './ruleset.ts';
 
 /** `beside-the-ring` leaves out incoming UDP ports, and sets that programs fill after the boot. */
 type Scope = 'all' | 'beside-the-ring';
 
 /** Names the first saved chain or set that may stop a packet which passes now. */
-export function findRestriction(saved: Ruleset, running: Ruleset, scope: Scope): string | undefined {
+export function findStricterSavedRule(saved: NftRuleset, running: NftRuleset, scope: Scope): string | undefined {
   const chain = saved.chains.find(candidate => mayBeStricter(candidate, saved, running, scope));
   if (chain) return `the chain ${chain.name}`;
 
@@ -23,23 +23,23 @@ export function findRestriction(saved: Ruleset, running: Ruleset, scope: Scope):
   return set && `the set ${set.name}`;
 }
 
-const isInSameTable = (a: Placed, b: Placed): boolean => a.family === b.family && a.table === b.table;
+const isInSameTable = (a: NftTableRef, b: NftTableRef): boolean => a.family === b.family && a.table === b.table;
 
-function findCounterpart<Named extends Placed & { readonly name: string }>(
+function findCounterpart<Named extends NftTableRef & { readonly name: string }>(
   item: Named,
   all: readonly Named[],
 ): Named | undefined {
   return all.find(other => isInSameTable(item, other) && item.name === other.name);
 }
 
-function mayBeStricter(chain: Chain, saved: Ruleset, running: Ruleset, scope: Scope): boolean {
+function mayBeStricter(chain: NftChain, saved: NftRuleset, running: NftRuleset, scope: Scope): boolean {
   if (chain.hook === 'forward') return false;
   const current = findCounterpart(chain, running.chains);
   if (current !== undefined && current.hook !== chain.hook) return true;
   if (chain.policy === 'drop' && current?.policy !== 'drop') return true;
 
   const skipsUdpPorts = scope === 'beside-the-ring' && chain.hook === 'input';
-  const serializeRules = ({ rules }: Ruleset): string[] =>
+  const serializeRules = ({ rules }: NftRuleset): string[] =>
     rules
       .filter(rule => isInSameTable(rule, chain) && rule.chain === chain.name && hasEffect(rule))
       .map(({ expr }) => JSON.stringify(expr.filter(statement => !('counter' in statement || 'log' in statement))))
@@ -57,7 +57,7 @@ function mayBeStricter(chain: Chain, saved: Ruleset, running: Ruleset, scope: Sc
 const accepts = (text: string): boolean => text.endsWith('{"accept":null}]');
 const drops = (text: string): boolean => /\{"(drop|reject)":[^[\]]*\]$/.test(text);
 
-function hasEffect({ expr }: Rule): boolean {
+function hasEffect({ expr }: NftRule): boolean {
   return expr
     .flatMap(statement => Object.keys(statement))
     .some(key => !['match', 'limit', 'counter', 'log'].includes(key));

@@ -1,65 +1,91 @@
 /** Finds a ring port that only the running firewall opens. */
-import { collect } from '../../../lib/flat-map-async.ts';
-import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../../outcome.ts';
-import { alarm, waitsForPeers } from '../../result.ts';
-import type { BootNode } from '../boot-node.ts';
-import { nextHopTo } from '../routes.ts';
-import { portOf, runningRing, type Member, type Ring, type Settings } from '../running-corosync.ts';
-import { savedFirewalld } from './firewalld.ts';
-import { savedNftables } from './nftables.ts';
-import type { Firewall, Packet } from './packet.ts';
+import { flatMapAsync } from '../../../lib/flat-map-async.ts';
+import {
+  checkNotApplicable,
+  checkPassed,
+  combineCheckOutcomes,
+  failedWithAlarms,
+  inconclusiveOutcome,
+  type CheckOutcome,
+} from '../../outcome.ts';
+import { createNextBootWarning, createPeerWaitEffect } from '../../result.ts';
+import type { NextBootContext } from '../boot-node.ts';
+import { findNextHop } from '../routes.ts';
+import {
+  getRingPort,
+  readCorosyncMembership,
+  type CorosyncMember,
+  type CorosyncMembership,
+  type CorosyncSettings,
+} from '../running-corosync.ts';
+import { readSavedFirewalld } from './firewalld.ts';
+import { readSavedNftables } from './nftables.ts';
+import type { CorosyncPacket, SavedFirewall } from './packet.ts';
 
-export async function checkFirewall(node: BootNode): Promise<Outcome> {
-  const ring = await runningRing(node);
-  if (ring === undefined) return notApplicable;
-  const answers = await Promise.all([savedNftables(node), savedFirewalld(node)]);
+export async function checkSavedFirewall(node: NextBootContext): Promise<CheckOutcome> {
+  const ring = await readCorosyncMembership(node);
+  if (ring === undefined) return checkNotApplicable;
+  const answers = await Promise.all([readSavedNftables(node), readSavedFirewalld(node)]);
   const firewalls = answers.filter(firewall => firewall !== undefined);
-  return combine(await Promise.all(firewalls.map(firewall => compare(firewall, ring, node))));
+  return combineCheckOutcomes(await Promise.all(firewalls.map(firewall => compare(firewall, ring, node))));
 }
 
-async function compare(firewall: Firewall, ring: Ring, node: BootNode): Promise<Outcome> {
+async function compare(
+  firewall: SavedFirewall,
+  ring: CorosyncMembership,
+  node: NextBootContext,
+): Promise<CheckOutcome> {
   const outcomes = await Promise.all(ring.peers.map(peer => judgePeer(peer, firewall, ring, node)));
   const worst =
     outcomes.find(({ status }) => status === 'failed') ?? outcomes.find(({ status }) => status !== 'passed');
   if (worst) return worst;
   const { place, otherDifference } = firewall;
   return otherDifference === undefined
-    ? passed
-    : cannotKnow(`${place} differs from the running firewall in ${otherDifference}`);
+    ? checkPassed
+    : inconclusiveOutcome(`${place} differs from the running firewall in ${otherDifference}`);
 }
 
 async function judgePeer(
-  peer: Member,
-  { place, remedy, judge }: Firewall,
-  ring: Ring,
-  node: BootNode,
-): Promise<Outcome> {
+  peer: CorosyncMember,
+  { place, remedy, judge }: SavedFirewall,
+  ring: CorosyncMembership,
+  node: NextBootContext,
+): Promise<CheckOutcome> {
   const packets = await listPacketsFrom(peer, ring, node);
-  if (packets[0] === undefined) return cannotKnow(`muster cannot tell whether ${place} lets ${peer.name} in`);
+  if (packets[0] === undefined) return inconclusiveOutcome(`muster cannot tell whether ${place} lets ${peer.name} in`);
   const verdicts = await Promise.all(packets.map(judge));
   // One open ring is enough.
-  if (verdicts.includes('open')) return passed;
+  if (verdicts.includes('open')) return checkPassed;
 
   const port = `UDP port ${packets[0].port} for ${peer.name}`;
   const closed = `${port} is open now, but not in ${place}`;
   if (verdicts.includes('replies-only'))
-    return cannotKnow(`${closed}, so corosync would depend on connection tracking`);
+    return inconclusiveOutcome(`${closed}, so corosync would depend on connection tracking`);
   const usesSctp = [...ring.settings.values()].includes('sctp');
-  if (verdicts.includes('unknown') || usesSctp) return cannotKnow(`muster cannot tell whether ${place} opens ${port}`);
-  return failed(alarm('firewall-not-saved', closed, remedy, waitsForPeers([peer.name])));
+  if (verdicts.includes('unknown') || usesSctp)
+    return inconclusiveOutcome(`muster cannot tell whether ${place} opens ${port}`);
+  return failedWithAlarms(
+    createNextBootWarning('firewall-not-saved', closed, remedy, createPeerWaitEffect([peer.name])),
+  );
 }
 
-function listPacketsFrom({ addresses }: Member, { own, settings }: Ring, node: BootNode): Promise<Packet[]> {
+function listPacketsFrom(
+  { addresses }: CorosyncMember,
+  { own, settings }: CorosyncMembership,
+  node: NextBootContext,
+): Promise<CorosyncPacket[]> {
   const isSymmetric = usesKnet(settings);
-  return collect([...addresses], async ([ring, peer]) => {
-    const hop = await nextHopTo(peer, node);
+  return flatMapAsync([...addresses], async ([ring, peer]) => {
+    const hop = await findNextHop(peer, node);
     if (hop === undefined) return [];
-    return [{ link: hop.link, peer, own: own.addresses.get(ring) ?? '', port: portOf(ring, settings), isSymmetric }];
+    return [
+      { link: hop.link, peer, own: own.addresses.get(ring) ?? '', port: getRingPort(ring, settings), isSymmetric },
+    ];
   });
 }
 
 /** The default is knet in corosync 3, and multicast in corosync 2. */
-function usesKnet(settings: Settings): boolean {
+function usesKnet(settings: CorosyncSettings): boolean {
   const transport = settings.get('totem.transport');
   return transport === undefined ? !settings.has('totem.interface.0.mcastaddr') : transport === 'knet';
 }

@@ -1,11 +1,11 @@
 /** Asks firewalld for its zones as they run, and as they are on the disk. */
-import { savedSettingsOf } from '../../../outlook/network/network.ts';
-import { isInPrefix } from '../../../outlook/network/saved-settings.ts';
-import { outputOf } from '../../../outlook/owners.ts';
-import { runsAtBoot } from '../../../outlook/units.ts';
+import { readSavedLinkSettings } from '../../../outlook/network/network.ts';
+import { isAddressInCidr } from '../../../outlook/network/saved-settings.ts';
+import { readToolOutput } from '../../../outlook/owners.ts';
+import { willUnitRunAtBoot } from '../../../outlook/units.ts';
 import { isUp } from '../../../systemd/systemd.ts';
-import type { BootNode } from '../boot-node.ts';
-import type { Firewall, Packet, Passage } from './packet.ts';
+import type { NextBootContext } from '../boot-node.ts';
+import type { CorosyncPacket, FirewallVerdict, SavedFirewall } from './packet.ts';
 
 const unit = 'firewalld.service';
 
@@ -14,30 +14,30 @@ type Tool = 'firewall-offline-cmd' | 'firewall-cmd';
 type Query = (option: string) => Promise<string>;
 
 /** Returns undefined if the boot does not start firewalld. */
-export async function savedFirewalld(node: BootNode): Promise<Firewall | undefined> {
-  if (!(await runsAtBoot(unit, node))) return undefined;
+export async function readSavedFirewalld(node: NextBootContext): Promise<SavedFirewall | undefined> {
+  if (!(await willUnitRunAtBoot(unit, node))) return undefined;
   const place = 'the permanent configuration of firewalld';
   const remedy = 'open it in the zone of the ring: firewall-cmd --permanent --add-service=high-availability';
   const createQuery =
     (tool: Tool): Query =>
     option =>
-      node.once(`${tool} ${option}`, () => outputOf([tool, option], node));
+      node.cached(`${tool} ${option}`, () => readToolOutput([tool, option], node));
   const saved = createQuery('firewall-offline-cmd');
   const running = isUp(await node.unit(unit)) ? createQuery('firewall-cmd') : undefined;
   return {
     place,
     remedy,
-    judge: async packet => judge(packet, (await savedSettingsOf(packet.link, node))?.zone, saved, running),
+    judge: async packet => judge(packet, (await readSavedLinkSettings(packet.link, node))?.zone, saved, running),
     otherDifference: running ? await findUnsaved(saved, running) : 'all zones, because firewalld does not run now',
   };
 }
 
 async function judge(
-  packet: Packet,
+  packet: CorosyncPacket,
   zone: string | undefined,
   saved: Query,
   running: Query | undefined,
-): Promise<Passage> {
+): Promise<FirewallVerdict> {
   const isOpenAfterReboot = await isOpen(packet, zone, saved);
   if (isOpenAfterReboot) return 'open';
 
@@ -71,10 +71,14 @@ function parseList(block: string, key: string): string[] {
 }
 
 /** A zone that names the source goes before that of the interface. */
-async function isOpen(packet: Packet, zoneOfManager: string | undefined, query: Query): Promise<boolean | undefined> {
+async function isOpen(
+  packet: CorosyncPacket,
+  zoneOfManager: string | undefined,
+  query: Query,
+): Promise<boolean | undefined> {
   const zones = await listZones(query);
   const named = (name: string | undefined) => zones.find(zone => parseZoneName(zone) === name);
-  const bySource = zones.find(zone => parseList(zone, 'sources').some(source => isInPrefix(packet.peer, source)));
+  const bySource = zones.find(zone => parseList(zone, 'sources').some(source => isAddressInCidr(packet.peer, source)));
   const byLink = named(zoneOfManager) ?? zones.find(zone => parseList(zone, 'interfaces').includes(packet.link));
   const zone = bySource ?? byLink ?? named((await query('--get-default-zone')).trim());
   if (zone === undefined) return undefined;
@@ -84,7 +88,7 @@ async function isOpen(packet: Packet, zoneOfManager: string | undefined, query: 
   return zones.some(text => /ipset|mac=|limit |priority=/.test(text)) ? undefined : false;
 }
 
-async function opens(zone: string, packet: Packet, query: Query): Promise<boolean> {
+async function opens(zone: string, packet: CorosyncPacket, query: Query): Promise<boolean> {
   const actions: string[] = [];
   for (const rule of zone.match(/^\s+rule (?!.*priority="[1-9]).*/gm) ?? []) {
     if (await applies(rule, packet, query)) actions.push(/ (accept|reject|drop)\b/.exec(rule)?.[1] ?? '');
@@ -94,7 +98,7 @@ async function opens(zone: string, packet: Packet, query: Query): Promise<boolea
 }
 
 /** `block` describes a zone or a service. */
-async function hasPort(block: string, packet: Packet, query: Query): Promise<boolean> {
+async function hasPort(block: string, packet: CorosyncPacket, query: Query): Promise<boolean> {
   const ports = [...parseList(block, 'ports'), ...(packet.isSymmetric ? parseList(block, 'source-ports') : [])];
   if (ports.some(range => covers(range, packet)) || parseList(block, 'protocols').includes('udp')) return true;
 
@@ -106,16 +110,17 @@ async function hasPort(block: string, packet: Packet, query: Query): Promise<boo
   return false;
 }
 
-function covers(range: string, { port }: Packet): boolean {
+function covers(range: string, { port }: CorosyncPacket): boolean {
   const [, first, last = first] = /^(\d+)(?:-(\d+))?\/udp$/.exec(range) ?? [];
   return port >= Number(first) && port <= Number(last);
 }
 
-async function applies(richRule: string, packet: Packet, query: Query): Promise<boolean> {
+async function applies(richRule: string, packet: CorosyncPacket, query: Query): Promise<boolean> {
   const value = (key: string) => new RegExp(` ${key}="(.*?)"`).exec(richRule)?.[1];
   const ends = [...richRule.matchAll(/(source|destination) (NOT )?\w+="(.*?)"/g)];
   const fits = ends.every(
-    ([, end, not, prefix = '']) => isInPrefix(end === 'source' ? packet.peer : packet.own, prefix) !== Boolean(not),
+    ([, end, not, prefix = '']) =>
+      isAddressInCidr(end === 'source' ? packet.peer : packet.own, prefix) !== Boolean(not),
   );
   if (!fits || / (icmp-\w+|masquerade|forward-port)/.test(richRule)) return false;
   if (value('family') === (packet.peer.includes(':') ? 'ipv4' : 'ipv6')) return false;

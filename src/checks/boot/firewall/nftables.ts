@@ -1,12 +1,12 @@
 /** Lets nft load the saved rules into an empty network namespace, and compares them with the running ones. */
-import { linksNow } from '../../../outlook/network/current-links.ts';
-import { askOwner, CannotKnowError, outputOf } from '../../../outlook/owners.ts';
-import { runsAtBoot } from '../../../outlook/units.ts';
-import type { BootNode } from '../boot-node.ts';
-import { readUnit, startCommandsOf } from '../needed-units.ts';
-import { findRestriction } from './difference.ts';
-import type { Firewall, Packet, Passage } from './packet.ts';
-import { passes, readRuleset, type Flow, type Ruleset } from './ruleset.ts';
+import { readCachedNetworkLinks } from '../../../outlook/network/current-links.ts';
+import { InconclusiveCheckError, readToolOutput, runForecastTool } from '../../../outlook/owners.ts';
+import { willUnitRunAtBoot } from '../../../outlook/units.ts';
+import type { NextBootContext } from '../boot-node.ts';
+import { parseUnitStartCommands, readUnitFromDisk } from '../needed-units.ts';
+import { findStricterSavedRule } from './difference.ts';
+import type { CorosyncPacket, FirewallVerdict, SavedFirewall } from './packet.ts';
+import { doesRulesetAcceptFlow, parseNftRuleset, type NftRuleset, type PacketFlow } from './ruleset.ts';
 
 const unit = 'nftables.service';
 
@@ -16,42 +16,42 @@ nft -f "$file" 2>/dev/null || { for link; do ip link add "$link" type veth || tr
 nft --json list ruleset`;
 
 /** Returns undefined if the boot loads no rules. */
-export async function savedNftables(node: BootNode): Promise<Firewall | undefined> {
-  if (!(await runsAtBoot(unit, node))) return undefined;
-  const line = startCommandsOf(await readUnit(unit, node))
+export async function readSavedNftables(node: NextBootContext): Promise<SavedFirewall | undefined> {
+  if (!(await willUnitRunAtBoot(unit, node))) return undefined;
+  const line = parseUnitStartCommands(await readUnitFromDisk(unit, node))
     .flat()
     .join(' ');
   const place = /(?:-f|--file|include) "?(\/[^\s"']+)/.exec(line)?.[1];
-  if (place === undefined) throw new CannotKnowError(`muster cannot tell which file ${unit} loads`);
+  if (place === undefined) throw new InconclusiveCheckError(`muster cannot tell which file ${unit} loads`);
   // nft loads all of a file or nothing, so one with a mistake closes no port.
-  if (!(await node.files.entry(place)) || (await askOwner(['nft', '--check', '-f', place], node)).exitCode !== 0)
+  if (!(await node.files.entry(place)) || (await runForecastTool(['nft', '--check', '-f', place], node)).exitCode !== 0)
     return undefined;
 
-  const links = (await linksNow(node)).map(({ name }) => name).filter(name => name !== 'lo');
+  const links = (await readCachedNetworkLinks(node)).map(({ name }) => name).filter(name => name !== 'lo');
   const [saved, running] = await Promise.all([
-    outputOf(['unshare', '--net', 'sh', '-ec', script, 'sh', place, ...links], node).then(readRuleset),
-    outputOf(['nft', '--json', 'list', 'ruleset'], node).then(readRuleset),
+    readToolOutput(['unshare', '--net', 'sh', '-ec', script, 'sh', place, ...links], node).then(parseNftRuleset),
+    readToolOutput(['nft', '--json', 'list', 'ruleset'], node).then(parseNftRuleset),
   ]);
   return {
     place,
     remedy: `add a rule for it to ${place}`,
     judge: packet => Promise.resolve(compare(packet, saved, running)),
-    otherDifference: findRestriction(saved, running, 'beside-the-ring'),
+    otherDifference: findStricterSavedRule(saved, running, 'beside-the-ring'),
   };
 }
 
-function compare(packet: Packet, saved: Ruleset, running: Ruleset): Passage {
+function compare(packet: CorosyncPacket, saved: NftRuleset, running: NftRuleset): FirewallVerdict {
   const [now, afterReboot] = [judgePacket(running, packet), judgePacket(saved, packet)];
   // The peer is a member, so muster may misread these rules. Or only a connection from before them keeps the ring alive.
   if (now === 'blocked') return afterReboot === 'open' ? 'open' : 'unknown';
   // Rules that muster cannot follow are proven as long as they run.
-  if (findRestriction(saved, running, 'all') === undefined) return 'open';
+  if (findStricterSavedRule(saved, running, 'all') === undefined) return 'open';
   return now === 'replies-only' && afterReboot === now ? 'open' : afterReboot;
 }
 
-function judgePacket(ruleset: Ruleset, packet: Packet): Passage {
-  const bothWays = (state: Flow['state']): (boolean | undefined)[] =>
-    (['input', 'output'] as const).map(hook => passes({ ...packet, hook, state }, ruleset));
+function judgePacket(ruleset: NftRuleset, packet: CorosyncPacket): FirewallVerdict {
+  const bothWays = (state: PacketFlow['state']): (boolean | undefined)[] =>
+    (['input', 'output'] as const).map(hook => doesRulesetAcceptFlow({ ...packet, hook, state }, ruleset));
   const first = bothWays('new');
   const later = packet.isSymmetric ? bothWays('established') : first;
   // Both ends of knet keep sending, so it is enough that one of them may begin.

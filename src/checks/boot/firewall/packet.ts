@@ -1,5 +1,5 @@
 /** A UDP packet of corosync between this node and a peer. */
-export interface Packet {
+export interface CorosyncPacket {
   readonly link: string;
   readonly own: string;
   readonly peer: string;
@@ -9,13 +9,13 @@ export interface Packet {
 }
 
 /** What the saved rules do to a packet. `replies-only` closes a port that is open now, but lets knet in. */
-export type Passage = 'open' | 'replies-only' | 'unknown' | 'blocked';
+export type FirewallVerdict = 'open' | 'replies-only' | 'unknown' | 'blocked';
 
-export interface Firewall {
+export interface SavedFirewall {
   /** Where the saved rules are, worded for a message. */
   readonly place: string;
   readonly remedy: string;
-  readonly judge: (packet: Packet) => Promise<Passage>;
+  readonly judge: (packet: CorosyncPacket) => Promise<FirewallVerdict>;
   /** Names a difference from the running rules that may stop other traffic, such as that of resources. */
   readonly otherDifference: string | undefined;
 }

@@ -1,8 +1,8 @@
 /** Follows one packet through the rules that `nft --json` prints: libnftables-json(5). Unknown terms give no answer. */
-import { isInPrefix } from '../../../outlook/network/saved-settings.ts';
-import type { Packet } from './packet.ts';
+import { isAddressInCidr } from '../../../outlook/network/saved-settings.ts';
+import type { CorosyncPacket } from './packet.ts';
 
-export type Flow = Packet & { readonly hook: 'input' | 'output'; readonly state: 'new' | 'established' };
+export type PacketFlow = CorosyncPacket & { readonly hook: 'input' | 'output'; readonly state: 'new' | 'established' };
 
 type Term = string | number | Term[] | Compound;
 interface Compound {
@@ -22,20 +22,20 @@ interface Statement {
   readonly goto?: { readonly target: string };
 }
 
-export type Placed = Readonly<Record<'family' | 'table', string>>;
-export type Chain = Placed & { readonly name: string; readonly hook?: string; readonly policy?: string };
-export type Rule = Placed & { readonly chain: string; readonly expr: readonly Statement[] };
-type NamedSet = Placed & { readonly name: string; readonly elem?: Term[] };
+export type NftTableRef = Readonly<Record<'family' | 'table', string>>;
+export type NftChain = NftTableRef & { readonly name: string; readonly hook?: string; readonly policy?: string };
+export type NftRule = NftTableRef & { readonly chain: string; readonly expr: readonly Statement[] };
+type NamedSet = NftTableRef & { readonly name: string; readonly elem?: Term[] };
 
-export interface Ruleset {
-  readonly chains: readonly Chain[];
-  readonly rules: readonly Rule[];
+export interface NftRuleset {
+  readonly chains: readonly NftChain[];
+  readonly rules: readonly NftRule[];
   readonly sets: readonly NamedSet[];
 }
 
-export function readRuleset(json: string): Ruleset {
+export function parseNftRuleset(json: string): NftRuleset {
   const { nftables } = JSON.parse(json) as {
-    nftables: readonly { chain?: Chain; rule?: Rule; set?: NamedSet; map?: NamedSet }[];
+    nftables: readonly { chain?: NftChain; rule?: NftRule; set?: NamedSet; map?: NamedSet }[];
   };
   return {
     chains: nftables.flatMap(({ chain }) => chain ?? []),
@@ -49,17 +49,17 @@ type Verdict = 'accept' | 'drop' | 'return' | 'next' | 'unknown';
 type Answer = boolean | undefined;
 
 /** The flow and the table that it is in. */
-type Walk = Flow & Omit<Ruleset, 'chains'>;
+type Walk = PacketFlow & Omit<NftRuleset, 'chains'>;
 
-const getNftFamily = ({ peer }: Packet): string => (peer.includes(':') ? 'ip6' : 'ip');
+const getNftFamily = ({ peer }: CorosyncPacket): string => (peer.includes(':') ? 'ip6' : 'ip');
 
-export function passes(flow: Flow, { chains, rules, sets }: Ruleset): Answer {
+export function doesRulesetAcceptFlow(flow: PacketFlow, { chains, rules, sets }: NftRuleset): Answer {
   const hooks = [flow.hook, flow.hook === 'input' ? 'prerouting' : 'postrouting'];
   const bases = chains.filter(
     ({ hook = '', family }) => hooks.includes(hook) && ['inet', getNftFamily(flow)].includes(family),
   );
   const ends = bases.map(base => {
-    const isInSameTable = ({ family, table }: Placed) => family === base.family && table === base.table;
+    const isInSameTable = ({ family, table }: NftTableRef) => family === base.family && table === base.table;
     const possible = followChain(base.name, {
       ...flow,
       rules: rules.filter(isInSameTable),
@@ -142,7 +142,7 @@ function contains(term: Term, value: string | number, walk: Walk): Answer {
     const answers = term.map(element => contains(element, value, walk));
     return answers.includes(true) || (answers.includes(undefined) ? undefined : false);
   }
-  if (term.prefix) return isInPrefix(String(value), `${term.prefix.addr}/${term.prefix.len}`);
+  if (term.prefix) return isAddressInCidr(String(value), `${term.prefix.addr}/${term.prefix.len}`);
   if (term.range && typeof value === 'number') return value >= Number(term.range[0]) && value <= Number(term.range[1]);
   return term.set === undefined ? undefined : contains(term.set, value, walk);
 }

@@ -1,14 +1,14 @@
 /** Reads which units a resource or a unit depends on directly. */
-import type { Resource } from '../../../cluster/cib.ts';
+import type { CibResource } from '../../../cluster/cib.ts';
 import type { UnitFacts } from '../../../systemd/systemd.ts';
 import { isUnitName, simplifyPath } from '../../../systemd/unit-name.ts';
-import { valuesOf } from '../../../systemd/unit-text.ts';
-import { readUnit, startCommandsOf } from '../../boot/needed-units.ts';
-import type { Provided } from '../../cluster-provides.ts';
-import { collect } from '../../../lib/flat-map-async.ts';
+import { listSettingValues } from '../../../systemd/unit-text.ts';
+import { parseUnitStartCommands, readUnitFromDisk } from '../../boot/needed-units.ts';
+import type { ProvidedByResource } from '../../cluster-provides.ts';
+import { flatMapAsync } from '../../../lib/flat-map-async.ts';
 import type { NodeFacts } from '../../node-facts.ts';
 import { readHostname } from './cluster-owned.ts';
-import { mountUnitsUnder } from './mounts.ts';
+import { findMountUnitsForPath } from './mounts.ts';
 
 interface Dependencies {
   /** A start fails without these units. */
@@ -17,34 +17,37 @@ interface Dependencies {
   readonly awaited: readonly string[];
 }
 
-export const docker = 'docker.service';
-export const usesDocker = ({ agent }: Resource): boolean => /^ocf:.*:docker(-compose)?$/.test(agent);
+export const dockerUnitName = 'docker.service';
+export const usesDocker = ({ agent }: CibResource): boolean => /^ocf:.*:docker(-compose)?$/.test(agent);
 
-export async function dependenciesOfResource({ by, units }: Provided, node: NodeFacts): Promise<Dependencies> {
+export async function readResourceDependencies(
+  { by, units }: ProvidedByResource,
+  node: NodeFacts,
+): Promise<Dependencies> {
   const values = [...by.parameters.values()];
   // A whole value counts too, because a path may have blanks.
   const required = await findMountUnits([...values, ...values.flatMap(pathsInText)], node);
-  if (usesDocker(by)) required.push(docker);
+  if (usesDocker(by)) required.push(dockerUnitName);
   const usesCeph = by.agent === 'ocf:ceph:rbd' || by.parameters.get('fstype') === 'ceph';
   const awaited = usesCeph ? await listCephDaemons(node) : [];
 
   for (const name of units.filter(isUnitName)) {
     const { id, after } = await node.unit(name);
-    const unitDependencies = await dependenciesOfUnit(id, node);
+    const unitDependencies = await readUnitDependencies(id, node);
     required.push(...unitDependencies.required);
     awaited.push(...unitDependencies.awaited, ...after);
   }
   return { required, awaited };
 }
 
-export function dependenciesOfUnit(name: string, node: NodeFacts): Promise<Dependencies> {
-  return node.once(`dependencies of ${name}`, async () => {
+export function readUnitDependencies(name: string, node: NodeFacts): Promise<Dependencies> {
+  return node.cached(`dependencies of ${name}`, async () => {
     const unit = await node.unit(name);
-    const declared = requirementsOf(unit);
+    const declared = listHardDependencies(unit);
     if (name.endsWith('.target')) return { required: declared, awaited: unit.wants };
     if (!name.endsWith('.service')) return { required: declared, awaited: [] };
 
-    const { paths, usesCeph } = await readService(name, node);
+    const { paths, usesCeph } = await readStorageUsedByService(name, node);
     return {
       required: [...declared, ...(await findMountUnits(paths, node))],
       awaited: usesCeph ? await listCephDaemons(node) : [],
@@ -52,7 +55,7 @@ export function dependenciesOfUnit(name: string, node: NodeFacts): Promise<Depen
   });
 }
 
-export function requirementsOf({ requires, requisite, bindsTo }: UnitFacts): string[] {
+export function listHardDependencies({ requires, requisite, bindsTo }: UnitFacts): string[] {
   return [...requires, ...requisite, ...bindsTo];
 }
 
@@ -68,13 +71,16 @@ const pathTests = ['PathExists', 'PathIsDirectory', 'PathIsMountPoint', 'Directo
 const pathConditions = pathTests.flatMap(test => [`Condition${test}`, `Assert${test}`]);
 const cephClient = /(^['"]?|bin\/)(rbd|rbdmap|rbd-nbd|ceph-fuse|mount\.ceph)$/;
 
-export async function readService(name: string, node: NodeFacts): Promise<{ paths: string[]; usesCeph: boolean }> {
-  const { sections } = await readUnit(name, node);
-  const commands = startCommandsOf({ sections });
+export async function readStorageUsedByService(
+  name: string,
+  node: NodeFacts,
+): Promise<{ paths: string[]; usesCeph: boolean }> {
+  const { sections } = await readUnitFromDisk(name, node);
+  const commands = parseUnitStartCommands({ sections });
   const texts = [
     ...commands.map(words => words.join(' ')),
-    ...pathSettings.flatMap(key => valuesOf(sections, 'Service', key)),
-    ...pathConditions.flatMap(key => valuesOf(sections, 'Unit', key)),
+    ...pathSettings.flatMap(key => listSettingValues(sections, 'Service', key)),
+    ...pathConditions.flatMap(key => listSettingValues(sections, 'Unit', key)),
   ];
   const instance = /@(.*)\./.exec(name)?.[1] ?? '';
   return {
@@ -93,7 +99,7 @@ function pathsInText(text: string): string[] {
 function findMountUnits(texts: readonly string[], node: NodeFacts): Promise<string[]> {
   // Two slashes begin the name of an SMB share.
   const paths = texts.filter(text => !text.startsWith('//')).flatMap(text => simplifyPath(text) ?? []);
-  return collect([...new Set(paths)], path => mountUnitsUnder(path, node));
+  return flatMapAsync([...new Set(paths)], path => findMountUnitsForPath(path, node));
 }
 
 /** A client of Ceph declares no dependency on the daemons of its own node, but needs them if all nodes boot at once. */

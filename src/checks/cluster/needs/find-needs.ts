@@ -1,17 +1,22 @@
 /** Works out what the resources need from outside the cluster. `muster init`, `status` and `plan` all ask here. */
-import { isAutomount, isNoauto, type Mount } from '../../../cluster/fstab.ts';
-import { clusterDaemons } from '../../../cluster/units.ts';
-import { bootUnit, gateUnit } from '../../../gate/units.ts';
-import { walk } from '../../../lib/graph.ts';
+import { isAutomount, isNoauto, type FstabEntry } from '../../../cluster/fstab.ts';
+import { clusterDaemonUnits } from '../../../cluster/units.ts';
+import { gateUnit, musterServiceUnit } from '../../../gate/units.ts';
+import { walkBreadthFirst } from '../../../lib/graph.ts';
 import { isUp, type Systemd, type UnitDetails } from '../../../systemd/systemd.ts';
-import { isBelow, type Provided } from '../../cluster-provides.ts';
-import { collect } from '../../../lib/flat-map-async.ts';
-import { waysFrom } from '../../unit-order.ts';
+import { isPathProvidedBy, type ProvidedByResource } from '../../cluster-provides.ts';
+import { flatMapAsync } from '../../../lib/flat-map-async.ts';
+import { findUnitsOrderedAfter } from '../../unit-order.ts';
 import type { NodeFacts } from '../../node-facts.ts';
-import { isClusterUnit, providedOn } from './cluster-owned.ts';
-import { dependenciesOfResource, dependenciesOfUnit, readService, requirementsOf } from './dependencies.ts';
-import { readMount } from './mounts.ts';
-import { isNeverMet, type Need } from './need.ts';
+import { isUnitOwnedByCluster, readProvidedByResources } from './cluster-owned.ts';
+import {
+  listHardDependencies,
+  readResourceDependencies,
+  readStorageUsedByService,
+  readUnitDependencies,
+} from './dependencies.ts';
+import { readMountUnitSettings } from './mounts.ts';
+import { wasUnitSkippedOrExited, type UnitNeededByResources } from './need.ts';
 
 type Details = Pick<Systemd, 'details'>;
 
@@ -20,15 +25,21 @@ const bootTargets = ['multi-user.target', 'graphical.target'];
 /** Every boot reaches these targets before muster starts. */
 const earlyTargets = ['local-fs.target', 'sysinit.target'];
 
-export function findNeeds(node: NodeFacts, systemd: Details): Promise<Need[]> {
-  return node.once('needs', async () => {
-    const wanted = (await providedOn(node)).filter(({ by }) => !by.isDisabled && !by.agent.startsWith('stonith:'));
-    const uses = await collect(wanted, provided => findUses(provided, node));
+export function findUnitsNeededByResources(node: NodeFacts, systemd: Details): Promise<UnitNeededByResources[]> {
+  return node.cached('needs', async () => {
+    const wanted = (await readProvidedByResources(node)).filter(
+      ({ by }) => !by.isDisabled && !by.agent.startsWith('stonith:'),
+    );
+    const uses = await flatMapAsync(wanted, provided => findUses(provided, node));
     const byUnit = Map.groupBy(uses, ({ name }) => name);
-    const needs = await collect([...byUnit], ([name, own]) => toNeed(name, own, node, systemd));
+    const needs = await flatMapAsync([...byUnit], ([name, own]) => toNeed(name, own, node, systemd));
 
     const names = needs.map(({ unit }) => unit.id);
-    const afterCluster = await waysFrom([...clusterDaemons, bootUnit, gateUnit, ...bootTargets], names, node);
+    const afterCluster = await findUnitsOrderedAfter(
+      [...clusterDaemonUnits, musterServiceUnit, gateUnit, ...bootTargets],
+      names,
+      node,
+    );
     return needs.filter(({ unit }) => !afterCluster.has(unit.id));
   });
 }
@@ -39,15 +50,15 @@ interface Use {
   readonly isRequired: boolean;
 }
 
-async function findUses(provided: Provided, node: NodeFacts): Promise<Use[]> {
-  const direct = await dependenciesOfResource(provided, node);
+async function findUses(provided: ProvidedByResource, node: NodeFacts): Promise<Use[]> {
+  const direct = await readResourceDependencies(provided, node);
   const required = await findReachableUnits(
     direct.required,
-    async name => (await dependenciesOfUnit(name, node)).required,
+    async name => (await readUnitDependencies(name, node)).required,
     node,
   );
   const listAllDependencies = async (name: string): Promise<string[]> => {
-    const next = await dependenciesOfUnit(name, node);
+    const next = await readUnitDependencies(name, node);
     return [...next.required, ...next.awaited];
   };
   const all = await findReachableUnits([...required, ...direct.awaited], listAllDependencies, node);
@@ -61,25 +72,30 @@ async function findReachableUnits(
   node: NodeFacts,
 ): Promise<string[]> {
   const step = async (name: string) => ((await isSiteUnit(name, node)) ? next(name) : []);
-  return [...(await walk(starts, level => Promise.all(level.map(step)))).keys()];
+  return [...(await walkBreadthFirst(starts, level => Promise.all(level.map(step)))).keys()];
 }
 
 async function isSiteUnit(name: string, node: NodeFacts): Promise<boolean> {
   if (!/\.(service|mount|target)$/.test(name) || ['-.mount', 'remote-fs.target', ...bootTargets].includes(name))
     return false;
-  if (await isClusterUnit(name, node)) return false;
+  if (await isUnitOwnedByCluster(name, node)) return false;
   if (!name.endsWith('.target')) return true;
   const { unitFileState, fragmentPath } = await node.unit(name);
   return unitFileState === 'enabled' || fragmentPath.startsWith('/etc/');
 }
 
-async function toNeed(name: string, uses: readonly Use[], node: NodeFacts, systemd: Details): Promise<Need[]> {
+async function toNeed(
+  name: string,
+  uses: readonly Use[],
+  node: NodeFacts,
+  systemd: Details,
+): Promise<UnitNeededByResources[]> {
   if (name.endsWith('.target') || !(await isSiteUnit(name, node))) return [];
-  const mount = await readMount(name, node);
+  const mount = await readMountUnitSettings(name, node);
   if (!(await isStartedByBoot(name, mount, node)) || (await needsCluster(name, node))) return [];
 
   const unit = await systemd.details(name);
-  if (isNeverMet(unit) || isUpBeforeMuster(unit)) return [];
+  if (wasUnitSkippedOrExited(unit) || isUpBeforeMuster(unit)) return [];
   const resources = uses.map(({ resource }) => resource);
   const requiredBy = uses.filter(({ isRequired }) => isRequired).map(({ resource }) => resource);
   return [{ unit, mount, resources, requiredBy }];
@@ -92,30 +108,30 @@ function isUpBeforeMuster(unit: UnitDetails): boolean {
 }
 
 /** `enabled` alone is not enough, because a unit may be enabled in the unit of a resource. */
-async function isStartedByBoot(name: string, mount: Mount | undefined, node: NodeFacts): Promise<boolean> {
+async function isStartedByBoot(name: string, mount: FstabEntry | undefined, node: NodeFacts): Promise<boolean> {
   const { loadState, unitFileState, triggeredBy } = await node.unit(name);
   if (loadState !== 'loaded' || !['enabled', 'generated'].includes(unitFileState)) return false;
   if (mount && (isNoauto(mount) || isAutomount(mount) || triggeredBy.length > 0)) return false;
 
   const listDependents = async (unit: string): Promise<string[]> => {
-    if (await isClusterUnit(unit, node)) return [];
+    if (await isUnitOwnedByCluster(unit, node)) return [];
     const { wantedBy, requiredBy } = await node.unit(unit);
     return [...wantedBy, ...requiredBy];
   };
   const hasRoot = (ways: ReadonlyMap<string, unknown>) =>
     [...bootTargets, ...earlyTargets].some(root => ways.has(root));
-  return hasRoot(await walk([name], level => Promise.all(level.map(listDependents)), hasRoot));
+  return hasRoot(await walkBreadthFirst([name], level => Promise.all(level.map(listDependents)), hasRoot));
 }
 
 /** True if a start of the unit would pull in or use something of the cluster, even through other units. */
 async function needsCluster(name: string, node: NodeFacts): Promise<boolean> {
   const listTiedUnits = async (unit: string): Promise<string[]> => {
     const facts = await node.unit(unit);
-    return [...requirementsOf(facts), ...facts.wants, ...facts.partOf];
+    return [...listHardDependencies(facts), ...facts.wants, ...facts.partOf];
   };
   for (const tied of await findReachableUnits([name], listTiedUnits, node)) {
-    if (await isClusterUnit(tied, node)) return true;
+    if (await isUnitOwnedByCluster(tied, node)) return true;
   }
-  const { paths } = await readService(name, node);
-  return (await providedOn(node)).some(provided => paths.some(path => isBelow(path, provided)));
+  const { paths } = await readStorageUsedByService(name, node);
+  return (await readProvidedByResources(node)).some(provided => paths.some(path => isPathProvidedBy(path, provided)));
 }

@@ -1,40 +1,40 @@
 /** Finds the configured mounts that hold a path. It never looks into them, because a dead mount would block. */
 import { dirname, resolve } from 'node:path';
-import { fstabPath, readFstab, type Mount } from '../../../cluster/fstab.ts';
+import { fstabPath, parseFstab, type FstabEntry } from '../../../cluster/fstab.ts';
 import { readMountTable } from '../../../cluster/mount-table.ts';
 import { logErrorAndUse } from '../../../lib/debug-log.ts';
-import { pathOfUnit } from '../../../systemd/unit-name.ts';
-import { foldersOf, pathsIn, valuesOf } from '../../../systemd/unit-text.ts';
-import { readUnit } from '../../boot/needed-units.ts';
+import { unitNameToPath } from '../../../systemd/unit-name.ts';
+import { findEffectiveFilesByName, listSettingValues, listSystemdConfigFolders } from '../../../systemd/unit-text.ts';
+import { readUnitFromDisk } from '../../boot/needed-units.ts';
 import type { NodeFacts } from '../../node-facts.ts';
 
-export async function mountUnitsUnder(path: string, node: NodeFacts): Promise<string[]> {
+export async function findMountUnitsForPath(path: string, node: NodeFacts): Promise<string[]> {
   const units = await configuredMounts(node);
   return listAncestors(await followLinks(path, node)).flatMap(folder => units.get(folder) ?? []);
 }
 
 /** Returns the settings of a mount unit, from /etc/fstab or from its own file. */
-export async function readMount(unit: string, node: NodeFacts): Promise<Mount | undefined> {
+export async function readMountUnitSettings(unit: string, node: NodeFacts): Promise<FstabEntry | undefined> {
   const line = (await fstabLines(node)).find(mount => mount.unit === unit);
   if (line) return line;
 
-  const { sections } = await readUnit(unit, node);
-  const [source, type = ''] = ['What', 'Type'].map(key => valuesOf(sections, 'Mount', key).at(-1));
-  return source === undefined ? undefined : { source, path: pathOfUnit(unit), type, options: [], unit };
+  const { sections } = await readUnitFromDisk(unit, node);
+  const [source, type = ''] = ['What', 'Type'].map(key => listSettingValues(sections, 'Mount', key).at(-1));
+  return source === undefined ? undefined : { source, path: unitNameToPath(unit), type, options: [], unit };
 }
 
-function fstabLines(node: NodeFacts): Promise<Mount[]> {
-  return node.once('fstab lines', async () => readFstab((await node.files.read(fstabPath)) ?? ''));
+function fstabLines(node: NodeFacts): Promise<FstabEntry[]> {
+  return node.cached('fstab lines', async () => parseFstab((await node.files.read(fstabPath)) ?? ''));
 }
 
 /** Maps each mount point to its unit. */
 function configuredMounts(node: NodeFacts): Promise<Map<string, string>> {
-  return node.once('configured mounts', async () => {
-    const withFile = [...(await pathsIn(foldersOf('system'), node.saved)).keys()].filter(name =>
-      name.endsWith('.mount'),
-    );
+  return node.cached('configured mounts', async () => {
+    const withFile = [
+      ...(await findEffectiveFilesByName(listSystemdConfigFolders('system'), node.saved)).keys(),
+    ].filter(name => name.endsWith('.mount'));
     const inFstab = (await fstabLines(node)).flatMap(({ unit }) => unit ?? []);
-    return new Map([...withFile, ...inFstab].map(unit => [pathOfUnit(unit), unit]));
+    return new Map([...withFile, ...inFstab].map(unit => [unitNameToPath(unit), unit]));
   });
 }
 
@@ -50,7 +50,7 @@ const systemMounts = ['/etc', '/usr', '/var'];
 
 /** Resolves the symbolic links of a path up to its first mount point. */
 async function followLinks(path: string, node: NodeFacts, linksLeft = maxLinks): Promise<string> {
-  const mountPoints = await node.once('mount points', async () => {
+  const mountPoints = await node.cached('mount points', async () => {
     const mounted = (await readMountTable(node.files)).map(mount => mount.path);
     return new Set([...mounted, ...(await configuredMounts(node)).keys()]);
   });
@@ -58,7 +58,7 @@ async function followLinks(path: string, node: NodeFacts, linksLeft = maxLinks):
   for (const ancestor of listAncestors(path)) {
     if (mountPoints.has(ancestor) && !systemMounts.includes(ancestor)) break;
     // A parameter may only look like a path, so a name that the kernel refuses is no error.
-    const entry = await node.once(`link ${ancestor}`, () =>
+    const entry = await node.cached(`link ${ancestor}`, () =>
       node.files.entry(ancestor).catch(logErrorAndUse('unreadable' as const)),
     );
     if (entry === 'unreadable') break;

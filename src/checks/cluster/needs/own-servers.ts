@@ -1,26 +1,26 @@
 /** Recognises the servers that Pacemaker runs. If nodes waited for them, none would start after a power cut. */
-import type { Cib, Resource } from '../../../cluster/cib.ts';
-import { clusterNodes } from '../../../cluster/corosync-conf.ts';
-import { knownAddresses } from '../../../cluster/host-names.ts';
+import type { Cib, CibResource } from '../../../cluster/cib.ts';
+import { parseCorosyncNodes } from '../../../cluster/corosync-conf.ts';
+import { resolveHostWithoutDns } from '../../../cluster/host-names.ts';
 import { isLoopback } from '../../../lib/ip-address.ts';
-import type { Provided } from '../../cluster-provides.ts';
+import type { ProvidedByResource } from '../../cluster-provides.ts';
 
-export interface ClusterHosts {
+export interface ClusterHostFacts {
   readonly hostname: string;
   readonly corosyncConf: string | undefined;
   /** The text of /etc/hosts. */
   readonly hosts: string;
   readonly cib: Cib | undefined;
-  readonly provided: readonly Provided[];
+  readonly provided: readonly ProvidedByResource[];
   readonly ownAddresses: readonly { readonly local: string }[];
   /** Maps the name of a server to its addresses. */
   readonly resolved: ReadonlyMap<string, readonly string[]>;
 }
 
-export const servedByCluster = 'Pacemaker runs its server';
+export const servedByClusterReason = 'Pacemaker runs its server';
 
 /** True if the server has a floating address, or a resource serves `type`, which is that of a file system or `iscsi`. */
-export function isRunByPacemaker(host: string, type: string, cluster: ClusterHosts): boolean {
+export function isServerRunByPacemaker(host: string, type: string, cluster: ClusterHostFacts): boolean {
   const floating = cluster.provided.flatMap(({ addresses }) => addresses);
   if (lookUpAddresses(host, cluster).some(address => floating.includes(address))) return true;
   if (!cluster.cib?.resources.some(resource => serves(resource, type))) return false;
@@ -28,21 +28,21 @@ export function isRunByPacemaker(host: string, type: string, cluster: ClusterHos
   return /^lustre$|glusterfs$/.test(type) || isClusterNode(host, cluster);
 }
 
-export function isClusterNode(host: string, cluster: ClusterHosts): boolean {
+export function isClusterNode(host: string, cluster: ClusterHostFacts): boolean {
   const { corosyncConf = '', cib, hostname, hosts, ownAddresses } = cluster;
-  const members = clusterNodes(corosyncConf).flatMap(({ names, addresses }) => [...names, ...addresses]);
+  const members = parseCorosyncNodes(corosyncConf).flatMap(({ names, addresses }) => [...names, ...addresses]);
   const names = ['localhost', hostname, ...members, ...(cib?.nodes ?? [])].filter(name => name !== '');
   if (names.some(name => name.toLowerCase() === host.toLowerCase())) return true;
 
   const nodeAddresses = [
     ...ownAddresses.map(({ local }) => local),
-    ...names.flatMap(name => knownAddresses(name, hosts)),
+    ...names.flatMap(name => resolveHostWithoutDns(name, hosts)),
   ];
   return lookUpAddresses(host, cluster).some(address => isLoopback(address) || nodeAddresses.includes(address));
 }
 
-function lookUpAddresses(host: string, { resolved, hosts }: ClusterHosts): readonly string[] {
-  return resolved.get(host) ?? knownAddresses(host, hosts);
+function lookUpAddresses(host: string, { resolved, hosts }: ClusterHostFacts): readonly string[] {
+  return resolved.get(host) ?? resolveHostWithoutDns(host, hosts);
 }
 
 const serverAgents: readonly (readonly [type: RegExp, agent: RegExp])[] = [
@@ -54,7 +54,7 @@ const serverAgents: readonly (readonly [type: RegExp, agent: RegExp])[] = [
   [/^lustre$/, /:Lustre$/],
 ];
 
-function serves({ agent, parameters }: Resource, type: string): boolean {
+function serves({ agent, parameters }: CibResource, type: string): boolean {
   if (type === 'lustre' && parameters.get('fstype') === 'lustre') return !parameters.get('device')?.includes(':/');
   return serverAgents.some(([types, agents]) => types.test(type) && agents.test(agent));
 }

@@ -1,17 +1,17 @@
 /** Finds the settings that keep every resource of a cluster from starting. */
 import { lacksFenceDevice } from '../../../cluster/cib.ts';
-import type { CrmNode } from '../../../cluster/crm-mon.ts';
-import { addFenceDevice, allowAllResources } from '../../../cluster/remedies.ts';
+import type { CrmMonNode } from '../../../cluster/crm-mon.ts';
+import { addFenceDeviceRemedy, clearStopAllResourcesCommand } from '../../../cluster/remedies.ts';
 import { shellQuote } from '../../../lib/shell.ts';
-import { joinNames, mostNamed } from '../../../lib/text.ts';
-import type { Reason, Scene } from './scene.ts';
+import { joinNames, maxListedNames } from '../../../lib/text.ts';
+import type { ClusterSnapshot, ResourceStopReason } from './scene.ts';
 
-export function clusterWideReason(snapshot: Scene): Reason | undefined {
+export function findClusterWideStopReason(snapshot: ClusterSnapshot): ResourceStopReason | undefined {
   const { view, cib } = snapshot;
   if (view.stopsAll) {
     const message = 'the cluster property stop-all-resources is set';
-    const remedy = `if the resources may run again: ${allowAllResources}`;
-    return { code: 'stop-all-resources', message, command: allowAllResources, remedy, proof: 'always' };
+    const remedy = `if the resources may run again: ${clearStopAllResourcesCommand}`;
+    return { code: 'stop-all-resources', message, command: clearStopAllResourcesCommand, remedy, proof: 'always' };
   }
 
   if (lacksFenceDevice(cib, view.resources)) {
@@ -20,7 +20,7 @@ export function clusterWideReason(snapshot: Scene): Reason | undefined {
       code: 'no-fence-device',
       message,
       command: 'pcs stonith create NAME AGENT OPTIONS',
-      remedy: addFenceDevice,
+      remedy: addFenceDeviceRemedy,
       proof: 'always',
     };
   }
@@ -28,8 +28,8 @@ export function clusterWideReason(snapshot: Scene): Reason | undefined {
   const members = view.nodes.filter(({ type, online }) => type !== 'remote' && online);
   if (members.length === 0 || !members.every(isInStandby)) return undefined;
   const names = members.map(({ name }) => name);
-  const command = leaveStandby(names, snapshot);
-  const message = `every node that is online is in standby: ${joinNames(names, mostNamed)}`;
+  const command = formatUnstandbyCommand(names, snapshot);
+  const message = `every node that is online is in standby: ${joinNames(names, maxListedNames)}`;
   return { code: 'all-nodes-standby', message, command, remedy: `end the standby: ${command}`, proof: 'always' };
 }
 
@@ -37,7 +37,7 @@ export function clusterWideReason(snapshot: Scene): Reason | undefined {
  * True if an administrator has put the node in standby. Pacemaker also reports a joining node as standby, and one with
  * a failure under `on-fail=standby`.
  */
-export function isInStandby({ standby, pending, standby_onfail }: CrmNode): boolean {
+export function isInStandby({ standby, pending, standby_onfail }: CrmMonNode): boolean {
   return standby && !pending && !standby_onfail;
 }
 
@@ -45,7 +45,7 @@ export function isInStandby({ standby, pending, standby_onfail }: CrmNode): bool
  * Returns the command that ends the standby of these nodes, normally `pcs node unstandby --all`. pcs cannot end a
  * standby set with `--lifetime reboot`. If all nodes have that kind, it returns a crm_standby command for the first.
  */
-export function leaveStandby(names: readonly string[], { cib }: Scene): string {
+export function formatUnstandbyCommand(names: readonly string[], { cib }: ClusterSnapshot): string {
   const [first = ''] = names;
   if (!names.every(name => cib.inStandbyUntilReboot.has(name))) return 'pcs node unstandby --all';
   return `crm_standby --node ${shellQuote(first)} --delete --lifetime reboot`;

@@ -1,20 +1,29 @@
 /** Explains why Pacemaker does not place a resource on one node. */
-import { pacemakerFlag } from '../../../cluster/cib.ts';
-import { infinity } from '../../../cluster/cib-elements.ts';
-import { anyResource, roleOf, type Location, type ResourceRole } from '../../../cluster/constraints.ts';
-import type { CrmNode, FailCount, Failure } from '../../../cluster/crm-mon.ts';
+import { parsePacemakerBoolean } from '../../../cluster/cib.ts';
+import { pacemakerInfinityScore } from '../../../cluster/cib-elements.ts';
+import {
+  anyResourceWildcard,
+  parseResourceRole,
+  type LocationConstraint,
+  type ResourceRole,
+} from '../../../cluster/constraints.ts';
+import type { CrmMonNode, FailedResourceOperation, ResourceFailCount } from '../../../cluster/crm-mon.ts';
 import type { LiveCib } from '../../../cluster/live-cib.ts';
 import { isInStandby } from './cluster-wide.ts';
-import type { WholeResource } from './resource-list.ts';
-import { factsOf, primariesOf, type Scene } from './scene.ts';
+import type { ResourceWithInstances } from './resource-list.ts';
+import { listRequiredResources, lookUpByResource, type ClusterSnapshot } from './scene.ts';
 
-export type Exclusion = { readonly node: string } & (
-  | { readonly by: 'failure'; readonly failure: Failure }
+export type PlacementExclusion = { readonly node: string } & (
+  | { readonly by: 'failure'; readonly failure: FailedResourceOperation }
   /**
    * A location constraint keeps the resource off the node. The kind `move` comes from `pcs resource ban` or `move`, and
    * `plan` depends on the time or site. `rule` tests a changing node attribute, and `location` never changes by itself.
    */
-  | { readonly by: 'move' | 'rule' | 'plan' | 'location'; readonly location: Location; readonly resource: string }
+  | {
+      readonly by: 'move' | 'rule' | 'plan' | 'location';
+      readonly location: LocationConstraint;
+      readonly resource: string;
+    }
   /**
    * A colocation constraint excludes the node. The resource must run with a `partner` that is elsewhere, or apart from
    * a `rival` that is here.
@@ -27,14 +36,18 @@ export type Exclusion = { readonly node: string } & (
  * Returns why the resource cannot run on this host. Lasting reasons come first, because no repair helps on a node that
  * the configuration forbids.
  */
-export function exclusionOf(resource: WholeResource, host: CrmNode, snapshot: Scene): Exclusion | undefined {
+export function findPlacementExclusion(
+  resource: ResourceWithInstances,
+  host: CrmMonNode,
+  snapshot: ClusterSnapshot,
+): PlacementExclusion | undefined {
   const node = host.name;
   const bans = listBans(node, resource, snapshot);
   const lasting = bans.find(({ by }) => by === 'location' || by === 'plan');
   if (lasting) return lasting;
   if (!isEligible(resource, host, snapshot)) return { node, by: 'opt-in' };
 
-  const failure = barringFailure(resource, host, snapshot);
+  const failure = findFailureThatBansNode(resource, host, snapshot);
   if (failure) return { node, by: 'failure', failure };
   // muster blames the node's state, such as standby, before it blames a constraint. Standby also stops the resources
   // and removes the node attributes that constraints depend on, so these would only be a symptom.
@@ -42,53 +55,61 @@ export function exclusionOf(resource: WholeResource, host: CrmNode, snapshot: Sc
 }
 
 /** True if the configuration never lets the resource run on that node, or not at this time or site. */
-export function isLasting(exclusion: Exclusion | undefined): boolean {
+export function isExcludedByDesign(exclusion: PlacementExclusion | undefined): boolean {
   return exclusion?.by === 'location' || exclusion?.by === 'opt-in' || exclusion?.by === 'plan';
 }
 
 /** Returns the failure after which Pacemaker does not try the resource on this node again. */
-export function barringFailure(resource: WholeResource, host: CrmNode, snapshot: Scene): Failure | undefined {
+export function findFailureThatBansNode(
+  resource: ResourceWithInstances,
+  host: CrmMonNode,
+  snapshot: ClusterSnapshot,
+): FailedResourceOperation | undefined {
   const node = host.name;
-  const failures = factsOf(resource, snapshot.failures).filter(failure => failure.node === node);
-  const isStartFatal = pacemakerFlag(snapshot.cib.options.get('start-failure-is-fatal') ?? '') !== false;
+  const failures = lookUpByResource(resource, snapshot.failures).filter(failure => failure.node === node);
+  const isStartFatal = parsePacemakerBoolean(snapshot.cib.options.get('start-failure-is-fatal') ?? '') !== false;
   const fatal = failures.find(({ action, isHard }) => isHard || (action === 'start' && isStartFatal));
   if (fatal) return fatal;
 
-  const reached = factsOf(resource, snapshot.failCounts).find(
+  const reached = lookUpByResource(resource, snapshot.failCounts).find(
     failCount => failCount.node === node && failCount.isAtThreshold,
   );
   if (reached === undefined) return host.standby_onfail ? failures[0] : undefined;
-  const reason = `its fail count of ${describeCount(reached)} has reached migration-threshold`;
+  const reason = `its fail count of ${formatFailCount(reached)} has reached migration-threshold`;
   const [last] = failures;
   if (last) return { ...last, reason: `${last.reason}; ${reason}` };
   return { operation: '', resource: reached.resource, action: 'operation', node, reason, isBare: false, isHard: false };
 }
 
 /** Writes a fail count as pcs and crmsh do. */
-export function describeCount({ count }: FailCount): string {
-  return count >= infinity ? 'INFINITY' : String(count);
+export function formatFailCount({ count }: ResourceFailCount): string {
+  return count >= pacemakerInfinityScore ? 'INFINITY' : String(count);
 }
 
 const siteAttributes = ['#cluster-name', '#site-name'];
 
-function listBans(node: string, resource: WholeResource, { bans, cib }: Scene): Exclusion[] {
-  const here = factsOf(resource, bans).filter(ban => ban.node === node);
+function listBans(node: string, resource: ResourceWithInstances, { bans, cib }: ClusterSnapshot): PlacementExclusion[] {
+  const here = lookUpByResource(resource, bans).filter(ban => ban.node === node);
   return here.flatMap(ban => {
-    const location = locationOfBan(ban.id, resource, cib);
+    const location = findConstraintOfBan(ban.id, resource, cib);
     return location ? [{ node, by: classifyConstraint(location, cib), location, resource: ban.resource }] : [];
   });
 }
 
-export function locationOfBan(banId: string, resource: WholeResource, cib: LiveCib): Location | undefined {
+export function findConstraintOfBan(
+  banId: string,
+  resource: ResourceWithInstances,
+  cib: LiveCib,
+): LocationConstraint | undefined {
   return listLocationConstraints(resource, cib).find(({ id, ruleIds }) => id === banId || ruleIds.includes(banId));
 }
 
-function listLocationConstraints(resource: WholeResource, { locations }: LiveCib): Location[] {
-  return [...factsOf(resource, locations), ...(locations.get(anyResource) ?? [])];
+function listLocationConstraints(resource: ResourceWithInstances, { locations }: LiveCib): LocationConstraint[] {
+  return [...lookUpByResource(resource, locations), ...(locations.get(anyResourceWildcard) ?? [])];
 }
 
 function classifyConstraint(
-  { id, hasDates, attributes }: Location,
+  { id, hasDates, attributes }: LocationConstraint,
   cib: LiveCib,
 ): 'move' | 'rule' | 'plan' | 'location' {
   if (id.startsWith('cli-')) return 'move';
@@ -103,34 +124,42 @@ function classifyConstraint(
  * True if the resource is eligible for this node. With `symmetric-cluster=false`, that takes a location constraint that
  * names the node or has a rule, which muster assumes to match.
  */
-function isEligible(resource: WholeResource, host: CrmNode, { cib }: Scene): boolean {
+function isEligible(resource: ResourceWithInstances, host: CrmMonNode, { cib }: ClusterSnapshot): boolean {
   const needsMember =
     resource.isFenceDevice || resource.instances.some(({ agent }) => agent === 'ocf:pacemaker:remote');
   if (needsMember && host.type === 'remote') return false;
-  if (pacemakerFlag(cib.options.get('symmetric-cluster') ?? '') !== false) return true;
+  if (parsePacemakerBoolean(cib.options.get('symmetric-cluster') ?? '') !== false) return true;
   return listLocationConstraints(resource, cib).some(
     ({ node, score }) => node === '' || (node === host.name && score >= 0),
   );
 }
 
-function excludeByColocation(resource: WholeResource, node: string, snapshot: Scene): Exclusion | undefined {
-  const runsHere = ({ instances }: WholeResource, wanted: ResourceRole = 'any') => {
+function excludeByColocation(
+  resource: ResourceWithInstances,
+  node: string,
+  snapshot: ClusterSnapshot,
+): PlacementExclusion | undefined {
+  const runsHere = ({ instances }: ResourceWithInstances, wanted: ResourceRole = 'any') => {
     const here = instances.filter(({ nodes }) => nodes.includes(node));
     // muster ignores the required role, such as promoted, for a resource in a container (bundle). crm_mon lists each
     // container as a separate node and shows the role there, not on its host.
-    return here.some(({ role, replica }) => wanted === 'any' || replica !== undefined || roleOf(role) === wanted);
+    return here.some(
+      ({ role, replica }) => wanted === 'any' || replica !== undefined || parseResourceRole(role) === wanted,
+    );
   };
 
-  const partners = primariesOf(resource, snapshot).filter(([other, need]) => need.needsSameNode && !other.runsNowhere);
+  const partners = listRequiredResources(resource, snapshot).filter(
+    ([other, need]) => need.needsSameNode && !other.runsNowhere,
+  );
   const [partner] = partners.find(([other, need]) => !runsHere(other, need.role)) ?? [];
   if (partner) return { node, by: 'partner', other: partner.id };
 
-  const rivals = factsOf(resource, snapshot.cib.rivals).flatMap(name => snapshot.byName.get(name) ?? []);
+  const rivals = lookUpByResource(resource, snapshot.cib.rivals).flatMap(name => snapshot.byName.get(name) ?? []);
   const rival = rivals.find(other => other !== resource && runsHere(other));
   return rival && { node, by: 'rival', other: rival.id };
 }
 
-function excludeByNodeState(host: CrmNode, { view }: Scene): Exclusion | undefined {
+function excludeByNodeState(host: CrmMonNode, { view }: ClusterSnapshot): PlacementExclusion | undefined {
   const node = host.name;
   if (isInStandby(host)) return { node, by: 'standby' };
   if (!host.online) return { node, by: 'offline' };

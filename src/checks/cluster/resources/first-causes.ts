@@ -2,16 +2,20 @@
  * Finds the root causes among stopped cluster resources: those that are stopped for a reason of their own, and not
  * because they depend on another. It does no I/O.
  */
-import type { CrmNode } from '../../../cluster/crm-mon.ts';
-import { isMeantToStop } from './choices.ts';
-import { clusterWideReason } from './cluster-wide.ts';
-import { exclusionOf, isLasting } from './exclusions.ts';
-import { blocked, noReason, reasonOf } from './reasons.ts';
-import { stoppedOf, stuckOn, type WholeResource } from './resource-list.ts';
-import { onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
+import type { CrmMonNode } from '../../../cluster/crm-mon.ts';
+import { isResourceStoppedOnPurpose } from './choices.ts';
+import { findClusterWideStopReason } from './cluster-wide.ts';
+import { findPlacementExclusion, isExcludedByDesign } from './exclusions.ts';
+import { explainBlockedResource, explainStoppedResource, unknownStopReason } from './reasons.ts';
+import {
+  findUnexpectedlyStoppedResources,
+  listNodesWithStuckInstance,
+  type ResourceWithInstances,
+} from './resource-list.ts';
+import { deliberateStopReason, listRequiredResources, type ClusterSnapshot, type ResourceStopReason } from './scene.ts';
 
-export interface FirstCause {
-  readonly reason: Reason;
+export interface OutageRootCause {
+  readonly reason: ResourceStopReason;
   /** The ids of the cluster resources that are stopped directly because of `reason`. */
   readonly resources: readonly string[];
   /** The number of other resources that wait for the stopped ones. */
@@ -19,21 +23,26 @@ export interface FirstCause {
   readonly isClusterWide: boolean;
 }
 
-export function firstCauses(snapshot: Scene): FirstCause[] {
+export function findOutageRootCauses(snapshot: ClusterSnapshot): OutageRootCause[] {
   const down = snapshot.resources.filter(({ runsNowhere }) => runsNowhere);
   const waitsFor = new Map(down.map(resource => [resource, listStoppedDependencies(resource, snapshot)]));
-  const unexplained = new Set(stoppedOf(down, snapshot.view));
+  const unexplained = new Set(findUnexpectedlyStoppedResources(down, snapshot.view));
   const markExplained = createExplainedMarker(unexplained, waitsFor);
-  const stuck: FirstCause[] = [];
+  const stuck: OutageRootCause[] = [];
   for (const resource of snapshot.resources) {
-    if (stuckOn(resource).length === 0) continue;
+    if (listNodesWithStuckInstance(resource).length === 0) continue;
     unexplained.delete(resource);
     const followers = markExplained([resource]);
-    stuck.push({ reason: blocked(resource, snapshot), resources: [resource.id], followers, isClusterWide: false });
+    stuck.push({
+      reason: explainBlockedResource(resource, snapshot),
+      resources: [resource.id],
+      followers,
+      isClusterWide: false,
+    });
   }
-  markExplained(down.filter(resource => isMeantToStop(resource, snapshot)));
+  markExplained(down.filter(resource => isResourceStoppedOnPurpose(resource, snapshot)));
 
-  const general = unexplained.size > 0 ? clusterWideReason(snapshot) : undefined;
+  const general = unexplained.size > 0 ? findClusterWideStopReason(snapshot) : undefined;
   if (general)
     return [
       ...stuck,
@@ -41,27 +50,31 @@ export function firstCauses(snapshot: Scene): FirstCause[] {
     ];
 
   const roots = [...unexplained].filter(resource => !waitsFor.get(resource)?.some(primary => unexplained.has(primary)));
-  const reasons = new Map(roots.map(resource => [resource, reasonOf(resource, snapshot)]));
-  markExplained(roots.filter(resource => reasons.get(resource) === onPurpose));
+  const reasons = new Map(roots.map(resource => [resource, explainStoppedResource(resource, snapshot)]));
+  markExplained(roots.filter(resource => reasons.get(resource) === deliberateStopReason));
 
-  const found: { readonly id: string; readonly reason: Reason | undefined; readonly followers: number }[] = [];
-  const blame = (resource: WholeResource, reason: Reason | typeof onPurpose | undefined) => {
+  const found: { readonly id: string; readonly reason: ResourceStopReason | undefined; readonly followers: number }[] =
+    [];
+  const blame = (
+    resource: ResourceWithInstances,
+    reason: ResourceStopReason | typeof deliberateStopReason | undefined,
+  ) => {
     if (!unexplained.has(resource)) return;
     const followers = markExplained([resource]) - 1;
-    if (reason !== onPurpose) found.push({ id: resource.id, reason, followers });
+    if (reason !== deliberateStopReason) found.push({ id: resource.id, reason, followers });
   };
   for (const [resource, reason] of reasons) blame(resource, reason);
 
   // Stopped resources that are still unexplained depend on each other in a cycle, such as an order constraint one way
   // and a colocation the other.
   for (const resource of unexplained) {
-    const reason = reasonOf(resource, snapshot);
+    const reason = explainStoppedResource(resource, snapshot);
     if (reason) blame(resource, reason);
   }
   for (const resource of unexplained) blame(resource, undefined);
 
   const stopped = [...Map.groupBy(found, ({ reason }) => reason?.message).values()].map(alike => ({
-    reason: alike[0]?.reason ?? noReason,
+    reason: alike[0]?.reason ?? unknownStopReason,
     resources: alike.map(({ id }) => id),
     followers: alike.reduce((sum, { followers }) => sum + followers, 0),
     isClusterWide: false,
@@ -69,16 +82,16 @@ export function firstCauses(snapshot: Scene): FirstCause[] {
   return [...stuck, ...stopped];
 }
 
-type WaitsFor = ReadonlyMap<WholeResource, readonly WholeResource[]>;
+type WaitsFor = ReadonlyMap<ResourceWithInstances, readonly ResourceWithInstances[]>;
 
 /**
  * Returns a function that marks stopped resources, and all that depend on them, as explained by removing them from the
  * set `unexplained`. That function returns how many it removed.
  */
 function createExplainedMarker(
-  unexplained: Set<WholeResource>,
+  unexplained: Set<ResourceWithInstances>,
   waitsFor: WaitsFor,
-): (first: readonly WholeResource[]) => number {
+): (first: readonly ResourceWithInstances[]) => number {
   const pairs = [...waitsFor].flatMap(([follower, primaries]) => primaries.map(primary => ({ primary, follower })));
   const followersOf = Map.groupBy(pairs, ({ primary }) => primary);
   return first => {
@@ -88,8 +101,8 @@ function createExplainedMarker(
   };
 }
 
-function listStoppedDependencies(resource: WholeResource, snapshot: Scene): WholeResource[] {
-  const primaries = primariesOf(resource, snapshot).map(([primary]) => primary);
+function listStoppedDependencies(resource: ResourceWithInstances, snapshot: ClusterSnapshot): ResourceWithInstances[] {
+  const primaries = listRequiredResources(resource, snapshot).map(([primary]) => primary);
   // A guest node (a VM) depends on the resource that runs it. Pacemaker represents the guest by an implicit resource
   // with the node's name.
   const guest = snapshot.hosts.find(({ name }) => name === resource.id)?.id_as_resource ?? [];
@@ -103,9 +116,9 @@ function listStoppedDependencies(resource: WholeResource, snapshot: Scene): Whol
  * If a resource may run only on remote or guest nodes that are offline, returns the ids of the resources that bring
  * those nodes online.
  */
-function listNeededConnections(resource: WholeResource, snapshot: Scene): string[] {
-  const isOfflineRemote = ({ type, online }: CrmNode) => type === 'remote' && !online;
+function listNeededConnections(resource: ResourceWithInstances, snapshot: ClusterSnapshot): string[] {
+  const isOfflineRemote = ({ type, online }: CrmMonNode) => type === 'remote' && !online;
   if (!snapshot.hosts.some(isOfflineRemote)) return [];
-  const allowed = snapshot.hosts.filter(host => !isLasting(exclusionOf(resource, host, snapshot)));
+  const allowed = snapshot.hosts.filter(host => !isExcludedByDesign(findPlacementExclusion(resource, host, snapshot)));
   return allowed.every(isOfflineRemote) ? allowed.map(({ name, id_as_resource = name }) => id_as_resource) : [];
 }

@@ -1,34 +1,34 @@
 /** Finds the rules that keep resources from a node because its ping or ethmonitor resource has lost the network. */
-import type { CrmNode, CrmView } from '../../../cluster/crm-mon.ts';
-import type { Obstacle } from '../../../messages/findings.ts';
+import type { CrmMonNode, CrmMonStatus } from '../../../cluster/crm-mon.ts';
+import type { ClusterObstacle } from '../../../messages/findings.ts';
 import { isInStandby } from './cluster-wide.ts';
-import { locationOfBan } from './exclusions.ts';
-import { serviceNames, type WholeResource } from './resource-list.ts';
-import type { Scene } from './scene.ts';
+import { findConstraintOfBan } from './exclusions.ts';
+import { listNonFencingResourceNames, type ResourceWithInstances } from './resource-list.ts';
+import type { ClusterSnapshot } from './scene.ts';
 
-function mandatoryBansOn(node: string, { bans, promotionBans }: CrmView): CrmView['bans'] {
+function mandatoryBansOn(node: string, { bans, promotionBans }: CrmMonStatus): CrmMonStatus['bans'] {
   return [...bans, ...promotionBans].filter(ban => ban.node === node && ban.isMandatory);
 }
 
 /** The ban of a fence device from its own node is too common to be worth reading the CIB. */
-export function mayHaveMeasuredBan(node: string, view: CrmView): boolean {
+export function mayHaveConnectivityBan(node: string, view: CrmMonStatus): boolean {
   if (!view.resources.some(({ agent }) => /:(pingd?|ethmonitor)$/.test(agent))) return false;
   const fenceDevices = view.resources.filter(({ agent }) => agent.startsWith('stonith:')).map(({ id }) => id);
   return mandatoryBansOn(node, view).some(({ resource }) => !fenceDevices.includes(resource));
 }
 
 /** A node that has just joined lacks the attribute for a while, so a missing one counts only if `isSettled`. */
-export function measuredBans(
-  host: CrmNode,
-  wanted: readonly WholeResource[],
-  snapshot: Scene,
+export function findConnectivityBans(
+  host: CrmMonNode,
+  wanted: readonly ResourceWithInstances[],
+  snapshot: ClusterSnapshot,
   isSettled: boolean,
-): Obstacle[] {
+): ClusterObstacle[] {
   if (isInStandby(host)) return [];
   const { view, cib } = snapshot;
-  return mandatoryBansOn(host.name, view).flatMap((ban): Obstacle[] => {
+  return mandatoryBansOn(host.name, view).flatMap((ban): ClusterObstacle[] => {
     const banned = wanted.filter(({ names }) => names.includes(ban.resource));
-    const location = banned[0] && locationOfBan(ban.id, banned[0], cib);
+    const location = banned[0] && findConstraintOfBan(ban.id, banned[0], cib);
     const measured = [...cib.measuredAttributes].filter(([name]) => location?.attributes.includes(name));
     if (location === undefined || measured.length === 0) return [];
 
@@ -45,7 +45,7 @@ export function measuredBans(
         message: `the rule of ${location.id} forbids it, because the node attribute ${readings.join(' and ')}`,
         remedy: `repair the network of this node; then see the attribute: ${command}`,
         command,
-        notHere: serviceNames(banned),
+        notHere: listNonFencingResourceNames(banned),
       },
     ];
   });

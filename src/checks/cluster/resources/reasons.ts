@@ -1,25 +1,39 @@
 /** Explains why one resource runs nowhere, although everything that it depends on runs. */
-import { pacemakerFlag } from '../../../cluster/cib.ts';
-import type { Failure } from '../../../cluster/crm-mon.ts';
-import { redactFileText } from '../../../lib/redact.ts';
+import { parsePacemakerBoolean } from '../../../cluster/cib.ts';
+import type { FailedResourceOperation } from '../../../cluster/crm-mon.ts';
+import { redactConfigText } from '../../../lib/redact.ts';
 import { shellQuote } from '../../../lib/shell.ts';
-import { joinNames, mostNamed, shortList } from '../../../lib/text.ts';
-import { exclusionOf, type Exclusion } from './exclusions.ts';
-import { hasPromoted, isActiveOn, stuckOn, type WholeResource } from './resource-list.ts';
-import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
+import { formatShortList, joinNames, maxListedNames } from '../../../lib/text.ts';
+import { findPlacementExclusion, type PlacementExclusion } from './exclusions.ts';
+import {
+  hasPromotedInstance,
+  isResourceActiveOn,
+  listNodesWithStuckInstance,
+  type ResourceWithInstances,
+} from './resource-list.ts';
+import {
+  deliberateStopReason,
+  listRequiredResources,
+  lookUpByResource,
+  type ClusterSnapshot,
+  type ResourceStopReason,
+} from './scene.ts';
 
 /** Returns why the resource runs nowhere, or undefined if muster finds no reason. */
-export function reasonOf(resource: WholeResource, snapshot: Scene): Reason | typeof onPurpose | undefined {
-  const unpromoted = primariesOf(resource, snapshot).find(
-    ([required, need]) => need.role === 'promoted' && !hasPromoted(required),
+export function explainStoppedResource(
+  resource: ResourceWithInstances,
+  snapshot: ClusterSnapshot,
+): ResourceStopReason | typeof deliberateStopReason | undefined {
+  const unpromoted = listRequiredResources(resource, snapshot).find(
+    ([required, need]) => need.role === 'promoted' && !hasPromotedInstance(required),
   );
-  if (unpromoted) return notPromoted(unpromoted[0], snapshot);
+  if (unpromoted) return explainUnpromotedClone(unpromoted[0], snapshot);
 
-  const exclusions = snapshot.hosts.map(host => exclusionOf(resource, host, snapshot));
+  const exclusions = snapshot.hosts.map(host => findPlacementExclusion(resource, host, snapshot));
   const everywhere = exclusions.every(exclusion => exclusion !== undefined)
     ? explainNoEligibleNode(resource, exclusions)
     : undefined;
-  if (everywhere === onPurpose) return onPurpose;
+  if (everywhere === deliberateStopReason) return deliberateStopReason;
 
   const hold = explainUnmanaged(resource, snapshot) ?? explainShutdownLock(resource, snapshot);
   if (hold) return hold;
@@ -27,19 +41,19 @@ export function reasonOf(resource: WholeResource, snapshot: Scene): Reason | typ
 
   // A failure on one node can be the whole reason: with invalid parameters or `on-fail=stop`, Pacemaker keeps the
   // resource stopped on all nodes.
-  const failures = factsOf(resource, snapshot.failures);
-  if (failures.length > 0) return failed(resource, failures, 'idle');
+  const failures = lookUpByResource(resource, snapshot.failures);
+  if (failures.length > 0) return explainFailedResource(resource, failures, 'idle');
   return explainNoCapacity(resource, snapshot);
 }
 
 const scores = 'crm_simulate --live-check --show-scores';
 
-export const repairHealth = [
+export const redNodeHealthRemedy = [
   'repair the node; see which #health attribute is red',
   `cibadmin --query --xpath "//nvpair[starts-with(@name,'#health')]"`,
 ] as const;
 
-export const noReason = createReason(
+export const unknownStopReason = createReason(
   'resource-stopped',
   'pacemaker plans no start, and gives no reason',
   ['see the scores of the nodes', scores],
@@ -47,48 +61,52 @@ export const noReason = createReason(
 );
 
 function createReason(
-  code: Reason['code'],
+  code: ResourceStopReason['code'],
   message: string,
   step: readonly [words: string, command: string],
-  proof: Reason['proof'],
-): Reason {
+  proof: ResourceStopReason['proof'],
+): ResourceStopReason {
   const [text, command] = step;
   return { code, message, command, remedy: `${text}: ${command}`, proof };
 }
 
 function formatNodes(places: readonly { readonly node: string }[]): string {
-  return joinNames([...new Set(places.map(({ node }) => node))], mostNamed);
+  return joinNames([...new Set(places.map(({ node }) => node))], maxListedNames);
 }
 
 // The next functions explain a resource that has failed.
 
 const maxAgentTextLength = 240;
 
-function describeFailures(failures: readonly Failure[]): string {
+function describeFailures(failures: readonly FailedResourceOperation[]): string {
   const alike = Map.groupBy(failures, ({ resource, action, reason }) => [resource, action, reason].join('\0'));
   const sentences = [...alike.values()].flatMap(([first, ...others]) => {
     if (!first) return [];
-    const text = redactFileText(first.reason).slice(0, maxAgentTextLength);
+    const text = redactConfigText(first.reason).slice(0, maxAgentTextLength);
     return `the ${first.action} of ${first.resource} failed on ${formatNodes([first, ...others])}${text && `: ${text}`}`;
   });
-  return shortList(sentences, 2, '; ');
+  return formatShortList(sentences, 2, '; ');
 }
 
 /**
  * Returns the command that clears a resource's failures. Fence devices get crm_resource, because pcs handles them under
  * another subcommand.
  */
-function formatCleanupCommand({ id, isFenceDevice }: WholeResource): string {
+function formatCleanupCommand({ id, isFenceDevice }: ResourceWithInstances): string {
   return isFenceDevice
     ? `crm_resource --cleanup --resource ${shellQuote(id)}`
     : `pcs resource cleanup ${shellQuote(id)}`;
 }
 
-function seeDetails({ id }: WholeResource, node: string): string {
+function seeDetails({ id }: ResourceWithInstances, node: string): string {
   return `see the details on ${node}: journalctl -b -u pacemaker | grep -F ${shellQuote(id)}`;
 }
 
-export function failed(resource: WholeResource, failures: readonly Failure[], proof: Reason['proof']): Reason {
+export function explainFailedResource(
+  resource: ResourceWithInstances,
+  failures: readonly FailedResourceOperation[],
+  proof: ResourceStopReason['proof'],
+): ResourceStopReason {
   const text = `${seeDetails(resource, failures[0]?.node ?? '')}; fix that error; then`;
   return createReason('resource-failed', describeFailures(failures), [text, formatCleanupCommand(resource)], proof);
 }
@@ -97,22 +115,25 @@ export function failed(resource: WholeResource, failures: readonly Failure[], pr
  * Explains a failed resource that Pacemaker does not recover, because it is blocked or unmanaged. The suggested cleanup
  * is safe, because Pacemaker checks whether the resource still runs before starting another copy.
  */
-export function blocked(resource: WholeResource, snapshot: Scene): Reason {
-  const nodes = stuckOn(resource);
-  const failures = factsOf(resource, snapshot.failures).filter(({ node }) => nodes.includes(node));
+export function explainBlockedResource(resource: ResourceWithInstances, snapshot: ClusterSnapshot): ResourceStopReason {
+  const nodes = listNodesWithStuckInstance(resource);
+  const failures = lookUpByResource(resource, snapshot.failures).filter(({ node }) => nodes.includes(node));
   const message = describeFailures(failures) || `${resource.id} has failed`;
   const isOnHold = !resource.instances.some(({ blocked }) => blocked) || snapshot.view.maintenanceMode;
   const hold = isOnHold ? explainUnmanaged(resource, snapshot) : undefined;
   if (hold) return { ...hold, message: `${message}, and ${hold.message}` };
 
-  const text = `do not start it on another node; ${seeDetails(resource, joinNames(nodes, mostNamed))}; stop it there by hand; then`;
+  const text = `do not start it on another node; ${seeDetails(resource, joinNames(nodes, maxListedNames))}; stop it there by hand; then`;
   const whole = `${message}; pacemaker has blocked it, and does not recover it`;
   return createReason('resource-blocked', whole, [text, formatCleanupCommand(resource)], 'always');
 }
 
 // The next functions explain a resource that an administrator has switched off for a while.
 
-function explainUnmanaged({ names, instances }: WholeResource, { view, cib }: Scene): Reason | undefined {
+function explainUnmanaged(
+  { names, instances }: ResourceWithInstances,
+  { view, cib }: ClusterSnapshot,
+): ResourceStopReason | undefined {
   const leftInMaintenance = (message: string, command: string) =>
     createReason('maintenance-left-on', message, ['when the maintenance is over', command], 'always');
   if (view.maintenanceMode)
@@ -120,7 +141,7 @@ function explainUnmanaged({ names, instances }: WholeResource, { view, cib }: Sc
   if (instances.every(({ managed }) => managed)) return undefined;
 
   const withMeta = (key: string, value: boolean) =>
-    names.findLast(name => pacemakerFlag(cib.meta.get(name)?.get(key) ?? '') === value);
+    names.findLast(name => parsePacemakerBoolean(cib.meta.get(name)?.get(key) ?? '') === value);
   const inMaintenance = withMeta('maintenance', true);
   if (inMaintenance !== undefined) {
     const command = `crm_resource --resource ${shellQuote(inMaintenance)} --meta --delete-parameter maintenance`;
@@ -140,9 +161,9 @@ function explainUnmanaged({ names, instances }: WholeResource, { view, cib }: Sc
   );
 }
 
-function explainShutdownLock({ id }: WholeResource, { cib }: Scene): Reason | undefined {
+function explainShutdownLock({ id }: ResourceWithInstances, { cib }: ClusterSnapshot): ResourceStopReason | undefined {
   const node = cib.lockedTo.get(id);
-  if (node === undefined || pacemakerFlag(cib.options.get('shutdown-lock') ?? '') !== true) return undefined;
+  if (node === undefined || parsePacemakerBoolean(cib.options.get('shutdown-lock') ?? '') !== true) return undefined;
   const message = `shutdown-lock keeps ${id} for ${node}, where it ran before that node was shut down`;
   const command = `crm_resource --refresh --resource ${shellQuote(id)} --node ${shellQuote(node)}`;
   return createReason('resource-no-node', message, [`start ${node}, or let it run elsewhere`, command], 'idle');
@@ -151,15 +172,17 @@ function explainShutdownLock({ id }: WholeResource, { cib }: Scene): Reason | un
 // The next functions explain a resource that is stopped because a clone it needs is promoted nowhere, or because no
 // node has capacity left.
 
-export function notPromoted(primary: WholeResource, snapshot: Scene): Reason {
+export function explainUnpromotedClone(primary: ResourceWithInstances, snapshot: ClusterSnapshot): ResourceStopReason {
   const hold = explainUnmanaged(primary, snapshot);
   if (hold) return hold;
-  const failures = factsOf(primary, snapshot.failures).filter(({ action }) => action === 'promote');
-  if (failures.length > 0) return failed(primary, failures, 'idle');
+  const failures = lookUpByResource(primary, snapshot.failures).filter(({ action }) => action === 'promote');
+  if (failures.length > 0) return explainFailedResource(primary, failures, 'idle');
   const { id } = primary;
   const ban = snapshot.view.promotionBans.find(
     candidate =>
-      candidate.isMandatory && primary.names.includes(candidate.resource) && isActiveOn(candidate.node, primary),
+      candidate.isMandatory &&
+      primary.names.includes(candidate.resource) &&
+      isResourceActiveOn(candidate.node, primary),
   );
   if (ban) {
     const banned = `${id} is promoted on no node, and the constraint ${ban.id} forbids that on ${ban.node}`;
@@ -176,7 +199,10 @@ export function notPromoted(primary: WholeResource, snapshot: Scene): Reason {
   return createReason('resource-not-promoted', message, [text, scores], 'settled');
 }
 
-function explainNoCapacity({ id, names }: WholeResource, { cib }: Scene): Reason | undefined {
+function explainNoCapacity(
+  { id, names }: ResourceWithInstances,
+  { cib }: ClusterSnapshot,
+): ResourceStopReason | undefined {
   const strategy = cib.options.get('placement-strategy') ?? 'default';
   if (strategy === 'default' || !names.some(name => cib.withUtilization.has(name))) return undefined;
   const message = `no node that may run ${id} has enough capacity left for its utilization`;
@@ -190,15 +216,15 @@ function explainNoCapacity({ id, names }: WholeResource, { cib }: Scene): Reason
  * If the nodes refuse a resource for different reasons, muster reports the one that comes first here. Reasons that are
  * easy to repair and probably unintended come first.
  */
-const ranking: readonly Exclusion['by'][] = [
+const ranking: readonly PlacementExclusion['by'][] = [
   ...(['failure', 'move', 'rule', 'unfencing', 'health', 'maintenance', 'standby', 'plan'] as const),
   ...(['offline', 'rival', 'location', 'opt-in', 'partner'] as const),
 ];
 
 function explainNoEligibleNode(
-  resource: WholeResource,
-  exclusions: readonly Exclusion[],
-): Reason | typeof onPurpose | undefined {
+  resource: ResourceWithInstances,
+  exclusions: readonly PlacementExclusion[],
+): ResourceStopReason | typeof deliberateStopReason | undefined {
   // A standby is not the reason if only a negative colocation keeps the resource from another node.
   const hasRival = exclusions.some(({ by }) => by === 'rival');
   const relevant = hasRival ? exclusions.filter(({ by }) => by !== 'standby') : exclusions;
@@ -213,9 +239,9 @@ function explainNoEligibleNode(
   switch (first.by) {
     case 'standby':
     case 'plan':
-      return onPurpose;
+      return deliberateStopReason;
     case 'failure':
-      return failed(
+      return explainFailedResource(
         resource,
         alike.flatMap(exclusion => (exclusion.by === 'failure' ? exclusion.failure : [])),
         'always',
@@ -280,7 +306,7 @@ function explainNoEligibleNode(
         'idle',
       );
     case 'health':
-      return createReason('resource-no-node', `the health of ${nodes} is red${others}`, repairHealth, 'always');
+      return createReason('resource-no-node', `the health of ${nodes} is red${others}`, redNodeHealthRemedy, 'always');
     case 'unfencing':
       return createReason(
         'resource-no-node',

@@ -2,10 +2,10 @@
  * Groups the resources of crm_mon as an administrator counts them. A clone or a bundle is one resource, however many
  * instances it has.
  */
-import { roleOf } from '../../../cluster/constraints.ts';
-import { withoutNumber, type ClusterResource, type CrmView } from '../../../cluster/crm-mon.ts';
+import { parseResourceRole } from '../../../cluster/constraints.ts';
+import { stripCloneInstanceNumber, type ClusterResource, type CrmMonStatus } from '../../../cluster/crm-mon.ts';
 
-export interface WholeResource {
+export interface ResourceWithInstances {
   /** The id of the primitive, or of the bundle. */
   readonly id: string;
   /**
@@ -22,16 +22,19 @@ export interface WholeResource {
   readonly outerId: string;
 }
 
-export function wholeResources({ resources }: CrmView): WholeResource[] {
+export function groupResourceInstances({ resources }: CrmMonStatus): ResourceWithInstances[] {
   const configured = resources.filter(({ removed }) => !removed);
   const byId = Map.groupBy(configured, ({ id, partOf, replica }) =>
-    withoutNumber(replica === undefined ? id : (partOf[0] ?? id)),
+    stripCloneInstanceNumber(replica === undefined ? id : (partOf[0] ?? id)),
   );
 
   return Array.from(byId, ([id, instances]) => ({
     id,
     names: [
-      ...new Set([id, ...instances.flatMap(instance => [instance.id, ...instance.partOf].map(withoutNumber))]),
+      ...new Set([
+        id,
+        ...instances.flatMap(instance => [instance.id, ...instance.partOf].map(stripCloneInstanceNumber)),
+      ]),
     ].filter(isId),
     instances,
     runsNowhere: !isAlive(instances),
@@ -69,30 +72,33 @@ function isActive({ nodes, failed, blocked, managed }: ClusterResource): boolean
 }
 
 /** Returns the nodes on which the resource has failed without being stopped, and Pacemaker leaves it so. */
-export function stuckOn({ instances }: WholeResource): string[] {
+export function listNodesWithStuckInstance({ instances }: ResourceWithInstances): string[] {
   return [...new Set(instances.filter(instance => !isActive(instance)).flatMap(({ nodes }) => nodes))];
 }
 
-export function isActiveOn(node: string, { instances }: WholeResource): boolean {
+export function isResourceActiveOn(node: string, { instances }: ResourceWithInstances): boolean {
   return instances.some(({ nodes }) => nodes.includes(node));
 }
 
 /** True for a promotable clone that runs without a primary, unless an instance is just changing its role. */
-export function lacksPrimary(resource: WholeResource): boolean {
+export function lacksPrimary(resource: ResourceWithInstances): boolean {
   const { instances, runsNowhere, isDisabled } = resource;
-  if (runsNowhere || isDisabled || hasPromoted(resource) || instances.some(isChangingRole)) return false;
-  return instances.some(({ role }) => roleOf(role) === 'unpromoted');
+  if (runsNowhere || isDisabled || hasPromotedInstance(resource) || instances.some(isChangingRole)) return false;
+  return instances.some(({ role }) => parseResourceRole(role) === 'unpromoted');
 }
 
-export function hasPromoted({ instances }: WholeResource): boolean {
-  return instances.some(({ role }) => roleOf(role) === 'promoted' || role === 'Promoting');
+export function hasPromotedInstance({ instances }: ResourceWithInstances): boolean {
+  return instances.some(({ role }) => parseResourceRole(role) === 'promoted' || role === 'Promoting');
 }
 
 /**
  * Returns the resources that should run and run nowhere, as far as crm_mon shows. A fence device counts only if it has
  * failed. It is usually banned from the node that it fences, and still works while it is stopped.
  */
-export function stoppedOf(resources: readonly WholeResource[], { failures }: CrmView): WholeResource[] {
+export function findUnexpectedlyStoppedResources(
+  resources: readonly ResourceWithInstances[],
+  { failures }: CrmMonStatus,
+): ResourceWithInstances[] {
   const failed = new Set(failures.map(({ resource }) => resource));
   return resources.filter(
     ({ id, runsNowhere, isDisabled, isFenceDevice }) =>
@@ -101,6 +107,6 @@ export function stoppedOf(resources: readonly WholeResource[], { failures }: Crm
 }
 
 /** Returns all names of each resource that is no fence device. */
-export function serviceNames(resources: readonly WholeResource[]): (readonly string[])[] {
+export function listNonFencingResourceNames(resources: readonly ResourceWithInstances[]): (readonly string[])[] {
   return resources.filter(({ isFenceDevice }) => !isFenceDevice).map(({ names }) => names);
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { findRestriction } from '../../../../src/checks/boot/firewall/difference.ts';
-import { readRuleset } from '../../../../src/checks/boot/firewall/ruleset.ts';
+import { findStricterSavedRule } from '../../../../src/checks/boot/firewall/difference.ts';
+import { parseNftRuleset } from '../../../../src/checks/boot/firewall/ruleset.ts';
 
 const place = { family: 'inet', table: 'filter' };
 const chain = (changes: object = {}): object => ({
@@ -38,6 +38,6 @@ it.each<[string, object[], object[], readonly string[]]>([
   ['a new map', [set([1], 'map')], [], both],
   ['a set that a program fills', [set()], [set([1])], ['all']],
 ])('saved rules with %s', (_, saved, running, scopes) => {
-  const read = (nftables: object[]) => readRuleset(JSON.stringify({ nftables }));
-  expect(both.filter(scope => findRestriction(read(saved), read(running), scope))).toEqual(scopes);
+  const read = (nftables: object[]) => parseNftRuleset(JSON.stringify({ nftables }));
+  expect(both.filter(scope => findStricterSavedRule(read(saved), read(running), scope))).toEqual(scopes);
 });

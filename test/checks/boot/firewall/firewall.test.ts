@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { checkFirewall } from '../../../../src/checks/boot/firewall/firewall.ts';
-import { merged, wordsOf } from '../../../outlook/support/running-node.ts';
+import { checkSavedFirewall } from '../../../../src/checks/boot/firewall/firewall.ts';
+import { mergeSetups, summarizeCheck } from '../../../outlook/support/running-node.ts';
 import { cmap, ring } from '../support/ring.ts';
 
 const zone = (ports: string) => ({ stdout: `public\n  interfaces: eth0\n  ports: ${ports}/udp\n` });
-const closed = merged(ring, {
+const closed = mergeSetups(ring, {
   enabled: ['firewalld.service'],
   commands: {
     'firewall-offline-cmd --list-all-zones': zone('5406'),
@@ -28,6 +28,6 @@ it.each([
     /^failed.*node 3/,
   ],
 ])('a port that is not saved, with %j', async (lines, words) => {
-  const setup = merged(closed, { commands: { 'corosync-cmapctl': { stdout: cmap + lines } } });
-  expect(await wordsOf(setup, checkFirewall)).toMatch(words);
+  const setup = mergeSetups(closed, { commands: { 'corosync-cmapctl': { stdout: cmap + lines } } });
+  expect(await summarizeCheck(setup, checkSavedFirewall)).toMatch(words);
 });

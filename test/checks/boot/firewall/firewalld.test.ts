@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { checkFirewall } from '../../../../src/checks/boot/firewall/firewall.ts';
+import { checkSavedFirewall } from '../../../../src/checks/boot/firewall/firewall.ts';
 import { cmap, ring } from '../support/ring.ts';
-import { askNode, merged, type Setup } from '../../../outlook/support/running-node.ts';
+import { askNode, mergeSetups, type Setup } from '../../../outlook/support/running-node.ts';
 
 const zone = (name: string, lines: string): string => `${name}\n  ${lines}\n\n`;
 const open = zone('public', 'services: high-availability');
@@ -28,15 +28,15 @@ it.each<[string, string, Setup]>([
   ['the service', 'passed', saved(open)],
   ['no such service', blocks, saved(closed)],
   ['no such service, as now, although the ring works', 'cannot-know', saved(closed, closed)],
-  ['no such service, as now, for knet', 'passed', merged(saved(closed, closed), knet)],
-  ['a source port for knet', 'passed', merged(saved(zone('public', 'source-ports: 5405/udp')), knet)],
+  ['no such service, as now, for knet', 'passed', mergeSetups(saved(closed, closed), knet)],
+  ['a source port for knet', 'passed', mergeSetups(saved(zone('public', 'source-ports: 5405/udp')), knet)],
   ['a source port', blocks, saved(zone('public', 'source-ports: 5405/udp'))],
   ['all of UDP', 'passed', saved(zone('public', 'protocols: udp'))],
   ['the ports around it', blocks, saved(zone('public', 'ports: 1-5404/udp 5406-6000/udp'))],
   [
     'a service that includes it',
     'passed',
-    merged(saved(closed), { commands: { '…--info-service=ssh': { stdout: '  includes: high-availability' } } }),
+    mergeSetups(saved(closed), { commands: { '…--info-service=ssh': { stdout: '  includes: high-availability' } } }),
   ],
   ['no default zone', 'cannot-know', saved(zone('dmz', 'services: ssh'))],
   ['a service less than now', 'cannot-know', saved(open, closed)],
@@ -47,7 +47,7 @@ it.each<[string, string, Setup]>([
     saved(open, zone('public', 'rule port port="7789" protocol="tcp" accept')),
   ],
   ['a ban less than now', 'passed', saved(open, zone('public', 'rule source address="10.9.9.9" reject'))],
-  ['no such service, for knet', 'cannot-know', merged(saved(zone('public', 'services:')), knet)],
+  ['no such service, for knet', 'cannot-know', mergeSetups(saved(zone('public', 'services:')), knet)],
   ['the service in place of its port', 'passed', saved(open, zone('public', 'ports: 5405/udp'))],
   ['the service, while firewalld is stopped', 'cannot-know', { ...saved(open), units: stopped }],
   ['no such service, while firewalld is stopped', blocks, { ...saved(closed, closed), units: stopped }],
@@ -78,5 +78,5 @@ it.each<[string, string, Setup]>([
   ['the service, but a rule against the peer', blocks, rich('source address="10.77.0.12" drop', 'high-availability')],
   ['a set of sources', 'cannot-know', saved(closed + zone('trusted', 'sources: ipset:nodes'))],
 ])('saved zones with %s: %s', async (_, answer, setup) => {
-  expect((await askNode(merged(ring, setup), checkFirewall)).status).toBe(answer);
+  expect((await askNode(mergeSetups(ring, setup), checkSavedFirewall)).status).toBe(answer);
 });

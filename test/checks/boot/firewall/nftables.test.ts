@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ring } from '../support/ring.ts';
-import { answerOf, merged, type Setup } from '../../../outlook/support/running-node.ts';
+import { forecastCode, mergeSetups, type Setup } from '../../../outlook/support/running-node.ts';
 
 const table = { family: 'inet', table: 'filter' };
 const accept = { accept: null };
@@ -48,10 +48,10 @@ it.each<[string, string, Setup]>([
   ['no port, as now, although the ring works', 'unknown', saved([], [])],
   ['the port, which seems closed now', 'starts', saved([port, accept], [])],
   ['no unit that loads them', 'starts', { ...saved([]), enabled: ['systemd-networkd.service'] }],
-  ['a long option', blocks, merged(saved([]), unit('nft --file /etc/nftables.conf'))],
-  ['an include', blocks, merged(saved([]), unit(`nft 'flush ruleset; include "/etc/nftables.conf"'`))],
-  ['a missing file', 'starts', merged(saved([]), unit('nft -f /etc/gone'))],
-  ['a script that loads them', 'unknown', merged(saved([]), unit('load-rules'))],
+  ['a long option', blocks, mergeSetups(saved([]), unit('nft --file /etc/nftables.conf'))],
+  ['an include', blocks, mergeSetups(saved([]), unit(`nft 'flush ruleset; include "/etc/nftables.conf"'`))],
+  ['a missing file', 'starts', mergeSetups(saved([]), unit('nft -f /etc/gone'))],
+  ['a script that loads them', 'unknown', mergeSetups(saved([]), unit('load-rules'))],
   ['another port', blocks, saved([match('udp', 'dport', 5404), accept])],
   ['the port of TCP', blocks, saved([match('tcp', 'dport', 5405), accept])],
   ['a set with the peer', 'starts', saved([match('ip', 'saddr', '@nodes'), accept])],
@@ -77,7 +77,11 @@ it.each<[string, string, Setup]>([
   ],
   ['a new term that muster does not know', 'unknown', saved([strange, accept])],
   ['that term, as it runs now', 'starts', saved([strange, accept], [strange, accept])],
-  ['a mistake, so that nothing loads', 'starts', merged(saved([]), { commands: { 'nft --check': { exitCode: 1 } } })],
+  [
+    'a mistake, so that nothing loads',
+    'starts',
+    mergeSetups(saved([]), { commands: { 'nft --check': { exitCode: 1 } } }),
+  ],
 ])('saved rules with %s: %s', async (_, answer, setup) => {
-  expect(await answerOf(merged(ring, setup))).toBe(answer);
+  expect(await forecastCode(mergeSetups(ring, setup))).toBe(answer);
 });

@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
-import { passes, readRuleset, type Flow } from '../../../../src/checks/boot/firewall/ruleset.ts';
+import {
+  doesRulesetAcceptFlow,
+  parseNftRuleset,
+  type PacketFlow,
+} from '../../../../src/checks/boot/firewall/ruleset.ts';
 
-const flow: Flow = {
+const flow: PacketFlow = {
   hook: 'input',
   state: 'new',
   link: 'eth1',
@@ -17,7 +21,7 @@ const port = field('udp', 'dport');
 const is = (left: object, right: unknown, op = '=='): object => ({ match: { op, left, right } });
 
 /** The input chain has this one rule, and drops all else. The chain `open` accepts everything, and `empty` has no rule. */
-function judge(expr: readonly object[], packet: Flow = flow): boolean | undefined {
+function judge(expr: readonly object[], packet: PacketFlow = flow): boolean | undefined {
   const nftables = [
     { chain: { ...place, name: 'input', hook: 'input', policy: 'drop' } },
     { chain: { ...place, name: 'open' } },
@@ -26,7 +30,7 @@ function judge(expr: readonly object[], packet: Flow = flow): boolean | undefine
     { rule: { ...place, chain: 'input', expr } },
     { rule: { ...place, chain: 'open', expr: [accept] } },
   ];
-  return passes(packet, readRuleset(JSON.stringify({ nftables })));
+  return doesRulesetAcceptFlow(packet, parseNftRuleset(JSON.stringify({ nftables })));
 }
 
 test.each<[string, object, boolean | undefined]>([
@@ -109,7 +113,9 @@ test.each([
     { rule: { ...place, chain: 'base', expr: [accept] } },
     { chain: { family, table: 'other', name: 'base', hook, policy: 'drop' } },
   ];
-  expect(passes({ ...flow, hook: direction }, readRuleset(JSON.stringify({ nftables })))).toBe(answer);
+  expect(doesRulesetAcceptFlow({ ...flow, hook: direction }, parseNftRuleset(JSON.stringify({ nftables })))).toBe(
+    answer,
+  );
 });
 
 test('swaps source and destination for an outgoing packet', () => {
@@ -123,5 +129,5 @@ test('swaps source and destination for an outgoing packet', () => {
     { chain: { ...place, name: 'out', hook: 'output', policy: 'drop' } },
     { rule: { ...place, chain: 'out', expr } },
   ];
-  expect(passes({ ...flow, hook: 'output' }, readRuleset(JSON.stringify({ nftables })))).toBe(true);
+  expect(doesRulesetAcceptFlow({ ...flow, hook: 'output' }, parseNftRuleset(JSON.stringify({ nftables })))).toBe(true);
 });

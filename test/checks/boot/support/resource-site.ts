@@ -1,7 +1,7 @@
 /** The node n1 of a running cluster of two, with its resources and their agents. */
 import { cibPath } from '../../../../src/cluster/cib.ts';
 import type { ScriptedAnswer } from '../../../harnesses/simulation/commands.ts';
-import { merged, nextBootOf, type Setup } from '../../../outlook/support/running-node.ts';
+import { forecastSetup, mergeSetups, type Setup } from '../../../outlook/support/running-node.ts';
 import { avoids, group } from '../../../support/cib-configuration.ts';
 import { bans, cibOf, crmMonOf, runs, type Cluster } from '../../cluster/resources/support/cluster.ts';
 import { primitive } from '../../support/cib.ts';
@@ -48,12 +48,12 @@ export function programs(...paths: string[]): Setup {
 }
 
 export function together(...setups: Setup[]): Setup {
-  return setups.reduce((all, next) => ({ ...merged(all, next), modes: { ...all.modes, ...next.modes } }), {});
+  return setups.reduce((all, next) => ({ ...mergeSetups(all, next), modes: { ...all.modes, ...next.modes } }), {});
 }
 
 /** Returns the code of the first reason, `limit` for a start with a stated limit, or else the outcome. */
 export async function verdictOn(...setups: Setup[]): Promise<string> {
-  const { reasons, outcome, limits } = await nextBootOf(together(...setups));
+  const { reasons, outcome, limits } = await forecastSetup(together(...setups));
   if (outcome === 'starts' && limits) return 'limit';
   return reasons[0]?.code ?? outcome;
 }

@@ -1,5 +1,5 @@
 /** A node whose corosync runs together with that of n2, and whose address comes from networkd. */
-import { usualConf } from '../../../../src/cluster/corosync-conf.ts';
+import { defaultCorosyncConfPath } from '../../../../src/cluster/corosync-conf.ts';
 import { quorum, type Setup } from '../../../outlook/support/running-node.ts';
 
 export const key = '/etc/corosync/authkey';
@@ -21,7 +21,7 @@ export const cmap = `totem.cluster_name (str) = lab\ntotem.secauth (str) = on\nr
 export const ring: Setup = {
   enabled: ['systemd-networkd.service'],
   links: { eth0: ['10.77.0.11'] },
-  files: { [usualConf]: conf, [key]: 'secret', [networkFile]: network, '/sys/class/net/eth0/device': '' },
+  files: { [defaultCorosyncConfPath]: conf, [key]: 'secret', [networkFile]: network, '/sys/class/net/eth0/device': '' },
   commands: { 'corosync-cmapctl': { stdout: cmap }, 'ip route get': { stdout: '10.77.0.12 dev eth0 src 10.77.0.11' } },
 };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isClusterUnit } from '../../../../src/checks/cluster/needs/cluster-owned.ts';
+import { isUnitOwnedByCluster } from '../../../../src/checks/cluster/needs/cluster-owned.ts';
 import { cibPath } from '../../../../src/cluster/cib.ts';
 import { cib, primitive } from '../../support/cib.ts';
 import { factsWith } from '../../support/looked.ts';
@@ -15,5 +15,5 @@ test.each([
     [cibPath]: cib(primitive('db', 'ocf:heartbeat:mysql')),
     '/etc/fstab': '/dev/sdb /shared gfs2 _netdev\n/dev/sdc /local xfs defaults\n',
   };
-  expect(await isClusterUnit(name, factsWith({ files }))).toBe(expected);
+  expect(await isUnitOwnedByCluster(name, factsWith({ files }))).toBe(expected);
 });

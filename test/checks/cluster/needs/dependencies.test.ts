@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dependenciesOfUnit } from '../../../../src/checks/cluster/needs/dependencies.ts';
+import { readUnitDependencies } from '../../../../src/checks/cluster/needs/dependencies.ts';
 import { factsWith } from '../../support/looked.ts';
 
 test('a service also requires the mounts of the paths that it names', async () => {
@@ -10,7 +10,7 @@ test('a service also requires the mounts of the paths that it names', async () =
       '/etc/systemd/system/app.service': '[Service]\nExecStart=/bin/app --data=/srv/db\n',
     },
   });
-  expect(await dependenciesOfUnit('app.service', facts)).toEqual({
+  expect(await readUnitDependencies('app.service', facts)).toEqual({
     required: ['db.service', 'srv.mount'],
     awaited: [],
   });
@@ -18,5 +18,5 @@ test('a service also requires the mounts of the paths that it names', async () =
 
 test('a target only waits for the units that it wants', async () => {
   const facts = factsWith({ units: { 'app.target': { wants: ['db.service'] } } });
-  expect(await dependenciesOfUnit('app.target', facts)).toEqual({ required: [], awaited: ['db.service'] });
+  expect(await readUnitDependencies('app.target', facts)).toEqual({ required: [], awaited: ['db.service'] });
 });

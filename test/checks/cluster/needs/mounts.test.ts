@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mountUnitsUnder } from '../../../../src/checks/cluster/needs/mounts.ts';
+import { findMountUnitsForPath } from '../../../../src/checks/cluster/needs/mounts.ts';
 import { factsWith } from '../../support/looked.ts';
 
 test.each([
@@ -8,5 +8,5 @@ test.each([
   ['/opt', []],
 ])('the path %s needs the mounts %j', async (path, expected) => {
   const files = { '/etc/fstab': '/dev/sdb /srv xfs nofail\n/dev/sdc /srv/vms xfs nofail\n' };
-  expect(await mountUnitsUnder(path, factsWith({ files }))).toEqual(expected);
+  expect(await findMountUnitsForPath(path, factsWith({ files }))).toEqual(expected);
 });

@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest';
-import { entryFor, lateUntil, type Need } from '../../../../src/checks/cluster/needs/need.ts';
+import {
+  findLateUnitReadyTime,
+  proposePrerequisiteForNeed,
+  type UnitNeededByResources,
+} from '../../../../src/checks/cluster/needs/need.ts';
 import type { UnitDetails } from '../../../../src/systemd/systemd.ts';
 import { plainUnit } from '../../../support/unit-details.ts';
 
-function needWith(changes: Partial<UnitDetails>): Need {
+function needWith(changes: Partial<UnitDetails>): UnitNeededByResources {
   return {
     unit: { ...plainUnit('db.service'), ...changes },
     mount: undefined,
@@ -18,10 +22,10 @@ test.each<[string, number | undefined, Partial<UnitDetails>]>([
   ['was restarted since', undefined, { activeState: 'active', activeExitAt: 140, activeEnterAt: 150 }],
   ['has failed', Infinity, { activeState: 'failed' }],
 ])('a unit that %s is late until %s', (_, expected, changes) => {
-  expect(lateUntil(needWith(changes), 100)).toBe(expected);
+  expect(findLateUnitReadyTime(needWith(changes), 100)).toBe(expected);
 });
 
 test('proposes to start a required unit, unless it refuses a manual start', () => {
-  expect(entryFor(needWith({})).fields).toEqual({ unit: 'db.service', start: true });
-  expect(entryFor(needWith({ refuseManualStart: true })).fields).toEqual({ unit: 'db.service' });
+  expect(proposePrerequisiteForNeed(needWith({})).fields).toEqual({ unit: 'db.service', start: true });
+  expect(proposePrerequisiteForNeed(needWith({ refuseManualStart: true })).fields).toEqual({ unit: 'db.service' });
 });

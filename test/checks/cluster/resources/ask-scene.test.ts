@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { askScene } from '../../../../src/checks/cluster/resources/ask-scene.ts';
+import { queryClusterSnapshot } from '../../../../src/checks/cluster/resources/ask-scene.ts';
 import { crmMonCommand } from '../../../../src/cluster/crm-mon.ts';
 import { createVirtualHost } from '../../../harnesses/simulation/host.ts';
 import { service } from '../../../support/cib-configuration.ts';
@@ -14,6 +14,6 @@ test.each([
   host.commands.answer(crmMonCommand, { stdout: crmMonOf(cluster) });
   host.commands.answer(['cibadmin', '--query'], { exitCode, stdout: cibOf(cluster) });
   host.commands.answer(['crm_node', '--name'], { stdout: 'n1\n' });
-  const answer = await host.clock.run(askScene(host, new AbortController().signal));
+  const answer = await host.clock.run(queryClusterSnapshot(host, new AbortController().signal));
   expect(answer?.name).toBe(expected);
 });

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
-import { readLiveCib } from '../../../../src/cluster/live-cib.ts';
-import { configuredChoices, shownChoices } from '../../../../src/checks/cluster/resources/choices.ts';
-import { sceneOf } from '../../../../src/checks/cluster/resources/scene.ts';
+import { parseLiveCib } from '../../../../src/cluster/live-cib.ts';
+import {
+  findAdminRestrictionsInCib,
+  findAdminRestrictionsInCrmMon,
+} from '../../../../src/checks/cluster/resources/choices.ts';
+import { buildClusterSnapshot } from '../../../../src/checks/cluster/resources/scene.ts';
 import { clone, service } from '../../../support/cib-configuration.ts';
 import { bans, cibOf, runs, stopped, viewOf, type Cluster } from './support/cluster.ts';
 
@@ -25,7 +28,10 @@ test.each<[string, Partial<Cluster>]>([
   ],
 ])('says "%s"', (expected, more) => {
   const cluster = { resources: service('app'), shown: runs('app', 'n2'), ...more };
-  const snapshot = sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!);
-  const choices = [...shownChoices(snapshot.view, snapshot.resources, 'n1'), ...configuredChoices(snapshot)];
+  const snapshot = buildClusterSnapshot(viewOf(cluster), parseLiveCib(cibOf(cluster))!);
+  const choices = [
+    ...findAdminRestrictionsInCrmMon(snapshot.view, snapshot.resources, 'n1'),
+    ...findAdminRestrictionsInCib(snapshot),
+  ];
   expect(choices.map(({ code, message }) => `${code}: ${message}`).join()).toBe(expected);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { crmMonCommand } from '../../../../src/cluster/crm-mon.ts';
-import { examineResources } from '../../../../src/checks/cluster/resources/examine.ts';
+import { checkClusterResources } from '../../../../src/checks/cluster/resources/examine.ts';
 import type { UnitState } from '../../../../src/systemd/systemd.ts';
 import { fakeSystemd } from '../../support/fake-systemd.ts';
 import { createVirtualHost } from '../../../harnesses/simulation/host.ts';
@@ -23,7 +23,7 @@ async function ask(
   const list = (names: readonly string[]): Promise<UnitState[]> => Promise.all(names.map(name => systemd.unit(name)));
   const ports = { commands, clock, files, systemd: { list } };
   const { obstacles, failures = [] } = await clock.run(
-    examineResources({ view: viewOf(first), node: 'n1' }, ports, new AbortController().signal),
+    checkClusterResources({ view: viewOf(first), node: 'n1' }, ports, new AbortController().signal),
   );
   return {
     codes: [...obstacles.map(({ code }) => code), ...failures.flatMap(({ failure }) => failure ?? [])],

@@ -1,19 +1,22 @@
 import { expect, test } from 'vitest';
-import { exclusionOf, type Exclusion } from '../../../../src/checks/cluster/resources/exclusions.ts';
-import { readLiveCib } from '../../../../src/cluster/live-cib.ts';
-import { sceneOf } from '../../../../src/checks/cluster/resources/scene.ts';
+import {
+  findPlacementExclusion,
+  type PlacementExclusion,
+} from '../../../../src/checks/cluster/resources/exclusions.ts';
+import { parseLiveCib } from '../../../../src/cluster/live-cib.ts';
+import { buildClusterSnapshot } from '../../../../src/checks/cluster/resources/scene.ts';
 import { avoids, bannedIf, colocation, order, service } from '../../../support/cib-configuration.ts';
 import { bans, cibOf, failures, obstaclesIn, runs, stopped, viewOf, type Cluster } from './support/cluster.ts';
 
 const app = { resources: service('app') + service('other'), shown: stopped('app') + runs('other', 'n1') };
 
 /** Returns what keeps app from each node that may run resources, or `none`. */
-function exclusionsIn(more: Partial<Cluster>): (Exclusion['by'] | 'none')[] {
+function exclusionsIn(more: Partial<Cluster>): (PlacementExclusion['by'] | 'none')[] {
   const cluster = { ...app, ...more };
   const view = viewOf(cluster);
-  const snapshot = sceneOf(view, readLiveCib(cibOf(cluster))!);
+  const snapshot = buildClusterSnapshot(view, parseLiveCib(cibOf(cluster))!);
   const resource = snapshot.resources.find(({ id }) => id === 'app')!;
-  return snapshot.hosts.map(host => exclusionOf(resource, host, snapshot)?.by ?? 'none');
+  return snapshot.hosts.map(host => findPlacementExclusion(resource, host, snapshot)?.by ?? 'none');
 }
 
 function prefers(node: string, score: number): string {

@@ -1,6 +1,15 @@
 import { expect, test } from 'vitest';
 import { avoids, clone, colocation, group, order, service } from '../../../support/cib-configuration.ts';
-import { bans, failures, now, obstaclesIn, runs, stopped, told, type Cluster } from './support/cluster.ts';
+import {
+  bans,
+  describeObstaclesIn,
+  failures,
+  now,
+  obstaclesIn,
+  runs,
+  stopped,
+  type Cluster,
+} from './support/cluster.ts';
 
 const both = ['n1', 'n2'];
 const two = { resources: service('disk') + service('app'), shown: stopped('disk') + stopped('app') };
@@ -25,7 +34,7 @@ test.each<[string, Partial<Cluster>]>([
   ['a colocation of two sets', { constraints: inSets('rsc_colocation', 'score="INFINITY"', ['app'], ['disk']) }],
   ['a tag', { constraints: order('all', 'app'), more: '<tags><tag id="all"><obj_ref id="disk"/></tag></tags>' }],
 ])('blames only the first resource of %s', (_, more) => {
-  expect(told({ ...diskFails, ...more })).toEqual([`${ofDisk}; 1 more resource waits for that`]);
+  expect(describeObstaclesIn({ ...diskFails, ...more })).toEqual([`${ofDisk}; 1 more resource waits for that`]);
 });
 
 test.each([
@@ -35,12 +44,12 @@ test.each([
   colocation('app', 'disk', 'score="100"'),
   colocation('app', 'disk', 'score="INFINITY" rsc-role="Promoted"'),
 ])('sees no cause in %s', constraints => {
-  expect(told({ ...diskFails, constraints })).toEqual([ofDisk, unexplained]);
+  expect(describeObstaclesIn({ ...diskFails, constraints })).toEqual([ofDisk, unexplained]);
 });
 
 test('is silent about all that waits for a disabled resource, also in maintenance', () => {
   const shown = stopped('disk', 'target_role="Stopped" managed="false"') + stopped('app', 'managed="false"');
-  expect(told({ ...two, shown, constraints: order('disk', 'app') })).toEqual([]);
+  expect(describeObstaclesIn({ ...two, shown, constraints: order('disk', 'app') })).toEqual([]);
 });
 
 test.each([
@@ -50,13 +59,15 @@ test.each([
 ])('a ticket with %s', (state, expected) => {
   const constraints = '<rsc_ticket id="t" ticket="site" rsc="app"/>';
   const status = `<tickets><ticket_state id="site" ${state}/></tickets>`;
-  expect(told({ resources: service('app'), shown: stopped('app'), constraints, status })).toEqual(expected);
+  expect(describeObstaclesIn({ resources: service('app'), shown: stopped('app'), constraints, status })).toEqual(
+    expected,
+  );
 });
 
 test('is silent about what follows a resource whose only node is in standby', () => {
   const constraints = avoids('disk', 'n2') + order('disk', 'app');
   const besides = bans(['disk-avoids-n2', 'disk', 'n2']);
-  expect(told({ ...two, constraints, besides, states: ['standby="true"', ''] })).toEqual([]);
+  expect(describeObstaclesIn({ ...two, constraints, besides, states: ['standby="true"', ''] })).toEqual([]);
 });
 
 test('blames the guest that a resource needs', () => {
@@ -67,18 +78,18 @@ test('blames the guest that a resource needs', () => {
     constraints: avoids('app', 'n1') + avoids('app', 'n2'),
     besides: bans(['app-avoids-n1', 'app', 'n1'], ['app-avoids-n2', 'app', 'n2']) + failures('vm_start_0', both),
   };
-  expect(told(cluster)).toEqual([expect.stringMatching(/^resource-failed vm: .*1 more resource waits/)]);
+  expect(describeObstaclesIn(cluster)).toEqual([expect.stringMatching(/^resource-failed vm: .*1 more resource waits/)]);
 });
 
 test('makes one finding of the resources with the same reason', () => {
-  expect(told(two)).toEqual([unexplained.replace('app', 'disk,app')]);
+  expect(describeObstaclesIn(two)).toEqual([unexplained.replace('app', 'disk,app')]);
 });
 
 test('follows a chain of 2,000 resources', () => {
   const ids = Array.from({ length: 2000 }, (_, place) => `r${place}`);
   const resources = group('all', ...ids.map(id => service(id)));
   const shown = `<group id="all">${ids.map(id => stopped(id)).join('')}</group>`;
-  expect(told({ resources, shown, besides: failures('r0_start_0', both) })).toEqual([
+  expect(describeObstaclesIn({ resources, shown, besides: failures('r0_start_0', both) })).toEqual([
     expect.stringMatching(/^resource-failed r0: .*1999 more resources wait/),
   ]);
 });
@@ -94,7 +105,7 @@ test.each([
     constraints: order('db-clone', 'app', 'first-action="promote" then-action="start"'),
     status: `<node_state uname="n1"><lrm><lrm_resource id="db">${start}</lrm_resource></lrm></node_state>`,
   };
-  expect(told(cluster)).toEqual(expected);
+  expect(describeObstaclesIn(cluster)).toEqual(expected);
 });
 
 const remote = {
@@ -104,7 +115,7 @@ const remote = {
 };
 
 test('a disabled remote node hides no failure on the other nodes', () => {
-  expect(told({ ...remote, besides: failures('app_start_0', both) })).toEqual([
+  expect(describeObstaclesIn({ ...remote, besides: failures('app_start_0', both) })).toEqual([
     expect.stringMatching(/^resource-failed app/),
   ]);
 });
@@ -112,13 +123,13 @@ test('a disabled remote node hides no failure on the other nodes', () => {
 test('is silent about the connection to a disabled guest', () => {
   const shown = stopped('vm', 'target_role="Stopped"') + stopped('guest', '', 'ocf:pacemaker:remote');
   const otherNodes = '<node name="guest" type="remote" online="false" id_as_resource="vm"/>';
-  expect(told({ resources: service('vm'), shown, otherNodes })).toEqual([]);
+  expect(describeObstaclesIn({ resources: service('vm'), shown, otherNodes })).toEqual([]);
 });
 
 test('is silent about a clone that stops without the ticket for its promotion', () => {
   const constraints = '<rsc_ticket id="t" ticket="site" rsc="db-clone" rsc-role="Promoted"/>';
   const shown = `<clone id="db-clone">${stopped('db')}</clone>`;
-  expect(told({ resources: clone('db-clone', service('db')), shown, constraints })).toEqual([]);
+  expect(describeObstaclesIn({ resources: clone('db-clone', service('db')), shown, constraints })).toEqual([]);
 });
 
 test.each([
@@ -129,20 +140,20 @@ test.each([
   inSets('rsc_order', '', ['disk', 'app']).replace('<resource_set>', '<resource_set action="stop">'),
 ])('a disabled resource does not excuse a failure by %s', constraints => {
   const shown = stopped('disk', 'target_role="Stopped"') + stopped('app');
-  expect(told({ ...two, shown, constraints, besides: failures('app_start_0', both) })).toHaveLength(1);
+  expect(describeObstaclesIn({ ...two, shown, constraints, besides: failures('app_start_0', both) })).toHaveLength(1);
 });
 
 test('blames the first resource of a chain, wherever crm_mon lists it', () => {
   const shown = stopped('app') + stopped('disk');
   const besides = (failures('app_monitor_10000', ['n1']) + diskFails.besides).replace('</failures><failures>', '');
-  expect(told({ ...two, shown, besides, constraints: order('disk', 'app') })).toEqual([
+  expect(describeObstaclesIn({ ...two, shown, besides, constraints: order('disk', 'app') })).toEqual([
     `${ofDisk}; 1 more resource waits for that`,
   ]);
 });
 
 test('blames the first resource of a chain even without a reason', () => {
   const shown = stopped('app') + stopped('disk');
-  expect(told({ ...two, shown, constraints: order('disk', 'app') })).toEqual([
+  expect(describeObstaclesIn({ ...two, shown, constraints: order('disk', 'app') })).toEqual([
     `${unexplained.replace('app', 'disk')}; 1 more resource waits for that`,
   ]);
 });
@@ -151,15 +162,19 @@ const circle = order('disk', 'app') + colocation('disk', 'app');
 
 test('blames the failed resource of a dependency cycle, and else the first one', () => {
   const shown = stopped('app') + stopped('disk');
-  expect(told({ ...diskFails, shown, constraints: circle })).toEqual([`${ofDisk}; 1 more resource waits for that`]);
-  expect(told({ ...two, shown, constraints: circle })).toEqual([`${unexplained}; 1 more resource waits for that`]);
+  expect(describeObstaclesIn({ ...diskFails, shown, constraints: circle })).toEqual([
+    `${ofDisk}; 1 more resource waits for that`,
+  ]);
+  expect(describeObstaclesIn({ ...two, shown, constraints: circle })).toEqual([
+    `${unexplained}; 1 more resource waits for that`,
+  ]);
 });
 
 test('reports a failure although another node is in standby', () => {
   const besides = failures('app_start_0', ['n1']);
-  expect(told({ resources: service('app'), shown: stopped('app'), besides, states: ['', 'standby="true"'] })).toEqual([
-    'resource-failed app: the start of app failed on n1: no data',
-  ]);
+  expect(
+    describeObstaclesIn({ resources: service('app'), shown: stopped('app'), besides, states: ['', 'standby="true"'] }),
+  ).toEqual(['resource-failed app: the start of app failed on n1: no data']);
 });
 
 test('does not count a resource as waiting if it is stopped on purpose anyway', () => {
@@ -169,7 +184,7 @@ test('does not count a resource as waiting if it is stopped on purpose anyway', 
     constraints: order('disk', 'web') + order('app', 'web') + avoids('app', 'n1'),
     besides: bans(['app-avoids-n1', 'app', 'n1']) + diskFails.besides,
   };
-  expect(told({ ...cluster, states: ['', 'standby="true"'] })).toEqual([ofDisk]);
+  expect(describeObstaclesIn({ ...cluster, states: ['', 'standby="true"'] })).toEqual([ofDisk]);
 });
 
 interface Database {
@@ -210,5 +225,7 @@ test.each<[string, Database, string[]]>([
 test('a disabled resource that still runs does not excuse the failure of its follower', () => {
   const disk = runs('disk', 'n1').replace('active=', 'target_role="Stopped" managed="false" active=');
   const cluster = { ...two, shown: disk + stopped('app'), constraints: order('disk', 'app') };
-  expect(told({ ...cluster, besides: failures('app_start_0', both) })).toEqual([ofDisk.replaceAll('disk', 'app')]);
+  expect(describeObstaclesIn({ ...cluster, besides: failures('app_start_0', both) })).toEqual([
+    ofDisk.replaceAll('disk', 'app'),
+  ]);
 });

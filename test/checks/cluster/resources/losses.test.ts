@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { askLosses } from '../../../../src/checks/cluster/resources/losses.ts';
+import { predictResourcesLostOnStop } from '../../../../src/checks/cluster/resources/losses.ts';
 import { createVirtualHost } from '../../../harnesses/simulation/host.ts';
 import { avoids, service } from '../../../support/cib-configuration.ts';
 import { bans, runs, stopped, type Cluster } from './support/cluster.ts';
@@ -32,14 +32,14 @@ test.each<[string, string, Partial<Cluster>, object[]]>([
 ])('judges a resource that %s', async (_, shown, after, losses) => {
   const host = createVirtualHost();
   predict(host.commands, { resources: service('app'), constraints, shown }, after);
-  const asked = askLosses({ losesQuorum: false, timeout: 1000 }, host, new AbortController().signal);
+  const asked = predictResourcesLostOnStop({ losesQuorum: false, timeout: 1000 }, host, new AbortController().signal);
   expect(await host.clock.run(asked)).toMatchObject({ losses });
 });
 
 test('makes no prediction if the scheduler leaves a resource on this node', async () => {
   const host = createVirtualHost();
   predict(host.commands, { resources: service('app'), shown: here }, {});
-  const asked = askLosses({ losesQuorum: false, timeout: 1000 }, host, new AbortController().signal);
+  const asked = predictResourcesLostOnStop({ losesQuorum: false, timeout: 1000 }, host, new AbortController().signal);
   expect(await host.clock.run(asked)).toEqual({ reason: 'the scheduler plans no stop of app on this node' });
 });
 
@@ -47,6 +47,6 @@ test('makes no prediction if the CIB cannot be read', async () => {
   const host = createVirtualHost();
   predict(host.commands, { resources: service('app'), shown: here }, {});
   host.commands.answer(['cibadmin', '--query'], { exitCode: 102 });
-  const asked = askLosses({ losesQuorum: false, timeout: 1000 }, host, new AbortController().signal);
+  const asked = predictResourcesLostOnStop({ losesQuorum: false, timeout: 1000 }, host, new AbortController().signal);
   expect(await host.clock.run(asked)).toEqual({ reason: 'cibadmin does not answer' });
 });

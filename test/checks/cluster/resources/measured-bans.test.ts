@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { showsTroubleOn } from '../../../../src/checks/cluster/resources/share.ts';
+import { mayHaveFailoverObstacle } from '../../../../src/checks/cluster/resources/share.ts';
 import { avoids, bannedIf, service } from '../../../support/cib-configuration.ts';
 import { primitive } from '../../support/cib.ts';
 import { bans, obstaclesIn, runs, stopped, viewOf, type Cluster } from './support/cluster.ts';
@@ -25,7 +25,7 @@ test.each<[string, Cluster]>([
     measuredBy('ocf:heartbeat:ethmonitor', 'ethmonitor-eth1', { interface: 'eth1' }),
   ],
 ])('warns if %s', (reading, cluster) => {
-  expect(showsTroubleOn('n1', viewOf(cluster))).toBe(true);
+  expect(mayHaveFailoverObstacle('n1', viewOf(cluster))).toBe(true);
   expect(obstaclesIn(cluster)).toMatchObject([
     { code: 'resource-not-here', effect: 'app cannot run on this node', message: expect.stringContaining(reading) },
   ]);
@@ -60,5 +60,5 @@ test.each([
   ['of a fence device', ping.shown.replace('ocf:lab:Service', 'stonith:fence_ipmilan')],
   ['in a cluster that measures nothing', runs('app', 'n2')],
 ])('does not read the CIB for a ban %s', (_, shown) => {
-  expect(showsTroubleOn('n1', viewOf({ ...ping, shown }))).toBe(false);
+  expect(mayHaveFailoverObstacle('n1', viewOf({ ...ping, shown }))).toBe(false);
 });

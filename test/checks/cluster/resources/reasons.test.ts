@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { avoids, bannedIf, clone, colocation, group, order, service, set } from '../../../support/cib-configuration.ts';
-import { bans, failures, obstaclesIn, runs, stopped, told, type Cluster } from './support/cluster.ts';
+import { bans, describeObstaclesIn, failures, obstaclesIn, runs, stopped, type Cluster } from './support/cluster.ts';
 
 const app = { resources: service('app') + service('other'), shown: stopped('app') + runs('other', 'n1') };
 const onlyOnN1 = { constraints: avoids('app', 'n2'), besides: bans(['app-avoids-n2', 'app', 'n2']) };
@@ -48,7 +48,7 @@ test.each<[string, Partial<Cluster>, RegExp]>([
   ],
   ['a rule on names', byRule('<expression attribute="#uname"/>'), /^resource-banned app: location constraints keep/],
 ])('names %s', (_, more, expected) => {
-  expect(told({ ...app, ...more })).toEqual([expect.stringMatching(expected)]);
+  expect(describeObstaclesIn({ ...app, ...more })).toEqual([expect.stringMatching(expected)]);
 });
 
 test.each<[string, Partial<Cluster>]>([
@@ -84,7 +84,7 @@ test.each<[string, Partial<Cluster>]>([
     { ...onlyOnN1, besides: onlyOnN1.besides + failures('app_monitor_10', ['n1']), states: ['standby="true"', ''] },
   ],
 ])('is silent about %s', (_, more) => {
-  expect(told({ ...app, ...more })).toEqual([]);
+  expect(describeObstaclesIn({ ...app, ...more })).toEqual([]);
 });
 
 test('hides a password in the output of an agent', () => {
@@ -252,7 +252,7 @@ test.each<[string, Partial<Cluster>, string]>([
 
 test('lists different failures separately, and shortens long output of an agent', () => {
   const onBoth = failures('app_start_0', ['n1']) + failures('app_start_0', ['n2'], 'no '.repeat(100));
-  expect(told({ ...app, besides: onBoth.replace('</failures><failures>', '') })).toEqual([
+  expect(describeObstaclesIn({ ...app, besides: onBoth.replace('</failures><failures>', '') })).toEqual([
     `resource-failed app: the start of app failed on n1: no data; the start of app failed on n2: ${'no '.repeat(80)}`,
   ]);
 });

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { stoppedOf, wholeResources } from '../../../../src/checks/cluster/resources/resource-list.ts';
+import {
+  findUnexpectedlyStoppedResources,
+  groupResourceInstances,
+} from '../../../../src/checks/cluster/resources/resource-list.ts';
 import { failures, runs, stopped, viewOf } from './support/cluster.ts';
 
 const bundle = (...replicas: readonly string[]) =>
@@ -29,5 +32,5 @@ test.each<[string, string, string[], string?]>([
   ['a fence device that has failed', device, ['fencing'], failures('fencing_start_0', ['n1'])],
 ])('%s', (_, shown, expected, besides = '') => {
   const view = viewOf({ shown, besides });
-  expect(stoppedOf(wholeResources(view), view).map(({ id }) => id)).toEqual(expected);
+  expect(findUnexpectedlyStoppedResources(groupResourceInstances(view), view).map(({ id }) => id)).toEqual(expected);
 });

@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
-import { factsOf, primariesOf, sceneOf } from '../../../../src/checks/cluster/resources/scene.ts';
-import { readLiveCib } from '../../../../src/cluster/live-cib.ts';
+import {
+  buildClusterSnapshot,
+  listRequiredResources,
+  lookUpByResource,
+} from '../../../../src/checks/cluster/resources/scene.ts';
+import { parseLiveCib } from '../../../../src/cluster/live-cib.ts';
 import { service } from '../../../support/cib-configuration.ts';
 import { bans, cibOf, runs, viewOf } from './support/cluster.ts';
 
@@ -9,13 +13,13 @@ const cluster = {
   shown: `<group id="web">${runs('ip', 'n1')}${runs('app', 'n1')}</group>`,
   besides: bans(['not-n2', 'web', 'n2']),
 };
-const snapshot = sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!);
+const snapshot = buildClusterSnapshot(viewOf(cluster), parseLiveCib(cibOf(cluster))!);
 const app = snapshot.byName.get('app')![0]!;
 
 test('a ban of a group applies to its members', () => {
-  expect(factsOf(app, snapshot.bans)).toMatchObject([{ id: 'not-n2' }]);
+  expect(lookUpByResource(app, snapshot.bans)).toMatchObject([{ id: 'not-n2' }]);
 });
 
 test('a member of a group requires the one before it', () => {
-  expect(primariesOf(app, snapshot).map(([{ id }]) => id)).toEqual(['ip']);
+  expect(listRequiredResources(app, snapshot).map(([{ id }]) => id)).toEqual(['ip']);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { showsTroubleOn } from '../../../../src/checks/cluster/resources/share.ts';
+import { mayHaveFailoverObstacle } from '../../../../src/checks/cluster/resources/share.ts';
 import { avoids, colocation, service } from '../../../support/cib-configuration.ts';
 import { bans, failures, obstaclesIn, runs, viewOf, type Cluster } from './support/cluster.ts';
 
@@ -23,7 +23,7 @@ test.each<[string, Partial<Cluster>, string]>([
   ],
   ['red health', { states: ['health="red"', ''] }, 'the health of this node keeps resources away'],
 ])('warns of %s on this node', (_, more, effect) => {
-  expect(showsTroubleOn('n1', viewOf({ ...elsewhere, ...more }))).toBe(true);
+  expect(mayHaveFailoverObstacle('n1', viewOf({ ...elsewhere, ...more }))).toBe(true);
   expect(effectsIn(more)).toEqual([effect]);
 });
 

@@ -1,6 +1,6 @@
 /** A node in memory with start scripts. All its files are executable. */
-import { look } from '../../../../src/checks/node-facts.ts';
-import { checkOtherStarters } from '../../../../src/checks/starters/findings.ts';
+import { createNodeFacts } from '../../../../src/checks/node-facts.ts';
+import { checkOtherClusterStarters } from '../../../../src/checks/starters/findings.ts';
 import type { Finding } from '../../../../src/messages/findings.ts';
 import { createVirtualClock } from '../../../harnesses/simulation/clock.ts';
 import { memoryTree, type MemoryTree } from '../../../setup/support/memory-tree.ts';
@@ -31,8 +31,8 @@ export function findingsOn(texts: Texts, { file, units, change }: Options = {}):
     files.put(path, text, 0o755);
   change?.(files);
   const clock = createVirtualClock();
-  const facts = look(config(file), { files, systemd: fakeSystemd(node(units)) });
-  return clock.run(checkOtherStarters(facts, { clock, signal: new AbortController().signal }));
+  const facts = createNodeFacts(config(file), { files, systemd: fakeSystemd(node(units)) });
+  return clock.run(checkOtherClusterStarters(facts, { clock, signal: new AbortController().signal }));
 }
 
 /** Returns each `FILE:LINE` that the findings name. */

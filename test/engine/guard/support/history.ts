@@ -1,20 +1,20 @@
-import type { Rejoin } from '../../../../src/config/config.ts';
+import type { RejoinSettings } from '../../../../src/config/config.ts';
 import {
-  emptyGuardRecord,
+  applyReleaseToGuardRecord,
   decideRejoin,
-  parseRecord,
-  printRecord,
-  recordRelease,
-  type GuardRecord,
-  type LastRun,
+  emptyGuardRecord,
+  parseGuardRecord,
+  serializeGuardRecord,
+  type LastClusterRunMarker,
+  type RejoinGuardRecord,
 } from '../../../../src/engine/guard.ts';
 
 export const minute = 60_000;
 
 /** A node from boot to boot: what happens to it, and what is decided each time `up` asks. */
-export function history(rejoin: Rejoin) {
-  let record: GuardRecord = emptyGuardRecord;
-  let lastRun: LastRun | undefined;
+export function history(rejoin: RejoinSettings) {
+  let record: RejoinGuardRecord = emptyGuardRecord;
+  let lastRun: LastClusterRunMarker | undefined;
   let boots = 1;
   let runs = 0;
   let now = Date.parse('2026-03-01T00:00:00Z');
@@ -30,7 +30,7 @@ export function history(rejoin: Rejoin) {
     ask: () => {
       const { held, record: next } = decideRejoin(facts());
       // As it is read back.
-      record = parseRecord(printRecord(next)) ?? emptyGuardRecord;
+      record = parseGuardRecord(serializeGuardRecord(next)) ?? emptyGuardRecord;
       return held ? 'held' : 'waits';
     },
     why: () => decideRejoin(facts()).held?.reason ?? '',
@@ -49,14 +49,14 @@ export function history(rejoin: Rejoin) {
       return node;
     },
     release: (once = false) => {
-      record = recordRelease(facts(), once);
+      record = applyReleaseToGuardRecord(facts(), once);
       return node;
     },
     clock: (change: number) => {
       now += change;
       return node;
     },
-    with: (changed: Rejoin) => {
+    with: (changed: RejoinSettings) => {
       rejoin = changed;
       return node;
     },

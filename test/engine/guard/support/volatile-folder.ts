@@ -3,7 +3,7 @@
  * combination. Names change on the disk when the folder is synced, contents when the file is.
  */
 import { basename } from 'node:path';
-import type { Files } from '../../../../src/ports.ts';
+import type { FileSystemPort } from '../../../../src/ports.ts';
 import { fileEntry } from '../../../support/file-entry.ts';
 
 interface File {
@@ -76,7 +76,7 @@ export function createVolatileFolder(initial: FolderContent = {}): VolatileFolde
 export function createVolatileStore(
   folder: VolatileFolder,
   step: () => void,
-): Pick<Files, 'read' | 'type' | 'entry' | 'write'> {
+): Pick<FileSystemPort, 'read' | 'type' | 'entry' | 'write'> {
   const does = (action: () => void) => {
     action();
     step();

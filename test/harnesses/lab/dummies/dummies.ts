@@ -40,7 +40,7 @@ export async function installDummies(node: LabNode): Promise<void> {
   await mkdir(join(node.root, folder));
   await copyFile(join(node.root, 'usr/sbin/corosync'), join(node.root, folder, 'corosync'));
   for (const tool of Object.keys(tools) as Tool[]) {
-    await tells(node, tool, tools[tool].whenUp);
+    await replayToolOutput(node, tool, tools[tool].whenUp);
     await node.write(`${folder}/${tool}-down`, await recording(node, tool, 'down'));
   }
   await putInPlaceOf(node, programs);
@@ -59,7 +59,12 @@ async function putInPlaceOf(node: LabNode, replaced: readonly string[]): Promise
 }
 
 /** From now on a tool tells what is recorded in test/services/fixtures under that name, as long as its daemon is up. */
-export async function tells(node: LabNode, tool: Tool, name: string, change = (text: string) => text): Promise<void> {
+export async function replayToolOutput(
+  node: LabNode,
+  tool: Tool,
+  name: string,
+  change = (text: string) => text,
+): Promise<void> {
   await node.write(`${folder}/${tool}`, change(await recording(node, tool, name)));
 }
 

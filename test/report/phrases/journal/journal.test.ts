@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent, RunEventBody } from '../../../../src/engine/event.ts';
-import { apply, initialState } from '../../../../src/engine/state.ts';
-import { liveFrame } from '../../../../src/report/live/frame.ts';
-import { toReport } from '../../../../src/report/to-report.ts';
-import { createProgressLines } from '../../../../src/report/phrases/journal.ts';
+import { applyRunEvent, initialRunState } from '../../../../src/engine/state.ts';
+import { renderLiveFrame } from '../../../../src/report/live/frame.ts';
+import { buildReport } from '../../../../src/report/to-report.ts';
+import { createPlainProgressFormatter } from '../../../../src/report/phrases/journal.ts';
 import { narrated } from '../../support/narrated.ts';
-import { describeNow } from '../../../../src/report/phrases/run.ts';
+import { describeCurrentActivity } from '../../../../src/report/phrases/run.ts';
 import * as runs from '../../support/runs.ts';
 import { corosync, gate, prerequisite, stream } from '../../support/stream.ts';
 
@@ -240,7 +240,7 @@ describe('the plain progress', () => {
     ['a good boot', runs.goodBoot()],
     ['a failed one', runs.loneCorosyncBoot()],
   ])('is the journal without priorities: %s', (_, events) => {
-    const lines = events.flatMap(createProgressLines({ utf8: true }));
+    const lines = events.flatMap(createPlainProgressFormatter({ utf8: true }));
     expect(lines).toEqual(narrated(events).map(line => line.slice(3)));
   });
 });
@@ -290,16 +290,16 @@ describe('the wait of a service for its own prerequisites', () => {
   });
 
   it('appears as the current activity in the report and the live view', () => {
-    const state = own().events.reduce(apply, initialState);
-    expect(describeNow(state, 5000)).toBe(
+    const state = own().events.reduce(applyRunEvent, initialRunState);
+    expect(describeCurrentActivity(state, 5000)).toBe(
       'pcsd.service: waiting for shared (/srv/shared: not mounted; 5s, no limit at boot)',
     );
-    expect(toReport(state)?.prerequisites[1]).toMatchObject({
+    expect(buildReport(state)?.prerequisites[1]).toMatchObject({
       state: 'unmet',
       requiredBy: ['pcsd.service'],
       waitedMs: 3000,
     });
-    expect(liveFrame(state, 5000, { columns: 80, rows: 24, colour: false, utf8: true })).toMatchInlineSnapshot(`
+    expect(renderLiveFrame(state, 5000, { columns: 80, rows: 24, colour: false, utf8: true })).toMatchInlineSnapshot(`
       [
         "Starting for 3s: 0 of 3 ready",
         "  pcsd.service: waiting for shared (/srv/shared: not mounted; 5s, no limit at",

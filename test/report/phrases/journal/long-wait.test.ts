@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { apply, initialState } from '../../../../src/engine/state.ts';
+import { applyRunEvent, initialRunState } from '../../../../src/engine/state.ts';
 import { formatDuration } from '../../../../src/lib/duration.ts';
-import { toReport } from '../../../../src/report/to-report.ts';
-import { createProgressLines } from '../../../../src/report/phrases/journal.ts';
+import { buildReport } from '../../../../src/report/to-report.ts';
+import { createPlainProgressFormatter } from '../../../../src/report/phrases/journal.ts';
 import { narrated } from '../../support/narrated.ts';
 import { prerequisite, stream } from '../../support/stream.ts';
 
@@ -27,7 +27,7 @@ describe('the journal lines of a long wait', () => {
       '<6>a: not met: no route to host (and 19 changes since the last such line)',
     ]);
     expect(lines.length).toBeLessThan(90);
-    const report = toReport(wait.events.reduce(apply, initialState));
+    const report = buildReport(wait.events.reduce(applyRunEvent, initialRunState));
     expect(report?.events.length).toBe(lines.length + 2);
     expect(report?.prerequisites[0]?.detail).toBe('no route to host');
   });
@@ -60,14 +60,14 @@ describe('the journal lines of a long wait', () => {
       `<4>a: lost 15 times in 1min 52s: ${lost}; ${hint}`,
       '<6>a: met after 2min: eth0: up',
     ]);
-    const piped = wait.events.flatMap(createProgressLines({ utf8: true }));
+    const piped = wait.events.flatMap(createPlainProgressFormatter({ utf8: true }));
     expect(piped.slice(2)).toEqual(lines.map(line => line.slice(3)));
   });
 
   it('leave every loss in the report, but not every observation', () => {
     const wait = flapping(6 * 3_600_000);
     expect(narrated(wait.events).length).toBeLessThan(170);
-    const report = toReport(wait.events.reduce(apply, initialState));
+    const report = buildReport(wait.events.reduce(applyRunEvent, initialRunState));
     expect(report?.prerequisites[0]?.lost).toBe(2700);
     expect(report?.events.filter(({ type }) => type === 'prerequisite-lost').length).toBe(2700);
     expect(report?.events.filter(({ type }) => type === 'prerequisite-observed').length).toBeLessThan(170);

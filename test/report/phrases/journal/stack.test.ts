@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/engine/event.ts';
-import { apply, initialState } from '../../../../src/engine/state.ts';
-import { toReport } from '../../../../src/report/to-report.ts';
-import { createNarrator } from '../../../../src/report/phrases/journal.ts';
-import { describeNow } from '../../../../src/report/phrases/run.ts';
+import { applyRunEvent, initialRunState } from '../../../../src/engine/state.ts';
+import { buildReport } from '../../../../src/report/to-report.ts';
+import { createEventFormatter } from '../../../../src/report/phrases/journal.ts';
+import { describeCurrentActivity } from '../../../../src/report/phrases/run.ts';
 import { withDefects } from '../../../engine/support/defects.ts';
 import { play } from '../../../engine/support/schedule.ts';
 
@@ -26,7 +26,7 @@ async function restarted(): Promise<RunEvent[]> {
 }
 
 test('a stack that is started again is reported line by line', async () => {
-  const narrate = createNarrator();
+  const narrate = createEventFormatter();
   const lines = (await restarted()).flatMap(narrate).map(({ level, text }) => `${level} ${text}`);
   const told = lines.filter(line => /stagger|settle|stopped|started again|attempt 2/.test(line));
   expect(told).toEqual([
@@ -47,11 +47,11 @@ test('a stack that is started again is reported line by line', async () => {
 
 test('what it waits for is explained at each moment', async () => {
   const explained = new Map<string, string>();
-  let state = initialState;
+  let state = initialRunState;
   for (const event of await restarted()) {
-    state = apply(state, event);
+    state = applyRunEvent(state, event);
     const subject = 'unit' in event ? `${event.type} ${event.unit}` : event.type;
-    explained.set(subject, describeNow(state, event.at));
+    explained.set(subject, describeCurrentActivity(state, event.at));
   }
   expect(explained.get('stack-staggered')).toBe('random delay before the start (stagger), 2s left');
   expect(explained.get('service-stopping pacemaker.service')).toMatch(
@@ -61,8 +61,8 @@ test('what it waits for is explained at each moment', async () => {
 });
 
 test('the report has all attempts, the times of the last, and no defect', async () => {
-  const state = (await restarted()).reduce(apply, initialState);
-  const report = toReport(state);
+  const state = (await restarted()).reduce(applyRunEvent, initialRunState);
+  const report = buildReport(state);
   expect(withDefects(report!)).toMatchObject({ outcome: 'ready', gateMs: 17_300, defects: [] });
   expect(report?.services.map(({ unit, state, attempts, readyMs }) => [unit, state, attempts.length, readyMs])).toEqual(
     [

@@ -1,14 +1,14 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import type { Report } from '../../../../src/report/report.ts';
-import { renderText } from '../../../../src/report/text/report.ts';
+import { renderTextReport } from '../../../../src/report/text/report.ts';
 import { withoutNas } from '../../support/run-without-nas.ts';
 import * as runs from '../../support/runs.ts';
 import { reportOf } from '../../support/stream.ts';
 
 describe('on a terminal that is less high than the report', () => {
   const onTerminal = (rows: number) =>
-    renderText(reportOf(runs.lateBoot()), { columns: 80, colour: true, utf8: true, all: false, rows });
+    renderTextReport(reportOf(runs.lateBoot()), { columns: 80, colour: true, utf8: true, all: false, rows });
 
   it('outcome, why and what to do stand at the end once more', () => {
     const plain = stripVTControlCharacters(onTerminal(20));
@@ -24,7 +24,7 @@ describe('on a terminal that is less high than the report', () => {
 
 describe('the headline of a degraded run', () => {
   const headline = (report: Report) => text80(report).split('\n  why:')[0];
-  const text80 = (report: Report) => renderText(report, { columns: 100, colour: false, utf8: true, all: false });
+  const text80 = (report: Report) => renderTextReport(report, { columns: 100, colour: false, utf8: true, all: false });
   const report = reportOf(withoutNas());
 
   it('names what is missing', () => {

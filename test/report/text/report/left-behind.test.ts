@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { UnitEvidence } from '../../../../src/cluster/evidence.ts';
 import type { RunEvent, RunEventBody } from '../../../../src/engine/event.ts';
-import { renderText } from '../../../../src/report/text/report.ts';
-import { headingOf } from '../../../../src/report/phrases/outcome.ts';
+import { renderTextReport } from '../../../../src/report/text/report.ts';
+import { buildReportHeading } from '../../../../src/report/phrases/outcome.ts';
 import { shownAs } from '../../../support/steps.ts';
 import { diagnosis, down } from '../../support/diagnosis.ts';
 import * as runs from '../../support/runs.ts';
@@ -45,7 +45,7 @@ function failedPacemaker(units: readonly UnitEvidence[], ...after: RunEventBody[
 }
 
 const shown = (events: readonly RunEvent[]) =>
-  renderText(reportOf(events), { columns: 200, colour: false, utf8: true, all: false });
+  renderTextReport(reportOf(events), { columns: 200, colour: false, utf8: true, all: false });
 
 describe('the state of the services at a failure', () => {
   it('mentions no stop if the failed service was left running', () => {
@@ -72,7 +72,7 @@ describe('a corosync that goes on without pacemaker', () => {
   it('is reported in the head of the report and of its pictures, with what to do', () => {
     const events = failedPacemaker([up(corosync), killed]);
     expect(shown(events)).toContain(`${shownAs(warning, 'beware', Infinity)}  to do:   mend it\n`);
-    expect(headingOf(reportOf(events)).lines).toContainEqual(['Beware', warning]);
+    expect(buildReportHeading(reportOf(events)).lines).toContainEqual(['Beware', warning]);
   });
 
   it('is also reported for an interrupted run, which has no diagnosis', () => {

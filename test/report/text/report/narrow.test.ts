@@ -1,11 +1,11 @@
 /** A serial console, a phone, half of a split screen: 40 columns. */
 import { describe, expect, it } from 'vitest';
 import { planRun } from '../../../../src/config/plan.ts';
-import { numberBoots, runsOf } from '../../../../src/report/kept-runs.ts';
+import { assignBootOffsets, listNumberedRuns } from '../../../../src/report/kept-runs.ts';
 import { renderPlan } from '../../../../src/report/plan.ts';
-import { renderRuns } from '../../../../src/report/runs.ts';
-import { renderText } from '../../../../src/report/text/report.ts';
-import { renderCheck } from '../../../../src/report/text/check.ts';
+import { renderRunList } from '../../../../src/report/runs.ts';
+import { renderTextReport } from '../../../../src/report/text/report.ts';
+import { renderCheckResults } from '../../../../src/report/text/check.ts';
 import { config } from '../../../checks/support/node.ts';
 import { bootId, inBoot, record } from '../../support/boots.ts';
 import { longWait, pictured } from '../../support/pictures.ts';
@@ -23,7 +23,7 @@ services:
   - { unit: pacemaker, attempts: 1 }
 `),
 );
-const list = numberBoots([record(20, inBoot(20)), record(19, inBoot(19, reportOf(runs.lateBoot())))], bootId(20));
+const list = assignBootOffsets([record(20, inBoot(20)), record(19, inBoot(19, reportOf(runs.lateBoot())))], bootId(20));
 const checked = {
   ...{ name: 'data', kind: 'mount', text: 'mount /srv/data', required: true, status: 'unmet' as const },
   ...{ reason: '/srv/data: not mounted', hint: 'srv-data.mount is inactive: systemctl start srv-data.mount' },
@@ -38,13 +38,13 @@ describe('on 40 columns', () => {
   it.each(Object.keys(pictured).filter(name => name !== 'hostile' && name !== 'of 300'))(
     'the report of a run fits and can be read: %s',
     name => {
-      const text = renderText(reportOf(pictured[name] ?? [], 2900), { ...style, all: true });
+      const text = renderTextReport(reportOf(pictured[name] ?? [], 2900), { ...style, all: true });
       expect([tooWide(text), columnsOfWords(text)]).toEqual([[], undefined]);
     },
   );
 
   it('the times of services stand in words', () => {
-    expect(renderText(reportOf(longWait()), { ...style, all: false })).toContain(`
+    expect(renderTextReport(reportOf(longWait()), { ...style, all: false })).toContain(`
   pcsd.service  ready
     requested 14min 2.35s, active 14min
     4.05s, ready 14min 5.00s
@@ -69,7 +69,7 @@ describe('on 40 columns', () => {
   });
 
   it('a run of the list has two lines', () => {
-    expect(renderRuns(list.flatMap(runsOf), style)).toBe(
+    expect(renderRunList(list.flatMap(listNumberedRuns), style)).toBe(
       [
         '0 a1b2c314 1  2026-03-20 03:12, by',
         '              systemd',
@@ -84,7 +84,7 @@ describe('on 40 columns', () => {
   });
 
   it('a check reports below the name what does not fit beside it', () => {
-    expect(renderCheck([checked], style)).toBe(
+    expect(renderCheckResults([checked], style)).toBe(
       [
         'unmet    data  /srv/data: not mounted',
         '    srv-data.mount is inactive:',

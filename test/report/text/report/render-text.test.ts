@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../../src/engine/event.ts';
-import { renderText, type TextOptions } from '../../../../src/report/text/report.ts';
+import { renderTextReport, type TextReportOptions } from '../../../../src/report/text/report.ts';
 import * as runs from '../../support/runs.ts';
 import { prerequisite, reportOf, stream } from '../../support/stream.ts';
 
-const plain: TextOptions = { columns: 80, colour: false, utf8: true, all: false };
-const text = (events: readonly RunEvent[], options: Partial<TextOptions> = {}) =>
-  renderText(reportOf(events), { ...plain, ...options });
+const plain: TextReportOptions = { columns: 80, colour: false, utf8: true, all: false };
+const text = (events: readonly RunEvent[], options: Partial<TextReportOptions> = {}) =>
+  renderTextReport(reportOf(events), { ...plain, ...options });
 
 describe('the text report', () => {
   it('reports a good boot: what was waited for, in which order the services came', () => {
@@ -271,7 +271,7 @@ describe('the text report', () => {
     ['degraded', 'DEGRADED after 8.2s on alpha: nothing was started, and only something optional\n'],
   ] as const)('does not say of a dry run that ended %s that a service works', (outcome, head) => {
     const report = { ...reportOf(runs.goodBoot()), dryRun: true, outcome };
-    const shown = renderText(report, plain);
+    const shown = renderTextReport(report, plain);
     expect(shown.startsWith(head), shown).toBe(true);
     expect(shown).not.toContain('every service works');
   });

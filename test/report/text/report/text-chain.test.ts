@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../../src/engine/event.ts';
 import type { Report } from '../../../../src/report/report.ts';
-import { Page } from '../../../../src/report/text/layout.ts';
-import { addChain, type TextOptions } from '../../../../src/report/text/report.ts';
+import { TerminalPage } from '../../../../src/report/text/layout.ts';
+import { addCriticalChainSection, type TextReportOptions } from '../../../../src/report/text/report.ts';
 import * as runs from '../../support/runs.ts';
 import { corosync, prerequisite, reportOf, stream } from '../../support/stream.ts';
 
@@ -20,9 +20,9 @@ function manyInARow(names: readonly string[]): RunEvent[] {
 
 const twelve = Array.from({ length: 12 }, (_, i) => `san${i}`);
 
-function chainLines(report: Report, options: TextOptions): string[] {
-  const page = new Page(options);
-  addChain(page, report, options.all);
+function chainLines(report: Report, options: TextReportOptions): string[] {
+  const page = new TerminalPage(options);
+  addCriticalChainSection(page, report, options.all);
   return page.lines;
 }
 

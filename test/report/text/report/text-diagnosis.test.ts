@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { noCause } from '../../../../src/cluster/remedies.ts';
+import { unknownCauseMessage } from '../../../../src/cluster/remedies.ts';
 import { reportSchema } from '../../../../src/report/report.ts';
-import { renderText } from '../../../../src/report/text/report.ts';
+import { renderTextReport } from '../../../../src/report/text/report.ts';
 import { narrated } from '../../support/narrated.ts';
-import { factOf } from '../../../../src/systemd/failures.ts';
+import { describeUnitStatus } from '../../../../src/systemd/failures.ts';
 import { shownAs } from '../../../support/steps.ts';
 import { diagnosedBoot, diagnosis, down, remedy } from '../../support/diagnosis.ts';
 import * as runs from '../../support/runs.ts';
 import { reportOf } from '../../support/stream.ts';
 
 const text = (events = diagnosedBoot(), all = false) =>
-  renderText(reportOf(events), { columns: 80, colour: false, utf8: true, all });
+  renderTextReport(reportOf(events), { columns: 80, colour: false, utf8: true, all });
 const sectionOf = (report: string) => report.slice(report.indexOf('\nDiagnosis\n') + 1);
 
 describe('a diagnosis in the text report', () => {
@@ -53,7 +53,7 @@ describe('a diagnosis in the text report', () => {
   });
 
   it('says so when no cause is known', () => {
-    expect(sectionOf(text(diagnosedBoot(null)))).toContain(noCause);
+    expect(sectionOf(text(diagnosedBoot(null)))).toContain(unknownCauseMessage);
   });
 
   it.each([false, true])('leaves what to do to the head of the report (all: %s)', all => {
@@ -74,7 +74,7 @@ describe('a diagnosis in the text report', () => {
   it('says that the states were read before services were stopped', () => {
     const report = reportOf(runs.loneCorosyncBoot());
     const units = [{ ...down, activeState: 'active', subState: 'running', result: 'success', exitStatus: null }];
-    const shown = renderText(
+    const shown = renderTextReport(
       { ...report, diagnosis: { ...diagnosis, units } },
       { columns: 80, colour: false, utf8: true, all: false },
     );
@@ -110,5 +110,5 @@ it.each([
   [{ loadState: 'unknown' }, 'is in an unknown state, because systemd does not answer'],
   [{ activeState: 'active', subState: 'running', result: 'success', exitStatus: null }, 'is active (running)'],
 ])('a unit %j %s', (changed, words) => {
-  expect(factOf({ ...down, ...changed })).toBe(words);
+  expect(describeUnitStatus({ ...down, ...changed })).toBe(words);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { timelineOf } from '../../../../src/pictures/timeline.ts';
-import { renderText } from '../../../../src/report/text/report.ts';
+import { buildTimeline } from '../../../../src/pictures/timeline.ts';
+import { renderTextReport } from '../../../../src/report/text/report.ts';
 import * as runs from '../../support/runs.ts';
 import { gate, prerequisite, reportOf, stream, watched, type Stream } from '../../support/stream.ts';
 
@@ -12,13 +12,13 @@ test('a long prerequisite name gets its own line, with the detail below it', () 
   const good = reportOf(runs.goodBoot());
   const [first] = good.prerequisites;
   const report = { ...good, prerequisites: first ? [{ ...first, name, detail: seen, lost: 0 }] : [] };
-  expect(renderText(report, plain)).toMatch(new RegExp(`${name}\n {43}${seen}\n`));
+  expect(renderTextReport(report, plain)).toMatch(new RegExp(`${name}\n {43}${seen}\n`));
 });
 
 test('an unchecked prerequisite is neither shown nor counted as unmet', () => {
-  const held = renderText(reportOf(runs.heldBoot()), plain);
+  const held = renderTextReport(reportOf(runs.heldBoot()), plain);
   expect(held).toContain('\nPrerequisites: none of 1 checked\n  unchecked         0  ring0  not checked\n');
-  const [lane] = timelineOf(reportOf(runs.heldBoot())).prerequisites.lanes;
+  const [lane] = buildTimeline(reportOf(runs.heldBoot())).prerequisites.lanes;
   expect([lane?.tone, lane?.note]).toEqual(['none', 'not checked']);
 });
 
@@ -30,7 +30,7 @@ describe('the time at which all prerequisites were met', () => {
       .at(2000)
       .meet('a', 'open')
       .at(5000);
-  const titleOf = (run: Stream) => /^Prerequisites.*$/m.exec(renderText(reportOf(run.events), plain))?.[0];
+  const titleOf = (run: Stream) => /^Prerequisites.*$/m.exec(renderTextReport(reportOf(run.events), plain))?.[0];
   /** a is lost while corosync starts. */
   const lostLater = () =>
     met().meet('b', 'mounted').emit(gate).at(7000).emit({ type: 'prerequisite-lost', name: 'a', reason: 'no route' });
@@ -64,7 +64,7 @@ test('a met prerequisite in the critical chain is never hidden', () => {
   run.meet('net', 'there').emit(...watched('san'));
   for (const name of others) run.at(6000).meet(name, 'there');
   run.at(9000).meet('san', 'there').emit(gate);
-  const lines = renderText(reportOf(run.events), plain).split('\n');
+  const lines = renderTextReport(reportOf(run.events), plain).split('\n');
   expect(lines.filter(line => / {2}(?:net|san) /.test(line))).toHaveLength(4);
   expect(lines).toContain('  met: 27 more (-v lists all)');
 });
@@ -77,20 +77,20 @@ describe('with many unmet prerequisites', () => {
   const report = reportOf(begun.events, 60_000);
 
   test('some are shown, and what they have in common once', () => {
-    const lines = renderText(report, plain).split('\n');
+    const lines = renderTextReport(report, plain).split('\n');
     expect(lines.filter(line => / unmet /.test(line))).toHaveLength(20);
     expect(lines.filter(line => line.includes('the share is not mounted'))).toHaveLength(1);
     expect(lines).toContain('  not met: 280 more (-v shows all)');
   });
 
   test('the one in the critical chain is shown', () => {
-    const [chain = '', list = ''] = renderText(report, plain).split('\nPrerequisites');
+    const [chain = '', list = ''] = renderTextReport(report, plain).split('\nPrerequisites');
     const [, name = ''] = /\n +1min +(p\d+) +not met/.exec(chain) ?? [];
     expect(list).toMatch(new RegExp(` unmet +1min +${name} `));
   });
 
   test('all are shown with -v', () => {
-    const lines = renderText(report, { ...plain, all: true }).split('\n');
+    const lines = renderTextReport(report, { ...plain, all: true }).split('\n');
     expect(lines.filter(line => / unmet /.test(line))).toHaveLength(300);
   });
 });

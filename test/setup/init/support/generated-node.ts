@@ -1,6 +1,6 @@
 /** Random nodes for `muster init`, each with the things that its cluster could start without. */
 import { cibPath } from '../../../../src/cluster/cib.ts';
-import { usualConf } from '../../../../src/cluster/corosync-conf.ts';
+import { defaultCorosyncConfPath } from '../../../../src/cluster/corosync-conf.ts';
 import { mountUnitName } from '../../../../src/systemd/unit-name.ts';
 import { cib, primitive } from '../../../checks/support/cib.ts';
 
@@ -117,7 +117,7 @@ function addRings({ files, things, fixed }: Draft, count: number, hasDevice: boo
   const member = (id: number): string =>
     `node {\nname: n${id}\nnodeid: ${id}\n${rings.map(ring => `ring${ring}_addr: 10.${77 + ring}.0.1${id}\n`).join('')}}\n`;
   const device = hasDevice ? 'device {\nnet {\nhost: qnetd\n}\n}\n' : '';
-  files[usualConf] =
+  files[defaultCorosyncConfPath] =
     `nodelist {\n${[1, 2, 3].map(member).join('')}}\nquorum {\nprovider: corosync_votequorum\n${device}}\n`;
   const links = rings.map((ring): Thing => ({
     is: 'link',

@@ -1,12 +1,15 @@
 import type { Ports } from '../../../../src/ports.ts';
-import { gather, type NodeEvidence } from '../../../../src/setup/init/evidence.ts';
+import { collectNodeInventory, type NodeInventory } from '../../../../src/setup/init/evidence.ts';
 import { decodeUnit, type UnitDetails } from '../../../../src/systemd/properties.ts';
 import { fakeSystemd } from '../../../checks/support/fake-systemd.ts';
 import type { Site } from './sites.ts';
 
 /** All that `muster init` sees on such a node. */
-export async function look(site: Site, changes: Partial<Parameters<typeof gather>[0]> = {}): Promise<NodeEvidence> {
-  return await gather({ ...portsOf(site), ...changes }, new AbortController().signal);
+export async function look(
+  site: Site,
+  changes: Partial<Parameters<typeof collectNodeInventory>[0]> = {},
+): Promise<NodeInventory> {
+  return await collectNodeInventory({ ...portsOf(site), ...changes }, new AbortController().signal);
 }
 
 export function portsOf({
@@ -16,7 +19,7 @@ export function portsOf({
   disabled = [],
   links,
   ...site
-}: Site): Parameters<typeof gather>[0] {
+}: Site): Parameters<typeof collectNodeInventory>[0] {
   const all: Record<string, string> = { '/proc/sys/kernel/hostname': `${hostname}\n`, ...files };
   const shown = Object.entries(links).map(([ifname, addresses]) => ({
     ifname,

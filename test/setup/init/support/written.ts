@@ -1,15 +1,15 @@
 import { expect } from 'vitest';
 import { parse } from 'yaml';
 import { cibPath } from '../../../../src/cluster/cib.ts';
-import { readConfig } from '../../../../src/config/read-config.ts';
-import { propose, type Starter } from '../../../../src/setup/init/propose.ts';
+import { parseConfig } from '../../../../src/config/read-config.ts';
+import { proposeConfigFile, type ProposedConfigFile } from '../../../../src/setup/init/propose.ts';
 import { cib } from '../../../checks/support/cib.ts';
 import { look } from './look.ts';
 import type { Site } from './sites.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-export interface Written extends Starter {
+export interface Written extends ProposedConfigFile {
   readonly required: readonly Fields[];
   readonly optional: readonly Fields[];
   readonly stopped: readonly string[];
@@ -21,12 +21,12 @@ export const nothing = { required: [], optional: [], stopped: [] };
 /** What `muster init` writes on a node with these resources. */
 export async function written(resources: string, site: Partial<Site> = {}, options = {}): Promise<Written> {
   const files = { [cibPath]: cib(resources), ...site.files };
-  const starter = propose(
+  const starter = proposeConfigFile(
     await look({ hostname: 'n1', enabled: [], links: {}, ...site, files }),
     'schema.json',
     options,
   );
-  expect(readConfig([{ file: 'muster.yaml', text: starter.text }]).diagnostics).toBeUndefined();
+  expect(parseConfig([{ file: 'muster.yaml', text: starter.text }]).diagnostics).toBeUndefined();
   const file = parse(starter.text) as { prerequisites: Record<string, Fields> | null; stopAfterPacemaker?: string[] };
   const all = Object.values(file.prerequisites ?? {});
   return {

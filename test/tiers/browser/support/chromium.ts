@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 
-export interface Look {
+export interface Viewport {
   readonly width: number;
   readonly height?: number;
   readonly scheme: 'light' | 'dark';
@@ -66,7 +66,7 @@ export class Chromium implements AsyncDisposable {
     return browser;
   }
 
-  async open(address: string, viewport: Look): Promise<void> {
+  async open(address: string, viewport: Viewport): Promise<void> {
     const { width, height = 900, scheme, media = 'screen' } = viewport;
     this.complaints = [];
     this.requests = [];

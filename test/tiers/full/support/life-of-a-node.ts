@@ -2,15 +2,15 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Lab } from '../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
-import { patience } from '../../../harnesses/lab/poll.ts';
+import { minTimeoutMs } from '../../../harnesses/lab/poll.ts';
 import type { Report } from '../../../../src/report/report.ts';
 import type { Family } from '../../lab/support/families.ts';
-import { awaitBootRun, findingsOf, killPcsdSoon, readReport } from '../../lab/support/site.ts';
-import { startsOf, story } from '../../lab/support/story.ts';
+import { awaitBootRun, killPcsdSoon, readFindings, readReport } from '../../lab/support/site.ts';
+import { countStarts, story } from '../../lab/support/story.ts';
 
 const config = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\nprerequisites: { here: { path: /etc/hostname } }\n';
 
-export function tellLifeOf(family: Family): void {
+export function testNodeLifecycle(family: Family): void {
   describe(`a node of ${family.title}`, () => {
     const { services } = family;
     const allActive = services.map(() => 'active');
@@ -20,8 +20,8 @@ export function tellLifeOf(family: Family): void {
     /** Why a moving release does not work even without muster. */
     let ownFault: string | undefined;
 
-    const sh = (script: string) => node.execChecked(['sh', '-ec', script], { timeout: patience });
-    const muster = (...args: string[]) => node.exec([family.program, ...args], { timeout: patience });
+    const sh = (script: string) => node.execChecked(['sh', '-ec', script], { timeout: minTimeoutMs });
+    const muster = (...args: string[]) => node.exec([family.program, ...args], { timeout: minTimeoutMs });
     const states = async () => (await node.units(...services)).map(({ activeState }) => activeState);
     const enabled = () => sh('systemctl list-unit-files --state=enabled --no-legend | cut -d" " -f1');
 
@@ -62,7 +62,7 @@ export function tellLifeOf(family: Family): void {
 
     it('takes muster, and has no finding then', async () => {
       await sh(family.install);
-      expect(await findingsOf(node)).toEqual([]);
+      expect(await readFindings(node)).toEqual([]);
       await node.poweroff();
     });
 
@@ -86,12 +86,12 @@ export function tellLifeOf(family: Family): void {
       await node.crash();
       const { outcome, advice } = await bootRun();
       expect(outcome, await story(node)).toBe('held');
-      expect(await startsOf(node, 'corosync.service')).toBe(0);
+      expect(await countStarts(node, 'corosync.service')).toBe(0);
       const [, command = ''] = /to find out why: (.*?); /.exec(advice) ?? [];
       expect(await sh(`${command.replace('less +G', 'cat')} | cat`)).toMatch(/pacemaker/i);
 
       expect((await muster('release')).exitCode).toBe(0);
-      await node.waitForUnit('muster.service', 'active', patience);
+      await node.waitForUnit('muster.service', 'active', minTimeoutMs);
       expect(await states()).toEqual(allActive);
     });
 

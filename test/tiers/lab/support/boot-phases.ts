@@ -1,9 +1,9 @@
 /** The two phases of a wait: first the boot waits with all its jobs, and then it ends and muster parks them. */
 import { readdir } from 'node:fs/promises';
 import { expect } from 'vitest';
-import { gateUnit, runFolder } from '../../../../src/gate/units.ts';
+import { gateUnit, musterRunFolder } from '../../../../src/gate/units.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
 import { clusterWasNeverStarted } from './site.ts';
 
 export interface Phase {
@@ -27,7 +27,7 @@ export const bootHasEnded: Phase = {
   fields: 'bootWait: 3s\ndeadline: 50min\n',
   async reach(node) {
     await node.waitForUnit('multi-user.target');
-    await poll('the gate is open', patience, async () => !(await hasJob(node, gateUnit)));
+    await poll('the gate is open', minTimeoutMs, async () => !(await hasJob(node, gateUnit)));
     expect(await clusterWasNeverStarted(node), 'the cluster waits').toBe(true);
   },
 };
@@ -44,20 +44,20 @@ export async function expectBootWaits(node: LabNode): Promise<void> {
 }
 
 /** No event tells that muster has ignored something. Between two heartbeats, it and its watcher have had time to react. */
-export async function untilMusterHasGoneOn(node: LabNode): Promise<void> {
-  const read = (): Promise<string> => node.read(`${runFolder}/life`).catch(() => '');
+export async function untilTwoMoreHeartbeats(node: LabNode): Promise<void> {
+  const read = (): Promise<string> => node.read(`${musterRunFolder}/life`).catch(() => '');
   const heartbeats = new Set([await read()]);
   const hasTwoMore = async (): Promise<boolean> => {
     const heartbeat = await read();
     return heartbeat.startsWith('alive') && heartbeats.add(heartbeat).size > 2;
   };
-  await poll('muster has written two more heartbeats', patience, hasTwoMore, 100);
+  await poll('muster has written two more heartbeats', minTimeoutMs, hasTwoMore, 100);
 }
 
 /** muster writes the record when it begins to listen for requests, or when it parks. */
 export async function untilWaitIsRecorded(node: LabNode): Promise<void> {
-  await poll('muster has recorded the wait', patience, async () => {
-    const names = await readdir(await node.path(runFolder)).catch(() => []);
+  await poll('muster has recorded the wait', minTimeoutMs, async () => {
+    const names = await readdir(await node.path(musterRunFolder)).catch(() => []);
     return names.some(name => name.startsWith('boot-waits.'));
   });
 }

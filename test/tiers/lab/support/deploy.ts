@@ -5,17 +5,22 @@
 import { join } from 'node:path';
 import { corosync } from '../../../../src/cluster/units.ts';
 import type { Config } from '../../../../src/config/config.ts';
-import { surroundings } from '../../../../src/config/load-config.ts';
-import { readConfig } from '../../../../src/config/read-config.ts';
-import { look, type NodeFactsPorts } from '../../../../src/checks/node-facts.ts';
+import { detectOptionalServices } from '../../../../src/config/load-config.ts';
+import { parseConfig } from '../../../../src/config/read-config.ts';
+import { createNodeFacts, type NodeFactsPorts } from '../../../../src/checks/node-facts.ts';
 import { hostFiles } from '../../../../src/host/files.ts';
-import type { Commands, Files } from '../../../../src/ports.ts';
-import { dropInsOf } from '../../../../src/setup/drop-ins.ts';
-import { units, unitScripts } from '../../../../src/setup/embedded.ts';
-import { byHand, configPath, filled, scriptPath } from '../../../../src/setup/layout.ts';
-import { emptyRecord, recordSteps, runSteps } from '../../../../src/setup/steps.ts';
-import { planTakeover } from '../../../../src/setup/takeover.ts';
-import { unitFilesOffline } from '../../../../src/setup/unit-files.ts';
+import type { CommandRunner, FileSystemPort } from '../../../../src/ports.ts';
+import { generateDropIns } from '../../../../src/setup/drop-ins.ts';
+import { unitFileTemplates, unitShellScripts } from '../../../../src/setup/embedded.ts';
+import {
+  configPath,
+  fillUnitTemplate,
+  getScriptInstallPath,
+  manualInstallPaths,
+} from '../../../../src/setup/layout.ts';
+import { emptyInstallRecord, planInstallRecordWrites, runInstallSteps } from '../../../../src/setup/steps.ts';
+import { planBootTakeover } from '../../../../src/setup/takeover.ts';
+import { createOfflineUnitEnabler } from '../../../../src/setup/unit-files.ts';
 import { decodeUnit } from '../../../../src/systemd/properties.ts';
 import { nodeFolder, type LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { run } from '../../../harnesses/lab/run.ts';
@@ -24,30 +29,31 @@ const launcher = '#!/bin/sh\nexec /opt/muster-src/bin/node /opt/muster-src/dist/
 
 /** As a package leaves a node: the program and its units are there, and nothing is enabled. */
 export async function unpack(node: LabNode): Promise<void> {
-  await node.write(byHand.command, launcher, 0o755);
-  for (const [name, text] of Object.entries(unitScripts)) await node.write(scriptPath(name), text, 0o755);
-  for (const [name, text] of Object.entries(units))
-    await node.write(`${byHand.unitFolder}/${name}`, filled(text, byHand));
+  await node.write(manualInstallPaths.command, launcher, 0o755);
+  for (const [name, text] of Object.entries(unitShellScripts))
+    await node.write(getScriptInstallPath(name), text, 0o755);
+  for (const [name, text] of Object.entries(unitFileTemplates))
+    await node.write(`${manualInstallPaths.unitFolder}/${name}`, fillUnitTemplate(text, manualInstallPaths));
 }
 
 /** The rest of `muster install`, for the file that the node has now. It counts from the next boot on. */
 export async function installAtBoot(node: LabNode): Promise<void> {
   const context = { files: filesOf(node), commands: systemctlOf(node), printProgress: () => undefined, dryRun: false };
   const config = await configOf(node, context.files);
-  const dropIns = await dropInsOf(look(config, { files: context.files, systemd: ordinaryUnits }));
-  const options = { record: emptyRecord, dropIns, unitFiles: unitFilesOffline(context) };
-  const { steps, changes } = await planTakeover(config, options, context);
-  const [, end] = recordSteps(context.files, emptyRecord, changes);
-  await runSteps([...steps, end], context);
+  const dropIns = await generateDropIns(createNodeFacts(config, { files: context.files, systemd: ordinaryUnits }));
+  const options = { record: emptyInstallRecord, dropIns, unitFiles: createOfflineUnitEnabler(context) };
+  const { steps, changes } = await planBootTakeover(config, options, context);
+  const [, end] = planInstallRecordWrites(context.files, emptyInstallRecord, changes);
+  await runInstallSteps([...steps, end], context);
   // pcs enables corosync too. The node that stands in for SLES is the one without that link.
   if (config.services.some(({ unit }) => unit === corosync))
     await options.unitFiles.enable(corosync).catch(() => undefined);
 }
 
 /** A test may boot an invalid file, which an administrator would have written after the installation. */
-async function configOf(node: LabNode, files: Files): Promise<Config> {
-  const around = await surroundings(files);
-  const read = (text: string) => readConfig([{ file: configPath, text }], undefined, around).config;
+async function configOf(node: LabNode, files: FileSystemPort): Promise<Config> {
+  const around = await detectOptionalServices(files);
+  const read = (text: string) => parseConfig([{ file: configPath, text }], undefined, around).config;
   return read(await node.read(configPath)) ?? read('version: 1\n')!;
 }
 
@@ -58,15 +64,15 @@ const ordinaryUnits: NodeFactsPorts['systemd'] = {
   order: () => Promise.resolve([]),
 };
 
-function filesOf({ root }: LabNode): Files {
+function filesOf({ root }: LabNode): FileSystemPort {
   const onDisk = Object.entries(hostFiles).map(([name, method]) => [
     name,
     (path: string, ...rest: unknown[]) => (method as (...all: unknown[]) => unknown)(join(root, path), ...rest),
   ]);
-  return Object.fromEntries(onDisk) as Files;
+  return Object.fromEntries(onDisk) as FileSystemPort;
 }
 
-function systemctlOf({ box, name }: LabNode): Commands {
+function systemctlOf({ box, name }: LabNode): CommandRunner {
   return {
     async run(argv) {
       const onDisk = argv.map(word => (word === '--root=/' ? `--root=${nodeFolder(name)}/root` : word));

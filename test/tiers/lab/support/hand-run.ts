@@ -21,9 +21,9 @@ export interface HandRunEnd {
 }
 
 /** A `muster up` by hand that goes on while a test does things to it. It is killed with the test process at the latest. */
-export class HandRun {
-  static readonly #going = new Set<HandRun>();
-  static readonly #newest = new WeakMap<LabNode, HandRun>();
+export class ManualRun {
+  static readonly #going = new Set<ManualRun>();
+  static readonly #newest = new WeakMap<LabNode, ManualRun>();
   readonly ended: Promise<HandRunEnd>;
   readonly #node: LabNode;
   #stdout = '';
@@ -32,29 +32,29 @@ export class HandRun {
 
   private constructor(node: LabNode, argv: readonly string[]) {
     this.#node = node;
-    HandRun.#going.add(this);
-    HandRun.#newest.set(node, this);
+    ManualRun.#going.add(this);
+    ManualRun.#newest.set(node, this);
     const [file = '', ...args] = argv;
     const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'pipe'] });
     child.stdout.on('data', (data: Buffer) => (this.#stdout += data.toString()));
     child.stderr.on('data', (data: Buffer) => (this.#stderr += data.toString()));
     this.ended = once(child, 'close').then(([code]: unknown[]) => {
       this.#isOver = true;
-      HandRun.#going.delete(this);
+      ManualRun.#going.delete(this);
       const exitCode = typeof code === 'number' ? code : undefined;
       return { exitCode, stdout: this.#stdout, stderr: this.#stderr, endedAt: monotonic() };
     });
   }
 
-  static async start(node: LabNode, { under = [] }: HandRunOptions = {}): Promise<HandRun> {
+  static async start(node: LabNode, { under = [] }: HandRunOptions = {}): Promise<ManualRun> {
     const program = [`${productFolder}/bin/node`, `${productFolder}/dist/muster.mjs`];
     // With -v each event is a line of JSON on stderr, beside the progress.
-    return new HandRun(node, await node.execArgv([...under, ...program, 'up', '-v']));
+    return new ManualRun(node, await node.execArgv([...under, ...program, 'up', '-v']));
   }
 
   /** Kills what a failed test left running on a node, so that the next test is not about the same. */
   static async endAll(node: LabNode): Promise<void> {
-    for (const run of HandRun.#going) {
+    for (const run of ManualRun.#going) {
       if (run.#node !== node) continue;
       await run.signal('KILL');
       await run.ended;
@@ -63,7 +63,7 @@ export class HandRun {
 
   /** What the newest run on a node told. */
   static told(node: LabNode): string {
-    const run = HandRun.#newest.get(node);
+    const run = ManualRun.#newest.get(node);
     return run === undefined ? '' : `--- muster up:\n${run.#stdout}${run.#stderr}`;
   }
 

@@ -7,7 +7,7 @@ const ofOthers = [
 ];
 
 /** Each file, folder and link of the node's disk with its mode and where it leads, and the content of those of /etc. */
-export async function contentOf(node: LabNode): Promise<string[]> {
+export async function listNodeContent(node: LabNode): Promise<string[]> {
   const without = ofOthers.flatMap(path => ['-path', path, '-o']).slice(0, -1);
   const listed = await node.execChecked([
     ...['find', '/', '(', ...without, ')', '-prune', '-o'],

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { buildPackages } from '../../../../scripts/build-packages.ts';
 import { root } from '../../../../scripts/packages/description.ts';
-import { currentRelease, releaseOf, type Release } from '../../../../scripts/packages/release.ts';
+import { createRelease, currentRelease, type Release } from '../../../../scripts/packages/release.ts';
 import { nodeFolder, type LabNode } from '../../../harnesses/lab/lab-node.ts';
 
 export interface PackageManager {
@@ -52,7 +52,7 @@ export function currentPackageOnHost(manager: PackageManager): string {
 export async function bringNewerPackage(manager: PackageManager, node: LabNode): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-newer-'));
   try {
-    const [built = ''] = await buildPackages(folder, releaseOf('99.0.0'), [manager.format], 'none');
+    const [built = ''] = await buildPackages(folder, createRelease('99.0.0'), [manager.format], 'none');
     const path = `/root/${basename(built)}`;
     await copyFile(built, await node.path(path));
     return path;

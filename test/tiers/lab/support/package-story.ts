@@ -5,7 +5,7 @@ import { Lab } from '../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { bringNewerPackage, currentPackage, type PackageManager } from './package-manager.ts';
 import { cluster, killPcsdSoon } from './site.ts';
-import { contentOf } from './node-content.ts';
+import { listNodeContent } from './node-content.ts';
 
 /** The boot waits its 90 s, so the run is older than systemd's default start timeout when its unit file goes. */
 const config = 'version: 1\nprerequisites:\n  go: { path: /run/go }\n';
@@ -16,7 +16,7 @@ const ours = ['muster', 'muster-gate', 'muster-guard', 'muster-stop-order', 'mus
 const ofPackage = /^(\/usr)?\/lib\/systemd\/system\/muster.service$/;
 const timeout = 120_000;
 
-export function tellPackageStory(suite: Suite, manager: PackageManager): void {
+export function testPackageLifecycle(suite: Suite, manager: PackageManager): void {
   describe.skipIf(!contractSuites.includes(suite))(`the .${manager.format} on a node of ${suite}`, () => {
     let lab: Lab;
     let node: LabNode;
@@ -40,7 +40,7 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
       await node.waitForBoot();
       await node.systemctl('enable', ...cluster);
       newer = await bringNewerPackage(manager, node);
-      before = await contentOf(node);
+      before = await listNodeContent(node);
     }, 3 * timeout);
 
     afterAll(() => lab.down());
@@ -123,7 +123,7 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
     if (purge) {
       it('leaves nothing once it is purged', async () => {
         await run(...purge);
-        expect(await contentOf(node)).toEqual(before);
+        expect(await listNodeContent(node)).toEqual(before);
         expect((await node.exec(['ls', '-d', '/run/muster'])).exitCode).not.toBe(0);
       });
     }

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { releaseOf } from '../../../../scripts/packages/release.ts';
+import { createRelease } from '../../../../scripts/packages/release.ts';
 
 const commits = {
   '0.1.0': 'e1b17db3a46e0a02345495b5d7b521f3b18fd311',
@@ -47,7 +47,7 @@ export function buildReleasedPackage(version: ReleasedVersion): void {
 
 function cachedPath(version: ReleasedVersion): string {
   const cache = process.env['MUSTER_LAB_CACHE'] || '/var/cache/muster-lab';
-  const { deb, architecture } = releaseOf(version);
+  const { deb, architecture } = createRelease(version);
   return join(cache, 'released', commits[version], `muster_${deb}_${architecture.deb}.deb`);
 }
 

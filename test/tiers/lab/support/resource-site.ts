@@ -1,6 +1,6 @@
 /** A running cluster whose whole configuration a test replaces, and an agent that fails when a file in /run tells it to. */
 import { expect, vi } from 'vitest';
-import type { Obstacle } from '../../../../src/messages/findings.ts';
+import type { ClusterObstacle } from '../../../../src/messages/findings.ts';
 import type { StatusDocument } from '../../../../src/status/for-programs.ts';
 import type { Suite } from '../../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../../harnesses/lab/lab.ts';
@@ -71,7 +71,7 @@ export async function reset(lab: Lab): Promise<void> {
   await awaitIdle(n1);
 }
 
-export async function statusOf(node: LabNode): Promise<StatusDocument> {
+export async function readStatus(node: LabNode): Promise<StatusDocument> {
   return JSON.parse((await node.muster(['status', '--format', 'json'])).stdout) as StatusDocument;
 }
 
@@ -84,7 +84,7 @@ export function eventually<Result>(check: () => Promise<Result>): Promise<Result
 export async function awaitObstacles(node: LabNode, ...codes: readonly string[]): Promise<StatusDocument> {
   let last: StatusDocument | undefined;
   const check = async () => {
-    last = await statusOf(node);
+    last = await readStatus(node);
     const isReady = last.daemons.every(({ unit, ready }) => ready === true || unit.includes('qdevice'));
     if (codes.length === 0 && last.unchecked.length > 0) return undefined;
     return isReady && last.obstacles.map(({ code }) => code).join() === codes.join() ? last : undefined;
@@ -102,7 +102,11 @@ export async function awaitRunning(node: LabNode, resource: string): Promise<voi
 }
 
 /** Runs a command that the remedy must have. */
-export async function follow(node: LabNode, { remedy }: Pick<Obstacle, 'remedy'>, command: string): Promise<void> {
+export async function followRemedy(
+  node: LabNode,
+  { remedy }: Pick<ClusterObstacle, 'remedy'>,
+  command: string,
+): Promise<void> {
   expect(remedy).toContain(command);
   await sh(node, command);
 }

@@ -85,13 +85,13 @@ export async function readReport(node: SystemdNode): Promise<Report> {
 }
 
 /** What `muster plan` finds. */
-export async function findingsOf(node: SystemdNode): Promise<readonly Finding[]> {
+export async function readFindings(node: SystemdNode): Promise<readonly Finding[]> {
   const { stdout, stderr } = await node.muster(['plan', '--format', 'json']);
   if (stdout === '') throw new Error(`muster plan printed nothing: ${stderr}`);
   return (JSON.parse(stdout) as { readonly findings: readonly Finding[] }).findings;
 }
 
-export function serviceOf(report: Report, unit: string): Report['services'][number] {
+export function findService(report: Report, unit: string): Report['services'][number] {
   const found = report.services.find(service => service.unit === unit);
   if (found === undefined) throw new Error(`the report has no service ${unit}`);
   return found;
@@ -120,8 +120,8 @@ export async function slowDown(node: LabNode, unit: string, seconds: number): Pr
   await node.systemctl('daemon-reload');
 }
 
-/** Has the next start of a unit take until `goOn`. The node must run. */
-export async function holdBack(node: LabNode, unit: string): Promise<void> {
+/** Has the next start of a unit take until `unblockStart`. The node must run. */
+export async function blockStart(node: LabNode, unit: string): Promise<void> {
   const pipe = `/run/${unit}.go-on`;
   await node.execChecked(['sh', '-c', `[ -p ${pipe} ] || mkfifo ${pipe}`]);
   await node.write(`/run/systemd/system/${unit}.d/held.conf`, `[Service]\nExecStartPre=/bin/sh -c 'read _ <${pipe}'\n`);
@@ -129,7 +129,7 @@ export async function holdBack(node: LabNode, unit: string): Promise<void> {
 }
 
 /** Lets the start that is held back go on, and holds back none after it. */
-export async function goOn(node: LabNode, unit: string): Promise<void> {
+export async function unblockStart(node: LabNode, unit: string): Promise<void> {
   await node.execChecked(['sh', '-c', `echo >/run/${unit}.go-on; rm -r /run/systemd/system/${unit}.d`]);
   await node.systemctl('daemon-reload');
 }

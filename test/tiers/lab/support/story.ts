@@ -27,7 +27,7 @@ export interface Entry {
 }
 
 /** What systemd itself and the programs of the node logged in its newest boot, in order. */
-export async function entries(node: LabNode, ...matches: string[]): Promise<Entry[]> {
+export async function readJournalEntries(node: LabNode, ...matches: string[]): Promise<Entry[]> {
   const lines = (await readJournal(node, ['--output=json', ...matches])).split('\n').filter(line => line !== '');
   return lines.map(line => {
     const fields = JSON.parse(line) as Record<string, unknown>;
@@ -43,12 +43,12 @@ export async function entries(node: LabNode, ...matches: string[]): Promise<Entr
 }
 
 /** How often systemd began to start a unit in the newest boot, whatever became of it. */
-export async function startsOf(node: LabNode, unit: string): Promise<number> {
-  return (await startsOfAll(node, [unit]))[0] ?? 0;
+export async function countStarts(node: LabNode, unit: string): Promise<number> {
+  return (await countStartsOfAll(node, [unit]))[0] ?? 0;
 }
 
-export async function startsOfAll(node: LabNode, units: readonly string[]): Promise<number[]> {
-  const logged = await entries(node, '_PID=1', ...units.map(unit => `UNIT=${unit}`));
+export async function countStartsOfAll(node: LabNode, units: readonly string[]): Promise<number[]> {
+  const logged = await readJournalEntries(node, '_PID=1', ...units.map(unit => `UNIT=${unit}`));
   return units.map(unit => {
     const own = logged.filter(entry => entry.unit === unit && entry.invocation !== '');
     return new Set(own.map(entry => entry.invocation)).size;

@@ -22,7 +22,7 @@ const quietly = <Value>(read: () => Value): Value | undefined => {
 };
 
 /** All processes in a box's cgroup and all namespaces they have that this process has not. */
-export async function tracesOf(box: Box): Promise<Traces> {
+export async function collectTraces(box: Box): Promise<Traces> {
   const cgroup = await box.cgroup();
   const pids = processes().filter(pid => membership(pid).includes(`/${cgroup}`));
   const ours = new Set(namespacesOf(process.pid));

@@ -1,7 +1,7 @@
 /** For each test that fails: what the newest run by hand told, and what the journals of its nodes have. */
 import { afterEach } from 'vitest';
 import { Lab } from '../../../harnesses/lab/lab.ts';
-import { HandRun } from '../../lab/support/hand-run.ts';
+import { ManualRun } from '../../lab/support/hand-run.ts';
 import { story } from '../../lab/support/story.ts';
 
 afterEach(async ({ task }) => {
@@ -9,6 +9,6 @@ afterEach(async ({ task }) => {
   for (const node of [...Lab.open].flatMap(({ nodes }) => nodes)) {
     // One that was never powered on has no journal.
     const journal = await story(node).catch(() => '');
-    console.error(`${task.name}\n${HandRun.told(node)}\n${journal}`);
+    console.error(`${task.name}\n${ManualRun.told(node)}\n${journal}`);
   }
 });

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll } from 'vitest';
 import { Lab } from '../../../harnesses/lab/lab.ts';
 import type { BootOptions, LabNode } from '../../../harnesses/lab/lab-node.ts';
-import { HandRun } from '../../lab/support/hand-run.ts';
+import { ManualRun } from '../../lab/support/hand-run.ts';
 import { deploy, type Deployment } from '../../lab/support/site.ts';
 
 export interface NodeOptions extends Partial<Deployment>, BootOptions {
@@ -25,6 +25,6 @@ export function useNode(take: (node: LabNode) => void, options: NodeOptions = {}
     await node.boot(cmdline ? { cmdline } : {});
     if (!atBoot) await node.waitForBoot();
   });
-  afterEach(() => HandRun.endAll(node));
+  afterEach(() => ManualRun.endAll(node));
   afterAll(() => lab.down());
 }

@@ -1,10 +1,10 @@
 /** A gated node in a phase of its wait, with applications that fail if they run without the cluster. */
 import { expect } from 'vitest';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../../harnesses/lab/poll.ts';
-import { untilMusterHasGoneOn, type Phase } from '../../lab/support/boot-phases.ts';
+import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
+import { untilTwoMoreHeartbeats, type Phase } from '../../lab/support/boot-phases.ts';
 import { addUnit } from '../../lab/support/site.ts';
-import { startsOfAll } from '../../lab/support/story.ts';
+import { countStartsOfAll } from '../../lab/support/story.ts';
 import {
   daemons,
   dependants,
@@ -43,8 +43,8 @@ export async function signalMain(node: LabNode, unit: string, signal: 'KILL' | '
   await node.execChecked(['kill', '-s', signal, String(mainPid)]);
 }
 
-export async function untilNextAttempt(node: LabNode): Promise<void> {
-  await poll('the next invocation runs', patience, async () => {
+export async function untilNextInvocation(node: LabNode): Promise<void> {
+  await poll('the next invocation runs', minTimeoutMs, async () => {
     const { restarts, subState } = await node.unit('muster.service');
     return restarts > 0 && subState === 'start';
   });
@@ -60,12 +60,12 @@ export async function expectWhole(node: LabNode): Promise<void> {
 export async function expectOrderKept(node: LabNode): Promise<void> {
   await expectWhole(node);
   await expectAllUpInOrder(node);
-  expect(await startsOfAll(node, applications), 'starts of the applications').toEqual([1, 1]);
+  expect(await countStartsOfAll(node, applications), 'starts of the applications').toEqual([1, 1]);
 }
 
 /** muster starts nothing without its prerequisite, and ends well with it. */
 export async function expectWaitGoesOn(node: LabNode): Promise<void> {
-  await untilMusterHasGoneOn(node);
+  await untilTwoMoreHeartbeats(node);
   expect(await everStarted(node, ...daemons)).toEqual([]);
   await provideData(node);
   await node.waitForUnit('muster.service');
@@ -75,7 +75,7 @@ export async function expectWaitGoesOn(node: LabNode): Promise<void> {
 export async function expectLeftDown(node: LabNode): Promise<void> {
   await poll(
     'muster, its watcher and all jobs have ended',
-    patience,
+    minTimeoutMs,
     async () => {
       const own = await node.units('muster.service', 'muster-fallback.service');
       const haveEnded = own.every(({ activeState, mainPid }) => mainPid === 0 && !activeState.endsWith('ing'));

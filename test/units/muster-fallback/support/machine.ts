@@ -2,10 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fallbackScript } from '../../../../scripts/fallback-script.ts';
+import { assembleFallbackScript } from '../../../../scripts/fallback-script.ts';
 import { temporaryFolder } from '../../../host/support/temporary-folder.ts';
 
-const script = fallbackScript();
+const script = assembleFallbackScript();
 const standIns = join(import.meta.dirname, 'stand-ins.sh');
 /** The script finds only these programs, so it cannot reach the real systemctl. */
 const programs = ['cat', 'cp', 'date', 'find', 'grep', 'ln', 'mkdir', 'mv', 'rm', 'sed', 'sh', 'tr'];

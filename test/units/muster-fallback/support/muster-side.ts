@@ -1,14 +1,14 @@
 /** Lets the real TypeScript of muster read and write the tree in which the script runs. */
 import { fallbackUnit } from '../../../../src/gate/units.ts';
 import { hostFiles } from '../../../../src/host/files.ts';
-import type { Files } from '../../../../src/ports.ts';
-import { dropInsWithoutSystemd } from '../../../../src/setup/drop-ins.ts';
+import type { FileSystemPort } from '../../../../src/ports.ts';
+import { generateDropInsOffline } from '../../../../src/setup/drop-ins.ts';
 import { fakeSystemd, type FakeSystemd } from '../../../checks/support/fake-systemd.ts';
 import { config, files } from '../../../checks/support/node.ts';
 import type { Machine } from './machine.ts';
 import { sysinitId } from './scenes.ts';
 
-export function filesOf(node: Machine): Files {
+export function filesOf(node: Machine): FileSystemPort {
   return {
     ...files({}),
     read: path => hostFiles.read(node.root + path),
@@ -19,13 +19,13 @@ export function filesOf(node: Machine): Files {
   };
 }
 
-export function portsOf(node: Machine): { readonly files: Files; readonly systemd: FakeSystemd } {
+export function portsOf(node: Machine): { readonly files: FileSystemPort; readonly systemd: FakeSystemd } {
   return { files: filesOf(node), systemd: fakeSystemd({ 'sysinit.target': { invocationId: sysinitId } }) };
 }
 
 /** Gives the script the environment of the drop-in that muster writes for this prerequisites file. */
 export function configure(node: Machine, file: string, unit: string = fallbackUnit): void {
-  const dropIn = dropInsWithoutSystemd(config(file), []).find(dropIn => dropIn.unit === unit);
+  const dropIn = generateDropInsOffline(config(file), []).find(dropIn => dropIn.unit === unit);
   for (const line of dropIn?.lines ?? []) {
     // systemd ends an assignment at a blank, unless it stands in quotes.
     const [, name, value = ''] = /^Environment="(\w+)=(.*)"$/.exec(line) ?? /^Environment=(\w+)=(\S*)/.exec(line) ?? [];

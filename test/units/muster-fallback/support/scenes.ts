@@ -1,6 +1,6 @@
 /** The situations in which the fallback finds a node, and the things that muster does there. */
-import { lifePath, signLine, type Sign } from '../../../../src/gate/heartbeat-file.ts';
-import { bootTarget, bootUnit, gateUnit, waitingTarget } from '../../../../src/gate/units.ts';
+import { formatHeartbeatLine, heartbeatPath, type HeartbeatStatus } from '../../../../src/gate/heartbeat-file.ts';
+import { gateUnit, musterBootTarget, musterServiceUnit, musterWaitingTarget } from '../../../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../../../src/cluster/units.ts';
 import { Machine, type Properties, type Run } from './machine.ts';
 
@@ -23,7 +23,7 @@ export const ended: Properties = {
   InactiveEnterTimestampMonotonic: 5,
   StateChangeTimestampMonotonic: 5,
 };
-export const opening = `stop --no-block --job-mode=ignore-dependencies ${bootTarget} ${gateUnit}`;
+export const opening = `stop --no-block --job-mode=ignore-dependencies ${musterBootTarget} ${gateUnit}`;
 
 export const stopAlone = (...units: string[]): string =>
   `stop --no-block --job-mode=ignore-dependencies -- ${units.join(' ')}`;
@@ -37,9 +37,9 @@ export function idleNode(): Machine {
   const node = new Machine();
   node.write('/proc/sys/kernel/random/boot_id', `${bootId}\n`);
   node.set('sysinit.target', { ...active, InvocationID: sysinitId });
-  node.set(waitingTarget, active);
+  node.set(musterWaitingTarget, active);
   node.set(wantedTarget, active);
-  node.set(bootUnit, { ActiveState: 'failed' });
+  node.set(musterServiceUnit, { ActiveState: 'failed' });
   return node;
 }
 
@@ -56,9 +56,9 @@ export function waitingNode(...lines: string[]): Machine {
   const node = idleNode();
   const Before = `${corosync} ${pacemaker} multi-user.target`;
   node.set(gateUnit, { ActiveState: 'activating', Job: `${gateJob}`, JobState: 'running', Before });
-  node.set(bootTarget, active);
+  node.set(musterBootTarget, active);
   node.set('multi-user.target', queued);
-  node.set(corosync, { ...queued, RequiredBy: pacemaker, ConsistsOf: waitingTarget });
+  node.set(corosync, { ...queued, RequiredBy: pacemaker, ConsistsOf: musterWaitingTarget });
   node.set(pacemaker, queued);
   for (const line of lines) node.set(line.replace(/ .*/, ''), queued);
   if (lines.length > 0)
@@ -76,21 +76,25 @@ export function clusterRuns(node: Machine): void {
 export function musterRuns(node: Machine, attempt = 1): void {
   if (attempt > 1) node.remove(`/proc/${99 + attempt}`);
   node.write(`/proc/${100 + attempt}/stat`, '');
-  node.set(bootUnit, { ActiveState: 'activating', MainPID: 100 + attempt, InvocationID: `attempt-${attempt}` });
+  node.set(musterServiceUnit, {
+    ActiveState: 'activating',
+    MainPID: 100 + attempt,
+    InvocationID: `attempt-${attempt}`,
+  });
 }
 
 /** Ends the process of the first attempt, and leaves muster.service in this state. */
 export function musterExits(node: Machine, ActiveState: string): void {
   node.remove('/proc/101');
-  node.set(bootUnit, { ActiveState, MainPID: 0, InvocationID: 'attempt-1' });
+  node.set(musterServiceUnit, { ActiveState, MainPID: 0, InvocationID: 'attempt-1' });
 }
 
-export function writeHeartbeat(node: Machine, sign: Sign, number = 1, attempt = 1): void {
-  node.write(lifePath, signLine(sign, number, `attempt-${attempt}`));
+export function writeHeartbeat(node: Machine, sign: HeartbeatStatus, number = 1, attempt = 1): void {
+  node.write(heartbeatPath, formatHeartbeatLine(sign, number, `attempt-${attempt}`));
 }
 
 /** Lets muster run, and give its signs up to this second. */
-export function musterLives(node: Machine, until: number, sign: Sign = 'alive'): void {
+export function musterLives(node: Machine, until: number, sign: HeartbeatStatus = 'alive'): void {
   musterRuns(node);
   for (let second = 3; second <= until; second += 5) node.at(second, () => writeHeartbeat(node, sign, second));
 }

@@ -1,9 +1,9 @@
 /** What crm_mon and cibadmin say of a cluster of two nodes, from a few words. */
-import { readCrmMon, type CrmView } from '../../../../../src/cluster/crm-mon.ts';
-import { readLiveCib } from '../../../../../src/cluster/live-cib.ts';
-import { obstaclesOf } from '../../../../../src/checks/cluster/resources/examine.ts';
-import { sceneOf } from '../../../../../src/checks/cluster/resources/scene.ts';
-import type { Obstacle } from '../../../../../src/messages/findings.ts';
+import { parseCrmMonOutput, type CrmMonStatus } from '../../../../../src/cluster/crm-mon.ts';
+import { parseLiveCib } from '../../../../../src/cluster/live-cib.ts';
+import { findResourceObstacles } from '../../../../../src/checks/cluster/resources/examine.ts';
+import { buildClusterSnapshot } from '../../../../../src/checks/cluster/resources/scene.ts';
+import type { ClusterObstacle } from '../../../../../src/messages/findings.ts';
 import { configuration, type Configuration } from '../../../../support/cib-configuration.ts';
 
 export interface Cluster extends Configuration {
@@ -55,19 +55,19 @@ export function cibOf(cluster: Cluster): string {
   return `<cib>${configuration(cluster)}<status>${cluster.status ?? ''}</status></cib>`;
 }
 
-export function viewOf(cluster: Cluster): CrmView {
+export function viewOf(cluster: Cluster): CrmMonStatus {
   const ended = { exitCode: 0, signal: undefined, timedOut: false, spawnError: undefined, stderr: '' };
-  const view = readCrmMon({ ...ended, stdout: crmMonOf(cluster) });
+  const view = parseCrmMonOutput({ ...ended, stdout: crmMonOf(cluster) });
   if ('reason' in view) throw new Error(view.reason);
   return view;
 }
 
-export function obstaclesIn(cluster: Cluster): Obstacle[] {
-  const snapshot = sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!);
-  return obstaclesOf(snapshot, { isIdle: !cluster.isBusy, now, node: 'n1', missingUnits: new Map() });
+export function obstaclesIn(cluster: Cluster): ClusterObstacle[] {
+  const snapshot = buildClusterSnapshot(viewOf(cluster), parseLiveCib(cibOf(cluster))!);
+  return findResourceObstacles(snapshot, { isIdle: !cluster.isBusy, now, node: 'n1', missingUnits: new Map() });
 }
 
 /** `code resources: message`, one for each obstacle. */
-export function told(cluster: Cluster): string[] {
+export function describeObstaclesIn(cluster: Cluster): string[] {
   return obstaclesIn(cluster).map(({ code, resources = [], message }) => `${code} ${resources.join()}: ${message}`);
 }

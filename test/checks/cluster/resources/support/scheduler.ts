@@ -1,4 +1,4 @@
-import { simulationCommand } from '../../../../../src/cluster/scheduler.ts';
+import { buildCrmSimulateCommand } from '../../../../../src/cluster/scheduler.ts';
 import type { VirtualCommands } from '../../../../harnesses/simulation/commands.ts';
 import { cibOf, crmMonOf, type Cluster } from './cluster.ts';
 
@@ -7,7 +7,9 @@ export function predict(commands: VirtualCommands, before: Cluster, after: Parti
   commands.answer(['cibadmin', '--query'], { stdout: cibOf(before) });
   commands.answer(['crm_node', '--name'], { stdout: 'n1\n' });
   for (const transitions of [1, 3]) {
-    commands.answer(simulationCommand({ transitions }), { stdout: crmMonOf(before) });
-    commands.answer(simulationCommand({ transitions, leaving: 'n1' }), { stdout: crmMonOf({ ...before, ...after }) });
+    commands.answer(buildCrmSimulateCommand({ transitions }), { stdout: crmMonOf(before) });
+    commands.answer(buildCrmSimulateCommand({ transitions, leaving: 'n1' }), {
+      stdout: crmMonOf({ ...before, ...after }),
+    });
   }
 }

@@ -1,9 +1,9 @@
 /** Changes a node of a running cluster, lets muster predict its next boot, and reboots it. */
 import { expect, test } from 'vitest';
-import type { NextBoot } from '../../../../../src/outlook/next-boot.ts';
+import type { NextBootVerdict } from '../../../../../src/outlook/next-boot.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../../../harnesses/lab/poll.ts';
-import { awaitIdle, sh, statusOf } from '../../../lab/support/resource-site.ts';
+import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
+import { awaitIdle, readStatus, sh } from '../../../lab/support/resource-site.ts';
 import { reboot, runningSite, type Manager } from './site.ts';
 
 export interface Change {
@@ -16,9 +16,9 @@ export interface Change {
 }
 
 interface Played {
-  readonly ofPlan: NextBoot;
-  readonly ofStatus: NextBoot | null;
-  readonly findings: NextBoot['reasons'];
+  readonly ofPlan: NextBootVerdict;
+  readonly ofStatus: NextBootVerdict | null;
+  readonly findings: NextBootVerdict['reasons'];
   readonly cameBack: boolean;
 }
 
@@ -26,15 +26,18 @@ async function play({ manager, script, onPeer = '' }: Change): Promise<Played> {
   await using lab = await runningSite(manager);
   const [n1, n2] = [lab.node('n1'), lab.node('n2')];
   // Monitoring has run before, so it has to notice the change by itself.
-  await statusOf(n1);
+  await readStatus(n1);
   await sh(n1, script);
   await sh(n2, onPeer);
-  const ofStatus = (await statusOf(n1)).nextBoot;
+  const ofStatus = (await readStatus(n1)).nextBoot;
   const { stdout } = await n1.muster(['plan', '--format', 'json']);
-  const { nextBoot: ofPlan, findings } = JSON.parse(stdout) as { nextBoot: NextBoot; findings: NextBoot['reasons'] };
+  const { nextBoot: ofPlan, findings } = JSON.parse(stdout) as {
+    nextBoot: NextBootVerdict;
+    findings: NextBootVerdict['reasons'];
+  };
 
   await reboot(n1);
-  await poll('the boot is decided', patience, () => isDecided(n1), 1000);
+  await poll('the boot is decided', minTimeoutMs, () => isDecided(n1), 1000);
   return { ofPlan, ofStatus, findings, cameBack: await takesOver(n1, n2) };
 }
 

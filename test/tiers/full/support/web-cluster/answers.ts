@@ -20,7 +20,7 @@ export async function ask(node: LabNode, ...args: readonly string[]): Promise<An
 }
 
 /** The check comes first, because monitoring has nobody who runs `muster plan` before it. */
-export async function forecastOf(node: LabNode): Promise<Forecast> {
+export async function readForecast(node: LabNode): Promise<Forecast> {
   const check = await ask(node, 'status', '--check');
   const { stdout, stderr } = await node.muster(['plan', '--format', 'json']);
   if (stdout === '') throw new Error(`muster plan printed nothing: ${stderr}`);

@@ -1,8 +1,8 @@
 /** The running web cluster, in which n1 is the active node and n2 the passive one. */
 import { Lab } from '../../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../../../harnesses/lab/poll.ts';
-import { outputOf } from '../../../../harnesses/lab/run.ts';
+import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
+import { requireOutput } from '../../../../harnesses/lab/run.ts';
 import { sh } from '../../../lab/support/resource-site.ts';
 import { powerOn, serviceAddress, setUp } from './setup.ts';
 
@@ -26,7 +26,7 @@ export async function webCluster(): Promise<Lab> {
 }
 
 async function installMuster(node: LabNode): Promise<void> {
-  for (const verb of ['init', 'install']) outputOf([verb], await node.muster([verb]));
+  for (const verb of ['init', 'install']) requireOutput([verb], await node.muster([verb]));
 }
 
 export async function reboot(node: LabNode): Promise<void> {
@@ -52,7 +52,7 @@ export async function isSettled(node: LabNode, ...patterns: readonly RegExp[]): 
 
 export async function awaitSettled(node: LabNode, ...patterns: readonly RegExp[]): Promise<void> {
   const check = (): Promise<boolean> => isSettled(node, ...patterns);
-  await poll(`an idle cluster with ${patterns.join(' ')}`, patience, check, 500).catch(async (error: unknown) => {
+  await poll(`an idle cluster with ${patterns.join(' ')}`, minTimeoutMs, check, 500).catch(async (error: unknown) => {
     throw new Error(`${String(error)}\n${await clusterStatus(node)}\n${(await node.journal()).slice(-4_000)}`, {
       cause: error,
     });

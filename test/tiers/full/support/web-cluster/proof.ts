@@ -1,6 +1,6 @@
 /** Finds out by a real reboot and a takeover whether the changes on n2 do harm. */
 import type { Lab } from '../../../../harnesses/lab/lab.ts';
-import { patience, poll } from '../../../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
 import { endFencing, forgetFencing, timesAsked } from '../../../lab/support/fence-agent.ts';
 import { sh } from '../../../lab/support/resource-site.ts';
 import { runScript, type Change } from './changes.ts';
@@ -27,7 +27,7 @@ export async function rebootAndTakeOver(lab: Lab, { staysOut = 'false', skip }: 
   const joined = await awaitJoin(lab, staysOut);
   if (joined !== true) return { result: 'does not join', evidence: joined };
 
-  await poll('the probes have ended', patience, async () => (await isFencing(lab)) || isSettled(n1), 500);
+  await poll('the probes have ended', minTimeoutMs, async () => (await isFencing(lab)) || isSettled(n1), 500);
   if (await isFencing(lab)) return { result: 'is fenced', evidence: await clusterStatus(n1) };
   if ((await webServerRun()) !== runBefore) {
     const evidence = await sh(n1, "journalctl -b -u pacemaker | grep -E 'error|Actions' | tail -n 6");
@@ -47,7 +47,7 @@ function awaitJoin(lab: Lab, staysOut: string): Promise<true | string> {
     if ((await hasJoined(lab)) || (await isFencing(lab))) return true;
     return exitCode === 0 && `${stdout}\n${await n2.journal('muster')}`;
   };
-  return poll('n2 joins or shows why not', patience, check, 700).catch(async (error: unknown) => {
+  return poll('n2 joins or shows why not', minTimeoutMs, check, 700).catch(async (error: unknown) => {
     throw new Error(`${String(error)}\n${await n2.journal('muster')}`, { cause: error });
   });
 }

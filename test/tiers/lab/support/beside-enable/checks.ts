@@ -2,7 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { expect } from 'vitest';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
-import { monotonic, startsOf } from '../story.ts';
+import { countStarts, monotonic } from '../story.ts';
 import type { Check } from './life.ts';
 
 /** Seconds that a busy machine may add to a limit, mostly for the start of Node.js. Nothing may come earlier for it. */
@@ -63,12 +63,12 @@ export function onBoth(check: (node: LabNode, which: string) => Promise<void>): 
 
 /** On both nodes systemd has started the unit once in this boot, so no run came too early and was repeated. */
 export function startsOnce(unit: string): Check {
-  return onBoth(async (node, which) => expect(await startsOf(node, unit), `starts of ${unit} ${which}`).toBe(1));
+  return onBoth(async (node, which) => expect(await countStarts(node, unit), `starts of ${unit} ${which}`).toBe(1));
 }
 
 /** On muster's node systemd has not started the unit in this boot. The other node had done so before the event. */
 export function neverStarts(unit: string): Check {
-  return async muster => expect(await startsOf(muster, unit), `starts of ${unit}`).toBe(0);
+  return async muster => expect(await countStarts(muster, unit), `starts of ${unit}`).toBe(0);
 }
 
 async function outOfOrder(node: LabNode, names: readonly string[]): Promise<string[]> {

@@ -5,18 +5,18 @@ import { contractSuites, defaultSuite, isFull, type Suite } from '../../../../ha
 import { Lab } from '../../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
 import { poll } from '../../../../harnesses/lab/poll.ts';
-import { inTurn } from '../../../../harnesses/lab/turns.ts';
+import { pickSuitesForTurn } from '../../../../harnesses/lab/turns.ts';
 import { cluster, killPcsdSoon } from '../site.ts';
 import { story } from '../story.ts';
-import { defaultConfig, sanReturns, take, type Event, type Life, type Way } from './life.ts';
+import { defaultConfig, runStep, sanReturns, type Event, type Life, type Way } from './life.ts';
 import { expectLoudFallback, expectNoFallback } from './loudness.ts';
-import { clusterOf, faultsOf, stateOf, type NodeState } from './node-state.ts';
+import { classifyCluster, findRegressions, readNodeState, type NodeState } from './node-state.ts';
 
 /** For what hangs. A node that has come to rest is judged at once. */
 const timeoutMs = 120_000;
 
 function suitesFor({ suites = [defaultSuite] }: Life): readonly Suite[] {
-  return inTurn(suites.filter(suite => contractSuites.includes(suite)));
+  return pickSuitesForTurn(suites.filter(suite => contractSuites.includes(suite)));
 }
 
 export function compareBesideEnable(lives: readonly Life[]): void {
@@ -57,7 +57,7 @@ export function compareBesideEnable(lives: readonly Life[]): void {
       skip(ownFault !== undefined, ownFault);
       const [beside, end] = await both(happenAsExpected(plain, life, event), happen(muster, life, event, 'muster'));
       if (!beside || !end) return skip(ownFault);
-      const faults = faultsOf(end, beside, event);
+      const faults = findRegressions(end, beside, event);
       if (faults.length > 0) throw new Error(`muster's node: ${faults.join(', ')}\n${await describeNode(muster, end)}`);
       await withStory(muster, async () => {
         for (const check of event.checks ?? []) await check(muster, plain);
@@ -69,7 +69,7 @@ export function compareBesideEnable(lives: readonly Life[]): void {
 
 async function happenAsExpected(plain: LabNode, life: Life, event: Event): Promise<NodeState> {
   const state = await happen(plain, life, event, 'enable');
-  if (clusterOf(state) === (event.plain ?? event.wanted)) return state;
+  if (classifyCluster(state) === (event.plain ?? event.wanted)) return state;
   throw new Error(`with systemctl enable: ${await describeNode(plain, state)}`);
 }
 
@@ -111,7 +111,7 @@ async function setUp(node: LabNode, life: Life, way: Way): Promise<void> {
 /** Resolves with what has become of the node once nothing is on its way any more. */
 async function happen(node: LabNode, life: Life, event: Event, way: Way): Promise<NodeState> {
   await withStory(node, async () => {
-    for (const step of event.steps) await take(step, node, way);
+    for (const step of event.steps) await runStep(step, node, way);
   });
   return await rest(node, life, event);
 }
@@ -121,7 +121,7 @@ async function rest(node: LabNode, life: Life, event: Event): Promise<NodeState>
   // The units are read one after the other, so a whole start may fit into one look.
   const isAtRest = async () => {
     const before = state;
-    state = await stateOf(node, life, event);
+    state = await readNodeState(node, life, event);
     return state.pending.length === 0 && isDeepStrictEqual(state, before) && state;
   };
   return await poll('it is at rest', timeoutMs, isAtRest, 200).catch(async (error: unknown) => {

@@ -1,8 +1,8 @@
 /** The main events of a node, with the tools of its own system. */
 import { expect } from 'vitest';
-import { patience, poll } from '../../../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
 import type { Family } from '../families.ts';
-import { findingsOf } from '../site.ts';
+import { readFindings } from '../site.ts';
 import { startInOrder } from './checks.ts';
 import {
   boot,
@@ -34,10 +34,10 @@ const followAdviceToStop: Step = async (node, way) => {
 
 const advisesCrmsh: Step = withMuster(async node => {
   // Early in the boot muster.service is inactive too, because its job has not run yet.
-  await node.waitForBoot(patience);
+  await node.waitForBoot(minTimeoutMs);
   await poll(
     'muster has ended',
-    patience,
+    minTimeoutMs,
     async () => (await node.unit('muster.service')).activeState !== 'activating',
   );
   expect((await node.muster(['status'])).stdout).toContain('crm cluster enable');
@@ -45,12 +45,12 @@ const advisesCrmsh: Step = withMuster(async node => {
 
   // muster 0.3.0 has left this link.
   await node.systemctl('enable', 'corosync');
-  const { remedy = '' } = (await findingsOf(node)).find(({ code }) => code === 'corosync-enabled') ?? {};
+  const { remedy = '' } = (await readFindings(node)).find(({ code }) => code === 'corosync-enabled') ?? {};
   await node.execChecked(['sh', '-c', remedy.replace(/.*: /, '')]);
   expect(await node.unit('corosync.service')).toMatchObject({ unitFileState: 'disabled' });
 });
 
-export function mainEventsOf(family: Family): Life {
+export function listMainEvents(family: Family): Life {
   const { tool, program } = family;
   const isCrmsh = tool === 'crm';
   const withoutSite = `systemctl disable ${Object.keys(site).join(' ')}`;

@@ -1,6 +1,6 @@
 /** While the boot waits, systemd keeps every order around the cluster, no matter who requests a unit. */
 import { expect } from 'vitest';
-import { patience, poll } from '../../../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
 import { bootWaits, expectBootWaits, hasJob } from '../boot-phases.ts';
 import { dropIn } from '../site.ts';
 import { onBoth, startInOrder, startsOnce, waitsFor } from './checks.ts';
@@ -61,12 +61,12 @@ const requestUnits: readonly Step[] = [
   'systemctl start rolling-reboot agent timed.timer; nc -zU /run/guests.socket',
   async node => {
     for (const unit of ['guests.service', 'timed.service'])
-      await poll(`${unit} is queued`, patience, () => hasJob(node, unit));
+      await poll(`${unit} is queued`, minTimeoutMs, () => hasJob(node, unit));
   },
 ];
 
 const rollingRebootSawCluster: Check = onBoth(async (node, which) => {
-  await poll('the wait has returned', patience, async () => (await node.unit('rolling-reboot')).mainPid === 0);
+  await poll('the wait has returned', minTimeoutMs, async () => (await node.unit('rolling-reboot')).mainPid === 0);
   expect(await node.read('/run/rolling-reboot-saw'), which).toBe('active\n');
 });
 

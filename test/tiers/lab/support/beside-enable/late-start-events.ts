@@ -1,6 +1,6 @@
 /** The boot ends without the cluster. When the cluster starts later, the work of the boot is done, and none of it twice. */
 import { expect } from 'vitest';
-import { bootHasEnded, bootWaits, untilMusterHasGoneOn } from '../boot-phases.ts';
+import { bootHasEnded, bootWaits, untilTwoMoreHeartbeats } from '../boot-phases.ts';
 import { readReport } from '../site.ts';
 import { neverStarts, onBoth, startInOrder, startsOnce } from './checks.ts';
 import { boot, nothingHasStarted, sanReturns, waitFor, withMuster, type Life } from './life.ts';
@@ -52,7 +52,7 @@ export const lateStartLives: readonly Life[] = [
           `sed -i 's/version: 2/version: 9/' ${conf}`,
           boot,
           waitFor('alarm.service'),
-          withMuster(untilMusterHasGoneOn),
+          withMuster(untilTwoMoreHeartbeats),
         ],
         wanted: 'down',
         keepsWaiting: true,

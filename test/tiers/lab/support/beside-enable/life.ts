@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { Suite } from '../../../../harnesses/lab/debian-tree.ts';
 import type { LabOptions } from '../../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
-import { patience, poll } from '../../../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
 import type { Family } from '../families.ts';
 import { cluster, clusterWasNeverStarted } from '../site.ts';
 
@@ -73,17 +73,17 @@ export async function boot(node: LabNode): Promise<void> {
 /** A step that the node with `systemctl enable` leaves out, because it has no muster. */
 export function withMuster(step: Step): Step {
   return async (node, way) => {
-    if (way === 'muster') await take(step, node, way);
+    if (way === 'muster') await runStep(step, node, way);
   };
 }
 
-export async function take(step: Step, node: LabNode, way: Way): Promise<void> {
-  if (typeof step === 'string') await node.execChecked(['sh', '-ec', step], { timeout: patience });
+export async function runStep(step: Step, node: LabNode, way: Way): Promise<void> {
+  if (typeof step === 'string') await node.execChecked(['sh', '-ec', step], { timeout: minTimeoutMs });
   else await step(node, way);
 }
 
 export const waitFor =
-  (unit: string, timeout = patience): Step =>
+  (unit: string, timeout = minTimeoutMs): Step =>
   async node =>
     await node.waitForUnit(unit, 'active', timeout);
 

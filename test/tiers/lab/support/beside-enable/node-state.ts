@@ -22,7 +22,7 @@ const members = ['corosync.service', 'pacemaker.service', 'corosync-qdevice.serv
 const daemons = [...members, 'pcsd.service'];
 const ofMuster = ['muster.service', 'muster-fallback.service'];
 
-export async function stateOf(node: LabNode, { site = {} }: Life, { keepsWaiting }: Event): Promise<NodeState> {
+export async function readNodeState(node: LabNode, { site = {} }: Life, { keepsWaiting }: Event): Promise<NodeState> {
   // A job can end or begin while the units are read. So a node is at rest only with no job before and after.
   const jobs = await jobsOf(node);
   const units = await node.units(...daemons, ...Object.keys(site), ...(keepsWaiting ? [] : ofMuster));
@@ -44,20 +44,20 @@ async function jobsOf(node: LabNode): Promise<string[]> {
 }
 
 /** `alone`: a corosync that votes without a pacemaker. */
-export function clusterOf({ active, hasPacemaker }: NodeState): 'up' | 'down' | 'alone' {
+export function classifyCluster({ active, hasPacemaker }: NodeState): 'up' | 'down' | 'alone' {
   if (active.includes('pacemaker.service') || active.includes('pacemaker_remote.service')) return 'up';
   if (!active.includes('corosync.service')) return 'down';
   return hasPacemaker ? 'alone' : 'up';
 }
 
 /** What is worse about `state` than about `other`. */
-export function faultsOf(state: NodeState, other: NodeState, { wanted, corosyncMayRun }: Wish): string[] {
+export function findRegressions(state: NodeState, other: NodeState, { wanted, corosyncMayRun }: Wish): string[] {
   const lacks = other.active.filter(unit => !state.active.includes(unit));
   const surplus = state.active.filter(unit => !other.active.includes(unit));
   const differing = Object.keys(other.site).filter(unit => state.site[unit] !== other.site[unit]);
   return [
     ...differing.map(unit => `${unit} is ${state.site[unit]} and not ${other.site[unit]}`),
-    ...(clusterOf(state) === 'alone' && !corosyncMayRun ? ['corosync is alone'] : []),
+    ...(classifyCluster(state) === 'alone' && !corosyncMayRun ? ['corosync is alone'] : []),
     ...lacks.filter(unit => wanted === 'up' || !members.includes(unit)).map(unit => `${unit} is not active`),
     ...(wanted === 'down' ? surplus.filter(unit => members.includes(unit)).map(unit => `${unit} is active`) : []),
   ];

@@ -1,6 +1,6 @@
 /** A stop that systemd passes on to a unit neither costs it its start, nor hides a stop by a person. */
 import { expect } from 'vitest';
-import { patience, poll } from '../../../../harnesses/lab/poll.ts';
+import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
 import { bootHasEnded, bootWaits, untilWaitIsRecorded } from '../boot-phases.ts';
 import { neverStarts } from './checks.ts';
 import { debian11To13, debian12And13, sanReturns, withMuster, type Event, type Life, type Step } from './life.ts';
@@ -270,7 +270,7 @@ const stopsBetweenAttempts: Life = {
 const softRebootIntoWait: Step = async (node, way) => {
   await node.execChecked(['sh', '-c', 'rm -f /srv/san /run/muster/boot-waits.*; systemctl soft-reboot']);
   const count = async (): Promise<string> => (await node.exec(['systemctl', 'show', '-P', 'SoftRebootsCount'])).stdout;
-  await poll('it is up again', patience, async () => (await count()).trim() === '1', 100);
+  await poll('it is up again', minTimeoutMs, async () => (await count()).trim() === '1', 100);
   await (way === 'muster' ? untilWaitIsRecorded(node) : node.waitForBoot());
 };
 

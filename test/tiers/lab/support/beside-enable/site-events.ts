@@ -1,5 +1,5 @@
 /** The units that a site has around the cluster, and the end of the boot. */
-import { tells } from '../../../../harnesses/lab/dummies/dummies.ts';
+import { replayToolOutput } from '../../../../harnesses/lab/dummies/dummies.ts';
 import { activeBefore, laterByAtMost, startInOrder } from './checks.ts';
 import {
   boot,
@@ -124,11 +124,11 @@ export const siteLives: readonly Life[] = [
       {
         title: 'starts while muster still verifies',
         steps: [
-          async node => await tells(node, 'crm_mon', 'starting-without-dc'),
+          async node => await replayToolOutput(node, 'crm_mon', 'starting-without-dc'),
           'systemctl enable ring',
           boot,
           waitFor('cloud-final.service'),
-          async node => await tells(node, 'crm_mon', 'single-online'),
+          async node => await replayToolOutput(node, 'crm_mon', 'single-online'),
         ],
         wanted: 'up',
         checks: [startInOrder('pacemaker', 'multi-user.target'), activeBefore('cloud-final', 'muster')],

@@ -10,7 +10,7 @@ import { poll } from '../../../../harnesses/lab/poll.ts';
 import { runChecked } from '../../../../harnesses/lab/run.ts';
 import { currentPackageOnHost, dpkg, inChroot } from '../package-manager.ts';
 import { releasedPackage, releasedVersions, versionsWithoutGate, type ReleasedVersion } from '../released-packages.ts';
-import { awaitBootRun, cluster, clusterWasNeverStarted, findingsOf } from '../site.ts';
+import { awaitBootRun, cluster, clusterWasNeverStarted, readFindings } from '../site.ts';
 import { untilWaitIsRecorded } from '../boot-phases.ts';
 import { story } from '../story.ts';
 import { bringUncompressed } from '../uncompressed-deb.ts';
@@ -98,7 +98,7 @@ const hasMovedOver = onMuster(async node => {
   const leftovers =
     'find /etc/systemd -name "muster-starts*"; grep -rl muster-starts /etc/systemd /var/lib/muster/install.json';
   expect((await node.exec(['sh', '-c', leftovers])).stdout).toBe('');
-  expect(await findingsOf(node)).toEqual([]);
+  expect(await readFindings(node)).toEqual([]);
 });
 
 const staysBehindTheGate = onMuster(async node => {

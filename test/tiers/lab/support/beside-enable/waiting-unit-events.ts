@@ -1,5 +1,5 @@
 /** Which units start with a late cluster: a stop wins, no oneshot runs twice, and a unit that stays down is named. */
-import { standInOf } from '../../../../../src/gate/stand-ins.ts';
+import { stopMarkerName } from '../../../../../src/gate/stand-ins.ts';
 import { bootHasEnded, bootWaits, phases, type Phase } from '../boot-phases.ts';
 import { cluster } from '../site.ts';
 import { neverStarts, startInOrder, startsOnce } from './checks.ts';
@@ -30,7 +30,7 @@ import {
 function stopsIn(phase: Phase): Life {
   const waits = [
     ...bootInto(phase),
-    withMuster(until(`systemctl show -p Wants db | grep -qF ${standInOf('db.service')}`)),
+    withMuster(until(`systemctl show -p Wants db | grep -qF ${stopMarkerName('db.service')}`)),
   ];
   const event = (title: string, steps: readonly Step[], ...checks: Check[]): Event => {
     return { title, steps: [...waits, ...steps, sanReturns], wanted: 'up', checks: [...checks, warnsOfNoUnit] };
