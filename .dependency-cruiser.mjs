@@ -1,76 +1,64 @@
-/**
- * The architecture as rules: data flows config > kinds > engine > report, and each package has one importer.
- * Run by `npm run check`.
- */
-/** The layers that a start needs, from the bottom up. */
-const core = [
-  'lib',
-  'messages',
-  '(ports|systemd)',
-  'cluster',
-  'outlook',
-  'kinds',
-  'config',
-  'services',
-  'gate',
-  'engine',
-  'report',
+/** The architecture as rules, which `npm run check` enforces. docs/design.md has the picture. */
+
+/** The folders of src. Each may import only those after it. */
+const layers = ['cli', 'commands', 'advice', 'report', 'start', 'config', 'prerequisites', 'cluster', 'system', 'lib'];
+
+const inFolders = (...folders) => `^src/(${folders.join('|')})/`;
+const inFiles = (...files) => `^src/(${files.join('|')})\\.ts$`;
+
+const layerRules = layers.slice(1).map(layer => ({
+  name: `${layer}-imports-no-higher-layer`,
+  from: { path: inFolders(layer) },
+  to: { path: inFolders(...layers.slice(0, layers.indexOf(layer))) },
+}));
+
+const rules = [
+  { name: 'no-cycles', from: {}, to: { circular: true } },
+  { name: 'no-orphans', from: { orphan: true, path: '^src/', pathNot: '\\.d\\.ts$' }, to: {} },
+  ...layerRules,
+  {
+    name: 'prerequisites-start-and-report-import-no-advice',
+    comment: 'A start must not depend on advice. Where a run uses some, its command passes it in.',
+    from: { path: inFolders('prerequisites', 'start', 'report') },
+    to: { path: inFolders('advice') },
+  },
+  { name: 'no-import-by-a-file-outside-the-layers', from: { path: '^src/', pathNot: inFolders(...layers) }, to: {} },
+  { name: 'no-import-of-a-file-outside-the-layers', from: {}, to: { path: '^src/', pathNot: inFolders(...layers) } },
+  { name: 'src-imports-no-scripts-or-tests', from: { path: '^src/' }, to: { path: '^(scripts|test)/' } },
+  {
+    name: 'only-entry-points-import-the-host',
+    comment: 'All other code reaches the real machine through the ports.',
+    from: {
+      path: '^src/',
+      pathNot: [inFolders('system/host'), inFiles('cli/main', 'cli/executable', 'cli/run-process')],
+    },
+    to: { path: inFolders('system/host') },
+  },
+  {
+    name: 'one-importer-of-dbus',
+    from: { path: '^src/', pathNot: inFiles('system/systemd/dbus/connection') },
+    to: { path: 'node_modules/(dbus-next|@jellybrick)' },
+  },
+  {
+    name: 'one-importer-of-execa',
+    from: { path: '^src/', pathNot: inFiles('system/host/programs/run-program', 'cli/executable') },
+    to: { path: 'node_modules/execa/' },
+  },
+  {
+    name: 'one-importer-of-the-xml-parser',
+    from: { path: '^src/', pathNot: inFiles('cluster/pacemaker/crm-mon', 'cluster/pacemaker/cib-elements') },
+    to: { path: 'node_modules/fast-xml-parser/' },
+  },
+  {
+    name: 'log-update-on-a-terminal-only',
+    comment: 'It takes 30 ms to load: import() it where something is drawn.',
+    from: { path: '^src/' },
+    to: { path: 'node_modules/log-update/', dependencyTypesNot: ['dynamic-import'] },
+  },
 ];
-/** The core imports none of these. Where a run uses one, `cli` hands it in. */
-const beside = ['diagnose', 'checks', 'status', 'pictures', 'setup', 'rehearsal', 'control'];
-const entries = ['run-process', 'main', 'executable'];
-const layers = [...core, ...beside, 'cli', ...entries];
-const mayNotImport = (from, to, reason) => ({
-  name: `${from.join('-')}-imports-no-${to.join('-')}`,
-  comment: reason,
-  severity: 'error',
-  from: { path: `^src/(${from.join('|')})(/|\\.ts)` },
-  to: { path: `^src/(${to.join('|')})(/|\\.ts)` },
-});
-const above = layers
-  .slice(0, -1)
-  .map((layer, i) =>
-    mayNotImport([layer], layers.slice(i + 1), 'Data flows one way: a layer knows only the layers below it.'),
-  );
 
 export default {
-  forbidden: [
-    { name: 'no-cycles', severity: 'error', from: {}, to: { circular: true } },
-    ...above,
-    mayNotImport([...core, ...beside, 'cli'], ['host'], 'Real ports are put in by run-process.ts.'),
-    mayNotImport(
-      ['host'],
-      ['report', ...beside, 'cli', ...entries],
-      'Adapters serve the engine and know nothing of who asks.',
-    ),
-    {
-      name: 'one-importer-of-dbus',
-      severity: 'error',
-      from: { path: '^src', pathNot: '^src/systemd/dbus-connection\\.ts$' },
-      to: { path: 'node_modules/(dbus-next|@jellybrick)' },
-    },
-    {
-      name: 'one-importer-of-execa',
-      severity: 'error',
-      from: { path: '^src', pathNot: '^src/(host/commands|executable)\\.ts$' },
-      to: { path: 'node_modules/execa/' },
-    },
-    {
-      name: 'one-importer-of-the-xml-parser',
-      severity: 'error',
-      from: { path: '^src', pathNot: '^src/cluster/(crm-mon|cib-elements)\\.ts$' },
-      to: { path: 'node_modules/fast-xml-parser/' },
-    },
-    {
-      name: 'log-update-on-a-terminal-only',
-      severity: 'error',
-      comment: 'It takes 30 ms to load: import() it where something is drawn.',
-      from: { path: '^src' },
-      to: { path: 'node_modules/log-update/', dependencyTypesNot: ['dynamic-import'] },
-    },
-    { name: 'not-to-tests', severity: 'error', from: { path: '^src' }, to: { path: '^test' } },
-    { name: 'no-orphans', severity: 'error', from: { orphan: true, path: '^src', pathNot: '\\.d\\.ts$' }, to: {} },
-  ],
+  forbidden: rules.map(rule => ({ severity: 'error', ...rule })),
   options: {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,

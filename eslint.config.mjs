@@ -1,9 +1,8 @@
 // @ts-check
 import tseslint from 'typescript-eslint';
-import { quotedInCommands } from './scripts/quoted-in-commands.mjs';
+import { quotedInCommands } from './scripts/lint/quoted-in-commands.mjs';
 
-const portsOnly =
-  'Only host/, systemd/, run-process.ts and rehearsal/virtual/ touch the real world: take it from the ports.';
+const portsOnly = 'Only system/, run-process.ts and rehearse/virtual/ touch the real world: take it from the ports.';
 const discardsErrors = 'This would hide a bug. Rethrow what you do not expect, or pass it to logError.';
 
 export default tseslint.config(
@@ -12,7 +11,7 @@ export default tseslint.config(
   {
     languageOptions: {
       parserOptions: {
-        projectService: { allowDefaultProject: ['scripts/*.mjs', '*.mjs', '.dependency-cruiser.mjs'] },
+        projectService: { allowDefaultProject: ['scripts/*/*.mjs', '*.mjs', '.dependency-cruiser.mjs'] },
         tsconfigRootDir: import.meta.dirname,
       },
     },
@@ -29,12 +28,12 @@ export default tseslint.config(
   {
     files: ['src/**/*.ts'],
     ignores: [
-      'src/run-process.ts',
-      'src/host/**',
-      'src/systemd/**',
-      'src/rehearsal/virtual/**',
+      'src/cli/run-process.ts',
+      'src/system/host/**',
+      'src/system/systemd/**',
+      'src/commands/rehearse/virtual/**',
       'src/lib/iso-time.ts',
-      'src/setup/embedded.ts',
+      'src/commands/install/embedded/**',
     ],
     rules: {
       'no-restricted-globals': [

@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import { passedFiles } from './scripts/test-results.ts';
+import { passedFiles } from './scripts/testing/test-results.ts';
 import { isFull } from './test/harnesses/lab/debian-tree.ts';
 
 /** For what hangs, and not for what is slow on a machine with much else to do. */
@@ -14,15 +14,20 @@ const besideEachOther = {
 };
 
 /** lintian, the packers and pcs compute for long within a time limit, which they miss beside busy nodes. */
-const needTheMachine = ['test/tiers/full/packages.test.ts', 'test/tiers/full/same-conf.test.ts'];
+const needTheMachine = ['test/tiers/full/packages/contents.test.ts', 'test/tiers/full/advice/same-conf.test.ts'];
 
 /** `npm test` may take 10 minutes on two cores, and has no time for these files. */
 const notInQuickSet = [
-  'test/tiers/node/{bus,events,finding-sites,findings,flapping-link,init-sites,network-kinds}.test.ts',
-  'test/tiers/node/{orders,run-findings,signals,site-needs,stop-order,told-at-boot}.test.ts',
-  'test/tiers/lab/{beside-enable-site,cluster-view,crash-record,diagnosis,down,faults,late-journal}.test.ts',
-  'test/tiers/lab/{more-services,obstacles,pause,qdevice,recover,recover-fenced,resource-unit}.test.ts',
-  'test/tiers/lab/{same-at-boot,sandbox,share,stopped-resources}.test.ts',
+  'test/tiers/lab/advice/{diagnosis,late-journal,obstacles,stopped-resources,takeover}.test.ts',
+  'test/tiers/lab/beside-enable/site.test.ts',
+  'test/tiers/lab/boot/{faults,resource-unit,same-at-boot,sandbox}.test.ts',
+  'test/tiers/lab/daemons/{cluster-view,more-services,qdevice}.test.ts',
+  'test/tiers/lab/recovery/{crash-record,down,pause,recover-fenced,recover}.test.ts',
+  'test/tiers/node/advice/{finding-sites,findings,run-findings}.test.ts',
+  'test/tiers/node/boot/wait-messages.test.ts',
+  'test/tiers/node/install/{init-sites,stop-order}.test.ts',
+  'test/tiers/node/prerequisites/{events,flapping-link,network-kinds,site-needs}.test.ts',
+  'test/tiers/node/run/{bus,reload-and-skip,signals}.test.ts',
 ];
 /** `npm run test:full` continues where its last call on the same code has ended. */
 const leftOut = isFull ? passedFiles(process.env['MUSTER_RESULTS']) : notInQuickSet;
@@ -36,7 +41,7 @@ export default defineConfig({
     // `vitest run --project unit --coverage`, as npm run test:full does. Only what decides: adapters are proved on real systems.
     coverage: {
       provider: 'v8',
-      include: ['src/engine/**', 'src/checks/**', 'src/config/**'],
+      include: ['src/start/**', 'src/advice/**', 'src/config/**'],
       reporter: [['text', { skipFull: true }]],
       thresholds: { lines: 95, branches: 95 },
     },
@@ -76,7 +81,7 @@ export default defineConfig({
           name: 'node',
           include: ['test/tiers/node/**/*.test.ts'],
           exclude: leftOut,
-          setupFiles: ['test/tiers/node/support/tell-failures.ts'],
+          setupFiles: ['test/tiers/node/support/log-failures.ts'],
           ...besideEachOther,
         },
       },
@@ -100,7 +105,7 @@ export default defineConfig({
         test: {
           name: 'vm',
           include: ['test/tiers/vm/**/*.test.ts'],
-          setupFiles: ['test/tiers/vm/support/tell-failures.ts'],
+          setupFiles: ['test/tiers/vm/support/log-failures.ts'],
           // A guest mostly computes, and sometimes waits for minutes.
           maxWorkers: 3,
           sequence: { groupOrder: 3 },

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Description } from './description.ts';
+import { debScripts } from './maintainer-scripts.ts';
 import type { Release } from './release.ts';
-import { debScripts } from './scripts.ts';
 import { setTimes, stageFiles, type StagedFile } from './stage.ts';
 import type { Work } from './work.ts';
 

@@ -34,7 +34,7 @@ export async function copyrightFile(): Promise<string> {
 async function bundledPackages(): Promise<string[]> {
   const { metafile } = await build({
     absWorkingDir: root,
-    entryPoints: ['src/main.ts'],
+    entryPoints: ['src/cli/main.ts'],
     bundle: true,
     platform: 'node',
     format: 'esm',

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Description } from './description.ts';
+import { rpmScripts } from './maintainer-scripts.ts';
 import type { Release } from './release.ts';
-import { rpmScripts } from './scripts.ts';
 import { setTimes, stageFiles, type StagedFile } from './stage.ts';
 import type { Work } from './work.ts';
 

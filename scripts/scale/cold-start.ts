@@ -1,10 +1,10 @@
 /** One cold start of a whole lab: a power cut, a boot of all nodes, and then what they waited for. */
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lab } from '../../test/harnesses/lab/lab.ts';
 import type { LabNode } from '../../test/harnesses/lab/lab-node.ts';
+import type { Lab } from '../../test/harnesses/lab/lab.ts';
 import { poll } from '../../test/harnesses/lab/poll.ts';
-import { monotonic, readJournalEntries } from '../../test/tiers/lab/support/story.ts';
+import { monotonic, readJournalEntries } from '../../test/tiers/lab/support/journal.ts';
 import { readMembershipLog } from './membership-log.ts';
 import type { Way } from './ways.ts';
 

@@ -1,7 +1,7 @@
 /** The entry point of the child process that runs the advisory checks of `muster up`. */
-import type { CheckReport } from '../checks/result.ts';
-import { runRequestedChecks, type ChildCheckRequest } from '../checks/start-checks.ts';
-import type { HostSystemAccess } from './context.ts';
+import type { CheckReport } from '../advice/checks/result.ts';
+import { runRequestedChecks, type ChildCheckRequest } from '../advice/checks/startup-checks.ts';
+import type { HostSystemAccess } from '../commands/shared/process.ts';
 
 /** The checks have a shorter limit of their own. */
 const busTimeouts = { first: 10_000, later: 10_000 };

@@ -3,13 +3,19 @@
  * meant.
  */
 import type { Command, CommanderError } from 'commander';
-import { findClosestMatch } from '../lib/nearest.ts';
-import { shellQuote } from '../lib/shell.ts';
-import { replaceControlCharacters } from '../lib/terminal-text.ts';
-import { formatCount } from '../lib/text.ts';
-import { UserError, type MessageCodeAndValues } from '../messages/catalogue.ts';
-import { helpOption, listVisibleOptions, parseOptionFlags, verbDefinitions, type VerbDefinition } from './verbs.ts';
-import { appendSuggestion } from './usage-errors.ts';
+import { appendSuggestion } from '../commands/shared/usage-errors.ts';
+import {
+  helpOption,
+  listVisibleOptions,
+  parseOptionFlags,
+  verbDefinitions,
+  type VerbDefinition,
+} from '../commands/verbs.ts';
+import { UserError, type MessageCodeAndValues } from '../lib/messages/catalogue.ts';
+import { findClosestMatch } from '../lib/text/closest-match.ts';
+import { formatCount } from '../lib/text/phrasing.ts';
+import { shellQuote } from '../lib/text/shell-quote.ts';
+import { replaceControlCharacters } from '../lib/text/terminal-text.ts';
 
 /** A command line that cannot be parsed. Its message says all, so muster does not point to `muster explain`. */
 export class CommandLineError extends UserError {}

@@ -1,43 +1,43 @@
 /** Parses the command line, runs its verb and returns the exit status. */
 import { Argument, Command, CommanderError, Option } from 'commander';
-import { shellLine } from '../lib/shell.ts';
-import { getErrorMessage } from '../lib/text.ts';
-import { messageCatalogue, UserError } from '../messages/catalogue.ts';
-import { exitStatus, exitStatusMeanings, nagiosExitStatus } from '../messages/exit-status.ts';
-import { configProblemCatalogue } from '../messages/problems.ts';
+import { CommandContext } from '../commands/shared/command-context.ts';
+import { overrideConsole, type CliContext } from '../commands/shared/process.ts';
+import { printErrorText } from '../commands/shared/stderr.ts';
+import type { CliOptionDefinition, CommonCliOptions, VerbDefinition, VerbName } from '../commands/verbs.ts';
+import { helpOption, listCommonOptions, toolsHelpHeading, verbDefinitions } from '../commands/verbs.ts';
+import { messageCatalogue, UserError } from '../lib/messages/catalogue.ts';
+import { configProblemCatalogue } from '../lib/messages/config-problems.ts';
+import { exitStatus, exitStatusMeanings, nagiosExitStatus } from '../lib/messages/exit-status.ts';
+import { getErrorMessage } from '../lib/text/phrasing.ts';
+import { shellLine } from '../lib/text/shell-quote.ts';
 import { wrapText } from '../report/text/wrap.ts';
-import { overrideConsole, type CliContext } from './context.ts';
-import { CommandContext } from './call.ts';
 import {
   CommandLineError,
   createChoiceParser,
   rejectSingleDashLongOption,
   translateCommanderError,
 } from './did-you-mean.ts';
-import { printErrorText } from './stderr.ts';
-import type { CliOptionDefinition, CommonCliOptions, VerbDefinition, VerbName } from './verbs.ts';
-import { helpOption, listCommonOptions, toolsHelpHeading, verbDefinitions } from './verbs.ts';
 
 /** A function that implements one subcommand, such as `muster status`, and returns the exit status. */
 type Verb = (context: CommandContext<CommonCliOptions>, args: readonly string[]) => number | Promise<number>;
 
 /** A verb's module loads on first use, so that `--help` is quick. */
 const verbLoaders: Readonly<Record<VerbName, () => Promise<Verb>>> = {
-  up: async () => (await import('./up.ts')).runUpCommand,
-  check: async () => (await import('./check.ts')).runCheckCommand,
-  plan: async () => (await import('./plan.ts')).runPlanCommand,
-  rehearse: async () => (await import('./rehearse.ts')).runRehearseCommand,
-  status: async () => (await import('./status.ts')).runStatusCommand,
-  report: async () => (await import('./report.ts')).runReportCommand,
-  skip: async () => (await import('./skip.ts')).runSkipCommand,
-  explain: async () => (await import('./explain.ts')).runExplainCommand,
-  down: async () => (await import('./down.ts')).runDownCommand,
-  release: async () => (await import('../control/release.ts')).runReleaseCommand,
-  init: async () => (await import('./init.ts')).runInitCommand,
-  install: async () => (await import('./install.ts')).runInstallCommand,
-  uninstall: async () => (await import('./uninstall.ts')).runUninstallCommand,
-  completion: async () => (await import('./completion.ts')).runCompletionCommand,
-  schema: async () => (await import('./schema.ts')).runSchemaCommand,
+  up: async () => (await import('../commands/up/up.ts')).runUpCommand,
+  check: async () => (await import('../commands/check.ts')).runCheckCommand,
+  plan: async () => (await import('../commands/plan.ts')).runPlanCommand,
+  rehearse: async () => (await import('../commands/rehearse/rehearse.ts')).runRehearseCommand,
+  status: async () => (await import('../commands/status/status.ts')).runStatusCommand,
+  report: async () => (await import('../commands/report.ts')).runReportCommand,
+  skip: async () => (await import('../commands/skip/skip.ts')).runSkipCommand,
+  explain: async () => (await import('../commands/explain.ts')).runExplainCommand,
+  down: async () => (await import('../commands/down/down.ts')).runDownCommand,
+  release: async () => (await import('../commands/release.ts')).runReleaseCommand,
+  init: async () => (await import('../commands/init/init.ts')).runInitCommand,
+  install: async () => (await import('../commands/install/install.ts')).runInstallCommand,
+  uninstall: async () => (await import('../commands/uninstall/uninstall.ts')).runUninstallCommand,
+  completion: async () => (await import('../commands/completion/completion.ts')).runCompletionCommand,
+  schema: async () => (await import('../commands/schema/schema.ts')).runSchemaCommand,
 };
 
 /** Imports the modules of all verbs, so that the V8 startup snapshot in the built executable contains them. */
@@ -63,7 +63,7 @@ export async function runCli(argv: readonly string[], processContext: CliContext
   });
   if (exitCode <= nagiosExitStatus.UNKNOWN) return exitCode;
 
-  const { formatNagiosLine } = await import('../status/health.ts');
+  const { formatNagiosLine } = await import('../commands/status/output/nagios.ts');
   processContext.console.out(formatNagiosLine({ level: 'UNKNOWN', text: problem.trim() || 'interrupted' }));
   return nagiosExitStatus.UNKNOWN;
 }

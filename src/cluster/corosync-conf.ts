@@ -2,8 +2,8 @@
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalizeIpAddress } from '../lib/ip-address.ts';
-import type { FileSystemPort } from '../ports.ts';
-import { emptyDaemonEnvironment, readDaemonEnvironmentFile } from '../systemd/environment-file.ts';
+import type { FileSystemPort } from '../system/ports.ts';
+import { emptyDaemonEnvironment, readDaemonEnvironmentFile } from '../system/systemd/environment-file.ts';
 
 export const defaultCorosyncConfPath = '/etc/corosync/corosync.conf';
 

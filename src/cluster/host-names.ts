@@ -1,7 +1,7 @@
 /** Resolves a host name to its addresses. */
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalizeIpAddress } from '../lib/ip-address.ts';
-import type { NetworkPort } from '../ports.ts';
+import type { NetworkPort } from '../system/ports.ts';
 
 /** Returns the addresses that `hostsFileText`, the text of /etc/hosts, lists for a name. Letter case does not matter. */
 export function findAddressesInHostsFile(name: string, hostsFileText: string): string[] {

@@ -1,8 +1,8 @@
 /** Holds the remedies that several messages share, and fits their commands to the tools and logs of a node. */
 import { logErrorAndUse } from '../lib/debug-log.ts';
-import { shellQuote } from '../lib/shell.ts';
-import type { FileSystemPort } from '../ports.ts';
-import { findLastClusterDaemon, pacemaker, type ServiceUnitList } from './units.ts';
+import { shellQuote } from '../lib/text/shell-quote.ts';
+import type { FileSystemPort } from '../system/ports.ts';
+import { findLastClusterDaemon, pacemaker, type ServiceUnitList } from './unit-names.ts';
 
 const enableMember = 'systemctl enable pacemaker corosync';
 

@@ -1,7 +1,7 @@
 /** Reads the settings of sbd, from its file and from its disks. */
 import type { Milliseconds } from '../lib/duration.ts';
-import type { CommandRunner } from '../ports.ts';
-import { parsePacemakerBoolean, parsePacemakerDuration } from './cib.ts';
+import type { CommandRunner } from '../system/ports.ts';
+import { parsePacemakerBoolean, parsePacemakerDuration } from './pacemaker/cib.ts';
 
 /** The values of /etc/default/sbd or /etc/sysconfig/sbd. */
 export type SbdSettings = ReadonlyMap<string, string>;

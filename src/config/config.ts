@@ -1,7 +1,7 @@
 /** The types of muster.yaml after muster has read it. A Config is frozen and valid, and has every default filled in. */
-import type { PollingSchedule } from '../kinds/condition.ts';
-import type { ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import type { PollingSchedule } from '../prerequisites/condition.ts';
+import type { ConditionSpec } from '../prerequisites/spec.ts';
 
 export interface Config {
   /** The files that the configuration was read from, in order. */

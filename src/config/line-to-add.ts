@@ -1,8 +1,8 @@
 /** Words the line that adds a prerequisite, in the form that the administrator's file has. */
 import { isMap, isSeq } from 'yaml';
-import { SourceWithDiagnostics, type ConfigFileText } from './source-text.ts';
-import { findYamlEntry, isYamlNull, parseYaml } from './yaml.ts';
-import { formatYamlFlowValue, type YamlFlowValue } from '../lib/yaml-line.ts';
+import { formatYamlFlowValue, type YamlFlowValue } from '../lib/text/yaml-line.ts';
+import { findYamlEntry, isYamlNull, parseYaml } from './yaml/parse-yaml.ts';
+import { SourceWithDiagnostics, type ConfigFileText } from './yaml/source-text.ts';
 
 export function describeHowToAddPrerequisite(name: string, fields: YamlFlowValue, source: ConfigFileText): string {
   const item = formatYamlFlowValue(fields);

@@ -1,9 +1,9 @@
 /** Finds the systemd units that the prerequisites depend on, and those among them that must stop after pacemaker. */
-import { iscsiLoginUnits } from '../cluster/iscsi.ts';
-import { listChildSpecs, listLeafSpecs, type ConditionSpec } from '../kinds/spec.ts';
-import { mountUnitName } from '../systemd/unit-name.ts';
-import { findDeferredPrerequisites } from './behind-the-gate.ts';
+import { iscsiLoginUnits } from '../cluster/storage/iscsi.ts';
+import { listChildSpecs, listLeafSpecs, type ConditionSpec } from '../prerequisites/spec.ts';
+import { mountUnitName } from '../system/systemd/unit-name.ts';
 import type { Config, Prerequisite } from './config.ts';
+import { findDeferredPrerequisites } from './deferred-prerequisites.ts';
 
 /** A systemd unit that a prerequisite waits for, either by name (`unit:`) or as the mount unit of a `mount:` path. */
 export interface PrerequisiteUnit {

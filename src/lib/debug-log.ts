@@ -2,8 +2,8 @@
  * The debug log, which MUSTER_DEBUG=1 switches on. It is no port, because every `catch` needs it and nothing that muster
  * decides depends on it.
  */
-import { redactSecrets } from './redact.ts';
-import { replaceControlCharacters } from './terminal-text.ts';
+import { redactSecrets } from './text/redact.ts';
+import { replaceControlCharacters } from './text/terminal-text.ts';
 
 interface DebugOutput {
   readonly write: (line: string) => void;

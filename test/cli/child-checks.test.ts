@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
+import { checksRunAtStartup } from '../../src/advice/checks/startup-checks.ts';
 import { runChecksForParentProcess } from '../../src/cli/child-checks.ts';
-import { checksRunAtStartup } from '../../src/checks/start-checks.ts';
-import { configOf } from '../rehearsal/support/play.ts';
-import { node } from './support/node.ts';
+import { configOf } from '../commands/rehearse/support/play.ts';
+import { node } from '../commands/support/node.ts';
 
 test('connects to systemd, and replies only for the requested check', async () => {
   const { system, world, connections } = node();

@@ -1,9 +1,9 @@
 import { Command, CommanderError } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { translateCommanderError } from '../../src/cli/did-you-mean.ts';
-import { formatCodeAndMessage } from '../../src/messages/catalogue.ts';
-import { SystemdError } from '../../src/systemd/systemd.ts';
-import { node } from './support/node.ts';
+import { formatCodeAndMessage } from '../../src/lib/messages/catalogue.ts';
+import { SystemdError } from '../../src/system/systemd/systemd.ts';
+import { node } from '../commands/support/node.ts';
 
 describe('wrong usage prints a message with a suggestion, and exits with 2', () => {
   test.each<[string, string[], string]>([

@@ -1,16 +1,16 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { listMessageCodeGroups } from '../../src/cli/explain.ts';
 import {
   adaptCommandsToNode,
   addCrmshAlternatives,
   buildEnableClusterCommand,
   hasOnlyCrmsh,
 } from '../../src/cluster/remedies.ts';
-import { createCondition } from '../../src/kinds/spec.ts';
-import type { Explanation } from '../kinds/support/explain.ts';
-import { createWorld, polling } from '../kinds/support/world.ts';
+import { listMessageCodeGroups } from '../../src/commands/explain.ts';
+import { createCondition } from '../../src/prerequisites/spec.ts';
 import { textsOfSources } from '../docs/support/texts.ts';
+import type { Explanation } from '../prerequisites/support/explain.ts';
+import { createWorld, polling } from '../prerequisites/support/world.ts';
 import { onlyCrmsh } from '../support/only-crmsh.ts';
 
 const withPrograms = (...programs: readonly string[]) => ({
@@ -75,7 +75,7 @@ describe('no text of the product', () => {
 });
 
 test('no hint of a prerequisite names pcs where only crmsh is', async () => {
-  const folder = `${import.meta.dirname}/../kinds/explanations`;
+  const folder = `${import.meta.dirname}/../prerequisites/explanations`;
   const modules = await Promise.all(
     readdirSync(folder).map(async name => (await import(`${folder}/${name}`)) as Record<string, unknown>),
   );

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { formatConfigDiagnostics } from '../../src/config/print-diagnostic.ts';
-import { parseConfig } from '../../src/config/read-config.ts';
+import { formatConfigDiagnostics } from '../../src/config/errors/format-diagnostics.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
 
 const folder = `${import.meta.dirname}/bad`;
 const names = readdirSync(folder)

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parseConfig } from '../../src/config/read-config.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
 
 const folder = `${import.meta.dirname}/../../examples`;
 const names = readdirSync(folder).filter(name => name.endsWith('.yaml'));

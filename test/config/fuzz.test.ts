@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { formatConfigDiagnostics } from '../../src/config/print-diagnostic.ts';
-import { parseConfig } from '../../src/config/read-config.ts';
+import { formatConfigDiagnostics } from '../../src/config/errors/format-diagnostics.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
 import { mutant } from './fuzz/mutate.ts';
 import { expectPlacesInside } from './support/places.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { listAwaitedUnits } from '../../src/config/prerequisite-units.ts';
-import { parseConfig } from '../../src/config/read-config.ts';
 import { describeHowToAddPrerequisite } from '../../src/config/line-to-add.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
+import { listAwaitedUnits } from '../../src/config/prerequisite-units.ts';
 
 const unit = String.raw`srv-my\x2ddata.mount`;
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { updateExitStatusTable } from '../../scripts/command-tables.ts';
-import { assignBootOffsets, listNumberedRuns } from '../../src/report/kept-runs.ts';
-import { renderRunList } from '../../src/report/runs.ts';
-import { renderClusterTable } from '../../src/status/cluster-table.ts';
+import { updateExitStatusTable } from '../../scripts/docs/command-tables.ts';
+import { renderClusterTable } from '../../src/commands/status/output/cluster-table.ts';
+import { assignBootOffsets, listNumberedRuns } from '../../src/report/history/boot-numbers.ts';
+import { renderRunList } from '../../src/report/history/render-run-list.ts';
 import { parser } from '../cli/support/parser.ts';
 import { bootId, inBoot, record } from '../report/support/boots.ts';
 import * as runs from '../report/support/runs.ts';
@@ -54,7 +54,7 @@ describe('docs/commands.md', () => {
     expect(named.filter(({ verb, option }) => !optionsOf(verb).includes(option))).toEqual([]);
   });
 
-  test('has the table that node scripts/command-tables.ts writes', () => {
+  test('has the table that node scripts/docs/command-tables.ts writes', () => {
     expect(page).toContain('<!-- exit statuses: ');
     expect(updateExitStatusTable(page)).toBe(page);
   });

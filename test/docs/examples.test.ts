@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../src/config/config.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
 import { listPrerequisiteUnits, listUnitsToStopAfterPacemaker } from '../../src/config/prerequisite-units.ts';
-import { parseConfig } from '../../src/config/read-config.ts';
-import { listLeafSpecs } from '../../src/kinds/spec.ts';
-import { node, type CliNode } from '../cli/support/node.ts';
-import { forecastSetup } from '../outlook/support/running-node.ts';
+import { listLeafSpecs } from '../../src/prerequisites/spec.ts';
+import { forecastSetup } from '../advice/next-boot/support/running-node.ts';
+import { node, type CliNode } from '../commands/support/node.ts';
 import { fittingNode } from './support/fitting-node.ts';
 
 const folder = `${import.meta.dirname}/../../examples`;

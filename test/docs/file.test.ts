@@ -1,21 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { pagesWithFieldTables, updateFieldTables } from '../../scripts/field-tables.ts';
-import { maxPrerequisites } from '../../src/config/fields.ts';
-import { configFragmentFolder, defaultConfigPath } from '../../src/config/load-config.ts';
-import { parseConfig } from '../../src/config/read-config.ts';
-import { maxConfigFileBytes } from '../../src/config/source-text.ts';
-import { maxConfigDurationMs } from '../../src/lib/schema.ts';
+import { pagesWithFieldTables, updateFieldTables } from '../../scripts/docs/field-tables.ts';
+import { maxPrerequisites } from '../../src/config/fields-and-defaults.ts';
+import { configFragmentFolder, defaultConfigPath } from '../../src/config/load/load-config.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
+import { maxConfigFileBytes } from '../../src/config/yaml/source-text.ts';
+import { maxConfigDurationMs } from '../../src/lib/zod-helpers.ts';
 
 const root = `${import.meta.dirname}/../..`;
 const page = readFileSync(`${root}/docs/file.md`, 'utf8');
 
 describe('docs/file.md', () => {
   it.each(pagesWithFieldTables)(
-    'the tables of %s are those of the schema: node scripts/field-tables.ts writes them',
+    'the tables of %s are those of the schema: node scripts/docs/field-tables.ts writes them',
     name => {
       const text = readFileSync(`${root}/${name}`, 'utf8');
-      expect(text).toContain('written by scripts/field-tables.ts');
+      expect(text).toContain('written by scripts/docs/field-tables.ts');
       expect(updateFieldTables(text)).toBe(text);
     },
   );

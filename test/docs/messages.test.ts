@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { renderMessagesPage } from '../../scripts/messages-page.ts';
-import { messageCatalogue, type MessageCode } from '../../src/messages/catalogue.ts';
-import { findingCatalogue } from '../../src/messages/findings.ts';
+import { renderMessagesPage } from '../../scripts/docs/messages-page.ts';
+import { messageCatalogue, type MessageCode } from '../../src/lib/messages/catalogue.ts';
+import { findingCatalogue } from '../../src/lib/messages/findings/findings.ts';
 import { read, root } from './support/pages.ts';
 
-test('docs/messages.md is up to date: node scripts/messages-page.ts writes it', () => {
+test('docs/messages.md is up to date: node scripts/docs/messages-page.ts writes it', () => {
   expect(read('docs/messages.md')).toBe(renderMessagesPage());
 });
 

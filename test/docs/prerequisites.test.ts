@@ -2,11 +2,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import Ajv from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { buildConfigJsonSchema } from '../../scripts/json-schema.ts';
-import { parseConfig } from '../../src/config/read-config.ts';
-import { prerequisiteKinds } from '../../src/kinds/spec.ts';
+import { buildConfigJsonSchema } from '../../src/commands/schema/json-schema.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
+import { prerequisiteKinds } from '../../src/prerequisites/spec.ts';
+import type { Explanation } from '../prerequisites/support/explain.ts';
 import { blocks, section } from './support/pages.ts';
-import type { Explanation } from '../kinds/support/explain.ts';
 
 const page = readFileSync(`${import.meta.dirname}/../../docs/prerequisites.md`, 'utf8');
 const validate = new Ajv({ allErrors: true }).compile(buildConfigJsonSchema());
@@ -42,7 +42,7 @@ describe('docs/prerequisites.md', () => {
 });
 
 async function allExplanations(): Promise<readonly Explanation[]> {
-  const folder = `${import.meta.dirname}/../kinds/explanations`;
+  const folder = `${import.meta.dirname}/../prerequisites/explanations`;
   const modules = await Promise.all(
     readdirSync(folder).map(
       async name => (await import(`${folder}/${name}`)) as Record<string, readonly Explanation[]>,

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { parseConfig } from '../../src/config/read-config.ts';
-import { prerequisiteKinds } from '../../src/kinds/spec.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
+import { prerequisiteKinds } from '../../src/prerequisites/spec.ts';
 import { parser } from '../cli/support/parser.ts';
 import { blocks, pages, read, root, section } from './support/pages.ts';
 

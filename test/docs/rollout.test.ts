@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { parseConfig } from '../../src/config/read-config.ts';
-import { packageInstallPaths } from '../../src/setup/layout.ts';
+import { packageInstallPaths } from '../../src/commands/install/layout.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
 import { read, root, rows } from './support/pages.ts';
 
 const role = 'deploy/ansible/roles/muster';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { listMessageCodeGroups } from '../../src/cli/explain.ts';
-import { knownFailureCauses } from '../../src/diagnose/diagnosis.ts';
-import { messageCatalogue } from '../../src/messages/catalogue.ts';
+import { knownFailureCauses } from '../../src/advice/causes/diagnosis.ts';
+import { listMessageCodeGroups } from '../../src/commands/explain.ts';
+import { messageCatalogue } from '../../src/lib/messages/catalogue.ts';
 import { outcomeDescriptions } from '../../src/report/phrases/outcome.ts';
 import { pages, read, sentences } from './support/pages.ts';
 import { textsOfSources } from './support/texts.ts';

@@ -1,5 +1,5 @@
 /** Every field of the prerequisites file with what it takes: `prerequisites.NAME{tcp}.timeout: string`. */
-import { buildConfigJsonSchema as fileSchema } from '../../scripts/json-schema.ts';
+import { buildConfigJsonSchema as fileSchema } from '../../src/commands/schema/json-schema.ts';
 
 /** What stands in it of JSON Schema. */
 interface Schema {

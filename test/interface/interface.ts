@@ -1,5 +1,5 @@
 /** All that users, scripts and other programs can rely on, as this source has it. What is not a document is lists of lines. */
-import { node } from '../cli/support/node.ts';
+import { node } from '../commands/support/node.ts';
 import { commandLines } from './command-line.ts';
 import { keysOf, type Keys } from './documents.ts';
 import { environmentVariables } from './environment.ts';

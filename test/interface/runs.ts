@@ -1,10 +1,10 @@
 /** Plays each verb on nodes in memory, in the situations that its JSON document tells apart. Recorded runs: what is in them only grows. */
-import type { CliContext, HostSystemAccess as System } from '../../src/cli/context.ts';
 import { runCli } from '../../src/cli/program.ts';
-import { SystemdError } from '../../src/systemd/systemd.ts';
+import type { CliContext, HostSystemAccess as System } from '../../src/commands/shared/process.ts';
+import { SystemdError } from '../../src/system/systemd/systemd.ts';
+import { machine } from '../commands/install/support/machine.ts';
+import { bootId, configFile, node, type CliNode, type Ended, type NodeOptions } from '../commands/support/node.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
-import { bootId, configFile, node, type CliNode, type Ended, type NodeOptions } from '../cli/support/node.ts';
-import { machine } from '../setup/support/machine.ts';
 
 export interface Played extends Ended {
   /** The command line, and what it met. */

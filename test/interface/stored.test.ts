@@ -2,18 +2,21 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { goodStartRecordPath as goodStartPath } from '../../src/checks/boot/start-note.ts';
-import { checkCachePath as memoPath } from '../../src/checks/memo.ts';
-import { parseConfig as readConfig } from '../../src/config/read-config.ts';
-import { readParkedUnits as readParked, resolvePerBootPath as pathInThisBoot } from '../../src/gate/parked-list.ts';
-import { readBootWaitRecord as readWaitRecord } from '../../src/gate/wait-record.ts';
-import type { Report } from '../../src/report/report.ts';
-import { parseSkipRequests as parseSkips } from '../../src/report/skip-file.ts';
-import { configFile, node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
-import { boot } from '../gate/support/boot.ts';
-import { forecastSetup as nextBootOf } from '../outlook/support/running-node.ts';
-import { nodeOf010, nodeOf020, nodeOf030, nodeOf040 } from '../setup/support/earlier.ts';
-import { memoryTree } from '../setup/support/memory-tree.ts';
+import { checkCachePath as memoPath } from '../../src/advice/checks/cache.ts';
+import { goodStartRecordPath as goodStartPath } from '../../src/advice/next-boot/last-start/good-start-record.ts';
+import { parseConfig as readConfig } from '../../src/config/parse/parse-config.ts';
+import { parseSkipRequests as parseSkips } from '../../src/report/files/skip-file.ts';
+import type { Report } from '../../src/report/json-report.ts';
+import {
+  readParkedUnits as readParked,
+  resolvePerBootPath as pathInThisBoot,
+} from '../../src/start/gate/parking/parked-list.ts';
+import { readBootWaitRecord as readWaitRecord } from '../../src/start/gate/wait-record.ts';
+import { forecastSetup as nextBootOf } from '../advice/next-boot/support/running-node.ts';
+import { nodeOf010, nodeOf020, nodeOf030, nodeOf040 } from '../commands/install/support/earlier.ts';
+import { memoryTree } from '../commands/install/support/memory-tree.ts';
+import { configFile, node, type CliNode, type NodeOptions } from '../commands/support/node.ts';
+import { boot } from '../start/gate/support/boot.ts';
 
 const folder = `${import.meta.dirname}/stored`;
 const read = (path: string): string => readFileSync(`${folder}/${path}`, 'utf8');

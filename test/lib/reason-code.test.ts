@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { toNetworkFailure } from '../../src/host/network.ts';
 import { isLocalNetworkFailure } from '../../src/lib/reason-code.ts';
+import { toNetworkFailure } from '../../src/system/host/network/network.ts';
 
 test.each([
   ['ENETUNREACH', true],

@@ -2,13 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import Ajv from 'ajv';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { parseConfig } from '../../src/config/read-config.ts';
-import { simulateRun, type SimulatedRunOptions } from '../../src/rehearsal/rehearse.ts';
-import { buildScenarioJsonSchema } from '../../scripts/json-schema.ts';
-import { parseScenario } from '../../src/rehearsal/scenario-file.ts';
-import type { Report, ReportedPrerequisite, ReportedService } from '../../src/report/report.ts';
-import { createFakePorts } from '../harnesses/simulation/forged.ts';
-import { defectsOf } from '../engine/support/defects.ts';
+import { parseScenario } from '../../src/commands/rehearse/scenario-file.ts';
+import { simulateRun, type SimulatedRunOptions } from '../../src/commands/rehearse/simulate-run.ts';
+import { buildScenarioJsonSchema } from '../../src/commands/schema/json-schema.ts';
+import { parseConfig } from '../../src/config/parse/parse-config.ts';
+import type { Report, ReportedPrerequisite, ReportedService } from '../../src/report/json-report.ts';
+import { createFakePorts } from '../harnesses/simulation/fake-ports.ts';
+import { defectsOf } from '../start/support/defects.ts';
 
 /** What a real case comes to: see README.md beside this file. */
 interface Case {

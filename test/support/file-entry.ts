@@ -1,4 +1,4 @@
-import type { FileEntry } from '../../src/ports.ts';
+import type { FileEntry } from '../../src/system/ports.ts';
 
 /** A plain file of root. */
 export function fileEntry(modifiedAt = 0): FileEntry {

@@ -1,4 +1,4 @@
-import { wrapAdviceSteps } from '../../src/report/text/steps.ts';
+import { wrapAdviceSteps } from '../../src/report/text/remedy-steps.ts';
 
 /** The lines of an advice under its label, for tests that are about which advice is given. */
 export function shownAs(advice: string, label = 'to do', columns = 80): string {

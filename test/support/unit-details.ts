@@ -1,4 +1,4 @@
-import type { ServiceDetails, UnitDetails } from '../../src/systemd/systemd.ts';
+import type { ServiceDetails, UnitDetails } from '../../src/system/systemd/systemd.ts';
 
 /** A unit that is loaded and inactive, with nothing declared; a service has what a plain one has. */
 export function plainUnit(name: string): UnitDetails {

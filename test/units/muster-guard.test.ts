@@ -7,8 +7,8 @@ import {
   createVolatileFolder,
   type FolderContent,
   type VolatileFolder,
-} from '../engine/guard/support/volatile-folder.ts';
-import { temporaryFolder } from '../host/support/temporary-folder.ts';
+} from '../start/rejoin/crash-records/support/volatile-folder.ts';
+import { temporaryFolder } from '../system/host/support/temporary-folder.ts';
 
 const program = join(import.meta.dirname, '../../units/muster-guard');
 const inOrder = 'ActiveState=inactive\nResult=success\nExecMainStatus=0\n';

@@ -1,12 +1,18 @@
 /** No test node has systemd 239, 245 or 249. So a table says which names they know. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { buildSystemdRunCommand } from '../../src/host/commands.ts';
-import { unitFileTemplates } from '../../src/setup/embedded.ts';
+import { unitFileTemplates } from '../../src/commands/install/embedded/texts.ts';
+import { buildSystemdRunCommand } from '../../src/system/host/programs/run-program.ts';
+import { config } from '../advice/support/node.ts';
+import { machine } from '../commands/install/support/machine.ts';
+import {
+  commands,
+  directives,
+  newerDirectives,
+  newerVerbs,
+  properties,
+} from '../commands/install/support/systemd-names.ts';
 import { read, root } from '../docs/support/pages.ts';
-import { config } from '../checks/support/node.ts';
-import { machine } from '../setup/support/machine.ts';
-import { commands, directives, newerDirectives, newerVerbs, properties } from '../setup/support/systemd-names.ts';
 
 /** All that `muster install` writes for systemd, with and without a package. */
 async function writtenUnits(): Promise<string> {
@@ -22,7 +28,7 @@ async function writtenUnits(): Promise<string> {
 const sources = ['src', 'units', 'deploy', 'docs']
   .flatMap(folder => readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).map(name => `${folder}/${name}`))
   // That file has the keys of networkd, which are no directives of units.
-  .filter(path => path !== 'src/outlook/network/unchecked.ts')
+  .filter(path => path !== 'src/advice/next-boot/network/unchecked-lines.ts')
   .filter(path => /\.(ts|ya?ml|md|service|target|sh)$|\/muster-guard$|scripts\/\w+$/.test(path));
 const hints = sources.map(path => (path.endsWith('.ts') ? withoutComments(read(path)) : read(path))).join('\n');
 

@@ -18,7 +18,7 @@ read_guard() { # NAME
 }
 
 # Sets `record`, `mark` (running, clean or empty) and `run`, which is how muster's record begins the id of that mark.
-# src/engine/guard.ts decides a hold from the same files.
+# src/start/rejoin/crash-records.ts decides a hold from the same files.
 read_marks() {
   record=$(read_guard record.json) || return 1
   case $record in '' | '{'*'"muster.guard/1"'*'}') ;; *) return 1 ;; esac

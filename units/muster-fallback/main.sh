@@ -9,7 +9,7 @@
 #   catch-up    muster-catch-up.service: starts again what has failed after a boot that ended without the cluster.
 #   hand-back   the removal of muster: leaves in /run all that the parked units need to start with the cluster.
 #
-# The files of src/gate explain what muster writes for this script. Tests hold both sides to it.
+# The files of src/start/gate explain what muster writes for this script. Tests hold both sides to it.
 set -fu
 # `muster uninstall` runs this script with the umask of a shell, and it then writes units.
 umask 022

@@ -1,6 +1,6 @@
 # Keeps finished oneshots from running again.
 
-# src/gate/finished-oneshots.ts has given each of these units a condition that fails while its mark exists.
+# src/start/gate/parking/finished-oneshots.ts has given each of these units a condition that fails while its mark exists.
 once() {
   early_boot=$(property sysinit.target ActiveState) || return 0
   # A soft-reboot keeps the marks and the conditions, but the new boot has to run each oneshot.

@@ -1,4 +1,4 @@
-# Decides which waiting units still have to start, and requests them. src/gate/owed.ts has the same rules.
+# Decides which waiting units still have to start, and requests them. src/start/gate/parking/pending-starts.ts has the same rules.
 
 # Prints the units that are parked, have lost their job, or have failed without the cluster. Fails if systemd is silent.
 find_pending_starts() { # LINES

@@ -1,4 +1,4 @@
-# Finds the waiting units that somebody has stopped. src/gate/stops.ts has the same rules, and explains them.
+# Finds the waiting units that somebody has stopped. src/start/gate/stops/stopped-units.ts has the same rules, and explains them.
 
 passes_stop_to=ConsistsOf,RequiredBy,BoundBy,RequisiteOf,PropagatesStopTo
 gets_stop_from=PartOf,Requires,BindsTo,Requisite,StopPropagatedFrom
@@ -63,7 +63,7 @@ park_stopped_jobs() {
   done <"$parked" | save_list
 }
 
-# Marks the units with BindsTo= that have gone down as watched. src/gate/bound-units.ts explains the rules.
+# Marks the units with BindsTo= that have gone down as watched. src/start/gate/stops/bound-units.ts explains the rules.
 park_bound_units() {
   unjudged=$(listed_with 'needs( queued)?' | grep -xFf "$folder/watched.$boot" 2>/dev/null) || return 0
   for bound in $(those_down "$unjudged"); do

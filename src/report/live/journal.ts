@@ -2,30 +2,30 @@
  * Decides which lines of a run go into the journal, and when. A step that ends quickly gets no line, advice waits until
  * it is needed, and no invocation of muster.service repeats what the previous one has logged.
  */
-import { exitCodeForSystemdRestart } from '../../engine/ending.ts';
-import type { RunEvent, RunEventListener, RunEventOfType } from '../../engine/event.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { parseRemedySteps, type RemedyStep } from '../../lib/messages/remedy-steps.ts';
+import { formatShortList, maxListedNames } from '../../lib/text/phrasing.ts';
+import type { RunEvent, RunEventListener, RunEventOfType } from '../../start/events/run-event.ts';
 import {
   applyRunEvent,
   initialRunState,
   type PrerequisiteEvent,
   type PrerequisiteState,
   type ServiceEvent,
-} from '../../engine/state.ts';
-import { parseRemedySteps, type RemedyStep } from '../../lib/advice.ts';
-import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { formatShortList, maxListedNames } from '../../lib/text.ts';
-import type { Clock } from '../../ports.ts';
+} from '../../start/events/run-state.ts';
+import { exitCodeForSystemdRestart } from '../../start/run/ending.ts';
+import type { Clock } from '../../system/ports.ts';
+import type { Report } from '../json-report.ts';
 import {
   describeUnmetObservation,
   formatEventLines,
   getFirstInvocationTime,
   type EventLogLine,
-} from '../phrases/journal.ts';
-import { describeLastCheck, noTimeLimitText } from '../phrases/phase.ts';
-import type { Report } from '../report.ts';
+} from '../phrases/events.ts';
+import { describeLastCheck, noTimeLimitText } from '../phrases/states.ts';
 import { sanitizeLine } from '../text/layout.ts';
-import { formatAdviceStepForLog } from '../text/steps.ts';
-import { DelayedActions } from './delayed.ts';
+import { formatAdviceStepForLog } from '../text/remedy-steps.ts';
+import { DelayedActions } from './delayed-actions.ts';
 
 interface JournalOptions {
   /** Takes lines without line feeds. */

@@ -1,23 +1,23 @@
 /** Describes how a run ended, when and how it began, and what to do now. */
-import { corosync, findLastClusterDaemon, pacemaker } from '../../cluster/units.ts';
-import { exitCodeForSystemdRestart, suggestSkipCommand } from '../../engine/ending.ts';
+import { corosync, findLastClusterDaemon, pacemaker } from '../../cluster/unit-names.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { formatTimestamp } from '../../lib/iso-time.ts';
+import { formatCount, joinClauses, joinNames, maxListedNames } from '../../lib/text/phrasing.ts';
 import {
   findRemedyForUnmeetablePrerequisite,
   type ObservedClusterState,
   type RunOutcome,
   type RunStopCause,
-} from '../../engine/event.ts';
-import { formatDuration } from '../../lib/duration.ts';
-import { formatTimestamp } from '../../lib/iso-time.ts';
-import { formatCount, joinClauses, joinNames, maxListedNames } from '../../lib/text.ts';
-import { getBootSummaryBeforeRun } from '../boot-so-far.ts';
-import type { Report, ReportedCluster } from '../report.ts';
+} from '../../start/events/run-event.ts';
+import { exitCodeForSystemdRestart, suggestSkipCommand } from '../../start/run/ending.ts';
+import { getBootSummaryBeforeRun } from '../boot/boot-summary.ts';
+import { listBypassedPrerequisites } from '../boot/wait-ending.ts';
+import type { WholeBootReport } from '../boot/whole-boot.ts';
+import type { Report, ReportedCluster } from '../json-report.ts';
 import { dropEmpty, type StatusTone, type TextHighlight } from '../text/layout.ts';
 import { createRepeatedCauseShortener } from '../text/repeated-causes.ts';
-import { listBypassedPrerequisites } from '../wait-ending.ts';
-import type { WholeBootReport } from '../whole-boot.ts';
-import { describeBootWaits } from './boot.ts';
-import { noTimeLimitText } from './phase.ts';
+import { describeBootWaits } from './boot-wait.ts';
+import { noTimeLimitText } from './states.ts';
 
 /** The meaning of each outcome, which is printed after its name. */
 export const outcomeDescriptions: Readonly<Record<RunOutcome, string>> = {

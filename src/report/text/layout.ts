@@ -3,7 +3,7 @@
  * coloured lines.
  */
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { wrapAdviceSteps } from './steps.ts';
+import { wrapAdviceSteps } from './remedy-steps.ts';
 import { displayWidth, wrapText } from './wrap.ts';
 
 /** Drops the parts of a sentence that are empty or do not apply. */

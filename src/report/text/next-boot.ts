@@ -1,6 +1,6 @@
 /** Prints whether this node will come back after a reboot. */
-import { formatShortList } from '../../lib/text.ts';
-import { isNextBootAlarming, type NextBootVerdict } from '../../outlook/next-boot.ts';
+import { formatShortList } from '../../lib/text/phrasing.ts';
+import { isNextBootAlarming, type NextBootVerdict } from '../next-boot-verdict.ts';
 import { TerminalPage, type StatusTone, type TerminalStyle } from './layout.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Prints a long cause in full only once, because several parts of a report quote the same one. */
-import type { WholeBootReport } from '../whole-boot.ts';
+import type { WholeBootReport } from '../boot/whole-boot.ts';
 import { TerminalPage, type TerminalStyle, type TextHighlight } from './layout.ts';
 
 /** A cause of up to this many characters is easier to read again than to look up. */

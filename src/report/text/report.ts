@@ -3,14 +3,12 @@
  * of importance.
  */
 import { stripVTControlCharacters } from 'node:util';
+import type { StartFailureDiagnosis } from '../../cluster/failure-evidence.ts';
 import { unknownCauseMessage } from '../../cluster/remedies.ts';
-import type { StartFailureDiagnosis } from '../../cluster/evidence.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { formatCount, joinNames } from '../../lib/text.ts';
-import { describeUnitStatus } from '../../systemd/failures.ts';
-import { findCriticalChain, getIntervalLength, type CriticalChainSegment } from '../critical-chain.ts';
-import { listWaitResultsAtClusterStart } from '../key-times.ts';
-import type { Report, ReportedPrerequisite, ReportedService } from '../report.ts';
+import { formatCount, joinNames } from '../../lib/text/phrasing.ts';
+import { describeUnitStatus } from '../../system/systemd/down-reasons.ts';
+import type { Report, ReportedPrerequisite, ReportedService } from '../json-report.ts';
 import {
   appendCodeToMessage,
   buildReportHeading,
@@ -21,7 +19,7 @@ import {
   listRolledBackUnits,
   severityTones,
 } from '../phrases/outcome.ts';
-import { describeWaitResults, describeWhenAllWereMet, forCorosyncSuffix } from '../phrases/run.ts';
+import { describeWaitResults, describeWhenAllWereMet, forCorosyncSuffix } from '../phrases/progress.ts';
 import {
   describeStartAttempt,
   describeWhatIsChecked,
@@ -34,7 +32,9 @@ import {
   stripServiceSuffix,
   toneByServiceState,
   wasNeverChecked,
-} from '../phrases/phase.ts';
+} from '../phrases/states.ts';
+import { findCriticalChain, getIntervalLength, type CriticalChainSegment } from '../timing/critical-chain.ts';
+import { listWaitResultsAtClusterStart } from '../timing/key-times.ts';
 import { prefixIfPresent, TerminalPage, type TerminalStyle } from './layout.ts';
 import { PageWithoutRepeatedCauses } from './repeated-causes.ts';
 import { displayWidth, padEnd, truncateToWidth } from './wrap.ts';

@@ -1,5 +1,5 @@
 /** Fits texts into the columns of a terminal. */
-import { measureCharacterWidth } from '../../lib/terminal-text.ts';
+import { measureCharacterWidth } from '../../lib/text/terminal-text.ts';
 
 export function displayWidth(text: string): number {
   let width = 0;

@@ -1,5 +1,5 @@
 import { Lab } from '../../harnesses/lab/lab.ts';
-import { sh } from '../../tiers/lab/support/resource-site.ts';
+import { sh } from '../../tiers/lab/support/cluster/resource-site.ts';
 import { awaitBootRun } from '../../tiers/lab/support/site.ts';
 import { measureAlternately, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';

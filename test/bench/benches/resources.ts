@@ -1,10 +1,10 @@
-import { crmMonCommand, parseCrmMonOutput } from '../../../src/cluster/crm-mon.ts';
 import {
   findUnexpectedlyStoppedResources,
   groupResourceInstances,
-} from '../../../src/checks/cluster/resources/resource-list.ts';
-import { Lab } from '../../harnesses/lab/lab.ts';
+} from '../../../src/advice/resources/resource-list.ts';
+import { crmMonCommand, parseCrmMonOutput } from '../../../src/cluster/pacemaker/crm-mon.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import { Lab } from '../../harnesses/lab/lab.ts';
 import { measureAlternately, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { addStorage, cpuOfCheck, installMuster, runOn, site } from '../support/cluster-node.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { createConnection, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { monotonic } from '../../tiers/lab/support/story.ts';
+import { monotonic } from '../../tiers/lab/support/journal.ts';
 
 const methodCall = 1;
 const methodReturn = 2;

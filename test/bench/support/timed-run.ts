@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { poll } from '../../harnesses/lab/poll.ts';
-import { monotonic } from '../../tiers/lab/support/story.ts';
+import { monotonic } from '../../tiers/lab/support/journal.ts';
 
 /** A process, and when it told what on stderr: on the clock of systemd's own times, by when it got here. */
 export class TimedRun {

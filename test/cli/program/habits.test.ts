@@ -1,6 +1,6 @@
 /** What people type from habit, and what they expect to read. */
 import { expect, test } from 'vitest';
-import { node } from '../support/node.ts';
+import { node } from '../../commands/support/node.ts';
 
 test.each([
   [

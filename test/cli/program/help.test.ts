@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { verbDefinitions } from '../../../src/cli/verbs.ts';
-import { exitStatusMeanings } from '../../../src/messages/exit-status.ts';
-import { node } from '../support/node.ts';
+import { verbDefinitions } from '../../../src/commands/verbs.ts';
+import { exitStatusMeanings } from '../../../src/lib/messages/exit-status.ts';
+import { node } from '../../commands/support/node.ts';
 import { parser } from '../support/parser.ts';
 
 const verbs = verbDefinitions.map(({ name }) => name);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { node } from '../support/node.ts';
+import { node } from '../../commands/support/node.ts';
 
 const file = `version: 1
 deadline: 5s

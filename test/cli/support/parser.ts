@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import type { CliContext } from '../../../src/cli/context.ts';
 import { createCommanderProgram } from '../../../src/cli/program.ts';
+import type { CliContext } from '../../../src/commands/shared/process.ts';
 
 export const silentConsole: CliContext['console'] = {
   out: () => undefined,

@@ -36,14 +36,14 @@ export function buildBundle(node = process.execPath): Shipped {
   if (!existsSync(node)) throw new Error(`${node} is missing: npm ci`);
   const folder = emptyFolder();
   const program = join(folder, 'muster.mjs');
-  build('build.mjs', program);
+  build('bundle.mjs', program);
   return shipped(program, `${dirname(node)}:${plainPath}`);
 }
 
 /** The one of this checkout, which is built only when something has changed. */
 export function buildExecutable(): Shipped {
   const program = join(emptyFolder(), 'muster');
-  build('build-exe.mjs');
+  build('executable.mjs');
   copyFileSync(join(root, 'dist/muster'), program, constants.COPYFILE_FICLONE);
   return shipped(program, plainPath);
 }
@@ -56,7 +56,10 @@ function emptyFolder(): string {
 }
 
 function build(script: string, ...args: string[]): void {
-  const built = spawnSync(process.execPath, [join(root, 'scripts', script), ...args], { cwd: '/', encoding: 'utf8' });
+  const built = spawnSync(process.execPath, [join(root, 'scripts/build', script), ...args], {
+    cwd: '/',
+    encoding: 'utf8',
+  });
   if (built.status !== 0) throw new Error(`the build failed: ${built.stderr}`);
 }
 

@@ -7,8 +7,8 @@
  * that with a large one the peak tells how long it was idle, and not what a file needs.
  */
 import { argv, cpuUsage, exit, resourceUsage, stdout } from 'node:process';
-import { formatConfigDiagnostics } from '../../../src/config/print-diagnostic.ts';
-import { parseConfig } from '../../../src/config/read-config.ts';
+import { formatConfigDiagnostics } from '../../../src/config/errors/format-diagnostics.ts';
+import { parseConfig } from '../../../src/config/parse/parse-config.ts';
 import { mutant } from './mutate.ts';
 
 const [count, first] = [Number(argv[2] ?? 100_000), Number(argv[3] ?? 1)];

@@ -11,7 +11,7 @@ import {
   type Node,
   type Pair,
 } from 'yaml';
-import type { ConfigDiagnostic } from '../../../src/config/diagnostic.ts';
+import type { ConfigDiagnostic } from '../../../src/config/errors/diagnostic.ts';
 
 type Step = (file: Document, place: Place, snippets: readonly string[], advice: string) => void;
 /** The nodes around the underlined text, the outermost first. */

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { FileEntry, FileSystemPort, FileType } from '../../../src/ports.ts';
+import type { FileEntry, FileSystemPort, FileType } from '../../../src/system/ports.ts';
 
 export interface MemoryEntry {
   readonly text?: string;

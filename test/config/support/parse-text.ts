@@ -1,7 +1,7 @@
 /** Parses the lines of a muster.yaml that follow `version: 1`. */
 import type { Config } from '../../../src/config/config.ts';
-import { summarizeConfigDiagnostics, type ConfigDiagnostic } from '../../../src/config/diagnostic.ts';
-import { parseConfig } from '../../../src/config/read-config.ts';
+import { summarizeConfigDiagnostics, type ConfigDiagnostic } from '../../../src/config/errors/diagnostic.ts';
+import { parseConfig } from '../../../src/config/parse/parse-config.ts';
 
 const parse = (text: string) => parseConfig([{ file: 'muster.yaml', text: `version: 1\n${text}\n` }]);
 

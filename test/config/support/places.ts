@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { ConfigDiagnostic } from '../../../src/config/diagnostic.ts';
+import type { ConfigDiagnostic } from '../../../src/config/errors/diagnostic.ts';
 
 /** Every place is a stretch of one line of the text, or the point right behind the line. */
 export function expectPlacesInside(diagnostics: readonly ConfigDiagnostic[] | undefined, text: string): void {

@@ -1,9 +1,9 @@
-import { listLeafSpecs } from '../../../src/kinds/spec.ts';
-import { mountUnitName } from '../../../src/systemd/unit-name.ts';
-import type { FakeUnit } from '../../checks/support/fake-systemd.ts';
-import { config } from '../../checks/support/node.ts';
-import { tracking } from '../../kinds/explanations/clock.ts';
-import { up, type Setup } from '../../outlook/support/running-node.ts';
+import { listLeafSpecs } from '../../../src/prerequisites/spec.ts';
+import { mountUnitName } from '../../../src/system/systemd/unit-name.ts';
+import { up, type Setup } from '../../advice/next-boot/support/running-node.ts';
+import type { FakeUnit } from '../../advice/support/fake-systemd.ts';
+import { config } from '../../advice/support/node.ts';
+import { tracking } from '../../prerequisites/explanations/clock.ts';
 
 /** A running node that has booted with this file, and has each thing in it in the usual way. */
 export function fittingNode(text: string): Setup {

@@ -1,5 +1,5 @@
 /** The node of the documentation: what the program prints there is what the pages show. */
-import { node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
+import { node, type CliNode, type NodeOptions } from '../../commands/support/node.ts';
 
 const file = `version: 1
 prerequisites:

@@ -4,7 +4,7 @@ import ts from 'typescript';
 import { root } from './pages.ts';
 
 export interface Text {
-  /** `src/cli/up.ts:35`. */
+  /** `src/commands/up/up.ts:35`. */
   readonly place: string;
   /** Of a template with `…` in the place of each value. */
   readonly text: string;

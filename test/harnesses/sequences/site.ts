@@ -1,10 +1,10 @@
 /** A node that plays one sequence in each boot. Its units note their starts in the trace of play.sh. */
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { manualInstallPaths } from '../../../src/setup/layout.ts';
+import { manualInstallPaths } from '../../../src/commands/install/layout.ts';
 import { addUnit, deploy, dropIn } from '../../tiers/lab/support/site.ts';
-import { productFolder } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
+import { productFolder } from '../lab/lab.ts';
 import type { Moment, Sequence } from './sequence.ts';
 
 const script = '/opt/play.sh';

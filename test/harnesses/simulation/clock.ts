@@ -1,6 +1,6 @@
 /** The clock of rehearsals, with the controls that tests need. */
+import * as plain from '../../../src/commands/rehearse/virtual/clock.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import * as plain from '../../../src/rehearsal/virtual/clock.ts';
 
 export interface VirtualClock extends plain.VirtualClock {
   /** Goes on by `duration`, firing all that falls due on the way; ends when nothing is left to do at that instant. */

@@ -1,10 +1,10 @@
 /** What corosync, pacemaker and pcsd of a virtual node answer, by how long they have been active. */
+import { virtualDaemonUnits, type VirtualDaemonName } from '../../../src/commands/rehearse/virtual-node.ts';
+import type { VirtualSystemd } from '../../../src/commands/rehearse/virtual/systemd.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { UnitState } from '../../../src/systemd/systemd.ts';
+import type { UnitState } from '../../../src/system/systemd/systemd.ts';
 import type { ScriptedAnswer } from './commands.ts';
 import type { LocalAnswer, VirtualHost } from './host.ts';
-import type { VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
-import { virtualDaemonUnits, type VirtualDaemonName } from '../../../src/rehearsal/virtual-node.ts';
 
 export interface Cluster {
   /** From pacemaker active to its node online; Infinity: its controller never joins. */

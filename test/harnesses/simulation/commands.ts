@@ -1,6 +1,6 @@
 /** Commands that answer by script, on the virtual clock. A command that no script knows throws, unless told otherwise. */
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { Clock, CommandResult, CommandRunner } from '../../../src/ports.ts';
+import type { Clock, CommandResult, CommandRunner } from '../../../src/system/ports.ts';
 
 export interface ScriptedAnswer extends Partial<CommandResult> {
   /** How long it runs; past the caller's timeout it is killed, as really. Infinity for one that hangs. */

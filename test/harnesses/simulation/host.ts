@@ -1,4 +1,5 @@
 /** All ports but systemd, virtual and scripted: for rehearsals and tests. */
+import { emptyFileSystem } from '../../../src/commands/rehearse/fake-checks.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { NetworkReasonCode } from '../../../src/lib/reason-code.ts';
 import type {
@@ -13,7 +14,7 @@ import type {
   HttpResponse,
   NetworkFailure,
   NetworkPort,
-} from '../../../src/ports.ts';
+} from '../../../src/system/ports.ts';
 import { createVirtualClock, type VirtualClock } from './clock.ts';
 import {
   createVirtualCommands,
@@ -22,7 +23,6 @@ import {
   type VirtualCommands,
   type VirtualLinks,
 } from './commands.ts';
-import { emptyFileSystem } from '../../../src/rehearsal/script.ts';
 
 export interface VirtualHost {
   readonly clock: VirtualClock;

@@ -1,13 +1,13 @@
 /** What each kind looks at, put on the stage of a virtual node: a prop that can be there or not. */
-import { listChildSpecs, type ConditionSpec } from '../../../src/kinds/spec.ts';
-import { parseFreeSpaceBytes } from '../../../src/kinds/space.ts';
+import { createUnitPrerequisiteSetter } from '../../../src/commands/rehearse/virtual-node.ts';
+import type { VirtualSystemd } from '../../../src/commands/rehearse/virtual/systemd.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { FileType } from '../../../src/ports.ts';
-import { mountUnitName } from '../../../src/systemd/unit-name.ts';
-import { createUnitPrerequisiteSetter } from '../../../src/rehearsal/virtual-node.ts';
+import { parseFreeSpaceBytes } from '../../../src/prerequisites/kinds/storage/space.ts';
+import { listChildSpecs, type ConditionSpec } from '../../../src/prerequisites/spec.ts';
+import type { FileType } from '../../../src/system/ports.ts';
+import { mountUnitName } from '../../../src/system/systemd/unit-name.ts';
 import type { Cluster } from './cluster.ts';
 import type { VirtualHost } from './host.ts';
-import type { VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
 import { loginCommand, scanCommand, setIscsiSessions } from './iscsi.ts';
 
 export interface Props {

@@ -1,16 +1,16 @@
 /** The virtual systemd of rehearsals, with what only tests need: unit files, all dependencies and a slow bus. */
-import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { VirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
+import type { VirtualClock } from '../../../src/commands/rehearse/virtual/clock.ts';
 import {
   VirtualJobManager,
   type VirtualJob,
   type VirtualJobTransaction,
   type VirtualJobType,
-} from '../../../src/rehearsal/virtual/jobs.ts';
-import * as plain from '../../../src/rehearsal/virtual/systemd.ts';
-import type { VirtualProcessExit, VirtualUnitInstance } from '../../../src/rehearsal/virtual/unit.ts';
-import { SystemdError, type JobRequestResult, type SystemdRefusal } from '../../../src/systemd/systemd.ts';
-import { rereadAfterJobDelayMs } from '../../../src/systemd/watch.ts';
+} from '../../../src/commands/rehearse/virtual/jobs.ts';
+import * as plain from '../../../src/commands/rehearse/virtual/systemd.ts';
+import type { VirtualProcessExit, VirtualUnitInstance } from '../../../src/commands/rehearse/virtual/unit.ts';
+import type { Milliseconds } from '../../../src/lib/duration.ts';
+import { rereadAfterJobDelayMs } from '../../../src/system/systemd/dbus/watch.ts';
+import { SystemdError, type JobRequestResult, type SystemdRefusal } from '../../../src/system/systemd/systemd.ts';
 import { FullUnit, type VirtualUnit } from './unit.ts';
 
 export type VirtualRequest = plain.RecordedSystemdRequest;

@@ -1,8 +1,8 @@
 /** The unit of rehearsals, with the settings and mishaps that only tests ask for. */
+import type { VirtualJobManager } from '../../../src/commands/rehearse/virtual/jobs.ts';
+import * as plain from '../../../src/commands/rehearse/virtual/unit.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { VirtualJobManager } from '../../../src/rehearsal/virtual/jobs.ts';
-import * as plain from '../../../src/rehearsal/virtual/unit.ts';
-import type { LoadState, SystemdRefusal, UnitCondition, UnitDetails } from '../../../src/systemd/systemd.ts';
+import type { LoadState, SystemdRefusal, UnitCondition, UnitDetails } from '../../../src/system/systemd/systemd.ts';
 
 export interface StartScript extends Omit<plain.VirtualStartBehaviour, 'ends'> {
   /** Default `active` (for a oneshot without RemainAfterExit=: finished). `never` ends by the unit's `timeoutStart` only. */

@@ -1,8 +1,8 @@
-import { virtualClusterTargets, virtualDaemonUnits } from '../../../src/rehearsal/virtual-node.ts';
+import { virtualClusterTargets, virtualDaemonUnits } from '../../../src/commands/rehearse/virtual-node.ts';
+import { describeCluster, type ClusterNode } from '../../start/daemons/cluster-contract.ts';
 import { answerForCluster, healthy } from './cluster.ts';
 import { createVirtualHost } from './host.ts';
 import { createVirtualSystemd } from './systemd.ts';
-import { describeCluster, type ClusterNode } from '../../services/cluster-contract.ts';
 
 function openVirtualNode(): Promise<ClusterNode> {
   const host = createVirtualHost();

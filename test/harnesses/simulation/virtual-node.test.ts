@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { UnitState } from '../../../src/system/systemd/systemd.ts';
 import { createVirtualClock } from './clock.ts';
 import { createVirtualSystemd } from './systemd.ts';
 import type { VirtualUnit } from './unit.ts';
-import type { UnitState } from '../../../src/systemd/systemd.ts';
 
 const simple = (name: string, more: Partial<VirtualUnit> = {}): VirtualUnit => ({ name, type: 'simple', ...more });
 

@@ -1,4 +1,4 @@
-import { describeSystemd } from '../../systemd/contract.ts';
+import { describeSystemd } from '../../system/systemd/contract/contract.ts';
 import { openVirtualWorld } from './virtual-world.ts';
 
 describeSystemd('the virtual systemd', openVirtualWorld);

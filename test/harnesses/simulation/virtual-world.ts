@@ -1,6 +1,6 @@
+import type { World } from '../../system/systemd/support/world.ts';
 import { createVirtualClock } from './clock.ts';
 import { createVirtualSystemd } from './systemd.ts';
-import type { World } from '../../systemd/world.ts';
 
 export function openVirtualWorld({ isOf239 = false } = {}): Promise<World> {
   const clock = createVirtualClock();

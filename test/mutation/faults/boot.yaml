@@ -1,5 +1,5 @@
-src/gate/behind-the-gate.ts:
-  test: test/gate/behind-the-gate.test.ts
+src/start/gate/job-graph.ts:
+  test: test/start/gate/job-graph.test.ts
   login-parked:
     means: one line of fstab locks the administrator out for as long as the storage is away
     code: '|| loginUnitPattern.test(unit)'
@@ -21,8 +21,8 @@ src/gate/behind-the-gate.ts:
     code: '|| listUnitsThatStart(facts).some(starter => inQueue.has(starter))'
     becomes: ''
 
-src/gate/parking.ts:
-  test: test/gate/parking.test.ts
+src/start/gate/parking/park-jobs.ts:
+  test: test/start/gate/parking/park-jobs.test.ts
   first-job-parked-first:
     means: a unit that is ordered after pacemaker runs as soon as the job of pacemaker is gone
     code: of units.toReversed()
@@ -40,20 +40,20 @@ src/gate/parking.ts:
     code: mergeParkedLists(listed, earlier)
     becomes: listed
 
-src/gate/owed.ts:
-  test: test/gate/parking.test.ts
+src/start/gate/parking/pending-starts.ts:
+  test: test/start/gate/parking/park-jobs.test.ts
   wanting-unit-starts-cluster:
     means: a parked unit that wants pacemaker brings the cluster up before its prerequisites
     code: await systemd.startAlone(unit);
     becomes: await systemd.start(unit);
   start-limit-not-reset:
-    test: test/gate/owed.test.ts
+    test: test/start/gate/parking/pending-starts.test.ts
     means: a unit at its start limit stays down when the cluster comes
     code: if (facts.activeState === 'failed') await systemd.resetFailed(unit);
     becomes: ''
 
-src/gate/stops.ts:
-  test: test/gate/stops.test.ts
+src/start/gate/stops/stopped-units.ts:
+  test: test/start/gate/stops/stopped-units.test.ts
   earlier-stop-forgotten:
     means: a stopped unit starts because somebody has stopped the cluster after it
     code: if (source.activeExitAt <= stoppedAt) return
@@ -63,8 +63,8 @@ src/gate/stops.ts:
     code: await Promise.all(propagated.map(unit => restoreStopMarker(unit, ports.systemd)));
     becomes: ''
 
-src/gate/signs-of-life.ts:
-  test: test/gate/signs-of-life.test.ts
+src/start/gate/heartbeat.ts:
+  test: test/start/gate/heartbeat.test.ts
   first-heartbeat-at-once:
     means: a muster that crashes soon after each start keeps the fallback from starting the cluster
     code: await clock.sleep(firstDelayMs, signal);
@@ -74,15 +74,15 @@ src/gate/signs-of-life.ts:
     code: "answer === timedOut ? 'unable' : answer"
     becomes: "answer === timedOut ? 'alive' : answer"
 
-src/control/boot-run.ts:
-  test: test/control/boot-run.test.ts
+src/commands/up/boot-run.ts:
+  test: test/commands/up/boot-run.test.ts
   lost-bus-counts-as-ended:
     means: the cluster stays down on a node without D-Bus, which starts it without muster
     code: if (atBoot && !lostSystemd)
     becomes: if (atBoot)
 
-src/gate/waiting-units.ts:
-  test: test/engine/boot-queue.test.ts
+src/start/gate/parking/waiting-units.ts:
+  test: test/start/gate/boot-job-queue.test.ts
   failed-jobs-forgotten:
     means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
     code: (await this.#readAll()).map(markParkedIfStopped)
@@ -92,13 +92,13 @@ src/gate/waiting-units.ts:
     code: this.#remember(saved);
     becomes: ''
   catch-up-without-limit:
-    test: test/gate/waiting-units.test.ts
+    test: test/start/gate/parking/waiting-units.test.ts
     means: a parked unit that hangs keeps a failed web server down
     code: catchUpTimeoutMs, clock
     becomes: '3_600_000, clock'
 
-src/engine/boot-wait.ts:
-  test: test/engine/boot-wait.test.ts
+src/start/gate/boot-wait.ts:
+  test: test/start/gate/boot-wait.test.ts
   parked-behind-other-job:
     means: the boot is called finished while the cluster only waits for what it also waits for without muster
     code: '!this.#isPastDeadline && (await this.#hasJobsAhead(graph))'
@@ -116,15 +116,15 @@ src/engine/boot-wait.ts:
     code: ports.clock.now() < progress.pausedUntil
     becomes: 'false'
 
-src/engine/gated-jobs.ts:
-  test: test/engine/gated-jobs.test.ts
+src/start/gate/gated-jobs.ts:
+  test: test/start/gate/gated-jobs.test.ts
   later-service-let-through:
-    test: test/engine/turns.test.ts
+    test: test/start/services/queued-job-order.test.ts
     means: a service after pacemaker starts without what it requires
     code: entry.isLate || later.includes(entry.unit)
     becomes: entry.isLate
   late-unit-let-through:
-    test: test/engine/turns.test.ts
+    test: test/start/services/queued-job-order.test.ts
     means: a unit starts before the later service that it is ordered after
     code: entry.isLate || later.includes(entry.unit)
     becomes: later.includes(entry.unit)
@@ -133,8 +133,8 @@ src/engine/gated-jobs.ts:
     code: if (hasCancelledRequest)
     becomes: if (false)
 
-src/engine/boot-queue.ts:
-  test: test/engine/boot-queue.test.ts
+src/start/gate/boot-job-queue.ts:
+  test: test/start/gate/boot-job-queue.test.ts
   retry-parked:
     means: muster parks the jobs that it has just requested itself
     code: "this.#phase = { is: 'starting' }; this.#jobs.clear();"
@@ -148,8 +148,8 @@ src/engine/boot-queue.ts:
     code: this.#hasStoppedStack = true;
     becomes: ''
 
-src/engine/stop-orders.ts:
-  test: test/engine/stop-orders.test.ts
+src/start/gate/stops/stop-requests.ts:
+  test: test/start/gate/stops/stop-requests.test.ts
   missed-stop-forgotten:
     means: the next attempt of muster.service starts a cluster that somebody has just stopped
     code: if (target.activeExitAt <= lastOwnStop) return false;
@@ -171,36 +171,36 @@ src/engine/stop-orders.ts:
     code: if (!isBootRun(context)) return undefined;
     becomes: ''
 
-src/gate/enabled.ts:
-  test: test/gate/enabled.test.ts
+src/start/gate/cluster-enabled.ts:
+  test: test/start/gate/cluster-enabled.test.ts
   disabled-without-mark:
     means: a cluster that an old muster has disabled does not start
     code: flag === undefined || link !== undefined
     becomes: link !== undefined
 
-src/gate/finished-oneshots.ts:
-  test: test/gate/finished-oneshots.test.ts
+src/start/gate/parking/finished-oneshots.ts:
+  test: test/start/gate/parking/finished-oneshots.test.ts
   queued-oneshot-runs-again:
     means: a oneshot that is still queued runs again at a late start
     code: facts.inactiveExitAt > 0 || facts.job !== undefined
     becomes: facts.inactiveExitAt > 0
 
-src/gate/parked-list.ts:
-  test: test/gate/parked-list.test.ts
+src/start/gate/parking/parked-list.ts:
+  test: test/start/gate/parking/parked-list.test.ts
   own-service-not-unparked:
     means: a start by hand leaves the parked services of the file down
     code: role === 'own' && clusterDaemonUnits.includes(unit)
     becomes: role === 'own'
 
-src/gate/wait-record.ts:
-  test: test/gate/wait-record.test.ts
+src/start/gate/wait-record.ts:
+  test: test/start/gate/wait-record.test.ts
   wait-record-with-fraction:
     means: the next attempt cannot read since when the boot waits
     code: Math.round(since)
     becomes: since
 
-src/engine/turns.ts:
-  test: test/engine/turns.test.ts
+src/start/services/queued-job-order.ts:
+  test: test/start/services/queued-job-order.test.ts
   only-first-later-parked:
     means: a later service overtakes one that waits
     code: later.slice(first).map
@@ -210,8 +210,8 @@ src/engine/turns.ts:
     code: required || unit !== qdevice
     becomes: 'true'
 
-src/engine/doomed-start.ts:
-  test: test/engine/doomed-start.test.ts
+src/start/gate/parking/expected-corosync-failure.ts:
+  test: test/start/gate/parking/expected-corosync-failure.test.ts
   failing-start-pulls-guard:
     means: the restart of a corosync that must fail counts as a crash
     code: if (service?.restart !== 'no' && isRejoinGuardConfigured(config.rejoin)) return;
@@ -221,10 +221,10 @@ src/engine/doomed-start.ts:
     code: if (!isBootRun(context)) return;
     becomes: ''
 
-src/engine/stop-sources.ts:
-  test: test/engine/stop-sources.test.ts
+src/start/gate/stops/stop-sources.ts:
+  test: test/start/gate/stops/stop-sources.test.ts
   unpacked-is-no-upgrade:
-    test: test/engine/stop-orders.test.ts
+    test: test/start/gate/stops/stop-requests.test.ts
     means: the stop by an unpacked pacemaker package holds the node
     code: '(half-|unpacked)'
     becomes: '(half-)'
@@ -241,8 +241,8 @@ src/engine/stop-sources.ts:
     code: '...requisite, ...partOf]'
     becomes: '...requisite]'
 
-src/engine/ended-boot.ts:
-  test: test/engine/doomed-start.test.ts
+src/start/gate/parking/after-parking.ts:
+  test: test/start/gate/parking/expected-corosync-failure.test.ts
   failing-start-in-pause:
     means: muster starts corosync during the pause after a crash
     code: '&& !isPaused'

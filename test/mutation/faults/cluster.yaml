@@ -1,5 +1,5 @@
-src/cluster/crm-mon.ts:
-  test: test/cluster/crm-mon/crm-resources.test.ts
+src/cluster/pacemaker/crm-mon.ts:
+  test: test/cluster/pacemaker/crm-mon/crm-resources.test.ts
   fencing-not-seen:
     means: muster down stops a node while its peer is to be fenced, and nobody recovers what ran there
     code: 'toBeFenced: [...new Set([...wanted, ...pending])]'

@@ -1,5 +1,5 @@
-src/engine/job.ts:
-  test: test/engine/run/stopping.test.ts
+src/start/services/start-job.ts:
+  test: test/start/run/run/stopping.test.ts
   queued-pacemaker-cancelled:
     means: an order to stop takes back the pacemaker that was requested, and corosync votes alone
     code: if (unit !== pacemaker && !(await isRestartQueued(context))) await cancelQueued
@@ -13,12 +13,12 @@ src/engine/job.ts:
     code: if (unit === corosync) progress.requested.delete(pacemaker);
     becomes: ''
   queue-time-per-attempt:
-    test: test/engine/start-service/starting.test.ts
+    test: test/start/services/start-service/starting.test.ts
     means: each attempt may be queued for the whole deadline, so the run outlasts it by as many times
     code: start.queueTime -= waited;
     becomes: ''
   no-start-grace:
-    test: test/engine/start-service/starting.test.ts
+    test: test/start/services/start-service/starting.test.ts
     means: muster gives up at the moment at which systemd's own verdict, which knows why, is due
     code: ?? Infinity) + startGraceMs
     becomes: ?? Infinity)
@@ -27,43 +27,43 @@ src/engine/job.ts:
     code: progress.requested.delete(unit);
     becomes: ''
   running-job-not-noticed:
-    test: test/engine/start-service/starting.test.ts
+    test: test/start/services/start-service/starting.test.ts
     means: a service that starts slowly is taken for one that is still queued, and cancelled
     code: unitStates.when(unit, state => !isInactive(state), onRunning, listening.signal);
     becomes: unitStates.onChange(unit, state => isInactive(state) || onRunning(), listening.signal);
   done-counts-as-active:
-    test: test/engine/job/job-verdict.test.ts
+    test: test/start/services/start-job/job-verdict.test.ts
     means: a service that systemd skipped for an unmet condition counts as started
     code: (end.result === 'done' && activeState === 'inactive' && hasRun)
     becomes: end.result === 'done'
   cancelled-is-tried-again:
-    test: test/engine/job/job-verdict.test.ts
+    test: test/start/services/start-job/job-verdict.test.ts
     means: muster starts again what an administrator has just stopped
     code: "'start-cancelled',"
     becomes: ''
   fatal-exit-is-tried-again:
-    test: test/engine/job/job-verdict.test.ts
+    test: test/start/services/start-job/job-verdict.test.ts
     means: a fenced node whose pacemaker shut itself down for good is started again
     code: ", 'ended-for-good', ]"
     becomes: ']'
   rival-outlasted:
-    test: test/engine/start-service/hopeless.test.ts
+    test: test/start/services/start-service/hopeless.test.ts
     means: muster waits until somebody's other service is up, to stop it for ours
     code: "return job?.type === 'stop' ? job.unit : undefined;"
     becomes: return job?.unit;
   no-stop-check:
-    test: test/engine/job/request-start.test.ts
+    test: test/start/services/start-job/request-start.test.ts
     means: a daemon is started after the order to stop
     code: stop.signal.throwIfAborted(); return ports.systemd.start
     becomes: return ports.systemd.start
   queued-job-fails-the-run:
-    test: test/engine/start-service/starting.test.ts
+    test: test/start/services/start-service/starting.test.ts
     means: a node whose sbd sleeps longer than the deadline never tries again
     code: createUnretryableFailure(detail, 'late')
     becomes: createUnretryableFailure(detail, 'failed')
 
-src/engine/shutdown.ts:
-  test: test/engine/run/shutdown.test.ts
+src/start/run/shutdown.ts:
+  test: test/start/run/shutdown/during-run.test.ts
   shutdown-missed:
     means: a run by hand goes on starting services while the system goes down
     code: if (activeState === 'inactive' && job) stop.request('shutdown');
@@ -73,8 +73,8 @@ src/engine/shutdown.ts:
     code: if (isShuttingDown && !finished.aborted) stop.request('shutdown');
     becomes: ''
 
-src/engine/wait.ts:
-  test: test/engine/wait/waiting.test.ts
+src/start/wait/waiter.ts:
+  test: test/start/wait/waiter/waiting.test.ts
   no-fresh-look:
     means: corosync is started on the word of a poll that is a minute old
     code: await this.watchlist.refresh(wokenAt, awaited); if (hasRechecked || context.
@@ -84,22 +84,22 @@ src/engine/wait.ts:
     code: hasRechecked || context.
     becomes: context.
   blocked-beyond-deadline:
-    test: test/engine/gate/gate.test.ts
+    test: test/start/wait/jobs-ahead/queued-jobs.test.ts
     means: a job that is queued ahead of pacemaker for ever holds the run for ever
     code: "if (isDeadline) return { is: 'ended', ending: await createBlockedByJobsEnding(context, jobs) };"
     becomes: ''
   gate-ignored:
-    test: test/engine/gate/gate.test.ts
+    test: test/start/wait/jobs-ahead/queued-jobs.test.ts
     means: corosync is started while pacemaker's job would still be queued, and votes alone meanwhile
     code: if (jobs.length > 0) {
     becomes: if (false) {
   stack-found-up-ignored:
-    test: test/engine/bring-up/found-up.test.ts
+    test: test/start/run/outside-start.test.ts
     means: muster waits on, and then starts, what an administrator has started meanwhile
     code: "if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };"
     becomes: ''
   masked-meanwhile-ignored:
-    test: test/engine/stop-orders.test.ts
+    test: test/start/gate/stops/stop-requests.test.ts
     means: a unit that is masked while muster waits is waited for in vain up to the deadline
     code: "if (hopeless) return { is: 'ended', ending: hopeless };"
     becomes: ''
@@ -108,22 +108,22 @@ src/engine/wait.ts:
     code: await this.#sleep(wakeAt);
     becomes: "await this.#sleep(verdict.is === 'waiting' ? deadlineAt : wakeAt);"
   own-wait-skipped:
-    test: test/engine/wait/requires.test.ts
+    test: test/start/wait/waiter/requires.test.ts
     means: a service is started without what it requires
     code: return this.mustWaitBefore(service) ? this.#waitForRequires
     becomes: return false ? this.#waitForRequires
   own-wait-without-fresh-look:
-    test: test/engine/wait/requires.test.ts
+    test: test/start/wait/waiter/requires.test.ts
     means: a service is started on the word of an old poll
     code: await this.watchlist.refresh(wokenAt, awaited); if (hasRechecked || adminRequests.
     becomes: false; if (adminRequests.
   waits-on-after-failure:
-    test: test/engine/wait/requires.test.ts
+    test: test/start/wait/waiter/requires.test.ts
     means: the verdict on a dead pacemaker waits for what pcsd requires
     code: if (await verifier.hasFailed())
     becomes: if (false)
   deadline-per-wait:
-    test: test/engine/start-service/starting.test.ts
+    test: test/start/services/start-service/starting.test.ts
     means: each wait before another attempt of corosync has the whole deadline anew
     code: this.#waitedMs += ports.clock.now() - began;
     becomes: ''
@@ -132,40 +132,40 @@ src/engine/wait.ts:
     code: this.watchlist.mute(all);
     becomes: ''
 
-src/engine/run-config.ts:
-  test: test/engine/wait/reload.test.ts
+src/start/run/apply-config.ts:
+  test: test/start/run/apply-config.test.ts
   half-a-file:
     means: a reload takes over the prerequisites of a file whose services it cannot take over
     code: if (keys.length > 0) {
     becomes: if (false) {
 
-src/engine/context.ts:
-  test: test/engine/ending/ending.test.ts
+src/start/context/run-context.ts:
+  test: test/start/run/end-run.test.ts
   corosync-alone-missed:
-    test: test/engine/context/found-stack.test.ts
+    test: test/start/context/run-context.test.ts
     means: a corosync that votes alone is let wait for prerequisites
     code: "return isUp(getState(corosync)) ? 'corosync-alone' : 'down';"
     becomes: return 'down';
   queued-pacemaker-missed:
-    test: test/engine/context/found-stack.test.ts
+    test: test/start/context/run-context.test.ts
     means: the next run takes a corosync whose pacemaker waits for sbd for one that is alone
     code: if (isQueued ||
     becomes: if (false ||
 
-src/engine/begin-run.ts:
-  test: test/engine/begin-run.test.ts
+src/start/run/begin-run.ts:
+  test: test/start/run/begin-run.test.ts
   throwing-sink-ends-run:
     means: a full disk under the state file ends the run
     code: workingSinks.delete(sink);
     becomes: throw new Error('sink');
   run-not-over:
-    test: test/engine/run/shutdown.test.ts
+    test: test/start/run/shutdown/during-run.test.ts
     means: watches of units outlive the run
     code: '=> finished.abort()'
     becomes: '=> undefined'
 
-src/engine/admin-requests.ts:
-  test: test/engine/wait/reload.test.ts
+src/start/context/admin-requests.ts:
+  test: test/start/run/apply-config.test.ts
   order-kept-for-later:
     means: an order that came too late takes effect in another wait, of which nobody spoke
     code: if (this.#accepted.includes(request.is)) {
@@ -175,20 +175,20 @@ src/engine/admin-requests.ts:
     code: this.#run.wakeup.notify();
     becomes: ''
 
-src/engine/unit-states.ts:
-  test: test/engine/verify/proved-again.test.ts
+src/start/context/unit-state-cache.ts:
+  test: test/start/verify/verify-services/proved-again.test.ts
   changes-not-told:
     means: a fall is noticed at the next look instead of at once
     code: for (const [listener, listenedUnit] of listeners) if (listenedUnit === unit) listener(state);
     becomes: ''
   known-before-state:
-    test: test/engine/context/unit-states.test.ts
+    test: test/start/context/unit-state-cache.test.ts
     means: a unit counts as known before its first state has come
     code: firstStates.set(unit, promise);
     becomes: firstStates.set(unit, promise); resolve({} as UnitState);
 
-src/engine/wakeup.ts:
-  test: test/engine/context/waits.test.ts
+src/start/context/change-notifier.ts:
+  test: test/start/context/change-notifier.test.ts
   change-lost:
     means: what changes while the judge works is not seen until something else changes
     code: if (!this.#changed) await
@@ -198,8 +198,8 @@ src/engine/wakeup.ts:
     code: using sleeping = createAbortScope();
     becomes: const sleeping = createAbortScope();
 
-src/engine/stop-signal.ts:
-  test: test/engine/context/stop.test.ts
+src/start/context/stop-controller.ts:
+  test: test/start/context/stop-controller.test.ts
   second-cause-wins:
     means: the exit status is that of an order that changed nothing
     code: this.#cause ??= cause;
@@ -209,26 +209,26 @@ src/engine/stop-signal.ts:
     code: if (cause === 'shutdown') this.#shutdown.abort(stopped);
     becomes: ''
 
-src/engine/ending.ts:
-  test: test/engine/ending/exit-code.test.ts
+src/start/run/ending.ts:
+  test: test/start/run/ending.test.ts
   exit-statuses-swapped:
     means: systemd takes a node that is held back for one whose set-up is broken
     code: 'held: exitStatus.held, broken: exitStatus.broken,'
     becomes: 'held: exitStatus.broken, broken: exitStatus.held,'
 
-src/engine/gate.ts:
-  test: test/engine/gate/gate.test.ts
+src/start/wait/jobs-ahead.ts:
+  test: test/start/wait/jobs-ahead/queued-jobs.test.ts
   queued-jobs-ignored:
     means: what systemd has queued ahead of pacemaker is not seen
     code: "unitStates.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined)"
     becomes: "starting.has(unit) ? { type: 'start' } : undefined"
   own-start-not-counted:
-    test: test/engine/gate/gate-requests.test.ts
+    test: test/start/wait/jobs-ahead/requested-targets.test.ts
     means: the gate opens between the request for a target and systemd's word of its job
     code: starting.add(target);
     becomes: ''
   gate-not-woken:
-    test: test/engine/gate/gate-requests.test.ts
+    test: test/start/wait/jobs-ahead/requested-targets.test.ts
     means: the end of a target's job is noticed only when something else happens
     code: starting.delete(target); wakeup.notify();
     becomes: starting.delete(target);
@@ -241,13 +241,13 @@ src/engine/gate.ts:
     code: if (dryRun || isUp(state)
     becomes: if (isUp(state)
   what-stops-is-not-seen:
-    test: test/engine/start-service/outlast-stops.test.ts
+    test: test/start/services/start-service/outlast-stops.test.ts
     means: corosync is started though systemd would refuse pacemaker
     code: isBeingStopped(unitStates.get(unit))
     becomes: 'false'
 
-src/engine/decide-wait.ts:
-  test: test/engine/decide-wait.test.ts
+src/start/wait/decide-wait.ts:
+  test: test/start/wait/decide-wait.test.ts
   stable-off-by-one:
     means: what has been met for exactly `stable` does not hold yet
     code: now >= stableAt
@@ -277,12 +277,12 @@ src/engine/decide-wait.ts:
     code: (!isAnyAwaited || (onUnmet === 'first' && firstChecksUntil <= now))
     becomes: (true)
   given-up-optional-holds-back:
-    test: test/engine/wait/waiting.test.ts
+    test: test/start/wait/waiter/waiting.test.ts
     means: what comes after an optional prerequisite that was given up is never looked at
     code: '|| (!snapshot?.required && isBrokenOrLate(status?.is))'
     becomes: ''
   left-out-holds-back:
-    test: test/engine/wait/left-out.test.ts
+    test: test/start/wait/waiter/skip.test.ts
     means: what an administrator left out is waited for all the same
     code: "if (snapshot.isSkipped === true) return { is: 'skipped' };"
     becomes: ''
@@ -295,29 +295,29 @@ src/engine/decide-wait.ts:
     code: "is: broken.length > 0 ? 'broken' : 'late', names"
     becomes: "is: 'late', names"
   unawaited-decide:
-    test: test/engine/wait/requires.test.ts
+    test: test/start/wait/waiter/requires.test.ts
     means: what only pcsd requires holds up corosync
     code: snapshots.filter(({ awaited }) => awaited !== false)
     becomes: snapshots
 
-src/engine/stop-in-order.ts:
-  test: test/engine/stop-in-order/lone-corosync.test.ts
+src/start/stop/stop-in-order.ts:
+  test: test/start/stop/stop-in-order/lone-corosync.test.ts
   processes-ignored:
     means: corosync is stopped below what a failed pacemaker has left running
     code: '? pacemakerState && (await describeLeftoverProcesses(pacemakerState, ports))'
     becomes: '? undefined'
   corosync-stopped-under-pacemaker:
-    test: test/engine/stop-in-order/under-pacemaker.test.ts
+    test: test/start/stop/stop-in-order/under-pacemaker.test.ts
     means: corosync is stopped under a running pacemaker, whose resources then run on a node that its peers fence
     code: if (objection !== undefined) return createFailedStop(unit, objection);
     becomes: ''
   working-stack-stopped:
-    test: test/engine/stop-in-order/corosync-that-stays.test.ts
+    test: test/start/stop/stop-in-order/corosync-that-stays.test.ts
     means: corosync is stopped below a pacemaker that had worked and systemd will start again
     code: '|| progress.ready.has(pacemaker) ||'
     becomes: '||'
   found-corosync-stopped:
-    test: test/engine/bring-up/found-up.test.ts
+    test: test/start/run/outside-start.test.ts
     means: muster stops a corosync that somebody else started
     code: if (!listsPacemaker || !progress.requested.has(corosync) ||
     becomes: if (!listsPacemaker ||
@@ -326,25 +326,25 @@ src/engine/stop-in-order.ts:
     code: progress.ready.has(pacemaker) || stop.shuttingDown
     becomes: progress.ready.has(pacemaker)
   restart-not-awaited:
-    test: test/engine/stop-in-order/corosync-that-stays.test.ts
+    test: test/start/stop/stop-in-order/corosync-that-stays.test.ts
     means: corosync is stopped at the moment at which systemd starts pacemaker once more
     code: const isRestarting = pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
     becomes: const isRestarting = false;
   own-start-not-cancelled:
-    test: test/engine/run/stopping.test.ts
+    test: test/start/run/run/stopping.test.ts
     means: the stop of a corosync that is still starting waits for its start
     code: if (job?.type === 'start') await ports.systemd.cancel(job.id);
     becomes: ''
   setting-ignored:
-    test: test/engine/verify/verifying.test.ts
+    test: test/start/verify/verify-services/verifying.test.ts
     means: '`stopLoneCorosync: false` is not heard'
     code: const leftAlone = config.stack.stopLoneCorosync
     becomes: const leftAlone = true
 
-src/engine/bring-up.ts:
-  test: test/engine/wait/waiting.test.ts
+src/start/run/stack-attempts.ts:
+  test: test/start/wait/waiter/waiting.test.ts
   kernel-condition-not-read:
-    test: test/engine/start-service/hopeless.test.ts
+    test: test/start/services/start-service/hopeless.test.ts
     means: a node booted with `nocluster` waits half an hour to hear that it may not join
     code: const failure = condition && explainKernelCondition(condition);
     becomes: const failure = undefined;
@@ -353,8 +353,8 @@ src/engine/bring-up.ts:
     code: waiter.watchlist.stopAll();
     becomes: ''
 
-src/engine/service-failure.ts:
-  test: test/engine/verify/fall.test.ts
+src/start/verify/service-failure.ts:
+  test: test/start/verify/service-failure.test.ts
   restart-counts-as-fall:
     means: a daemon that systemd is about to start again counts as lost
     code: if (state === undefined || isAutoRestartPending(state)) return false;
@@ -364,20 +364,20 @@ src/engine/service-failure.ts:
     code: state.activeState === 'inactive' && state.job === undefined
     becomes: state.activeState === 'inactive'
 
-src/engine/verify.ts:
-  test: test/engine/verify/proved-again.test.ts
+src/start/verify/verify-services.ts:
+  test: test/start/verify/verify-services/proved-again.test.ts
   ready-though-down:
-    test: test/engine/verify/verify-service.test.ts
+    test: test/start/verify/verify-services/verify-service.test.ts
     means: a daemon that answered and is gone counts as working
     code: status === 'met' && isUp(unitStates.get(unit))
     becomes: status === 'met'
   looks-on-after-fall:
-    test: test/engine/stop-in-order/lone-corosync.test.ts
+    test: test/start/stop/stop-in-order/lone-corosync.test.ts
     means: a daemon that went down is looked at until its time is up
     code: if (isDownWithoutRestart(details)) return describeServiceExit(details);
     becomes: ''
   ready-timeout-ignored:
-    test: test/engine/ending/diagnosing.test.ts
+    test: test/start/run/diagnostics/diagnosis.test.ts
     means: a pacemaker that never joins is waited for without end
     code: if (clock.now() >= giveUpAt) break;
     becomes: ''
@@ -394,56 +394,56 @@ src/engine/verify.ts:
     code: while (checks.some(wasRestarted))
     becomes: if (checks.some(wasRestarted))
   optional-ends-waits:
-    test: test/engine/wait/requires.test.ts
+    test: test/start/wait/waiter/requires.test.ts
     means: a service that is not required and does not work keeps later ones from being started
     code: check.required && check.result !== undefined
     becomes: check.result !== undefined
   fall-after-ready-ignored:
-    test: test/engine/stop-in-order/lone-corosync.test.ts
+    test: test/start/stop/stop-in-order/lone-corosync.test.ts
     means: the run ends ready with a daemon that died a second before
     code: 'const exit = isReady(check) ? await this.#confirmDown(check) : undefined;'
     becomes: const exit = undefined;
   lost-corosync-unheard:
-    test: test/engine/stop-in-order/lone-corosync.test.ts
+    test: test/start/stop/stop-in-order/lone-corosync.test.ts
     means: pacemaker is looked at for minutes although corosync is gone
     code: 'unit === pacemaker ? [lost.signal] : []'
     becomes: '[]'
   verification-not-abandoned:
-    test: test/engine/verify/verifying.test.ts
+    test: test/start/verify/verify-services/verifying.test.ts
     means: looks at the daemons go on after the verdict
     code: this.#abandoned = abandoned;
     becomes: this.#abandoned = context.finished;
 
-src/engine/end-run.ts:
-  test: test/engine/start-service/outlast-stops.test.ts
+src/start/run/end-run.ts:
+  test: test/start/services/start-service/outlast-stops.test.ts
   pcsd-forgotten:
     means: a node whose cluster does not come up cannot be looked after either
     code: await startClusterIndependentServices(context).catch(ignoreStopOrLostBus);
     becomes: ''
   lone-corosync-forgotten:
-    test: test/engine/stop-in-order/lone-corosync.test.ts
+    test: test/start/stop/stop-in-order/lone-corosync.test.ts
     means: a node without pacemaker goes on voting after a failed run
     code: await stopLoneCorosync(context).catch(ignoreStopOrLostBus);
     becomes: ''
   findings-not-awaited:
-    test: test/engine/inquiry.test.ts
+    test: test/start/run/diagnostics/set-up-checks.test.ts
     means: the report comes without its findings
     code: Promise.all([diagnostics.checkSetUp(),
     becomes: Promise.all([[],
 
-src/engine/start-in-order.ts:
-  test: test/engine/stop-in-order/lone-corosync.test.ts
+src/start/services/start-in-order.ts:
+  test: test/start/stop/stop-in-order/lone-corosync.test.ts
   goes-on-after-failure:
     means: pacemaker is requested after corosync failed
     code: await starting, notLoaded); if (failure) return failure;
     becomes: await starting, notLoaded);
   retry-without-gate:
-    test: test/engine/start-service/starting.test.ts
+    test: test/start/services/start-service/starting.test.ts
     means: corosync is tried again while what it needs is gone
     code: new ServiceStarter(context, service, waiter, this.#joint)
     becomes: new ServiceStarter(context, service, undefined, this.#joint)
   last-service-not-verified:
-    test: test/engine/verify/verifying.test.ts
+    test: test/start/verify/verify-services/verifying.test.ts
     means: the run is ready though nobody has looked at pcsd
     code: return failure; this.#verifyPrevious();
     becomes: return failure;
@@ -452,30 +452,30 @@ src/engine/start-in-order.ts:
     code: return stackFailure;
     becomes: ''
 
-src/engine/start-service.ts:
-  test: test/engine/start-service/starting.test.ts
+src/start/services/start-service.ts:
+  test: test/start/services/start-service/starting.test.ts
   own-stop-overridden:
-    test: test/engine/start-service/own-stop.test.ts
+    test: test/start/services/start-service/own-stop.test.ts
     means: what an administrator stops while the run starts it comes up again
     code: if (progress.started.has(stoppingUnit))
     becomes: if (false)
   outlasted-without-end:
-    test: test/engine/start-service/outlast-stops.test.ts
+    test: test/start/services/start-service/outlast-stops.test.ts
     means: systemd's refusal is waited for without a limit
     code: this.queueTime -= ports.clock.now() - began;
     becomes: this.queueTime += 3_600_000;
   asked-again-unseen:
-    test: test/engine/start-service/outlast-stops.test.ts
+    test: test/start/services/start-service/outlast-stops.test.ts
     means: corosync is asked for again though a prerequisite was lost while something stopped
     code: const objection = await this.#waitUntilRetryAllowed();
     becomes: const objection = undefined as string | undefined;
   asked-for-apart:
-    test: test/engine/start-service/start-together.test.ts
+    test: test/start/services/joint-start.test.ts
     means: a muster that is killed while corosync starts leaves it without pacemaker
     code: joint?.request() ?? adoptQueuedJob()
     becomes: adoptQueuedJob()
   stack-of-others-stopped:
-    test: test/engine/bring-up/whole-stack.test.ts
+    test: test/start/run/stack-attempts/whole-stack.test.ts
     means: a stack that somebody started between two attempts is stopped as if it were ours
     code: "progress.attempts.delete(unit); return { is: 'active' };"
     becomes: "return { is: 'active' };"
@@ -488,12 +488,12 @@ src/engine/start-service.ts:
     code: await ports.systemd.resetFailed(this.service.unit);
     becomes: ''
   backoff-off-by-one:
-    test: test/engine/start-service/backoff.test.ts
+    test: test/start/services/start-service/backoff.test.ts
     means: the first pause is as long as the second one should be
     code: 'minTimeout: initial * fixedShare'
     becomes: 'minTimeout: initial * fixedShare * factor'
   backoff-without-maximum:
-    test: test/engine/start-service/backoff.test.ts
+    test: test/start/services/start-service/backoff.test.ts
     means: pauses grow beyond all bounds
     code: 'maxTimeout: max * fixedShare,'
     becomes: ''
@@ -502,7 +502,7 @@ src/engine/start-service.ts:
     code: toRetryOptions({ ...backoff, initial }),
     becomes: '{ minTimeout: 0 },'
   jitter-not-awaited:
-    test: test/engine/start-service/backoff.test.ts
+    test: test/start/services/start-service/backoff.test.ts
     means: all nodes try again at the same moment
     code: await ports.clock.sleep(jitter, stop.signal);
     becomes: ''
@@ -511,35 +511,35 @@ src/engine/start-service.ts:
     code: 'retries: attempts - earlier - 1'
     becomes: 'retries: attempts - earlier'
   hopeless-tried-again:
-    test: test/engine/start-service/hopeless.test.ts
+    test: test/start/services/start-service/hopeless.test.ts
     means: a masked unit is asked for again and again
     code: new AbortError(new AttemptFailed(failure))
     becomes: new AttemptFailed(failure)
   pacemaker-pulls-corosync-in:
-    test: test/engine/start-service/hopeless.test.ts
+    test: test/start/services/start-service/hopeless.test.ts
     means: another attempt of pacemaker brings up a corosync that nobody has looked at
     code: earlier.includes(corosync) && !isUp(unitStates.get(corosync))
     becomes: 'false'
   found-active-started:
-    test: test/engine/bring-up/found-up.test.ts
+    test: test/start/run/outside-start.test.ts
     means: what is up already is asked for, and told as started by this run
     code: if (isUp(unitStates.get(unit)) && !isOwnStart) {
     becomes: if (false) {
 
-src/engine/joint-start.ts:
-  test: test/engine/start-service/hopeless.test.ts
+src/start/services/joint-start.ts:
+  test: test/start/services/start-service/hopeless.test.ts
   pacemaker-without-corosync:
     means: pacemaker runs above a corosync that systemd skipped
     code: if (ended === timedOut || !isUp(ended.unit)) return undefined;
     becomes: return undefined;
   condition-of-the-site-ignored:
-    test: test/engine/start-service/start-together.test.ts
+    test: test/start/services/joint-start.test.ts
     means: pacemaker is started though a condition may skip corosync
     code: '&& listCorosyncUnitConditions(context).length === 0'
     becomes: ''
 
-src/engine/state.ts:
-  test: test/engine/state/state.test.ts
+src/start/events/run-state.ts:
+  test: test/start/events/run-state.test.ts
   stop-cause-overwritten:
     means: the report names the last order to stop instead of the one that stopped it
     code: 'stop: state.stop ?? event'
@@ -561,15 +561,15 @@ src/engine/state.ts:
     code: "status: 'retrying',"
     becomes: "status: 'ended',"
 
-src/engine/watch.ts:
-  test: test/engine/watchlist.test.ts
+src/start/wait/watcher.ts:
+  test: test/start/wait/watchlist.test.ts
   late-news-believed:
-    test: test/engine/gate/gate.test.ts
+    test: test/start/wait/jobs-ahead/queued-jobs.test.ts
     means: corosync starts although a mount has just hidden what was waited for
     code: if (catchUp) await untilAborted(catchUp(), stop.signal);
     becomes: ''
   looks-for-ever:
-    test: test/engine/gate/gate.test.ts
+    test: test/start/wait/jobs-ahead/queued-jobs.test.ts
     means: two slow looks make each other old, and the start never comes
     code: '&& this.#latest.at < since'
     becomes: ''
@@ -578,7 +578,7 @@ src/engine/watch.ts:
     code: this.#metSince = undefined;
     becomes: ''
   stable-begins-anew:
-    test: test/engine/wait/waiting.test.ts
+    test: test/start/wait/waiter/waiting.test.ts
     means: each poll that finds it met starts `stable` again, so that it never holds
     code: this.#metSince ??=
     becomes: this.#metSince =
@@ -591,18 +591,18 @@ src/engine/watch.ts:
     code: this.#onChange(this); wakeup.notify();
     becomes: this.#onChange(this);
   watched-before-started:
-    test: test/engine/prompting.test.ts
+    test: test/start/wait/start-prerequisite.test.ts
     means: the failure of yesterday ends the wait for a unit that muster has just asked for
     code: this.#startUnitsAndActions(
     becomes: startChecks(), this.#startUnitsAndActions(
-src/engine/watchlist.ts:
-  test: test/engine/watchlist.test.ts
+src/start/wait/watchlist.ts:
+  test: test/start/wait/watchlist.test.ts
   after-ignored:
     means: a mount is tried before its server answers
     code: after.every(isDone) &&
     becomes: ''
   watched-for-ever:
-    test: test/engine/wait/requires.test.ts
+    test: test/start/wait/waiter/requires.test.ts
     means: prerequisites that nobody waits for are polled until the run ends
     code: PrerequisiteWatcher.end(others); const reason
     becomes: const reason
@@ -614,8 +614,8 @@ src/engine/watchlist.ts:
     means: what is not in the file any more is polled until the run ends
     code: PrerequisiteWatcher.end(this.#filter(watch => watch !== watches.get(watch.name)));
     becomes: ''
-src/engine/prompting.ts:
-  test: test/engine/prompting.test.ts
+src/start/wait/start-prerequisite.ts:
+  test: test/start/wait/start-prerequisite.test.ts
   cluster-through-the-back-door:
     means: '`start: true` of a unit that requires pacemaker starts the cluster before its prerequisites hold'
     code: if (cluster !== undefined)

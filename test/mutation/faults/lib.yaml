@@ -1,5 +1,5 @@
 src/lib/async.ts:
-  test: test/engine/context/within.test.ts
+  test: test/lib/async/time-limit.test.ts
   timer-not-cleared:
     means: the program lives on until the last timeout, long after its report
     code: timer.abort(settled);

@@ -1,5 +1,5 @@
-src/services/corosync.ts:
-  test: test/services/corosync.test.ts
+src/start/daemons/corosync.ts:
+  test: test/start/daemons/corosync.test.ts
   ready-without-membership:
     means: pacemaker is started on a corosync that has not joined any membership
     code: if (!/\(local\)\s*$/m.test(stdout))
@@ -13,22 +13,22 @@ src/services/corosync.ts:
     code: "requireQuorum ? 'unmet' : 'met'"
     becomes: "'met'"
 
-src/services/qdevice.ts:
-  test: test/services/qdevice.test.ts
+src/start/daemons/qdevice.ts:
+  test: test/start/daemons/qdevice.test.ts
   disconnected-device-votes:
     means: a quorum device without its server counts as working, and its vote is missing when a node dies
     code: if (!/^Connected\b/.test(state))
     becomes: if (false)
 
-src/services/quorum-after.ts:
-  test: test/services/quorum-after.test.ts
+src/start/stop/quorum-after-leaving.ts:
+  test: test/start/stop/quorum-after-leaving.test.ts
   loss-of-quorum-not-told:
     means: muster down stops a node without a word though all others lose their quorum and stop their resources
     code: remainingVotes >= quorum) return false;
     becomes: remainingVotes > 0) return false;
 
-src/services/pacemaker.ts:
-  test: test/services/pacemaker/pacemaker.test.ts
+src/start/daemons/pacemaker.ts:
+  test: test/start/daemons/pacemaker/pacemaker.test.ts
   pending-is-online:
     means: the run ends ready with a pacemaker that is still joining, and may never join
     code: if (node.pending && !node.unclean) return
@@ -46,8 +46,8 @@ src/services/pacemaker.ts:
     code: nodes.find(candidate => candidate.name === name)
     becomes: nodes[0]
 
-src/services/pcsd.ts:
-  test: test/services/pcsd.test.ts
+src/start/daemons/pcsd.ts:
+  test: test/start/daemons/pcsd.test.ts
   error-is-an-answer:
     means: a pcsd that answers each request with an error counts as working
     code: if (answer.status >= 500)

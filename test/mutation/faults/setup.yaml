@@ -1,5 +1,5 @@
-src/setup/install.ts:
-  test: test/setup/install/install.test.ts
+src/commands/install/install-muster.ts:
+  test: test/commands/install/install-muster/install.test.ts
   broken-program-enabled:
     means: a program that does not run becomes the only way in which the node starts
     code: if (exitCode !== 0) throw new Error(`the installed program
@@ -8,10 +8,10 @@ src/setup/install.ts:
     means: a boot unit that systemd refuses takes the place of the autostart, and the node starts nothing
     code: if (loadState === 'loaded') continue;
     becomes: continue;
-    test: test/setup/install/refused.test.ts
+    test: test/commands/install/install-muster/refused.test.ts
 
-src/setup/steps.ts:
-  test: test/setup/install/install.test.ts
+src/commands/install/steps/steps.ts:
+  test: test/commands/install/install-muster/install.test.ts
   file-of-others-lost:
     means: a file that an administrator had is overwritten, and cannot be put back
     code: if (toBackUp) await files.copy(path, toBackUp.backup, toBackUp.mode);
@@ -20,10 +20,10 @@ src/setup/steps.ts:
     means: muster uninstall removes what an administrator has changed
     code: 'if (onDisk && isEdited(recorded, onDisk)) return { path, intent: recorded, kept: true };'
     becomes: ''
-    test: test/setup/uninstall.test.ts
+    test: test/commands/uninstall/uninstall-muster.test.ts
 
-src/setup/takeover.ts:
-  test: test/setup/install/install.test.ts
+src/commands/install/takeover.ts:
+  test: test/commands/install/install-muster/install.test.ts
   disabled-is-enabled-again:
     means: a second muster install enables the cluster again that an administrator has disabled with pcs cluster disable
     code: if (!isFirst) return record.units.filter(unit => !isClusterOrPcsdUnit(unit));
@@ -40,10 +40,10 @@ src/setup/takeover.ts:
     means: an upgrade of the package enables the cluster that somebody had disabled
     code: const isFirst = (await files.type(daemonsEnabledFlagPath)) === undefined;
     becomes: const isFirst = true;
-    test: test/setup/takeover.test.ts
+    test: test/commands/install/takeover.test.ts
 
-src/setup/drop-ins.ts:
-  test: test/setup/install/install.test.ts
+src/commands/install/drop-ins.ts:
+  test: test/commands/install/install-muster/install.test.ts
   drop-in-not-written:
     means: the gate does not stand before the other services of the file, which start before their prerequisites hold
     code: renderSection('Unit', 'Before', gated)
@@ -53,8 +53,8 @@ src/setup/drop-ins.ts:
     code: renderSection('Unit', 'After', stopLater)
     becomes: renderSection('Unit', 'Before', stopLater)
 
-src/setup/uninstall.ts:
-  test: test/setup/uninstall.test.ts
+src/commands/uninstall/uninstall-muster.ts:
+  test: test/commands/uninstall/uninstall-muster.test.ts
   daemons-left-disabled:
     means: after muster uninstall, the units that muster has disabled stay disabled
     code: "...toEnable.map(unit => planEnableOrDisable('enable', unit, unitFiles)),"

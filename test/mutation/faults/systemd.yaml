@@ -1,12 +1,12 @@
-src/systemd/failures.ts:
-  test: test/engine/job/job-verdict.test.ts
+src/system/systemd/down-reasons.ts:
+  test: test/start/services/start-job/job-verdict.test.ts
   condition-of-no-start-counts:
     means: a unit that was never tried counts as one with an unmet condition
     code: "activeState === 'inactive' && unit.conditionAt > 0"
     becomes: "activeState === 'inactive'"
 
-src/systemd/jobs.ts:
-  test: test/systemd/jobs/lost-answers.test.ts
+src/system/systemd/dbus/jobs.ts:
+  test: test/system/systemd/dbus/jobs/lost-answers.test.ts
   lost-end-counts-as-done:
     means: a start that ended while the bus was away is taken for one that succeeded
     code: decodeJobId(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
@@ -24,8 +24,8 @@ src/systemd/jobs.ts:
     code: else if (tracked.jobId === undefined) this.#removed.set(id, result);
     becomes: ''
 
-src/systemd/properties.ts:
-  test: test/systemd/properties.test.ts
+src/system/systemd/properties.ts:
+  test: test/system/systemd/properties.test.ts
   unmet-condition-not-seen:
     means: a service that systemd skipped for a condition is told without the condition that has to be made true
     code: "state < 0 ? 'unmet' : 'untested'"

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { bootId, node, type CliNode } from '../../cli/support/node.ts';
+import { bootId, node, type CliNode } from '../../commands/support/node.ts';
 
 const minute = 60_000;
 const portal = '10.9.0.1:3260';

@@ -1,8 +1,8 @@
 /** Records of many boots, as they lie in the history. */
-import type { BootRecord } from '../../../src/report/history.ts';
-import { assignBootOffsets, listNumberedRuns, type StoredRun } from '../../../src/report/kept-runs.ts';
-import type { Report } from '../../../src/report/report.ts';
-import { compareRuns, type RunComparison } from '../../../src/report/compare.ts';
+import { assignBootOffsets, listNumberedRuns, type StoredRun } from '../../../src/report/history/boot-numbers.ts';
+import { compareRuns, type RunComparison } from '../../../src/report/history/compare-durations.ts';
+import type { BootRecord } from '../../../src/report/history/store.ts';
+import type { Report } from '../../../src/report/json-report.ts';
 import * as runs from './runs.ts';
 import { reportOf } from './stream.ts';
 

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { formatDuration } from '../../../src/lib/duration.ts';
-import { findCriticalChain, type CriticalChainSegment } from '../../../src/report/critical-chain.ts';
-import type { Report } from '../../../src/report/report.ts';
+import type { Report } from '../../../src/report/json-report.ts';
+import { findCriticalChain, type CriticalChainSegment } from '../../../src/report/timing/critical-chain.ts';
 
 /** `0-2100 ring0, 2.1s: why`; asserts that the whole run is covered. */
 export function chainOf(report: Report): string[] {

@@ -1,5 +1,5 @@
-import type { StartFailureDiagnosis, UnitEvidence } from '../../../src/cluster/evidence.ts';
-import type { RunEvent } from '../../../src/engine/event.ts';
+import type { StartFailureDiagnosis, UnitEvidence } from '../../../src/cluster/failure-evidence.ts';
+import type { RunEvent } from '../../../src/start/events/run-event.ts';
 import { gatePassed } from './runs.ts';
 import { corosync, pacemaker, pcsd } from './stream.ts';
 

@@ -1,6 +1,6 @@
-import type { RunEvent } from '../../../src/engine/event.ts';
-import { createEventFormatter } from '../../../src/report/phrases/journal.ts';
+import { createEventFormatter } from '../../../src/report/phrases/events.ts';
 import { sanitizeLine } from '../../../src/report/text/layout.ts';
+import type { RunEvent } from '../../../src/start/events/run-event.ts';
 
 const priorities = { info: '<6>', warning: '<4>', error: '<3>' };
 

@@ -1,5 +1,5 @@
 /** Runs that are hard to draw. */
-import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
+import type { RunEvent, RunEventBody } from '../../../src/start/events/run-event.ts';
 import { diagnosedBoot } from './diagnosis.ts';
 import * as runs from './runs.ts';
 import { corosync, gate, pacemaker, pcsd, prerequisite, stream } from './stream.ts';

@@ -1,4 +1,4 @@
-import type { RunEvent } from '../../../src/engine/event.ts';
+import type { RunEvent } from '../../../src/start/events/run-event.ts';
 import { ended, ring, san } from './runs.ts';
 import { corosync, pacemaker, pcsd, prerequisite, stream, watched } from './stream.ts';
 

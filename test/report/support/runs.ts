@@ -1,6 +1,6 @@
 /** Runs as they happen, for the renderers to show. */
-import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
-import type { Finding } from '../../../src/messages/findings.ts';
+import type { Finding } from '../../../src/lib/messages/findings/findings.ts';
+import type { RunEvent, RunEventBody } from '../../../src/start/events/run-event.ts';
 import { corosync, pacemaker, pcsd, prerequisite, stream, watched, type Start, type Stream } from './stream.ts';
 
 export const storage = prerequisite('data', 'mount', 'mount /srv/data');

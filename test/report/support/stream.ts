@@ -1,9 +1,14 @@
 /** Builds streams of events as the engine emits them. */
-import type { ObservedClusterState, RunEvent, RunEventBody, RunPlanPrerequisite } from '../../../src/engine/event.ts';
-import { applyRunEvent, initialRunState, type RunState } from '../../../src/engine/state.ts';
-import type { ObservationStatus } from '../../../src/kinds/condition.ts';
-import type { Report } from '../../../src/report/report.ts';
-import { buildReport } from '../../../src/report/to-report.ts';
+import type { ObservationStatus } from '../../../src/prerequisites/condition.ts';
+import { buildReport } from '../../../src/report/build-report.ts';
+import type { Report } from '../../../src/report/json-report.ts';
+import type {
+  ObservedClusterState,
+  RunEvent,
+  RunEventBody,
+  RunPlanPrerequisite,
+} from '../../../src/start/events/run-event.ts';
+import { applyRunEvent, initialRunState, type RunState } from '../../../src/start/events/run-state.ts';
 
 /** `at` sets the clock for all that follow. */
 export interface Stream {

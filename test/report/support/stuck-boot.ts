@@ -1,7 +1,7 @@
 /** A node whose SAN does not answer, and on which the tests restart muster.service as systemd does. */
-import type { HostSystemAccess } from '../../../src/cli/context.ts';
-import type { Report } from '../../../src/report/report.ts';
-import { bootId, node, type CliNode, type Ended } from '../../cli/support/node.ts';
+import type { HostSystemAccess } from '../../../src/commands/shared/process.ts';
+import type { Report } from '../../../src/report/json-report.ts';
+import { bootId, node, type CliNode, type Ended } from '../../commands/support/node.ts';
 
 export const hour = 3_600_000;
 export const san = '10.9.0.1:3260';

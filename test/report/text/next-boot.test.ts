@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NextBootVerdict } from '../../../src/outlook/next-boot.ts';
+import type { NextBootVerdict } from '../../../src/report/next-boot-verdict.ts';
 import { formatPostInstallWarning, renderNextBoot } from '../../../src/report/text/next-boot.ts';
 
 const text = (nextBoot: NextBootVerdict): string =>

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { connectSystemd } from '../../../src/systemd/dbus-systemd.ts';
-import { SystemdManagerClient } from '../../../src/systemd/manager.ts';
-import { SystemdError } from '../../../src/systemd/systemd.ts';
+import { connectSystemd } from '../../../src/system/systemd/dbus/client.ts';
+import { SystemdManagerClient } from '../../../src/system/systemd/dbus/manager.ts';
+import { SystemdError } from '../../../src/system/systemd/systemd.ts';
 import { run } from '../../harnesses/lab/run.ts';
-import { openRealWorld } from '../../systemd/real-world.ts';
-import type { RealWorld } from '../../systemd/real-world.ts';
-import { ended, jobOf, watch } from '../../systemd/steps.ts';
+import { openRealWorld } from '../../system/systemd/support/real-world.ts';
+import type { RealWorld } from '../../system/systemd/support/real-world.ts';
+import { ended, jobOf, watch } from '../../system/systemd/support/steps.ts';
 
 /** In /proc/PID/stat; one that is dead and not yet waited for is a `Z`. */
 const isAliveBus = /\(dbus-daemon\) [^Z]/;
@@ -186,7 +186,7 @@ describe('muster on the bus of a real systemd', () => {
   });
 
   it('leaves nothing that keeps the process after close', async () => {
-    const script = join(import.meta.dirname, '../../systemd/connect-and-close.ts');
+    const script = join(import.meta.dirname, '../../system/systemd/support/connect-and-close.ts');
     const variables = Object.entries(world.manager.environment).map(([key, value]) => `${key}=${value}`);
     const result = await run(['env', ...variables, process.execPath, script], { timeout: 5000 });
     expect(result).toMatchObject({ exitCode: 0, stdout: 'closed' });

@@ -1,9 +1,9 @@
 /** systemd 239 sends no PropertiesChanged if a job leaves its unit as it was. Here a relay drops that signal. */
 import { expect, it, onTestFinished } from 'vitest';
-import { connectSystemd } from '../../../src/systemd/dbus-systemd.ts';
-import { openRealWorld } from '../../systemd/real-world.ts';
-import { openSlowBus } from '../../systemd/slow-bus.ts';
-import { jobOf, watch } from '../../systemd/steps.ts';
+import { connectSystemd } from '../../../src/system/systemd/dbus/client.ts';
+import { openRealWorld } from '../../system/systemd/support/real-world.ts';
+import { openSlowBus } from '../../system/systemd/support/slow-bus.ts';
+import { jobOf, watch } from '../../system/systemd/support/steps.ts';
 
 it.each(['cancelled', 'skipped'])('a watch sees the end of a %s start by JobRemoved alone', async end => {
   const world = await openRealWorld();

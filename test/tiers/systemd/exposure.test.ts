@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { unitFileTemplates } from '../../../src/setup/embedded.ts';
-import { fillUnitTemplate, packageInstallPaths } from '../../../src/setup/layout.ts';
+import { unitFileTemplates } from '../../../src/commands/install/embedded/texts.ts';
+import { fillUnitTemplate, packageInstallPaths } from '../../../src/commands/install/layout.ts';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { PrivateManager } from './support/private-manager.ts';
 

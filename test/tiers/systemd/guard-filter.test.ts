@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { rejoinGuardFolder, rejoinGuardUnit } from '../../../src/engine/guard.ts';
-import { unitFileTemplates, unitShellScripts } from '../../../src/setup/embedded.ts';
-import { fillUnitTemplate, packageInstallPaths } from '../../../src/setup/layout.ts';
+import { unitFileTemplates, unitShellScripts } from '../../../src/commands/install/embedded/texts.ts';
+import { fillUnitTemplate, packageInstallPaths } from '../../../src/commands/install/layout.ts';
+import { rejoinGuardFolder, rejoinGuardUnit } from '../../../src/start/rejoin/crash-records.ts';
 import { contractSuites } from '../../harnesses/lab/debian-tree.ts';
 import { PrivateManager } from './support/private-manager.ts';
 

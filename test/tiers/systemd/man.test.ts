@@ -11,7 +11,7 @@ const pages = ['muster.8', 'muster.yaml.5'];
 let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'muster-man-'));
-  const { status, stderr } = run(process.execPath, join(root, 'scripts/man-pages.ts'), folder);
+  const { status, stderr } = run(process.execPath, join(root, 'scripts/build/man-pages.ts'), folder);
   expect([status, stderr]).toEqual([0, '']);
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Observation } from '../../../src/kinds/condition.ts';
-import { createMountUnitRules } from '../../../src/kinds/mount.ts';
-import { createUnitCondition } from '../../../src/kinds/unit-condition.ts';
-import { connectSystemd } from '../../../src/systemd/dbus-systemd.ts';
+import type { Observation } from '../../../src/prerequisites/condition.ts';
+import { createMountUnitRules } from '../../../src/prerequisites/kinds/storage/mount.ts';
+import { createUnitCondition } from '../../../src/prerequisites/shared/unit/unit-condition.ts';
+import { connectSystemd } from '../../../src/system/systemd/dbus/client.ts';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';
 import { PrivateManager } from './support/private-manager.ts';

@@ -7,7 +7,7 @@ ip link set lo up
 echo '40000 40000' >/proc/sys/net/ipv4/ip_local_port_range
 exec "$0" --input-type=module --eval "$1"`;
 const connect = `
-const { hostNetwork } = await import(${JSON.stringify(new URL('../../../src/host/network.ts', import.meta.url).href)});
+const { hostNetwork } = await import(${JSON.stringify(new URL('../../../src/system/host/network/network.ts', import.meta.url).href)});
 const connection = await hostNetwork.connect({ host: '127.0.0.1', port: 40000 }, 5000, new AbortController().signal);
 console.log(JSON.stringify(connection));`;
 

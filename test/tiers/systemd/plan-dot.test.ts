@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { planRun } from '../../../src/config/plan.ts';
-import { renderPlanAsGraphviz } from '../../../src/report/plan-dot.ts';
-import { config } from '../../checks/support/node.ts';
+import { planRun } from '../../../src/config/worst-case-plan.ts';
+import { renderPlanAsGraphviz } from '../../../src/report/formats/plan-graphviz.ts';
+import { config } from '../../advice/support/node.ts';
 
 test.each([0, 1, 10, 300])('Graphviz draws a plan with %i prerequisites, each a box of its own', count => {
   const lines = Array.from({ length: count }, (_, i) => {

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { listVisibleOptions, verbDefinitions } from '../../../src/cli/verbs.ts';
-import { hostileNames, startShells, type Shells } from '../../cli/support/shells.ts';
+import { listVisibleOptions, verbDefinitions } from '../../../src/commands/verbs.ts';
+import { hostileNames, startShells, type Shells } from '../../commands/support/shells.ts';
 
 let shells: Shells;
 beforeAll(() => {

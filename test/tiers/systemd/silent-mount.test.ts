@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../host/support/temporary-folder.ts';
+import { temporaryFolder } from '../../system/host/support/temporary-folder.ts';
 import { entries } from '../full/support/dead-server.ts';
 
-const program = new URL('../../../src/main.ts', import.meta.url).pathname;
+const program = new URL('../../../src/cli/main.ts', import.meta.url).pathname;
 const server = new URL('../../support/fuse-server.ts', import.meta.url).pathname;
 
 /** `silent` mounts a file system that answers nothing, and `serve` gives it a server. All of them end with this shell. */

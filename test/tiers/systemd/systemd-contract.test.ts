@@ -1,6 +1,6 @@
 import { contractSuites, defaultSuite, isFull } from '../../harnesses/lab/debian-tree.ts';
-import { describeSystemd } from '../../systemd/contract.ts';
-import { openRealWorld } from '../../systemd/real-world.ts';
+import { describeSystemd } from '../../system/systemd/contract/contract.ts';
+import { openRealWorld } from '../../system/systemd/support/real-world.ts';
 
 for (const suite of contractSuites) {
   describeSystemd(`the systemd of ${suite} over D-Bus`, () => openRealWorld(suite));

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { connectSystemd } from '../../../src/systemd/dbus-systemd.ts';
-import type { UnitState } from '../../../src/systemd/systemd.ts';
+import { connectSystemd } from '../../../src/system/systemd/dbus/client.ts';
+import type { UnitState } from '../../../src/system/systemd/systemd.ts';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { PrivateManager } from './support/private-manager.ts';

@@ -1,25 +1,25 @@
 /** muster and its fallback share files and rules. Here the real code of one side writes, and that of the other reads. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { preventOneshotRerun } from '../../../src/gate/finished-oneshots.ts';
+import { corosync } from '../../../src/cluster/unit-names.ts';
+import type { CommandContext } from '../../../src/commands/shared/command-context.ts';
+import { acquireRunLock } from '../../../src/commands/shared/lock.ts';
+import { preventOneshotRerun } from '../../../src/start/gate/parking/finished-oneshots.ts';
 import {
   readParkedUnits,
   writeParkedList,
   writeParkedListAndUnparkFlag,
   type ParkedUnit,
   type ParkedUnitRole,
-} from '../../../src/gate/parked-list.ts';
-import type { HeartbeatStatus } from '../../../src/gate/heartbeat-file.ts';
-import { musterRunFolder, startRequestedTarget, unparkUnit } from '../../../src/gate/units.ts';
-import { writeBootWaitRecord } from '../../../src/gate/wait-record.ts';
-import { corosync } from '../../../src/cluster/units.ts';
-import type { CommandContext } from '../../../src/cli/call.ts';
-import { acquireRunLock } from '../../../src/control/take-lock.ts';
-import { createRejoinGuard, rejoinGuardFolder, type RejoinGuard } from '../../../src/engine/guard.ts';
-import { acquireLock } from '../../../src/host/lock.ts';
-import type { Ports } from '../../../src/ports.ts';
-import { boot } from '../../gate/support/boot.ts';
-import { config } from '../../checks/support/node.ts';
+} from '../../../src/start/gate/parking/parked-list.ts';
+import { writeBootWaitRecord } from '../../../src/start/gate/wait-record.ts';
+import { createRejoinGuard, rejoinGuardFolder, type RejoinGuard } from '../../../src/start/rejoin/crash-records.ts';
+import type { HeartbeatStatus } from '../../../src/system/heartbeat-file.ts';
+import { acquireLock } from '../../../src/system/host/lock.ts';
+import { musterRunFolder, startRequestedTarget, unparkUnit } from '../../../src/system/muster-units.ts';
+import type { Ports } from '../../../src/system/ports.ts';
+import { config } from '../../advice/support/node.ts';
+import { boot } from '../../start/gate/support/boot.ts';
 import type { Machine, Run } from './support/machine.ts';
 import { configure, filesOf, portsOf } from './support/muster-side.ts';
 import {

@@ -1,7 +1,7 @@
 /** What the watcher leaves behind when muster ends in order. */
 import { describe, expect, test } from 'vitest';
-import { fallbackReasonPath, gateUnit, musterWaitingTarget, unparkUnit } from '../../../src/gate/units.ts';
-import { pacemaker } from '../../../src/cluster/units.ts';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { fallbackReasonPath, gateUnit, musterWaitingTarget, unparkUnit } from '../../../src/system/muster-units.ts';
 import type { Machine, Properties } from './support/machine.ts';
 import {
   clusterRuns,

@@ -1,7 +1,7 @@
 /** What the watcher does when muster cannot run. contract.test.ts has the holds that depend on crashes. */
 import { describe, expect, test } from 'vitest';
-import { fallbackReasonPath, musterServiceUnit, musterWaitingTarget } from '../../../src/gate/units.ts';
-import { corosync, pacemaker } from '../../../src/cluster/units.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { fallbackReasonPath, musterServiceUnit, musterWaitingTarget } from '../../../src/system/muster-units.ts';
 import type { Machine } from './support/machine.ts';
 import {
   active,

@@ -1,15 +1,15 @@
 /** A gate that ends although nobody has opened it parks the jobs behind it. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { stopMarkerName } from '../../../src/gate/stand-ins.ts';
+import { corosync, pacemaker, qdevice } from '../../../src/cluster/unit-names.ts';
+import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
 import {
   fallbackUnit,
   gateUnit,
   isMusterUnit,
   musterBootTarget,
   startRequestedTarget,
-} from '../../../src/gate/units.ts';
-import { corosync, pacemaker, qdevice } from '../../../src/cluster/units.ts';
+} from '../../../src/system/muster-units.ts';
 import type { Machine } from './support/machine.ts';
 import {
   active,

@@ -1,14 +1,14 @@
 /** The removal of muster starts nothing early, and the parked units still start with the cluster. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { clusterDaemonUnits } from '../../../src/cluster/unit-names.ts';
 import {
   catchUpUnit,
   musterServiceUnit,
   musterWaitingTarget,
   skipOneshotsUnit,
   unparkUnit,
-} from '../../../src/gate/units.ts';
-import { clusterDaemonUnits } from '../../../src/cluster/units.ts';
+} from '../../../src/system/muster-units.ts';
 import type { Machine, Run } from './support/machine.ts';
 import {
   clusterRuns,

@@ -1,8 +1,8 @@
 /** The verbs that run when somebody starts the cluster after the boot has ended. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { stopMarkerName } from '../../../src/gate/stand-ins.ts';
-import { corosync, pacemaker } from '../../../src/cluster/units.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
 import type { Machine } from './support/machine.ts';
 import {
   clusterRuns,

@@ -1,7 +1,7 @@
 /** The watcher hears `pcs cluster start` while the boot waits, even if muster does not. */
 import { describe, expect, test } from 'vitest';
-import { musterWaitingTarget, startRequestedTarget } from '../../../src/gate/units.ts';
-import { corosync } from '../../../src/cluster/units.ts';
+import { corosync } from '../../../src/cluster/unit-names.ts';
+import { musterWaitingTarget, startRequestedTarget } from '../../../src/system/muster-units.ts';
 import type { Machine, Run } from './support/machine.ts';
 import {
   active,

@@ -1,22 +1,22 @@
 /** muster and its fallback both decide which waiting units start with the cluster. Each case here runs on both. */
 import { describe, expect, test } from 'vitest';
-import { parkStoppedBoundUnits } from '../../../src/gate/bound-units.ts';
-import { requestPendingStarts } from '../../../src/gate/owed.ts';
-import { mergeParkedLists, readParkedUnits } from '../../../src/gate/parked-list.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { mergeParkedLists, readParkedUnits } from '../../../src/start/gate/parking/parked-list.ts';
+import { requestPendingStarts } from '../../../src/start/gate/parking/pending-starts.ts';
+import { parkStoppedBoundUnits } from '../../../src/start/gate/stops/bound-units.ts';
 import {
   bindsToMarkerName,
   firstClusterStopMarker,
   secondStopMarkerName,
   stopMarkerName,
-} from '../../../src/gate/stand-ins.ts';
-import { parkUnitsThatLostTheirJob } from '../../../src/gate/stops.ts';
-import { gateUnit, musterWaitingTarget } from '../../../src/gate/units.ts';
-import { corosync, pacemaker } from '../../../src/cluster/units.ts';
+} from '../../../src/start/gate/stops/stop-markers.ts';
+import { parkUnitsThatLostTheirJob } from '../../../src/start/gate/stops/stopped-units.ts';
+import { gateUnit, musterWaitingTarget } from '../../../src/system/muster-units.ts';
+import type { Ports } from '../../../src/system/ports.ts';
 import { systemdOf, showUnits, type Facts, type Units } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
 import { daemonLines, list, parkedNode, sysinitId } from './support/scenes.ts';
-import type { Ports } from '../../../src/ports.ts';
 
 const [app, db, disk] = ['my\\x2dapp.service', 'db.service', 'srv.mount'];
 const up: Facts = { activeState: 'active', activeEnterAt: 1 };

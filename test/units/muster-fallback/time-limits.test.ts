@@ -1,7 +1,7 @@
 /** How long the watcher waits for muster, and what that wait costs. */
 import { describe, expect, test } from 'vitest';
-import { heartbeatPath, type HeartbeatStatus } from '../../../src/gate/heartbeat-file.ts';
-import { musterServiceUnit } from '../../../src/gate/units.ts';
+import { heartbeatPath, type HeartbeatStatus } from '../../../src/system/heartbeat-file.ts';
+import { musterServiceUnit } from '../../../src/system/muster-units.ts';
 import type { Machine, Run, RunOptions } from './support/machine.ts';
 import {
   daemons,

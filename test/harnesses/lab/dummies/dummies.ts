@@ -58,7 +58,7 @@ async function putInPlaceOf(node: LabNode, replaced: readonly string[]): Promise
   for (const program of replaced) await node.write(program, dummy, 0o755);
 }
 
-/** From now on a tool tells what is recorded in test/services/fixtures under that name, as long as its daemon is up. */
+/** From now on a tool tells what is recorded in test/start/daemons/fixtures under that name, as long as its daemon is up. */
 export async function replayToolOutput(
   node: LabNode,
   tool: Tool,
@@ -69,6 +69,6 @@ export async function replayToolOutput(
 }
 
 async function recording(node: LabNode, tool: Tool, name: string): Promise<string> {
-  const path = `../../../services/fixtures/${tools[tool].version}/${name}.txt`;
+  const path = `../../../start/daemons/fixtures/${tools[tool].version}/${name}.txt`;
   return (await readFile(join(import.meta.dirname, path), 'utf8')).replaceAll('alpha', node.name);
 }

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import type { Report } from '../../../../src/report/report.ts';
+import type { Report } from '../../../../src/report/json-report.ts';
 import { renderTextReport } from '../../../../src/report/text/report.ts';
 import { withoutNas } from '../../support/run-without-nas.ts';
 import * as runs from '../../support/runs.ts';

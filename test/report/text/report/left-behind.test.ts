@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { UnitEvidence } from '../../../../src/cluster/evidence.ts';
-import type { RunEvent, RunEventBody } from '../../../../src/engine/event.ts';
-import { renderTextReport } from '../../../../src/report/text/report.ts';
+import type { UnitEvidence } from '../../../../src/cluster/failure-evidence.ts';
 import { buildReportHeading } from '../../../../src/report/phrases/outcome.ts';
+import { renderTextReport } from '../../../../src/report/text/report.ts';
+import type { RunEvent, RunEventBody } from '../../../../src/start/events/run-event.ts';
 import { shownAs } from '../../../support/steps.ts';
 import { diagnosis, down } from '../../support/diagnosis.ts';
 import * as runs from '../../support/runs.ts';

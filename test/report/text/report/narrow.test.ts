@@ -1,12 +1,12 @@
 /** A serial console, a phone, half of a split screen: 40 columns. */
 import { describe, expect, it } from 'vitest';
-import { planRun } from '../../../../src/config/plan.ts';
-import { assignBootOffsets, listNumberedRuns } from '../../../../src/report/kept-runs.ts';
-import { renderPlan } from '../../../../src/report/plan.ts';
-import { renderRunList } from '../../../../src/report/runs.ts';
+import { planRun } from '../../../../src/config/worst-case-plan.ts';
+import { assignBootOffsets, listNumberedRuns } from '../../../../src/report/history/boot-numbers.ts';
+import { renderRunList } from '../../../../src/report/history/render-run-list.ts';
+import { renderCheckResults } from '../../../../src/report/text/check-results.ts';
+import { renderPlan } from '../../../../src/report/text/plan.ts';
 import { renderTextReport } from '../../../../src/report/text/report.ts';
-import { renderCheckResults } from '../../../../src/report/text/check.ts';
-import { config } from '../../../checks/support/node.ts';
+import { config } from '../../../advice/support/node.ts';
 import { bootId, inBoot, record } from '../../support/boots.ts';
 import { longWait, pictured } from '../../support/pictures.ts';
 import * as runs from '../../support/runs.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { RunEvent } from '../../../../src/engine/event.ts';
 import { renderTextReport, type TextReportOptions } from '../../../../src/report/text/report.ts';
+import type { RunEvent } from '../../../../src/start/events/run-event.ts';
 import * as runs from '../../support/runs.ts';
 import { prerequisite, reportOf, stream } from '../../support/stream.ts';
 

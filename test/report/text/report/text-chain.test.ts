@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { RunEvent } from '../../../../src/engine/event.ts';
-import type { Report } from '../../../../src/report/report.ts';
+import type { Report } from '../../../../src/report/json-report.ts';
 import { TerminalPage } from '../../../../src/report/text/layout.ts';
 import { addCriticalChainSection, type TextReportOptions } from '../../../../src/report/text/report.ts';
+import type { RunEvent } from '../../../../src/start/events/run-event.ts';
 import * as runs from '../../support/runs.ts';
 import { corosync, prerequisite, reportOf, stream } from '../../support/stream.ts';
 

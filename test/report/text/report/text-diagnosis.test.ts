@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { unknownCauseMessage } from '../../../../src/cluster/remedies.ts';
-import { reportSchema } from '../../../../src/report/report.ts';
+import { reportSchema } from '../../../../src/report/json-report.ts';
 import { renderTextReport } from '../../../../src/report/text/report.ts';
-import { narrated } from '../../support/narrated.ts';
-import { describeUnitStatus } from '../../../../src/systemd/failures.ts';
+import { describeUnitStatus } from '../../../../src/system/systemd/down-reasons.ts';
 import { shownAs } from '../../../support/steps.ts';
 import { diagnosedBoot, diagnosis, down, remedy } from '../../support/diagnosis.ts';
+import { narrated } from '../../support/narrated.ts';
 import * as runs from '../../support/runs.ts';
 import { reportOf } from '../../support/stream.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { buildTimeline } from '../../../../src/pictures/timeline.ts';
+import { buildTimeline } from '../../../../src/report/pictures/timeline.ts';
 import { renderTextReport } from '../../../../src/report/text/report.ts';
 import * as runs from '../../support/runs.ts';
 import { gate, prerequisite, reportOf, stream, watched, type Stream } from '../../support/stream.ts';

@@ -1,10 +1,10 @@
 /** Two nodes with a replicated Redis, a floating address and a web server beside its primary, and a proxy on each node. */
 import { expect } from 'vitest';
-import { Lab } from '../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
+import { Lab } from '../../../harnesses/lab/lab.ts';
 import { clone, colocation, group, order, set, type Configuration } from '../../../support/cib-configuration.ts';
-import { openControlNode } from '../../lab/support/control-node.ts';
-import { configure, eventually, sh } from '../../lab/support/resource-site.ts';
+import { configure, eventually, sh } from '../../lab/support/cluster/resource-site.ts';
+import { openControlNode } from '../../lab/support/packages/control-node.ts';
 
 const serviceAddress = '10.77.0.100';
 

@@ -1,9 +1,9 @@
 /** Breaks a new node, runs muster and follows its advice as an administrator would. */
 import { expect } from 'vitest';
-import { story } from '../../lab/support/story.ts';
-import { Lab, type LabOptions } from '../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
+import { Lab, type LabOptions } from '../../../harnesses/lab/lab.ts';
 import { poll } from '../../../harnesses/lab/poll.ts';
+import { story } from '../../lab/support/journal.ts';
 import { deploy, upByHand } from '../../lab/support/site.ts';
 
 /** A script for n1, or something that needs the other nodes. */

@@ -1,12 +1,12 @@
 /** The life of a node with muster: installation, a boot, a crash, a stop and a start by hand, and the removal. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { Lab } from '../../../harnesses/lab/lab.ts';
+import type { Report } from '../../../../src/report/json-report.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
+import { Lab } from '../../../harnesses/lab/lab.ts';
 import { minTimeoutMs } from '../../../harnesses/lab/poll.ts';
-import type { Report } from '../../../../src/report/report.ts';
 import type { Family } from '../../lab/support/families.ts';
+import { countStarts, story } from '../../lab/support/journal.ts';
 import { awaitBootRun, killPcsdSoon, readFindings, readReport } from '../../lab/support/site.ts';
-import { countStarts, story } from '../../lab/support/story.ts';
 
 const config = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\nprerequisites: { here: { path: /etc/hostname } }\n';
 

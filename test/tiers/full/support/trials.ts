@@ -1,9 +1,9 @@
 /** For each cause: how to break a node, and the steps of the advice that repair it. */
 import { cp } from 'node:fs/promises';
 import { corosyncConf } from '../../../harnesses/lab/cluster-files.ts';
-import { breaks, cib, conf, encrypt, fill, untilOnline } from '../../lab/support/breaks.ts';
-import { awaitFencing, enableFencing, endFencing, installFenceAgent } from '../../lab/support/fence-agent.ts';
 import type { Lab } from '../../../harnesses/lab/lab.ts';
+import { awaitFencing, enableFencing, endFencing, installFenceAgent } from '../../lab/support/cluster/fence-agent.ts';
+import { breaks, cib, conf, encrypt, fill, untilOnline } from '../../lab/support/findings/breaks.ts';
 import { fileWith, run, usualFile, type Action, type Step, type Trial } from './follow-advice.ts';
 
 export type Row = readonly [

@@ -1,7 +1,7 @@
 /** The two phases of a wait: first the boot waits with all its jobs, and then it ends and muster parks them. */
 import { readdir } from 'node:fs/promises';
 import { expect } from 'vitest';
-import { gateUnit, musterRunFolder } from '../../../../src/gate/units.ts';
+import { gateUnit, musterRunFolder } from '../../../../src/system/muster-units.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
 import { clusterWasNeverStarted } from './site.ts';

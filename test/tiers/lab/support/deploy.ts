@@ -1,27 +1,31 @@
 /**
  * Installs muster on a node that may be off, with the steps of `muster install` itself. A node has no systemd then, so
- * every service counts as an ordinary one without an order of its own. test/tiers/node/deploy.test.ts compares the two.
+ * every service counts as an ordinary one without an order of its own. test/tiers/node/install/deploy.test.ts compares the two.
  */
 import { join } from 'node:path';
-import { corosync } from '../../../../src/cluster/units.ts';
-import type { Config } from '../../../../src/config/config.ts';
-import { detectOptionalServices } from '../../../../src/config/load-config.ts';
-import { parseConfig } from '../../../../src/config/read-config.ts';
-import { createNodeFacts, type NodeFactsPorts } from '../../../../src/checks/node-facts.ts';
-import { hostFiles } from '../../../../src/host/files.ts';
-import type { CommandRunner, FileSystemPort } from '../../../../src/ports.ts';
-import { generateDropIns } from '../../../../src/setup/drop-ins.ts';
-import { unitFileTemplates, unitShellScripts } from '../../../../src/setup/embedded.ts';
+import { createNodeFacts, type NodeFactsPorts } from '../../../../src/advice/checks/node-facts.ts';
+import { corosync } from '../../../../src/cluster/unit-names.ts';
+import { generateDropIns } from '../../../../src/commands/install/drop-ins.ts';
+import { unitFileTemplates, unitShellScripts } from '../../../../src/commands/install/embedded/texts.ts';
 import {
   configPath,
   fillUnitTemplate,
   getScriptInstallPath,
   manualInstallPaths,
-} from '../../../../src/setup/layout.ts';
-import { emptyInstallRecord, planInstallRecordWrites, runInstallSteps } from '../../../../src/setup/steps.ts';
-import { planBootTakeover } from '../../../../src/setup/takeover.ts';
-import { createOfflineUnitEnabler } from '../../../../src/setup/unit-files.ts';
-import { decodeUnit } from '../../../../src/systemd/properties.ts';
+} from '../../../../src/commands/install/layout.ts';
+import {
+  emptyInstallRecord,
+  planInstallRecordWrites,
+  runInstallSteps,
+} from '../../../../src/commands/install/steps/steps.ts';
+import { createOfflineUnitEnabler } from '../../../../src/commands/install/steps/unit-files.ts';
+import { planBootTakeover } from '../../../../src/commands/install/takeover.ts';
+import type { Config } from '../../../../src/config/config.ts';
+import { detectOptionalServices } from '../../../../src/config/load/load-config.ts';
+import { parseConfig } from '../../../../src/config/parse/parse-config.ts';
+import { hostFiles } from '../../../../src/system/host/files/files.ts';
+import type { CommandRunner, FileSystemPort } from '../../../../src/system/ports.ts';
+import { decodeUnit } from '../../../../src/system/systemd/properties.ts';
 import { nodeFolder, type LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { run } from '../../../harnesses/lab/run.ts';
 

@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { defaultSuite, type Tree } from '../../../harnesses/lab/debian-tree.ts';
-import type { LabOptions } from '../../../harnesses/lab/lab.ts';
 import { nodeFolder, type LabNode } from '../../../harnesses/lab/lab-node.ts';
-import { currentPackage, rpm } from './package-manager.ts';
+import type { LabOptions } from '../../../harnesses/lab/lab.ts';
+import { currentPackage, rpm } from './packages/package-manager.ts';
 import { cluster } from './site.ts';
 
 export interface Family {
@@ -77,7 +77,7 @@ export const rhel8: Family = {
     for (const name of ['bus-of-239.ts', 'bus-messages.ts'])
       await node.write(
         `/opt/relay/${name}`,
-        await readFile(join(import.meta.dirname, '../../../systemd', name), 'utf8'),
+        await readFile(join(import.meta.dirname, '../../../system/systemd/support', name), 'utf8'),
       );
     await node.write('/etc/NetworkManager/system-connections/ring.nmconnection', ringProfile(node.address), 0o600);
     const script = `

@@ -1,7 +1,7 @@
 import { mkdir, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { Finding } from '../../../../src/messages/findings.ts';
-import type { Report } from '../../../../src/report/report.ts';
+import type { Finding } from '../../../../src/lib/messages/findings/findings.ts';
+import type { Report } from '../../../../src/report/json-report.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { poll } from '../../../harnesses/lab/poll.ts';
 import type { SystemdNode } from '../../../harnesses/lab/systemd-node.ts';

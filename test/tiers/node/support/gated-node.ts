@@ -1,8 +1,8 @@
 /** A node with dummy daemons whose boot has units around the cluster, for the tests of the gate and of the fallback. */
 import { test, expect } from 'vitest';
-import { fallbackUnit, gateUnit } from '../../../../src/gate/units.ts';
-import { Lab } from '../../../harnesses/lab/lab.ts';
+import { fallbackUnit, gateUnit } from '../../../../src/system/muster-units.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
+import { Lab } from '../../../harnesses/lab/lab.ts';
 import { poll } from '../../../harnesses/lab/poll.ts';
 import type { UnitFacts } from '../../../harnesses/lab/unit-facts.ts';
 import { addUnit, deploy } from '../../lab/support/site.ts';

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll } from 'vitest';
-import { Lab } from '../../../harnesses/lab/lab.ts';
 import type { BootOptions, LabNode } from '../../../harnesses/lab/lab-node.ts';
-import { ManualRun } from '../../lab/support/hand-run.ts';
+import { Lab } from '../../../harnesses/lab/lab.ts';
+import { ManualRun } from '../../lab/support/processes/manual-run.ts';
 import { deploy, type Deployment } from '../../lab/support/site.ts';
 
 export interface NodeOptions extends Partial<Deployment>, BootOptions {

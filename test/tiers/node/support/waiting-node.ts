@@ -3,8 +3,8 @@ import { expect } from 'vitest';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
 import { untilTwoMoreHeartbeats, type Phase } from '../../lab/support/boot-phases.ts';
+import { countStartsOfAll } from '../../lab/support/journal.ts';
 import { addUnit } from '../../lab/support/site.ts';
-import { countStartsOfAll } from '../../lab/support/story.ts';
 import {
   daemons,
   dependants,

@@ -1,5 +1,5 @@
 /** Shows one description of units to muster as D-Bus would, and to the script as systemctl would. */
-import type { Systemd, UnitDetails, UnitFacts } from '../../../../src/systemd/systemd.ts';
+import type { Systemd, UnitDetails, UnitFacts } from '../../../../src/system/systemd/systemd.ts';
 import { plainUnit } from '../../../support/unit-details.ts';
 import type { Machine } from './machine.ts';
 import { sysinitId } from './scenes.ts';

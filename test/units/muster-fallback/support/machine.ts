@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { assembleFallbackScript } from '../../../../scripts/fallback-script.ts';
-import { temporaryFolder } from '../../../host/support/temporary-folder.ts';
+import { assembleFallbackScript } from '../../../../src/commands/install/embedded/fallback-script.ts';
+import { temporaryFolder } from '../../../system/host/support/temporary-folder.ts';
 
 const script = assembleFallbackScript();
 const standIns = join(import.meta.dirname, 'stand-ins.sh');

@@ -1,10 +1,10 @@
 /** Lets the real TypeScript of muster read and write the tree in which the script runs. */
-import { fallbackUnit } from '../../../../src/gate/units.ts';
-import { hostFiles } from '../../../../src/host/files.ts';
-import type { FileSystemPort } from '../../../../src/ports.ts';
-import { generateDropInsOffline } from '../../../../src/setup/drop-ins.ts';
-import { fakeSystemd, type FakeSystemd } from '../../../checks/support/fake-systemd.ts';
-import { config, files } from '../../../checks/support/node.ts';
+import { generateDropInsOffline } from '../../../../src/commands/install/drop-ins.ts';
+import { hostFiles } from '../../../../src/system/host/files/files.ts';
+import { fallbackUnit } from '../../../../src/system/muster-units.ts';
+import type { FileSystemPort } from '../../../../src/system/ports.ts';
+import { fakeSystemd, type FakeSystemd } from '../../../advice/support/fake-systemd.ts';
+import { config, files } from '../../../advice/support/node.ts';
 import type { Machine } from './machine.ts';
 import { sysinitId } from './scenes.ts';
 

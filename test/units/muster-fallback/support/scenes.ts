@@ -1,7 +1,12 @@
 /** The situations in which the fallback finds a node, and the things that muster does there. */
-import { formatHeartbeatLine, heartbeatPath, type HeartbeatStatus } from '../../../../src/gate/heartbeat-file.ts';
-import { gateUnit, musterBootTarget, musterServiceUnit, musterWaitingTarget } from '../../../../src/gate/units.ts';
-import { corosync, pacemaker } from '../../../../src/cluster/units.ts';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { formatHeartbeatLine, heartbeatPath, type HeartbeatStatus } from '../../../../src/system/heartbeat-file.ts';
+import {
+  gateUnit,
+  musterBootTarget,
+  musterServiceUnit,
+  musterWaitingTarget,
+} from '../../../../src/system/muster-units.ts';
 import { Machine, type Properties, type Run } from './machine.ts';
 
 export const bootId = 'kernel-1';

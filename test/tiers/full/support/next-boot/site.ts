@@ -1,9 +1,9 @@
 /** Two nodes as pcs sets them up, with a firewall and three resources. A network manager gives n1 its ring address. */
 import { randomBytes } from 'node:crypto';
-import { Lab } from '../../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
+import { Lab } from '../../../../harnesses/lab/lab.ts';
 import { group, set } from '../../../../support/cib-configuration.ts';
-import { awaitRunning, configure, sh } from '../../../lab/support/resource-site.ts';
+import { awaitRunning, configure, sh } from '../../../lab/support/cluster/resource-site.ts';
 import { addUnit, deploy } from '../../../lab/support/site.ts';
 
 export type Manager = keyof typeof managers;

@@ -1,9 +1,9 @@
 /** Changes a node of a running cluster, lets muster predict its next boot, and reboots it. */
 import { expect, test } from 'vitest';
-import type { NextBootVerdict } from '../../../../../src/outlook/next-boot.ts';
+import type { NextBootVerdict } from '../../../../../src/report/next-boot-verdict.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
 import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
-import { awaitIdle, readStatus, sh } from '../../../lab/support/resource-site.ts';
+import { awaitIdle, readStatus, sh } from '../../../lab/support/cluster/resource-site.ts';
 import { reboot, runningSite, type Manager } from './site.ts';
 
 export interface Change {

@@ -3,7 +3,7 @@
  * Only a reboot may correct it, and never an answer of muster.
  */
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
-import { sh } from '../../../lab/support/resource-site.ts';
+import { sh } from '../../../lab/support/cluster/resource-site.ts';
 import { gateway, sharedDisk } from './setup.ts';
 
 export interface Change {

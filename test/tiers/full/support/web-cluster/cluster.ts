@@ -1,9 +1,9 @@
 /** The running web cluster, in which n1 is the active node and n2 the passive one. */
-import { Lab } from '../../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
+import { Lab } from '../../../../harnesses/lab/lab.ts';
 import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
 import { requireOutput } from '../../../../harnesses/lab/run.ts';
-import { sh } from '../../../lab/support/resource-site.ts';
+import { sh } from '../../../lab/support/cluster/resource-site.ts';
 import { powerOn, serviceAddress, setUp } from './setup.ts';
 
 /** Both nodes have the file of `muster init`, and have booted through muster. */

@@ -1,8 +1,8 @@
 /** Finds out by a real reboot and a takeover whether the changes on n2 do harm. */
 import type { Lab } from '../../../../harnesses/lab/lab.ts';
 import { minTimeoutMs, poll } from '../../../../harnesses/lab/poll.ts';
-import { endFencing, forgetFencing, timesAsked } from '../../../lab/support/fence-agent.ts';
-import { sh } from '../../../lab/support/resource-site.ts';
+import { endFencing, forgetFencing, timesAsked } from '../../../lab/support/cluster/fence-agent.ts';
+import { sh } from '../../../lab/support/cluster/resource-site.ts';
 import { runScript, type Change } from './changes.ts';
 import { awaitHealthy, awaitSettled, clusterStatus, isSettled, reboot, serves } from './cluster.ts';
 import { powerOn } from './setup.ts';

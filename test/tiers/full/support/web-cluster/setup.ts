@@ -2,11 +2,11 @@
 import { randomBytes } from 'node:crypto';
 import { corosyncConf } from '../../../../harnesses/lab/cluster-files.ts';
 import { debianTree } from '../../../../harnesses/lab/debian-tree.ts';
-import { placeCib, type Lab } from '../../../../harnesses/lab/lab.ts';
 import { nodeFolder, type LabNode } from '../../../../harnesses/lab/lab-node.ts';
+import { placeCib, type Lab } from '../../../../harnesses/lab/lab.ts';
 import { runChecked } from '../../../../harnesses/lab/run.ts';
 import { clone, configuration, group, set } from '../../../../support/cib-configuration.ts';
-import { fenceDevice, installFenceAgent } from '../../../lab/support/fence-agent.ts';
+import { fenceDevice, installFenceAgent } from '../../../lab/support/cluster/fence-agent.ts';
 
 export const serviceAddress = '10.78.0.100';
 export const gateway = '10.78.0.1';

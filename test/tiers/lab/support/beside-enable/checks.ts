@@ -2,7 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { expect } from 'vitest';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
-import { countStarts, monotonic } from '../story.ts';
+import { countStarts, monotonic } from '../journal.ts';
 import type { Check } from './life.ts';
 
 /** Seconds that a busy machine may add to a limit, mostly for the start of Node.js. Nothing may come earlier for it. */

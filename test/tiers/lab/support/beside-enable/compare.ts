@@ -2,14 +2,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { contractSuites, defaultSuite, isFull, type Suite } from '../../../../harnesses/lab/debian-tree.ts';
-import { Lab } from '../../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
+import { Lab } from '../../../../harnesses/lab/lab.ts';
 import { poll } from '../../../../harnesses/lab/poll.ts';
 import { pickSuitesForTurn } from '../../../../harnesses/lab/turns.ts';
+import { story } from '../journal.ts';
 import { cluster, killPcsdSoon } from '../site.ts';
-import { story } from '../story.ts';
+import { expectLoudFallback, expectNoFallback } from './fallback-alerts.ts';
 import { defaultConfig, runStep, sanReturns, type Event, type Life, type Way } from './life.ts';
-import { expectLoudFallback, expectNoFallback } from './loudness.ts';
 import { classifyCluster, findRegressions, readNodeState, type NodeState } from './node-state.ts';
 
 /** For what hangs. A node that has come to rest is judged at once. */

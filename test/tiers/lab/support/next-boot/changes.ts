@@ -1,5 +1,5 @@
 /** What people do to a running node, and what muster has to say about its next boot. */
-import type { FindingCode } from '../../../../../src/messages/findings.ts';
+import type { FindingCode } from '../../../../../src/lib/messages/findings/findings.ts';
 import { file, lanFile } from './site.ts';
 
 export interface Change {

@@ -1,0 +1,115 @@
+/** Works out which units systemd has to stop after pacemaker, and checks whether it does. */
+import { pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import { listUnitsToStopAfterPacemaker } from '../../config/prerequisite-units.ts';
+import { logError } from '../../lib/debug-log.ts';
+import type { DependencyPathsByUnit } from '../../lib/graph.ts';
+import type { Finding } from '../../lib/messages/findings/findings.ts';
+import { generatedDropInPath, musterServiceUnit, stopOrderTarget, stopOrderUnit } from '../../system/muster-units.ts';
+import type { FileSystemPort } from '../../system/ports.ts';
+import type { UnitState } from '../../system/systemd/systemd.ts';
+import { isUnitName } from '../../system/systemd/unit-name.ts';
+import type { NodeFacts } from '../checks/node-facts.ts';
+import { findUnitsOrderedAfter, findUnitsThatStopAfter } from '../checks/unit-order.ts';
+import { adviseRemovingOrdering, describeUnloadableUnit, readUnitsStartedByPacemaker } from './units.ts';
+
+/**
+ * Returns the units that stop after pacemaker at shutdown, according to muster's drop-in for muster-stop-order.target.
+ * The list may be older than muster.yaml.
+ */
+export async function readInstalledStopOrder(files: Pick<FileSystemPort, 'read'>): Promise<string[]> {
+  const text = await files.read(generatedDropInPath(stopOrderTarget)).catch(logError);
+  return text?.match(/(?<=^After=)\S+/gm) ?? [];
+}
+
+/**
+ * pacemaker's resource agent nfsserver stops these units along with nfs-server.service, so they must not be ordered to
+ * stop after pacemaker.
+ */
+const nfsHelpers = ['nfs-mountd', 'nfs-idmapd', 'nfsdcld', 'rpc-statd', 'rpc-gssd'].map(name => `${name}.service`);
+
+/** Finds storage and network units that systemd could stop while pacemaker still stops its resources. */
+export async function checkStopOrder(node: NodeFacts): Promise<Finding[]> {
+  const units = listUnitsToStopAfterPacemaker(node.config);
+  const manager = node.services.find(unit => unit === pacemaker || unit === pacemakerRemote);
+  if (units.length === 0 || manager === undefined) return [];
+
+  const safe = await findUnitsThatStopAfter(manager, units, node);
+  const isInForce = (await node.unit(stopOrderUnit)).unitFileState === 'enabled';
+  const written = isInForce ? await readInstalledStopOrder(node.files) : [];
+  const exposed = units.filter(unit => !safe.has(unit) && !written.includes(unit));
+  if (exposed.length === 0) return [];
+
+  const ordered = await findUnitsToStopAfterPacemaker(node);
+  const states = await node.states(exposed.filter(unit => ordered.includes(unit)));
+  // Report a unit only once if it is listed under two names, such as iscsi.service and open-iscsi.service on Debian.
+  const distinct = [...states.values()].filter(({ name, id }) => name === id || !states.has(id));
+  return distinct.filter(canRun).map(({ name: unit }) => ({
+    code: 'stop-order',
+    severity: 'warning',
+    message: `at shutdown, systemd may stop ${unit} while ${manager.replace('.service', '')} still needs it. A resource that then fails to stop gets this node fenced`,
+    remedy: 'make systemd stop it after the cluster: muster plan --fix',
+  }));
+}
+
+/** Finds units of `stopAfterPacemaker` for which the setting has no effect. */
+export async function checkStopAfterPacemaker(node: NodeFacts): Promise<Finding[]> {
+  const units = node.config.stopAfterPacemaker;
+  const [chains, ...facts] = await Promise.all([findUnitsAfterCluster(units, node), ...units.map(node.unit)]);
+  const role = 'which is in stopAfterPacemaker';
+
+  return facts.flatMap((unit): Finding[] => {
+    const load = canRun(unit) ? [] : describeUnloadableUnit(unit, role, false);
+    const chain = chains.get(unit.name);
+    if (load.length > 0 || chain === undefined) return load;
+
+    const [fact, remedy] =
+      chain.length > 1
+        ? [`starts only after ${chain[0] ?? ''}`, `${adviseRemovingOrdering(chain)}; then: muster plan --fix`]
+        : ['is a service or a resource of the cluster', 'remove it from stopAfterPacemaker'];
+    const message = `${unit.name}, ${role}, ${fact}, so systemd cannot stop it after pacemaker`;
+    return [{ code: 'stop-order', severity: 'warning', message, remedy }];
+  });
+}
+
+/**
+ * Returns the storage, network and other units that the cluster needs, and that systemd should therefore stop after
+ * pacemaker. It leaves out those for which that order would be a dependency cycle.
+ */
+export async function findUnitsToStopAfterPacemaker(node: NodeFacts): Promise<string[]> {
+  const units = listUnitsToStopAfterPacemaker(node.config);
+  const later = await findUnitsAfterCluster(units, node);
+  return units.filter(unit => !later.has(unit));
+}
+
+/**
+ * Reports units that muster's drop-in stops after pacemaker, but that have since become cluster resources or start
+ * after the cluster. At shutdown, such a unit and pacemaker would wait for each other.
+ */
+export async function checkInstalledStopOrder(node: NodeFacts): Promise<Finding[]> {
+  const wrong = await findUnitsAfterCluster(await readInstalledStopOrder(node.files), node);
+  return [...wrong.keys()].map(unit => ({
+    code: 'stop-order',
+    severity: 'warning',
+    message: `${unit} is in muster's stop order, but starts only with the cluster or after it. If muster cannot correct that when pacemaker stops, the two wait for each other`,
+    remedy: 'write the stop order again: muster plan --fix',
+  }));
+}
+
+/**
+ * Returns those `units` that start with the cluster or after it, and so cannot be ordered to stop after pacemaker. If a
+ * resource were ordered that way, its stop and pacemaker's would wait for each other, and the node would be fenced.
+ */
+async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts): Promise<DependencyPathsByUnit> {
+  const resources = units.length === 0 ? [] : (await readUnitsStartedByPacemaker(node)).filter(isUnitName);
+  const withNfs = resources.includes('nfs-server.service') ? nfsHelpers : [];
+  return findUnitsOrderedAfter(
+    [musterServiceUnit, 'multi-user.target', ...node.services, ...resources, ...withNfs],
+    units,
+    node,
+  );
+}
+
+/** True if systemd has loaded the unit, or if it is a mount, which can be active without a unit file. */
+function canRun({ name, loadState }: UnitState): boolean {
+  return loadState === 'loaded' || (loadState === 'not-found' && name.endsWith('.mount'));
+}

@@ -1,0 +1,33 @@
+/**
+ * The entry point of the single-file executable. It loads muster's modules once at build time into a V8 startup
+ * snapshot, from which each start of the executable resumes.
+ */
+import { startupSnapshot } from 'node:v8';
+import { preloadVerbModules } from './program.ts';
+import { runCliAndExit } from './run-process.ts';
+import { warmUpWithSimulatedRun } from './warm-up.ts';
+
+async function load(): Promise<void> {
+  await Promise.all([preloadVerbModules(), import('../system/systemd/dbus/client.ts'), import('execa')]);
+  await withSignalsKept(warmUpWithSimulatedRun);
+}
+
+const keptSignals: AbortSignal[] = [];
+
+/** V8 cannot take a snapshot while a finalizer is due, and Node has one for each signal in `AbortSignal.any`. */
+async function withSignalsKept(work: () => Promise<unknown>): Promise<void> {
+  const any = AbortSignal.any.bind(AbortSignal);
+  AbortSignal.any = signals => {
+    const joined = any(signals);
+    keptSignals.push(joined, ...signals);
+    return joined;
+  };
+  await work();
+  AbortSignal.any = any;
+}
+
+void load();
+startupSnapshot.setDeserializeMainFunction(() => {
+  keptSignals.length = 0;
+  void runCliAndExit();
+});

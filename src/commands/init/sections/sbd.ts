@@ -1,0 +1,36 @@
+/**
+ * Proposes a prerequisite for the disks of sbd. By default it is the only one that `muster init` makes required,
+ * because pacemaker does not start without sbd.
+ */
+import { listSbdDisks } from '../../../cluster/sbd.ts';
+import { isUnitEnabledInInventory, type NodeInventory } from '../node-inventory.ts';
+import { proposedTimeoutsMs, type ProposedConfigSection } from '../proposal.ts';
+
+export function proposeSbdSection(inventory: NodeInventory): ProposedConfigSection {
+  const heading = 'The disks of sbd. pacemaker does not start without sbd.';
+  const { file, values } = inventory.sbd;
+  if (file === undefined || !values.has('SBD_DEVICE')) return { heading, proposals: [], taken: [] };
+
+  const reason = inventory.unitFiles ? 'sbd is not enabled' : 'muster cannot tell whether sbd is enabled';
+  const found = hasSbd(inventory)
+    ? listEnabledSbdDisks(inventory).join(', ') || 'no disks'
+    : `left out, because ${reason}`;
+  const disks = {
+    name: 'sbd-disks',
+    fields: { sbd: 'disks' },
+    limit: proposedTimeoutsMs.required,
+    reason: `SBD_DEVICE in ${file}, as it is at each boot`,
+  };
+  return { heading, proposals: listEnabledSbdDisks(inventory).length > 0 ? [disks] : [], taken: [`${file}: ${found}`] };
+}
+
+/** Returns the disks of sbd. There are none if sbd does not run on this node, or runs with a watchdog alone. */
+export function listEnabledSbdDisks(inventory: NodeInventory): readonly string[] {
+  return hasSbd(inventory) ? listSbdDisks(inventory.sbd.values) : [];
+}
+
+function hasSbd(inventory: NodeInventory): boolean {
+  return (
+    isUnitEnabledInInventory(inventory, 'sbd.service') || isUnitEnabledInInventory(inventory, 'sbd_remote.service')
+  );
+}

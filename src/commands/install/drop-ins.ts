@@ -1,0 +1,217 @@
+/**
+ * Generates systemd drop-ins from muster.yaml. They set which services wait for muster, the order at shutdown, and when
+ * the cluster must stay down if muster cannot run. `muster install`, `muster plan --fix` and `muster up` all rewrite
+ * them, so /var/lib/muster/install.json does not list them.
+ */
+import { createNodeFacts, type NodeFacts } from '../../advice/checks/node-facts.ts';
+import { findUnitsOrderedAfter } from '../../advice/checks/unit-order.ts';
+import { findUnitsToStopAfterPacemaker } from '../../advice/file/stop-order.ts';
+import {
+  clusterDaemonUnits,
+  corosync,
+  findLastClusterDaemon,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+  pacemaker,
+  qdevice,
+} from '../../cluster/unit-names.ts';
+import type { Config } from '../../config/config.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import { isRejoinGuardConfigured, rejoinGuardUnit } from '../../start/rejoin/crash-records.ts';
+import {
+  catchUpUnit,
+  fallbackUnit,
+  gateUnit,
+  generatedDropInPath,
+  musterServiceUnit,
+  stopOrderTarget,
+  stopOrderUnit,
+  unparkUnit,
+} from '../../system/muster-units.ts';
+import type { FileSystemPort } from '../../system/ports.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
+import { manualInstallPaths } from './layout.ts';
+import { planDaemonReload, runInstallSteps, type InstallContext, type InstallStep } from './steps/steps.ts';
+
+export interface GeneratedUnitDropIn {
+  readonly unit: string;
+  /** Describes the file in the output of `muster install`. */
+  readonly what: string;
+  readonly lines: readonly string[];
+}
+
+const head = '# muster writes this file from /etc/muster/muster.yaml. Put lines of your own in another file.';
+
+export async function generateDropIns(node: NodeFacts): Promise<GeneratedUnitDropIn[]> {
+  const [gated, stopLater] = await Promise.all([findServicesToGate(node), findUnitsToStopAfterPacemaker(node)]);
+  const gate = renderSection('Unit', 'Before', gated);
+  return [
+    { unit: gateUnit, what: 'the other services wait for muster too', lines: gate },
+    ...generateDropInsOffline(node.config, stopLater),
+    ...(await orderLaterServices(gated, node)),
+  ];
+}
+
+/**
+ * Returns the drop-ins that muster can generate without querying systemd, so that a package upgrade can write them even
+ * in a chroot.
+ */
+export function generateDropInsOffline(
+  { fallback, rejoin, services }: Config,
+  stopLater: readonly string[],
+): GeneratedUnitDropIn[] {
+  const holds = [
+    ...(fallback === 'hold' ? ['always'] : []),
+    ...(rejoin.afterUncleanShutdown === 'hold' ? ['crash'] : []),
+    ...(rejoin.maxUncleanBoots === undefined ? [] : ['loop']),
+  ];
+  const holding = holds.length > 0 ? [`"MUSTER_HOLDS=${holds.join(' ')}"`] : [];
+  const isCorosyncAlone = findLastClusterDaemon(services.map(({ unit }) => unit)) === corosync;
+  const cluster = isCorosyncAlone ? [`MUSTER_CLUSTER=${corosync}`] : [];
+
+  return [
+    {
+      unit: fallbackUnit,
+      what: 'what the fallback has to know of the file',
+      lines: renderSection('Service', 'Environment', [...holding, ...cluster]),
+    },
+    {
+      unit: unparkUnit,
+      what: 'corosync is the whole cluster',
+      lines: renderSection('Service', 'Environment', cluster),
+    },
+    {
+      unit: catchUpUnit,
+      what: 'corosync is the whole cluster',
+      lines: renderSection('Service', 'Environment', cluster),
+    },
+    {
+      unit: rejoinGuardUnit,
+      what: 'without rejoin settings, corosync does not wait for the guard',
+      lines: renderSection('Service', 'Type', isRejoinGuardConfigured(rejoin) ? [] : ['simple']),
+    },
+    { unit: stopOrderTarget, what: 'the stop order', lines: renderSection('Unit', 'After', stopLater) },
+  ];
+}
+
+function renderSection(section: string, key: string, values: readonly string[]): string[] {
+  return values.length > 0 ? [`[${section}]`, ...values.map(value => `${key}=${value}`)] : [];
+}
+
+/**
+ * Returns the entries of `services:` that need a drop-in to wait behind muster-gate.service, which holds the cluster
+ * daemons back at boot. It skips early-boot units, because that order would be a dependency cycle.
+ */
+async function findServicesToGate(node: NodeFacts): Promise<string[]> {
+  const others = node.config.services.filter(
+    service => !service.evenIfHeld && ![...clusterDaemonUnits, qdevice].includes(service.unit),
+  );
+  return flatMapAsync(others, async ({ unit }) => {
+    const isAfterBasic = (await node.unit(unit)).after.includes('basic.target');
+    const comesBeforeMuster = (await findUnitsOrderedAfter([unit], [musterServiceUnit], node)).size > 0;
+    return isAfterBasic && !comesBeforeMuster ? [unit] : [];
+  });
+}
+
+/**
+ * Returns After= drop-ins for the entries of `services:` that follow pacemaker. They make systemd stop those services
+ * in reverse order, and before the cluster.
+ */
+async function orderLaterServices(gated: readonly string[], node: NodeFacts): Promise<GeneratedUnitDropIn[]> {
+  const last = findLastClusterDaemon(node.services);
+  const later = listServicesAfterDaemons(node.config.services).flatMap(({ unit }) =>
+    gated.includes(unit) ? [unit] : [],
+  );
+
+  const planned = new Map<string, readonly string[]>(last === undefined ? [] : [[last, []]]);
+  const dropIns: GeneratedUnitDropIn[] = [];
+  for (const unit of later) {
+    // If the unit files already order two services the other way round than `services:` does, keep their order. Adding
+    // the opposite After= would make a cycle.
+    const behind = await includeServicesOrderedAfter([unit], planned, node);
+    const after = [...planned.keys()].filter(other => !behind.includes(other));
+    dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: renderSection('Unit', 'After', after) });
+    planned.set(unit, after);
+  }
+  return dropIns;
+}
+
+/**
+ * Returns the given units plus all services that systemd would start after them. It considers both the existing unit
+ * files and `planned`, the After= lines that muster is about to write.
+ */
+async function includeServicesOrderedAfter(
+  firsts: readonly string[],
+  planned: ReadonlyMap<string, readonly string[]>,
+  node: NodeFacts,
+): Promise<readonly string[]> {
+  const others = [...planned.keys()].filter(unit => !firsts.includes(unit));
+  const ways = await findUnitsOrderedAfter(firsts, others, node);
+  const found = others.filter(unit => ways.has(unit) || planned.get(unit)?.some(earlier => firsts.includes(earlier)));
+  return found.length === 0 ? firsts : includeServicesOrderedAfter([...firsts, ...found], planned, node);
+}
+
+/**
+ * Plans the steps that write the given systemd drop-ins and delete any others that muster generated earlier. An empty
+ * drop-in gets no file.
+ */
+export async function planDropInSteps(
+  dropIns: readonly GeneratedUnitDropIn[],
+  files: FileSystemPort,
+): Promise<InstallStep[]> {
+  const wanted = dropIns.filter(({ lines }) => lines.length > 0);
+  const writing = await flatMapAsync(wanted, async ({ unit, what, lines }): Promise<InstallStep[]> => {
+    const [path, text] = [generatedDropInPath(unit), `${[head, ...lines].join('\n')}\n`];
+    if ((await files.read(path)) === text) return [];
+    return [{ change: { verb: 'write', object: path, rest: ` (${what})` }, run: () => files.write(path, text, 0o644) }];
+  });
+
+  const folders = ((await files.list(manualInstallPaths.unitFolder)) ?? []).filter(name => name.endsWith('.d'));
+  const others = folders
+    .map(name => name.slice(0, -'.d'.length))
+    .filter(unit => !wanted.some(dropIn => dropIn.unit === unit));
+  const removing = await flatMapAsync(others, async (unit): Promise<InstallStep[]> => {
+    const path = generatedDropInPath(unit);
+    if (!(await files.read(path))?.startsWith(head)) return [];
+    const run = async () => {
+      await files.remove(path);
+      await files.removeFolder(`${manualInstallPaths.unitFolder}/${unit}.d`);
+    };
+    return [{ change: { verb: 'remove', object: path }, run }];
+  });
+  return [...removing, ...writing];
+}
+
+/**
+ * Starts muster-stop-order.service if pacemaker already runs without it, because pacemaker pulls it in only when
+ * starting. While that unit is active, systemd stops storage and network after pacemaker at shutdown.
+ */
+export async function startStopOrderUnitIfNeeded(config: Config, { systemd }: InstallContext): Promise<void> {
+  const [manager, own] = await systemd.list([getResourceManagerUnit(config), stopOrderUnit]);
+  const isMissing = own?.loadState === 'loaded' && own.activeState === 'inactive' && own.job === undefined;
+  if (isMissing && isUp(manager) && manager?.job === undefined) await systemd.start(stopOrderUnit);
+}
+
+/**
+ * True if muster maintains drop-ins on this node. The sign is that `muster install` or `muster plan --fix` has enabled
+ * muster-stop-order.service.
+ */
+export async function areDropInsManaged(files: FileSystemPort): Promise<boolean> {
+  return (await files.entry(`${manualInstallPaths.unitFolder}/${pacemaker}.wants/${stopOrderUnit}`)) !== undefined;
+}
+
+/**
+ * Rewrites muster's generated systemd drop-ins to match muster.yaml, and reloads systemd if any changed. Throws
+ * InstallError.
+ */
+export async function refreshDropIns(config: Config, context: InstallContext): Promise<void> {
+  // After `muster plan --fix` alone, the node has no guard.
+  const hasGuard =
+    (await context.files.entry(`${manualInstallPaths.unitFolder}/${corosync}.wants/${rejoinGuardUnit}`)) !== undefined;
+  const dropIns = (await generateDropIns(createNodeFacts(config, context))).filter(
+    ({ unit }) => hasGuard || unit !== rejoinGuardUnit,
+  );
+  const steps = await planDropInSteps(dropIns, context.files);
+  await runInstallSteps(steps.length > 0 ? [...steps, planDaemonReload(context)] : [], context);
+  await startStopOrderUnitIfNeeded(config, context);
+}

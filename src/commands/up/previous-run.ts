@@ -1,0 +1,128 @@
+/**
+ * Reads from the previous run's state file how often muster has run, what the boot has waited for, and when corosync
+ * last stopped.
+ */
+import { clusterDaemonUnits, findLastClusterDaemon } from '../../cluster/unit-names.ts';
+import { timedOut } from '../../lib/async.ts';
+import { logError } from '../../lib/debug-log.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { joinNames } from '../../lib/text/phrasing.ts';
+import { summarizeBoot } from '../../report/boot/boot-summary.ts';
+import { startedWithoutMusterText } from '../../report/boot/wait-ending.ts';
+import type { StateFileContent } from '../../report/files/state-file.ts';
+import type { BootRunsSummary, MusterRestartInfo, RunIdentity } from '../../start/events/run-event.ts';
+import { exitCodeForSystemdRestart } from '../../start/run/ending.ts';
+import { ownStopPidPath } from '../../system/muster-units.ts';
+import type { Ports } from '../../system/ports.ts';
+import type { CommandContext } from '../shared/command-context.ts';
+import { readRunStateFile } from '../shared/latest-run.ts';
+
+type PreviousRunContext = Pick<CommandContext, 'system' | 'host' | 'atBoot' | 'runtime' | 'notice' | 'within'>;
+
+interface PreviousRunFacts {
+  /** The identity of the new run, with what this boot has done before it. */
+  readonly identity: RunIdentity;
+  readonly lastOwnStop: Milliseconds;
+  /** The report of the previous run, if systemd has restarted muster.service after it. */
+  readonly restartedAfter: StateFileContent['report'] | undefined;
+}
+
+export async function readPreviousRun(
+  context: PreviousRunContext,
+  ports: Ports,
+  dryRun: boolean,
+): Promise<PreviousRunFacts> {
+  const ignoreNotice = () => undefined;
+  const state = dryRun ? undefined : await readRunStateFile(context, ignoreNotice);
+  const stateAtBoot = context.atBoot ? state : undefined;
+  const invocation = countInvocation(stateAtBoot, context);
+  const earlier = await summariseEarlierRuns(state, context, ports);
+  const lastOwnStop = await findLastOwnStopTime(stateAtBoot, context);
+  const identity = {
+    ...context.system.identity(),
+    ...(invocation && { attempt: invocation }),
+    ...(earlier && { earlier }),
+  };
+  return { identity, lastOwnStop, restartedAfter: invocation && state?.report };
+}
+
+/**
+ * Returns the number of this invocation of muster.service and the time spent so far, or undefined for the first one.
+ * Both come from the previous run's state file in /run, so a hanging disk cannot delay the start.
+ */
+function countInvocation(
+  state: StateFileContent | undefined,
+  context: Pick<CommandContext, 'system' | 'host'>,
+): MusterRestartInfo | undefined {
+  if (state?.report.trigger !== 'boot' || state.report.bootId !== context.system.identity().bootId) return undefined;
+  const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
+  // The previous run counts only if it crashed or exited with `exitCodeForSystemdRestart`, because systemd restarts
+  // muster.service only then.
+  if (exitCode !== exitCodeForSystemdRestart && outcome !== null) return undefined;
+
+  const sinceItBegan = context.host.clock.now() - (state.writtenAtMs - durationMs);
+  const lost = prerequisites
+    .filter(prerequisite => prerequisite.state === outcome && prerequisite.required)
+    .map(({ name }) => name);
+  const last = (outcome ?? 'killed') + (lost.length > 0 ? `: ${joinNames(lost, 3)}` : '');
+  return { number: (attempt?.number ?? 1) + 1, triedMs: Math.max(0, (attempt?.triedMs ?? 0) + sinceItBegan), last };
+}
+
+/** The question to systemd only improves the report, so it may delay the start by no more than this. */
+const systemdTimeoutMs: Milliseconds = 1000;
+
+/** Returns what this boot has done before the run that begins now, or undefined if muster.service has not run in it. */
+async function summariseEarlierRuns(
+  state: StateFileContent | undefined,
+  context: Pick<CommandContext, 'system' | 'host' | 'within'>,
+  ports: Ports,
+): Promise<BootRunsSummary | undefined> {
+  if (state?.report.bootId !== context.system.identity().bootId) return undefined;
+  const { report, writtenAtMs } = state;
+  const summariseUntil = (at: Milliseconds) => summarizeBoot(report, Math.max(0, at - writtenAtMs));
+  const boot = summariseUntil(context.host.clock.now());
+  if (!boot || boot.isOver || countInvocation(state, context)) return boot;
+
+  // The cluster may have run for weeks since a boot that failed, and a start after that is no part of the boot.
+  const unit = findLastClusterDaemon(report.services.map(({ unit }) => unit));
+  if (!unit) return boot;
+  const facts = await context.within(systemdTimeoutMs, ports.systemd.unit(unit).catch(logError));
+  if (!facts || facts === timedOut) return boot;
+  if (facts.activeEnterAt > writtenAtMs)
+    return { ...(summariseUntil(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMusterText };
+
+  const hasJoined = report.services.some(
+    service => service.unit === unit && (service.state === 'ready' || service.state === 'active'),
+  );
+  return hasJoined ? { ...(summariseUntil(writtenAtMs) ?? boot), isOver: true } : boot;
+}
+
+/**
+ * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
+ * somebody else's. For a boot run that stopped nothing, that is the time at which it began.
+ */
+export async function findLastOwnStopTime(
+  state: StateFileContent | undefined,
+  context: Pick<CommandContext, 'system' | 'host'>,
+): Promise<Milliseconds> {
+  if (state === undefined) return 0;
+
+  const { report, writtenAtMs } = state;
+  if (report.trigger === 'boot' && !(await mayHaveStopped(state, context))) return writtenAtMs - report.durationMs;
+
+  // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
+  // the current time.
+  return report.outcome === null ? context.host.clock.now() : writtenAtMs;
+}
+
+async function mayHaveStopped(
+  { report, pid }: StateFileContent,
+  { host, system }: Pick<CommandContext, 'system' | 'host'>,
+): Promise<boolean> {
+  const daemons = report.services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
+  if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
+  // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.
+  if (report.outcome === 'failed' || report.outcome === 'late') return true;
+  if (report.version !== system.identity().version) return true;
+  return Number(await host.files.read(ownStopPidPath).catch(logError)) === pid;
+}

@@ -1,0 +1,177 @@
+/** The first step of `muster up --recover`: resumes or stops hanging services, so that the normal start can follow. */
+import { corosync, pacemaker } from '../../cluster/unit-names.ts';
+import type { Config } from '../../config/config.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { formatCodeAndMessage, UserError } from '../../lib/messages/catalogue.ts';
+import { exitStatus } from '../../lib/messages/exit-status.ts';
+import type { Finding } from '../../lib/messages/findings/findings.ts';
+import * as recovery from '../../start/stop/recover.ts';
+import type { Ports } from '../../system/ports.ts';
+import { throwIfLockspaceAbandoned } from '../shared/abandoned-lockspace.ts';
+import type { CommandContext } from '../shared/command-context.ts';
+import {
+  createInterruptSignal,
+  printStopObjections,
+  reportInterruptedStop,
+  stopServices,
+} from '../shared/stop-services.ts';
+
+export type RecoverContext = Pick<
+  CommandContext,
+  'system' | 'host' | 'console' | 'bus' | 'atBoot' | 'errStyle' | 'printProgress' | 'error' | 'printError' | 'withPorts'
+>;
+
+interface RecoverRequest {
+  readonly config: Config;
+  readonly dryRun: boolean;
+  /** True if the user has agreed in advance, so that muster does not ask. */
+  readonly yes: boolean;
+  /** The prerequisites named with `--without`, which `muster up` does not wait for. */
+  readonly without: readonly string[];
+}
+
+export interface ServiceRecoveryResult {
+  /** The exit status, if the command must end here and not go on to start the node. */
+  readonly exitCode?: number;
+  /** A note on which services were resumed or stopped, for the report of the run that follows. */
+  readonly finding?: Finding | undefined;
+}
+
+/** The options, machine access and abort signal that all steps of `muster up --recover` share. */
+interface Repair extends RecoverRequest {
+  readonly context: RecoverContext;
+  readonly ports: Ports;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Resumes or stops services that are active but do not work, after the user has confirmed. The following run starts
+ * them again. Throws UserError if that would be unsafe or fails.
+ */
+export function recoverHungServices(context: RecoverContext, request: RecoverRequest): Promise<ServiceRecoveryResult> {
+  const signal = createInterruptSignal(context.system);
+  const repairing = context.withPorts(ports => proposeAndRepair({ ...request, context, ports, signal }));
+  return repairing.catch((error: unknown) => ({ exitCode: reportInterruptedStop(context, error, 'muster up') }));
+}
+
+async function proposeAndRepair(repair: Repair): Promise<ServiceRecoveryResult> {
+  const { context, config, ports, signal } = repair;
+  context.printProgress(
+    `checking for up to ${formatDuration(recovery.recoveryCheckTimeoutMs)} whether the active services work`,
+  );
+  const diagnosis = await recovery.findUnhealthyServices(config, ports, signal);
+
+  const stalled = diagnosis.troubles.filter(trouble => trouble.stalled).map(({ unit }) => unit);
+  const proposal = describeRepair(config, diagnosis, stalled);
+  if (proposal.length === 0) {
+    context.printProgress('no active service needs a restart');
+    return {};
+  }
+
+  // If a service is suspended, postpone the check whether a restart would harm the cluster. muster first tries SIGCONT,
+  // which is harmless and may be enough.
+  if (stalled.length === 0 && (await refuseIfHarmful(repair, diagnosis))) return { exitCode: exitStatus.failure };
+
+  context.printError(proposal.join('\n'));
+  if (repair.dryRun) return {};
+  if (!repair.yes && !(await context.console.confirm?.('Continue? [y/N] '))) {
+    context.error('restart-declined');
+    return { exitCode: exitStatus.failure };
+  }
+
+  return resumeAndStop(repair, diagnosis, stalled);
+}
+
+/** Resumes the suspended services, and then stops those that still do not work. */
+async function resumeAndStop(
+  repair: Repair,
+  diagnosis: recovery.ServiceHealthSummary,
+  stalled: readonly string[],
+): Promise<ServiceRecoveryResult> {
+  const { context, config, ports, signal } = repair;
+  const remaining = stalled.length > 0 ? await resume(repair, stalled) : diagnosis;
+  const done = stalled.map(unit => `resumed ${unit} (SIGCONT)`);
+  if (diagnosis.corosyncIsMissing) done.unshift('had corosync.service started under pacemaker.service');
+
+  const units = recovery.listUnitsToRestart(config, remaining.troubles);
+  if (units.length === 0) return { finding: recovery.createRecoveryFinding(done) };
+  if (stalled.length > 0 && (await refuseIfHarmful(repair, remaining))) return { exitCode: exitStatus.failure };
+
+  const stuck = (await stopServices(context, units, ports, signal)).find(({ result }) => result === 'failed');
+  if (stuck) throw new UserError('stop-failed', stuck);
+  await throwIfLockspaceAbandoned(context);
+
+  const reasons = remaining.troubles.map(recovery.describeUnhealthyService).join('; ');
+  done.push(`stopped ${units.toReversed().join(', ')}, because ${reasons}`);
+  return { finding: recovery.createRecoveryFinding(done) };
+}
+
+/**
+ * Prints how restarting the broken services would harm the cluster, and returns true if it would. Throws if corosync,
+ * once stopped, would have to wait for unmet prerequisites.
+ */
+async function refuseIfHarmful(repair: Repair, { troubles }: recovery.ServiceHealthSummary): Promise<boolean> {
+  const { context, config, without, ports, signal } = repair;
+  const units = recovery.listUnitsToRestart(config, troubles);
+  const unmet = units.includes(corosync)
+    ? await recovery.findPrerequisitesBlockingRestart(config, without, ports, signal)
+    : [];
+  if (unmet.length > 0) throw new UserError('recover-would-wait', { unmet: unmet.join('; ') });
+
+  const objections = await recovery.findObjectionsToRestart(units, troubles, ports, signal);
+  if (objections.length > 0)
+    printStopObjections(context, formatCodeAndMessage('would-harm', { done: 'restarted' }), objections);
+  return objections.length > 0;
+}
+
+/**
+ * Sends SIGCONT to the suspended services, and returns the problems that remain. After resuming corosync or pacemaker,
+ * it first gives corosync time to rebuild its membership.
+ */
+async function resume(
+  { context, config, ports, signal }: Repair,
+  units: readonly string[],
+): Promise<recovery.ServiceHealthSummary> {
+  for (const unit of units) {
+    const reason = await recovery.resumeSuspendedUnit(unit, ports, signal);
+    if (reason !== undefined) throw new UserError('resume-failed', { unit, reason });
+  }
+
+  const affectsMembership = units.includes(corosync) || units.includes(pacemaker);
+  const wasUp = affectsMembership && (await recovery.isPacemakerUp(ports));
+  if (affectsMembership) {
+    const time = await recovery.queryMembershipRebuildTime(ports, signal);
+    const waiting = `waiting ${formatDuration(time)} for corosync to rebuild its membership`;
+    context.printProgress(`${waiting}; until then the services report outdated states`);
+    await ports.clock.sleep(time, signal);
+  }
+
+  const remaining = await recovery.findUnhealthyServices(config, ports, signal);
+  // Give up if pacemaker has exited meanwhile. It does so (status 100) when its node was fenced, which an administrator
+  // must investigate. muster does not test for that status, because systemd may have lost it.
+  if (wasUp && !(await recovery.isPacemakerUp(ports))) throw new UserError('fell-meanwhile');
+  return remaining;
+}
+
+/**
+ * Describes what `muster up --recover` found and will do, one line for each problem and action. The list is empty if
+ * nothing needs repair.
+ */
+function describeRepair(
+  config: Config,
+  { troubles, corosyncIsMissing }: recovery.ServiceHealthSummary,
+  stalled: string[],
+): string[] {
+  const lines = troubles.map(recovery.describeUnhealthyService);
+  const units = recovery.listUnitsToRestart(config, troubles);
+  const restartSteps = `stop ${units.toReversed().join(', then ')}, and then start all that is down, in order`;
+
+  if (corosyncIsMissing)
+    lines.push(
+      `${corosync} is down although ${pacemaker} is active, so muster will start it; pacemaker rejoins by itself`,
+    );
+  if (stalled.length > 0)
+    lines.push(`muster will resume ${stalled.join(', ')} (SIGCONT); if that does not help, it will ${restartSteps}`);
+  else if (units.length > 0) lines.push(`muster will ${restartSteps}`);
+  return lines;
+}

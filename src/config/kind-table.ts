@@ -1,8 +1,0 @@
-import type { PrerequisiteKind } from '../kinds/condition.ts';
-
-/**
- * The kinds of prerequisite by their key in muster.yaml, such as `tcp` or `mount`. Each has only the properties that
- * parsing needs.
- */
-export type PrerequisiteKindTable = Readonly<Record<string, KindParsingRules>>;
-export type KindParsingRules = Pick<PrerequisiteKind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'conceal'>;

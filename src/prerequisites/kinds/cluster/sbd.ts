@@ -1,0 +1,76 @@
+/**
+ * `sbd: disks` is met when enough of the disks in SBD_DEVICE exist for the fencing daemon sbd to start. muster polls
+ * it.
+ *
+ * Each check reads SBD_DEVICE again, because a cached value would keep muster waiting for an old disk after it was
+ * replaced.
+ */
+import * as z from 'zod/mini';
+import { listSbdDisks } from '../../../cluster/sbd.ts';
+import { sbdUnits } from '../../../cluster/unit-names.ts';
+import { formatCount } from '../../../lib/text/phrasing.ts';
+import type { Ports } from '../../../system/ports.ts';
+import { readDaemonEnvironmentFile } from '../../../system/systemd/environment-file.ts';
+import {
+  createErrorToUnknownHandler,
+  met,
+  toOptionalHintField,
+  unmet,
+  type NestedConditionSpec,
+  type Observation,
+  type PrerequisiteKind,
+} from '../../condition.ts';
+import { createPollingCondition } from '../../shared/polling.ts';
+
+export const sbdKind: PrerequisiteKind<{ readonly sbd: 'disks' }> = {
+  key: 'sbd',
+  metWhen:
+    'the disks that sbd needs are there: the only one of `SBD_DEVICE`, one of two, or two of three; or sbd is not enabled',
+  polled: true,
+  schema: z.strictObject({ sbd: z.literal('disks', { error: 'must be `disks`' }) }),
+  describe: () => 'sbd disks',
+  simulateResults: () => ['sbd has its disks', unmet('sbd lacks its disks')],
+  condition(_settings, ports, polling, createPart) {
+    async function observe(signal: AbortSignal): Promise<Observation> {
+      const disks = await readSbdDiskSpecs(ports);
+      return judgeDisks(await Promise.all(disks.map(disk => createPart(disk).check(signal))));
+    }
+    const checkOnce = (signal: AbortSignal) =>
+      observe(signal).catch(createErrorToUnknownHandler('the disks of sbd cannot be checked'));
+    return createPollingCondition({ check: checkOnce, tryTimeout: 15_000 }, polling, ports);
+  },
+};
+
+/**
+ * Returns a `device` or `path` check for each disk in SBD_DEVICE. The list is empty if sbd is not enabled on this node,
+ * or uses only a watchdog.
+ */
+export async function readSbdDiskSpecs({ systemd, files }: Ports): Promise<NestedConditionSpec[]> {
+  const [units, { values }] = await Promise.all([
+    Promise.all(sbdUnits.map(unit => systemd.unit(unit))),
+    readDaemonEnvironmentFile('sbd', files),
+  ]);
+  if (!units.some(({ unitFileState }) => unitFileState.startsWith('enabled'))) return [];
+
+  // sbd also accepts hand-made symlinks and single paths of a multipath map, for which systemd has no device unit. So
+  // outside /dev/disk/by-id and /dev/mapper, muster checks only that the path exists.
+  const hasDeviceUnit = /^\/dev\/(disk\/by-id|mapper)\/./;
+  return listSbdDisks(values).map(path =>
+    hasDeviceUnit.test(path)
+      ? { kind: 'device', settings: { device: path } }
+      : { kind: 'path', settings: { path, absent: false } },
+  );
+}
+
+export function countRequiredSbdDisks(disks: number): number {
+  return Math.ceil(disks / 2);
+}
+
+function judgeDisks(disks: readonly Observation[]): Observation {
+  if (disks.length === 0) return met('sbd uses no disk on this node');
+  const missing = disks.filter(({ status }) => status !== 'met');
+  const summary = `sbd has ${disks.length - missing.length} of its ${formatCount(disks.length, 'disk')}`;
+  const reason = [summary, ...missing.map(disk => disk.reason)].join('; ');
+  if (disks.length - missing.length >= countRequiredSbdDisks(disks.length)) return met(reason);
+  return { ...unmet(reason), ...toOptionalHintField(missing[0]?.hint) };
+}

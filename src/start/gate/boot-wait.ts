@@ -1,0 +1,246 @@
+/** Keeps the times of a boot that waits behind the shut gate, and reads the facts for decide-gate.ts. */
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import {
+  gateUnit,
+  musterBootTarget,
+  musterWaitingTarget,
+  startRequestedTarget,
+  unparkUnit,
+} from '../../system/muster-units.ts';
+import { hasQueuedStartJob, isInactive, isUp } from '../../system/systemd/systemd.ts';
+import { isGateShut, listConfiguredDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import { readBootWaitRecord, writeBootWaitRecord } from '../gate/wait-record.ts';
+import type { GateState, ParkingDecisionFacts } from './decide-gate.ts';
+import { isClusterRequestedByPrerequisite } from './early-start-requests.ts';
+import { waitsForJobOutsideGate, type WaitingJobGraph } from './job-graph.ts';
+import { findPrerequisitesBoundToDaemon } from './parking/stop-when-unneeded.ts';
+
+/**
+ * For this long, muster neither parks nor accepts a start request for the cluster. Most prerequisites are met sooner,
+ * and a timer that fires early in the boot must not skip them.
+ */
+const quietPeriodMs: Milliseconds = 3000;
+/** muster gets this long to evaluate the stop that has taken a daemon's job. */
+const stopEvaluationMs: Milliseconds = 2000;
+
+/** The wait behind one job of the gate. */
+interface Wait {
+  readonly gateJob: number;
+  /** What the record of this boot says. The fallback and later invocations of muster.service read it. */
+  record: 'none' | 'listening' | 'waited-before';
+  /** The time since which the gate is the only job ahead of the daemons. */
+  since: Milliseconds;
+  /** The latest time at which muster saw the unit of a prerequisite delay the boot. */
+  delayedAt?: Milliseconds;
+}
+
+export class BootWaitTracker {
+  /** Set this while corosync.conf has a mistake, which no wait fixes. */
+  hasConfMistake = false;
+  readonly #context: RunContext;
+  /** The time at which the first invocation of muster.service began. */
+  readonly #firstInvocationAt: Milliseconds;
+  #wait: Wait = { gateJob: 0, record: 'none', since: 0 };
+  /** The time since which muster-waiting.target shows a stop. */
+  #stoppedAt: Milliseconds | undefined;
+
+  constructor(context: RunContext) {
+    this.#context = context;
+    this.#firstInvocationAt = context.ports.clock.now() - (context.identity.attempt?.triedMs ?? 0);
+  }
+
+  /** True if the boot has waited beyond its first seconds. */
+  get isListening(): boolean {
+    return this.#wait.record === 'listening';
+  }
+
+  /** True if somebody's start of a daemon waits behind the gate, and muster has to let it through. */
+  get isRequested(): boolean {
+    const { unitStates } = this.#context;
+    if (!this.isListening || unitStates.get(gateUnit)?.job?.id !== this.#wait.gateJob) return false;
+    return isUp(unitStates.get(startRequestedTarget));
+  }
+
+  /** The earliest time at which an ordinary wait parks the jobs, even if something else has parked them sooner. */
+  get parkingDueAt(): Milliseconds {
+    return Math.min(this.#firstInvocationAt + this.#context.config.bootWait, this.#deadlineAt);
+  }
+
+  /** Brings the times up to date. `graph` has the jobs behind the gate. */
+  async update(graph: WaitingJobGraph): Promise<void> {
+    const { clock } = this.#context.ports;
+    const before = this.#wait;
+    await this.loadRecord();
+    const wait = this.#wait;
+    const hasJustBegun = wait !== before;
+    if (this.isListening) {
+      const isParkingNear = !this.#isWithin(this.#context.config.bootWait - quietPeriodMs, wait.since);
+      if (isParkingNear && (await this.#isDelayedByPrerequisite(graph))) wait.delayedAt = clock.now();
+    } else if (!hasJustBegun && !this.#isPastDeadline && (await this.#hasJobsAhead(graph))) {
+      wait.since = clock.now();
+    }
+
+    if (this.#isQuiet || !this.#isWaitingTargetStopped) this.#stoppedAt = undefined;
+    else this.#stoppedAt ??= clock.now();
+  }
+
+  /** Finds out, once for each job of the gate, whether an earlier invocation has begun this wait. */
+  async loadRecord(): Promise<void> {
+    const { unitStates, ports } = this.#context;
+    const gateJob = unitStates.get(gateUnit)?.job?.id;
+    if (gateJob === undefined || gateJob === this.#wait.gateJob) return;
+
+    const saved = await readBootWaitRecord(ports);
+    if (saved?.gateJob === gateJob) this.#wait = { ...saved, record: 'listening' };
+    else this.#wait = { gateJob, record: saved ? 'waited-before' : 'none', since: ports.clock.now() };
+  }
+
+  /**
+   * Writes the record that makes muster and its fallback accept start requests. If that fails, neither accepts them.
+   */
+  async startListening(): Promise<void> {
+    if (await writeBootWaitRecord(this.#wait, this.#context.ports)) this.#wait.record = 'listening';
+  }
+
+  /** Makes muster accept a start request at once, even in the first seconds and without a record for the fallback. */
+  async acceptRequestNow(): Promise<void> {
+    if (!isGateShut(this.#context)) return;
+    await this.loadRecord();
+    this.#wait.record = 'listening';
+  }
+
+  /** Records that this boot waits no more, even if the gate shuts again. */
+  async recordEnd(): Promise<void> {
+    await writeBootWaitRecord({ gateJob: 0, since: this.#wait.since }, this.#context.ports);
+  }
+
+  /** Returns the state of the wait in a run that goes on. This and all methods below change nothing. */
+  async readState(graph: WaitingJobGraph): Promise<GateState> {
+    if (this.#isQuiet) return { is: 'quiet' };
+    if (this.#isWithin(stopEvaluationMs, this.#stoppedAt)) return { is: 'judging-stop' };
+    return this.#buildState(await this.#readFacts(graph), { hasJobsAhead: false });
+  }
+
+  /** Returns the state to leave to the next invocation of muster.service, for example after a failed iSCSI login. */
+  async readStateAtExit(graph: WaitingJobGraph): Promise<GateState> {
+    const { config, ports } = this.#context;
+    const facts = await this.#readFacts(graph);
+    const holdsPcsdBack = config.services.some(({ unit, evenIfHeld }) => evenIfHeld && graph.has(unit));
+    const blocksNeededUnit = holdsPcsdBack || facts.blocksNeededUnit;
+    const isPastDeadline = ports.clock.now() >= this.#deadlineAt;
+    const hasJobsAhead = await this.#hasJobsAhead(graph);
+    return this.#buildState({ ...facts, blocksNeededUnit, isPastDeadline }, { hasJobsAhead });
+  }
+
+  async #buildState(
+    facts: ParkingDecisionFacts,
+    { hasJobsAhead }: { readonly hasJobsAhead: boolean },
+  ): Promise<GateState> {
+    if (this.isListening) return { is: 'listening', ...facts };
+    return {
+      is: 'deciding',
+      ...facts,
+      hasJobsAhead,
+      hasWaitedBefore: this.#wait.record === 'waited-before',
+      canHearRequests: await this.#canDetectRequests(),
+      isRequestedByPrerequisite: await this.#isRequestedByPrerequisite(),
+    };
+  }
+
+  async #readFacts(graph: WaitingJobGraph): Promise<ParkingDecisionFacts> {
+    const { config, ports, progress } = this.#context;
+    return {
+      isPointless: this.hasConfMistake,
+      hasDaemonLostJob: listConfiguredDaemons(config).some(unit => !graph.has(unit)),
+      blocksNeededUnit: [...listAwaitedUnits(config, { beforeCorosync: true })].some(unit => graph.has(unit)),
+      isPastDeadline: this.#isPastDeadline,
+      isPaused: ports.clock.now() < progress.pausedUntil,
+      isPastBootWait: this.#isPastBootWait,
+      // This stays true for a moment longer, so that the prerequisites that depend on the unit can be met too.
+      isDelayedByPrerequisite: this.#isWithin(quietPeriodMs, this.#wait.delayedAt),
+      wouldStopPrerequisite: await this.#wouldStopPrerequisite(graph),
+    };
+  }
+
+  #isWithin(duration: Milliseconds, since: Milliseconds | undefined): boolean {
+    return since !== undefined && this.#context.ports.clock.now() < since + duration;
+  }
+
+  get #isQuiet(): boolean {
+    return !this.isListening && this.#isWithin(quietPeriodMs, this.#wait.since) && !this.#isPastBootWait;
+  }
+
+  get #isPastBootWait(): boolean {
+    return !this.#isWithin(this.#context.config.bootWait, this.#wait.since);
+  }
+
+  /** False in the first invocation, which at the deadline exits by itself or starts without optional prerequisites. */
+  get #isPastDeadline(): boolean {
+    return wasRestartedBySystemd(this.#context) && this.#context.ports.clock.now() >= this.#deadlineAt;
+  }
+
+  get #deadlineAt(): Milliseconds {
+    const { config, configuredDeadline } = this.#context;
+    return this.#firstInvocationAt + (wasRestartedBySystemd(this.#context) ? configuredDeadline : config.deadline);
+  }
+
+  get #isWaitingTargetStopped(): boolean {
+    const target = this.#context.unitStates.get(musterWaitingTarget);
+    return target?.loadState === 'loaded' && (!isUp(target) || target.job !== undefined);
+  }
+
+  async #isRequestedByPrerequisite(): Promise<boolean> {
+    const { config, ports } = this.#context;
+    if (!(await ports.systemd.list([startRequestedTarget])).some(isUp)) return false;
+    return isClusterRequestedByPrerequisite(listAwaitedUnits(config), ports);
+  }
+
+  async #isDelayedByPrerequisite(graph: WaitingJobGraph): Promise<boolean> {
+    const { config, ports } = this.#context;
+    const awaited = [...listAwaitedUnits(config, { beforeCorosync: true })];
+    // Parking is of use if it lets people log in.
+    if (awaited.length === 0 || graph.has('systemd-user-sessions.service')) return false;
+    const [target, ...units] = await ports.systemd.list(['multi-user.target', ...awaited]);
+    if (!target?.job) return false;
+    const ahead = await ports.systemd.jobsBefore(target.job.id);
+    return units.some(({ id }) => !graph.has(id) && ahead.includes(`${id}/start`));
+  }
+
+  async #wouldStopPrerequisite(graph: WaitingJobGraph): Promise<boolean> {
+    const { config, ports, progress } = this.#context;
+    const awaited = listAwaitedUnits(config, { beforeCorosync: true });
+    const daemons = listConfiguredDaemons(config).flatMap(unit => progress.unitFacts.get(unit) ?? []);
+    const bound = daemons
+      .flatMap(daemon => findPrerequisitesBoundToDaemon(daemon, awaited))
+      .filter(unit => !graph.has(unit));
+    if (bound.length === 0) return false;
+    const states = await ports.systemd.list(bound);
+    return states.some(unit => !isInactive(unit) || hasQueuedStartJob(unit));
+  }
+
+  /** False if a request has come already, or if an edited or older unit would not report one. */
+  async #canDetectRequests(): Promise<boolean> {
+    const { config, ports, progress } = this.#context;
+    const [[boot, requested], unpark, state] = await Promise.all([
+      ports.systemd.list([musterBootTarget, startRequestedTarget]),
+      ports.systemd.unit(unparkUnit),
+      ports.systemd.systemState(),
+    ]);
+    if (state !== 'starting' || !isUp(boot)) return false;
+    if (isUp(requested) || requested?.loadState !== 'loaded') return false;
+    const doDaemonsWantUnpark = listConfiguredDaemons(config).every(unit =>
+      progress.unitFacts.get(unit)?.wants.includes(unparkUnit),
+    );
+    return doDaemonsWantUnpark && unpark.wants.includes(startRequestedTarget);
+  }
+
+  /** True if a daemon waits for a job that the gate does not block. That job would delay the boot without muster too. */
+  async #hasJobsAhead(graph: WaitingJobGraph): Promise<boolean> {
+    const { systemd } = this.#context.ports;
+    const daemons = await systemd.list(clusterDaemonUnits);
+    const jobs = daemons.flatMap(({ job }) => job ?? []);
+    return waitsForJobOutsideGate(jobs, graph, systemd);
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Finds out who waits for an early request of the cluster. Parking cancels that request, and a service with
+ * `ExecStartPost=systemctl start pacemaker` would fail with it.
+ */
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { settleAllLoggingErrors } from '../../lib/async.ts';
+import { logError } from '../../lib/debug-log.ts';
+import type { FileSystemPort, Ports } from '../../system/ports.ts';
+import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
+import { addDefaultUnitSuffix } from '../../system/systemd/unit-name.ts';
+
+/** True if a cancelled request could fail a prerequisite. `awaited` are the units that the prerequisites name. */
+export async function isClusterRequestedByPrerequisite(
+  awaited: ReadonlySet<string>,
+  { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
+): Promise<boolean> {
+  const requesters = await findRequesters(files);
+  if (requesters.length === 0) return false;
+  // A service in its ExecStartPost= may be a prerequisite although the file names only its port or its mount.
+  const states = await systemd.list(requesters);
+  if (states.some(({ subState }) => subState === 'start-post')) return true;
+
+  const ids = (await systemd.list([...awaited])).map(({ id }) => id);
+  const needed = await findReachableUnits(ids, createCachedUnitReader(systemd), unit =>
+    isUp(unit) ? [] : [...unit.requires, ...unit.bindsTo],
+  );
+  return requesters.some(unit => needed.has(unit));
+}
+
+/** Returns the units with a process that starts the cluster. systemd does not say who waits for a job. */
+async function findRequesters(files: FileSystemPort): Promise<string[]> {
+  const names = (await files.list('/proc').catch(logError)) ?? [];
+  const pids = names.filter(name => /^\d+$/.test(name));
+  // A process may end while muster reads its files.
+  const results = await settleAllLoggingErrors(
+    pids.map(async pid => ((await isStartingCluster(pid, files)) ? findUnitOfProcess(pid, files) : undefined)),
+  );
+  return results.filter(unit => unit !== undefined);
+}
+
+/** Only systemctl and pcs matter. `crm` and `service` run systemctl, but pcs may leave the start to pcsd. */
+async function isStartingCluster(pid: string, files: FileSystemPort): Promise<boolean> {
+  // The name comes first, because reading the arguments of a process can block while it hangs on a disk.
+  const program = (await files.read(`/proc/${pid}/comm`))?.trim();
+  if (program !== 'systemctl' && program !== 'pcs') return false;
+
+  const commandLine = (await files.read(`/proc/${pid}/cmdline`)) ?? '';
+  const argv = commandLine.split('\0');
+  if (program === 'pcs') return argv.includes('cluster') && argv.includes('start');
+  const hasStartVerb = argv.some(argument => /^(start|restart|reload-or-restart|--now)$/.test(argument));
+  return hasStartVerb && argv.some(argument => clusterDaemonUnits.includes(addDefaultUnitSuffix(argument)));
+}

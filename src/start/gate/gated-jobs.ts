@@ -1,0 +1,162 @@
+/** Reads the jobs behind the gate, and parks them. boot-job-queue.ts says when, and lets no two changes overlap. */
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { gateUnit, musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
+import { isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
+import {
+  doesSystemdKeepStackOrder,
+  findLaterServicesToPark,
+  maySystemdSkipCorosync,
+} from '../services/queued-job-order.ts';
+import type { BootWaitTracker } from './boot-wait.ts';
+import {
+  readJobsBehindGate,
+  readUnitsBehindGate,
+  type UnitQueuedBehindGate,
+  type WaitingJobGraph,
+} from './job-graph.ts';
+import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
+import type { ParkedUnit } from './parking/parked-list.ts';
+import type { WaitingUnitTracker } from './parking/waiting-units.ts';
+
+export class JobsBehindGate {
+  readonly #context: RunContext;
+  readonly #bootWait: BootWaitTracker;
+  readonly #waitingUnits: WaitingUnitTracker;
+  /** The jobs behind the gate at the latest check. */
+  #graph: WaitingJobGraph = new Map();
+  /**
+   * The first read of those jobs, kept until their units are listed. Callers share it, because it costs one D-Bus call
+   * for each job.
+   */
+  #prefetchedGraph: Promise<WaitingJobGraph> | undefined;
+  #parkedAt: Milliseconds | undefined;
+
+  constructor(context: RunContext, bootWait: BootWaitTracker, waiting: WaitingUnitTracker) {
+    this.#context = context;
+    this.#bootWait = bootWait;
+    this.#waitingUnits = waiting;
+  }
+
+  get areQueued(): boolean {
+    return this.#graph.size > 0;
+  }
+
+  get parkedAt(): Milliseconds | undefined {
+    return this.#parkedAt;
+  }
+
+  prefetchGraph(): Promise<WaitingJobGraph> {
+    this.#prefetchedGraph = readJobsBehindGate(this.#context.ports.systemd);
+    return this.#prefetchedGraph;
+  }
+
+  dropPrefetchedGraph(): void {
+    this.#prefetchedGraph = undefined;
+  }
+
+  /**
+   * Returns the units whose jobs wait for the gate at any moment. muster must not wait for them, even if they are
+   * ordered before the cluster. It does wait for a gate that is ending, because that may be parking the jobs.
+   */
+  async readUnitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
+    const { unitStates } = this.#context;
+    const isUnread = isGateShut(this.#context) && this.#graph.size === 0;
+    const initialGraph = isUnread ? await this.#readGraph() : this.#graph;
+    return {
+      has: unit => {
+        if (unit === gateUnit) return unitStates.get(gateUnit)?.activeState !== 'deactivating';
+        return this.#graph.has(unit) || initialGraph.has(unit);
+      },
+    };
+  }
+
+  /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
+  async update(): Promise<WaitingJobGraph> {
+    const { wakeup } = this.#context;
+    const graph = await this.#readGraph();
+    await this.#waitingUnits.recordRestartedBoundUnits();
+    await this.#waitingUnits.recordStoppedBoundUnits();
+    const isUnchanged = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
+    if (graph.size > 0 && !isUnchanged) {
+      await this.#waitingUnits.recordStops();
+      await this.#waitingUnits.add(await this.#readQueued(graph), graph);
+      wakeup.notify();
+    }
+    this.#graph = graph;
+    return graph;
+  }
+
+  /** Opens a gate that has shut again although muster is already starting the cluster. */
+  async reopen(): Promise<void> {
+    const graph = await this.update();
+    if (graph.size === 0) return;
+    await this.parkOutOfTurn(graph);
+    await openGate(this.#context.ports);
+  }
+
+  /** Parks the jobs that systemd would run before their turn in muster.yaml. */
+  async parkOutOfTurn(graph: WaitingJobGraph): Promise<void> {
+    const { config, ports, progress } = this.#context;
+    const isClusterStarting = this.#bootWait.isRequested || clusterDaemonUnits.some(unit => progress.handled.has(unit));
+    if (!isClusterStarting) {
+      const mustParkAll =
+        !doesSystemdKeepStackOrder(this.#context, graph) || (await maySystemdSkipCorosync(this.#context));
+      if (mustParkAll) {
+        await parkQueuedUnits(await this.#readQueued(graph), ports);
+        return this.#waitingUnits.load();
+      }
+    }
+
+    const later = findLaterServicesToPark(this.#context, graph);
+    if (later.length === 0) return;
+    const services = config.services.filter(({ unit }) => clusterDaemonUnits.includes(unit) || later.includes(unit));
+    const queued = await this.#readQueued(graph, services);
+    const toPark = queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit)));
+    await parkQueuedUnits(toPark, ports);
+  }
+
+  /**
+   * Parks all jobs but that of the `passing` service, opens the gate and returns the parked units. A request for the
+   * cluster is not lost: if it has come already, this only opens the gate and returns undefined.
+   */
+  async parkAll(passing: string | undefined): Promise<ParkedUnit[] | undefined> {
+    const { config, ports } = this.#context;
+    const queued = (await this.#readQueued(this.#graph)).filter(({ unit }) => unit !== passing);
+    const [requested, waiting] = await ports.systemd.list([startRequestedTarget, musterWaitingTarget]);
+    const acceptsRequests = this.#bootWait.isListening || !isUp(waiting);
+    if (isUp(requested) && acceptsRequests) {
+      await this.#waitingUnits.leaveToNextStart();
+      await openGate(ports);
+      this.#graph = new Map();
+      return undefined;
+    }
+
+    const parked = await parkQueuedUnits(queued, ports);
+    await this.#waitingUnits.load();
+    const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([startRequestedTarget])).some(isUp);
+    if (hasCancelledRequest) {
+      // Parking has removed the job of a start request that came meanwhile, so muster repeats that request.
+      for (const unit of listConfiguredDaemons(config).toReversed()) await ports.systemd.start(unit);
+    }
+    this.#parkedAt ??= ports.clock.now();
+    await openGate(ports);
+    await this.#bootWait.recordEnd();
+    this.#graph = new Map();
+    return parked;
+  }
+
+  #readGraph(): Promise<WaitingJobGraph> {
+    return this.#prefetchedGraph ?? readJobsBehindGate(this.#context.ports.systemd);
+  }
+
+  async #readQueued(graph: WaitingJobGraph, services = this.#context.config.services): Promise<UnitQueuedBehindGate[]> {
+    const awaited = listAwaitedUnits(this.#context.config);
+    const found = await readUnitsBehindGate(graph, services, this.#context.ports.systemd);
+    // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
+    // for that unit, so neither would start.
+    return found.map(entry => (awaited.has(entry.unit) ? { ...entry, isLate: false } : entry));
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * Detects that corosync would fail even without muster. The node then behaves as with `systemctl enable`, while muster
+ * goes on waiting.
+ */
+import { corosync } from '../../../cluster/unit-names.ts';
+import type { Prerequisite } from '../../../config/config.ts';
+import { createAbortScope, timedOut, withTimeout } from '../../../lib/async.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { getClusterStackState, isBootRun, type RunContext } from '../../context/run-context.ts';
+import { isRejoinGuardConfigured } from '../../rejoin/crash-records.ts';
+import { isStillAwaited, type WaitStatusByPrerequisite } from '../../wait/decide-wait.ts';
+import type { PrerequisiteWatchlist } from '../../wait/watchlist.ts';
+
+export interface ExpectedCorosyncFailure {
+  /** True if corosync itself has rejected corosync.conf, so that a start is sure to fail. */
+  readonly isRejected: boolean;
+  /**
+   * True if the cause is often only late, as an address is. It then counts only once `bootWait` or the deadline has
+   * passed.
+   */
+  readonly mayBeLate: boolean;
+}
+
+/**
+ * Says why corosync could not start anyway. Returns undefined if it could, or if a missing prerequisite may fix that.
+ */
+export function predictCorosyncFailure(
+  awaited: readonly Prerequisite[],
+  statuses: WaitStatusByPrerequisite,
+  watchlist: PrerequisiteWatchlist,
+): ExpectedCorosyncFailure | undefined {
+  // A prerequisite no longer delays the start if it is skipped, or if it is optional and muster has given up on it.
+  const isMissing = ({ name, required }: Prerequisite) => {
+    const state = statuses.get(name)?.is;
+    return required ? state !== 'holds' && state !== 'skipped' : isStillAwaited(state);
+  };
+  const confCheck = awaited.find(({ spec }) => spec.kind === 'corosync-config');
+  if (!confCheck || !isMissing(confCheck)) return undefined;
+
+  const { status, reasonCode } = watchlist.getObservation(confCheck.name);
+  if (status !== 'unmet' && status !== 'broken') return undefined;
+  if (reasonCode === 'conf-mistake') return { isRejected: true, mayBeLate: false };
+  if (reasonCode === 'no-ring-address') return { isRejected: false, mayBeLate: true };
+
+  const isAnotherMissing = awaited.some(other => other !== confCheck && isMissing(other));
+  if (isAnotherMissing) return undefined;
+  if (reasonCode === 'conf-lacks-name') return { isRejected: true, mayBeLate: true };
+  return { isRejected: reasonCode === 'conf-lacks-file', mayBeLate: false };
+}
+
+/**
+ * Lets corosync.service fail once in a boot, so that OnFailure= and the site's monitoring react. Call this only after
+ * parking. The start pulls in nothing, because the rejoin guard would take the failure for a crash.
+ */
+export async function startCorosyncToExposeFailure(context: RunContext): Promise<void> {
+  const { config, ports, stop } = context;
+  if (!isBootRun(context)) return;
+  const { conditionAt, job, service } = await ports.systemd.details(corosync);
+  if (conditionAt > 0 || job !== undefined || getClusterStackState(context) !== 'down') return;
+  // systemd's own restart would pull the guard in after all.
+  if (service?.restart !== 'no' && isRejoinGuardConfigured(config.rejoin)) return;
+
+  if (!(await isStillRejected(context))) return;
+  stop.signal.throwIfAborted();
+  await ports.systemd.startAtOnce(corosync);
+}
+
+const checkTimeoutMs: Milliseconds = 10_000;
+
+/** A unit that has waited until the jobs were parked may just have fixed the file. corosync would then really start. */
+async function isStillRejected({ config, probes, ports, stop }: RunContext): Promise<boolean> {
+  const confCheck = config.prerequisites.find(({ spec }) => spec.kind === 'corosync-config');
+  if (!confCheck) return false;
+  using checking = createAbortScope(stop.signal);
+  const pendingCheck = probes.condition(confCheck.spec, confCheck.polling).check(checking.signal);
+  const observation = await withTimeout(pendingCheck, checkTimeoutMs, ports.clock, stop.signal);
+  return observation !== timedOut && observation.reasonCode?.startsWith('conf-') === true;
+}

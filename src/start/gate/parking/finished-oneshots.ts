@@ -1,0 +1,105 @@
+/**
+ * Keeps a late request for the cluster from running again the oneshots that the boot has finished. A second
+ * `ip route add` would fail, and corosync with it. The job mode `ignore-requirements` does not help, because it leaves
+ * out sbd too, and other people's requests do not use it.
+ *
+ * Each such oneshot gets a condition that fails while a flag file exists. muster-once.service creates the flags when
+ * the cluster is requested, and muster-catch-up.service removes them. So anybody can still run the oneshot by itself.
+ */
+import { settleAllLoggingErrors, withTimeout } from '../../../lib/async.ts';
+import { logError } from '../../../lib/debug-log.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { catchUpUnit, isMusterUnit, musterRunFolder, skipOneshotsUnit } from '../../../system/muster-units.ts';
+import type { Ports } from '../../../system/ports.ts';
+import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import { readParkedUnits, resolvePerBootPath } from './parked-list.ts';
+
+type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
+
+/** The names of the oneshots, one in each line. muster-once.service runs only while this file exists. */
+const listPath = `${musterRunFolder}/once`;
+
+/** muster-catch-up.service usually ends within seconds. It takes longer only to keep the flags for a queued job. */
+const catchUpTimeoutMs: Milliseconds = 30_000;
+/** The search ends at these targets. They want all enabled units, but are active before any late request. */
+const finalBootTargets: readonly string[] = ['multi-user.target', 'graphical.target'];
+
+/**
+ * Adds the condition to the oneshots that a request for the `waiting` units would pull in. If /run is full, they run
+ * again.
+ */
+export async function preventOneshotRerun(waiting: readonly string[], ports: OneshotPorts): Promise<void> {
+  const oneshots = await findOneshotsPulledIn(waiting, ports);
+  if (oneshots.length > 0) await addSkipConditions(oneshots, ports);
+}
+
+/**
+ * Creates the flags around muster's own `request`, because only a request for a daemon that is down creates them by
+ * itself.
+ */
+export async function runWithFinishedOneshotsSkipped(
+  units: readonly string[],
+  request: () => Promise<void>,
+  ports: OneshotPorts & Pick<Ports, 'clock'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const { systemd, clock } = ports;
+  const oneshots = await findOneshotsPulledIn(units, ports);
+  if (oneshots.length === 0) return request();
+
+  // A running job of muster-catch-up.service would remove the new flags.
+  const catchUpJob = await systemd.follow(catchUpUnit);
+  await withTimeout(catchUpJob.ended, catchUpTimeoutMs, clock, signal);
+  await addSkipConditions(oneshots, ports);
+  await systemd.startAlone(skipOneshotsUnit);
+  try {
+    await request();
+  } finally {
+    await systemd.startAlone(catchUpUnit);
+  }
+}
+
+async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<void> {
+  const { files, systemd } = ports;
+  const flagFolder = await resolvePerBootPath('finished', ports);
+  const text = `# Written by muster for this boot.\n[Unit]\nAfter=${skipOneshotsUnit}\nConditionPathExists=!${flagFolder}/%n\n`;
+  const hasCondition = ({ conditions }: UnitFacts) =>
+    conditions.some(({ parameter }) => parameter.startsWith(flagFolder));
+  const unprepared = oneshots.filter(oneshot => !hasCondition(oneshot));
+  const savedList = await files.read(listPath).catch(logError);
+  const earlier = savedList?.match(/.+/g) ?? [];
+  const names = new Set([...earlier, ...oneshots.map(({ id }) => id)]);
+
+  await settleAllLoggingErrors([
+    files.write(listPath, `${[...names].join('\n')}\n`),
+    ...unprepared.map(({ id }) => files.write(`/run/systemd/system/${id}.d/60-muster-once.conf`, text, 0o644)),
+  ]);
+  // systemd refuses a reload if /run is nearly full. That must keep neither the boot nor the cluster waiting.
+  if (unprepared.length > 0) await systemd.reload().catch(logError);
+}
+
+async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPorts): Promise<UnitFacts[]> {
+  const { systemd } = ports;
+  const readUnit = createCachedUnitReader(systemd);
+  const reachable = await findReachableUnits(waiting, readUnit, listPulledIn);
+  const pulling = await Promise.all([...reachable].map(readUnit));
+  // muster would take a skipped start of one of its own services for a failure.
+  const own = (await readParkedUnits(ports)).filter(({ role }) => role === 'own').map(({ unit }) => unit);
+  const reached = [...new Set(pulling.flatMap(listPulledIn))].filter(unit => !own.includes(unit));
+
+  const oneshots: UnitFacts[] = [];
+  for (const facts of await Promise.all(reached.map(readUnit))) {
+    const hasRunOrIsQueued = facts.inactiveExitAt > 0 || facts.job !== undefined;
+    if (isUp(facts) || !hasRunOrIsQueued) continue;
+    const { service } = await systemd.details(facts.name);
+    if (service?.type === 'oneshot' && !service.remainAfterExit) oneshots.push(facts);
+  }
+  return oneshots;
+}
+
+function listPulledIn(facts: UnitFacts): string[] {
+  // systemd starts nothing for a unit that is active already.
+  if (isUp(facts) || finalBootTargets.includes(facts.name)) return [];
+  return [...facts.wants, ...facts.requires, ...facts.bindsTo].filter(unit => !isMusterUnit(unit));
+}

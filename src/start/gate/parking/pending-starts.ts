@@ -1,0 +1,118 @@
+/**
+ * Decides which waiting units still have to start, and requests them. A stop wins, and in doubt a unit stays down.
+ * units/muster-fallback/owed.sh has the same rules.
+ */
+import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
+import type { Ports } from '../../../system/ports.ts';
+import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
+import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
+import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
+
+type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
+
+/** Starts the parked units that `isDue` selects. They stay on the list, because they may fail without the cluster. */
+export async function startParkedUnitsWithoutCluster(
+  isDue: (parked: ParkedUnit) => boolean,
+  ports: PendingStartPorts,
+  signal: AbortSignal,
+): Promise<void> {
+  const listed = await readParkedUnits(ports);
+  const selected = listed.filter(entry => !entry.wasQueued && isDue(entry));
+  if (selected.length === 0) return;
+
+  const { stopped } = await findDeliberatelyStoppedUnits(listed, ports);
+  const due = selected.filter(({ unit }) => !stopped.has(unit));
+  await requestPendingStarts(due, listed, ports, signal);
+  const markQueued = (entry: ParkedUnit): ParkedUnit =>
+    due.some(({ unit }) => unit === entry.unit) ? { ...entry, wasQueued: true } : entry;
+  await writeParkedListAndUnparkFlag((await readParkedUnits(ports)).map(markQueued), ports);
+}
+
+/** Requests those of the `due` units that still have to start, except the services of muster.yaml. */
+export async function requestPendingStarts(
+  due: readonly ParkedUnit[],
+  listed: readonly ParkedUnit[],
+  ports: PendingStartPorts,
+  signal: AbortSignal,
+): Promise<void> {
+  const { systemd } = ports;
+  const others = due.filter(({ role }) => role !== 'own');
+  const pending = await findUnitsNeedingStart(others, systemd);
+  if (pending.length === 0) return;
+
+  const request = async (): Promise<void> => {
+    const { stopped, pulling } = await findDeliberatelyStoppedUnits(listed, ports);
+    for (const entry of pending.filter(({ unit }) => !stopped.has(unit))) {
+      const { unit, role } = entry;
+      // The request for an earlier unit may have run this one.
+      const stillPending = await findUnitsNeedingStart([entry], systemd);
+      if (stillPending.length === 0) continue;
+      const facts = await systemd.unit(unit);
+      if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) continue;
+      // A unit that has failed again and again would be refused for its start limit.
+      if (facts.activeState === 'failed') await systemd.resetFailed(unit);
+      // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
+      if (role === 'wants' || pulling.has(unit)) await systemd.startAlone(unit);
+      else await systemd.start(unit);
+    }
+  };
+  const units = pending.map(({ unit }) => unit);
+  await runWithFinishedOneshotsSkipped(units, request, ports, signal);
+}
+
+/** Returns the units that are parked, have lost their job, or have failed without the cluster. It ignores stops. */
+export async function findUnitsNeedingStart(listed: readonly ParkedUnit[], systemd: Systemd): Promise<ParkedUnit[]> {
+  const arePending = await Promise.all(listed.map(entry => needsStart(entry, systemd)));
+  return listed.filter((_, index) => arePending[index]);
+}
+
+async function needsStart(entry: ParkedUnit, systemd: Systemd): Promise<boolean> {
+  const facts = await systemd.unit(entry.unit);
+  if (facts.job !== undefined || isMaskedOrNewlyDisabled(entry, facts)) return false;
+  if (hasUnitFailed(facts)) return !(await wasTriedSinceClusterStart(facts, systemd));
+  if (facts.activeState !== 'inactive') return false;
+  if (!entry.wasQueued) return !(await isFinishedOneshot(facts, systemd));
+  const hasRun = await isInThisBoot(facts.inactiveExitAt, systemd);
+  // systemd forgets that a unit has run if no other unit pulls it in, and such a unit must not run twice.
+  const mayHaveRun = listUnitsThatStart(facts).length === 0;
+  if (hasRun || mayHaveRun) return false;
+  return !(await wasTriedSinceClusterStart(facts, systemd));
+}
+
+export function isMaskedOrNewlyDisabled({ wasEnabled }: ParkedUnit, { loadState, unitFileState }: UnitFacts): boolean {
+  return loadState === 'masked' || (wasEnabled === true && unitFileState === 'disabled');
+}
+
+/** Also true after `systemctl reset-failed`, which shows as a change of state after the unit went down. */
+export function hasUnitFailed({ activeState, inactiveEnterAt, stateChangeAt }: UnitFacts): boolean {
+  if (activeState !== 'inactive') return activeState === 'failed';
+  return inactiveEnterAt > 0 && stateChangeAt > inactiveEnterAt;
+}
+
+/** A oneshot with RemainAfterExit= has been active, so it is inactive only if a stop has undone its work. */
+async function isFinishedOneshot(facts: UnitFacts, systemd: Systemd): Promise<boolean> {
+  if (facts.activeState !== 'inactive' || hasUnitFailed(facts)) return false;
+  if (facts.activeEnterAt > 0 || !(await isInThisBoot(facts.inactiveEnterAt, systemd))) return false;
+  return (await systemd.settings(facts.name))?.type === 'oneshot';
+}
+
+/**
+ * True if systemd has tried to start the unit since the cluster came up. It compares with the last running daemon that
+ * the unit is ordered after, or else with the last running daemon of all.
+ */
+async function wasTriedSinceClusterStart({ after, conditionAt }: UnitFacts, systemd: Systemd): Promise<boolean> {
+  const daemons = (await systemd.list(clusterDaemonUnits)).filter(isUpOrStarting);
+  const awaited = daemons.findLast(({ name }) => after.includes(name)) ?? daemons.at(-1);
+  if (awaited === undefined || !isUp(awaited)) return false;
+  return conditionAt >= (await systemd.unit(awaited.name)).activeEnterAt;
+}
+
+/** True if the unit can start although its request pulls nothing in. systemd starts a slice by itself. */
+async function areRequirementsMet({ requires, bindsTo, requisite }: UnitFacts, systemd: Systemd): Promise<boolean> {
+  for (const unit of [...requires, ...bindsTo, ...requisite].filter(name => !name.endsWith('.slice'))) {
+    const facts = await systemd.unit(unit);
+    if (!isUpOrStarting(facts) && !(await isFinishedOneshot(facts, systemd))) return false;
+  }
+  return true;
+}

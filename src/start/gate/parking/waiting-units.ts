@@ -1,0 +1,275 @@
+/**
+ * Keeps the list of waiting units in step with systemd's queue. muster writes it long before it parks, because a stop
+ * of the cluster makes systemd drop these jobs or run them too early.
+ */
+import { clusterDaemonUnits, sbdUnits } from '../../../cluster/unit-names.ts';
+import { settleAllLoggingErrors, withTimeout } from '../../../lib/async.ts';
+import { logError } from '../../../lib/debug-log.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { isMusterUnit } from '../../../system/muster-units.ts';
+import type { Ports } from '../../../system/ports.ts';
+import { isUp } from '../../../system/systemd/systemd.ts';
+import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
+import { readUnitsAfterBootTargets, type UnitQueuedBehindGate, type WaitingJobGraph } from '../job-graph.ts';
+import { mayBeBoundUnit, parkStoppedBoundUnits } from '../stops/bound-units.ts';
+import {
+  addStopMarkers,
+  findUnitsLackingMarkerDropIn,
+  findUnitsWithStoppedMarker,
+  readUnitsWithStopMarker,
+  removeStopMarkers,
+  startStopMarker,
+  writeStopMarkerDropIns,
+} from '../stops/stop-markers.ts';
+import { isUpOrStarting, parkUnitsThatLostTheirJob } from '../stops/stopped-units.ts';
+import { preventOneshotRerun } from './finished-oneshots.ts';
+import { findRunningBoundUnits } from './park-jobs.ts';
+import {
+  mergeParkedLists,
+  readParkedUnits,
+  readUnitsThatWaited,
+  recordUnitsThatWaited,
+  replaceParkedEntries,
+  writeParkedList,
+  writeParkedListAndUnparkFlag,
+  type ParkedUnit,
+} from './parked-list.ts';
+import { findUnitsNeedingStart, requestPendingStarts } from './pending-starts.ts';
+import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
+
+type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
+
+/** The units after the boot's targets wait at most this long for the parked ones. */
+const catchUpTimeoutMs: Milliseconds = 30_000;
+
+export class WaitingUnitTracker {
+  readonly #ports: WaitingPorts;
+  /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
+  #units: ParkedUnit[] = [];
+  /** The listed units that can run only while a waiting unit has its job. */
+  #bound: string[] = [];
+  /** True once the wait has lasted beyond its first seconds. */
+  #hasWaited = false;
+
+  constructor(ports: WaitingPorts) {
+    this.#ports = ports;
+  }
+
+  get all(): readonly ParkedUnit[] {
+    return this.#units;
+  }
+
+  /** Loads the units that parking, an earlier invocation or the fallback has listed, and updates their stop markers. */
+  async load(): Promise<void> {
+    const saved = await readParkedUnits(this.#ports);
+    this.#remember(saved);
+    await this.recordStoppedBoundUnits();
+    await this.#addMissingMarkers(saved);
+  }
+
+  /** Lists the units whose jobs wait behind the gate. */
+  async add(queued: readonly UnitQueuedBehindGate[], graph: WaitingJobGraph): Promise<void> {
+    const ports = this.#ports;
+    const siteUnits = queued.filter(({ unit }) => !isMusterUnit(unit) && !sbdUnits.includes(unit));
+    const [afterTargets, bound] = await Promise.all([
+      readUnitsAfterBootTargets(graph, ports.systemd),
+      findRunningBoundUnits(queued, ports),
+    ]);
+    const found = [...siteUnits.map(toQueuedEntry), ...afterTargets];
+    const watched = await this.#addMarkers([...found, ...bound].filter(needsStopMarker));
+
+    const saved = await readParkedUnits(ports);
+    const entries = found.map((entry): ParkedUnit => {
+      const known = saved.find(({ unit }) => unit === entry.unit) ?? entry;
+      const isWatched = needsStopMarker(entry) && watched.includes(entry.unit);
+      return isWatched ? { ...known, isWatched, wasQueued: true } : known;
+    });
+    const list = mergeParkedLists(mergeParkedLists(entries, bound), saved);
+    this.#bound = queued.flatMap(({ boundBy }) => boundBy).filter(unit => list.some(entry => entry.unit === unit));
+    this.#remember(list);
+    const isSaved = ({ unit, isWatched = false, wasQueued = false }: ParkedUnit): boolean =>
+      saved.some(old => old.unit === unit && old.isWatched === isWatched && old.wasQueued === wasQueued);
+    if (list.every(isSaved)) return;
+    await writeParkedList(list, ports);
+    if (this.#hasWaited) await this.#recordWait();
+  }
+
+  /**
+   * Records which units have lost their job to a stop. Call this soon after that stop, so that their markers can record
+   * the next one.
+   */
+  async recordStops({ hasStoppedStack = false, isOpening = false } = {}): Promise<void> {
+    await this.recordStoppedBoundUnits({ isOpening });
+    if (!this.#units.some(({ isWatched }) => isWatched)) return;
+    const listed = await this.#readAll();
+    const parked = await parkUnitsThatLostTheirJob(listed, this.#ports, { hasStoppedStack });
+    await this.#saveEntries(parked);
+  }
+
+  /** Records which bound units have gone down. That changes no job, so it is safe at each poll of the gate. */
+  async recordStoppedBoundUnits({ isOpening = false } = {}): Promise<void> {
+    if (!this.#units.some(mayBeBoundUnit)) return;
+    const listed = await this.#readAll();
+    const parked = await parkStoppedBoundUnits(listed, this.#ports, { isOpening });
+    await this.#saveEntries(parked);
+  }
+
+  /**
+   * A bound unit that somebody has started again will stop with the jobs too, so muster must classify its next stop.
+   */
+  async recordRestartedBoundUnits(): Promise<void> {
+    const recordedAsDown = this.#units.filter(
+      ({ unit, role, isWatched }) => role === 'needs' && isWatched && this.#bound.includes(unit),
+    );
+    if (recordedAsDown.length === 0) return;
+    const states = await this.#ports.systemd.list(recordedAsDown.map(({ unit }) => unit));
+    const running = recordedAsDown.filter((_, index) => isUp(states[index]));
+    await this.#saveEntries(running.map(entry => ({ ...entry, isWatched: false, wasQueued: false })));
+  }
+
+  /**
+   * Keeps the dependencies of the waiting units as they are: finished, running or stopped. It may reload systemd. Returns
+   * false if no unit waits yet.
+   */
+  async prepareLateStart({ isStarting }: { readonly isStarting: boolean }): Promise<boolean> {
+    const ports = this.#ports;
+    const names = this.#units.map(({ unit }) => unit);
+    const parkable = this.#units.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
+    if (parkable.length === 0) return false;
+    await this.recordStops();
+    if (isStarting) {
+      await preventOneshotRerun(names, ports);
+      return true;
+    }
+
+    await this.#recordWait();
+    const watched = await readUnitsWithStopMarker(this.#units, ports);
+    const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
+    await writeStopMarkerDropIns(watched, bound, ports);
+    await preventOneshotRerun(names, ports);
+    await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
+    // One of the two steps above may have reloaded systemd already.
+    const awaitingReload = await findUnitsLackingMarkerDropIn(watched, createCachedUnitReader(ports.systemd));
+    if (awaitingReload.length > 0) await ports.systemd.reload().catch(logError);
+    // After parking, a reload stops the bound units.
+    await this.recordStoppedBoundUnits();
+    return true;
+  }
+
+  /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
+  async leaveToNextStart(): Promise<void> {
+    if (this.#units.length === 0) return;
+    await this.recordStops();
+    await writeParkedListAndUnparkFlag(await this.#readAll(), this.#ports);
+  }
+
+  /** Starts what still has to start, now that the cluster runs, and empties the saved list. */
+  async start({ hasStoppedStack }: { readonly hasStoppedStack: boolean }, signal: AbortSignal): Promise<void> {
+    const ports = this.#ports;
+    await this.load();
+    if (this.#units.length === 0) return;
+    await this.recordStops({ hasStoppedStack });
+    // With the cluster, systemd has also stopped the units that need it.
+    const markParkedIfStopped = (entry: ParkedUnit) =>
+      hasStoppedStack && entry.role === 'needs' ? { ...entry, wasQueued: false } : entry;
+    const all = (await this.#readAll()).map(markParkedIfStopped);
+    const afterTargets = all.filter(({ role }) => role === 'beyond');
+    const beforeTargets = all.filter(({ role }) => role !== 'beyond');
+    await requestPendingStarts(beforeTargets, all, ports, signal);
+
+    const pendingAfterTargets = await findUnitsNeedingStart(afterTargets, ports.systemd);
+    if (pendingAfterTargets.length > 0) {
+      const daemons = (await ports.systemd.list(clusterDaemonUnits)).filter(isUp).map(({ name }) => name);
+      await this.#waitForStartJobs(beforeTargets, signal);
+      // Somebody may have stopped the cluster meanwhile, and a request could start it again.
+      const daemonsNow = await ports.systemd.list(daemons);
+      if (!daemonsNow.every(isUpOrStarting)) return this.leaveToNextStart();
+    }
+    await requestPendingStarts(afterTargets, all, ports, signal);
+    await writeParkedListAndUnparkFlag([], ports);
+
+    if (!all.some(needsStopMarker)) return;
+    // After a wait, `muster status` needs the stop markers to tell a stopped unit from one that did not come up.
+    const waited = await readUnitsThatWaited(ports);
+    if (waited.length === 0) await removeStopMarkers(all, ports);
+  }
+
+  async #readAll(): Promise<ParkedUnit[]> {
+    return mergeParkedLists(await readParkedUnits(this.#ports), this.#units);
+  }
+
+  async #saveEntries(entries: readonly ParkedUnit[]): Promise<void> {
+    if (entries.length === 0) return;
+    this.#units = replaceParkedEntries(this.#units, entries.map(markQueued));
+    await writeParkedList(replaceParkedEntries(await this.#readAll(), entries), this.#ports);
+  }
+
+  async #recordWait(): Promise<void> {
+    this.#hasWaited = true;
+    if (this.#units.some(needsStopMarker)) await recordUnitsThatWaited(this.#units, this.#ports);
+  }
+
+  /** Gives these units and their dependencies a stop marker. Returns all units that have one. */
+  async #addMarkers(entries: readonly ParkedUnit[]): Promise<string[]> {
+    if (entries.length === 0) return [];
+    const { systemd } = this.#ports;
+    const known = await readUnitsWithStopMarker(this.#units, this.#ports);
+    // Until its drop-in is loaded, a start of a unit does not start its stop marker again.
+    const stopped = await findUnitsWithStoppedMarker(known, systemd);
+    const startedAgain = (await systemd.list(stopped)).filter(isUpOrStarting);
+    await Promise.all(startedAgain.map(({ name }) => startStopMarker(name, systemd)));
+    const units = entries.map(({ unit }) => unit);
+    return addStopMarkers(units, known, this.#ports);
+  }
+
+  /** Gives a stop marker to each parked unit that is down and has none, because another process has listed it. */
+  async #addMissingMarkers(saved: readonly ParkedUnit[]): Promise<void> {
+    const entries = saved.filter(entry => needsStopMarker(entry) && !entry.wasQueued && !entry.isWatched);
+    if (entries.length === 0) return;
+    const states = await this.#ports.systemd.list(entries.map(({ unit }) => unit));
+    const running = states.filter(isUpOrStarting).map(({ name }) => name);
+    const known = await readUnitsWithStopMarker(saved, this.#ports);
+    const down = entries.filter(({ unit }) => !running.includes(unit) && !known.includes(unit));
+    const watched = await this.#addMarkers(down);
+    const added = down.map(({ unit }) => unit).filter(unit => watched.includes(unit));
+    if (added.length === 0) return;
+
+    const markWatched = (entry: ParkedUnit): ParkedUnit =>
+      added.includes(entry.unit) ? { ...entry, isWatched: true } : entry;
+    this.#units = this.#units.map(markWatched);
+    await writeParkedList((await readParkedUnits(this.#ports)).map(markWatched), this.#ports);
+  }
+
+  /**
+   * Waits for these units, because systemd no longer orders anything through a target that is reached. A web server
+   * after remote-fs.target would otherwise start before its parked mount.
+   */
+  async #waitForStartJobs(units: readonly ParkedUnit[], signal: AbortSignal): Promise<void> {
+    const { systemd, clock } = this.#ports;
+    const starting = (await systemd.list(units.map(({ unit }) => unit))).filter(({ job }) => job !== undefined);
+    const ends = starting.map(async ({ name }) => (await systemd.follow(name)).ended);
+    await withTimeout(settleAllLoggingErrors(ends), catchUpTimeoutMs, clock, signal);
+  }
+
+  #remember(units: readonly ParkedUnit[]): void {
+    this.#units = mergeParkedLists(units.map(markQueued), this.#units);
+  }
+}
+
+/**
+ * The services of muster.yaml need no marker, because muster always starts them. For the daemons, muster-waiting.target
+ * records a stop.
+ */
+function needsStopMarker({ unit, role }: ParkedUnit): boolean {
+  return role !== 'own' && !clusterDaemonUnits.includes(unit);
+}
+
+/** A unit that a daemon pulls in never starts without that daemon, whatever its own dependencies say. */
+function toQueuedEntry(unit: UnitQueuedBehindGate): ParkedUnit {
+  const role = unit.comesWithDaemon && unit.role !== 'own' ? 'needs' : unit.role;
+  return { ...unit, role, wasQueued: true };
+}
+
+function markQueued(entry: ParkedUnit): ParkedUnit {
+  return { ...entry, wasQueued: true };
+}

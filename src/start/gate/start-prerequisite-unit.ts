@@ -1,0 +1,89 @@
+/** Starts the unit of a prerequisite, but not the services of the cluster that its unit file pulls in. */
+import type { Config } from '../../config/config.ts';
+import { untilAborted } from '../../lib/async.ts';
+import {
+  hasQueuedStartJob,
+  isUp,
+  type JobRequestResult,
+  type UnitFacts,
+  type UnitState,
+} from '../../system/systemd/systemd.ts';
+import { listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { classifyStartJobResult, requestUnitStart } from '../services/start-job.ts';
+
+/** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
+const maxUnits = 500;
+
+/** Returns the first service of the cluster that even `requestUnitStartWithoutCluster` would start with this unit. */
+export async function findClusterServiceNeededBy(context: RunContext, unit: UnitFacts): Promise<string | undefined> {
+  const services = listServiceUnits(context.config);
+  const seen = new Set([unit.name]);
+  const omitted = listOmittableServices(context.config, unit);
+  let level = [unit];
+  while (level.length > 0 && seen.size < maxUnits) {
+    const found = level.find(({ id }) => services.includes(id));
+    if (found) return found.id;
+    const names = level.flatMap(facts =>
+      listDependencies(facts).filter(name => facts !== unit || !omitted.includes(name)),
+    );
+    const unseen = [...new Set(names)].filter(name => !seen.has(name));
+    for (const name of unseen) seen.add(name);
+    level = await Promise.all(unseen.map(name => context.ports.systemd.unit(name)));
+  }
+  return undefined;
+}
+
+export async function requestUnitStartWithoutCluster(
+  context: RunContext,
+  unit: UnitFacts,
+  signal: AbortSignal,
+): Promise<JobRequestResult> {
+  const omitted = listOmittableServices(context.config, unit);
+  if (omitted.length === 0) return requestUnitStart(context, unit.name);
+
+  // systemd can leave out only all dependencies of a start, so muster requests the others by themselves.
+  const { systemd } = context.ports;
+  const names = [...unit.requires, ...unit.bindsTo, ...unit.wants].filter(name => !omitted.includes(name));
+  const others = (await systemd.list(names)).filter(other => !isUp(other));
+  // They are requested together, because systemd orders only jobs that are queued at the same time.
+  const starts = Promise.all(others.map(other => startDependency(context, other, unit)));
+  const failure = (await untilAborted(starts, signal)).find(Boolean);
+  if (failure) return failure;
+
+  context.stop.signal.throwIfAborted();
+  const refused = await systemd.startAlone(unit.name);
+  return refused ? { refused } : { job: await systemd.follow(unit.name) };
+}
+
+/** Returns undefined once `unit` may start. Otherwise it returns what a plain start of `unit` would have given. */
+async function startDependency(
+  context: RunContext,
+  dependency: UnitState,
+  unit: UnitFacts,
+): Promise<JobRequestResult | undefined> {
+  const { systemd } = context.ports;
+  const { name } = dependency;
+  // A unit with RefuseManualStart= may have a job from the boot.
+  const request = hasQueuedStartJob(dependency)
+    ? { job: await systemd.follow(name) }
+    : await requestUnitStart(context, name);
+  if (![...unit.requires, ...unit.bindsTo].includes(name)) return undefined;
+  if ('refused' in request) return request;
+  if (!unit.after.includes(name)) return undefined;
+
+  const end = await request.job.ended;
+  if (end.result === 'done' || classifyStartJobResult(end).is === 'active') return undefined;
+  const failed = { result: 'dependency', unit: await systemd.details(unit.name) };
+  return { job: { id: request.job.id, ended: Promise.resolve(failed) } };
+}
+
+/** Returns the services of the cluster that the unit pulls in, although its unit file lets it start without them. */
+function listOmittableServices(config: Config, { wants, requires, before, after }: UnitFacts): string[] {
+  const wanted = wants.filter(name => !after.includes(name) && !requires.includes(name));
+  const requiredLater = requires.filter(name => before.includes(name));
+  return [...wanted, ...requiredLater].filter(name => listServiceUnits(config).includes(name));
+}
+
+function listDependencies({ requires, requisite, bindsTo, wants }: UnitFacts): string[] {
+  return [...requires, ...requisite, ...bindsTo, ...wants];
+}

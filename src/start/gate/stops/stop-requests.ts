@@ -1,0 +1,231 @@
+/**
+ * Detects that somebody stops the cluster during a run, because the last instruction wins. While no daemon runs, muster
+ * watches muster-waiting.target, which systemd stops along with each daemon (PartOf=).
+ */
+import { corosync, pacemaker } from '../../../cluster/unit-names.ts';
+import { createAbortScope, untilAborted } from '../../../lib/async.ts';
+import { logError } from '../../../lib/debug-log.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import {
+  dismissedStopTimePath,
+  fallbackUnit,
+  musterServiceUnit,
+  musterWaitingTarget,
+  startRequestedTarget,
+} from '../../../system/muster-units.ts';
+import { isInactive, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  configOmitsGatedDaemons,
+  isBootRun,
+  isGateShut,
+  listConfiguredDaemons,
+  wasRestartedBySystemd,
+  type RunContext,
+} from '../../context/run-context.ts';
+import type { RunEnding } from '../../run/ending.ts';
+import { isInactiveWithoutJob } from '../../stop/stop-in-order.ts';
+import type { BootWaitTracker } from '../boot-wait.ts';
+import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
+import { StopOriginTracker } from './stop-sources.ts';
+
+const advice = 'to start it: muster up';
+const heldInWait: RunEnding = {
+  outcome: 'held',
+  reason: 'the cluster was stopped on this node while muster waited, so muster does not start it in this boot',
+  advice,
+};
+
+/** Watches while muster waits for and starts the cluster. Dispose of it before muster itself stops a daemon. */
+export class StopRequestWatcher implements Disposable {
+  readonly #context: RunContext;
+  readonly #bootWait: BootWaitTracker;
+  readonly #watchScope = createAbortScope();
+  readonly #sources: StopOriginTracker;
+  /** The daemons that got a job while they ran, and have not come back. A daemon that dies gets none. */
+  readonly #stoppedDaemons = new Set<string>();
+  #evaluation: Promise<void> = Promise.resolve();
+  #isHeld = false;
+
+  constructor(context: RunContext, bootWait: BootWaitTracker) {
+    this.#context = context;
+    this.#bootWait = bootWait;
+    this.#sources = new StopOriginTracker(context, this.#watchScope.signal);
+    for (const unit of listConfiguredDaemons(context.config)) this.#watchDaemon(unit);
+  }
+
+  [Symbol.dispose](): void {
+    this.#watchScope[Symbol.dispose]();
+  }
+
+  /** The outcome `held`, once somebody has stopped the cluster that muster was about to start. */
+  get hold(): RunEnding | undefined {
+    return this.#isHeld ? heldInWait : undefined;
+  }
+
+  /** Like `held`, but it first finishes evaluating a stop that has just come. */
+  async checkForHold(): Promise<RunEnding | undefined> {
+    await untilAborted(this.#evaluation, this.#context.stop.signal);
+    return this.hold;
+  }
+
+  /** Begins to watch for a stop of the waiting cluster. Resolves once it has also checked for one before this run. */
+  async startWatching(): Promise<void> {
+    const { config, ports, unitStates, progress } = this.#context;
+    if (!isBootRun(this.#context)) return;
+    const daemons = configOmitsGatedDaemons(this.#context)
+      ? await findDaemonsStartedAtBoot(this.#context)
+      : listConfiguredDaemons(config);
+    if (daemons.length === 0) return;
+    await unitStates.follow([musterWaitingTarget]);
+    if (unitStates.get(musterWaitingTarget)?.loadState !== 'loaded') return;
+
+    const wasUpAtFirst = isUp(unitStates.get(musterWaitingTarget));
+    this.#evaluation = this.#sources.follow(daemons).catch(logError);
+    this.#watchTarget(wasUpAtFirst);
+    if (progress.hasRequestedNothing && (await this.#hasMissedStop(wasUpAtFirst))) {
+      await this.#evaluation;
+      await this.#holdOrDismiss();
+    } else if (!wasUpAtFirst) {
+      // The target is also down after muster's own stop of corosync. Start it again to notice the next stop.
+      await ports.systemd.start(musterWaitingTarget);
+    }
+  }
+
+  /** Turns the failure of a daemon into `held` if somebody's stop is its cause. */
+  async holdIfCausedByStop(ending: RunEnding): Promise<RunEnding> {
+    const { config, unitStates } = this.#context;
+    const { outcome, culprit = '', reasonCode } = ending;
+    if (outcome !== 'failed' || !listConfiguredDaemons(config).includes(culprit) || reasonCode === 'ended-for-good')
+      return ending;
+
+    const reason = `somebody stopped ${culprit} before muster had verified the node, so muster does not start it again`;
+    if (this.#stoppedDaemons.has(culprit) && unitStates.get(culprit)?.activeState !== 'failed')
+      return { outcome: 'held', reason, advice, keepsCorosync: true };
+    if (reasonCode === 'start-cancelled' && (await this.checkForHold())) return { outcome: 'held', reason, advice };
+    return ending;
+  }
+
+  #watchDaemon(unit: string): void {
+    const { unitStates } = this.#context;
+    let before = unitStates.get(unit);
+    const onChange = () => {
+      const state = unitStates.get(unit);
+      const hasNewJob = state?.job !== undefined && state.job.id !== before?.job?.id;
+      if (isUp(before) && hasNewJob) this.#stoppedDaemons.add(unit);
+      if (isUp(state) && !state?.job) this.#stoppedDaemons.delete(unit);
+      before = state;
+    };
+    unitStates.onChange(unit, onChange, this.#watchScope.signal);
+  }
+
+  #watchTarget(wasUpAtFirst: boolean): void {
+    const { unitStates, ports } = this.#context;
+    const evaluateStop = async () => {
+      // `systemctl restart corosync` also stops the target for a moment.
+      const job = await ports.systemd.follow(musterWaitingTarget);
+      const { unit } = await job.ended;
+      if (isInactiveWithoutJob(unit)) await this.#holdOrDismiss();
+      else await this.#dismissStop();
+    };
+
+    let wasUp = wasUpAtFirst;
+    const onChange = () => {
+      const isUpNow = isUp(unitStates.get(musterWaitingTarget));
+      if (wasUp && !isUpNow) this.#evaluation = this.#evaluation.then(evaluateStop).catch(logError);
+      wasUp = isUpNow;
+    };
+    unitStates.onChange(musterWaitingTarget, onChange, this.#watchScope.signal);
+  }
+
+  /** Holds the node if the latest stop of muster-waiting.target was a stop request that no start has overruled. */
+  async #holdOrDismiss(): Promise<void> {
+    const { ports, wakeup } = this.#context;
+    // systemd forgets the time if nothing refers to the target any more, as after the removal of muster.
+    const stoppedAt = (await ports.systemd.unit(musterWaitingTarget)).activeExitAt || ports.clock.now();
+    if (stoppedAt <= (await this.#readDismissedUntil())) return;
+
+    const wasStopRequest = await this.#sources.evaluateStopRequest(stoppedAt);
+    const isStartedSince = (await ports.systemd.list([startRequestedTarget])).some(isUp);
+    if (isStartedSince) await this.#bootWait.acceptRequestNow();
+    if (wasStopRequest && !isStartedSince) this.#isHeld = true;
+    else await this.#dismissStop();
+    wakeup.notify();
+  }
+
+  /** Starts the target again for the next stop, and records for later invocations that this one does not count. */
+  async #dismissStop(): Promise<void> {
+    const { files, systemd } = this.#context.ports;
+    const { activeExitAt } = await systemd.unit(musterWaitingTarget);
+    await files.write(dismissedStopTimePath, `${Math.ceil(activeExitAt * 1000)}\n`).catch(logError);
+    await systemd.start(musterWaitingTarget);
+  }
+
+  async #readDismissedUntil(): Promise<Milliseconds> {
+    const mayBeParking = isGateShut(this.#context);
+    const text = await this.#context.ports.files.read(dismissedStopTimePath).catch(logError);
+    if (text === undefined) return -Infinity;
+    if (/^\d+\n/.test(text)) return Number(text) / 1000;
+    // The fallback of 0.4.0 writes no time until it has parked the jobs. If it was killed, later stops must still
+    // count.
+    return mayBeParking ? Infinity : -Infinity;
+  }
+
+  /** True if the target has stopped while muster was not running: before it began, or between two invocations. */
+  async #hasMissedStop(isTargetUp: boolean): Promise<boolean> {
+    const { ports, lastOwnStop = 0 } = this.#context;
+    // `pcs cluster stop` leaves muster-waiting.target down. If it is up, somebody has started muster.service since, which
+    // overrules the stop. An automatic restart also starts that target, but overrules nothing.
+    const restarts = await ports.systemd.restarts(musterServiceUnit);
+    if (isTargetUp && restarts === 0 && !wasRestartedBySystemd(this.#context)) return false;
+    const target = await ports.systemd.unit(musterWaitingTarget);
+    if (target.activeExitAt <= lastOwnStop) return false;
+    if (!isTargetUp) return true;
+
+    const [service, fallback] = await Promise.all([
+      ports.systemd.unit(musterServiceUnit),
+      ports.systemd.unit(fallbackUnit),
+    ]);
+    if (hasStartedByRestart(target, service)) return restarts > 0;
+    // muster-fallback.service ends with each stop of the cluster, and starts with each `systemctl start muster`. If it
+    // started after the last stop, that start has overruled the stop.
+    return wasRestartedBySystemd(this.#context) && target.activeExitAt > fallback.activeEnterAt;
+  }
+}
+
+/** A service is inactive for less than this during a restart, because its `RestartSec=` counts as starting. */
+const maxRestartGapMs: Milliseconds = 1000;
+
+/** True if the latest start of the service was a restart, by systemd or by hand, and has brought the target back. */
+function hasStartedByRestart(target: UnitFacts, { inactiveEnterAt, inactiveExitAt }: UnitFacts): boolean {
+  if (inactiveEnterAt === 0 || inactiveExitAt - inactiveEnterAt > maxRestartGapMs) return false;
+  return target.activeEnterAt >= inactiveEnterAt;
+}
+
+/** Returns the daemons that systemd starts at boot. corosync needs no link of its own, because pacemaker requires it. */
+async function findDaemonsStartedAtBoot({ ports }: RunContext): Promise<string[]> {
+  const enabled = await findEnabledUnlistedDaemons([], ports.systemd);
+  return enabled.includes(pacemaker) ? [...new Set([corosync, ...enabled])] : enabled;
+}
+
+/**
+ * Returns the outcome `held` if somebody has started a unit with Conflicts= on a parked daemon. systemd reports no stop
+ * for a daemon without a job, but that start would have stopped a running one.
+ */
+export async function findHoldByConflictingUnit(
+  context: RunContext,
+  parkedDaemons: readonly string[],
+): Promise<RunEnding | undefined> {
+  if (!isBootRun(context)) return undefined;
+  const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => context.ports.systemd.unit(unit)));
+  const daemons = await readUnits(parkedDaemons);
+  const conflicting = await readUnits(daemons.flatMap(({ conflictedBy }) => conflictedBy));
+  const running = conflicting.filter(unit => !isInactive(unit));
+  if (running.length === 0) return undefined;
+
+  // A later `systemctl start muster` overrules the conflict. It also starts the fallback, which shows its time.
+  const { activeEnterAt } = await context.ports.systemd.unit(fallbackUnit);
+  const conflictingUnit = running.find(({ inactiveExitAt }) => inactiveExitAt > activeEnterAt);
+  if (!conflictingUnit) return undefined;
+  const reason = `${conflictingUnit.name} was started while muster waited. It conflicts with the cluster, so muster does not start that`;
+  return { outcome: 'held', reason, advice };
+}

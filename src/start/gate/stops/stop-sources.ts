@@ -1,0 +1,131 @@
+/**
+ * Distinguishes a request to stop the cluster from other stops that reach muster-waiting.target. An administrator may
+ * stop a unit that pacemaker requires, to repair it, or a daemon that this node does not use. pacemaker's package stops
+ * the daemon for the time of an upgrade.
+ */
+import { clusterDaemonUnits, corosync, pacemaker } from '../../../cluster/unit-names.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { isInactive, type UnitFacts, type UnitState } from '../../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import { isGateShut, type RunContext } from '../../context/run-context.ts';
+
+/** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
+const sameStopWindowMs: Milliseconds = 1000;
+/** `systemctl stop` with several units has requested them all after this time. */
+const restOfCommandMs: Milliseconds = 200;
+
+/**
+ * Returns the units whose stop systemd propagates to this one. It leaves out slices and units of the early boot,
+ * because nobody stops those for a repair.
+ */
+const listStopSources = ({ requires, bindsTo, requisite, partOf }: UnitFacts): string[] =>
+  [...requires, ...bindsTo, ...requisite, ...partOf].filter(
+    unit => !/\.slice$|^(sysinit\.target|-\.mount)$/.test(unit),
+  );
+
+interface SeenJob {
+  readonly unit: string;
+  readonly id: number;
+  readonly at: Milliseconds;
+}
+
+export class StopOriginTracker {
+  readonly #context: RunContext;
+  readonly #signal: AbortSignal;
+  /** The daemons that this node uses. */
+  #daemons: readonly string[] = [];
+  /** For each of those daemons, the units whose stop systemd passes on to it. */
+  readonly #sourcesByDaemon = new Map<string, ReadonlySet<string>>();
+  /** The latest jobs, except those that have turned out to be starts. Signals omit the type of a job. */
+  #jobs: SeenJob[] = [];
+  #followsSince: Milliseconds = Infinity;
+
+  constructor(context: RunContext, signal: AbortSignal) {
+    this.#context = context;
+    this.#signal = signal;
+  }
+
+  /** Begins to record the jobs of the units whose stop can reach the target. */
+  async follow(daemons: readonly string[]): Promise<void> {
+    const { unitStates, ports, progress } = this.#context;
+    this.#daemons = daemons;
+    const readCached = createCachedUnitReader(ports.systemd);
+    const readUnit = async (unit: string) => progress.unitFacts.get(unit) ?? (await readCached(unit));
+    // systemd passes a stop on only through a daemon that has a job.
+    for (const daemon of isGateShut(this.#context) ? daemons : [])
+      this.#sourcesByDaemon.set(daemon, await findReachableUnits([daemon], readUnit, listStopSources));
+
+    const units = [...clusterDaemonUnits, ...this.#requiredUnits];
+    await unitStates.follow(units);
+    for (const unit of units) this.#recordJobs(unit);
+    this.#followsSince = ports.clock.now();
+  }
+
+  /**
+   * Returns true if the stop at this time was a person's request for a daemon that this node uses. If the first job
+   * does not prove that, it waits for the rest of the command, and then forgets the recorded jobs.
+   */
+  async evaluateStopRequest(stoppedAt: Milliseconds): Promise<boolean> {
+    if (stoppedAt < this.#followsSince) return !(await this.#hasRequiredChanged(stoppedAt));
+    const { ports } = this.#context;
+    const listRecentJobs = () => this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
+
+    // systemd numbers the job of the unit that somebody has named before the jobs that follow from it.
+    const [origin] = listRecentJobs()
+      .sort((first, second) => first.id - second.id)
+      .map(({ unit }) => unit);
+    if (origin === undefined) return true;
+    if (this.#daemons.includes(origin) && !(await this.#isBeingUpgraded(origin))) return true;
+
+    await ports.clock.sleep(restOfCommandMs, this.#signal);
+    const jobs = listRecentJobs();
+    this.#jobs = [];
+    return this.#daemons.some(daemon => {
+      // The first stop accounts for one job of each daemon that it reaches. Any further job is a request of its own.
+      const expectedJobs = daemon === origin || this.#sourcesByDaemon.get(daemon)?.has(origin) ? 1 : 0;
+      return jobs.filter(({ unit }) => unit === daemon).length > expectedJobs;
+    });
+  }
+
+  get #requiredUnits(): string[] {
+    const units = new Set([...this.#sourcesByDaemon.values()].flatMap(sources => [...sources]));
+    return [...units].filter(unit => !clusterDaemonUnits.includes(unit));
+  }
+
+  #recordJobs(unit: string): void {
+    const { unitStates, ports } = this.#context;
+    let before = unitStates.get(unit);
+    const onChange = (state: UnitState) => {
+      const { job } = state;
+      const at = ports.clock.now();
+      if (job && job.id !== before?.job?.id) {
+        const recentJobs = this.#jobs.filter(old => old.at > at - 10 * sameStopWindowMs);
+        this.#jobs = [...recentJobs, { unit, id: job.id, at }];
+      }
+
+      const hasStarted = isInactive(before) && !isInactive(state);
+      const latestJob = job ?? before?.job;
+      if (hasStarted && latestJob) this.#jobs = this.#jobs.filter(({ id }) => id !== latestJob.id);
+      before = state;
+    };
+    unitStates.onChange(unit, onChange, this.#signal);
+  }
+
+  /** Only Debian's packages of Pacemaker stop their daemon. That of corosync and all .rpm packages restart it. */
+  async #isBeingUpgraded(daemon: string): Promise<boolean> {
+    if (daemon === corosync) return false;
+    const argv = ['dpkg-query', '--status', daemon === pacemaker ? 'pacemaker' : 'pacemaker-remote'];
+    const { stdout } = await this.#context.ports.commands.run(argv, { timeout: 5000, signal: this.#signal });
+    return /^Status: install \w+ (half-|unpacked)/m.test(stdout);
+  }
+
+  /** muster has no signals from before this run. So it asks whether a required unit has stopped or started since. */
+  async #hasRequiredChanged(stoppedAt: Milliseconds): Promise<boolean> {
+    const required = await Promise.all(this.#requiredUnits.map(unit => this.#context.ports.systemd.unit(unit)));
+    return required.some(({ activeExitAt, inactiveEnterAt, inactiveExitAt, job }) => {
+      const isStartedAgain = inactiveEnterAt > 0 && inactiveExitAt > Math.max(stoppedAt, inactiveEnterAt);
+      const hasStopped = activeExitAt > 0 && activeExitAt >= stoppedAt - sameStopWindowMs;
+      return job?.type === 'stop' || hasStopped || isStartedAgain;
+    });
+  }
+}

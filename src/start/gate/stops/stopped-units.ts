@@ -1,0 +1,186 @@
+/**
+ * Finds the waiting units that somebody has stopped, directly or through another unit. units/muster-fallback/stops.sh
+ * has the same rules.
+ */
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { musterWaitingTarget } from '../../../system/muster-units.ts';
+import type { Ports } from '../../../system/ports.ts';
+import {
+  hasQueuedStartJob,
+  isUp,
+  type Systemd,
+  type UnitFacts,
+  type UnitState,
+} from '../../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import { isUnitName } from '../../../system/systemd/unit-name.ts';
+import { isInThisBoot, type ParkedUnit } from '../parking/parked-list.ts';
+import {
+  findUnitsWithStoppedMarker,
+  findUpstreamStopMarkers,
+  firstClusterStopMarker,
+  listStopPropagatingDependencies,
+  listUnitsStartedWith,
+  readUnitsWithStopMarker,
+  secondStopMarkerName,
+  startStopMarker,
+  stopMarkerName,
+} from './stop-markers.ts';
+
+type StopPorts = Pick<Ports, 'files' | 'systemd'>;
+
+interface StoppedUnits {
+  /** The listed units that stay down. */
+  readonly stopped: ReadonlySet<string>;
+  /** The listed units whose ordinary start would also start a stopped unit. */
+  readonly pulling: ReadonlySet<string>;
+}
+
+export function isUpOrStarting(unit: UnitState): boolean {
+  if (unit.job !== undefined) return hasQueuedStartJob(unit);
+  return isUp(unit) || unit.activeState === 'activating';
+}
+
+/** The stops of the `ignored` units do not count. */
+export async function findDeliberatelyStoppedUnits(
+  listed: readonly ParkedUnit[],
+  ports: StopPorts,
+  ignored: readonly string[] = [],
+): Promise<StoppedUnits> {
+  const stops = { stopped: new Set<string>(), pulling: new Set<string>() };
+  const origins = (await findStopOrigins(listed, ports)).filter(unit => !ignored.includes(unit));
+  if (origins.length === 0) return stops;
+
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const dependsOnStoppedUnit = async (units: readonly string[]): Promise<boolean> => {
+    const sources = await findReachableUnits(units, readUnit, unit =>
+      isUpOrStarting(unit) ? [] : listStopPropagatingDependencies(unit),
+    );
+    return origins.some(origin => sources.has(origin));
+  };
+  for (const { unit } of listed.filter(({ role }) => role !== 'own')) {
+    if (await dependsOnStoppedUnit([unit])) {
+      stops.stopped.add(unit);
+      continue;
+    }
+    const pulledIn = await findReachableUnits([unit], readUnit, listUnitsStartedWith);
+    if (await dependsOnStoppedUnit([...pulledIn])) stops.pulling.add(unit);
+  }
+  return stops;
+}
+
+/** Returns the watched units that are down after a stop, or whose start would stop a unit that conflicts with them. */
+async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
+  const { systemd } = ports;
+  const own = listed.filter(({ role }) => role === 'own').map(({ unit }) => unit);
+  const watched = (await readUnitsWithStopMarker(listed, ports)).filter(unit => !own.includes(unit));
+  const down = (await systemd.list(watched)).filter(unit => !isUpOrStarting(unit)).map(({ name }) => name);
+
+  const facts = await Promise.all(down.map(unit => systemd.unit(unit)));
+  const listConflicts = ({ conflicts, conflictedBy }: UnitFacts): string[] => [...conflicts, ...conflictedBy];
+  const conflicting = [...new Set(facts.flatMap(listConflicts))];
+  const running = (await systemd.list(conflicting)).filter(isUpOrStarting);
+  const inConflict = facts.filter(unit => running.some(({ name }) => listConflicts(unit).includes(name)));
+  const stopped = await findUnitsWithStoppedMarker(down, systemd);
+  return [...stopped, ...inConflict.map(({ name }) => name)];
+}
+
+/**
+ * Returns new entries for the units that have lost their job to a stop, and so are parked now. If that stop was meant
+ * for the cluster or a dependency, the stop marker starts again. `hasStoppedStack` says that muster has stopped the
+ * cluster.
+ */
+export async function parkUnitsThatLostTheirJob(
+  listed: readonly ParkedUnit[],
+  ports: StopPorts,
+  { hasStoppedStack = false } = {},
+): Promise<ParkedUnit[]> {
+  const queued = listed.filter(({ isWatched, wasQueued }) => isWatched && wasQueued).map(({ unit }) => unit);
+  const stopped = await findUnitsWithStoppedMarker(queued, ports.systemd);
+  if (stopped.length === 0) return [];
+
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const watched = await readUnitsWithStopMarker(listed, ports);
+  const entries: ParkedUnit[] = [];
+  const propagated: string[] = [];
+  for (const entry of listed.filter(({ unit }) => stopped.includes(unit))) {
+    const targets = await findUpstreamStopMarkers(entry.unit, watched, readUnit);
+    const stopsWithCluster = targets.includes(musterWaitingTarget);
+    const isRolledBack = hasStoppedStack && stopsWithCluster;
+    const facts = await readUnit(entry.unit);
+    const hasRun = await isInThisBoot(facts.inactiveExitAt, ports.systemd);
+    if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
+
+    if (isRolledBack || (await wasStopOnlyPropagated(entry.unit, targets, ports.systemd))) propagated.push(entry.unit);
+    // A unit that stops with the cluster must not start without it, although other parked units may.
+    const role = stopsWithCluster && entry.role !== 'beyond' ? 'needs' : entry.role;
+    entries.push({ ...entry, role, wasQueued: false });
+  }
+  await Promise.all(propagated.map(unit => restoreStopMarker(unit, ports.systemd)));
+  return entries;
+}
+
+/**
+ * True if the stop of the unit came from one of the `targets`. Without a second stop marker, a stop of its own may have
+ * followed unseen. The unit then stays down, unless the first stop was that of the cluster.
+ */
+export async function wasStopOnlyPropagated(
+  unit: string,
+  targets: readonly string[],
+  systemd: Systemd,
+): Promise<boolean> {
+  const { activeExitAt } = await systemd.unit(stopMarkerName(unit));
+  const sources = await findTargetsDownAt(activeExitAt, targets, systemd);
+  if (sources.includes(musterWaitingTarget)) return true;
+  if (sources.length === 0) return false;
+  // A later stop of the restored stop marker starts the second one again, so only its time shows that stop.
+  const secondMarker = await readSecondMarker(unit, systemd);
+  if (!isUp(secondMarker)) return false;
+  const hasStoppedAgain = await isInThisBoot(secondMarker?.activeExitAt ?? 0, systemd);
+  return !hasStoppedAgain;
+}
+
+/** Starts the stop marker again after a stop that was not meant for the unit, unless a second stop has followed. */
+export async function restoreStopMarker(unit: string, systemd: Systemd): Promise<void> {
+  if (await wasUnitStoppedAgain(unit, systemd)) return;
+  await startStopMarker(unit, systemd);
+  // The second stop may have come between the check above and the start.
+  if (await wasUnitStoppedAgain(unit, systemd)) await systemd.stopAlone(stopMarkerName(unit));
+}
+
+export async function wasUnitStoppedAgain(unit: string, systemd: Systemd): Promise<boolean> {
+  const secondMarker = await readSecondMarker(unit, systemd);
+  if (secondMarker === undefined || isUpOrStarting(secondMarker)) return false;
+  // Until the unit is down, systemd also passes on the stops of other units.
+  const { activeState, inactiveEnterAt } = await systemd.unit(unit);
+  return activeState !== 'deactivating' && secondMarker.activeExitAt > inactiveEnterAt;
+}
+
+async function readSecondMarker(unit: string, systemd: Systemd): Promise<UnitFacts | undefined> {
+  return isUnitName(secondStopMarkerName(unit)) ? systemd.unit(secondStopMarkerName(unit)) : undefined;
+}
+
+/** The time 0 stands for any time of this boot. */
+export async function findTargetsDownAt(
+  time: Milliseconds,
+  targets: readonly string[],
+  systemd: Systemd,
+): Promise<string[]> {
+  const wereDown = await Promise.all(targets.map(target => wasDownAt(time, target, systemd)));
+  return targets.filter((_, index) => wereDown[index]);
+}
+
+async function wasDownAt(stoppedAt: Milliseconds, target: string, systemd: Systemd): Promise<boolean> {
+  const source = await systemd.unit(target);
+  // systemd forgets the times of a stop marker that its unit does not want yet.
+  if (stoppedAt === 0) {
+    const isDownOrStopping = !isUp(source) || source.job?.type === 'stop';
+    return isDownOrStopping || isInThisBoot(source.activeExitAt, systemd);
+  }
+  if (source.activeExitAt <= stoppedAt) return !isUp(source) || stoppedAt <= source.activeEnterAt;
+  if (source.name !== musterWaitingTarget || source.activeEnterAt < stoppedAt) return false;
+
+  // The target has started and stopped since, which has overwritten the time of any earlier stop.
+  const { activeExitAt: firstStopAt } = await systemd.unit(firstClusterStopMarker);
+  return firstStopAt <= stoppedAt && isInThisBoot(firstStopAt, systemd);
+}

@@ -1,0 +1,183 @@
+/**
+ * Connects a run to the rejoin guard, which can keep a crashed node out of the cluster. The run asks whether the node
+ * may join, and later checks that muster-guard.service would notice the next crash.
+ */
+import { corosync } from '../../cluster/unit-names.ts';
+import { timedOut, withTimeout } from '../../lib/async.ts';
+import { logError } from '../../lib/debug-log.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { getErrorMessage } from '../../lib/text/phrasing.ts';
+import { ownStopFlagPath } from '../../system/muster-units.ts';
+import type { Ports } from '../../system/ports.ts';
+import { isInactive, isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import { emitWarning, getClusterStackState, type RunContext } from '../context/run-context.ts';
+import type { RunEnding } from '../run/ending.ts';
+import { requestUnitStart } from '../services/start-job.ts';
+import { isInactiveWithoutJob } from '../stop/stop-in-order.ts';
+import {
+  decideRejoinWithoutRecords,
+  inspectGuardDiskCommand,
+  isRejoinGuardConfigured,
+  rejoinGuardFolder,
+  rejoinGuardUnit,
+  type RejoinGuard,
+} from './crash-records.ts';
+
+/**
+ * muster waits this long for muster-guard.service to record a start or stop of the cluster. That exceeds the unit's own
+ * timeout.
+ */
+const guardTimeoutMs: Milliseconds = 35_000;
+/**
+ * muster waits this long for a start or stop of corosync that somebody else has requested. It matches the 90 s timeout
+ * of corosync.service.
+ */
+const corosyncTimeoutMs: Milliseconds = 90_000;
+/**
+ * muster waits only this long for file access in /var/lib/muster/guard, so that a hanging disk does not block the boot.
+ */
+const diskTimeoutMs: Milliseconds = 20_000;
+
+/**
+ * Returns the outcome `held` if this node may not rejoin by itself after a crash. Returns undefined if it may, or if
+ * somebody else has started the cluster. It also records the wait on disk, and sets the pause after a crash.
+ */
+export async function enforceRejoinGuard(context: RunContext): Promise<RunEnding | undefined> {
+  const { guard, ports, dryRun, stop } = context;
+  const { rejoin } = context.config;
+  if (!guard || !isRejoinGuardConfigured(rejoin) || getClusterStackState(context) !== 'down') return undefined;
+  const hasSettled = await waitUntilGuardSettles(context);
+  if (!hasSettled || getClusterStackState(context) !== 'down') return undefined;
+
+  const answer = await withTimeout(
+    dryRun ? guard.previewDecision() : guard.decideAndRecordWait(),
+    diskTimeoutMs,
+    ports.clock,
+    stop.signal,
+  );
+  const advice = `see what is wrong with the disk: findmnt -T ${rejoinGuardFolder}`;
+  const answerIfDiskHangs = decideRejoinWithoutRecords(
+    rejoin,
+    `${rejoinGuardFolder} did not answer within 20s: its disk hangs`,
+    advice,
+    'then: muster up',
+  );
+  const { held, trouble, hasCrashed } = answer === timedOut ? answerIfDiskHangs : answer;
+  if (held) return { outcome: 'held', ...held, culprit: rejoinGuardUnit };
+
+  if (trouble !== undefined) {
+    const message = `${trouble}, so the rejoin guard did not check this start, and it does not count for maxUncleanBoots`;
+    const remedy = `make sure that ${rejoinGuardFolder} can be read and written and has free space: ${inspectGuardDiskCommand}`;
+    emitWarning(context, 'guard-failed', message, remedy);
+  }
+
+  // Delay the start by `rejoin: pause` even if it is unknown whether the node crashed. If a fenced node returns before
+  // its peers have confirmed the fencing, its pacemaker shuts down again.
+  if (hasCrashed === false || rejoin.pause === 0 || dryRun) return undefined;
+  const delay = Math.ceil(rejoin.pause - (await readTimeSinceBoot(ports)));
+  if (delay > 0) {
+    context.progress.pausedUntil = ports.clock.now() + delay;
+    context.emit({ type: 'stack-paused', delay });
+  }
+  return undefined;
+}
+
+/**
+ * Waits until muster-guard.service is inactive or the cluster is up, because only then does its marker file `running`
+ * prove a crash. Returns false if somebody else's start of corosync is still in progress at the time limit.
+ */
+async function waitUntilGuardSettles(context: RunContext): Promise<boolean> {
+  const { unitStates, wakeup, ports, stop } = context;
+  await unitStates.follow([rejoinGuardUnit]);
+
+  let giveUpAt = ports.clock.now() + corosyncTimeoutMs + guardTimeoutMs;
+  for (;;) {
+    const guard = unitStates.get(rejoinGuardUnit);
+    const corosyncState = unitStates.get(corosync);
+    if (guard?.loadState !== 'loaded' || isInactive(guard) || getClusterStackState(context) !== 'down') return true;
+    if (!corosyncState || isInactiveWithoutJob(corosyncState))
+      giveUpAt = Math.min(giveUpAt, ports.clock.now() + guardTimeoutMs);
+    if (ports.clock.now() >= giveUpAt)
+      return corosyncState?.activeState !== 'activating' && corosyncState?.job?.type !== 'start';
+    await wakeup.waitForChange(ports.clock, giveUpAt, stop.signal);
+  }
+}
+
+/**
+ * Returns the time since boot as the age of process 1, because a container's uptime counts from the boot of its host.
+ */
+async function readTimeSinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
+  const read = (path: string) => files.read(path).catch(logError);
+  const [uptime = '', stat = ''] = await Promise.all([read('/proc/uptime'), read('/proc/1/stat')]);
+  // proc_pid_stat(5): starttime is the 20th field after the name, in hundredths of a second.
+  const started = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]) * 10;
+  const now = Number.parseFloat(uptime) * 1000;
+  if (Number.isNaN(now)) return clock.now();
+  // If process 1 seems to have started in the future, lxcfs already gives the container's own uptime, so use that.
+  return started <= now ? now - started : now;
+}
+
+/**
+ * Records on disk that muster no longer waits, so that a later reboot does not count as a crash. A hanging disk delays
+ * the end of the run by at most 20 s.
+ */
+export async function clearGuardWaitingRecord({ guard, ports, dryRun, finished }: RunContext): Promise<void> {
+  if (guard && !dryRun) await withTimeout(guard.recordEndOfWait(), diskTimeoutMs, ports.clock, finished);
+}
+
+/**
+ * Checks that muster-guard.service has recorded the running cluster, and starts that unit if it is down. It may have
+ * failed, or been installed later. Warns if the next crash would go unnoticed.
+ */
+export async function ensureRejoinGuardIsRunning(context: RunContext): Promise<void> {
+  const { guard, config, unitStates, dryRun, ports, emit, stop } = context;
+  if (!guard || dryRun || stop.signal.aborted || !isUp(unitStates.get(corosync))) return;
+
+  // Remove /run/muster/own-stop, which may be left from muster's own stop of the cluster. With that file,
+  // muster-guard.service would not record the next stop as a clean one.
+  if (isRejoinGuardConfigured(config.rejoin)) await ports.files.remove(ownStopFlagPath).catch(logError);
+
+  const unit = await ports.systemd.unit(rejoinGuardUnit);
+  // Start muster-guard.service only if it is enabled, because systemd would otherwise stop it again at once. The
+  // message `guard-missing` reports that case.
+  if (unit.loadState !== 'loaded' || unit.unitFileState !== 'enabled') return;
+  const hasFinished = await waitUntilMarkerWritten(context, unit);
+  const reason = hasFinished ? await checkMarker(context, guard) : await startGuard(context);
+  if (reason === undefined) return;
+
+  const severity = config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning';
+  const message = `${rejoinGuardUnit} does not watch the running cluster: ${reason}. If this node crashes, its next start will not notice`;
+  const remedy = `make sure that ${rejoinGuardFolder} can be written and has free space: ${inspectGuardDiskCommand}; then: systemctl restart ${rejoinGuardUnit}`;
+  emit({ type: 'finding', finding: { code: 'guard-failed', severity, message, remedy } });
+}
+
+/** True if muster-guard.service has ended well. With Type=simple it is active while it still writes, so this waits. */
+async function waitUntilMarkerWritten({ ports, stop }: RunContext, initialState: UnitState): Promise<boolean> {
+  const giveUpAt = ports.clock.now() + diskTimeoutMs;
+  let state = initialState;
+  while (state.subState === 'running' && ports.clock.now() < giveUpAt) {
+    await ports.clock.sleep(50, stop.signal);
+    state = await ports.systemd.unit(rejoinGuardUnit);
+  }
+  return isUp(state) && state.subState !== 'running';
+}
+
+/** Returns undefined if muster-guard.service has written its marker file `running`. Otherwise describes the problem. */
+async function checkMarker({ ports, stop }: RunContext, guard: RejoinGuard): Promise<string | undefined> {
+  const reading = guard.isMarked().then(
+    isMarked => (isMarked ? undefined : `its record in ${rejoinGuardFolder} is missing`),
+    (error: unknown) => `its record cannot be read: ${getErrorMessage(error)}`,
+  );
+  const problem = await withTimeout(reading, diskTimeoutMs, ports.clock, stop.signal);
+  return problem === timedOut ? `${rejoinGuardFolder} does not answer` : problem;
+}
+
+/** Starts muster-guard.service. Returns the reason if that failed. */
+async function startGuard(context: RunContext): Promise<string | undefined> {
+  const request = await requestUnitStart(context, rejoinGuardUnit);
+  if ('refused' in request) return `systemd refused to start it: ${request.refused.message}`;
+  const ended = await withTimeout(request.job.ended, guardTimeoutMs, context.ports.clock, context.stop.signal);
+  if (ended === timedOut) return 'it does not finish';
+  const hasFinished = await waitUntilMarkerWritten(context, ended.unit);
+  return hasFinished ? undefined : `it could not write its record: journalctl -b -u ${rejoinGuardUnit}`;
+}

@@ -1,0 +1,137 @@
+/**
+ * Describes how a run ends: its outcome and its exit status.
+ *
+ * A required service that does not start or never becomes ready gives the outcome `failed` and exit status 1. systemd
+ * does not restart muster then. `willRestart` says after which endings it does.
+ */
+import { exitStatus } from '../../lib/messages/exit-status.ts';
+import type { ClusterObstacle } from '../../lib/messages/findings/findings.ts';
+import type { ReasonCode } from '../../lib/reason-code.ts';
+import { formatLabelledList, maxListedNames } from '../../lib/text/phrasing.ts';
+import { shellQuote } from '../../lib/text/shell-quote.ts';
+import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
+import { isBootRun, type RunContext } from '../context/run-context.ts';
+import type { RunOutcome, SavedFinding } from '../events/run-event.ts';
+
+/**
+ * The result of one `muster up`. `reason` says in one sentence what happened. `advice` says what to do next, or is
+ * empty.
+ */
+export interface RunEnding {
+  readonly outcome: RunOutcome;
+  readonly reason: string;
+  readonly advice: string;
+  /** The prerequisite or unit that caused this outcome, if there is one. */
+  readonly culprit?: string;
+  /**
+   * True if the run ended because systemd did not answer. `culprit: 'systemd'` cannot show that, because a prerequisite
+   * may have that name too.
+   */
+  readonly lostSystemd?: true;
+  /** A machine-readable code for `reason`. It is set where the diagnosis of the failure needs it. */
+  readonly reasonCode?: ReasonCode | undefined;
+  /** True if somebody has stopped a running daemon. muster then leaves corosync as that person has left it. */
+  readonly keepsCorosync?: true;
+  /** True if another start cannot help. */
+  readonly hopeless?: boolean;
+  /** Tells the administrator that the cluster works although the run has failed. muster prints it before the advice. */
+  readonly clusterNote?: string;
+  /**
+   * The command to run after following the advice, such as `muster up`. It is unset if the node recovers by itself, or
+   * if the advice names it.
+   */
+  readonly rerunCommand?: string | undefined;
+  /**
+   * The last step of the advice for a node that is kept out of the cluster, such as `then: muster release`. Short
+   * displays show only this.
+   */
+  readonly step?: string | undefined;
+  /**
+   * True if a prerequisite ended the run before any service was started. At boot muster then exits with 124, so systemd
+   * restarts it even for a broken prerequisite.
+   */
+  readonly retriesAtBoot?: boolean;
+  /** The unmet prerequisites, for which muster may suggest `muster skip` if systemd will restart it. */
+  readonly blockers?: readonly BlockingPrerequisite[];
+  /**
+   * Problems that keep the running cluster from working. They do not change the outcome, because this node's services
+   * have started correctly.
+   */
+  readonly obstacles?: readonly ClusterObstacle[];
+}
+
+/**
+ * The exit status of each outcome. `broken` means that waiting cannot help, because a prerequisite is broken or a
+ * service is masked or missing.
+ */
+const exitCodes = {
+  ready: exitStatus.success,
+  degraded: exitStatus.success,
+  failed: exitStatus.failure,
+  held: exitStatus.held,
+  broken: exitStatus.broken,
+  late: exitStatus.late,
+};
+
+/** systemd restarts muster.service after this exit status. */
+export const exitCodeForSystemdRestart = exitCodes.late;
+
+/** Returns the exit status for an outcome. An interruption gives 130 after SIGINT, and 143 after anything else. */
+export function getExitCodeForOutcome(outcome: RunOutcome, interruptedBy: string | undefined): number {
+  if (outcome !== 'interrupted') return exitCodes[outcome];
+  return interruptedBy === 'SIGINT' ? exitStatus.sigint : exitStatus.sigterm;
+}
+
+/**
+ * True if systemd will restart muster.service after this result. At boot it does so after a missed deadline, or if a
+ * prerequisite failed before any start.
+ */
+export function willSystemdRestartMuster(context: RunContext, ending: RunEnding): boolean {
+  return isBootRun(context) && isRetriedAtBoot(ending);
+}
+
+export function isRetriedAtBoot({ outcome, retriesAtBoot = false }: RunEnding): boolean {
+  return outcome === 'late' || retriesAtBoot;
+}
+
+export const isSuccessfulEnding = ({ outcome }: RunEnding): boolean => outcome === 'ready' || outcome === 'degraded';
+
+export const suggestCheckCommand = (names: readonly string[]): string =>
+  formatLabelledList('see what is missing: muster check', names.map(shellQuote), ' ');
+
+export type BlockingPrerequisite = Readonly<Record<'name' | 'kind', string>>;
+
+/** True if a daemon itself cannot start without this prerequisite. */
+export function isNeededByDaemon({ name, kind }: BlockingPrerequisite, findings: readonly SavedFinding[]): boolean {
+  if (kind === 'corosync-config' || kind === 'sbd') return true;
+  return findings.some(({ code, prerequisite }) => code === 'needed-by-daemon' && prerequisite === name);
+}
+
+/** Offers `muster skip` for the unmet prerequisites, unless the cluster would stay down for one of them anyway. */
+export function suggestSkipCommand(unmet: readonly BlockingPrerequisite[], findings: readonly SavedFinding[]): string {
+  if (unmet.some(prerequisite => isNeededByDaemon(prerequisite, findings))) return '';
+  const names = unmet.slice(0, maxListedNames).map(({ name }) => name);
+  return formatLabelledList(
+    `to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`,
+    names.map(shellQuote),
+    ' ',
+  );
+}
+
+export function createUnitFailureEnding(unit: string, reason: string): RunEnding {
+  return { outcome: 'failed', reason, advice: inspectUnitRemedy(unit), rerunCommand: 'muster up', culprit: unit };
+}
+
+/** A service that does not work, and how the run ends if that service is required. */
+export interface FailedService {
+  readonly unit: string;
+  readonly detail: string;
+  readonly ending: RunEnding;
+}
+
+/**
+ * The command that muster advises if pacemaker still runs after a failure, because `muster up` leaves running services
+ * alone. It stops corosync too, which would otherwise vote without pacemaker, and which reads most settings only at its
+ * start.
+ */
+export const restartClusterCommand = 'systemctl stop pacemaker corosync && muster up';

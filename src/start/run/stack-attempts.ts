@@ -1,0 +1,184 @@
+/**
+ * Repeats the steps of run.ts if the stack fails. The "stack" is corosync, pacemaker and the services before them.
+ * By default muster leaves a stack running that does not become ready. `stack.attempts` makes muster stop it and try
+ * again, and `stack.onFailure: stop` also stops it after the last attempt.
+ */
+import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
+import { corosync, listServicesAfterDaemons, pacemaker, pacemakerRemote, qdevice } from '../../cluster/unit-names.ts';
+import { untilAborted } from '../../lib/async.ts';
+import { logError } from '../../lib/debug-log.ts';
+import { joinClauses } from '../../lib/text/phrasing.ts';
+import { gateUnit } from '../../system/muster-units.ts';
+import { explainKernelCondition, findUnmetKernelCondition } from '../../system/systemd/down-reasons.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
+import {
+  configOmitsGatedDaemons,
+  getClusterStackState,
+  isBootRun,
+  listServiceUnits,
+  type RunContext,
+} from '../context/run-context.ts';
+import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
+import { enforceRejoinGuard } from '../rejoin/rejoin-guard.ts';
+import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
+import { rollBackStartedStack } from '../stop/stop-in-order.ts';
+import { PrerequisiteWaiter } from '../wait/waiter.ts';
+import type { ActiveRun } from './begin-run.ts';
+import { convertErrorToEnding } from './end-run.ts';
+import type { RunEnding } from './ending.ts';
+
+/**
+ * The cluster daemons. A retry stops and starts the services of muster.yaml up to the last of these, but not pcsd or
+ * later services.
+ */
+const stackDaemons = [corosync, qdevice, pacemaker, pacemakerRemote];
+
+/** The steps of one attempt: wait, start and verify. */
+type AttemptSteps = (waiter: PrerequisiteWaiter) => Promise<RunEnding>;
+
+/**
+ * Checks that this node may start at all, and then runs `steps` until the cluster works or `stack.attempts` is used up.
+ * Never stops a cluster that was already running.
+ */
+export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps): Promise<RunEnding> {
+  const { context, queue } = activeRun;
+  try {
+    const preflightEnding = await untilAborted(preflight(context), context.stop.signal);
+    if (preflightEnding) return preflightEnding;
+
+    queue.startMonitoring();
+    const held = await untilAborted(enforceRejoinGuard(context), context.stop.signal);
+    if (held) return held;
+
+    return await retryWhileStackFails(activeRun, steps);
+  } catch (error) {
+    return convertErrorToEnding(context, error);
+  }
+}
+
+async function retryWhileStackFails(
+  { context, diagnostics, queue }: ActiveRun,
+  steps: AttemptSteps,
+): Promise<RunEnding> {
+  const { config, stop } = context;
+  const { attempts, onFailure } = config.stack;
+  const units = listServiceUnits(config);
+  const stack = units.slice(0, units.findLastIndex(unit => stackDaemons.includes(unit)) + 1);
+  for (let attempt = 1; ; attempt += 1) {
+    const ending = await runAttempt(context, queue, steps);
+    if (!hasOwnStackFailed(context, stack, ending)) return ending;
+
+    const objection = attempt < attempts ? await findObjectionToRetry(context, ending) : undefined;
+    const isLast = attempt >= attempts || objection !== undefined;
+    const attemptNote = describeAttempt(attempt, attempts);
+    const giveUp = (note = ''): RunEnding => ({
+      ...ending,
+      reason: joinClauses(ending.reason, attemptNote, note, objection),
+    });
+    if (isLast) {
+      // Begin to diagnose the failure now, because muster may stop corosync and pacemaker next.
+      void diagnostics.diagnose(ending);
+      if (onFailure === 'leave') return giveUp();
+    }
+
+    const { stuck, stopped } = await rollBackStartedStack(context, stack);
+    if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
+    // If DLM (the kernel's cluster lock manager) still has a lockspace after the stop, starting the cluster again would
+    // reboot the node. So muster retries in that case only at boot.
+    const wouldReset =
+      !isLast && !isBootRun(context) && (await findAbandonedDlmLockspace(context.ports.files)) !== undefined;
+    if (isLast || wouldReset) return giveUp(stopped ? 'the stack was stopped' : '');
+
+    stop.signal.throwIfAborted();
+    prepareRetry(context, queue, { attempt: attempt + 1, reason: ending.reason, hasStoppedStack: stopped === true });
+  }
+}
+
+async function runAttempt(context: RunContext, queue: BootJobQueue, steps: AttemptSteps): Promise<RunEnding> {
+  using stopRequests = new StopRequestWatcher(context, queue.bootWait);
+  const waiter = new PrerequisiteWaiter(context, queue, stopRequests);
+  try {
+    const ending = await steps(waiter);
+    return await stopRequests.holdIfCausedByStop(ending);
+  } finally {
+    waiter.watchlist.stopAll();
+  }
+}
+
+/**
+ * True if pacemaker or a service before it has failed, and this run has started every one of those services that is up.
+ * Only then may muster stop them, because it never stops what somebody else started.
+ */
+function hasOwnStackFailed(
+  context: RunContext,
+  stack: readonly string[],
+  { outcome, culprit = '' }: RunEnding,
+): boolean {
+  const { dryRun, progress, unitStates } = context;
+  if (dryRun || outcome !== 'failed' || !stack.includes(culprit)) return false;
+  return stack.every(unit => progress.attempts.has(unit) || !isUp(unitStates.get(unit)));
+}
+
+function describeAttempt(attempt: number, attempts: number): string {
+  return attempts === 1 ? '' : `attempt ${attempt} of ${attempts} of the stack`;
+}
+
+interface Retry {
+  /** The number of the attempt that begins. */
+  readonly attempt: number;
+  /** The reason why the previous attempt failed. */
+  readonly reason: string;
+  readonly hasStoppedStack: boolean;
+}
+
+/** Reports that muster starts the cluster again, and clears its records of the services that need a new start. */
+function prepareRetry(context: RunContext, queue: BootJobQueue, retry: Retry): void {
+  const { config, unitStates, progress, emit } = context;
+  if (retry.hasStoppedStack) queue.recordStoppedStack();
+  emit({ type: 'stack-retry', attempt: retry.attempt, of: config.stack.attempts, reason: retry.reason });
+
+  // Clear the records of all services, except those that this run has started and that are still up, such as pcsd.
+  for (const unit of listServiceUnits(config)) {
+    if (!isUp(unitStates.get(unit)) || !progress.started.has(unit)) progress.resetUnit(unit);
+  }
+}
+
+/**
+ * Reads the units of all services from systemd, in parallel. Returns the run's result if waiting is pointless, for
+ * example because corosync is masked.
+ */
+async function preflight(context: RunContext): Promise<RunEnding | undefined> {
+  const { config, ports, unitStates, progress } = context;
+  const units = listServiceUnits(config);
+  // Keep the units loaded in systemd before reading them. Otherwise systemd loads and unloads an inactive unit for each
+  // query, which costs 10 ms and many D-Bus signals. It would also forget that pacemaker ended with exit status 100.
+  if (!context.dryRun) ports.systemd.expectStarts(units);
+  const reading = Promise.all(units.map(unit => ports.systemd.unit(unit)));
+  const [allFacts] = await Promise.all([reading, unitStates.follow([gateUnit, ...units])]);
+  for (const facts of allFacts) progress.unitFacts.set(facts.name, facts);
+
+  if (getClusterStackState(context) === 'running' || configOmitsGatedDaemons(context)) return undefined;
+  const unusable = findUnloadableServiceEnding(config, progress.unitFacts);
+  if (unusable) return unusable;
+
+  const laterUnits = listServicesAfterDaemons(config.services).map(({ unit }) => unit);
+  for (const { name, conditions } of allFacts.filter(({ name }) => !laterUnits.includes(name))) {
+    // Ignore an unreadable kernel command line, because systemd still checks ConditionKernelCommandLine= when it starts
+    // the unit.
+    const condition = await findUnmetKernelCondition({ conditions }, ports.files).catch(logError);
+    const failure = condition && explainKernelCondition(condition);
+    if (failure) return { outcome: 'held', reason: `${name} ${failure.fact}`, advice: failure.remedy, culprit: name };
+  }
+  return undefined;
+}
+
+/** Returns why restarting corosync and pacemaker is pointless, or undefined if it may help. */
+async function findObjectionToRetry(
+  { probes, stop }: RunContext,
+  { hopeless }: RunEnding,
+): Promise<string | undefined> {
+  if (hopeless) return 'not started again: another attempt would not help';
+  if (!(await probes.waitsForAll(stop.signal))) return undefined;
+  return 'not started again: without quorum it only waits for its peers (wait_for_all, which two_node implies)';
+}

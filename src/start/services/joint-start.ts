@@ -1,0 +1,169 @@
+/** Starts corosync and pacemaker with one request, so that corosync never votes alone. */
+import { corosync, pacemaker, qdevice } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
+import { timedOut, withTimeout } from '../../lib/async.ts';
+import { logError } from '../../lib/debug-log.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { isUp, type FinishedJob, type JobRequestResult, type SystemdJob } from '../../system/systemd/systemd.ts';
+import { getClusterStackState, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import { recordStopByThisInvocation } from '../stop/stop-in-order.ts';
+import { listCorosyncUnitConditions } from './queued-job-order.ts';
+import { findInactiveDependencies, requestUnitStart } from './start-job.ts';
+
+/**
+ * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
+ * pacemaker to stop.
+ */
+const settleTimeoutMs: Milliseconds = 30_000;
+
+/**
+ * Starts corosync and pacemaker by asking systemd only for pacemaker, which requires corosync. So both come up or
+ * neither does, even if muster is killed or systemd refuses pacemaker. `Wants=pacemaker` on corosync is no alternative,
+ * because it would start a pacemaker that somebody has stopped.
+ */
+export class CorosyncPacemakerJointStart {
+  /**
+   * True if corosync and pacemaker were already starting when muster requested them. Somebody else or an earlier run
+   * has then started them.
+   */
+  joined = false;
+  readonly #context: RunContext;
+  readonly #queue: BootJobQueue;
+  /** pacemaker's start job, which is kept here until muster has finished with corosync and waits for pacemaker. */
+  #pacemakerJob: SystemdJob | undefined;
+  /**
+   * True if corosync-qdevice was down when muster requested pacemaker. At boot systemd may then start it along with
+   * corosync, and that counts as muster's start.
+   */
+  #pullsInQdevice = false;
+
+  constructor(context: RunContext, queue: BootJobQueue) {
+    this.#context = context;
+    this.#queue = queue;
+  }
+
+  /**
+   * True if a request for pacemaker is enough to start corosync too. pacemaker must require and follow corosync, with
+   * no other service between them in muster.yaml. corosync must also have no Condition…= that could make systemd skip
+   * it.
+   */
+  static isPossible(context: RunContext): boolean {
+    const { config, progress, unitStates } = context;
+    const corosyncFacts = progress.unitFacts.get(corosync);
+    const pacemakerFacts = progress.unitFacts.get(pacemaker);
+    const corosyncIndex = listServiceUnits(config).indexOf(corosync);
+    const pacemakerIndex = listServiceUnits(config).indexOf(pacemaker);
+    if (!corosyncFacts || !pacemakerFacts || pacemakerIndex < corosyncIndex || isUp(unitStates.get(pacemaker)))
+      return false;
+
+    const areAdjacent = config.services
+      .slice(corosyncIndex + 1, pacemakerIndex)
+      .every(service => service.unit === qdevice && !service.required);
+    const isTied =
+      [...pacemakerFacts.requires, ...pacemakerFacts.bindsTo].includes(corosync) &&
+      pacemakerFacts.after.includes(corosync);
+    return areAdjacent && isTied && listCorosyncUnitConditions(context).length === 0;
+  }
+
+  /**
+   * The services in the order of their start. pacemaker comes directly after corosync, because it does not wait for
+   * corosync-qdevice.
+   */
+  get order(): readonly Service[] {
+    const { config } = this.#context;
+    const moved = config.services.filter(({ unit }) => unit === pacemaker);
+    const others = config.services.filter(({ unit }) => unit !== pacemaker);
+    return others.toSpliced(listServiceUnits(config).indexOf(corosync) + 1, 0, ...moved);
+  }
+
+  /** Asks systemd to start pacemaker, which pulls in corosync, unless both have a job. Resolves with corosync's job. */
+  async request(): Promise<JobRequestResult> {
+    const { progress, unitStates, ports } = this.#context;
+    this.#pullsInQdevice = !isUp(unitStates.get(qdevice));
+    const { openedFor } = this.#queue;
+    this.joined = openedFor ? openedFor === 'request' : getClusterStackState(this.#context) === 'starting';
+    const queuedJob = this.#queue.takeJob(pacemaker);
+    const requesting = queuedJob?.then(job => ({ job })) ?? requestUnitStart(this.#context, pacemaker);
+    progress.requested.add(corosync).add(pacemaker);
+
+    const request = await requesting;
+    if ('refused' in request) {
+      progress.requested.delete(pacemaker);
+      return request;
+    }
+
+    this.#pacemakerJob = request.job;
+    const job = await (this.#queue.takeJob(corosync) ?? ports.systemd.follow(corosync));
+    const isStillQueued = job.id !== 0;
+    if (isStillQueued) return { job };
+
+    const ended = job.ended.then(async end => ({ ...end, result: await inferJobResult(this.#context, end) }));
+    ended.catch(logError);
+    return { job: { ...job, ended } };
+  }
+
+  /**
+   * True if the unit is pacemaker or corosync-qdevice, and muster has started it along with corosync. muster then does
+   * not report it as already running.
+   */
+  hasPulledIn(unit: string): boolean {
+    return (unit === pacemaker && this.#pacemakerJob !== undefined) || (unit === qdevice && this.#pullsInQdevice);
+  }
+
+  /**
+   * Hands over the start job that systemd has queued for pacemaker along with corosync's, so that the caller can wait
+   * for it. Later calls return undefined.
+   */
+  takePacemakerJob(): SystemdJob | undefined {
+    const job = this.#pacemakerJob;
+    this.#pacemakerJob = undefined;
+    return job;
+  }
+
+  /**
+   * Makes sure that pacemaker does not run after corosync has failed to start. systemd starts pacemaker if it only
+   * skipped corosync. muster then stops pacemaker, and returns a note for the report.
+   */
+  async keepPacemakerDown(corosyncJob: SystemdJob, { result }: FinishedJob): Promise<string | undefined> {
+    const { progress, ports, finished } = this.#context;
+    const job = this.takePacemakerJob();
+    progress.requested.delete(pacemaker);
+    if (job === undefined) return undefined;
+
+    // muster's start timeout has passed, but systemd still waits for corosync. Cancel corosync's job, so that pacemaker
+    // does not start later.
+    if (result === 'start-timeout') await ports.systemd.cancel(corosyncJob.id);
+    const ended = await withTimeout(job.ended, settleTimeoutMs, ports.clock, finished);
+    if (ended === timedOut || !isUp(ended.unit)) return undefined;
+    if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
+
+    await recordStopByThisInvocation(this.#context);
+    const request = await ports.systemd.stop(pacemaker);
+    if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;
+    await withTimeout(request.job.ended, settleTimeoutMs, ports.clock, finished);
+    return `${pacemaker}, which systemd had started without it, was stopped`;
+  }
+
+  /**
+   * Reports pacemaker as requested if the run ends while muster still handles corosync, because systemd will start
+   * pacemaker anyway.
+   */
+  reportPendingPacemaker(): void {
+    const { progress, emit } = this.#context;
+    const job = this.takePacemakerJob();
+    if (!job || !progress.requested.has(pacemaker)) return;
+    progress.handled.add(pacemaker);
+    emit({ type: 'service-requested', unit: pacemaker, attempt: (progress.attempts.get(pacemaker) ?? 0) + 1 });
+  }
+}
+
+/**
+ * Infers the result of corosync's start job from the states of the units. muster misses the real result if corosync or
+ * sbd exits at once.
+ */
+async function inferJobResult(context: RunContext, end: FinishedJob): Promise<string> {
+  if (end.unit.activeState === 'failed') return 'failed';
+  const down = isUp(end.unit) ? [] : await findInactiveDependencies(context, end);
+  return down.some(({ activeState }) => activeState === 'failed') ? 'dependency' : end.result;
+}

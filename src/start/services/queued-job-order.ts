@@ -1,0 +1,107 @@
+/** Keeps the boot's queued jobs in the order of muster.yaml, and parks as few as systemd's own ordering allows. */
+import {
+  clusterDaemonUnits,
+  corosync,
+  listServicesAfterDaemons,
+  pacemaker,
+  qdevice,
+} from '../../cluster/unit-names.ts';
+import type { Config } from '../../config/config.ts';
+import { gateUnit } from '../../system/muster-units.ts';
+import { isUp, type Systemd, type UnitCondition } from '../../system/systemd/systemd.ts';
+import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import {
+  isSiteUnit,
+  isStartedByMusterAtBoot,
+  jobWaitsForAnyUnit,
+  waitsForJobOutsideGate,
+  type WaitingJobGraph,
+} from '../gate/job-graph.ts';
+
+export function comesBeforeDaemons(unit: string, config: Config): boolean {
+  const units = listServiceUnits(config);
+  return units.indexOf(unit) < units.findIndex(other => clusterDaemonUnits.includes(other));
+}
+
+/**
+ * Lets a service before the daemons pass the shut gate, once nothing else holds it. Returns false if muster has to park
+ * the other jobs instead.
+ */
+export async function letServicePassGate(unit: string, graph: WaitingJobGraph, systemd: Systemd): Promise<boolean> {
+  if (!graph.has(unit)) return true;
+  const atGate = graph.get(gateUnit) ?? [];
+  const gated = atGate.map(queued => queued.unit);
+  const job = atGate.find(queued => queued.unit === unit);
+  if (!job || jobWaitsForAnyUnit(graph, unit, gated)) return false;
+  if ((await systemd.jobsBefore(job.id)).length !== 1) return true;
+
+  // Since systemd 247, a job that ignores its ordering holds no other job back. systemd would notice that when another
+  // job ahead of one ends.
+  const followers = (graph.get(unit) ?? []).filter(queued => isSiteUnit(queued.unit) && !gated.includes(queued.unit));
+  if (await waitsForJobOutsideGate(followers, graph, systemd)) return false;
+  return (await systemd.startAtOnce(unit)) === undefined;
+}
+
+/** True if the daemons are all that muster starts, and nothing can put their jobs out of order. */
+export function startsOnlyClusterDaemons(context: RunContext): boolean {
+  const { config } = context;
+  if (listCorosyncUnitConditions(context).length > 0) return false;
+  const units = [...listStackUnits(config), ...config.services.filter(isStartedByMusterAtBoot).map(({ unit }) => unit)];
+  return units.length > 0 && units.every(unit => clusterDaemonUnits.includes(unit));
+}
+
+/** False if the file lists a service between corosync and pacemaker that systemd does not order there. */
+export function doesSystemdKeepStackOrder({ config, unitStates }: RunContext, graph: WaitingJobGraph): boolean {
+  if (listConfiguredDaemons(config).length === 0) return false;
+  const down = listStackUnits(config).filter(unit => !isUp(unitStates.get(unit)));
+  if (down.every(unit => clusterDaemonUnits.includes(unit))) return true;
+  return down.slice(1).every((unit, index) => jobWaitsForAnyUnit(graph, unit, down.slice(index, index + 1)));
+}
+
+/** True if systemd may skip corosync for a Condition…=. The queued pacemaker would then start without it. */
+export async function maySystemdSkipCorosync(context: RunContext): Promise<boolean> {
+  const lines = listCorosyncUnitConditions(context).map(
+    ({ type, triggering, negated, parameter }) => `${type}=${triggering ? '|' : ''}${negated ? '!' : ''}${parameter}`,
+  );
+  if (lines.length === 0) return false;
+  // systemd 239 lacks this verb, and then the answer is yes.
+  const options = { timeout: 5000, signal: context.stop.signal, outside: true };
+  return (await context.ports.commands.run(['systemd-analyze', 'condition', ...lines], options)).exitCode !== 0;
+}
+
+/**
+ * Returns the conditions by which systemd could skip corosync and start pacemaker. `!nocluster` is not among them,
+ * because muster has ended the run earlier if the kernel command line has that word.
+ */
+export function listCorosyncUnitConditions({ progress, unitStates }: RunContext): UnitCondition[] {
+  if (!progress.unitFacts.has(pacemaker) || isUp(unitStates.get(corosync))) return [];
+  const isNocluster = ({ type, parameter, negated }: UnitCondition) =>
+    type === 'ConditionKernelCommandLine' && parameter === 'nocluster' && negated;
+  return progress.unitFacts.get(corosync)?.conditions.filter(condition => !isNocluster(condition)) ?? [];
+}
+
+/**
+ * Returns the services after pacemaker that muster has to park. The first of them has something of its own to wait for,
+ * or systemd does not order it after the service before it.
+ */
+export function findLaterServicesToPark(
+  { config, unitStates, progress }: RunContext,
+  graph: WaitingJobGraph,
+): string[] {
+  const isDue = (unit: string) => !isUp(unitStates.get(unit)) && !progress.requested.has(unit);
+  const later = listServicesAfterDaemons(config.services).filter(
+    service => isStartedByMusterAtBoot(service) && isDue(service.unit),
+  );
+  const first = later.findIndex(({ unit, requires }, index) => {
+    const before = later[index - 1]?.unit ?? listConfiguredDaemons(config).at(-1) ?? '';
+    return requires.length > 0 || !jobWaitsForAnyUnit(graph, unit, [before]);
+  });
+  return first === -1 ? [] : later.slice(first).map(({ unit }) => unit);
+}
+
+/** Returns the services from the first daemon to the last. pacemaker does not wait for an optional corosync-qdevice. */
+function listStackUnits({ services }: Config): string[] {
+  const units = services.filter(({ unit, required }) => required || unit !== qdevice).map(({ unit }) => unit);
+  const isDaemon = (unit: string) => clusterDaemonUnits.includes(unit);
+  return units.slice(units.findIndex(isDaemon), units.findLastIndex(isDaemon) + 1);
+}

@@ -1,0 +1,314 @@
+/** Starts the services of the file one after the other, and decides the outcome from their results. */
+import {
+  corosync,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+  pacemaker,
+  pacemakerRemote,
+  qdevice,
+} from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
+import { createAbortScope } from '../../lib/async.ts';
+import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
+import { shellQuote } from '../../lib/text/shell-quote.ts';
+import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
+import { findUnmetRequiredPrerequisites } from '../context/probes.ts';
+import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { restartClusterCommand, suggestCheckCommand, type FailedService, type RunEnding } from '../run/ending.ts';
+import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
+import type { PrerequisiteWaiter } from '../wait/waiter.ts';
+import { CorosyncPacemakerJointStart } from './joint-start.ts';
+import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
+import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
+
+/**
+ * Starts each service as soon as the one before is active, and verifies all of them at the same time. The verification
+ * of a service begins when the next one has been requested or waits, so that it does not delay the start.
+ */
+export class ServiceStartSequence implements Disposable {
+  /** Aborts when the verification has ended, or the sequence is disposed. */
+  readonly finished: AbortSignal;
+  readonly #scope: Disposable;
+  readonly #context: RunContext;
+  readonly #waiter: PrerequisiteWaiter;
+  readonly #verification: ServiceVerifier;
+  readonly #results: StartResults;
+  #joint: CorosyncPacemakerJointStart | undefined;
+  /** The reason why a required service did not start. */
+  #startFailure: RunEnding | undefined;
+
+  constructor(context: RunContext, waiter: PrerequisiteWaiter) {
+    const lifetime = createAbortScope(context.finished);
+    this.finished = lifetime.signal;
+    this.#scope = lifetime;
+    this.#context = context;
+    this.#waiter = waiter;
+    this.#verification = new ServiceVerifier(context, lifetime.signal);
+    this.#results = new StartResults(context, waiter);
+  }
+
+  /** Starts the services. Returns a failure only if it leaves nothing to verify; `verify` reports any other. */
+  async start(): Promise<RunEnding | undefined> {
+    const context = this.#context;
+    const waiter = this.#waiter;
+    const stackFailure = await failIfDownBelowPacemaker(context);
+    if (stackFailure) {
+      await waiter.queue.letThrough(getResourceManagerUnit(context.config));
+      return stackFailure;
+    }
+
+    if (CorosyncPacemakerJointStart.isPossible(context))
+      this.#joint = new CorosyncPacemakerJointStart(context, waiter.queue);
+    const failure = await this.#startUntilFailure(this.#joint?.order ?? context.config.services);
+    if (failure && leavesCorosyncAlone(context)) return failure;
+
+    this.#verifyPrevious();
+    this.#startFailure = await startWaitingUnits(context, waiter, failure);
+    return undefined;
+  }
+
+  /** Waits until each started service is ready or has failed. That ends the sequence. */
+  async verify(): Promise<RunEnding> {
+    const verified = await this.#verification.finish(this.#context.config.stack.settle);
+    const ending = this.#results.ending(this.#startFailure, verified);
+    this[Symbol.dispose]();
+    return ending;
+  }
+
+  [Symbol.dispose](): void {
+    this.#joint?.reportPendingPacemaker();
+    this.#scope[Symbol.dispose]();
+  }
+
+  async #startUntilFailure(services: readonly Service[]): Promise<RunEnding | undefined> {
+    const context = this.#context;
+    const waiter = this.#waiter;
+    for (const service of services) {
+      const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
+      if (waiter.mustWaitBefore(service)) this.#verifyPrevious();
+      const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification);
+      if (blocked) return blocked;
+
+      const start = new ServiceStarter(context, service, waiter, this.#joint);
+      const starting = start.run();
+      this.#verifyPrevious(starting);
+      const failure = this.#results.add(start, await starting, notLoaded);
+      if (failure) return failure;
+    }
+    return undefined;
+  }
+
+  #verifyPrevious(nextStart?: Promise<unknown>): void {
+    for (const start of this.#results.unverified.splice(0)) this.#verification.begin(start.service, nextStart, start);
+  }
+}
+
+/**
+ * Starts the units that wait for the services. The daemons that a file leaves out start even after a `failure`. Returns
+ * the run's result if it has failed, or if somebody has stopped the cluster meanwhile.
+ */
+async function startWaitingUnits(
+  context: RunContext,
+  { queue, stopRequests }: PrerequisiteWaiter,
+  failure: RunEnding | undefined,
+): Promise<RunEnding | undefined> {
+  if (!configOmitsGatedDaemons(context)) {
+    if (!failure) await queue.startWaitingUnits();
+    return failure;
+  }
+
+  const held = await stopRequests.checkForHold();
+  if (held) return held;
+  await queue.letThrough(pacemaker);
+  await queue.startWaitingUnits();
+  return failure;
+}
+
+/** Collects the results of the starts, and decides which of them end the run. */
+class StartResults {
+  /** The active services whose verification has not begun. */
+  readonly unverified: ServiceStarter[] = [];
+  readonly #context: RunContext;
+  readonly #waiter: PrerequisiteWaiter;
+  /** The optional services that did not start. */
+  readonly #failedOptional: FailedService[] = [];
+  /** The failure to report for the first required service after pacemaker that is masked or missing. */
+  #unusable: RunEnding | undefined;
+
+  constructor(context: RunContext, waiter: PrerequisiteWaiter) {
+    this.#context = context;
+    this.#waiter = waiter;
+  }
+
+  /**
+   * Records how one service's start went. Returns the run's result if no later service may start. `notLoaded` is set if
+   * the unit is masked or missing.
+   */
+  add(start: ServiceStarter, result: ServiceStartResult, notLoaded: RunEnding | undefined): RunEnding | undefined {
+    const { service } = start;
+    switch (result.is) {
+      case 'active':
+        this.#waiter.dropUnneededWatches(service);
+        this.unverified.push(start);
+        return undefined;
+      case 'finished':
+        this.#waiter.dropUnneededWatches(service);
+        this.#context.emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
+        return undefined;
+      case 'failed':
+        return this.#addFailure(service, result.failure, notLoaded);
+    }
+  }
+
+  #addFailure(service: Service, failure: FailedService, notLoaded: RunEnding | undefined): RunEnding | undefined {
+    if (!service.required) {
+      this.#failedOptional.push(failure);
+      return undefined;
+    }
+
+    // A masked or removed pcsd is no reason to leave the services after it down.
+    if (notLoaded && listServicesAfterDaemons(this.#context.config.services).includes(service)) {
+      this.#unusable ??= notLoaded;
+      return undefined;
+    }
+    return failure.ending;
+  }
+
+  /** Returns the run's result, based on which services have started and which have passed their readiness checks. */
+  ending(startFailure: RunEnding | undefined, { failed, obstacles }: ServiceVerificationResult): RunEnding {
+    const context = this.#context;
+    const required = context.config.services.filter(service => service.required).map(({ unit }) => unit);
+
+    // If one service has failed its readiness check and another did not start, report the first. It may be the reason
+    // why the later one did not start.
+    const failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? startFailure ?? this.#unusable;
+    if (failure) return adaptAdviceToRunningCluster(context, failure);
+    return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
+  }
+}
+
+/**
+ * Starts and checks the services that must run even if the cluster does not. One is pcsd, through which an
+ * administrator manages the node.
+ */
+export async function startClusterIndependentServices(context: RunContext): Promise<void> {
+  const { config, progress, emit, probes, stop } = context;
+  if (context.dryRun) return;
+
+  using verifying = createAbortScope(context.finished);
+  const verification = new ServiceVerifier(context, verifying.signal);
+  for (const service of config.services) {
+    const { unit, evenIfHeld, requires } = service;
+    if (!evenIfHeld || progress.handled.has(unit)) continue;
+
+    const names = requires.filter(name => !progress.skippedPrerequisites.has(name));
+    const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));
+    const unmet = await findUnmetRequiredPrerequisites(needed, probes, stop.signal);
+    const detail = formatLabelledList('not started without what it requires:', unmet);
+    if (detail) {
+      progress.handled.add(unit);
+      emit({ type: 'service-skipped', unit, cause: 'requires', detail });
+      continue;
+    }
+
+    const start = new ServiceStarter(context, service);
+    const result = await start.run();
+    if (result.is !== 'failed') verification.begin(service, undefined, start);
+  }
+  await verification.finish(0);
+}
+
+/**
+ * True if corosync is up but pacemaker never started. corosync is stopped next, so verifying it is pointless. If
+ * corosync itself went down, that is the failure to report.
+ */
+function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): boolean {
+  const isMissing =
+    listServiceUnits(config).includes(pacemaker) &&
+    !progress.started.has(pacemaker) &&
+    !isUp(unitStates.get(pacemaker));
+  return isMissing && isUp(unitStates.get(corosync));
+}
+
+/**
+ * Reports a failure if pacemaker was already running but a required service before it, such as corosync, is down.
+ * muster starts nothing in such a cluster.
+ */
+async function failIfDownBelowPacemaker(context: RunContext): Promise<RunEnding | undefined> {
+  const { config, unitStates, emit, progress } = context;
+  const manager = getResourceManagerUnit(config);
+  if (context.recover || !isUp(unitStates.get(manager))) return undefined;
+
+  const managerIndex = listServiceUnits(config).indexOf(manager);
+  const down = config.services
+    .slice(0, managerIndex)
+    .find(({ unit, required }) => required && !isUp(unitStates.get(unit)))?.unit;
+  if (down === undefined) return undefined;
+
+  const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
+  progress.handled.add(down);
+  emit({ type: 'service-failed', unit: down, detail, log: [] });
+  if (config.services[managerIndex]) await new ServiceStarter(context, config.services[managerIndex]).run();
+
+  const reason = `${down} does not work, because ${detail}`;
+  const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;
+  return { outcome: 'failed', reason, advice, culprit: down, rerunCommand: 'muster up --recover' };
+}
+
+const qdeviceAdvice =
+  'see why the quorum device does not vote for this node: corosync-qdevice-tool -s; journalctl -b -u corosync-qdevice; on its server: corosync-qnetd-tool -l';
+
+/**
+ * Returns the result (`ready` or `degraded`) of a run whose required services all work. `failedOptional` lists the optional
+ * services that do not work.
+ */
+function describeSuccess(
+  context: RunContext,
+  { missing }: PrerequisiteWaiter,
+  failedOptional: readonly FailedService[],
+): RunEnding {
+  const { progress, config, unitStates } = context;
+  const works = (unit: string) => isUp(unitStates.get(unit)) && !failedOptional.some(other => other.unit === unit);
+  const working = listServiceUnits(config).filter(works);
+  const names = working.join(', ');
+  const started = `${names} ${working.length === 1 ? 'is up and works' : 'are up and work'}`;
+  const up = progress.started.size > 0 ? started : `everything was already running and works: ${names}`;
+
+  const skipped = listSkippedPrerequisites(context);
+  const unmet = [...missing].filter(name => !progress.skippedPrerequisites.has(name));
+  const failureNotes = failedOptional.map(
+    ({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`,
+  );
+  const shortcomings = joinClauses(
+    formatLabelledList('skipped on request:', skipped),
+    formatLabelledList('missing but optional:', unmet),
+    ...failureNotes,
+  );
+
+  const remedies = failedOptional.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
+  const advice = joinClauses(suggestCheckCommand([...skipped, ...unmet]), ...remedies);
+  return { outcome: shortcomings ? 'degraded' : 'ready', reason: joinClauses(up, shortcomings), advice };
+}
+
+/** Returns the names of the skipped prerequisites, in the order of muster.yaml. */
+export function listSkippedPrerequisites({ config, progress }: RunContext): string[] {
+  return config.prerequisites.map(({ name }) => name).filter(name => progress.skippedPrerequisites.has(name));
+}
+
+/**
+ * Adjusts the advice for a failure while pacemaker runs. If a later service failed, it says that the cluster works. If
+ * an earlier one failed, it says to stop pacemaker first.
+ */
+function adaptAdviceToRunningCluster({ config, unitStates, progress }: RunContext, ending: RunEnding): RunEnding {
+  const manager = getResourceManagerUnit(config);
+  const culpritAt = listServiceUnits(config).indexOf(ending.culprit ?? '');
+  const managerAt = listServiceUnits(config).indexOf(manager);
+  if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
+  const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
+  if (culpritAt > managerAt && progress.ready.has(manager)) return { ...ending, clusterNote };
+  // Do not advise stopping the cluster for a service that is only late, because it may still start.
+  return culpritAt < managerAt && ending.outcome !== 'late'
+    ? { ...ending, rerunCommand: restartClusterCommand }
+    : ending;
+}

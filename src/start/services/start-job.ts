@@ -1,0 +1,283 @@
+/** Requests one start job, waits for it, and decides on its result. */
+import { corosync, pacemaker } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
+import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
+import { createAbortScope, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
+import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import type { ReasonCode } from '../../lib/reason-code.ts';
+import { formatLabelledList } from '../../lib/text/phrasing.ts';
+import { musterServiceUnit } from '../../system/muster-units.ts';
+import {
+  explainFailedStartJob,
+  explainRefusedStart,
+  parseConflictingJob,
+  type UnitDownCode,
+} from '../../system/systemd/down-reasons.ts';
+import {
+  isInactive,
+  isUp,
+  type FinishedJob,
+  type JobRequestResult,
+  type SystemdJob,
+  type SystemdRefusal,
+  type UnitState,
+} from '../../system/systemd/systemd.ts';
+import { ChangeNotifier } from '../context/change-notifier.ts';
+import { isBootRun, type RunContext } from '../context/run-context.ts';
+import { throwIfShuttingDown } from '../run/shutdown.ts';
+
+/**
+ * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `RunStoppedError` synchronously. Await
+ * nothing between that check and the request.
+ */
+export function requestUnitStart({ stop, ports }: RunContext, unit: string): Promise<JobRequestResult> {
+  stop.signal.throwIfAborted();
+  return ports.systemd.start(unit, stop.signal);
+}
+
+export interface StartFailure {
+  /** `failed` means that another attempt may help, and `hopeless` that it cannot. */
+  readonly is: 'failed' | 'hopeless';
+  readonly detail: string;
+  /**
+   * The outcome is `held` if the kernel command line keeps the node out, and `late` if the job stays in systemd's
+   * queue.
+   */
+  readonly outcome?: 'failed' | 'held' | 'broken' | 'late';
+  readonly reasonCode?: ReasonCode;
+}
+
+export function createUnretryableFailure(detail: string, outcome: StartFailure['outcome'] = 'failed'): StartFailure {
+  return { is: 'hopeless', outcome, detail };
+}
+
+/** If a start fails for one of these reasons, muster does not retry, because the result would be the same. */
+const unretryableCodes: UnitDownCode[] = [
+  'start-cancelled',
+  'nocluster',
+  'condition-unmet',
+  'exec-condition',
+  'ended-for-good',
+];
+
+/**
+ * Decides whether a start job has succeeded. The result `done` is not enough: a failed condition gives `done` too, and
+ * so does a Type=simple unit without its program.
+ */
+export function classifyStartJobResult(end: FinishedJob): { readonly is: 'active' } | StartFailure {
+  const { activeState, conditionResult, service } = end.unit;
+  // A oneshot without RemainAfterExit= never stays active, although it has done its work.
+  const hasRun = conditionResult && service?.type === 'oneshot' && service.result === 'success';
+  if (isUp(end.unit) || (end.result === 'done' && activeState === 'inactive' && hasRun)) return { is: 'active' };
+  const { code, fact } = explainFailedStartJob(end);
+  if (!unretryableCodes.includes(code)) return { is: 'failed', detail: `it ${fact}` };
+  const failure = createUnretryableFailure(`it ${fact}`, code === 'nocluster' ? 'held' : 'failed');
+  return code === 'ended-for-good' || code === 'start-cancelled' ? { ...failure, reasonCode: code } : failure;
+}
+
+/**
+ * Describes a start that systemd has refused. muster does not retry it, because systemd would refuse again. A masked or
+ * missing unit gives the outcome `broken` (exit status 4).
+ */
+export function classifyRefusedStart(unit: string, refusal: SystemdRefusal): StartFailure {
+  const { code, fact } = explainRefusedStart(unit, refusal);
+  return createUnretryableFailure(
+    `it ${fact}`,
+    code === 'unit-masked' || code === 'unit-missing' ? 'broken' : 'failed',
+  );
+}
+
+/** Returns the dependencies that are down. systemd says only that a dependency did not start, but not which one. */
+export async function findInactiveDependencies({ ports }: RunContext, { unit }: FinishedJob): Promise<UnitState[]> {
+  const required = [...new Set([...unit.requires, ...unit.bindsTo, ...unit.requisite])];
+  const states = await ports.systemd.list(required).catch(logErrorAndUse([]));
+  return states.filter(state => !isUp(state));
+}
+
+/** If a service's start job stays in systemd's queue for this long, muster reports which other jobs it waits for. */
+const queueNoticeMs: Milliseconds = 1000;
+/**
+ * muster waits only this long for systemd to cancel a job, because an unreachable systemd must not keep muster from
+ * stopping.
+ */
+const cancelTimeoutMs: Milliseconds = 2000;
+/**
+ * While a start job runs, muster checks this often whether systemd still answers. Few daemons take longer than this to
+ * start.
+ */
+const pingIntervalMs: Milliseconds = 10_000;
+/** muster waits this much longer than a unit's TimeoutStartSec=, so that systemd reports the timeout first. */
+const startGraceMs: Milliseconds = 10_000;
+const fallbackStartTimeoutMs: Milliseconds = 300_000;
+
+interface StartAttempt {
+  readonly service: Service;
+  readonly attempt: number;
+  /**
+   * How much longer muster lets this service's start job wait in systemd's queue. All attempts to start the service
+   * share this time.
+   */
+  queueTime: Milliseconds;
+}
+
+/**
+ * The end of a start job. `timeout` is set if muster gave up on a job that was still queued or running. A retry would
+ * not speed that job up.
+ */
+type JobOutcome = FinishedJob & { readonly timeout?: StartFailure };
+
+/**
+ * Waits for a start job that muster has requested. The start timeout counts from when the job leaves systemd's queue. A
+ * job that is queued too long stays there for the next run. If muster is told to stop, it cancels only a queued job.
+ */
+export async function waitForStartJob(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {
+  const { clock, systemd } = context.ports;
+  const { unit, startTimeout } = start.service;
+  const began = clock.now();
+  const queued = await waitWhileQueued(context, unit, job, Math.max(0, start.queueTime));
+  const waited = clock.now() - began;
+  start.queueTime -= waited;
+
+  // Query the unit's state again, because its job may have begun to run while D-Bus was down.
+  const current = queued === timedOut ? await systemd.details(unit) : undefined;
+  if (current?.job?.id === job.id && isInactive(current)) {
+    const detail = `its start job is still queued after ${formatDuration(waited)}${await describeQueue(context, job)}, and stays queued`;
+    return { result: 'queue-timeout', unit: current, timeout: createUnretryableFailure(detail, 'late') };
+  }
+  if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
+
+  const configuredLimit = startTimeout ?? ((await systemd.settings(unit))?.timeoutStartMs ?? Infinity) + startGraceMs;
+  const limit = Number.isFinite(configuredLimit) ? configuredLimit : fallbackStartTimeoutMs;
+  for (let remainingMs = limit; remainingMs > 0; remainingMs -= pingIntervalMs) {
+    const result = await withTimeout(job.ended, Math.min(remainingMs, pingIntervalMs), clock, context.stop.signal);
+    if (result !== timedOut) return result;
+    // Query systemd only to fail if it is unreachable. Otherwise muster would wait for a signal about the job that
+    // never comes.
+    const meanwhile = await untilAborted(Promise.race([job.ended, systemd.list([unit])]), context.stop.signal);
+    if ('result' in meanwhile) return meanwhile;
+  }
+
+  const limitName = startTimeout === undefined ? "beyond the unit's own TimeoutStartSec=" : 'startTimeout';
+  const timeout = createUnretryableFailure(`it did not become active within ${formatDuration(limit)} (${limitName})`);
+  return { result: 'start-timeout', unit: await systemd.details(unit), timeout };
+}
+
+type QueueExit = 'running' | 'ended' | typeof timedOut;
+
+async function waitWhileQueued(
+  context: RunContext,
+  unit: string,
+  job: SystemdJob,
+  limit: Milliseconds,
+): Promise<QueueExit> {
+  const { ports, unitStates, stop, emit } = context;
+  using listening = createAbortScope();
+  const running = new Promise<'running'>(resolve => {
+    const onRunning = () => resolve('running');
+    unitStates.when(unit, state => !isInactive(state), onRunning, listening.signal);
+  });
+  const leftQueue = Promise.race([running, job.ended.then(() => 'ended' as const)]);
+
+  try {
+    const result = await withTimeout(leftQueue, Math.min(queueNoticeMs, limit), ports.clock, stop.signal);
+    if (result !== timedOut) return result;
+
+    const reason = `its start job is queued${await describeQueue(context, job)}`;
+    emit({ type: 'service-observed', unit, status: 'unmet', reason });
+    const inTime = await withTimeout(leftQueue, Math.max(0, limit - queueNoticeMs), ports.clock, stop.signal);
+    const inFront = sbdUnitByDaemon.get(unit);
+    if (inTime !== timedOut || inFront === undefined) return inTime;
+
+    // pacemaker and pacemaker_remote wait for sbd, which may sleep before it starts (SBD_DELAY_START). So extend the
+    // wait for the queued job to sbd's TimeoutStartSec=, if that is finite.
+    const { activeState, service } = await ports.systemd.details(inFront);
+    const extraMs = activeState === 'activating' ? (service?.timeoutStartMs ?? 0) + startGraceMs - limit : 0;
+    const mayExtend = extraMs > 0 && Number.isFinite(extraMs);
+    if (!mayExtend) return timedOut;
+    return await withTimeout(leftQueue, extraMs, ports.clock, stop.signal);
+  } catch (error) {
+    // muster was told to stop, so cancel the queued job. But keep pacemaker's job, because corosync is up and must not
+    // run without pacemaker.
+    if (unit !== pacemaker && !(await isRestartQueued(context))) await cancelQueued(context, unit, job);
+    throw error;
+  }
+}
+
+/** After `systemctl restart muster` the next run takes the job over. Without it, the units after it would start too early. */
+async function isRestartQueued(context: RunContext): Promise<boolean> {
+  const { ports, stop, finished } = context;
+  if (!isBootRun(context) || stop.shuttingDown) return false;
+  const states = await withTimeout(
+    ports.systemd.list([musterServiceUnit]),
+    cancelTimeoutMs,
+    ports.clock,
+    finished,
+  ).catch(logErrorAndUse([]));
+  return states !== timedOut && states.some(({ job }) => job?.type === 'restart');
+}
+
+/** Cancels a queued start job because muster was told to stop. A failure to cancel is ignored. */
+async function cancelQueued(
+  { ports, emit, progress, finished }: RunContext,
+  unit: string,
+  job: SystemdJob,
+): Promise<void> {
+  const cancelled = await withTimeout(ports.systemd.cancel(job.id), cancelTimeoutMs, ports.clock, finished).catch(
+    logErrorAndUse(false),
+  );
+  if (cancelled !== true) return;
+  // One request has queued both daemons, so cancelling corosync's job has ended pacemaker's job too.
+  if (unit === corosync) progress.requested.delete(pacemaker);
+
+  // Check whether the unit is really inactive. Its start may have begun just before muster cancelled the job, and then
+  // it continues.
+  const [state] = await ports.systemd.list([unit]).catch(logErrorAndUse([undefined]));
+  if (isInactive(state)) {
+    progress.requested.delete(unit);
+    const detail = 'its start job was still queued and was cancelled';
+    emit({ type: 'service-skipped', unit, cause: 'stopped', detail });
+  } else if (unit === corosync) {
+    emit({ type: 'service-failed', unit, detail: 'its start was cancelled because muster was told to stop', log: [] });
+  }
+}
+
+async function describeQueue({ ports }: RunContext, job: SystemdJob): Promise<string> {
+  return formatLabelledList(' behind', await ports.systemd.jobsBefore(job.id).catch(logErrorAndUse([])));
+}
+
+/**
+ * If systemd has refused a start because another unit is still stopping, returns that unit, so that muster can wait for
+ * it. Returns undefined for any other refusal, including a conflict with a unit that somebody is starting. Rejects with
+ * `RunStoppedError` at a shutdown.
+ */
+export async function findStoppingUnitBlockingStart(
+  context: RunContext,
+  refused: SystemdRefusal,
+): Promise<string | undefined> {
+  if (refused.error !== 'TransactionIsDestructive') return undefined;
+  await throwIfShuttingDown(context);
+  const job = parseConflictingJob(refused);
+  return job?.type === 'stop' ? job.unit : undefined;
+}
+
+/** Waits until the unit has no systemd job. Returns false if it still has one at the time `deadlineAt`. */
+export async function waitUntilUnitHasNoJob(
+  context: RunContext,
+  unit: string,
+  deadlineAt: Milliseconds,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { systemd, clock } = context.ports;
+  using listening = createAbortScope();
+  const changes = new ChangeNotifier();
+  context.unitStates.onChange(unit, () => changes.notify(), listening.signal);
+  context.unitStates.follow([unit]).catch(logError);
+
+  // Query systemd instead of the cached state, because the D-Bus signal about the stop job may not have arrived yet.
+  while ((await systemd.list([unit]))[0]?.job) {
+    if (clock.now() >= deadlineAt) return false;
+    await changes.waitForChange(clock, deadlineAt, signal);
+  }
+  return true;
+}

@@ -1,0 +1,50 @@
+/** Recognises and describes a service that has gone down. */
+import { extractExitReason } from '../../cluster/logs/unit-log.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { emptyUnitHistory, updateUnitHistory } from '../../prerequisites/shared/unit/unit-history.ts';
+import { explainServiceDown } from '../../system/systemd/down-reasons.ts';
+import { isAutoRestartPending, type UnitDetails, type UnitState } from '../../system/systemd/systemd.ts';
+import type { RunContext } from '../context/run-context.ts';
+import type { RunEnding } from '../run/ending.ts';
+
+/** The reason why a service does not work. */
+export type ServiceFailureReason = { readonly detail: string } & Pick<RunEnding, 'reasonCode' | 'hopeless'>;
+
+export function appendExitReasonFromLog(detail: string, unit: string, log: readonly string[]): string {
+  const exitReason = extractExitReason(unit, log);
+  return exitReason === undefined ? detail : `${detail}: ${exitReason}`;
+}
+
+/**
+ * True if the unit is down, and systemd is not about to restart it (Restart=). systemd shows a service as failed for an
+ * instant before it restarts it, so ask systemd a second time before you report it as down.
+ */
+export function isDownWithoutRestart(state: UnitState | undefined): boolean {
+  if (state === undefined || isAutoRestartPending(state)) return false;
+  return state.activeState === 'failed' || (state.activeState === 'inactive' && state.job === undefined);
+}
+
+/**
+ * Describes why a unit went down. A retry counts as hopeless if pacemaker's exit status forbids a restart, or if
+ * somebody else has stopped the unit.
+ */
+export function describeServiceExit(unit: UnitDetails): ServiceFailureReason {
+  const { code, fact } = explainServiceDown(unit);
+  const end = code === 'unit-down' ? 'went down without an error' : fact;
+  const uptimeMs = unit.activeExitAt - unit.activeEnterAt;
+  const detail = uptimeMs > 0 ? `it was up for ${formatDuration(uptimeMs)}, then it ${end}` : `it ${end}`;
+  if (code === 'ended-for-good') return { detail, reasonCode: code, hopeless: true };
+  return { detail, hopeless: unit.activeState === 'inactive' && unit.service?.result === 'success' };
+}
+
+/** Returns a function that says whether somebody has stopped the unit. Many programs end as `failed` even then. */
+export function watchForManualStop(unit: string, { unitStates }: RunContext, signal: AbortSignal): () => boolean {
+  let before = unitStates.get(unit);
+  let history = emptyUnitHistory;
+  const record = (state: UnitState): void => {
+    history = updateUnitHistory(history, before, state);
+    before = state;
+  };
+  unitStates.onChange(unit, record, signal);
+  return () => history.wasStopped;
+}

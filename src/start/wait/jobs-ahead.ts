@@ -1,0 +1,231 @@
+/** Watches the jobs that systemd has queued ahead of the cluster, which delay it even if all prerequisites are met. */
+import { corosync, getResourceManagerUnit, resourceAgentsDepsTarget, sbdUnits } from '../../cluster/unit-names.ts';
+import {
+  listPrerequisiteUnits,
+  listUnitsToStopAfterPacemaker,
+  type PrerequisiteUnit,
+} from '../../config/prerequisite-units.ts';
+import { createAbortScope, ignoreAbort, timedOut, withTimeout } from '../../lib/async.ts';
+import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { formatShortList } from '../../lib/text/phrasing.ts';
+import { shellQuote } from '../../lib/text/shell-quote.ts';
+import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import { emitWarning, isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import type { RunEnding } from '../run/ending.ts';
+import { requestUnitStart } from '../services/start-job.ts';
+
+/**
+ * corosync and pacemaker pull these targets in. muster starts them while it waits for prerequisites, so that they do
+ * not delay the cluster afterwards.
+ */
+const pulledInTargets = ['network-online.target', resourceAgentsDepsTarget];
+
+/**
+ * Tracks the systemd jobs that pacemaker would have to wait for. muster starts corosync only after they end, because
+ * corosync would vote without pacemaker meanwhile.
+ */
+export interface JobsAheadWatcher {
+  /** Returns the systemd jobs that the cluster still has to wait for, such as `time-sync.target/start`. */
+  listBlockingJobs(): string[];
+  /** Asks systemd about those jobs every few seconds until `sleep` ends, so that no cached job keeps the node down. */
+  recheckDuring<Result>(sleep: Promise<Result>): Promise<Result>;
+  /**
+   * Stops waiting for the jobs of skipped prerequisites, and at the deadline for those of optional ones too. Returns
+   * true if the cluster no longer waits for them.
+   */
+  giveUp(isDeadline: boolean): Promise<boolean>;
+}
+
+/**
+ * Watches the jobs of all units that pacemaker and the services before it require or are ordered after. Also starts
+ * targets that they pull in, such as network-online.target.
+ */
+export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): Promise<JobsAheadWatcher> {
+  const { unitStates, config, progress, ports } = context;
+  const services = listServiceUnits(config);
+  const last = services.includes(getResourceManagerUnit(config)) ? getResourceManagerUnit(config) : corosync;
+  const upToLast = services.slice(0, services.indexOf(last) + 1);
+  const facts = upToLast.flatMap(unit => progress.unitFacts.get(unit) ?? []);
+
+  const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
+  // Include the units that sbd is ordered after, such as the iSCSI login, because pacemaker waits for sbd.
+  const sbdFacts = await Promise.all(
+    sbdUnits.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)),
+  );
+  const after = [...facts, ...sbdFacts].flatMap(unit => unit.after);
+  const ahead = new Set(after.filter(unit => !services.includes(unit)));
+  // Also wait for stop jobs of the services and of the units that they require. systemd would refuse to start pacemaker
+  // meanwhile, and corosync would run alone.
+  const mayBeStopping = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
+
+  const [heldBack] = await Promise.all([queue.readUnitsHeldBack(), unitStates.follow([...ahead, ...mayBeStopping])]);
+  // Remember the targets that muster has asked systemd to start, such as network-online.target. systemd announces their
+  // jobs only after it has answered, so they would briefly seem finished.
+  const starting = new Set<string>();
+  const targets = pulledInTargets.filter(target => ahead.has(target));
+  await Promise.all(targets.map(target => startTarget(context, target, starting)));
+
+  const describeJob = (unit: string): string[] => {
+    if (heldBack.has(unit) && isGateShut(context)) return [];
+    const job = unitStates.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined);
+    return job ? [`${unit}/${job.type ?? 'job'}`] : [];
+  };
+
+  return {
+    listBlockingJobs: () => [
+      ...[...ahead].flatMap(describeJob),
+      ...[...mayBeStopping].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
+    ],
+    recheckDuring: createJobRechecker(context, [...ahead, ...mayBeStopping], starting),
+    async giveUp(isDeadline) {
+      const dispensable = listDispensableUnits(context, isDeadline);
+      // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in
+      // After=. systemd would delay that service anyway.
+      for (const unit of after) dispensable.delete(unit);
+      const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
+      if (dispensable.size === 0) return false;
+
+      const hasStarted = await startDepsTargetWithout(busy, dispensable, context);
+      if (!hasStarted) return false;
+      for (const unit of busy) ahead.delete(unit);
+      return true;
+    },
+  };
+}
+
+const recheckIntervalMs: Milliseconds = 3000;
+
+/** Implements `recheckDuring`. An answer of systemd wakes the run only if it differs from the cache. */
+function createJobRechecker(
+  context: RunContext,
+  units: readonly string[],
+  starting: Set<string>,
+): JobsAheadWatcher['recheckDuring'] {
+  const { unitStates, wakeup } = context;
+  const { clock } = context.ports;
+  // The time outlasts each sleep, because frequent changes would otherwise postpone the question for ever.
+  let dueAt = clock.now() + recheckIntervalMs;
+
+  async function recheck(): Promise<void> {
+    await unitStates.refresh(units.filter(unit => starting.has(unit) || unitStates.get(unit)?.job));
+    const ended = [...starting].filter(target => !unitStates.get(target)?.job);
+    for (const target of ended) starting.delete(target);
+    if (ended.length > 0) wakeup.notify();
+  }
+
+  async function keepRechecking(signal: AbortSignal): Promise<never> {
+    for (;;) {
+      await clock.sleep(Math.max(0, dueAt - clock.now()), signal);
+      dueAt = clock.now() + recheckIntervalMs;
+      // A failed question must not end the run, because a signal or the next answer may still report the job's end.
+      await recheck().catch(logError);
+    }
+  }
+
+  return async sleep => {
+    using sleeping = createAbortScope();
+    keepRechecking(sleeping.signal).catch(ignoreAbort(sleeping.signal));
+    return await sleep;
+  };
+}
+
+function listDispensableUnits({ config, progress }: RunContext, isDeadline: boolean): Set<string> {
+  const named = listPrerequisiteUnits(config);
+  const isSkipped = ({ prerequisite }: PrerequisiteUnit) => progress.skippedPrerequisites.has(prerequisite.name);
+  const skipped = named.filter(isSkipped).map(({ unit }) => unit);
+  const units = new Set(isDeadline ? listUnitsToStopAfterPacemaker(config) : skipped);
+  for (const entry of named) {
+    const isNeeded = entry.prerequisite.required && !entry.alternative && !isSkipped(entry);
+    if (isNeeded) units.delete(entry.unit);
+  }
+  return units;
+}
+
+/**
+ * Starts resource-agents-deps.target, which pacemaker waits for, without its dependencies. An administrator may have
+ * ordered it after the unit of an optional or skipped prerequisite. Once the target is active, that unit no longer
+ * delays pacemaker.
+ */
+async function startDepsTargetWithout(
+  busy: readonly string[],
+  dispensable: ReadonlySet<string>,
+  context: RunContext,
+): Promise<boolean> {
+  const { unitStates, ports, stop, dryRun } = context;
+  const job = unitStates.get(resourceAgentsDepsTarget)?.job;
+  const before = job ? await ports.systemd.jobsBefore(job.id) : [];
+  const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
+  units.delete(resourceAgentsDepsTarget);
+  if (units.size === 0 || [...units].some(unit => !dispensable.has(unit))) return false;
+
+  if (!dryRun) {
+    const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', resourceAgentsDepsTarget];
+    const { exitCode } = await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal });
+    if (exitCode !== 0) return false;
+  }
+
+  for (const unit of units) {
+    const message = `the start of ${unit} did not end, so muster stopped waiting for it`;
+    emitWarning(context, 'job-given-up', message, `see what it waits for: systemctl status ${shellQuote(unit)}`);
+  }
+  return true;
+}
+
+/**
+ * True if systemd is stopping the unit. D-Bus signals omit the type of a job, so any job of a `deactivating` unit
+ * counts.
+ */
+function isBeingStopped(state: UnitState | undefined): boolean {
+  return state?.job !== undefined && (state.job.type === 'stop' || state.activeState === 'deactivating');
+}
+
+async function startTarget(context: RunContext, target: string, starting: Set<string>): Promise<void> {
+  const { unitStates, stop, dryRun, wakeup } = context;
+  const state = unitStates.get(target);
+  if (dryRun || isUp(state) || state?.job || state?.loadState !== 'loaded' || stop.signal.aborted) return;
+
+  const request = await requestUnitStart(context, target);
+  if ('job' in request) {
+    starting.add(target);
+    const ended = () => {
+      starting.delete(target);
+      wakeup.notify();
+    };
+    request.job.ended.then(ended, ended);
+  } else {
+    const message = `${target}, which the cluster's units pull in, could not be started: ${request.refused.message}`;
+    emitWarning(context, 'target-refused', message, `see: systemctl status ${shellQuote(target)}`);
+  }
+}
+
+/** systemd gets only this long to say what its queued jobs wait for, because the run must end even if D-Bus is down. */
+const queryTimeoutMs: Milliseconds = 1000;
+
+/**
+ * Returns the result of a run whose prerequisites were met, but whose deadline passed while systemd jobs were queued
+ * ahead of the cluster.
+ */
+export async function createBlockedByJobsEnding(
+  { config, unitStates, ports, stop }: RunContext,
+  blockers: string[],
+): Promise<RunEnding> {
+  // Name what each blocking job itself waits for. The job often belongs to a systemd target, whose name does not show
+  // which service hangs.
+  const descriptions = blockers.map(async job => {
+    const id = unitStates.get(job.split('/')[0] ?? '')?.job?.id;
+    const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(logErrorAndUse([]));
+    return ahead.length === 0 ? job : `${job} (waits for ${formatShortList(ahead)})`;
+  });
+  const answer = await withTimeout(Promise.all(descriptions), queryTimeoutMs, ports.clock, stop.signal);
+  const jobs = answer === timedOut ? blockers : answer;
+
+  const reason = `all prerequisites were met, but after ${formatDuration(config.deadline)} systemd still had jobs that come before the cluster: ${jobs.join(', ')}`;
+  return {
+    outcome: 'late',
+    reason,
+    advice: 'see what they wait for: systemctl list-jobs --before',
+    rerunCommand: 'muster up',
+  };
+}

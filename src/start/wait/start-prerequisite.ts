@@ -1,0 +1,228 @@
+/**
+ * Helps a prerequisite to become met while muster waits. It starts units that have `start: true`, and repeats actions
+ * such as an iSCSI login.
+ */
+import { listResourceSystemdUnits, readCib } from '../../cluster/pacemaker/cib.ts';
+import { createAbortScope, ignoreAbort, untilAborted, withTimeout } from '../../lib/async.ts';
+import { logError } from '../../lib/debug-log.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import type { PrerequisiteAction, UnitToStart } from '../../prerequisites/condition.ts';
+import { skipOneshotsUnit } from '../../system/muster-units.ts';
+import {
+  isAutoRestartPending,
+  isInactive,
+  SystemdError,
+  type FinishedJob,
+  type SystemdJob,
+  type UnitFacts,
+  type UnitState,
+} from '../../system/systemd/systemd.ts';
+import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import { RunStoppedError } from '../context/stop-controller.ts';
+import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
+import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from '../gate/start-prerequisite-unit.ts';
+import {
+  classifyRefusedStart,
+  classifyStartJobResult,
+  findStoppingUnitBlockingStart,
+  waitUntilUnitHasNoJob,
+} from '../services/start-job.ts';
+
+/** The prerequisite for which muster starts a unit or repeats an action. */
+interface PrerequisiteHandle {
+  /** Records why the start of the prerequisite's unit has failed, so that the prerequisite's status shows it. */
+  readonly note: (text: string) => void;
+  /**
+   * False while muster waits for no prerequisite. muster then repeats no start or action, because a new systemd job
+   * could only delay the cluster.
+   */
+  readonly isAwaited: () => boolean;
+  /** Aborts when the prerequisite is no longer watched. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * The first pause before muster starts a prerequisite's failed unit again. The pauses stay within systemd's default
+ * start limit, yet recovered storage is used within half a minute.
+ */
+const firstRetryDelayMs: Milliseconds = 2000;
+const maxRetryDelayMs: Milliseconds = 10_000;
+const actionIntervalMs: Milliseconds = 5000;
+
+/**
+ * Repeats an action that helps a prerequisite, such as an iSCSI login and scan, until the signal aborts. It continues
+ * after the prerequisite is met, because a LUN may still be missing.
+ */
+export async function repeatPrerequisiteAction(
+  { ports }: RunContext,
+  action: PrerequisiteAction,
+  { isAwaited, signal }: PrerequisiteHandle,
+  isMet: boolean,
+): Promise<void> {
+  if (!isMet) await action(signal);
+  for (;;) {
+    await ports.clock.sleep(actionIntervalMs, signal);
+    if (isAwaited()) await action(signal);
+  }
+}
+
+/**
+ * Starts the unit of a prerequisite with `start: true`, unless the prerequisite is met or the unit needs the
+ * cluster. Resolves once muster has requested the start or decided against it. At boot, muster starts the unit again
+ * after each failure, and after `systemctl isolate` has stopped it.
+ */
+export async function startPrerequisiteUnit(
+  context: RunContext,
+  toStart: UnitToStart,
+  prerequisite: PrerequisiteHandle,
+): Promise<'would-start' | undefined> {
+  const started = await startOnce(context, toStart, prerequisite);
+  if (started === 'would-start') return started;
+  if (isBootRun(context))
+    startAfterFailures(context, toStart, prerequisite, started).catch(ignoreAbort(prerequisite.signal));
+  return undefined;
+}
+
+/** Starts a service as its first client would, unless it is a resource, which may be running on another node. */
+export async function startUnitUnlessClusterResource(
+  context: RunContext,
+  toStart: UnitToStart,
+  prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
+): Promise<SystemdJob | 'would-start' | undefined> {
+  // A CIB that muster cannot read must not keep the node down.
+  const cib = await readCib(context.ports.files).catch(logError);
+  const resources = cib?.resources ?? [];
+  if (!resources.flatMap(listResourceSystemdUnits).includes(toStart.unit))
+    return startOnce(context, toStart, prerequisite);
+  prerequisite.note(`muster does not start ${toStart.unit}, because it is a resource of the cluster`);
+  return undefined;
+}
+
+async function startAfterFailures(
+  context: RunContext,
+  toStart: UnitToStart,
+  prerequisite: PrerequisiteHandle,
+  firstJob: SystemdJob | undefined,
+): Promise<void> {
+  const { signal } = prerequisite;
+  let job = firstJob;
+  for (let pause = firstRetryDelayMs; ; pause = Math.min(maxRetryDelayMs, 2 * pause)) {
+    const requestedAt = context.ports.clock.now();
+    const ended = job?.ended.catch(logError);
+    const end = ended && (await untilAborted(ended, signal));
+    await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
+
+    do await context.ports.clock.sleep(pause, signal);
+    while (!prerequisite.isAwaited());
+    const started = await startOnce(context, toStart, prerequisite);
+    job = started === 'would-start' ? undefined : started;
+  }
+}
+
+/**
+ * Resolves when the unit has failed, or an isolate has stopped it. A restarted muster.service may last long, so
+ * there it also resolves after each deadline, as a restart would. That repeats a start that systemd has refused or
+ * somebody has cancelled.
+ */
+async function waitUntilStartIsDue(
+  context: RunContext,
+  unit: string,
+  { requestedAt, end }: { readonly requestedAt: Milliseconds; readonly end: FinishedJob | undefined },
+  signal: AbortSignal,
+): Promise<void> {
+  // A unit whose device never appeared stays `inactive`, so only its job shows the failure.
+  if (end?.result === 'dependency' || end?.result === 'timeout') return;
+
+  const { unitStates, config, ports } = context;
+  using listening = createAbortScope(signal);
+  const due = Promise.withResolvers<UnitState>();
+  unitStates.follow([unit]).catch(logError);
+  const checkForIsolate = async (state: UnitState): Promise<void> => {
+    if (await hasIsolatedSince(context, requestedAt)) due.resolve(state);
+  };
+  unitStates.when(unit, isInactive, state => void checkForIsolate(state).catch(logError), listening.signal);
+  // A cancelled job means that somebody has stopped the unit, although a oneshot then shows as failed.
+  if (end?.result !== 'canceled') {
+    const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !isAutoRestartPending(state);
+    unitStates.when(unit, hasFailed, due.resolve, listening.signal);
+  }
+  await withTimeout(due.promise, wasRestartedBySystemd(context) ? config.deadline : Infinity, ports.clock, signal);
+}
+
+/**
+ * True if systemd has queued the jobs of the boot again while the cluster waits. Most of them merge with the jobs behind
+ * the gate, but that of muster-once.service is new each time.
+ */
+async function hasIsolatedSince({ ports, progress }: RunContext, since: Milliseconds): Promise<boolean> {
+  if (!progress.hasRequestedNothing) return false;
+  const { job, conditionAt } = await ports.systemd.unit(skipOneshotsUnit);
+  return job !== undefined || conditionAt > since;
+}
+
+/**
+ * Asks systemd once to start a prerequisite's unit, and returns undefined if no job was created. Waits while D-Bus is
+ * down.
+ */
+async function startOnce(
+  context: RunContext,
+  { unit, check }: UnitToStart,
+  prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
+): Promise<SystemdJob | 'would-start' | undefined> {
+  const { note, signal } = prerequisite;
+  for (;;) {
+    let isSent = false;
+    try {
+      const { status } = await check(signal);
+      // Start nothing if the prerequisite is met. A dry run also returns here if a start cannot help, for example with
+      // a masked unit.
+      if (status === 'met' || (context.dryRun && status === 'broken')) return undefined;
+
+      const facts = await context.ports.systemd.unit(unit);
+      const cluster = await findClusterServiceNeededBy(context, facts);
+      if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
+      else if (context.dryRun) return 'would-start';
+      else {
+        if (facts.stopWhenUnneeded) await preventStopWhenUnneeded([facts.id], context.ports);
+        isSent = true;
+        return await startUnit(context, facts, prerequisite);
+      }
+    } catch (error) {
+      if (signal.aborted || error instanceof RunStoppedError) return undefined;
+      if (!(error instanceof SystemdError)) throw error;
+      // After a temporary D-Bus error, repeat a query. Repeat a start request only if it never reached systemd, because
+      // it may have been carried out.
+      if (isSent ? error.code === 'bus-silent' : error.isTransient) continue;
+      note(`muster could not start ${unit}: ${error.message}`);
+    }
+    return undefined;
+  }
+}
+
+async function startUnit(
+  context: RunContext,
+  facts: UnitFacts,
+  { note, signal }: Omit<PrerequisiteHandle, 'isAwaited'>,
+): Promise<SystemdJob | undefined> {
+  const { name: unit } = facts;
+  let request = await requestUnitStartWithoutCluster(context, facts, signal);
+  while ('refused' in request) {
+    const stoppingUnit = await findStoppingUnitBlockingStart(context, request.refused);
+    if (stoppingUnit === undefined) {
+      note(`muster could not start ${unit}, because ${classifyRefusedStart(unit, request.refused).detail}`);
+      return undefined;
+    }
+    note(`muster starts ${unit} as soon as ${stoppingUnit} has stopped`);
+    await waitUntilUnitHasNoJob(context, stoppingUnit, Infinity, signal);
+    request = await requestUnitStartWithoutCluster(context, facts, signal);
+  }
+
+  const noteEnd = (end: FinishedJob) => {
+    // Explain a failed start only if the unit is `inactive`. If it is `failed`, the prerequisite's check already
+    // reports that.
+    if (end.unit.activeState !== 'inactive') return;
+    const verdict = classifyStartJobResult(end);
+    if (verdict.is !== 'active') note(`muster tried to start ${unit}, but ${verdict.detail}`);
+  };
+  request.job.ended.then(noteEnd, logError);
+  return request.job;
+}

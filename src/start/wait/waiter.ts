@@ -1,0 +1,485 @@
+/**
+ * Waits for prerequisites. Each wait is a loop that asks decide-wait.ts and then sleeps until something changes. All
+ * prerequisites must be met at the same moment, so a prerequisite that is lost meanwhile is waited for again.
+ */
+import { corosync } from '../../cluster/unit-names.ts';
+import type { Config, Prerequisite, Service } from '../../config/config.ts';
+import { findDeferredPrerequisites, listServicesAfterPacemaker } from '../../config/deferred-prerequisites.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { maxListedNames } from '../../lib/text/phrasing.ts';
+import { shellLine } from '../../lib/text/shell-quote.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
+import {
+  configOmitsGatedDaemons,
+  getClusterStackState,
+  isBootRun,
+  type ClusterStackState,
+  type RunContext,
+} from '../context/run-context.ts';
+import type { OutsideStartTime } from '../events/run-event.ts';
+import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import { predictCorosyncFailure } from '../gate/parking/expected-corosync-failure.ts';
+import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
+import {
+  applyReloadedConfig,
+  findUnreloadableChanges,
+  mayRenewDeadline,
+  relaxTimeoutsAfterRestart,
+} from '../run/apply-config.ts';
+import { createUnitFailureEnding, type BlockingPrerequisite, type RunEnding } from '../run/ending.ts';
+import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
+import type { ServiceVerifier } from '../verify/verify-services.ts';
+import { LinkCarrierWait } from './carrier-wait.ts';
+import {
+  hasWaitFailed,
+  isStillAwaited,
+  type FailedWaitVerdict,
+  type WaitDecision,
+  type WaitStatusByPrerequisite,
+} from './decide-wait.ts';
+import { PeerStartWatcher } from './follow-peers.ts';
+import { createBlockedByJobsEnding, type JobsAheadWatcher } from './jobs-ahead.ts';
+import { PrerequisiteWatchlist } from './watchlist.ts';
+
+/** The result of the wait for everything that must come before corosync starts. */
+export type WaitForPrerequisitesResult =
+  /** All prerequisites are met, and no job is queued ahead of the cluster. */
+  | { readonly is: 'met' }
+  /** Somebody else has started corosync or pacemaker. */
+  | {
+      readonly is: 'started-elsewhere';
+      readonly stack: Exclude<ClusterStackState, 'down'>;
+      readonly when: OutsideStartTime;
+    }
+  /** The run ends without a start. */
+  | { readonly is: 'ended'; readonly ending: RunEnding };
+
+/** muster.yaml was reloaded, so the wait for prerequisites begins again. */
+type Reloaded = { readonly is: 'reloaded' };
+
+/** The prerequisites that muster waits for before it starts corosync. */
+interface ClusterPrerequisites {
+  /** The names of all prerequisites that come before corosync. */
+  readonly all: ReadonlySet<string>;
+  /** The names of the prerequisites that this wait is for. A retry of corosync waits only for the required ones. */
+  readonly awaited: ReadonlySet<string>;
+  /**
+   * The awaited prerequisites in reverse order, which speeds up the search for an unmet one. In a chain of `after`, the
+   * last one stays unmet longest.
+   */
+  readonly lastFirst: readonly Prerequisite[];
+  /** The awaited prerequisites that have `required: false`, in reverse order. */
+  readonly optional: readonly Prerequisite[];
+}
+
+/**
+ * Waits for prerequisites during one attempt to start the cluster: before corosync, before its retries, and before
+ * later services.
+ */
+export class PrerequisiteWaiter {
+  readonly watchlist: PrerequisiteWatchlist;
+  readonly queue: BootJobQueue;
+  readonly stopRequests: StopRequestWatcher;
+  /** The prerequisites that the run went on without: optional or skipped ones. */
+  missing = new Set<string>();
+  readonly #context: RunContext;
+  readonly #peers: PeerStartWatcher;
+  readonly #carrier: LinkCarrierWait;
+  /**
+   * Set once the first wait for prerequisites has succeeded. A retry of corosync reuses its watcher of blocking systemd
+   * jobs, and its list of the prerequisites that were not met.
+   */
+  #firstWait: { readonly jobsAhead: JobsAheadWatcher; readonly missing: readonly string[] } | undefined;
+  /**
+   * The time already spent waiting before starts of corosync. All those waits share one deadline. The pause after a
+   * crash does not count.
+   */
+  #waitedMs: Milliseconds = 0;
+  /** The time by which this run has extended its deadline. */
+  #renewedBy: Milliseconds = 0;
+  #lacksRequired = false;
+  /** The unmet prerequisites that were last reported, so that the same list is not reported twice. */
+  #reportedNames = '';
+  /** The blocking systemd jobs that were last reported, so that the same list is not reported twice. */
+  #reportedJobs = '';
+
+  constructor(context: RunContext, queue: BootJobQueue, stopRequests: StopRequestWatcher) {
+    this.#context = context;
+    this.queue = queue;
+    this.stopRequests = stopRequests;
+    this.watchlist = new PrerequisiteWatchlist(context);
+    this.#peers = new PeerStartWatcher(context);
+    this.#carrier = new LinkCarrierWait(context, this.watchlist);
+  }
+
+  /**
+   * Waits until corosync may start: all required prerequisites are met at the same moment, and no systemd job is queued
+   * ahead of the cluster.
+   */
+  async waitBeforeCluster(jobsAhead: JobsAheadWatcher): Promise<WaitForPrerequisitesResult> {
+    const { ports, adminRequests, progress } = this.#context;
+    const began = Math.max(ports.clock.now(), progress.pausedUntil);
+    adminRequests.acceptOnly(this.#firstWait ? ['skip'] : ['skip', 'reload']);
+
+    try {
+      for (;;) {
+        this.queue.startWaiting();
+        const result = await this.#waitUntilClear(jobsAhead, began);
+        if (result.is !== 'reloaded') return result;
+      }
+    } finally {
+      adminRequests.acceptOnly([]);
+      this.#peers.watchIf(false);
+      this.#waitedMs += ports.clock.now() - began;
+    }
+  }
+
+  /**
+   * Waits for the required prerequisites again before a retry of corosync. Returns the run's result if the retry must
+   * not happen.
+   */
+  async waitBeforeRetry(): Promise<RunEnding | undefined> {
+    if (!this.#firstWait) return undefined;
+    this.missing = new Set(this.#firstWait.missing);
+    const result = await this.waitBeforeCluster(this.#firstWait.jobsAhead);
+    if (result.is === 'ended') return result.ending;
+    await this.queue.prepareRetry();
+    return undefined;
+  }
+
+  /**
+   * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, a ring's carrier, and
+   * the random delay `stack.stagger`. After any change it checks all of them again.
+   */
+  async #waitUntilClear(
+    jobsAhead: JobsAheadWatcher,
+    began: Milliseconds,
+  ): Promise<WaitForPrerequisitesResult | Reloaded> {
+    const context = this.#context;
+    const { config, ports } = context;
+    const isFirst = !this.#firstWait;
+    const prerequisites = selectClusterPrerequisites(config, isFirst);
+    const { all, awaited } = prerequisites;
+    // The random delay of `stack.stagger` applies only before the first start of corosync, and not before a retry.
+    let startAt = isFirst ? undefined : 0;
+    let wokenAt = ports.clock.now();
+    this.#reportedJobs = '';
+    this.#reportedNames = '';
+
+    for (;;) {
+      const interruption = this.#applyAdminRequests() ?? this.#findResultFromUnits();
+      if (interruption) return interruption;
+
+      const deadlineAt = this.#renewDeadlineIfDue(began);
+      const { verdict, statuses } = this.#advanceWait(prerequisites, deadlineAt);
+      if (hasWaitFailed(verdict)) return { is: 'ended', ending: this.#describeBlockedStart(verdict, statuses) };
+      const wakeAt = this.#getWakeTime(verdict);
+      if (wakeAt !== undefined) {
+        wokenAt = await this.#sleep(wakeAt);
+        continue;
+      }
+
+      const jobs = jobsAhead.listBlockingJobs();
+      this.#reportJobs(jobs);
+      if (jobs.length > 0) {
+        const isDeadline = ports.clock.now() >= deadlineAt;
+        if (await jobsAhead.giveUp(isDeadline)) continue;
+        if (isDeadline) return { is: 'ended', ending: await createBlockedByJobsEnding(context, jobs) };
+        wokenAt = await jobsAhead.recheckDuring(this.#sleep(deadlineAt));
+        continue;
+      }
+
+      const carrierDelay = this.#carrier.delay(deadlineAt);
+      if (carrierDelay) {
+        await carrierDelay;
+        wokenAt = ports.clock.now();
+        continue;
+      }
+
+      startAt ??= ports.clock.now() + beginStagger(context);
+      if (ports.clock.now() < startAt) {
+        wokenAt = await this.#sleep(startAt);
+        continue;
+      }
+
+      // A repeated check or a new request may change the decision.
+      const hasRechecked = await this.watchlist.refresh(wokenAt, awaited);
+      if (hasRechecked || context.adminRequests.queue.length > 0) continue;
+
+      this.#finishWait(jobsAhead, all, statuses, deadlineAt);
+      return { is: 'met' };
+    }
+  }
+
+  /**
+   * Returns the time at which the wait that `began` then ends. In a long wait at boot the deadline begins anew, because
+   * systemd logs six lines for each restart of muster.service.
+   */
+  #renewDeadlineIfDue(began: Milliseconds): Milliseconds {
+    const { config, ports, emit } = this.#context;
+    const deadlineAt = began + config.deadline + this.#renewedBy - this.#waitedMs;
+    const isRenewed =
+      this.#lacksRequired && ports.clock.now() >= deadlineAt && mayRenewDeadline(this.#context, this.#renewedBy);
+    if (!isRenewed) return deadlineAt;
+    this.#renewedBy += config.deadline;
+    emit({ type: 'deadline-renewed' });
+    return deadlineAt + config.deadline;
+  }
+
+  /** Returns a result if somebody has started, masked or stopped the cluster's units, so that waiting is pointless. */
+  #findResultFromUnits(): WaitForPrerequisitesResult | undefined {
+    const { config, unitStates } = this.#context;
+    const stack = this.queue.bootWait.isRequested ? 'starting' : getClusterStackState(this.#context);
+    if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };
+
+    const unusable = configOmitsGatedDaemons(this.#context)
+      ? undefined
+      : findUnloadableServiceEnding(config, unitStates);
+    const hopeless = unusable ?? this.stopRequests.hold;
+    if (hopeless) return { is: 'ended', ending: hopeless };
+    return undefined;
+  }
+
+  /**
+   * Decides whether the prerequisites allow corosync to start. While some are unmet, it may also probe the peers'
+   * corosync, start units that muster has postponed, and report the wait.
+   */
+  #advanceWait({ awaited, lastFirst, optional }: ClusterPrerequisites, deadlineAt: Milliseconds): WaitDecision {
+    const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
+    this.#peers.watchIf(optional.some(({ name }) => isStillAwaited(statuses.get(name)?.is)));
+    this.#peers.giveUpIfDue(lastFirst, statuses);
+    this.#lacksRequired = lastFirst.some(({ name, required }) => required && isStillAwaited(statuses.get(name)?.is));
+    this.queue.expectedFailure = predictCorosyncFailure(lastFirst, statuses, this.watchlist);
+    if (verdict.is === 'waiting' && this.#firstWait) this.#reportWait(corosync, awaited, statuses);
+    return { verdict, statuses };
+  }
+
+  #describeBlockedStart(unmet: FailedWaitVerdict, statuses: WaitStatusByPrerequisite): RunEnding {
+    return {
+      ...this.#describeUnmet(unmet, statuses),
+      retriesAtBoot: this.#context.progress.hasRequestedNothing,
+      blockers: this.#listBlockers(unmet.names),
+    };
+  }
+
+  /** Returns the time until which a prerequisite or the pause after a crash delays the start, if either does. */
+  #getWakeTime(verdict: WaitDecision['verdict']): Milliseconds | undefined {
+    const { ports, progress } = this.#context;
+    if (verdict.is === 'waiting') return verdict.wakeAt;
+    return ports.clock.now() < progress.pausedUntil ? progress.pausedUntil : undefined;
+  }
+
+  #reportJobs(jobs: readonly string[]): void {
+    if (jobs.length > 0 && jobs.join() !== this.#reportedJobs) this.#context.emit({ type: 'gate-blocked', jobs });
+    this.#reportedJobs = jobs.join();
+  }
+
+  /**
+   * Ends the wait before corosync. Records the optional and skipped prerequisites that are not met, and stops reporting
+   * changes of corosync's prerequisites.
+   */
+  #finishWait(
+    jobsAhead: JobsAheadWatcher,
+    all: ReadonlySet<string>,
+    statuses: WaitStatusByPrerequisite,
+    deadlineAt: Milliseconds,
+  ): void {
+    const isFirst = !this.#firstWait;
+    if (isFirst) this.#context.emit({ type: 'gate-passed' });
+
+    // A retry waits only for required prerequisites, so evaluate all of them now to report the optional ones too.
+    const latest = isFirst ? statuses : this.watchlist.decide(deadlineAt, all, this.#peers).statuses;
+    const missing = listUnmet(all, latest);
+    this.missing = new Set(missing);
+    this.#firstWait ??= { jobsAhead, missing };
+    this.watchlist.mute(all);
+  }
+
+  /** True if the service waits for prerequisites of its own when its turn comes. */
+  mustWaitBefore(service: Service): boolean {
+    const { config, unitStates } = this.#context;
+    const isBehind = listServicesAfterPacemaker(config).includes(service);
+    return isBehind && service.requires.length > 0 && !isUp(unitStates.get(service.unit));
+  }
+
+  /** Clears the way for a service. Returns the run's result if it must not start. */
+  async waitBeforeService(service: Service, verifier: ServiceVerifier): Promise<RunEnding | undefined> {
+    const held = await this.#checkStopRequests();
+    if (held) return held;
+    await this.queue.letThrough(service.unit);
+    // That may have waited for parking to end, and a new request would overrule a stop of that time.
+    const heldSince = this.queue.hasJobFor(service.unit) ? undefined : await this.#checkStopRequests();
+    if (heldSince) return heldSince;
+    return this.mustWaitBefore(service) ? this.#waitForRequires(service, verifier) : undefined;
+  }
+
+  async #checkStopRequests(): Promise<RunEnding | undefined> {
+    if (getClusterStackState(this.#context) !== 'down' || this.queue.bootWait.isRequested) return undefined;
+    return this.stopRequests.checkForHold();
+  }
+
+  /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */
+  async #waitForRequires(service: Service, verifier: ServiceVerifier): Promise<RunEnding | undefined> {
+    const { unit, requires } = service;
+    const { config, ports, unitStates, adminRequests, progress, emit } = this.#context;
+    const awaited = new Set(requires);
+    let wokenAt = ports.clock.now();
+    const deadlineAt = wokenAt + config.deadline;
+    this.#reportedNames = '';
+    adminRequests.acceptOnly(['skip']);
+
+    try {
+      for (;;) {
+        this.#applyAdminRequests();
+        // Somebody else has started the service meanwhile, so stop waiting for its prerequisites.
+        if (isUp(unitStates.get(unit))) return undefined;
+
+        const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited);
+        if (hasWaitFailed(verdict)) {
+          const ending = this.#describeUnmet(verdict, statuses);
+          const reason = `${unit} was not started: ${ending.reason}`;
+          progress.handled.add(unit);
+          emit({ type: 'service-skipped', unit, cause: 'requires', detail: reason });
+          return { ...ending, reason, culprit: unit };
+        }
+
+        if (verdict.is === 'holds') {
+          const hasRechecked = await this.watchlist.refresh(wokenAt, awaited);
+          if (hasRechecked || adminRequests.queue.length > 0) continue;
+          for (const name of listUnmet(awaited, statuses)) this.missing.add(name);
+          return undefined;
+        }
+
+        if (await verifier.hasFailed())
+          return createUnitFailureEnding(unit, `${unit} was not started: a service before it does not work`);
+        this.#reportWait(unit, awaited, statuses);
+        wokenAt = await this.#sleep(verdict.wakeAt);
+      }
+    } finally {
+      adminRequests.acceptOnly([]);
+    }
+  }
+
+  /**
+   * Call this when a service is up. Once corosync is up, it stops checking all prerequisites except those that later
+   * services need.
+   */
+  dropUnneededWatches(service: Service): void {
+    const { services } = this.#context.config;
+    const later = services.slice(services.indexOf(service) + 1);
+    if (!later.some(({ unit }) => unit === corosync)) this.watchlist.keepOnly(this.listAwaitedBy(later));
+  }
+
+  /**
+   * Returns the prerequisites that these services will wait for (`requires`), and recursively those in their `after`
+   * lists.
+   */
+  listAwaitedBy(services: readonly Service[]): ReadonlySet<string> {
+    const afterByName = new Map(this.#context.config.prerequisites.map(({ name, after }) => [name, after]));
+    const names = new Set(services.flatMap(service => (this.mustWaitBefore(service) ? service.requires : [])));
+    for (const name of names) for (const earlier of afterByName.get(name) ?? []) names.add(earlier);
+    return names;
+  }
+
+  /** Sleeps until the given time or the next change, and returns the time of waking. */
+  async #sleep(until: Milliseconds): Promise<Milliseconds> {
+    const { wakeup, ports, stop } = this.#context;
+    await wakeup.waitForChange(ports.clock, until, stop.signal);
+    return ports.clock.now();
+  }
+
+  /**
+   * Carries out queued `muster skip` and reload commands. After a reload, returns a result that restarts the wait, or
+   * all of muster if `services` or `stack` changed.
+   */
+  #applyAdminRequests(): WaitForPrerequisitesResult | Reloaded | undefined {
+    const { queue } = this.#context.adminRequests;
+    for (let request = queue.shift(); request; request = queue.shift()) {
+      if (request.is === 'skip') this.watchlist.skip(request.name, request.by);
+      if (request.is !== 'reload') continue;
+
+      const unreloadable = findUnreloadableChanges(this.#context.config, request.config);
+      if (unreloadable.length > 0 && request.mayRestart && this.#context.progress.hasRequestedNothing) {
+        const reason = `${unreloadable.join(' and ')} changed in the file, so muster begins again with the new one`;
+        return { is: 'ended', ending: { outcome: 'late', reason, advice: '' } };
+      }
+      applyReloadedConfig(this.#context, this.watchlist, relaxTimeoutsAfterRestart(request.config, this.#context));
+      return { is: 'reloaded' };
+    }
+    return undefined;
+  }
+
+  #listBlockers(names: readonly string[]): BlockingPrerequisite[] {
+    const unmet = this.#context.config.prerequisites.filter(({ name }) => names.includes(name));
+    return unmet.map(({ name, spec }) => ({ name, kind: spec.kind }));
+  }
+
+  #reportWait(unit: string, awaited: ReadonlySet<string>, statuses: WaitStatusByPrerequisite): void {
+    const prerequisites = listUnmet(awaited, statuses).filter(name => statuses.get(name)?.is !== 'skipped');
+    if (prerequisites.join() !== this.#reportedNames)
+      this.#context.emit({ type: 'service-waiting', unit, prerequisites });
+    this.#reportedNames = prerequisites.join();
+  }
+
+  /**
+   * Returns the run's result if prerequisites are broken (exit status 4) or late (124). At boot, `retriesAtBoot` can
+   * turn the 4 into 124.
+   */
+  #describeUnmet({ is, names }: FailedWaitVerdict, statuses: WaitStatusByPrerequisite): RunEnding {
+    const [first = ''] = names;
+    const { reason, hint, reasonCode } = this.watchlist.getObservation(first);
+    const isSingle = names.length === 1;
+    const shown = names.slice(0, maxListedNames);
+    const more = names.length > shown.length ? `; and ${names.length - shown.length} more` : '';
+    const reasons = shown.map(name => `${name} (${this.watchlist.getObservation(name).reason})`).join('; ') + more;
+    const describe = (singular: string, plural: string) =>
+      isSingle ? `prerequisite ${first} ${singular}: ${reason}` : `${names.length} prerequisites ${plural}: ${reasons}`;
+
+    const checkNow = `to check it now: muster check ${shellLine(shown)}`;
+    const ending = { outcome: is, culprit: first, reasonCode, rerunCommand: 'muster up' };
+    const others = isSingle ? '' : `; for the other ${names.length === 2 ? 'one' : 'ones'}: muster report`;
+    if (is === 'broken')
+      return { ...ending, reason: describe('is broken', 'are broken'), advice: (hint ?? checkNow) + others };
+
+    const status = statuses.get(first);
+    const ownLimit = isSingle ? 'within its timeout' : 'in time';
+    const limit =
+      status?.is === 'late' && status.limit === 'timeout'
+        ? ownLimit
+        : formatWithinDeadline(this.#context.config.deadline);
+    const advice = isSingle && hint !== undefined ? `${hint}; ${checkNow}` : checkNow;
+    // At boot the deadline ends only this invocation, and not the wait.
+    if (isBootRun(this.#context))
+      return { ...ending, reason: describe('is still not met', 'are still not met'), advice };
+    return { ...ending, reason: describe(`was not met ${limit}`, `were not met ${limit}`), advice };
+  }
+}
+
+function selectClusterPrerequisites(config: Config, isFirst: boolean): ClusterPrerequisites {
+  const ofLaterServices = findDeferredPrerequisites(config);
+  const beforeCorosync = config.prerequisites.filter(({ name }) => !ofLaterServices.has(name));
+  const all = new Set(beforeCorosync.map(({ name }) => name));
+
+  // The failed start has cost time, so a retry does not wait for an optional prerequisite that was lost meanwhile.
+  const awaited = isFirst ? all : new Set(beforeCorosync.filter(({ required }) => required).map(({ name }) => name));
+  const lastFirst = beforeCorosync.filter(({ name }) => awaited.has(name)).toReversed();
+  return { all, awaited, lastFirst, optional: lastFirst.filter(({ required }) => !required) };
+}
+
+export const formatWithinDeadline = (deadline: Milliseconds): string =>
+  `within the deadline of ${formatDuration(deadline)}`;
+
+/**
+ * Picks a random delay of up to `stack.stagger`. It begins once the prerequisites are met, because nodes that waited
+ * for the same thing would otherwise start together.
+ */
+function beginStagger({ config, ports, dryRun, emit }: RunContext): Milliseconds {
+  if (dryRun || config.stack.stagger === 0) return 0;
+  const delay = Math.round(ports.random() * config.stack.stagger);
+  emit({ type: 'stack-staggered', delay });
+  return delay;
+}
+
+function listUnmet(names: ReadonlySet<string>, statuses: WaitStatusByPrerequisite): string[] {
+  return [...names].filter(name => statuses.get(name)?.is !== 'holds');
+}

@@ -1,0 +1,210 @@
+/** Talks to systemd over one D-Bus connection, without a `systemctl` process and without polling. */
+import { basename } from 'node:path';
+import {
+  createNotFoundUnitState,
+  decodeServiceSettings,
+  decodeUnit,
+  decodeUnitDetails,
+  decodeUnitListRow,
+  serviceSettingProperties,
+} from '../properties.ts';
+import { SystemdError, type BusCallTimeouts, type Systemd, type SystemdRefusal } from '../systemd.ts';
+import { isUnitName, parseUnitType, unitBusObjectPath } from '../unit-name.ts';
+import { lacksSystemd, systemBusSocket, type BusCallResult } from './connection.ts';
+import { SystemdJobTracker } from './jobs.ts';
+import {
+  buildBusDaemonCall,
+  buildGetPropertyCall,
+  buildManagerCall,
+  dbusInterfaces,
+  managerObjectPath,
+  SystemdManagerClient,
+} from './manager.ts';
+import { BusNameWatcher, UnitStateWatcher } from './watch.ts';
+
+export type BusType = 'system' | 'user';
+
+/** The default timeouts of D-Bus calls to systemd, which are the same as systemctl's. */
+const defaultTimeouts: BusCallTimeouts = { first: 25_000, later: 25_000 };
+/**
+ * Very short D-Bus timeouts for a system where systemd is not running, such as a chroot, because no answer will ever
+ * come.
+ */
+const timeoutsWithoutSystemd: BusCallTimeouts = { first: 100, later: 100 };
+
+/**
+ * Returns a systemd client at once; its calls wait until D-Bus is connected. The client reconnects after every loss of
+ * the connection, until close(). Throws SystemdError if the address of the bus is unknown.
+ */
+export function connectSystemd(options: { bus: BusType; address?: string; timeouts?: BusCallTimeouts }): Systemd {
+  const socket = resolveBusSocketPath(options.bus, options.address, process.env);
+  const manager = new SystemdManagerClient(
+    socket,
+    lacksSystemd(socket) ? timeoutsWithoutSystemd : (options.timeouts ?? defaultTimeouts),
+  );
+  const unitWatch = new UnitStateWatcher(manager);
+  const nameWatch = new BusNameWatcher(manager);
+  const jobs = new SystemdJobTracker(manager);
+  manager.open();
+
+  async function readProperty<Value>(
+    purpose: string,
+    path: string,
+    interfaceName: string,
+    name: string,
+  ): Promise<Value> {
+    return (await manager.ask<{ value: Value }>(purpose, buildGetPropertyCall(path, interfaceName, name))).value;
+  }
+
+  /**
+   * Asks systemd to queue a start or stop job, and does not wait for the job's end. So muster need not subscribe to the
+   * unit's signals or keep the unit loaded.
+   */
+  async function queueJob(method: string, unit: string, mode: string): Promise<SystemdRefusal | undefined> {
+    const call = buildManagerCall(method, 'ss', requireUnitName(unit), mode);
+    const end = await new Promise<BusCallResult>(resolve => manager.send(call, resolve));
+    if (end.kind === 'reply') return undefined;
+    if (end.kind === 'error') return end.refused;
+    throw end.error;
+  }
+
+  return {
+    watch: (unit, listener, signal) => unitWatch.add(unit, listener, signal),
+    watchName: (name, listener, signal) => nameWatch.add(name, listener, signal),
+    async name(name) {
+      const [owned, activatable] = await Promise.all([
+        manager.ask<boolean>(`tell whether ${name} has an owner`, buildBusDaemonCall('NameHasOwner', 's', name)),
+        manager.ask<string[]>('list the names that can be activated', buildBusDaemonCall('ListActivatableNames')),
+      ]);
+      return { owned, activatable: activatable.includes(name) };
+    },
+    async list(units) {
+      const validNames = units.filter(isUnitName);
+      const call = buildManagerCall('ListUnitsByNames', 'as', validNames);
+      const rows = validNames.length === 0 ? [] : await manager.ask<unknown[]>(`list ${validNames.length} units`, call);
+      if (rows.length !== validNames.length) {
+        const answer = `${rows.length} units when asked for ${validNames.length}: ${validNames.join(' ')}`;
+        throw new SystemdError('systemd-strange', { answer });
+      }
+
+      const states = new Map(validNames.map((name, i) => [name, decodeUnitListRow(name, rows[i]).state]));
+      return units.map(name => states.get(name) ?? createNotFoundUnitState(name));
+    },
+    details: async unit => decodeUnitDetails(unit, ...(await manager.readUnit(requireUnitName(unit)))),
+    unit: async unit => decodeUnit(unit, await manager.readAll(requireUnitName(unit), dbusInterfaces.unit)),
+    async settings(unit) {
+      if (parseUnitType(requireUnitName(unit)) !== 'service') return undefined;
+      const read = (name: string) =>
+        readProperty(`tell ${name} of ${unit}`, unitBusObjectPath(unit), dbusInterfaces.service, name);
+      const values = await Promise.all(manager.batch(() => serviceSettingProperties.map(read)));
+      return decodeServiceSettings(Object.fromEntries(serviceSettingProperties.map((name, i) => [name, values[i]])));
+    },
+    restarts: async service =>
+      readProperty(
+        `tell NRestarts of ${service}`,
+        unitBusObjectPath(requireUnitName(service)),
+        dbusInterfaces.service,
+        'NRestarts',
+      ),
+    async order(unit, direction) {
+      const name = direction === 'after' ? 'After' : 'Before';
+      return readProperty(
+        `tell what ${unit} is ordered ${direction}`,
+        unitBusObjectPath(requireUnitName(unit)),
+        dbusInterfaces.unit,
+        name,
+      );
+    },
+    expectStarts: units => jobs.expect(units),
+    start: (unit, signal) => jobs.request('StartUnit', unit, signal),
+    follow: unit => jobs.follow(unit),
+    stop: unit => jobs.request('StopUnit', unit),
+    stopAlone: unit => queueJob('StopUnit', unit, 'ignore-dependencies'),
+    startAlone: unit => queueJob('StartUnit', unit, 'ignore-requirements'),
+    startAtOnce: unit => queueJob('StartUnit', unit, 'ignore-dependencies'),
+    cancel: async id =>
+      (await manager.ask<unknown>(`cancel job ${id}`, buildManagerCall('CancelJob', 'u', id), jobMayBeGone)) !== null,
+    async resetFailed(unit) {
+      const call = buildManagerCall('ResetFailedUnit', 's', unit);
+      await manager.ask(`reset the failure of ${unit}`, call, { expectedError: 'NoSuchUnit' });
+    },
+    async jobsBefore(id) {
+      const call = buildManagerCall('GetJobBefore', 'u', id);
+      const rows = await manager.ask<JobRow[] | null>(`tell what job ${id} waits for`, call, jobMayBeGone);
+      return (rows ?? []).map(([, unit, type]) => `${unit}/${type}`);
+    },
+    async jobsAfter(jobId) {
+      const call = buildManagerCall('GetJobAfter', 'u', jobId);
+      const rows = await manager.ask<JobRow[] | null>(`tell what waits for job ${jobId}`, call, jobMayBeGone);
+      return (rows ?? []).map(([id, unit, type]) => ({ id, unit, type }));
+    },
+    systemState: () => readProperty('tell its SystemState', managerObjectPath, dbusInterfaces.manager, 'SystemState'),
+    version: () => readProperty('tell its Version', managerObjectPath, dbusInterfaces.manager, 'Version'),
+    async failedUnits() {
+      const rows = await manager.ask<[name: string][]>(
+        'list the failed units',
+        buildManagerCall('ListUnitsFiltered', 'as', ['failed']),
+      );
+      return rows.map(([name]) => name);
+    },
+    async unitFiles() {
+      // ListUnitFiles gets a longer timeout, because systemd reads all unit files from disk. Version 252 takes 3 s for
+      // 200 files on a busy two-core machine.
+      const rows = await manager.ask<FileRow[]>('list its unit files', buildManagerCall('ListUnitFiles'), {
+        isExpensive: true,
+      });
+      return rows.map(([path, state]) => ({ name: basename(path), path, state }));
+    },
+    async enable(units) {
+      await manager.ask(
+        `enable ${units.join(' ')}`,
+        buildManagerCall('EnableUnitFiles', 'asbb', [...units], false, false),
+      );
+    },
+    async disable(units) {
+      await manager.ask(`disable ${units.join(' ')}`, buildManagerCall('DisableUnitFiles', 'asb', [...units], false));
+    },
+    reload: () => manager.ask('reload its units', buildManagerCall('Reload')),
+    close: () => [unitWatch, nameWatch, jobs, manager].forEach(part => part.close()),
+  };
+}
+
+type JobRow = [id: number, unit: string, type: string];
+type FileRow = [path: string, state: string];
+const jobMayBeGone = { expectedError: 'NoSuchJob' };
+
+function requireUnitName(unit: string): string {
+  if (isUnitName(unit)) return unit;
+  throw new SystemdError('unit-name-invalid', { unit });
+}
+
+/**
+ * Returns the path of the D-Bus socket from `address` or the environment (`unix:path=/…`), or else the default path.
+ * Throws SystemdError if no path is known, or if the address is not a Unix socket path.
+ */
+export function resolveBusSocketPath(
+  bus: BusType,
+  address: string | undefined,
+  environment: NodeJS.ProcessEnv,
+): string {
+  const variable = bus === 'system' ? 'DBUS_SYSTEM_BUS_ADDRESS' : 'DBUS_SESSION_BUS_ADDRESS';
+  const configured = address ?? environment[variable];
+  if (configured) return parseSocketPath(configured, address === undefined ? `$${variable}` : 'the bus address');
+  if (bus === 'system') return systemBusSocket;
+  if (environment['XDG_RUNTIME_DIR']) return `${environment['XDG_RUNTIME_DIR']}/bus`;
+  throw new SystemdError('bus-unknown');
+}
+
+/**
+ * Returns the first unix path of a bus address. An address is a list of `transport:key=value,…` with %-escapes,
+ * separated by `;`.
+ */
+function parseSocketPath(address: string, source: string): string {
+  const escaped = /(?:^|;)unix:(?:[^;]*,)?path=([^,;]+)/.exec(address)?.[1];
+  if (escaped === undefined) throw new SystemdError('bus-address', { source, address });
+  const path = escaped.replace(/%([0-9a-f]{2})/gi, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
+  // muster refuses a socket path with `;`, `:` or `,`. dbus-next splits an address at these characters and cannot
+  // escape them, so it would connect to the wrong path.
+  if (/[;:,]/.test(path)) throw new SystemdError('bus-path', { source, path });
+  return path;
+}

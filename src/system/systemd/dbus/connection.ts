@@ -1,0 +1,300 @@
+/**
+ * Keeps a connection to D-Bus. Only this file imports dbus-next, which is an alias of `@jellybrick/dbus-next` because
+ * upstream is unmaintained.
+ */
+import { existsSync } from 'node:fs';
+import type { Duplex } from 'node:stream';
+import { Message, MessageType, sessionBus } from 'dbus-next';
+import { startDebugTimer } from '../../../lib/debug-log.ts';
+import { formatDuration, type Milliseconds } from '../../../lib/duration.ts';
+import { getErrorMessage } from '../../../lib/text/phrasing.ts';
+import { SystemdError, type BusCallTimeouts, type SystemdRefusal } from '../systemd.ts';
+
+export type BusCall = Pick<Message, 'destination' | 'path' | 'interface' | 'member' | 'signature' | 'body'>;
+export type BusSignal = Pick<Message, 'sender' | 'path' | 'interface' | 'member' | 'body'>;
+type MessageBus = ReturnType<typeof sessionBus>;
+
+/**
+ * The outcome of a D-Bus method call. `lost` means that the connection or systemd went away before the answer, so the
+ * call may or may not have been carried out.
+ */
+export type BusCallResult =
+  | { readonly kind: 'reply'; readonly sender: string; readonly body: readonly unknown[] }
+  | { readonly kind: 'error'; readonly sender: string; readonly refused: SystemdRefusal }
+  | { readonly kind: 'lost' | 'timeout' | 'closed' | 'withdrawn'; readonly error: Error };
+
+export interface BusSendOptions {
+  /**
+   * True if the D-Bus call is sent at once, ahead of queued calls and regardless of the limit on unanswered calls. If
+   * the connection drops before the answer, muster repeats ordinary calls but not urgent ones.
+   */
+  readonly isUrgent?: boolean;
+  /** The call is not sent once this signal has aborted. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * True if systemd may need seconds for this call on a busy machine. Such a call gets four times the usual timeout.
+   */
+  readonly isExpensive?: boolean;
+}
+
+interface PendingCall extends BusSendOptions {
+  readonly call: BusCall;
+  readonly settle: (end: BusCallResult) => void;
+  readonly logEnd: (result: string) => void;
+  readonly expiry: NodeJS.Timeout;
+  resend?: NodeJS.Timeout;
+}
+
+export const systemBusSocket = '/run/dbus/system_bus_socket';
+/**
+ * The most unanswered D-Bus calls at a time; further calls wait in a queue. dbus-daemon drops a client that has 128
+ * replies outstanding.
+ */
+const maxInFlight = 64;
+const reconnectDelay = { first: 10, longest: 500 };
+/** The delay before muster repeats a call that found systemd off the bus, because it was re-executing itself. */
+const absentDelay: Milliseconds = 20;
+/** These errors mean that the bus works, but systemd is not on it or has left it without answering the call. */
+const systemdAbsentPattern =
+  /^org\.freedesktop\.DBus\.Error\.(NoReply|Disconnected|ServiceUnknown|NameHasNoOwner|Spawn\..*)$/;
+
+/**
+ * A D-Bus connection that reconnects by itself; calls wait for it up to their timeout. It avoids the introspection and
+ * proxy objects of dbus-next, because those lose signals when systemd re-executes. Replies and signals are handled in
+ * the order in which they arrive.
+ */
+export abstract class BusConnection {
+  readonly #socket: string;
+  readonly #timeouts: BusCallTimeouts;
+  readonly #pending = new Set<PendingCall>();
+  /** The calls that wait for their answer, by serial number. */
+  readonly #sent = new Map<number, PendingCall>();
+  #queue: PendingCall[] = [];
+  #bus: MessageBus | undefined;
+  #stream: Duplex | undefined;
+  #reconnect: NodeJS.Timeout | undefined;
+  #delay: Milliseconds = 0;
+  /** True once a call on the current connection has been answered. */
+  #answered = false;
+  /** True once a call on any connection has been answered. */
+  #everAnswered = false;
+  #lastFailure = 'no answer yet';
+  #closed = false;
+
+  constructor(socket: string, timeouts: BusCallTimeouts) {
+    this.#socket = socket;
+    this.#timeouts = timeouts;
+  }
+
+  /**
+   * A hook that runs for each new D-Bus connection. The urgent calls that it makes are sent before all others, as soon
+   * as the bus has authenticated muster.
+   */
+  protected abstract onOpen(): void;
+  protected abstract onSignal(signal: BusSignal): void;
+
+  get isConnected(): boolean {
+    return this.#bus !== undefined;
+  }
+
+  open(): void {
+    const bus = sessionBus({ busAddress: `unix:path=${this.#socket}`, authMethods: ['EXTERNAL'] });
+    this.#bus = bus;
+    this.#answered = false;
+    bus.on('error' as 'connect', (error?: unknown) => this.#onConnectionLost(bus, getErrorMessage(error)));
+    bus.on('message', message => runAndRethrowAsync(() => this.#receive(bus, message)));
+    void this.#watchStream(bus);
+    this.onOpen();
+    this.#flush();
+  }
+
+  /**
+   * Sends a D-Bus call, and calls `settle` once with its outcome. The call is written synchronously if the connection
+   * is up and no other call is queued before it.
+   */
+  submit(call: BusCall, options: BusSendOptions, settle: (end: BusCallResult) => void): void {
+    const timeout = this.#timeouts[this.#everAnswered ? 'later' : 'first'] * (options.isExpensive ? 4 : 1);
+    const expiry = setTimeout(() => this.#expire(pending, timeout), timeout);
+    const logEnd = startDebugTimer(() => describeCall(call));
+    const pending: PendingCall = { ...options, call, settle, logEnd, expiry };
+    this.#pending.add(pending);
+
+    if (this.#closed) this.#abandon(pending, 'closed');
+    else if (options.isUrgent && this.#bus) this.#transmit(this.#bus, pending);
+    else {
+      this.#queue.push(pending);
+      this.#flush();
+    }
+  }
+
+  /** Runs `work`, and combines all D-Bus messages that it sends into one write to the socket. */
+  batch<T>(work: () => T): T {
+    const stream = this.#stream;
+    stream?.cork();
+    try {
+      return work();
+    } finally {
+      stream?.uncork();
+    }
+  }
+
+  close(): void {
+    this.#closed = true;
+    clearTimeout(this.#reconnect);
+    this.#disconnect();
+    for (const pending of this.#pending) this.#abandon(pending, 'closed');
+  }
+
+  /**
+   * Detects a lost D-Bus connection by watching dbus-next's internal socket for `close`, because the library does not
+   * report it. It first waits a few microtasks, until dbus-next has created that socket.
+   */
+  async #watchStream(bus: MessageBus): Promise<void> {
+    const holder = (bus as unknown as { _connection: { stream?: Duplex } })._connection;
+    for (let turn = 0; turn < 10 && !holder.stream; turn++) await Promise.resolve();
+    holder.stream?.once('close', () => this.#onConnectionLost(bus, 'the bus closed the connection'));
+    if (bus === this.#bus) this.#stream = holder.stream;
+    else holder.stream?.destroy();
+  }
+
+  #flush(): void {
+    while (this.#bus && this.#sent.size < maxInFlight) {
+      const pending = this.#queue.shift();
+      if (!pending) return;
+      this.#transmit(this.#bus, pending);
+    }
+  }
+
+  #transmit(bus: MessageBus, pending: PendingCall): void {
+    if (pending.signal?.aborted) {
+      this.#finish(pending, { kind: 'withdrawn', error: pending.signal.reason as Error });
+      return;
+    }
+
+    const serial = bus.newSerial();
+    this.#sent.set(serial, pending);
+    // Use bus.send() and match replies by serial number, so that all messages are handled in order. With the promise of
+    // bus.call(), muster could see a job's end (JobRemoved) before the reply that gives the job's id.
+    if (this.#stream?.writable !== false)
+      bus.send(new Message({ ...pending.call, body: [...pending.call.body], serial }));
+  }
+
+  #receive(bus: MessageBus, message: Message): void {
+    if (bus !== this.#bus) return;
+    if (message.type === MessageType.SIGNAL) this.onSignal(message);
+    else if (message.replySerial !== undefined) this.#onReply(message.replySerial, message);
+  }
+
+  #onReply(serial: number, { type, sender, body, errorName }: Message): void {
+    const pending = this.#sent.get(serial);
+    if (!pending) return;
+    this.#sent.delete(serial);
+    this.#answered = true;
+    this.#everAnswered = true;
+    // Reset the reconnect delay only now that D-Bus has answered a call. A successful connect proves nothing, because a
+    // restarting bus accepts connections before its daemon runs.
+    this.#delay = 0;
+
+    if (type !== MessageType.ERROR) this.#finish(pending, { kind: 'reply', sender, body });
+    else if (systemdAbsentPattern.test(errorName))
+      this.#onSystemdAbsent(pending, /\.(NoReply|Disconnected)$/.test(errorName));
+    else {
+      const refused = {
+        error: shortenBusErrorName(errorName),
+        message: typeof body[0] === 'string' ? body[0] : errorName,
+      };
+      this.#finish(pending, { kind: 'error', sender, refused });
+    }
+    this.#flush();
+  }
+
+  #onSystemdAbsent(pending: PendingCall, mayBeCarriedOut: boolean): void {
+    const resend = () => {
+      this.#queue.unshift(pending);
+      this.#flush();
+    };
+    if (pending.isUrgent && mayBeCarriedOut) this.#abandon(pending, 'lost');
+    else pending.resend = setTimeout(resend, absentDelay);
+  }
+
+  #onConnectionLost(bus: MessageBus, reason: string): void {
+    if (bus !== this.#bus) return;
+    const sent = [...this.#sent.values()];
+    this.#disconnect();
+    this.#lastFailure = reason;
+    this.#queue.unshift(...sent.filter(({ isUrgent }) => !isUrgent));
+    this.#reconnect = setTimeout(() => this.open(), this.#delay);
+    this.#delay = Math.min(Math.max(this.#delay * 2, reconnectDelay.first), reconnectDelay.longest);
+    for (const pending of sent) if (pending.isUrgent) this.#abandon(pending, 'lost');
+  }
+
+  #disconnect(): void {
+    this.#stream?.destroy();
+    this.#stream = undefined;
+    this.#bus = undefined;
+    this.#sent.clear();
+  }
+
+  #expire(pending: PendingCall, timeout: Milliseconds): void {
+    for (const [serial, sent] of this.#sent) if (sent === pending) this.#sent.delete(serial);
+    this.#queue = this.#queue.filter(queued => queued !== pending);
+    this.#finish(pending, {
+      kind: 'timeout',
+      error: this.#createTimeoutError(pending.call.member, formatDuration(timeout)),
+    });
+    this.#flush();
+  }
+
+  #createTimeoutError(call: string, waited: string): SystemdError {
+    const socket = this.#socket;
+    if (this.#answered) return new SystemdError('systemd-silent', { call, socket, waited });
+    if (lacksSystemd(socket)) return new SystemdError('not-booted');
+    const reason = this.#bus ? 'it takes connections but does not answer' : this.#lastFailure;
+    return new SystemdError('bus-silent', { call, socket, waited, reason });
+  }
+
+  #abandon(pending: PendingCall, kind: 'lost' | 'closed'): void {
+    this.#finish(pending, { kind, error: new SystemdError(kind === 'lost' ? 'bus-lost' : 'bus-closed') });
+  }
+
+  #finish(pending: PendingCall, end: BusCallResult): void {
+    clearTimeout(pending.expiry);
+    clearTimeout(pending.resend);
+    if (!this.#pending.delete(pending)) return;
+    pending.logEnd(end.kind === 'error' ? `refused (${end.refused.error})` : end.kind);
+    pending.settle(end);
+  }
+}
+
+/** The debug log gets no reply, because the properties of a unit may hold passwords. */
+function describeCall({ member, path, body }: BusCall): string {
+  return `D-Bus ${member}(${body.flat().map(String).join(', ')}) at ${path}`;
+}
+
+/**
+ * True if this system was not booted with systemd, as in a chroot, most containers or a rescue shell. The test is that
+ * of sd_booted(3).
+ */
+export function lacksSystemd(socket: string): boolean {
+  return socket === systemBusSocket && !existsSync('/run/systemd/system');
+}
+
+/** Returns the last part of an error name, such as `NoSuchUnit` for `org.freedesktop.systemd1.NoSuchUnit`. */
+export function shortenBusErrorName(name: string): string {
+  const word = name.slice(name.lastIndexOf('.') + 1);
+  return word === 'InteractiveAuthorizationRequired' ? 'AccessDenied' : word;
+}
+
+/**
+ * Calls an event listener, and rethrows any exception later in a microtask, so that the remaining listeners still run.
+ * Without this, dbus-next would catch the exception and send it to the message's sender, which would hide the bug.
+ */
+export function runAndRethrowAsync(work: () => void): void {
+  try {
+    work();
+  } catch (error) {
+    queueMicrotask(() => {
+      throw error;
+    });
+  }
+}

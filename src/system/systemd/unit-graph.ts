@@ -1,0 +1,29 @@
+/** Follows dependencies between units, with one query for each unit. */
+import { walkBreadthFirst } from '../../lib/graph.ts';
+import type { Systemd, UnitFacts } from './systemd.ts';
+
+export type UnitFactsReader = (unit: string) => Promise<UnitFacts>;
+
+export function createCachedUnitReader(systemd: Pick<Systemd, 'unit'>): UnitFactsReader {
+  const cache = new Map<string, Promise<UnitFacts>>();
+  return unit => {
+    const facts = cache.get(unit) ?? systemd.unit(unit);
+    cache.set(unit, facts);
+    return facts;
+  };
+}
+
+/**
+ * Follows the dependencies that `next` selects, transitively from the units in `starts`. Returns all units reached,
+ * including `starts`.
+ */
+export async function findReachableUnits(
+  starts: readonly string[],
+  readUnit: UnitFactsReader,
+  next: (facts: UnitFacts) => readonly string[],
+): Promise<ReadonlySet<string>> {
+  const paths = await walkBreadthFirst(starts, level =>
+    Promise.all(level.map(async unit => next(await readUnit(unit)))),
+  );
+  return new Set(paths.keys());
+}

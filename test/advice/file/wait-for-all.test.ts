@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { checkWaitForAllBlocksPeers } from '../../../src/advice/file/wait-for-all.ts';
+import { factsWith } from '../support/node-facts.ts';
+
+const nodes = [1, 2].map(id => `node {\nnodeid: ${id}\nring0_addr: 10.0.0.${id}\n}\n`).join('');
+
+test.each([
+  ['two_node: 1', true, ['cluster-waits']],
+  ['two_node: 1', false, []],
+  ['wait_for_all: 0', true, []],
+])('with `%s`, a prerequisite with `required: %s` gets the notes %j', async (setting, isRequired, expected) => {
+  const facts = factsWith({
+    file: `prerequisites: { data: { path: /srv, required: ${isRequired} } }`,
+    files: { '/etc/corosync/corosync.conf': `quorum {\n${setting}\n}\nnodelist {\n${nodes}}\n` },
+  });
+  expect((await checkWaitForAllBlocksPeers(facts)).map(({ code }) => code)).toEqual(expected);
+});

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import {
+  isWaitTestOrLogCommand,
+  listUnitsStartedByCommand,
+  stripWrapperCommands,
+} from '../../../src/advice/start-scripts/classify-command.ts';
+
+test.each([
+  ['sudo -u root timeout 60 systemctl start pacemaker', ['pacemaker.service']],
+  ['systemctl enable --now corosync', ['corosync.service']],
+  ['systemctl enable corosync', []],
+  ['pcs cluster start n1', ['corosync.service', 'pacemaker.service']],
+  ['pcs cluster start n2', []],
+])('on n1, `%s` starts %j', (line, expected) => {
+  expect(listUnitsStartedByCommand(stripWrapperCommands(line.split(' ')), name => name === 'n1')).toEqual(expected);
+});
+
+test.each([
+  ['nc -z nas 2049', true],
+  ['nc nas 2049', false],
+  ['mount /srv', false],
+])('`%s` only waits, tests or logs: %s', (line, expected) => {
+  expect(isWaitTestOrLogCommand(line.split(' '))).toBe(expected);
+});

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { getMountSourceDevice, isNoauto, parseFstab, parseMountServers } from '../../../src/cluster/storage/fstab.ts';
+
+it('reads the lines that mount something, also with the line ends of Windows', () => {
+  const text = '# comment\r\n\r\nUUID=1 none swap sw\r\n/dev/sdb\t/srv/my\\040data/ xfs noauto,auto 0 0\r\n';
+  const mounts = parseFstab(text);
+  expect(mounts).toMatchObject([{ source: '/dev/sdb', path: '/srv/my data', unit: 'srv-my\\x20data.mount' }]);
+  expect(mounts.map(isNoauto)).toEqual([false]);
+});
+
+it.each([
+  ['/dev/sdb1', '/dev/sdb1'],
+  ['UUID="0af1"', '/dev/disk/by-uuid/0af1'],
+  ['PARTLABEL=my data', '/dev/disk/by-partlabel/my\\x20data'],
+  ['-L data', '/dev/disk/by-label/data'],
+  ['tmpfs', undefined],
+  ['/dev/null', undefined],
+])('the device of %s is %s', (source, device) => {
+  expect(getMountSourceDevice(source)).toBe(device);
+});
+
+it.each<[string, string, string[]]>([
+  ['nas:/x', 'nfs4', ['nas 2049']],
+  ['[fd00::7]:/x', '', ['fd00::7 2049']],
+  ['//win/share', 'cifs', ['win 445']],
+  ['10.0.0.1@o2ib:10.0.0.2@o2ib:/fs', 'lustre', ['10.0.0.1', '10.0.0.2']],
+  ['mon1:6789,mon2:/', 'ceph', ['mon1', 'mon2']],
+  ['g1:volume', 'glusterfs', ['g1']],
+  ['/dev/disk/by-path/ip-10.9.0.1:3260-iscsi-iqn.t:/x', 'xfs', []],
+  ['tank/db', 'zfs', []],
+])('the servers of %s (%s) are %j', (source, type, servers) => {
+  expect(parseMountServers({ source, type }).map(({ host, port = '' }) => `${host} ${port}`.trim())).toEqual(servers);
+});

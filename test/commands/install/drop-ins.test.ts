@@ -1,0 +1,222 @@
+import { describe, expect, test } from 'vitest';
+import { createNodeFacts } from '../../../src/advice/checks/node-facts.ts';
+import { readInstalledStopOrder } from '../../../src/advice/file/stop-order.ts';
+import { cibPath } from '../../../src/cluster/pacemaker/cib.ts';
+import { areDropInsManaged, generateDropIns } from '../../../src/commands/install/drop-ins.ts';
+import { rejoinGuardUnit } from '../../../src/start/rejoin/crash-records.ts';
+import { generatedDropInPath } from '../../../src/system/muster-units.ts';
+import { cib, primitive } from '../../advice/support/cib.ts';
+import { fakeSystemd, type FakeUnit } from '../../advice/support/fake-systemd.ts';
+import { config, files, node } from '../../advice/support/node.ts';
+import { changeRecord, earlierStopOrder, nodeOf020, tracesOfMuster } from './support/earlier.ts';
+import { distribution, killedEverywhere, machine, unitFolder } from './support/machine.ts';
+
+const usual: FakeUnit = { after: ['basic.target'] };
+const storage = config('prerequisites: { store: { unit: store } }');
+const stopOrder = generatedDropInPath('muster-stop-order.target');
+
+/** By unit, the settings of each drop-in that needs a file, except that of the guard. */
+async function written(file: string, units: Record<string, FakeUnit> = {}): Promise<Record<string, string>> {
+  const dropIns = await generateDropIns(
+    createNodeFacts(config(file), { systemd: fakeSystemd(node(units)), files: files({}) }),
+  );
+  const filled = dropIns.filter(({ unit, lines }) => lines.length > 0 && unit !== rejoinGuardUnit);
+  return Object.fromEntries(
+    filled.map(({ unit, lines }) => [unit, lines.slice(1).join(' ').replaceAll('.service', '')]),
+  );
+}
+
+test('the usual services need no drop-in', async () => {
+  expect(await written('services: [corosync, corosync-qdevice, pacemaker, pcsd]', { 'pcsd.service': usual })).toEqual(
+    {},
+  );
+});
+
+test('the gate stands before no unit of the early boot, and before none that muster comes after', async () => {
+  const units = {
+    'multipathd.service': { before: ['local-fs.target'] },
+    'first.service': { ...usual, before: ['muster.service'] },
+    'dlm.service': usual,
+    'agent.service': usual,
+  };
+  const file = 'services: [multipathd, first, corosync, dlm, pacemaker, { unit: agent, evenIfHeld: true }]';
+  expect(await written(file, units)).toEqual({ 'muster-gate.service': 'Before=dlm' });
+});
+
+describe('later services', () => {
+  const file = 'services: [corosync, pacemaker, a, b, c]';
+  const plain = { 'a.service': usual, 'b.service': usual, 'c.service': usual };
+
+  test('stop in reverse order, and before pacemaker', async () => {
+    expect(await written(file, plain)).toEqual({
+      'muster-gate.service': 'Before=a Before=b Before=c',
+      'a.service': 'After=pacemaker',
+      'b.service': 'After=pacemaker After=a',
+      'c.service': 'After=pacemaker After=a After=b',
+    });
+  });
+
+  test('make no cycle with a unit that comes before corosync', async () => {
+    const found = await written(file, { ...plain, 'b.service': { ...usual, before: ['corosync.service'] } });
+    expect([found['a.service'], found['b.service']]).toEqual(['After=pacemaker', undefined]);
+  });
+
+  test('make no cycle together: a comes after c, and b after a', async () => {
+    expect(await written(file, { ...plain, 'c.service': { ...usual, before: ['a.service'] } })).toMatchObject({
+      'b.service': 'After=pacemaker After=a',
+      'c.service': 'After=pacemaker',
+    });
+  });
+
+  test('come after corosync on a node without pacemaker', async () => {
+    expect(await written('services: [corosync, a]', plain)).toMatchObject({ 'a.service': 'After=corosync' });
+  });
+});
+
+test.each([
+  ['fallback: start', undefined],
+  ['fallback: hold', 'always'],
+  ['rejoin: { afterUncleanShutdown: hold }', 'crash'],
+  ['rejoin: { maxUncleanBoots: 2 }', 'loop'],
+  ['fallback: hold\nrejoin: { afterUncleanShutdown: hold, maxUncleanBoots: 2 }', 'always crash loop'],
+])('the fallback learns of %j', async (file, holds) => {
+  expect((await written(file))['muster-fallback.service']).toBe(holds && `Environment="MUSTER_HOLDS=${holds}"`);
+});
+
+test('the fallback and muster-unpark.service learn that corosync is the whole cluster', async () => {
+  const alone = 'Environment=MUSTER_CLUSTER=corosync';
+  expect(await written('services: [corosync]')).toEqual({
+    'muster-fallback.service': alone,
+    'muster-unpark.service': alone,
+    'muster-catch-up.service': alone,
+  });
+});
+
+describe('a refresh', () => {
+  test.each(['afterUncleanShutdown: hold', 'maxUncleanBoots: 3', 'pause: 1min'])(
+    'makes corosync wait for the guard with %s',
+    async setting => {
+      const testNode = machine();
+      await testNode.install(config());
+      await testNode.refresh(config());
+      expect(testNode.tree.text(generatedDropInPath(rejoinGuardUnit))).toContain('Type=simple');
+      await testNode.refresh(config(`rejoin: { ${setting} }`));
+      expect(testNode.tree.text(generatedDropInPath(rejoinGuardUnit))).toBeUndefined();
+    },
+  );
+
+  test('removes the drop-in that is needed no more, and keeps the other', async () => {
+    const testNode = machine();
+    await testNode.install(config('fallback: hold\nprerequisites: { store: { unit: store } }'));
+    expect(await testNode.refresh(config('fallback: hold'))).toEqual([
+      `remove ${stopOrder}`,
+      'reload the unit files of systemd',
+    ]);
+  });
+
+  test('drops a unit that has become a resource, and reloads only after a change', async () => {
+    const testNode = machine();
+    await testNode.install(storage);
+    expect(await testNode.refresh(storage)).toEqual([]);
+    testNode.tree.put(cibPath, cib(primitive('store', 'systemd:store')));
+    expect(await testNode.refresh(storage)).toEqual([`remove ${stopOrder}`, 'reload the unit files of systemd']);
+  });
+
+  test('leaves a file of the same name that muster has not written', async () => {
+    const testNode = machine();
+    testNode.tree.put(generatedDropInPath('sshd.service'), '[Unit]\n');
+    expect(await testNode.refresh(config())).toEqual([]);
+  });
+
+  const running: FakeUnit = { activeState: 'active' };
+  test.each<[string, FakeUnit, FakeUnit, boolean]>([
+    ['pacemaker runs without it', running, {}, true],
+    ['pacemaker is down', {}, {}, false],
+    ['pacemaker is about to stop', { ...running, job: { id: 7, type: 'stop' } }, {}, false],
+    ['it is in force', running, running, false],
+    ['it is about to start', running, { job: { id: 7, type: 'start' } }, false],
+    ['its unit is masked', running, { loadState: 'masked' }, false],
+  ])('starts the stop order unit only if it is missing: %s', async (_, pacemaker, own, isStarted) => {
+    const testNode = machine({ 'pacemaker.service': pacemaker, 'muster-stop-order.service': own });
+    await testNode.refresh(storage);
+    expect(testNode.systemd.calls.includes('start muster-stop-order.service')).toBe(isStarted);
+  });
+
+  test('muster install puts the order in force under a running pacemaker', async () => {
+    const testNode = machine({ 'pacemaker.service': { ...running, unitFileState: 'enabled' } });
+    await testNode.install(storage);
+    expect(testNode.systemd.calls).toContain('start muster-stop-order.service');
+  });
+});
+
+describe('plan --fix on a node without muster install', () => {
+  test('writes the stop order and its units, once, and uninstall takes them away', async () => {
+    const testNode = machine();
+    const before = testNode.disk();
+    expect(await testNode.fix(storage)).toEqual([
+      `write ${unitFolder}/muster-stop-order.target (a unit of muster)`,
+      `write ${unitFolder}/muster-stop-order.service (a unit of muster)`,
+      'enable muster-stop-order.service',
+      `write ${stopOrder} (the stop order)`,
+      'reload the unit files of systemd',
+    ]);
+    expect(await testNode.fix(storage)).toEqual([]);
+    expect([testNode.enabledUnits(), await areDropInsManaged(testNode.tree)]).toEqual([distribution, true]);
+    await testNode.uninstall();
+    expect(testNode.disk()).toEqual(before);
+  });
+
+  test('uses the units of a package, and an upgrade does not install muster then', async () => {
+    const testNode = machine();
+    testNode.usePackage();
+    expect((await testNode.fix(storage))[0]).toBe('enable muster-stop-order.service');
+    expect([await testNode.migrate(storage), testNode.enabledUnits()]).toEqual([[], distribution]);
+  });
+
+  test('changes nothing if nothing has to stop later', async () => {
+    const testNode = machine();
+    expect([await testNode.fix(config()), testNode.changes, await areDropInsManaged(testNode.tree)]).toEqual([
+      [],
+      [],
+      false,
+    ]);
+  });
+
+  test('leaves no other drop-in that uninstall overlooks', async () => {
+    const testNode = machine();
+    await testNode.fix(config('fallback: hold'));
+    expect(tracesOfMuster(testNode)).toHaveLength(1);
+    await testNode.uninstall();
+    expect(tracesOfMuster(testNode)).toEqual([]);
+  });
+
+  test('is finished by a second run if it was killed', async () => {
+    const instants = await killedEverywhere(
+      machine,
+      testNode => testNode.fix(storage),
+      async testNode => {
+        await testNode.fix(storage);
+        expect([await readInstalledStopOrder(testNode.tree), await areDropInsManaged(testNode.tree)]).toEqual([
+          ['store.service'],
+          true,
+        ]);
+        await testNode.uninstall();
+        expect(tracesOfMuster(testNode)).toEqual([]);
+      },
+    );
+    expect(instants).toBeGreaterThan(5);
+  });
+
+  test('replaces the stop order of an earlier muster, which would go stale', async () => {
+    const earlier = nodeOf020('a package');
+    const testNode = machine();
+    testNode.tree.put(earlierStopOrder, earlier.tree.text(earlierStopOrder) ?? '');
+    const recorded = earlier.record()?.files.filter(({ path }) => path === earlierStopOrder) ?? [];
+    changeRecord(testNode, { schema: 'muster.install/1', complete: true, units: [], files: recorded });
+    expect(await testNode.fix(storage)).toContain(`remove ${earlierStopOrder}`);
+    expect(testNode.changes.indexOf(`write ${stopOrder}`)).toBeLessThan(
+      testNode.changes.indexOf(`remove ${earlierStopOrder}`),
+    );
+    expect(JSON.stringify(testNode.record())).not.toContain(earlierStopOrder);
+  });
+});

@@ -1,0 +1,82 @@
+import { describe, expect, test } from 'vitest';
+import { boot, crashed, folder, guard, hold, recordOf } from './support/crashed-node.ts';
+import { node } from './support/node.ts';
+
+describe('muster release', () => {
+  test('records the release, logs the user, and starts muster.service', async () => {
+    const testNode = crashed({ console: { environment: { SUDO_USER: 'anna' } } });
+    const text = 'anna released n1 (muster release), so it may rejoin the cluster';
+    // Anything else that it runs is not installed, and told.
+    testNode.world.host.commands.answer(['systemd-cat', '--identifier=muster', '--priority=notice', 'echo', text], {
+      exitCode: 0,
+    });
+    await testNode.run('up');
+    const { code, out, err } = await testNode.run('release');
+    expect([code, err]).toEqual([0, '']);
+    expect(out).toBe('released; muster.service is starting; see: muster status\n');
+    expect(testNode.requests().at(-1)).toBe('start muster');
+    expect(recordOf(testNode)).toMatchObject({ released: 'run-1', unclean: [] });
+  });
+
+  test('restarts a muster.service that is still active', async () => {
+    const testNode = crashed({ units: [guard, { ...boot, initially: 'active' }] });
+    expect((await testNode.run('release')).code).toBe(0);
+    expect(testNode.requests()).toEqual(['stop muster', 'start muster']);
+  });
+
+  test.each([
+    ['a node that is not held', {}, undefined, 'nothing to release, because this node is not held'],
+    ['a stack that runs', { daemons: { corosync: { initially: 'active' as const } } }, 'x', 'the cluster is running'],
+  ])('of %s says so and changes nothing', async (_, options, mark, text) => {
+    const testNode = node({ file: hold, units: [guard, boot], ...options });
+    if (mark !== undefined) testNode.stores.put(`${folder}/running`, mark);
+    const { code, out } = await testNode.run('release');
+    expect([code, testNode.requests(), recordOf(testNode)]).toEqual([0, [], null]);
+    expect(out).toContain(text);
+  });
+
+  test('as JSON', async () => {
+    const { out } = await crashed().run('release', '--once', '--format', 'json');
+    expect(JSON.parse(out)).toEqual({
+      schema: 'muster.release/1',
+      released: true,
+      detail: 'released for this start; muster.service is starting; see: muster status',
+    });
+  });
+
+  test('releases nothing if the record cannot be written', async () => {
+    const failing = crashed({
+      own: () => ({ write: () => Promise.reject(new Error('EROFS: read-only file system')) }),
+    });
+    const { code, err } = await failing.run('release');
+    expect([code, failing.requests()]).toEqual([1, []]);
+    expect(err).toContain(
+      'muster: release-unwritable: this node is still held, because /var/lib/muster/guard cannot be written: EROFS',
+    );
+  });
+
+  test('without the boot unit says how to start', async () => {
+    const testNode = crashed({ units: [guard] });
+    const { code, err } = await testNode.run('release');
+    expect([code, err]).toEqual([1, expect.stringContaining('muster install')]);
+    expect(err).toContain('start it with: muster up');
+    expect(err).toMatch(
+      /^muster: release-untold: .*\nmuster: released-not-started: released, but muster\.service was not started: /,
+    );
+    expect((await testNode.run('up')).code).toBe(0);
+  });
+
+  test.each([
+    ['needs root', { userId: 1000 }, [], 'run it as root'],
+    ['has no --user', {}, ['--user'], 'leave out --user'],
+  ])('%s', async (_, system, more, text) => {
+    const { code, err } = await crashed({ system }).run('release', ...more);
+    expect([code, err]).toEqual([2, expect.stringContaining(text)]);
+  });
+
+  test('exits with 75 at once if another run holds the lock', async () => {
+    const testNode = crashed();
+    testNode.locks.set('/run/muster/lock', '');
+    expect((await testNode.run('release')).code).toBe(75);
+  });
+});

@@ -1,0 +1,82 @@
+/** What is done by hand while the run of muster.service waits, and how that run lets the boot end. */
+import { describe, expect, test } from 'vitest';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { bootId, node, type CliNode, type NodeOptions } from '../../support/node.ts';
+
+const waits: VirtualUnit = { name: 'muster.service', type: 'oneshot', initially: 'starting', starts: [{ takes: 1e9 }] };
+
+/** A node whose boot unit has the lock until it is stopped. */
+function waiting(options: NodeOptions = {}): CliNode {
+  const isOver = () =>
+    testNode.world.systemd.requests.some(({ method, subject }) => method === 'stop' && subject === waits.name);
+  const holder = JSON.stringify({ pid: 301, verb: 'up', trigger: 'boot', since: '2025-01-01T00:00:00Z' });
+  const lock = () =>
+    Promise.resolve(
+      isOver() ? { acquired: true as const, release: () => undefined } : { acquired: false as const, holder },
+    );
+  const testNode = node({ ...options, units: [waits], system: { lock, ...options.system } });
+  return testNode;
+}
+
+const ofBootUnit = (testNode: CliNode) => testNode.requests().filter(request => request.endsWith('muster'));
+
+describe('while muster.service waits', () => {
+  test('muster up takes the lock, and restarts muster.service to wait for it', async () => {
+    const testNode = waiting();
+    const { code, err } = await testNode.run('up');
+    expect([code, ofBootUnit(testNode)]).toEqual([0, ['stop muster', 'start muster']]);
+    expect(err).toContain(
+      'boot-run-put-off: muster.service, which was waiting (process 301, started by the boot unit at 2025-01-01 00:00:00 UTC), lets this run go first',
+    );
+  });
+
+  test('muster down ends the wait for good', async () => {
+    const testNode = waiting();
+    const { code, err } = await testNode.run('down');
+    expect([code, ofBootUnit(testNode)]).toEqual([0, ['stop muster']]);
+    expect(err).toContain('boot-run-ended: muster.service has stopped waiting');
+  });
+
+  test('muster down also cancels a pending restart of muster.service', async () => {
+    const testNode = node({ units: [waits] });
+    expect([(await testNode.run('down')).code, ofBootUnit(testNode)]).toEqual([0, ['stop muster']]);
+    expect(await testNode.run('down')).toMatchObject({
+      code: 0,
+      err: expect.not.stringContaining('boot-run-ended') as string,
+    });
+  });
+
+  test('a failed manual start ends the retries of muster.service', async () => {
+    const testNode = waiting({ daemons: { pacemaker: { starts: [{ ends: { exitStatus: 100 } }] } } });
+    expect((await testNode.run('up')).code).toBe(1);
+    expect(ofBootUnit(testNode)).toEqual(['stop muster', 'start muster', 'stop muster']);
+  });
+
+  test.each(['up', 'down'])('muster %s leaves a run alone that has begun to start the cluster', async verb => {
+    const testNode = waiting({ daemons: { corosync: { initially: 'starting', starts: [{ takes: 5000 }] } } });
+    const { code, err } = await testNode.run(verb);
+    expect([code, testNode.requests()]).toEqual([75, []]);
+    expect(err).toContain('run-in-progress');
+  });
+});
+
+describe('the start job of muster.service', () => {
+  test.each([
+    ['starting', ['cancel']],
+    ['running', []],
+  ])('in a later invocation, with a systemd that is %s', async (state, comes) => {
+    const identity = () => ({ host: 'n1', bootId, trigger: 'boot', pid: 301, version: '0.1.0' }) as const;
+    const testNode = node({
+      units: [waits],
+      file: 'version: 1\ndeadline: 5s\nprerequisites: { data: { path: /srv/data } }\n',
+      system: { identity },
+    });
+    testNode.world.systemd.systemState = () => Promise.resolve(state);
+    expect((await testNode.run('up')).code).toBe(124);
+    const methods = () =>
+      testNode.world.systemd.requests.map(({ method }) => method).filter(method => method === 'cancel');
+    expect(methods()).toEqual([]);
+    await testNode.run('up');
+    expect(methods()).toEqual(comes);
+  });
+});

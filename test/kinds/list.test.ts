@@ -1,6 +1,0 @@
-import { expect, it } from 'vitest';
-import { prerequisiteKinds } from '../../src/kinds/spec.ts';
-
-it('lists each kind under its key in the file', () => {
-  expect(Object.keys(prerequisiteKinds)).toEqual(Object.values(prerequisiteKinds).map(({ key }) => key));
-});

@@ -1,7 +1,0 @@
-import { expect, test } from 'vitest';
-import { nodeSetupFindings } from '../../../src/messages/finding-topics/node-setup.ts';
-import { findMalformedEntries } from '../support/malformed-entries.ts';
-
-test('each entry has a well-formed code, cause and remedy', () => {
-  expect(findMalformedEntries(nodeSetupFindings)).toEqual([]);
-});

@@ -1,7 +1,0 @@
-import { expect, test } from 'vitest';
-import { runningClusterFindings } from '../../../src/messages/finding-topics/running-cluster.ts';
-import { findMalformedEntries } from '../support/malformed-entries.ts';
-
-test('each entry has a well-formed code, cause and remedy', () => {
-  expect(findMalformedEntries(runningClusterFindings)).toEqual([]);
-});

@@ -1,7 +1,0 @@
-import { expect, test } from 'vitest';
-import { createNotCheckedFinding } from '../../src/messages/not-checked.ts';
-
-test('suggests root only if access was denied', () => {
-  expect(createNotCheckedFinding('EACCES: /etc/corosync').remedy).toContain('as root');
-  expect(createNotCheckedFinding('no answer').remedy).not.toContain('as root');
-});

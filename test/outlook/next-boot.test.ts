@@ -1,9 +1,0 @@
-import { expect, it } from 'vitest';
-import { isNextBootAlarming, nextBootOutcomes } from '../../src/outlook/next-boot.ts';
-
-it('only a node that waits or stays down is an alarm', () => {
-  const alarms = nextBootOutcomes.filter(outcome =>
-    isNextBootAlarming({ outcome, summary: '', reasons: [], unknown: [] }),
-  );
-  expect([alarms, isNextBootAlarming(undefined)]).toEqual([['waits', 'stays-down'], false]);
-});

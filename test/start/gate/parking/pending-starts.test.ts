@@ -1,0 +1,38 @@
+import { describe, expect, test } from 'vitest';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { afterBoot, failsAtFirst, follows, lateBy } from '../support/boot.ts';
+
+test('a unit that has reached its start limit without the cluster still starts with it', async () => {
+  const unit = { ...afterBoot, ...failsAtFirst, startLimit: { burst: 1, interval: 3_600_000 } };
+  const node = await lateBy(100_000, { enabled: [unit] });
+  await node.run('up');
+  expect(node.startsOf(unit.name)).toEqual([100_300]);
+});
+
+test('a unit whose own dependency has failed during the wait starts with the cluster', async () => {
+  const mount: VirtualUnit = { name: 'srv.mount', starts: [{ takes: 20_000, ends: { exitStatus: 32 } }, {}] };
+  const node = await lateBy(60_000, { units: [mount], enabled: [{ ...follows, requires: [mount.name] }] });
+  await node.run('up');
+  expect(node.startsOf(follows.name)).toEqual([60_300]);
+});
+
+describe('a unit that has lost its job to its mount starts with the cluster', () => {
+  const name = 'srv.mount';
+  const enabled = [{ ...follows, requires: [name] }];
+
+  test('if the mount has failed while muster could not reach systemd', async () => {
+    const mount: VirtualUnit = { name, starts: [{ takes: 20_000, ends: { exitStatus: 32 } }, {}] };
+    const node = await lateBy(60_000, { units: [mount], enabled });
+    node.at(19_000, () => node.world.systemd.loseBus());
+    node.at(30_000, () => node.world.systemd.restoreBus());
+    await node.run('up');
+    expect(node.startsOf(follows.name)).toEqual([60_300]);
+  });
+
+  test('if the mount has never begun, because its disk did not come', async () => {
+    const disk: VirtualUnit = { name: 'disk.service', starts: [{ takes: 20_000, ends: { exitStatus: 1 } }, {}] };
+    const node = await lateBy(60_000, { units: [disk, { name, requires: [disk.name], after: [disk.name] }], enabled });
+    await node.run('up');
+    expect(node.startsOf(follows.name)).toEqual([60_300]);
+  });
+});

@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { lateBy } from '../gate/support/boot.ts';
+
+const file = 'version: 1\nprerequisites: { store: { unit: store, start: true }, data: { path: /srv/data } }\n';
+const shelf: VirtualUnit = { name: 'shelf.service', before: ['store.service'], starts: [{ takes: 1000 }] };
+
+test.each<Partial<VirtualUnit>>([
+  { wants: [pacemaker], requires: [shelf.name] },
+  { wants: [pacemaker, shelf.name] },
+  { requires: [pacemaker, shelf.name], before: [pacemaker] },
+])('a prerequisite with %j starts with its own dependency, and the cluster goes on waiting', async dependencies => {
+  const node = await lateBy(20_000, { file, units: [shelf, { name: 'store.service', ...dependencies }] });
+  await node.run('up');
+  expect(node.startsOf('store.service')).toEqual([1000]);
+  expect(node.startsOf(pacemaker)).toEqual([20_300]);
+});
+
+test.each<Partial<VirtualUnit>>([
+  { loadState: 'masked' },
+  { starts: [{ ends: 'assert-unmet' }] },
+  { starts: [{ takes: 1000, ends: { exitStatus: 1 } }] },
+])('it does not start without a required dependency that has %j', async fault => {
+  const store = { name: 'store.service', wants: [pacemaker], requires: [shelf.name], after: [shelf.name] };
+  const node = await lateBy(2000, { file: `${file}deadline: 10s\n`, units: [{ ...shelf, ...fault }, store] });
+  await node.run('up');
+  expect(node.startsOf(store.name)).toEqual([]);
+  expect(node.startsOf(pacemaker)).toEqual([]);
+});

@@ -1,0 +1,271 @@
+import { describe, expect, test, vi } from 'vitest';
+import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../../../src/cluster/unit-names.ts';
+import {
+  dismissedStopTimePath,
+  fallbackUnit,
+  gateUnit,
+  musterWaitingTarget,
+} from '../../../../src/system/muster-units.ts';
+import { event } from '../../support/needs.ts';
+import { schedules, type Schedule } from '../../support/schedule.ts';
+import { bringsUp, onlyPcsd } from '../../support/stories.ts';
+import type { World } from '../../support/world.ts';
+import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, withSbd } from '../support/boot.ts';
+
+/** As `pcs cluster stop` does, one after the other. */
+const stopCluster = ({ systemd }: World) => {
+  systemd.administrator.stop('pacemaker.service');
+  systemd.administrator.stop('corosync.service');
+};
+
+const target = { name: musterWaitingTarget, partOf: clusterDaemonUnits };
+/** muster.service has pulled the target in. */
+const withTarget = (all: readonly Schedule[]) =>
+  schedules(
+    all.map(schedule => ({ ...schedule, units: [{ ...target, initially: 'active' }, ...(schedule.units ?? [])] })),
+  );
+
+describe('a cluster that somebody stops while a boot waits', () => {
+  withTarget([
+    {
+      title: 'is not started in this boot',
+      trigger: 'boot',
+      needs: { a: event('met 5s') },
+      happens: { '3s': stopCluster },
+      comes: onlyPcsd('3s', 'held 3'),
+      says: /^the cluster was stopped on this node/,
+      advises: /^to start it: muster up$/,
+    },
+    {
+      title: 'is started after a try-restart, as needrestart and package scripts do it',
+      trigger: 'boot',
+      needs: { a: event('met 5s') },
+      happens: { '3s': ({ systemd }) => systemd.tryRestart('corosync.service') },
+      comes: bringsUp('5s'),
+    },
+    {
+      title: 'is not started where only pacemaker was stopped',
+      trigger: 'boot',
+      needs: { a: event('met 5s') },
+      happens: { '3s': ({ systemd }) => systemd.administrator.stop('pacemaker.service') },
+      comes: onlyPcsd('3s', 'held 3'),
+    },
+    {
+      title: 'is started where a start of somebody came to nothing',
+      trigger: 'boot',
+      needs: { a: event('met 5s') },
+      units: [{ name: 'san.service', starts: [{ takes: 100, ends: { exitStatus: 1 } }, { takes: 0 }] }],
+      daemons: { corosync: { requires: ['san.service'], after: ['san.service'] } },
+      happens: { '3s': ({ systemd }) => systemd.administrator.start('corosync.service') },
+      comes: bringsUp('5s'),
+    },
+    {
+      title: 'is started where a start of somebody failed at once',
+      trigger: 'boot',
+      needs: { a: event('met 5s') },
+      daemons: { corosync: { starts: [{ takes: 0, ends: { exitStatus: 8 } }, { takes: 300 }] } },
+      happens: { '3s': ({ systemd }) => systemd.administrator.start('corosync.service') },
+      comes: bringsUp('5s'),
+    },
+    {
+      title: 'is not started where corosync has failed before, either',
+      trigger: 'boot',
+      needs: { a: event('met 5s') },
+      daemons: { corosync: { starts: [{ takes: 100, ends: { exitStatus: 8 } }] } },
+      happens: { '2s': ({ systemd }) => systemd.administrator.start('corosync.service'), '3s': stopCluster },
+      comes: onlyPcsd('3s', 'held 3'),
+    },
+    {
+      title: 'is started by hand all the same',
+      needs: { a: event('met 5s') },
+      happens: { '3s': stopCluster },
+      comes: bringsUp('5s'),
+    },
+  ]);
+
+  schedules([
+    {
+      title: 'is not started either if an earlier run by hand has stopped corosync, and the target with it',
+      trigger: 'boot',
+      needs: { a: event('met 5s') },
+      units: [target],
+      happens: { '3s': stopCluster },
+      comes: [`0s start ${musterWaitingTarget}`, ...onlyPcsd('3s', 'held 3')],
+    },
+  ]);
+});
+
+describe('a cluster that somebody has stopped while no run listened', () => {
+  const start = (unit: string) => (world: World) => world.systemd.administrator.start(unit);
+  /** One step a second, and muster begins at 4 s. */
+  const after =
+    (...steps: readonly ((world: World) => unknown)[]) =>
+    async (world: World): Promise<void> => {
+      for (const second of [0, 1, 2, 3]) {
+        await world.host.clock.sleep(1000, new AbortController().signal);
+        steps[second]?.(world);
+      }
+    };
+  const boot = {
+    trigger: 'boot',
+    units: [{ name: fallbackUnit, wants: [musterWaitingTarget] }],
+    needs: { a: event('met 0s') },
+  } as const;
+  const stays = onlyPcsd('4s', 'held 3');
+  const watch = start(fallbackUnit);
+  const nextAttempt = start(musterWaitingTarget);
+
+  withTarget([
+    { ...boot, title: 'is not started by the first invocation', earlier: after(watch, stopCluster), comes: stays },
+    {
+      ...boot,
+      title: 'is not started by the next invocation',
+      attempt: 2,
+      earlier: after(watch, stopCluster, nextAttempt),
+      comes: stays,
+    },
+    {
+      ...boot,
+      title: 'is started if an earlier run has stopped it',
+      attempt: 2,
+      lastOwnStop: '2500ms',
+      earlier: after(watch, stopCluster, nextAttempt),
+      comes: bringsUp('4s'),
+    },
+    {
+      ...boot,
+      title: 'is started after `systemctl restart muster`',
+      earlier: after(watch, stopCluster, nextAttempt),
+      comes: bringsUp('4s'),
+    },
+    {
+      ...boot,
+      title: 'is started if somebody has started muster since, which then counts its invocations on',
+      attempt: 2,
+      earlier: after(stopCluster, watch, nextAttempt),
+      comes: bringsUp('4s'),
+    },
+  ]);
+});
+
+describe.each([
+  { phase: 'the boot waits', time: 10_000 },
+  { phase: 'the jobs are parked', time: 100_000 },
+])('when $phase', ({ time }) => {
+  test.each([corosync, pacemaker])('a stop of %s holds the node, and multi-user.target is reached', async unit => {
+    const node = await lateBy(200_000, withSbd);
+    node.systemctl(time, 'stop', unit);
+    expect((await node.run('up')).code).toBe(3);
+    expect(startsOfAll(node, [corosync, multiUser])).toEqual([[], [Math.min(time, 90_000)]]);
+  });
+
+  test('a stop of a daemon that this node does not use is no stop request, but the next stop is', async () => {
+    const node = await lateBy(200_000, { units: [{ name: pacemakerRemote }] });
+    node.systemctl(time, 'stop', pacemakerRemote);
+    node.systemctl(time + 5000, 'stop', pacemakerRemote, pacemaker);
+    expect([(await node.run('up')).code, node.world.host.clock.now()]).toEqual([3, time + 5200]);
+  });
+
+  test.each([
+    { by: "pacemaker's package", status: 'reinstreq half-installed', units: [pacemaker], code: 0 },
+    { by: 'its unpacked package', status: 'ok unpacked', units: [pacemaker], code: 0 },
+    { by: 'a person', status: 'ok installed', units: [pacemaker], code: 3 },
+    { by: 'pcs during an upgrade', status: 'ok unpacked', units: [pacemaker, corosync], code: 3 },
+  ])('a stop by $by ends the run with $code', async ({ status, units, code }) => {
+    const node = await lateBy(200_000);
+    node.world.host.commands.answer(['dpkg-query', '--status', 'pacemaker'], { stdout: `Status: install ${status}\n` });
+    node.systemctl(time, 'stop', ...units);
+    expect((await node.run('up')).code).toBe(code);
+  });
+
+  test('a start right after a stop wins, and brings back the unit that has lost its job', async () => {
+    const node = await lateBy(200_000, { enabled: [needs] });
+    node.world.systemd.delaySignals(5);
+    node.systemctl(time + 100, 'stop', pacemaker);
+    node.systemctl(time + 101, 'start', pacemaker);
+    expect((await node.run('up')).code).toBe(0);
+    expect(
+      startsOfAll(node, [pacemaker, needs.name])
+        .flat()
+        .filter(at => at < time + 1000),
+    ).toHaveLength(2);
+  });
+});
+
+test('a later stop counts even if the fallback was killed while it parked', async () => {
+  const node = await lateBy(200_000);
+  node.stores.put(dismissedStopTimePath, 'Infinity\n');
+  node.systemctl(100_000, 'stop', corosync);
+  expect((await node.run('up')).code).toBe(3);
+});
+
+test('the stops with which the fallback parks the jobs are no stop request', async () => {
+  const node = await lateBy(60_000);
+  node.at(9999, () => node.stores.put(dismissedStopTimePath, 'Infinity\n'));
+  node.systemctl(10_000, 'stop', corosync);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [60_300]]);
+});
+
+test.each(['corosync', 'pacemaker'])(
+  'a stop in the pause before another attempt of %s holds the node',
+  async daemon => {
+    const node = await lateBy(5000, { daemons: { [daemon]: failsAtFirst } });
+    node.systemctl(5900, 'stop', pacemaker);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  },
+);
+
+test('a stop holds the node if it comes after the prerequisites, while muster still parks', async () => {
+  const node = await lateBy(90_500);
+  const { systemd, host } = node.world;
+  const stopAlone = systemd.stopAlone.bind(systemd);
+  vi.spyOn(systemd, 'stopAlone').mockImplementationOnce(async unit => {
+    await host.clock.sleep(5000, new AbortController().signal);
+    return stopAlone(unit);
+  });
+  node.systemctl(93_000, 'stop', corosync);
+  const { code, err } = await node.run('up');
+  expect([code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  expect(err).toContain('all prerequisites met');
+});
+
+test('a stop of pacemaker while corosync starts holds the node', async () => {
+  const node = await lateBy(5000);
+  node.systemctl(5100, 'stop', pacemaker);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+});
+
+test.each([
+  { what: 'still runs', type: 'simple', code: 3 },
+  { what: 'has ended', type: 'oneshot', code: 0 },
+] as const)('a conflicting unit that was started on a parked node and $what gives $code', async ({ type, code }) => {
+  const node = await lateBy(200_000, { units: [{ name: 'maintenance.service', type, conflicts: [pacemaker] }] });
+  node.systemctl(100_000, 'start', 'maintenance.service');
+  expect((await node.run('up')).code).toBe(code);
+});
+
+test.each([
+  { command: 'systemctl start muster', trigger: 'boot', pulledIn: [fallbackUnit] },
+  { command: 'muster up', trigger: 'manual', pulledIn: [] },
+] as const)('a later `$command` overrules a conflicting unit', async ({ trigger, pulledIn }) => {
+  const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
+  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  node.systemctl(100_000, 'start', rival.name);
+  expect((await node.run('up')).code).toBe(3);
+  node.systemctl(210_000, 'start', ...pulledIn);
+  await node.pass(20_000);
+  node.trigger = trigger;
+  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
+});
+
+test.each([
+  { when: 'while corosync starts', stopAt: 2100, code: 3, starts: 0 },
+  { when: 'before somebody starts corosync', stopAt: 500, code: 0, starts: 1 },
+])('a stop of the queued pacemaker $when gives $code if muster runs only later', async ({ stopAt, code, starts }) => {
+  const node = await lateBy(0);
+  node.systemctl(stopAt, 'stop', pacemaker);
+  node.systemctl(2000, 'stop', gateUnit);
+  await node.pass(3000);
+  expect((await node.run('up')).code).toBe(code);
+  expect(node.startsOf(pacemaker)).toHaveLength(starts);
+});

@@ -1,0 +1,46 @@
+import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { lateBy, needs, startsOfAll, waitsForData } from '../support/boot.ts';
+
+describe('a unit that pacemaker requires', () => {
+  const store = { name: 'store.service', type: 'simple' } as const;
+  const options = { enabled: [store, needs], daemons: { pacemaker: { requires: [corosync, store.name] } } };
+
+  test('can be stopped for a repair, and the next invocation takes that for no stop request either', async () => {
+    const node = await lateBy(60_000, { ...options, file: waitsForData('deadline: 30s\n') });
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(15_000, 'start', store.name);
+    expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
+    expect(startsOfAll(node, [pacemaker, needs.name])).toEqual([[60_300], [60_300]]);
+  });
+
+  test.each(['bindsTo', 'requisite', 'partOf'])('can be stopped for a repair if the dependency is %s', async key => {
+    const daemons = { pacemaker: { [key]: [store.name] } };
+    const node = await lateBy(60_000, { units: [{ ...store, initially: 'active' }], daemons });
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(15_000, 'start', store.name);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [60_300]]);
+  });
+
+  test('can be stopped for a repair before muster has begun', async () => {
+    const node = await lateBy(60_000, options);
+    node.systemctl(1000, 'stop', store.name);
+    await node.pass(2000);
+    expect((await node.run('up')).code).toBe(0);
+  });
+
+  test('does not hide a stop of the cluster in the same command', async () => {
+    const node = await lateBy(60_000, options);
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(10_005, 'stop', pacemaker);
+    expect((await node.run('up')).code).toBe(3);
+  });
+
+  test('does not hide a stop of the cluster by starting just before it', async () => {
+    const node = await lateBy(60_000, options);
+    node.at(5000, () => node.world.systemd.vanish(store.name));
+    node.systemctl(10_000, 'start', store.name);
+    node.systemctl(10_100, 'stop', pacemaker);
+    expect((await node.run('up')).code).toBe(3);
+  });
+});

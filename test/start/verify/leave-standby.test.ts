@@ -1,0 +1,73 @@
+import { describe, expect, test } from 'vitest';
+import { onlyCrmsh } from '../../support/only-crmsh.ts';
+import { allUp, playWithAttributes, type Answer } from '../support/node-attributes.ts';
+import type { Schedule } from '../support/schedule.ts';
+
+const standby = { stack: { standby: 'leave' }, cluster: { standby: true } } as const;
+
+describe('standby: leave', () => {
+  const leaving: Answer = (argv, world) => {
+    if (argv.includes('reboot')) world.cluster.standby = false;
+    return {};
+  };
+
+  test('a stack that this run started is taken out of standby, both lifetimes, once it is ready', async () => {
+    const { written, codes, state } = await playWithAttributes({ ...standby, publish: false }, leaving);
+    expect(written.map(line => line.replace(/^\d+ /, ''))).toEqual([
+      'n1 --name standby --lifetime forever --delete',
+      'n1 --name standby --lifetime reboot --delete',
+    ]);
+    expect(codes).toEqual(['standby-left']);
+    expect(state.cluster?.standby).toBe(false);
+  });
+
+  test('the finding names the command of crmsh where pcs is not installed', async () => {
+    const happens: Schedule['happens'] = { '0s': ({ host }) => onlyCrmsh(host.files) };
+    const { state } = await playWithAttributes({ ...standby, publish: false, happens }, leaving);
+    expect(state.findings[0]?.remedy).toMatch(/after the start: crm node standby n1$/);
+  });
+
+  test.each<[string, Partial<Schedule>]>([
+    ['that was found running', { daemons: allUp }],
+    ['that is not in standby', { cluster: { standby: false } }],
+    ['whose file says keep', { stack: { standby: 'keep' } }],
+    ['that did not become ready', { cluster: { standby: true, joins: Infinity } }],
+    ['in a dry run', { dryRun: true }],
+  ])('a stack %s is left as it is', async (_, schedule) => {
+    const { written, codes } = await playWithAttributes({ ...standby, publish: false, ...schedule }, leaving);
+    expect([written, codes]).toEqual([[], []]);
+  });
+
+  test.each<[string, Answer, RegExp]>([
+    [
+      'crm_attribute fails',
+      () => ({ exitCode: 1, stderr: 'Permission denied\n' }),
+      /crm_attribute: Permission denied$/,
+    ],
+    ['it does not help', () => ({}), /crm_mon still shows it there/],
+    ['it hangs', () => 'hangs', /no answer within 10s/],
+    ['it is not installed', () => ({ exitCode: undefined, spawnError: 'ENOENT' }), /crm_attribute: ENOENT$/],
+    ['it says nothing', () => ({ exitCode: 105 }), /crm_attribute: exit status 105$/],
+    [
+      'pacemaker answers no more',
+      (_, world) => {
+        world.cluster.hangs = true;
+        return {};
+      },
+      /crm_mon did not answer within 10s/,
+    ],
+  ])('%s: a finding, and the run ends ready', async (_, answer, says) => {
+    const { result, state, codes } = await playWithAttributes({ ...standby, publish: false }, answer);
+    expect([result.outcome, codes]).toEqual(['ready', ['standby-kept']]);
+    expect(state.findings[0]?.message).toMatch(says);
+  });
+
+  test('pacemaker stops answering as soon as it is ready: a finding, and the run ends ready', async () => {
+    const onEvent: Schedule['onEvent'] = (told, world) => {
+      if (told.type === 'service-ready' && told.unit === 'pacemaker.service') world.cluster.hangs = true;
+    };
+    const { result, state, codes } = await playWithAttributes({ ...standby, publish: false, onEvent });
+    expect([result.outcome, codes]).toEqual(['ready', ['standby-kept']]);
+    expect(state.findings[0]?.message).toMatch(/: crm_mon did not answer within 10s/);
+  });
+});

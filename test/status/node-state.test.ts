@@ -1,6 +1,0 @@
-import { expect, test } from 'vitest';
-import { formatNodeState } from '../../src/status/node-state.ts';
-
-test('writes a state in capitals, with a space for each hyphen', () => {
-  expect(formatNodeState('ended-without-a-report')).toBe('ENDED WITHOUT A REPORT');
-});

@@ -1,0 +1,51 @@
+import type * as Fs from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+let mountTable = '';
+vi.doMock('node:fs', async original => {
+  const fs = await original<typeof Fs>();
+  const readFileSync = (path: string, encoding: BufferEncoding): string =>
+    path === '/proc/self/mountinfo' ? mountTable : fs.readFileSync(path, encoding);
+  return { ...fs, readFileSync };
+});
+
+// Test files share their modules, so this one loads its own and discards them afterwards.
+vi.resetModules();
+const { hostFiles } = await import('../../../../src/system/host/files/files.ts');
+const { clearMountCache } = await import('../../../../src/system/host/files/mounts.ts');
+const { createPathWatcher } = await import('../../../../src/system/host/files/watchers.ts');
+afterAll(() => {
+  vi.doUnmock('node:fs');
+  vi.resetModules();
+});
+
+function pretendMount(path: string, type: string): void {
+  mountTable = `2 1 0:2 / ${path} rw - ${type} source rw\n`;
+  clearMountCache();
+}
+
+test.each(['xfs', 'nfs4'])('on %s, muster finds every path that the kernel finds', async type => {
+  const folder = temporaryFolder();
+  pretendMount(folder, type);
+  mkdirSync(`${folder}/releases/1`, { recursive: true });
+  writeFileSync(`${folder}/releases/ready`, '');
+  symlinkSync('releases/1', `${folder}/current`);
+  symlinkSync('current/../ready', `${folder}/upwards`);
+  const latin1Name = Buffer.from(`${folder}/größe`, 'latin1');
+  writeFileSync(latin1Name, '');
+  symlinkSync(latin1Name, `${folder}/latin1`);
+
+  const types = ['upwards', 'latin1', 'missing/file'].map(name => hostFiles.type(`${folder}/${name}`));
+  expect(await Promise.all(types)).toEqual(['file', 'file', undefined]);
+});
+
+test('a path on an NFS root is polled', async () => {
+  pretendMount('/', 'nfs4');
+  const watching = new AbortController();
+  onTestFinished(() => watching.abort());
+  const changed = vi.fn();
+  createPathWatcher({ listen: () => undefined }, 1)(`${temporaryFolder()}/ready`, changed, watching.signal);
+  await expect.poll(() => changed.mock.calls.length, { timeout: 20_000 }).toBeGreaterThan(2);
+});

@@ -1,0 +1,118 @@
+/** Jobs that wait behind a start that never ends, and the requests that take them off the queue and bring them back. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { jobOf, watch } from '../support/steps.ts';
+import type { World } from '../support/world.ts';
+
+const [gate, daemon, app] = ['gate.service', 'daemon.service', 'app.service'];
+const shut: VirtualUnit = { name: gate, type: 'oneshot', starts: [{ ends: 'never' }] };
+const behind: VirtualUnit = { name: daemon, type: 'simple', after: [gate] };
+const onTop: VirtualUnit = { name: app, type: 'simple', requires: [daemon], after: [daemon] };
+const part: VirtualUnit = { name: 'part.target', partOf: [daemon] };
+
+export function describeGate(open: () => Promise<World>): void {
+  describe('jobs behind a gate', () => {
+    let world: World;
+    beforeEach(async () => {
+      world = await open();
+    });
+    afterEach(() => world.close());
+
+    async function load(...changed: VirtualUnit[]): Promise<void> {
+      await world.write(shut, behind, onTop, part, ...changed);
+      await world.daemonReload();
+    }
+    async function stateOf(unit: string): Promise<string> {
+      const [state] = await world.wait(world.systemd.list([unit]));
+      return [state?.activeState, state?.job?.type].filter(word => word !== undefined).join(' ');
+    }
+    async function until(unit: string, activeState: string): Promise<void> {
+      const told = watch(world, unit);
+      await told.until(state => state.activeState === activeState && state.job === undefined);
+      told.stop();
+    }
+
+    it('lists the jobs that wait for a job itself, and none once it is gone', async () => {
+      await load();
+      const first = await jobOf(world, gate);
+      const last = await jobOf(world, app);
+      const middle = await world.wait(world.systemd.follow(daemon));
+      const after = (id: number) => world.wait(world.systemd.jobsAfter(id));
+      expect(await after(first.id)).toEqual([{ id: middle.id, unit: daemon, type: 'start' }]);
+      expect(await after(middle.id)).toEqual([{ id: last.id, unit: app, type: 'start' }]);
+      expect(await after(last.id)).toEqual([]);
+      await world.wait(world.systemd.cancel(middle.id));
+      expect(await after(middle.id)).toEqual([]);
+    });
+
+    it('lets them run when the gate is stopped alone', async () => {
+      await load();
+      await jobOf(world, gate);
+      const job = await jobOf(world, app);
+      expect(await world.wait(world.systemd.stopAlone(gate))).toBeUndefined();
+      expect((await world.wait(job.ended)).result).toBe('done');
+    });
+
+    it('takes one job by a stop alone, which fails no job that requires it and stops no part of it', async () => {
+      await load({ ...onTop, after: [gate, daemon] });
+      await world.wait((await jobOf(world, part.name)).ended);
+      await jobOf(world, gate);
+      await jobOf(world, app);
+      const job = await world.wait(world.systemd.follow(daemon));
+      expect(await world.wait(world.systemd.stopAlone(daemon))).toBeUndefined();
+      expect((await world.wait(job.ended)).result).toBe('canceled');
+      await until(daemon, 'inactive');
+      expect([await stateOf(app), await stateOf(part.name)]).toEqual(['inactive start', 'active']);
+    });
+
+    it('leaves the job of a unit that refuses a stop by hand', async () => {
+      await load({ ...behind, refuseManualStop: true });
+      await jobOf(world, gate);
+      await jobOf(world, daemon);
+      expect(await world.wait(world.systemd.stopAlone(daemon))).toMatchObject({ error: 'OnlyByDependency' });
+      expect(await stateOf(daemon)).toBe('inactive start');
+    });
+
+    it('starts a unit alone in its order, without what it wants', async () => {
+      await load({ name: app, type: 'simple', wants: [daemon], after: [gate] });
+      await jobOf(world, gate);
+      expect(await world.wait(world.systemd.startAlone(app))).toBeUndefined();
+      expect([await stateOf(app), await stateOf(daemon)]).toEqual(['inactive start', 'inactive']);
+      await world.wait(world.systemd.stopAlone(gate));
+      await until(app, 'active');
+      expect(await stateOf(daemon)).toBe('inactive');
+    });
+
+    it('lets one job pass the shut gate by a start at once', async () => {
+      await load();
+      await jobOf(world, gate);
+      const job = await jobOf(world, daemon);
+      expect(await world.wait(world.systemd.startAtOnce(daemon))).toBeUndefined();
+      expect([(await world.wait(job.ended)).result, await stateOf(gate)]).toEqual(['done', 'activating start']);
+    });
+
+    it('pulls nothing in at a start at once', async () => {
+      await load();
+      await world.wait(world.systemd.startAtOnce(app));
+      await until(app, 'active');
+      expect(await stateOf(daemon)).toBe('inactive');
+    });
+
+    it.each<[string, Partial<VirtualUnit>]>([
+      ['UnitMasked', { loadState: 'masked' }],
+      ['OnlyByDependency', { refuseManualStart: true }],
+    ])('refuses a start alone with %s', async (error, file) => {
+      await load({ ...onTop, ...file });
+      expect(await world.wait(world.systemd.startAlone(app))).toMatchObject({ error });
+    });
+
+    it('stops a part of a unit that is down at a stop, and not at a try-restart', async () => {
+      await load();
+      await world.wait((await jobOf(world, part.name)).ended);
+      await world.administratorTriesRestart(daemon);
+      expect([await stateOf(part.name), await stateOf(daemon)]).toEqual(['active', 'inactive']);
+      await world.administratorStops(daemon);
+      await until(part.name, 'inactive');
+    });
+  });
+}

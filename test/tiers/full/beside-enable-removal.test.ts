@@ -1,4 +1,0 @@
-import { compareBesideEnable } from '../lab/support/beside-enable/compare.ts';
-import { removalLives } from '../lab/support/beside-enable/removal-events.ts';
-
-compareBesideEnable(removalLives);

@@ -1,0 +1,5 @@
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { passedOnStopLives } from '../../lab/support/beside-enable/events/passed-on-stop.ts';
+import { waitingUnitLives } from '../../lab/support/beside-enable/events/waiting-unit.ts';
+
+compareBesideEnable([...waitingUnitLives, ...passedOnStopLives]);

@@ -1,4 +1,0 @@
-import { dpkg } from '../lab/support/package-manager.ts';
-import { testPackageLifecycle } from '../lab/support/package-story.ts';
-
-testPackageLifecycle('bullseye', dpkg);

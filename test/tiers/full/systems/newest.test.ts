@@ -1,0 +1,7 @@
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { listMainEvents } from '../../lab/support/beside-enable/events/family.ts';
+import { newest } from '../../lab/support/families.ts';
+import { testNodeLifecycle } from '../support/life-of-a-node.ts';
+
+testNodeLifecycle(newest);
+compareBesideEnable([listMainEvents(newest)]);

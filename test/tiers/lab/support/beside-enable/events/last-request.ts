@@ -1,0 +1,73 @@
+/** The last instruction of an administrator wins, also if its unit has not started yet. */
+import { expect } from 'vitest';
+import { knownCib } from '../../../../../harnesses/lab/cluster-files.ts';
+import { placeCib } from '../../../../../harnesses/lab/lab.ts';
+import { phases, type Phase } from '../../boot-phases.ts';
+import { cluster, readReport } from '../../site.ts';
+import { neverStarts, startInOrder, startsOnce } from '../checks.ts';
+import { boot, sanReturns, waitFor, withMuster, type Check, type Life } from '../life.ts';
+import { onlyPacemakerStops } from '../node-state.ts';
+import { bootInto, configFor } from '../phase-steps.ts';
+import { oneshot, unitFiles, usesClusterAfter } from '../unit-texts.ts';
+
+const app = usesClusterAfter('pacemaker.service');
+const endsHeld: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'held' });
+
+function instructionsIn(phase: Phase): Life {
+  return {
+    title: `instructions ${phase.when}`,
+    lab: { daemons: 'dummy' },
+    config: configFor(phase),
+    units: [...cluster, 'app.service'],
+    site: { 'retired.service': app },
+    files: unitFiles({ 'app.service': app, 'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }) }),
+    events: [
+      {
+        title: 'systemctl disable --now of a unit, and then the SAN',
+        steps: [...bootInto(phase), 'systemctl disable --now retired', sanReturns],
+        wanted: 'up',
+        checks: [neverStarts('retired.service'), startInOrder('pacemaker', 'app')],
+      },
+      {
+        title: 'systemctl stop pacemaker, and then the SAN',
+        steps: [...bootInto(phase), 'systemctl stop pacemaker', sanReturns],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), endsHeld],
+      },
+      {
+        title: 'a start of a unit that conflicts with pacemaker, and then the SAN',
+        steps: [...bootInto(phase), 'systemctl start maintenance', sanReturns],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
+      },
+    ],
+  };
+}
+
+export const instructionLives: readonly Life[] = [
+  ...phases.map(instructionsIn),
+  {
+    title: 'a first node that is not online yet',
+    lab: { daemons: 'dummy-pcsd' },
+    config: 'version: 1\n',
+    events: [
+      {
+        title: 'systemctl stop pacemaker leaves corosync running',
+        steps: [
+          // With this CIB, pacemaker looks for a DC for 20 s.
+          node => placeCib(node, knownCib(1)),
+          boot,
+          waitFor('pacemaker.service'),
+          // A pacemaker that has only just started does not stop.
+          'until crmadmin --status n1 --timeout 2000 2>&1 | grep S_PENDING; do sleep 0.5; done',
+          withMuster(async node =>
+            expect(await node.unit('muster.service')).toMatchObject({ activeState: 'activating' }),
+          ),
+          'systemctl stop pacemaker',
+        ],
+        ...onlyPacemakerStops,
+        checks: [startInOrder('corosync'), startsOnce('corosync.service'), startsOnce('pacemaker.service'), endsHeld],
+      },
+    ],
+  },
+];
