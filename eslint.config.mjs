@@ -4,6 +4,11 @@ import { quotedInCommands } from './scripts/lint/quoted-in-commands.mjs';
 
 const portsOnly = 'Only system/, run-process.ts and rehearse/virtual/ touch the real world: take it from the ports.';
 const discardsErrors = 'This would hide a bug. Rethrow what you do not expect, or pass it to logError.';
+const variableNamedOne = {
+  selector:
+    'Identifier[name="one"]:matches(.id, .param, .params, ArrayPattern > *, RestElement > *, AssignmentPattern > .left, ObjectPattern > * > .value)',
+  message: 'Name this for what it holds, such as `unit` or `host`.',
+};
 
 export default tseslint.config(
   { ignores: ['dist', 'coverage', 'node_modules'] },
@@ -62,6 +67,8 @@ export default tseslint.config(
     },
   },
   { files: ['src/**/*.ts', 'test/**/*.ts'], rules: { 'no-nested-ternary': 'error' } },
+  // A variable is named for what it holds. The tests of the released interface stay as they were written.
+  { ignores: ['test/interface/**'], rules: { 'no-restricted-syntax': ['error', variableNamedOne] } },
   // A switch counts as one path. A flat table may switch the rule off, and then says why.
   { files: ['src/**/*.ts'], rules: { complexity: ['error', { max: 15, variant: 'modified' }] } },
   {
@@ -74,6 +81,7 @@ export default tseslint.config(
     rules: {
       'no-restricted-syntax': [
         'error',
+        variableNamedOne,
         ...[
           'CatchClause[param=null]',
           'CallExpression[callee.property.name="catch"] > :function[params.length=0]',

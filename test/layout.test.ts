@@ -1,0 +1,33 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import ts from 'typescript';
+import { expect, test } from 'vitest';
+
+const root = join(import.meta.dirname, '..');
+
+/** The tests of a file are in one file or in one folder of its name. */
+function hasMirroredTest(source: string): boolean {
+  const stem = source.replace(/\.ts$/, '');
+  const mirror = stem.replace(/^src/, 'test');
+  if (existsSync(join(root, `${mirror}.test.ts`))) return true;
+  const mirrorsSourceFolder = existsSync(join(root, stem));
+  return !mirrorsSourceFolder && globSync(`${mirror}/*.test.ts`, { cwd: root }).length > 0;
+}
+
+function hasRuntimeCode(source: string): boolean {
+  const { statements } = ts.createSourceFile(source, readFileSync(join(root, source), 'utf8'), ts.ScriptTarget.Latest);
+  return !statements.every(
+    statement =>
+      ts.isImportDeclaration(statement) ||
+      ts.isExportDeclaration(statement) ||
+      ts.isInterfaceDeclaration(statement) ||
+      ts.isTypeAliasDeclaration(statement),
+  );
+}
+
+test('each source file with runtime code has a test at its mirrored path', () => {
+  const sources = globSync('src/**/*.ts', { cwd: root });
+
+  expect(sources).not.toEqual([]);
+  expect(sources.filter(source => !hasMirroredTest(source) && hasRuntimeCode(source))).toEqual([]);
+});
