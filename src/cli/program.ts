@@ -89,12 +89,7 @@ async function runVerb(
   };
   const context = overrideConsole(processContext, { err });
 
-  // `help chek` becomes `chek`, so that muster suggests `check`. commander would only show the general help.
-  const [first, topic = '-'] = argv;
-  const isHelpForUnknownVerb =
-    first === 'help' && !topic.startsWith('-') && !verbDefinitions.some(({ name }) => name === topic);
-  const words = isHelpForUnknownVerb ? argv.slice(1) : argv;
-
+  const words = dropHelpBeforeUnknownVerb(argv);
   let exitCode = 0;
   const program = createCommanderProgram(context, version, code => (exitCode = code), words);
   try {
@@ -112,6 +107,13 @@ async function runVerb(
   const quiet = program.commands.some(verb => verb.opts<CommonCliOptions>().quiet);
   if (!quiet && console.errIsTerminal && codes.size > 0) console.err(`more: muster explain ${shellLine([...codes])}\n`);
   return exitCode;
+}
+
+/** `help chek` becomes `chek`, so that muster suggests `check`. commander would only show the general help. */
+function dropHelpBeforeUnknownVerb(argv: readonly string[]): readonly string[] {
+  const [first, topic = '-'] = argv;
+  if (first !== 'help' || topic.startsWith('-')) return argv;
+  return verbDefinitions.some(({ name }) => name === topic) ? argv : argv.slice(1);
 }
 
 /**

@@ -26,7 +26,8 @@ export interface NextBootInputs extends Pick<PrerequisiteForecastContext, 'ports
   readonly lastBootRun: () => Promise<Report | undefined>;
 }
 
-export interface NextBootContext extends NodeFacts, Omit<PrerequisiteForecastContext, 'unit' | 'once'>, NextBootInputs {
+export interface NextBootContext
+  extends NodeFacts, Omit<PrerequisiteForecastContext, 'unit' | 'cached'>, NextBootInputs {
   /** The service with whose start the cluster is up. */
   readonly lastDaemon: string;
   /** The time limit of one check. */

@@ -6,7 +6,7 @@ import { createGenericHint, hintForMisplacedKey, hintForUnsupportedKind } from '
 import { guessIntendedKey } from '../errors/key-synonyms.ts';
 import { describeYamlType, followYamlPath, getSpanToUnderline } from '../yaml/parse-yaml.ts';
 import type { YamlEntry, YamlMapNode } from '../yaml/parse-yaml.ts';
-import { SourceWithDiagnostics, type SourceSpan } from '../yaml/source-text.ts';
+import type { SourceWithDiagnostics, SourceSpan } from '../yaml/source-text.ts';
 import { listSchemaKeys } from './inspect-schema.ts';
 import type { KindParsingRules, PrerequisiteKindTable } from './kind-table.ts';
 import { reservedFieldNames } from './shorthands.ts';
