@@ -1,6 +1,6 @@
 /**
- * Set-up of the unit tier: time there is virtual, so a real timer is a mistake. Tests of system/host, the adapter to the real
- * world, are the exception.
+ * Set-up of the unit tier: time there is virtual, so a real timer is a mistake. Tests of the adapters to the real
+ * world are the exception.
  */
 import { expect } from 'vitest';
 
@@ -9,7 +9,7 @@ const names = ['setTimeout', 'setInterval'] as const;
 const saved = Symbol.for('muster: real timers');
 const shared: typeof globalThis & { [saved]?: Record<string, unknown> } = globalThis;
 const real = (shared[saved] ??= Object.fromEntries(names.map(name => [name, globalThis[name]])));
-const mayWait = /\/test\/system\/host\//.test(expect.getState().testPath ?? '');
+const mayWait = /\/test\/system\/(host|systemd\/dbus)\//.test(expect.getState().testPath ?? '');
 
 for (const name of names) {
   Object.defineProperty(globalThis, name, {
