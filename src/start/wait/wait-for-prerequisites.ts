@@ -1,9 +1,8 @@
 /** The first step of a run: waits until the cluster may start. */
-import { corosync } from '../../cluster/unit-names.ts';
+import { pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import { timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
-import { musterWaitingTarget } from '../../system/muster-units.ts';
 import { SystemdError } from '../../system/systemd/systemd.ts';
 import { emitWarning, getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
 import { warnIfMetRightAfterParking } from '../gate/delayed-unit-findings.ts';
@@ -30,7 +29,7 @@ export async function waitForPrerequisites(
   const stack = getClusterStackState(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void diagnostics.checkSetUp();
-  if (stack === 'corosync-alone' && (await wasStoppedAfterCorosyncBegan(context))) {
+  if (stack === 'corosync-alone' && isBootRun(context) && (await canRecogniseStopOfPacemaker(context))) {
     // Somebody may have stopped pacemaker while muster.service restarted.
     await untilAborted(stopRequests.startWatching(), stop.signal);
     if (stopRequests.hold) return { is: 'ended', ending: stopRequests.hold };
@@ -62,12 +61,15 @@ async function confirmStart(context: RunContext, waiter: PrerequisiteWaiter): Pr
   return hold ? { is: 'ended', ending: hold } : { is: 'met' };
 }
 
-/** muster-waiting.target also shows the stop of a pacemaker that was only queued. A start overrules an earlier stop. */
-async function wasStoppedAfterCorosyncBegan(context: RunContext): Promise<boolean> {
-  const { ports, progress, stop } = context;
-  if (!isBootRun(context)) return false;
-  const target = await untilAborted(ports.systemd.unit(musterWaitingTarget), stop.signal);
-  return target.activeExitAt > (progress.unitFacts.get(corosync)?.inactiveExitAt ?? Infinity);
+/**
+ * muster-waiting.target also ends at a stop of an unused pacemaker_remote. In that doubt muster starts pacemaker, because
+ * the peers may fence a corosync that stays alone.
+ */
+async function canRecogniseStopOfPacemaker({ ports, progress, stop, lastOwnStop = 0 }: RunContext): Promise<boolean> {
+  const endedAt = progress.unitFacts.get(pacemaker)?.activeExitAt ?? 0;
+  if (endedAt > lastOwnStop) return true;
+  const [remote] = await untilAborted(ports.systemd.list([pacemakerRemote]), stop.signal);
+  return remote?.loadState === 'not-found';
 }
 
 /**

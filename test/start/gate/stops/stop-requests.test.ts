@@ -258,14 +258,29 @@ test.each([
   expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
 });
 
-test.each([
-  { when: 'while corosync starts', stopAt: 2100, code: 3, starts: 0 },
-  { when: 'before somebody starts corosync', stopAt: 500, code: 0, starts: 1 },
-])('a stop of the queued pacemaker $when gives $code if muster runs only later', async ({ stopAt, code, starts }) => {
-  const node = await lateBy(0);
-  node.systemctl(stopAt, 'stop', pacemaker);
-  node.systemctl(2000, 'stop', gateUnit);
-  await node.pass(3000);
-  expect((await node.run('up')).code).toBe(code);
-  expect(node.startsOf(pacemaker)).toHaveLength(starts);
+describe('before muster runs', () => {
+  test.each([
+    { when: 'while corosync starts', stopAt: 2100 },
+    { when: 'while corosync is queued too', stopAt: 500 },
+  ])('a stop of the queued pacemaker $when holds the node', async ({ stopAt }) => {
+    const node = await lateBy(0);
+    node.systemctl(stopAt, 'stop', pacemaker);
+    node.systemctl(2000, 'stop', gateUnit);
+    await node.pass(3000);
+    expect((await node.run('up')).code).toBe(3);
+    expect(node.startsOf(pacemaker)).toEqual([]);
+  });
+
+  test.each([
+    { what: 'a later start of corosync', units: [], stopped: [] },
+    { what: 'a stop of an unused daemon', units: [{ name: pacemakerRemote }], stopped: [pacemakerRemote] },
+  ])('$what does not leave corosync alone', async ({ units, stopped }) => {
+    const node = await lateBy(0, { units });
+    node.systemctl(500, 'stop', corosync, gateUnit);
+    node.systemctl(1000, 'start', corosync);
+    node.systemctl(2000, 'stop', ...stopped);
+    await node.pass(3000);
+    expect((await node.run('up')).code).toBe(0);
+    expect(node.startsOf(pacemaker)).toHaveLength(1);
+  });
 });
