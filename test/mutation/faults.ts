@@ -32,7 +32,7 @@ export function readFaults(): readonly Fault[] {
 
 /** True for a fault in a shell script, which can have no switch. */
 export function isInShell({ file }: Fault): boolean {
-  return /^units\/[^.]+$/.test(file);
+  return /^units\/[^.]+(\.sh)?$/.test(file);
 }
 
 export interface Place {
