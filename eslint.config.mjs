@@ -61,7 +61,7 @@ export default tseslint.config(
       ],
       'no-restricted-properties': [
         'error',
-        { object: 'AbortSignal', property: 'timeout', message: 'Deadlines run on the engine clock.' },
+        { object: 'AbortSignal', property: 'timeout', message: 'Deadlines run on the injected clock.' },
         { object: 'Math', property: 'random', message: 'Randomness comes from the ports.' },
       ],
     },

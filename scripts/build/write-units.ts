@@ -1,4 +1,4 @@
-// Writes the units and their scripts as they are on a node: node scripts/build/write-units.ts manualInstallPaths|packaged FOLDER
+// Writes the units and their scripts as they are on a node: node scripts/build/write-units.ts byHand|packaged FOLDER
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { unitFileTemplates, unitShellScripts } from '../../src/commands/install/embedded/texts.ts';
 import { fillUnitTemplate, manualInstallPaths, packageInstallPaths } from '../../src/commands/install/layout.ts';

@@ -43,7 +43,7 @@ export async function withTimeout<T>(
   }
 }
 
-/** Like `within`, but `timeoutMs` counts from the latest progress, so that slow work is not taken for work that hangs. */
+/** Like `withTimeout`, but `timeoutMs` counts from the latest progress, so that slow work is not taken for a hang. */
 export async function withStallTimeout<T>(
   promise: Promise<T>,
   { limit: timeoutMs, progressAt }: { readonly limit: Milliseconds; readonly progressAt: () => Milliseconds },

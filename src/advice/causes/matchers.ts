@@ -46,7 +46,7 @@ interface CauseMatch extends Pick<RecognizedFailureCause, 'seen'> {
 /** The default fields for a group of related causes of failure, so that each cause need not repeat them. */
 type CauseDefaults = Pick<KnownFailureCause, 'appliesTo' | 'rerun'> & Partial<Pick<KnownFailureCause, 'effect'>>;
 
-/** One cause of failure as it is passed to `causes`. The defaults of its group fill the optional fields. */
+/** One cause of failure as it is passed to `defineCauses`. The defaults of its group fill the optional fields. */
 interface CauseDefinition extends Pick<KnownFailureCause, 'message' | 'remedy' | 'find'> {
   readonly effect?: string;
   readonly appliesTo?: KnownFailureCause['appliesTo'];
@@ -126,8 +126,8 @@ export function matchAny(...matchers: readonly CauseMatcher[]): CauseMatcher {
 }
 
 /**
- * A condition on the logs and unit states of a failed start. The helpers `when` and `unless` use it to limit when a
- * cause applies. Both true and a match count as fulfilled.
+ * A condition on the logs and unit states of a failed start. The helpers `matchIf` and `matchUnless` use it to limit
+ * when a cause applies. Both true and a match count as fulfilled.
  */
 type EvidenceTest = (evidence: DiagnosisInput) => boolean | CauseMatch | undefined;
 

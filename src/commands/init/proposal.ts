@@ -9,7 +9,7 @@ import type { NodeInventory } from './node-inventory.ts';
 
 /** A prerequisite that `muster init` proposes for the file. */
 export interface ProposedPrerequisite {
-  /** The preferred name. `propose` adds a number if another proposal has it too. */
+  /** The preferred name. `proposeConfigFile` adds a number if another proposal has it too. */
   readonly name: string;
   /**
    * The keys and values of the entry in muster.yaml. The first key gives the type of prerequisite, such as `device` or

@@ -41,7 +41,7 @@ export const packageInstallPaths: InstallPaths = {
 };
 
 /**
- * Returns the `packaged` paths if the running program is /usr/sbin/muster, and the `manualInstallPaths` paths otherwise. An npm
+ * Returns `packageInstallPaths` if the running program is /usr/sbin/muster, and `manualInstallPaths` otherwise. An npm
  * module under /usr does not count as packaged.
  */
 export async function detectInstallPaths(

@@ -120,8 +120,8 @@ export function buildScenarioJsonSchema(): JsonSchema {
 }
 
 /**
- * Case by case rather than `defineEnumField`: an editor then suggests kinds where there is none yet, and the fields of that kind where
- * there is one, and says of a wrong key what that kind takes.
+ * Case by case rather than `oneOf`: an editor then suggests kinds where there is none yet, and the fields of that kind
+ * where there is one, and says of a wrong key what that kind takes.
  */
 function oneKind(all: readonly SchemaKind[], where: 'kinds' | 'prerequisites', common: readonly string[]): JsonSchema {
   const errorMessage = `one kind is needed: ${all.map(({ key }) => key).join(', ')}`;

@@ -42,7 +42,7 @@ export interface HostSystemAccess {
    * Connects to systemd over D-Bus in the background; each request then waits for the connection. Rejects with
    * SystemdError if muster cannot find out the address of the bus.
    */
-  connect(bus: 'system' | 'user', patience: BusCallTimeouts): Promise<Systemd>;
+  connect(bus: 'system' | 'user', timeouts: BusCallTimeouts): Promise<Systemd>;
   identity(): RunIdentity;
   readonly userId: number;
   /** Makes a path of the command line absolute. */

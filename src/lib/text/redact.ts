@@ -77,8 +77,8 @@ const secretOption = new RegExp(String.raw`^--?${secretName}$`, 'i');
 const header = /^(?:(?:proxy-)?authorization|(?:set-)?cookie|x-[\w-]*(?:key|token|auth|secret))\s*:\s*/i;
 
 /**
- * Hides the secrets in the arguments of a command. It finds more than `redact`, because it knows the program and where
- * each argument ends.
+ * Hides the secrets in the arguments of a command. It finds more than `redactSecrets`, because it knows the program and
+ * where each argument ends.
  */
 export function redactArguments(words: readonly string[], mask: Mask = hidden): readonly string[] {
   const programOptions = shortOptions.filter(([program]) =>
@@ -134,7 +134,7 @@ const shortestPiece = 4;
 
 /**
  * Masks each word of `text` that also occurs in `secrets`, or shares four consecutive characters with one. Unlike
- * `redact`, it does not rely on recognising options such as `--password`.
+ * `redactSecrets`, it does not rely on recognising options such as `--password`.
  */
 export function redactPartsOfSecrets(secrets: readonly string[], text: string): string {
   const all = secrets.join('\n');

@@ -15,7 +15,7 @@ export function replaceControlCharacters(text: string): string {
   return text.replace(unsafe, '\ufffd');
 }
 
-/** Works like `printable`, but keeps the line ends. */
+/** Works like `replaceControlCharacters`, but keeps the line ends. */
 export function replaceControlCharactersPerLine(text: string): string {
   return text.split('\n').map(replaceControlCharacters).join('\n');
 }

@@ -224,7 +224,7 @@ export type EmitRunEvent = (body: RunEventBody) => void;
 
 export type RunStopCause = 'SIGINT' | 'SIGTERM' | 'shutdown';
 
-/** Takes the engine's events. A sink must not throw. If it does, the run drops it and continues. */
+/** Takes the events of a run. A sink must not throw. If it does, the run drops it and continues. */
 export type RunEventListener = (event: RunEvent) => void;
 
 /**

@@ -61,8 +61,8 @@ export const initialRunState: RunState = {
 };
 
 /**
- * Caches the last result of `apply`, because the journal, the live view and the state file each apply the same event in
- * turn.
+ * Caches the last result of `applyRunEvent`, because the journal, the live view and the state file each apply the same
+ * event in turn.
  */
 let cache: { readonly state: RunState; readonly event: RunEvent; readonly next: RunState } | undefined;
 

@@ -328,7 +328,7 @@ export class BootJobQueue {
         return this.#prepareForRequest();
       case 'listen':
         return this.#listenOrPark();
-      case 'heed-request':
+      case 'accept-request':
         await this.bootWait.startListening();
         // muster opens the gate even if it could not write the record for the fallback.
         await this.bootWait.acceptRequestNow();

@@ -58,7 +58,7 @@ export type GateAction =
   | 'none'
   | 'keep-queued'
   | 'listen'
-  | 'heed-request'
+  | 'accept-request'
   | 'wake-run'
   | 'park'
   | 'reopen'
@@ -72,7 +72,7 @@ export function decideGateAction(state: GateState): GateAction {
     case 'ending':
       return 'none';
     case 'deciding':
-      if (state.isRequestedByPrerequisite) return 'heed-request';
+      if (state.isRequestedByPrerequisite) return 'accept-request';
       if (state.hasWaitedBefore || !state.canHearRequests || mustPark(state)) return 'park';
       return state.hasJobsAhead ? 'keep-queued' : 'listen';
     case 'listening':

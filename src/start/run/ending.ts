@@ -2,7 +2,7 @@
  * Describes how a run ends: its outcome and its exit status.
  *
  * A required service that does not start or never becomes ready gives the outcome `failed` and exit status 1. systemd
- * does not restart muster then. `willRestart` says after which endings it does.
+ * does not restart muster then. `willSystemdRestartMuster` says after which endings it does.
  */
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import type { ClusterObstacle } from '../../lib/messages/findings/findings.ts';

@@ -1,4 +1,4 @@
-/** Builds streams of events as the engine emits them. */
+/** Builds streams of events as the run emits them. */
 import type { ObservationStatus } from '../../../src/prerequisites/condition.ts';
 import { buildReport } from '../../../src/report/build-report.ts';
 import type { Report } from '../../../src/report/json-report.ts';

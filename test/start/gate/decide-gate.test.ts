@@ -59,7 +59,7 @@ describe.each([
 test.each<[Partial<ParkingDecisionFacts & InitialGateFacts>, GateAction]>([
   [{ hasWaitedBefore: true }, 'park'],
   [{ canHearRequests: false }, 'park'],
-  [{ isRequestedByPrerequisite: true, canHearRequests: false, isPastBootWait: true }, 'heed-request'],
+  [{ isRequestedByPrerequisite: true, canHearRequests: false, isPastBootWait: true }, 'accept-request'],
   [{ hasJobsAhead: true }, 'keep-queued'],
   [{ hasJobsAhead: true, isPastDeadline: true }, 'park'],
 ])('before muster listens, with %j, the action is %s', (facts, action) => {

@@ -1,4 +1,4 @@
-/** Builds a whole `RunContext` on a virtual node, for tests of a single part of the engine. */
+/** Builds a whole `RunContext` on a virtual node, for tests of a single part of the run. */
 import { diagnoseFailure } from '../../../src/advice/causes/diagnosis.ts';
 import { AdminRequestQueue } from '../../../src/start/context/admin-requests.ts';
 import { ChangeNotifier } from '../../../src/start/context/change-notifier.ts';

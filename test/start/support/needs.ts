@@ -14,7 +14,7 @@ export interface Need {
   /** Told in the order of time; without a time: from the beginning. */
   readonly story: readonly { readonly at: Milliseconds; readonly step: Step; readonly met: boolean }[];
   readonly unit: ((name: string) => VirtualUnit) | undefined;
-  /** Polled: what the engine knows may be older than what is. */
+  /** Polled: what the run knows may be older than what is. */
   readonly polled: boolean;
   readonly options: NeedOptions;
 }

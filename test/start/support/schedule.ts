@@ -56,7 +56,7 @@ export interface Schedule {
   readonly findings?: (world: World) => Promise<readonly Finding[]>;
   /** By time. */
   readonly happens?: Readonly<Record<string, (world: World) => void>>;
-  /** At each event of the engine. */
+  /** At each event of the run. */
   readonly onEvent?: (event: RunEvent, world: World) => void;
   /** Signals of systemd come late: what its requests did is not known at once. */
   readonly signalDelay?: string;

@@ -21,7 +21,7 @@ export interface WatchfulPorts {
   readonly outstanding: ReadonlySet<string>;
   /** Units that systemd was told of before their start. */
   readonly expected: ReadonlySet<string>;
-  /** The engine tells of a start. */
+  /** The run tells of a start. */
   tellRequested(unit: string): void;
   /** What was begun and has neither ended nor been given up. */
   leftOpen(): string[];
@@ -29,7 +29,7 @@ export interface WatchfulPorts {
 
 /**
  * `onRequest` is called before the request goes to systemd. A start of pacemaker that `bringsCorosync` with it is noted as one of corosync, and
- * that of pacemaker when the engine tells of it.
+ * that of pacemaker when the run tells of it.
  */
 export function watchPorts(
   inner: Ports,

@@ -15,8 +15,8 @@ const inUnits = (names: readonly string[]) => Object.fromEntries(names.map(name 
 const unitFolder = readdirSync(new URL('units', root)).toSorted();
 
 /**
- * The texts of muster's systemd unit files, by name. They contain placeholders such as `@command@`, which `filled` in
- * layout.ts replaces with paths.
+ * The texts of muster's systemd unit files, by name. They contain placeholders such as `@command@`, which
+ * `fillUnitTemplate` in layout.ts replaces with paths.
  */
 export const unitFileTemplates: Readonly<Record<string, string>> = inUnits(
   unitFolder.filter(name => name.includes('.')),

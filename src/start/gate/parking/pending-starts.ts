@@ -1,6 +1,6 @@
 /**
  * Decides which waiting units still have to start, and requests them. A stop wins, and in doubt a unit stays down.
- * units/muster-fallback/owed.sh has the same rules.
+ * units/muster-fallback/pending-starts.sh has the same rules.
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Ports } from '../../../system/ports.ts';

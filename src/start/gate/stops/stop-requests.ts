@@ -62,7 +62,7 @@ export class StopRequestWatcher implements Disposable {
     return this.#isHeld ? heldInWait : undefined;
   }
 
-  /** Like `held`, but it first finishes evaluating a stop that has just come. */
+  /** Like `hold`, but it first finishes evaluating a stop that has just come. */
   async checkForHold(): Promise<RunEnding | undefined> {
     await untilAborted(this.#evaluation, this.#context.stop.signal);
     return this.hold;

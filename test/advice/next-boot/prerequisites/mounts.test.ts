@@ -131,10 +131,10 @@ it.each<Row>([
     fromFile(generated, 'systemd-fstab-generator', { lastBoot: 'met', ...withLine('', { type: 'zfs' }) }),
   ],
 ])('the forecast for %s: %s', async (_, answer, setup) => {
-  const outlook = await askNode({ ...usual, ...setup }, node =>
+  const forecast = await askNode({ ...usual, ...setup }, node =>
     forecastMount({ mount: '/data', writable: true }, node),
   );
-  expect(outlook.is === 'lost' ? outlook.code : outlook.is).toBe(answer);
+  expect(forecast.is === 'lost' ? forecast.code : forecast.is).toBe(answer);
 });
 
 it.each([

@@ -23,8 +23,8 @@ it.each([
   [2, [doubt, loss], loss],
   [2, [metAfterReboot, doubt], doubt],
   [0, [], metAfterReboot],
-])('at least %d of %j', (needed, parts, outlook) => {
-  expect(combineForecasts(needed, parts)).toEqual(outlook);
+])('at least %d of %j', (needed, parts, forecast) => {
+  expect(combineForecasts(needed, parts)).toEqual(forecast);
 });
 
 it.each([
@@ -38,17 +38,17 @@ it.each([
   const lastBoot: PrerequisiteForecastContext['lastBoot'] = paths =>
     Promise.resolve(paths.includes(changed) ? 'changed' : result);
   const node = { lastBoot } as PrerequisiteForecastContext;
-  const outlooks = await Promise.all([
+  const forecasts = await Promise.all([
     forecastFromLastBoot(node, '', ['/a']),
     forecastLossUnlessConfigProved(node, loss, ['/a']),
     forecastLossUnlessMetAtLastBoot(node, loss, ['/a']),
   ]);
-  expect(outlooks.map(({ is }) => is).join(' ')).toBe(expected);
-  expect(JSON.stringify(outlooks).includes('may have had help')).toBe(result === 'late');
+  expect(forecasts.map(({ is }) => is).join(' ')).toBe(expected);
+  expect(JSON.stringify(forecasts).includes('may have had help')).toBe(result === 'late');
 });
 
 it('a predicted loss does not depend on the current state', () => {
-  expect([loss, doubt].map(outlook => setEffectIfUnmetNow(outlook, 'harmless'))).toEqual([
+  expect([loss, doubt].map(forecast => setEffectIfUnmetNow(forecast, 'harmless'))).toEqual([
     loss,
     { ...doubt, ifUnmetNow: 'harmless' },
   ]);

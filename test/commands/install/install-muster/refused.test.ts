@@ -1,4 +1,4 @@
-/** A systemd that does not take what muster's units printProgress: one that is too old, or a drop-in of the site. */
+/** A systemd that does not take what muster's units say: one that is too old, or a drop-in of the site. */
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { config } from '../../../advice/support/node.ts';

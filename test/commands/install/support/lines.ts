@@ -1,4 +1,4 @@
-/** What `muster install` and `muster uninstall` printProgress, with a package and without one. */
+/** What `muster install` and `muster uninstall` say, with a package and without one. */
 const folder = '/etc/systemd/system';
 const own = [
   'muster-guard.service',
