@@ -1,5 +1,4 @@
 /** The first step of a run: waits until the cluster may start. */
-import { pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import { timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
@@ -29,7 +28,7 @@ export async function waitForPrerequisites(
   const stack = getClusterStackState(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void diagnostics.checkSetUp();
-  if (stack === 'corosync-alone' && isBootRun(context) && (await canRecogniseStopOfPacemaker(context))) {
+  if (stack === 'corosync-alone' && isBootRun(context)) {
     // Somebody may have stopped pacemaker while muster.service restarted.
     await untilAborted(stopRequests.startWatching(), stop.signal);
     if (stopRequests.hold) return { is: 'ended', ending: stopRequests.hold };
@@ -59,17 +58,6 @@ async function confirmStart(context: RunContext, waiter: PrerequisiteWaiter): Pr
   ]);
   const hold = disabled ?? conflict;
   return hold ? { is: 'ended', ending: hold } : { is: 'met' };
-}
-
-/**
- * muster-waiting.target also ends at a stop of an unused pacemaker_remote. In that doubt muster starts pacemaker, because
- * the peers may fence a corosync that stays alone.
- */
-async function canRecogniseStopOfPacemaker({ ports, progress, stop, lastOwnStop = 0 }: RunContext): Promise<boolean> {
-  const endedAt = progress.unitFacts.get(pacemaker)?.activeExitAt ?? 0;
-  if (endedAt > lastOwnStop) return true;
-  const [remote] = await untilAborted(ports.systemd.list([pacemakerRemote]), stop.signal);
-  return remote?.loadState === 'not-found';
 }
 
 /**

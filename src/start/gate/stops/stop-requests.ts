@@ -144,7 +144,7 @@ export class StopRequestWatcher implements Disposable {
     const stoppedAt = (await ports.systemd.unit(musterWaitingTarget)).activeExitAt || ports.clock.now();
     if (stoppedAt <= (await this.#readDismissedUntil())) return;
 
-    const wasStopRequest = await this.#sources.evaluateStopRequest(stoppedAt);
+    const wasStopRequest = await this.#sources.consumeStop(stoppedAt);
     const isStartedSince = (await ports.systemd.list([startRequestedTarget])).some(isUp);
     if (isStartedSince) await this.#bootWait.acceptRequestNow();
     if (wasStopRequest && !isStartedSince) this.#isHeld = true;
@@ -158,6 +158,7 @@ export class StopRequestWatcher implements Disposable {
     const { activeExitAt } = await systemd.unit(musterWaitingTarget);
     await files.write(dismissedStopTimePath, `${Math.ceil(activeExitAt * 1000)}\n`).catch(logError);
     await systemd.start(musterWaitingTarget);
+    await this.#sources.startDaemonMarkers();
   }
 
   async #readDismissedUntil(): Promise<Milliseconds> {

@@ -5,9 +5,10 @@
  */
 import { clusterDaemonUnits, corosync, pacemaker } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isInactive, type UnitFacts, type UnitState } from '../../../system/systemd/systemd.ts';
+import { isInactive, isUp, type UnitFacts, type UnitState } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from '../../context/run-context.ts';
+import { startStopMarker, stopMarkerName } from './stop-markers.ts';
 
 /** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
 const sameStopWindowMs: Milliseconds = 1000;
@@ -59,14 +60,26 @@ export class StopOriginTracker {
     await unitStates.follow(units);
     for (const unit of units) this.#recordJobs(unit);
     this.#followsSince = ports.clock.now();
+    await this.startDaemonMarkers();
+  }
+
+  /**
+   * Gives each daemon of this node a stop marker, if an unused daemon is installed too. They show the next run whether a
+   * stop during muster's restart was only meant for the unused one.
+   */
+  async startDaemonMarkers(): Promise<void> {
+    const { unitStates, ports } = this.#context;
+    const unused = clusterDaemonUnits.filter(unit => !this.#daemons.includes(unit));
+    if (unused.every(unit => unitStates.get(unit)?.loadState === 'not-found')) return;
+    await Promise.all(this.#daemons.map(daemon => startStopMarker(daemon, ports.systemd)));
   }
 
   /**
    * Returns true if the stop at this time was a person's request for a daemon that this node uses. If the first job
-   * does not prove that, it waits for the rest of the command, and then forgets the recorded jobs.
+   * does not prove that, it waits for the rest of the command, and removes the jobs of that stop from the record.
    */
-  async evaluateStopRequest(stoppedAt: Milliseconds): Promise<boolean> {
-    if (stoppedAt < this.#followsSince) return !(await this.#hasRequiredChanged(stoppedAt));
+  async consumeStop(stoppedAt: Milliseconds): Promise<boolean> {
+    if (stoppedAt < this.#followsSince) return this.#wasEarlierStopRequest(stoppedAt);
     const { ports } = this.#context;
     const listRecentJobs = () => this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
 
@@ -119,7 +132,18 @@ export class StopOriginTracker {
     return /^Status: install \w+ (half-|unpacked)/m.test(stdout);
   }
 
-  /** muster has no signals from before this run. So it asks whether a required unit has stopped or started since. */
+  /** muster has no signals from before this run, so it reads the traces that the stop has left. */
+  async #wasEarlierStopRequest(stoppedAt: Milliseconds): Promise<boolean> {
+    if (await this.#haveDaemonMarkersOutlasted(stoppedAt)) return false;
+    return !(await this.#hasRequiredChanged(stoppedAt));
+  }
+
+  async #haveDaemonMarkersOutlasted(stoppedAt: Milliseconds): Promise<boolean> {
+    const { systemd } = this.#context.ports;
+    const markers = await Promise.all(this.#daemons.map(daemon => systemd.unit(stopMarkerName(daemon))));
+    return markers.every(marker => isUp(marker) && marker.job?.type !== 'stop' && marker.activeEnterAt < stoppedAt);
+  }
+
   async #hasRequiredChanged(stoppedAt: Milliseconds): Promise<boolean> {
     const required = await Promise.all(this.#requiredUnits.map(unit => this.#context.ports.systemd.unit(unit)));
     return required.some(({ activeExitAt, inactiveEnterAt, inactiveExitAt, job }) => {

@@ -10,7 +10,7 @@ import { event } from '../../support/needs.ts';
 import { schedules, type Schedule } from '../../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../../support/stories.ts';
 import type { World } from '../../support/world.ts';
-import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, withSbd } from '../support/boot.ts';
+import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, waitsForData, withSbd } from '../support/boot.ts';
 
 /** As `pcs cluster stop` does, one after the other. */
 const stopCluster = ({ systemd }: World) => {
@@ -271,16 +271,32 @@ describe('before muster runs', () => {
     expect(node.startsOf(pacemaker)).toEqual([]);
   });
 
-  test.each([
-    { what: 'a later start of corosync', units: [], stopped: [] },
-    { what: 'a stop of an unused daemon', units: [{ name: pacemakerRemote }], stopped: [pacemakerRemote] },
-  ])('$what does not leave corosync alone', async ({ units, stopped }) => {
-    const node = await lateBy(0, { units });
+  test('a later start of corosync does not leave corosync alone', async () => {
+    const node = await lateBy(0);
     node.systemctl(500, 'stop', corosync, gateUnit);
     node.systemctl(1000, 'start', corosync);
-    node.systemctl(2000, 'stop', ...stopped);
     await node.pass(3000);
     expect((await node.run('up')).code).toBe(0);
     expect(node.startsOf(pacemaker)).toHaveLength(1);
+  });
+});
+
+describe.each([
+  { stack: 'the cluster is down', started: [] },
+  { stack: 'corosync runs alone', started: [corosync] },
+])('between two runs, while $stack and pacemaker_remote is installed too', ({ started }) => {
+  test.each([
+    { stopped: [pacemakerRemote], code: 0, starts: 1 },
+    { stopped: [pacemaker], code: 3, starts: 0 },
+    { stopped: [pacemakerRemote, pacemaker], code: 3, starts: 0 },
+    { stopped: [pacemakerRemote, corosync], code: 3, starts: 0 },
+  ])('a stop of $stopped ends the next run with $code', async ({ stopped, code, starts }) => {
+    const node = await lateBy(21_000, { file: waitsForData('deadline: 20s\n'), units: [{ name: pacemakerRemote }] });
+    expect((await node.run('up')).code).toBe(124);
+    node.systemctl(22_000, 'start', ...started);
+    node.systemctl(23_000, 'stop', ...stopped);
+    await node.pass(5000);
+    expect((await node.run('up')).code).toBe(code);
+    expect(node.startsOf(pacemaker)).toHaveLength(starts);
   });
 });

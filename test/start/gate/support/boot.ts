@@ -85,6 +85,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
       { name: 'sysinit.target', initially: 'active' },
       { name: musterWaitingTarget, initially: 'active', partOf: clusterDaemonUnits },
       { name: stopMarkerName(musterWaitingTarget), partOf: [musterWaitingTarget] },
+      ...[corosync, pacemaker].map(name => ({ name: stopMarkerName(name), partOf: [name] })),
       { name: musterBootTarget },
       { name: startRequestedTarget, partOf: clusterDaemonUnits },
       { name: unparkUnit, starts: [{ ends: 'condition-unmet' }], wants: [startRequestedTarget] },

@@ -5,7 +5,7 @@ import { isFull } from '../../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { bootWaits, phases, untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
 import { addUnit, deploy, dropIn, readReport } from '../../lab/support/site.ts';
-import { expectStartsAfter, it, oneshot, pcsCluster, provideData } from '../support/gated-node.ts';
+import { everStarted, expectStartsAfter, it, oneshot, pcsCluster, provideData } from '../support/gated-node.ts';
 import {
   bootInto,
   expectLeftDown,
@@ -14,12 +14,20 @@ import {
   expectWhole,
   needsData,
   signalMain,
+  untilSettled,
 } from '../support/waiting-node.ts';
 
 /** A stop that hangs also returns, after systemd's timeout. */
 async function stop(node: LabNode, command: string): Promise<void> {
   await node.execChecked(['sh', '-ec', command]);
   expect(await node.journal(gateUnit)).not.toContain('timed out');
+}
+
+/** Only the next invocation of muster can learn of this stop. */
+async function stopUnseenByMuster(node: LabNode, unit: string): Promise<void> {
+  await signalMain(node, 'muster.service', 'STOP');
+  await node.systemctl('stop', unit);
+  await signalMain(node, 'muster.service', 'KILL');
 }
 
 describe.each(phases)('$when', phase => {
@@ -82,6 +90,40 @@ describe.each(phases)('$when', phase => {
       await expectWhole(node);
     },
   );
+
+  it.runIf(isFull).concurrent(
+    'a stop of the unused pacemaker_remote is no stop request, even while muster restarts',
+    async ({ node }) => {
+      await bootInto(node, phase);
+      await stopUnseenByMuster(node, 'pacemaker_remote.service');
+      await expectWaitGoesOn(node);
+      await expectWhole(node);
+    },
+  );
+
+  for (const { unit, outcome, started } of [
+    { unit: 'pacemaker.service', outcome: 'held', started: [] },
+    { unit: 'pacemaker_remote.service', outcome: 'ready', started: ['pacemaker.service'] },
+  ])
+    it.runIf(isFull).concurrent(
+      `a stop of ${unit} while corosync runs alone and muster restarts ends as ${outcome}`,
+      async ({ node }) => {
+        const waitsForFile = "/bin/sh -c 'until [ -e /run/go ]; do sleep 0.2; done'";
+        await addUnit(
+          node,
+          'between.service',
+          oneshot('After=corosync.service\nBefore=pacemaker.service', waitsForFile),
+        );
+        await bootInto(node, phase);
+        await provideData(node);
+        await node.waitForUnit('corosync.service');
+        await stopUnseenByMuster(node, unit);
+        await node.execChecked(['touch', '/run/go']);
+        await untilSettled(node);
+        expect(await everStarted(node, 'pacemaker.service')).toEqual(started);
+        expect(await readReport(node)).toMatchObject({ outcome });
+      },
+    );
 
   it.runIf(isFull).concurrent('a stop of pacemaker_remote ends the wait of a remote node', async ({ node }) => {
     const remote = 'pacemaker_remote.service';

@@ -71,8 +71,7 @@ export async function expectWaitGoesOn(node: LabNode): Promise<void> {
   await node.waitForUnit('muster.service');
 }
 
-/** The boot has ended without the cluster, and nothing is left that would start it. */
-export async function expectLeftDown(node: LabNode): Promise<void> {
+export async function untilSettled(node: LabNode): Promise<void> {
   await poll(
     'muster, its watcher and all jobs have ended',
     minTimeoutMs,
@@ -83,6 +82,11 @@ export async function expectLeftDown(node: LabNode): Promise<void> {
     },
     100,
   );
+}
+
+/** The node has booted without the cluster, and nothing is left that would start it. */
+export async function expectLeftDown(node: LabNode): Promise<void> {
+  await untilSettled(node);
   expect(await everStarted(node, ...daemons, 'pacemaker_remote.service', ...dependants)).toEqual([]);
   expect(await node.unit('multi-user.target')).toMatchObject({ activeState: 'active' });
 }
