@@ -5,6 +5,7 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { findUnitsWithStoppedMarker } from '../stops/stop-markers.ts';
 import { findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
 import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
@@ -52,6 +53,8 @@ export async function requestPendingStarts(
       if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) continue;
       // A unit that has failed again and again would be refused for its start limit.
       if (facts.activeState === 'failed') await systemd.resetFailed(unit);
+      // With many units, the earlier requests take long enough for another stop.
+      if (await hasStoppedMarker(entry, systemd)) continue;
       // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
       if (role === 'wants' || pulling.has(unit)) await systemd.startAlone(unit);
       else await systemd.start(unit);
@@ -59,6 +62,11 @@ export async function requestPendingStarts(
   };
   const units = pending.map(({ unit }) => unit);
   await runWithFinishedOneshotsSkipped(units, request, ports, signal);
+}
+
+async function hasStoppedMarker({ unit, isWatched }: ParkedUnit, systemd: Systemd): Promise<boolean> {
+  if (!isWatched) return false;
+  return (await findUnitsWithStoppedMarker([unit], systemd)).length > 0;
 }
 
 /** Returns the units that are parked, have lost their job, or have failed without the cluster. It ignores stops. */

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { afterBoot, failsAtFirst, follows, lateBy } from '../support/boot.ts';
 
@@ -14,6 +14,23 @@ test('a unit whose own dependency has failed during the wait starts with the clu
   const node = await lateBy(60_000, { units: [mount], enabled: [{ ...follows, requires: [mount.name] }] });
   await node.run('up');
   expect(node.startsOf(follows.name)).toEqual([60_300]);
+});
+
+test('a stop counts even if it comes while muster requests an earlier unit', async () => {
+  const second = { ...follows, name: 'second.service', after: [follows.name] };
+  const node = await lateBy(100_000, { enabled: [follows, second] });
+  const { systemd, host } = node.world;
+  const start = systemd.start.bind(systemd);
+  vi.spyOn(systemd, 'start').mockImplementation(async unit => {
+    if (unit === follows.name) {
+      systemd.administrator.stop(second.name);
+      await host.clock.sleep(10, new AbortController().signal);
+    }
+    return start(unit);
+  });
+  await node.run('up');
+  expect(node.startsOf(follows.name)).toHaveLength(1);
+  expect(node.startsOf(second.name)).toEqual([]);
 });
 
 describe('a unit that has lost its job to its mount starts with the cluster', () => {
