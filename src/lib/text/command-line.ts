@@ -1,5 +1,5 @@
 /** Turns a command as one types it in a shell into the list that muster runs. */
-import { splitQuotedWords } from './quoted-words.ts';
+import { removeQuotes, splitQuotedWords } from './quoted-words.ts';
 
 /** Splits a command line into words. It names a shell if the line needs one to mean the same. */
 export function commandLineToArgv(line: string): string[] {
@@ -8,7 +8,7 @@ export function commandLineToArgv(line: string): string[] {
   const needsShell = /[|<>;&$`*?~(){}[\]\\'"!#\n]|^\w+=|^(cd|command|type|source|exit|\.) /.test(outsideQuotes);
   if (needsShell) return ['sh', '-c', text];
 
-  return splitQuotedWords(text).map(word => word.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2'));
+  return splitQuotedWords(text).map(removeQuotes);
 }
 
 /** Returns the command of a Compose health check, which begins with `CMD` or `CMD-SHELL`. Other commands stay as they are. */

@@ -8,8 +8,6 @@ const wordPatterns = {
   shell: /(?:'[^']*'|"[^"]*"|\\.|\S)+/g,
   /** An unclosed quote extends to the end of the line. */
   kernel: /(?:'[^']*'?|"[^"]*"?|\S)+/g,
-  /** Quotes count only around a whole word. */
-  'whole-word': /'[^']*'|"[^"]*"|\S+/g,
 };
 
 /** Returns the words as they are written, with their quotes. */
@@ -17,7 +15,7 @@ export function splitQuotedWords(line: string, quoting: keyof typeof wordPattern
   return line.match(wordPatterns[quoting]) ?? [];
 }
 
-/** Removes a pair of quotes around the whole word. */
-export function stripOuterQuotes(word: string): string {
-  return word.replace(/^(["'])(.*)\1$/s, '$2');
+/** Removes each pair of quotes from a word, and keeps the text between them. */
+export function removeQuotes(word: string): string {
+  return word.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2');
 }

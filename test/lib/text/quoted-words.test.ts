@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { splitQuotedWords, stripOuterQuotes } from '../../../src/lib/text/quoted-words.ts';
+import { removeQuotes, splitQuotedWords } from '../../../src/lib/text/quoted-words.ts';
 
 describe('splitQuotedWords', () => {
   it('splits at blanks outside quotes, and keeps the quotes', () => {
@@ -19,18 +19,18 @@ describe('splitQuotedWords', () => {
     expect(splitQuotedWords('a="b c', 'kernel')).toEqual(['a="b c']);
     expect(splitQuotedWords('a="b c')).toEqual(['a="b', 'c']);
   });
-
-  it('ignores quotes inside a word if only whole words may be quoted', () => {
-    expect(splitQuotedWords('"a b" c="d e"', 'whole-word')).toEqual(['"a b"', 'c="d', 'e"']);
-  });
 });
 
-describe('stripOuterQuotes', () => {
-  it('removes only the outer pair', () => {
-    expect(stripOuterQuotes(`"a 'b'"`)).toBe("a 'b'");
+describe('removeQuotes', () => {
+  it('keeps the quotes inside a pair', () => {
+    expect(removeQuotes(`"a 'b'"`)).toBe("a 'b'");
   });
 
-  it.each(['a="b"', '"', `"a'`])('leaves %s unchanged', word => {
-    expect(stripOuterQuotes(word)).toBe(word);
+  it('removes a pair inside a word', () => {
+    expect(removeQuotes('--opt="a b"')).toBe('--opt=a b');
+  });
+
+  it.each(['"', `"a'`])('leaves the unclosed quote of %s', word => {
+    expect(removeQuotes(word)).toBe(word);
   });
 });

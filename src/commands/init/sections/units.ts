@@ -7,7 +7,7 @@ import { dockerUnitName, usesDocker } from '../../../advice/resource-needs/depen
 import { cibPath, type CibResource } from '../../../cluster/pacemaker/cib.ts';
 import { parseFstab, type FstabEntry } from '../../../cluster/storage/fstab.ts';
 import { clusterSoftwareUnits, timeSyncDaemonUnits } from '../../../cluster/unit-names.ts';
-import { splitQuotedWords, stripOuterQuotes } from '../../../lib/text/quoted-words.ts';
+import { removeQuotes, splitQuotedWords } from '../../../lib/text/quoted-words.ts';
 import { generatedDropInPath, isMusterUnit } from '../../../system/muster-units.ts';
 import {
   addDefaultUnitSuffix,
@@ -135,7 +135,7 @@ function isPrerequisite(name: string, inventory: NodeInventory, mounts: readonly
 
 /** Splits a command into words, and removes the prefixes of systemd.service(5) from the name of the program. */
 function splitCommand(command: string): string[] {
-  const [program = '', ...rest] = splitQuotedWords(command, 'whole-word').map(stripOuterQuotes);
+  const [program = '', ...rest] = splitQuotedWords(command).map(removeQuotes);
   return [program.replace(/^[-+!:@|]+/, ''), ...rest];
 }
 
