@@ -2,6 +2,7 @@
 import { XMLParser } from 'fast-xml-parser';
 import * as z from 'zod/mini';
 import { logError } from '../../lib/debug-log.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { isoTimeToEpochMs } from '../../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../../system/ports.ts';
 import { packageInstallHints } from '../remedies.ts';
@@ -343,15 +344,21 @@ function unmet(reason: string): CrmProblem {
 export type CommandRunnerPorts = Pick<Ports, 'commands'>;
 export const crmMonCommand = ['crm_mon', '--one-shot', '--inactive', '--output-as=xml'] as const;
 
+/** A Pacemaker that takes longer is not merely busy. */
+const hangTimeoutMs: Milliseconds = 10_000;
+
 /** Calls crm_mon once. Rejects only on abort. */
 export async function queryCrmMon(
   ports: CommandRunnerPorts,
   signal: AbortSignal,
-  timeout = 10_000,
+  timeout = hangTimeoutMs,
 ): Promise<CrmMonStatus | CrmProblem> {
   // The output limit is high, because crm_mon prints about 700 bytes per resource instance: 1.4 MB for 300 nodes with
   // five each.
-  return parseCrmMonOutput(await ports.commands.run(crmMonCommand, { timeout, signal, maxOutput: 64 * 1024 * 1024 }));
+  const result = await ports.commands.run(crmMonCommand, { timeout, signal, maxOutput: 64 * 1024 * 1024 });
+  if (result.timedOut && timeout < hangTimeoutMs)
+    return unmet(`crm_mon did not answer within ${formatDuration(timeout)}`);
+  return parseCrmMonOutput(result);
 }
 
 /**
@@ -361,7 +368,7 @@ export async function queryCrmMon(
 export async function queryLocalNodeName(
   ports: CommandRunnerPorts,
   signal: AbortSignal,
-  timeout = 10_000,
+  timeout = hangTimeoutMs,
 ): Promise<string | undefined> {
   const { exitCode, stdout } = await ports.commands.run(['crm_node', '--name'], { timeout, signal });
   return exitCode === 0 ? stdout.trim() : undefined;
@@ -385,7 +392,7 @@ export function parseCrmMonOutput({
 }: CommandResult): CrmMonStatus | CrmProblem {
   if (spawnError !== undefined)
     return { status: 'unknown', reason: `crm_mon cannot be run (${spawnError})`, hint: packageInstallHints.crmTools };
-  if (timedOut) return unmet('crm_mon did not answer within 10s, so pacemaker hangs');
+  if (timedOut) return unmet(`crm_mon did not answer within ${formatDuration(hangTimeoutMs)}, so pacemaker hangs`);
 
   const refusal = refusals[exitCode ?? 0];
   if (refusal !== undefined) return { status: 'unknown', ...refusal };

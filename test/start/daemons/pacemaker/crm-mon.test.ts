@@ -151,3 +151,8 @@ test('300 nodes with five resources each, of which crm_mon writes more than a me
     resources: { length: 1500 },
   });
 });
+
+test('a short time limit is named, and does not count as a hang', async () => {
+  const commands = { ...createVirtualCommands(createVirtualClock()), run: () => Promise.resolve(timedOut) };
+  expect(await queryCrmMon({ commands }, signal, 3000)).toMatchObject({ reason: 'crm_mon did not answer within 3s' });
+});
