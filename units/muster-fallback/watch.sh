@@ -189,7 +189,7 @@ watch() {
     # `muster up` and `muster release` stop the unit and start it again, so one poll is no proof.
     if [ "$state" = ended ] && [ "$before" = ended ]; then end_watch; fi
     if [ "$state" = unable ] && [ "${unable:-0}" -ge $((unable_limit * 100)) ]; then fall_back "muster could not run for ${unable_limit}s"; fi
-    if [ "$silent" -ge $((silence_limit * 100)) ]; then fall_back "muster has given no sign of life for $((silence_limit / 60))min"; fi
+    if [ "$silent" -ge $((silence_limit * 100)) ]; then fall_back "muster has sent no heartbeat for $((silence_limit / 60))min"; fi
     if [ "$crashes" -ge "$crash_limit" ]; then fall_back "muster has crashed $crash_limit times in a row"; fi
   done
 }

@@ -35,13 +35,13 @@ export async function runHeartbeatLoop(
     systemd.systemState().then(() => 'alive', logErrorAndUse<HeartbeatStatus>('unable'));
 
   let probedAt: Milliseconds | undefined;
-  const pollGateForStall = (): boolean => {
-    if (probedAt !== undefined) return clock.now() - probedAt > gateStepTimeoutMs;
+  const isGateStuck = (): boolean => probedAt !== undefined && clock.now() - probedAt > gateStepTimeoutMs;
+  const startGateProbe = (): void => {
+    if (probedAt !== undefined) return;
     probedAt = clock.now();
     void probeGate()
       .catch(logError)
       .then(() => (probedAt = undefined));
-    return false;
   };
 
   const writeUnlessStuck = async (status: HeartbeatStatus): Promise<void> => {
@@ -49,7 +49,8 @@ export async function runHeartbeatLoop(
     // return.
     await untilAborted(files.type(musterRunFolder).catch(logError), signal);
     signal.throwIfAborted();
-    if (status !== 'alive' || !pollGateForStall()) write(status);
+    if (status === 'alive') startGateProbe();
+    if (status !== 'alive' || !isGateStuck()) write(status);
   };
 
   try {

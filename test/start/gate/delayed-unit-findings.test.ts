@@ -4,7 +4,7 @@ import { afterBoot, lateBy, reportOf, waitsForData } from '../gate/support/boot.
 const optional = 'version: 1\nprerequisites: { data: { path: /srv/data, required: false, timeout: 20s } }\n';
 
 test.each([
-  { when: 'right after the boot has ended', file: waitsForData(), time: 91_000, warns: true },
+  { when: 'right after parking', file: waitsForData(), time: 91_000, warns: true },
   { when: 'long after that', file: waitsForData(), time: 200_000, warns: false },
   { when: 'while the boot waits', file: waitsForData(), time: 60_000, warns: false },
   { when: 'right after it was given up', file: optional, time: 20_500, warns: true },

@@ -1,4 +1,4 @@
-/** The verbs that run when somebody starts the cluster after the boot has ended. */
+/** The verbs that run when somebody starts the cluster after parking. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';

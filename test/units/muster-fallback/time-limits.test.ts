@@ -67,7 +67,7 @@ describe('silence', () => {
     musterLives(node, 3);
     const run = node.run('watch', long);
     expect(run).toMatchObject({ status: 1, at: 125, started: daemons });
-    expect(run.said).toContain('no sign of life for 2min');
+    expect(run.said).toContain('no heartbeat for 2min');
   });
 
   test('no limit runs while muster waits for another job, such as a file system check', () => {

@@ -157,7 +157,7 @@ function addEvidence(page: TerminalPage, view: StatusView): void {
 
 function addWaiting(page: TerminalPage, { waiting = [] }: StatusView): void {
   if (waiting.length === 0) return;
-  const phase = waiting.some(({ queued }) => queued) ? 'the boot waits' : 'the boot has ended';
+  const phase = waiting.some(({ queued }) => queued) ? 'the boot waits' : 'systemd has finished booting';
   const units = formatShortList(
     waiting.map(({ unit }) => unit),
     maxListed,

@@ -15,7 +15,7 @@ test.each([
     time: 100_000,
     queued: false,
     units: [first],
-    line: `the boot has ended, and these start with the cluster: ${first} Daemon`,
+    line: `systemd has finished booting, and these start with the cluster: ${first} Daemon`,
   },
 ])('after $time ms, status names the units that wait', async ({ time, queued, units, line }) => {
   const machine = await lateBy(200_000, { enabled: [needs, afterBoot] });

@@ -11,7 +11,7 @@ async function disable({ world }: Boot): Promise<void> {
 
 describe.each([
   ['while the boot waits', 20_000],
-  ['after the boot has ended', 200_000],
+  ['after parking', 200_000],
 ])('%s', (_, late) => {
   test.each<[string, (machine: Boot) => unknown, number, string[]]>([
     ['both daemons start if nobody objects', () => undefined, 0, [corosync, pacemaker]],

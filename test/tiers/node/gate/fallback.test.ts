@@ -86,7 +86,7 @@ describe.concurrent('systemd starts the cluster', () => {
     const { inactiveExit } = await node.waitForUnit('corosync.service', 'active', 2 * silenceLimit);
     // The last sign may be 5 s older than the signal.
     expect(inactiveExit - stoppedAt).toBeGreaterThan(silenceLimit - 5_000 - rounding);
-    await expectFellBack(node, 'muster has given no sign of life for 2min');
+    await expectFellBack(node, 'muster has sent no heartbeat for 2min');
   });
 
   it('if the program is missing, and says so on the console, in a failed unit and in status', async ({ node }) => {
