@@ -4,16 +4,17 @@
  * uninstall can be repeated.
  */
 import { goodStartRecordPath } from '../../advice/next-boot/last-start/good-start-record.ts';
-import { corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import { lastValidConfigPath } from '../../config/load/last-valid-copy.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { daemonsEnabledFlagPath, legacyStartsTarget } from '../../start/gate/cluster-enabled.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { readParkedUnits, readUnitsThatWaited } from '../../start/gate/parking/parked-list.ts';
+import { stopMarkerName } from '../../start/gate/stops/stop-markers.ts';
 import { rejoinGuardFileNames, rejoinGuardFolder } from '../../start/rejoin/crash-records.ts';
 import { gateUnit } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import type { UnitFacts } from '../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { planDropInSteps } from '../install/drop-ins.ts';
 import { hasLegacyPacemakerCondition, planLegacyCleanup } from '../install/earlier-versions.ts';
 import { addUnrecordedFiles, musterUnitsToEnable } from '../install/files.ts';
@@ -114,7 +115,8 @@ export async function uninstallMuster(context: InstallContext): Promise<boolean>
 async function handBackParkedUnits({ files, systemd, commands, program }: InstallContext): Promise<void> {
   const [gate, parked] = await Promise.all([systemd.unit(gateUnit), readParkedUnits({ files, systemd })]);
   const waited = await readUnitsThatWaited({ files, systemd });
-  if (gate.job === undefined && parked.length + waited.length === 0) return;
+  const markers = (await systemd.list(clusterDaemonUnits.map(stopMarkerName))).filter(isUp);
+  if (gate.job === undefined && parked.length + waited.length + markers.length === 0) return;
   const { fallback } = await detectInstallPaths(files, program);
   await commands.run(['sh', fallback, 'hand-back'], { timeout: 120_000, signal: new AbortController().signal });
 }

@@ -5,8 +5,7 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { findUnitsWithStoppedMarker } from '../stops/stop-markers.ts';
-import { findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
+import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
 import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 
@@ -43,18 +42,18 @@ export async function requestPendingStarts(
   if (pending.length === 0) return;
 
   const request = async (): Promise<void> => {
-    const { stopped, pulling } = await findDeliberatelyStoppedUnits(listed, ports);
-    for (const entry of pending.filter(({ unit }) => !stopped.has(unit))) {
+    const readStops = await createStopReader(listed, ports);
+    for (const entry of pending) {
       const { unit, role } = entry;
       // The request for an earlier unit may have run this one.
       const stillPending = await findUnitsNeedingStart([entry], systemd);
       if (stillPending.length === 0) continue;
       const facts = await systemd.unit(unit);
+      const { stopped, pulling } = await readStops(unit);
+      if (stopped.has(unit)) continue;
       if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) continue;
       // A unit that has failed again and again would be refused for its start limit.
       if (facts.activeState === 'failed') await systemd.resetFailed(unit);
-      // With many units, the earlier requests take long enough for another stop.
-      if (await hasStoppedMarker(entry, systemd)) continue;
       // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
       if (role === 'wants' || pulling.has(unit)) await systemd.startAlone(unit);
       else await systemd.start(unit);
@@ -62,11 +61,6 @@ export async function requestPendingStarts(
   };
   const units = pending.map(({ unit }) => unit);
   await runWithFinishedOneshotsSkipped(units, request, ports, signal);
-}
-
-async function hasStoppedMarker({ unit, isWatched }: ParkedUnit, systemd: Systemd): Promise<boolean> {
-  if (!isWatched) return false;
-  return (await findUnitsWithStoppedMarker([unit], systemd)).length > 0;
 }
 
 /** Returns the units that are parked, have lost their job, or have failed without the cluster. It ignores stops. */

@@ -89,6 +89,7 @@ export class StopRequestWatcher implements Disposable {
       // The target is also down after muster's own stop of corosync. Start it again to notice the next stop.
       await ports.systemd.start(musterWaitingTarget);
     }
+    this.#startDaemonMarkersUnlessHeld().catch(logError);
   }
 
   /** Turns the failure of a daemon into `held` if somebody's stop is its cause. */
@@ -103,6 +104,11 @@ export class StopRequestWatcher implements Disposable {
       return { outcome: 'held', reason, advice, keepsCorosync: true };
     if (reasonCode === 'start-cancelled' && (await this.checkForHold())) return { outcome: 'held', reason, advice };
     return ending;
+  }
+
+  async #startDaemonMarkersUnlessHeld(): Promise<void> {
+    await this.#evaluation;
+    if (!this.#isHeld) await this.#sources.startDaemonMarkers();
   }
 
   #watchDaemon(unit: string): void {

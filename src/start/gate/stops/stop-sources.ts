@@ -60,7 +60,6 @@ export class StopOriginTracker {
     await unitStates.follow(units);
     for (const unit of units) this.#recordJobs(unit);
     this.#followsSince = ports.clock.now();
-    await this.startDaemonMarkers();
   }
 
   /**

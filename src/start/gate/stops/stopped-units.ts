@@ -69,6 +69,32 @@ export async function findDeliberatelyStoppedUnits(
   return stops;
 }
 
+/**
+ * Returns a function that tells the stops right before the start of a unit, because many starts take long enough for
+ * another stop. It searches all units again only if a stop marker that concerns this unit has newly stopped.
+ */
+export async function createStopReader(
+  listed: readonly ParkedUnit[],
+  ports: StopPorts,
+): Promise<(unit: string) => Promise<StoppedUnits>> {
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const watched = await readUnitsWithStopMarker(listed, ports);
+  const known = await findUnitsWithStoppedMarker(watched, ports.systemd);
+  let stops = await findDeliberatelyStoppedUnits(listed, ports);
+
+  return async unit => {
+    const related = await findReachableUnits([unit], readUnit, facts => [
+      ...listUnitsStartedWith(facts),
+      ...listStopPropagatingDependencies(facts),
+    ]);
+    const candidates = watched.filter(name => related.has(name) && !known.includes(name));
+    const newlyStopped = await findUnitsWithStoppedMarker(candidates, ports.systemd);
+    known.push(...newlyStopped);
+    if (newlyStopped.length > 0) stops = await findDeliberatelyStoppedUnits(listed, ports);
+    return stops;
+  };
+}
+
 /** Returns the watched units that are down after a stop, or whose start would stop a unit that conflicts with them. */
 async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
   const { systemd } = ports;

@@ -18,7 +18,8 @@ test('a unit whose own dependency has failed during the wait starts with the clu
 
 test('a stop counts even if it comes while muster requests an earlier unit', async () => {
   const second = { ...follows, name: 'second.service', after: [follows.name] };
-  const node = await lateBy(100_000, { enabled: [follows, second] });
+  const third = { ...follows, name: 'third.service', after: [second.name], wants: [second.name] };
+  const node = await lateBy(100_000, { enabled: [follows, second, third] });
   const { systemd, host } = node.world;
   const start = systemd.start.bind(systemd);
   vi.spyOn(systemd, 'start').mockImplementation(async unit => {
@@ -31,6 +32,7 @@ test('a stop counts even if it comes while muster requests an earlier unit', asy
   await node.run('up');
   expect(node.startsOf(follows.name)).toHaveLength(1);
   expect(node.startsOf(second.name)).toEqual([]);
+  expect(node.startsOf(third.name)).toHaveLength(1);
 });
 
 describe('a unit that has lost its job to its mount starts with the cluster', () => {

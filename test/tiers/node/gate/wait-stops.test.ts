@@ -141,3 +141,14 @@ describe.each(phases)('$when', phase => {
     await expectStartsAfter(node, 'needer.service', remote);
   });
 });
+
+it.runIf(isFull)('`muster uninstall` ends the stop markers of the daemons', async ({ node }) => {
+  const listMarkers = (): Promise<string> => node.systemctl('list-units', '--no-legend', 'parked-by-muster@*');
+  await deploy(node, { config: `version: 1\n${needsData}` });
+  await provideData(node);
+  await node.boot();
+  await node.waitForUnit('muster.service');
+  expect(await listMarkers()).toContain('pacemaker');
+  await node.execChecked(['muster', 'uninstall']);
+  expect(await listMarkers()).toBe('');
+});
