@@ -2,7 +2,7 @@
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { gateUnit, musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
+import { gateUnit, isMusterUnit, musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import {
@@ -75,14 +75,15 @@ export class JobsBehindGate {
 
   /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
   async update(): Promise<WaitingJobGraph> {
-    const { wakeup } = this.#context;
+    const { config, wakeup } = this.#context;
     const graph = await this.#readGraph();
     await this.#waitingUnits.recordRestartedBoundUnits();
     await this.#waitingUnits.recordStoppedBoundUnits();
     const isUnchanged = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
     if (graph.size > 0 && !isUnchanged) {
       await this.#waitingUnits.recordStops();
-      await this.#waitingUnits.add(await this.#readQueued(graph), graph);
+      const queued = await this.#readQueued(graph, config.services, isMusterUnit);
+      await this.#waitingUnits.add(queued, graph);
       wakeup.notify();
     }
     this.#graph = graph;
@@ -152,9 +153,13 @@ export class JobsBehindGate {
     return this.#prefetchedGraph ?? readJobsBehindGate(this.#context.ports.systemd);
   }
 
-  async #readQueued(graph: WaitingJobGraph, services = this.#context.config.services): Promise<UnitQueuedBehindGate[]> {
+  async #readQueued(
+    graph: WaitingJobGraph,
+    services = this.#context.config.services,
+    isIgnored?: (unit: string) => boolean,
+  ): Promise<UnitQueuedBehindGate[]> {
     const awaited = listAwaitedUnits(this.#context.config);
-    const found = await readUnitsBehindGate(graph, services, this.#context.ports.systemd);
+    const found = await readUnitsBehindGate(graph, services, this.#context.ports.systemd, isIgnored);
     // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
     // for that unit, so neither would start.
     return found.map(entry => (awaited.has(entry.unit) ? { ...entry, isLate: false } : entry));

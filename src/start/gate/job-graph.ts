@@ -77,19 +77,24 @@ export async function readUnitsBehindGate(
   graph: WaitingJobGraph,
   services: ConfiguredServiceUnits,
   systemd: Systemd,
+  isIgnored: (unit: string) => boolean = () => false,
 ): Promise<UnitQueuedBehindGate[]> {
-  const jobs = listWaitingJobsInOrder(graph, [gateUnit]).filter(({ type }) => type === 'start');
+  const jobs = listWaitingJobsInOrder(graph, [gateUnit]).filter(
+    ({ unit, type }) => type === 'start' && !isIgnored(unit),
+  );
+  const own = new Set(services.filter(isStartedByMusterAtBoot).map(({ unit }) => unit));
+  // Only other units get their role from a dependency on the daemons, and each step of that search delays the boot.
+  const daemons = jobs.every(({ unit }) => own.has(unit)) ? [] : clusterDaemonUnits;
   const readUnit = createCachedUnitReader(systemd);
   const later = listServicesAfterDaemons(services).filter(isStartedByMusterAtBoot);
   const laterUnits = later.map(({ unit }) => unit);
   const [queued, needingCluster, wantingCluster, wantingLaterService] = await Promise.all([
     Promise.all(jobs.map(async job => ({ job, facts: await readUnit(job.unit) }))),
-    findReachableUnits(clusterDaemonUnits, readUnit, ({ requiredBy, boundBy }) => [...requiredBy, ...boundBy]),
-    findReachableUnits(clusterDaemonUnits, readUnit, listUnitsThatStart),
+    findReachableUnits(daemons, readUnit, ({ requiredBy, boundBy }) => [...requiredBy, ...boundBy]),
+    findReachableUnits(daemons, readUnit, listUnitsThatStart),
     findReachableUnits(laterUnits, readUnit, listUnitsThatStart),
   ]);
 
-  const own = new Set(services.filter(isStartedByMusterAtBoot).map(({ unit }) => unit));
   const inQueue = new Set(jobs.map(({ unit }) => unit));
   const listQueuedDependencies = ({ wants, requires, bindsTo }: UnitFacts) =>
     [...wants, ...requires, ...bindsTo].filter(unit => inQueue.has(unit));

@@ -84,7 +84,10 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
 
   return async signal => {
     const startedAt = ports.clock.now();
-    const { limit, hasFailed } = await readCorosyncStart(ports);
+    // This comes first, so that it shares its `ip` with the watcher of the interfaces.
+    const readingLinks = readNetworkLinks(ports, signal);
+    readingLinks.catch(logError);
+    const [{ limit, hasFailed }, { path, text }] = await Promise.all([readCorosyncStart(ports), readConf(ports)]);
     // If corosync has already failed in this boot, muster does not start it while `corosync -t` hangs, probably on a
     // dead name server. Waiting brings the node up once that server is back.
     const mayPassUnproved = mayStayUnproved === true && !hasFailed;
@@ -94,13 +97,9 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
     const hasWaitedEnough = () =>
       mayPassUnproved && unprovedSince !== undefined && ports.clock.now() - unprovedSince > limit - 500;
 
-    const path = await findCorosyncConfPath(ports.files);
-    const text = (await ports.files.read(path).catch(logError)) ?? '';
-
-    // muster reads the network interfaces while `corosync -t` runs, because that command is the slowest step.
     const [{ isUnproved, missingFolder, mayLackRing, ...tested }, reading] = await Promise.all([
       runCorosyncConfigTest({ path, text }, ports, hasWaitedEnough() ? shortCorosyncTestTimeoutMs : limit, signal),
-      readNetworkLinks(ports, signal),
+      readingLinks,
     ]);
     unprovedSince = isUnproved ? (unprovedSince ?? startedAt) : undefined;
 
@@ -125,6 +124,11 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
     const reason = joinClauses(missingRing.reason, missingCarrier);
     return { ...missingRing, reason: tested.status === 'met' ? `${path} is valid, but ${reason}` : reason };
   };
+}
+
+async function readConf({ files }: Ports): Promise<{ readonly path: string; readonly text: string }> {
+  const path = await findCorosyncConfPath(files);
+  return { path, text: (await files.read(path).catch(logError)) ?? '' };
 }
 
 function withMissingCarrier(observation: Observation, missingCarrier: string | undefined): Observation {
