@@ -44,7 +44,10 @@ export function createPacemakerReadinessCheck(ports: Pick<Ports, 'clock' | 'comm
     },
     async check(signal) {
       const at = ports.clock.now();
-      if ((await isLogUnchanged()) && last && at - last.at < maxCacheAgeMs) return last.result;
+      const readingLog = isLogUnchanged();
+      // The first result is never reused, so crm_mon need not wait for the time of the log then.
+      const isUnchanged = !isFirst && (await readingLog);
+      if (isUnchanged && last && at - last.at < maxCacheAgeMs) return last.result;
       last = undefined;
 
       // The first check runs crm_mon and crm_node in parallel, to finish quickly if pacemaker already works. If
@@ -53,6 +56,7 @@ export function createPacemakerReadinessCheck(ports: Pick<Ports, 'clock' | 'comm
       const [view, name] = await Promise.all([
         querying,
         isFirst ? queryLocalNodeName(ports, signal, nodeNameTimeoutMs) : undefined,
+        readingLog,
       ]);
       isFirst = false;
       nodeName ??= name;
