@@ -6,8 +6,7 @@ export function watchCorosyncConf({ files }: Ports, onChanged: () => void, signa
   const compare = createChangeDetector(onChanged);
   const read = () => void files.read(defaultCorosyncConfPath).then(compare, onChanged);
   read();
-  // To watch the mounts too would cost each boot a process. The next poll finds a file that a mount has brought.
-  files.watch(defaultCorosyncConfPath, read, signal, { mounts: false });
+  files.watch(defaultCorosyncConfPath, read, signal);
 }
 
 /**
