@@ -80,6 +80,9 @@ export async function createStopReader(
   const readUnit = createCachedUnitReader(ports.systemd);
   const watched = await readUnitsWithStopMarker(listed, ports);
   const known = await findUnitsWithStoppedMarker(watched, ports.systemd);
+  const others = await Promise.all(watched.filter(unit => !known.includes(unit)).map(readUnit));
+  // systemd itself stops such a unit if it starts before the unit that needs it has a job.
+  const ignored = others.filter(({ stopWhenUnneeded }) => stopWhenUnneeded).map(({ name }) => name);
   let stops = await findDeliberatelyStoppedUnits(listed, ports);
 
   return async unit => {
@@ -90,7 +93,7 @@ export async function createStopReader(
     const candidates = watched.filter(name => related.has(name) && !known.includes(name));
     const newlyStopped = await findUnitsWithStoppedMarker(candidates, ports.systemd);
     known.push(...newlyStopped);
-    if (newlyStopped.length > 0) stops = await findDeliberatelyStoppedUnits(listed, ports);
+    if (newlyStopped.length > 0) stops = await findDeliberatelyStoppedUnits(listed, ports, ignored);
     return stops;
   };
 }

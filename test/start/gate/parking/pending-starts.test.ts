@@ -35,6 +35,24 @@ test('a stop counts even if it comes while muster requests an earlier unit', asy
   expect(node.startsOf(third.name)).toHaveLength(1);
 });
 
+test('the stop of a helper that is not needed yet does not keep the unit down that requires it', async () => {
+  const helper = { ...follows, name: 'helper.service', stopWhenUnneeded: true };
+  const app = { ...follows, requires: [helper.name], after: [helper.name] };
+  const node = await lateBy(100_000, { enabled: [helper, app] });
+  const { systemd, host } = node.world;
+  const start = systemd.start.bind(systemd);
+  vi.spyOn(systemd, 'start').mockImplementation(async unit => {
+    const request = await start(unit);
+    if (unit === helper.name) {
+      systemd.administrator.stop(helper.name);
+      await host.clock.sleep(10, new AbortController().signal);
+    }
+    return request;
+  });
+  await node.run('up');
+  expect(node.startsOf(app.name)).toHaveLength(1);
+});
+
 describe('a unit that has lost its job to its mount starts with the cluster', () => {
   const name = 'srv.mount';
   const enabled = [{ ...follows, requires: [name] }];

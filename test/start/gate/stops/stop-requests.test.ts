@@ -271,6 +271,18 @@ describe('before muster runs', () => {
     expect(node.startsOf(pacemaker)).toEqual([]);
   });
 
+  test.each([pacemaker, pacemakerRemote])(
+    'pacemaker stays down, as on an enabled node, if somebody stops the cluster, starts only corosync and stops %s',
+    async stopped => {
+      const node = await lateBy(0, { units: [{ name: pacemakerRemote }] });
+      node.systemctl(500, 'stop', corosync, gateUnit);
+      node.systemctl(1000, 'start', corosync);
+      node.systemctl(2000, 'stop', stopped);
+      await node.pass(3000);
+      expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+    },
+  );
+
   test('a later start of corosync does not leave corosync alone', async () => {
     const node = await lateBy(0);
     node.systemctl(500, 'stop', corosync, gateUnit);
