@@ -192,7 +192,11 @@ export class StopRequestWatcher implements Disposable {
       ports.systemd.unit(musterServiceUnit),
       ports.systemd.unit(fallbackUnit),
     ]);
-    if (hasStartedByRestart(target, service)) return restarts > 0;
+    if (hasStartedByRestart(service)) {
+      // A restart by hand resets the counter. It overrules the stop even if an automatic one has brought the target back.
+      if (restarts === 0) return false;
+      if (target.activeEnterAt >= service.inactiveEnterAt) return true;
+    }
     // muster-fallback.service ends with each stop of the cluster, and starts with each `systemctl start muster`. If it
     // started after the last stop, that start has overruled the stop.
     return wasRestartedBySystemd(this.#context) && target.activeExitAt > fallback.activeEnterAt;
@@ -202,10 +206,9 @@ export class StopRequestWatcher implements Disposable {
 /** A service is inactive for less than this during a restart, because its `RestartSec=` counts as starting. */
 const maxRestartGapMs: Milliseconds = 1000;
 
-/** True if the latest start of the service was a restart, by systemd or by hand, and has brought the target back. */
-function hasStartedByRestart(target: UnitFacts, { inactiveEnterAt, inactiveExitAt }: UnitFacts): boolean {
-  if (inactiveEnterAt === 0 || inactiveExitAt - inactiveEnterAt > maxRestartGapMs) return false;
-  return target.activeEnterAt >= inactiveEnterAt;
+/** True if the latest start of the service was a restart, by systemd or by hand. */
+function hasStartedByRestart({ inactiveEnterAt, inactiveExitAt }: UnitFacts): boolean {
+  return inactiveEnterAt > 0 && inactiveExitAt - inactiveEnterAt <= maxRestartGapMs;
 }
 
 /** Returns the daemons that systemd starts at boot. corosync needs no link of its own, because pacemaker requires it. */

@@ -4,6 +4,7 @@ import {
   dismissedStopTimePath,
   fallbackUnit,
   gateUnit,
+  musterServiceUnit,
   musterWaitingTarget,
 } from '../../../../src/system/muster-units.ts';
 import { event } from '../../support/needs.ts';
@@ -136,6 +137,14 @@ describe('a cluster that somebody has stopped while no run listened', () => {
       ...boot,
       title: 'is started after `systemctl restart muster`',
       earlier: after(watch, stopCluster, nextAttempt),
+      comes: bringsUp('4s'),
+    },
+    {
+      ...boot,
+      title: 'is started after a `systemctl restart muster` that follows an automatic restart',
+      units: [...boot.units, { name: musterServiceUnit, type: 'simple', initially: 'active' }],
+      attempt: 2,
+      earlier: after(watch, stopCluster, nextAttempt, ({ systemd }) => systemd.tryRestart(musterServiceUnit)),
       comes: bringsUp('4s'),
     },
     {
