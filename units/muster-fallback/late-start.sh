@@ -9,8 +9,20 @@ is_run_in_progress() {
 
 unpark() {
   find_parked_list && cluster_is is_up_or_queued || return 0
-  # A run starts its own services in their turn, and then the late units that come after them.
-  if is_run_in_progress; then request 'needs|wants|follows'; else request_all; fi
+  if is_run_in_progress; then request_beside_run; else request_all; fi
+}
+
+# A run starts its own services in their turn, and then the late units that come after them. The requested units stay on
+# the list until the cluster is up, because that run may end and a stop of the cluster may then take their jobs.
+request_beside_run() {
+  [ -e "$parked" ] || return 0
+  park_stopped_jobs
+  start_pending '(needs|wants|follows)( enabled)?( watched)?( queued)?'
+  was_refused=$?
+  mark_queued 'needs|wants|follows'
+  [ "$was_refused" = 0 ] || return 0
+  # With nothing left to request, this unit must not delay pacemaker once more.
+  grep -qsvE "$daemon_line| (needs|wants|follows)( enabled)?( watched)? queued\$" "$parked" || rm -f "$folder/unpark"
 }
 
 has_only_own_jobs() {

@@ -1,5 +1,7 @@
 # Keeps the list of waiting units.
 
+daemon_line='^(corosync|pacemaker|pacemaker_remote)\.service own'
+
 # /run outlives a soft-reboot, but sysinit.target starts again.
 find_parked_list() {
   boot=$(property sysinit.target InvocationID) && parked=$folder/parked.$boot
@@ -16,7 +18,7 @@ is_in_this_boot() { # TIME
 save_list() {
   cat >"$parked.$$" || return
   if [ -s "$parked.$$" ]; then mv -f "$parked.$$" "$parked"; else rm -f "$parked.$$" "$parked"; fi
-  if grep -qsvE '^(corosync|pacemaker|pacemaker_remote)\.service own' "$parked"; then
+  if grep -qsvE "$daemon_line" "$parked"; then
     true >"$folder/unpark"
   else
     rm -f "$folder/unpark"

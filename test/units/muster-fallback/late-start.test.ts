@@ -52,14 +52,17 @@ describe('unpark', () => {
     const node = requestedNode('a.service wants', ...later);
     musterRuns(node);
     expect(node.run('unpark').started).toEqual(['a.service']);
-    expect([node.lines(listPath), node.has(unparkMark)]).toEqual([[...daemonLines, ...later], true]);
+    expect([node.lines(listPath), node.has(unparkMark)]).toEqual([
+      [...daemonLines, 'a.service wants queued', ...later],
+      true,
+    ]);
   });
 
-  test('delays no further start once only the daemons are listed', () => {
+  test('keeps a requested unit listed for a run that may end, but delays no further start', () => {
     const node = requestedNode('a.service wants');
     musterRuns(node);
     node.run('unpark');
-    expect([node.lines(listPath), node.has(unparkMark)]).toEqual([daemonLines, false]);
+    expect([node.lines(listPath), node.has(unparkMark)]).toEqual([[...daemonLines, 'a.service wants queued'], false]);
   });
 
   test('does nothing if only corosync starts', () => {
