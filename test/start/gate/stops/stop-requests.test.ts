@@ -114,6 +114,10 @@ describe('a cluster that somebody has stopped while no run listened', () => {
   } as const;
   const stays = onlyPcsd('4s', 'held 3');
   const watch = start(fallbackUnit);
+  const restartMuster = ({ systemd, host }: World): void => {
+    systemd.administrator.stop(musterServiceUnit);
+    host.clock.schedule(100, () => systemd.administrator.start(musterServiceUnit));
+  };
   const nextAttempt = start(musterWaitingTarget);
 
   withTarget([
@@ -142,9 +146,13 @@ describe('a cluster that somebody has stopped while no run listened', () => {
     {
       ...boot,
       title: 'is started after a `systemctl restart muster` that follows an automatic restart',
-      units: [...boot.units, { name: musterServiceUnit, type: 'simple', initially: 'active' }],
+      units: [
+        ...boot.units,
+        { name: musterServiceUnit, type: 'simple', initially: 'active' },
+        { name: multiUser, initially: 'active', wants: [musterServiceUnit] },
+      ],
       attempt: 2,
-      earlier: after(watch, stopCluster, nextAttempt, ({ systemd }) => systemd.tryRestart(musterServiceUnit)),
+      earlier: after(stopCluster, nextAttempt, restartMuster),
       comes: bringsUp('4s'),
     },
     {
