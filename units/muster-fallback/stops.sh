@@ -84,7 +84,12 @@ has_own_stop() { # BOUND_UNIT
 
 has_stopped_before_bound_target() { # BOUND_UNIT
   stopped_at=$(property "$(stop_marker_names "$1")" ActiveExitTimestampMonotonic)
-  [ "${stopped_at:-0}" != 0 ] && ! was_down_at "$(stop_marker_names "bound-like-$1")" "$stopped_at"
+  started_at=$(property "$1" ActiveEnterTimestampMonotonic)
+  [ "${stopped_at:-0}" != 0 ] || return 1
+  # systemd stops a bound unit at once if its start ends after parking.
+  up_for=$((stopped_at - ${started_at:-0}))
+  if [ "${started_at:-0}" != 0 ] && [ "$up_for" -ge 0 ] && [ "$up_for" -lt 1000000 ]; then return 1; fi
+  ! was_down_at "$(stop_marker_names "bound-like-$1")" "$stopped_at"
 }
 
 had_its_jobs() { # BOUND_UNIT THOSE_THAT_STOP_WITH_THE_CLUSTER

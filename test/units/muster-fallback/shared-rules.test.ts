@@ -204,13 +204,19 @@ const bound: readonly Case[] = [
 
 const boundAndParked: readonly Case[] = [
   ['parking has stopped', 'starts', hasRunBound, gateIsShut],
-  ['has run on, and was stopped', 'stays down', hasRunBound, { ...stopOf(app), [bindsToMarkerName(app)]: up }],
-  ['a reload has stopped', 'starts', hasRunBound, { ...stopOf(app), [bindsToMarkerName(app)]: { activeExitAt: 19 } }],
+  ['has stopped right after a late start', 'starts', hasRunBound, { ...stopOf(app), [bindsToMarkerName(app)]: up }],
+  ['has run on, and was stopped', 'stays down', hasRunBound, { ...stopOf(app, 5020), [bindsToMarkerName(app)]: up }],
+  [
+    'a reload has stopped',
+    'starts',
+    hasRunBound,
+    { ...stopOf(app, 5020), [bindsToMarkerName(app)]: { activeExitAt: 5019 } },
+  ],
   [
     'was stopped before a reload',
     'stays down',
     hasRunBound,
-    { ...stopOf(app), [bindsToMarkerName(app)]: { activeExitAt: 21 } },
+    { ...stopOf(app, 5020), [bindsToMarkerName(app)]: { activeExitAt: 5021 } },
   ],
   ['has stopped at an unknown time', 'starts', hasRunBound, { ...stopOf(app, 0), [bindsToMarkerName(app)]: up }],
   ['was stopped a second time', 'stays down', hasRunBound, { ...gateIsShut, ...secondStop }],

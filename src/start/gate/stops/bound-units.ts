@@ -3,6 +3,7 @@
  * lost its job, systemd may stop the bound one at any reload. So muster first finds out why it is down, and only then
  * marks its entry `watched`. units/muster-fallback/stops.sh has the same rules.
  */
+import type { Milliseconds } from '../../../lib/duration.ts';
 import { gateUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
@@ -26,6 +27,9 @@ interface BoundUnitStops {
   /** Those of them whose stop marker has ended although nobody meant to stop them. */
   readonly stoppedIndirectly: string[];
 }
+
+/** systemd stops a bound unit within this time if its start ends after parking. That stop does not end its BindsTo= marker. */
+const stopAfterStartMs: Milliseconds = 1000;
 
 export const mayBeBoundUnit = ({ role, isWatched }: ParkedUnit): boolean => role === 'needs' && !isWatched;
 
@@ -77,7 +81,7 @@ async function wasStoppedDirectly(
   if (await wasUnitStoppedAgain(facts.name, systemd)) return true;
   const targets = await findUpstreamStopMarkers(facts.name, watched, createCachedUnitReader(systemd));
   const wereJobsIntact = areJobsQueued && !(await isBoundToFailedJob(facts, targets, systemd));
-  if (!wereJobsIntact && !(await hasStoppedBeforeBoundTarget(facts.name, systemd))) return false;
+  if (!wereJobsIntact && !(await hasStoppedBeforeBoundTarget(facts, systemd))) return false;
   return !(await wasStopOnlyPropagated(facts.name, targets, systemd));
 }
 
@@ -95,8 +99,13 @@ async function isBoundToFailedJob(
  * True if the unit stopped before its BindsTo= could stop it. The target that shows this exists only after the first
  * seconds of a wait.
  */
-async function hasStoppedBeforeBoundTarget(unit: string, systemd: Systemd): Promise<boolean> {
+async function hasStoppedBeforeBoundTarget(
+  { name: unit, activeEnterAt }: UnitFacts,
+  systemd: Systemd,
+): Promise<boolean> {
   const { activeExitAt } = await systemd.unit(stopMarkerName(unit));
   if (activeExitAt === 0 || !isUnitName(bindsToMarkerName(unit))) return false;
+  const uptime = activeExitAt - activeEnterAt;
+  if (activeEnterAt > 0 && uptime >= 0 && uptime < stopAfterStartMs) return false;
   return (await findTargetsDownAt(activeExitAt, [bindsToMarkerName(unit)], systemd)).length === 0;
 }
