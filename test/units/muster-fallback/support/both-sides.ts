@@ -30,7 +30,9 @@ export function showUnits(node: Machine, units: Units): void {
     node.set(name, { Job: `${job?.id ?? ''}`, Type: isOneshot ? 'oneshot' : 'simple' });
     for (const [key, value] of Object.entries(facts)) {
       const property = key.replace(/^./, letter => letter.toUpperCase()).replace(/At$/, 'TimestampMonotonic');
-      node.set(name, { [property]: [value as string].flat().join(' ') });
+      // systemctl shows times in microseconds.
+      const shown = key.endsWith('At') ? `${Number(value) * 1000}` : (value as string);
+      node.set(name, { [property]: [shown].flat().join(' ') });
     }
   }
 }
