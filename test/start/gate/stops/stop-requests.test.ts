@@ -11,7 +11,7 @@ import { event } from '../../support/needs.ts';
 import { schedules, type Schedule } from '../../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../../support/stories.ts';
 import type { World } from '../../support/world.ts';
-import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, waitsForData, withSbd } from '../support/boot.ts';
+import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, withSbd } from '../support/boot.ts';
 
 /** As `pcs cluster stop` does, one after the other. */
 const stopCluster = ({ systemd }: World) => {
@@ -307,25 +307,5 @@ describe('before muster runs', () => {
     await node.pass(3000);
     expect((await node.run('up')).code).toBe(0);
     expect(node.startsOf(pacemaker)).toHaveLength(1);
-  });
-});
-
-describe.each([
-  { stack: 'the cluster is down', started: [] },
-  { stack: 'corosync runs alone', started: [corosync] },
-])('between two runs, while $stack and pacemaker_remote is installed too', ({ started }) => {
-  test.each([
-    { stopped: [pacemakerRemote], code: 0, starts: 1 },
-    { stopped: [pacemaker], code: 3, starts: 0 },
-    { stopped: [pacemakerRemote, pacemaker], code: 3, starts: 0 },
-    { stopped: [pacemakerRemote, corosync], code: 3, starts: 0 },
-  ])('a stop of $stopped ends the next run with $code', async ({ stopped, code, starts }) => {
-    const node = await lateBy(21_000, { file: waitsForData('deadline: 20s\n'), units: [{ name: pacemakerRemote }] });
-    expect((await node.run('up')).code).toBe(124);
-    node.systemctl(22_000, 'start', ...started);
-    node.systemctl(23_000, 'stop', ...stopped);
-    await node.pass(5000);
-    expect((await node.run('up')).code).toBe(code);
-    expect(node.startsOf(pacemaker)).toHaveLength(starts);
   });
 });

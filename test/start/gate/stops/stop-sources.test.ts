@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../../../../src/cluster/unit-names.ts';
 import { lateBy, needs, startsOfAll, waitsForData } from '../support/boot.ts';
 
 describe('a unit that pacemaker requires', () => {
@@ -42,5 +42,25 @@ describe('a unit that pacemaker requires', () => {
     node.systemctl(10_000, 'start', store.name);
     node.systemctl(10_100, 'stop', pacemaker);
     expect((await node.run('up')).code).toBe(3);
+  });
+});
+
+describe.each([
+  { stack: 'the cluster is down', started: [] },
+  { stack: 'corosync runs alone', started: [corosync] },
+])('between two runs, while $stack and pacemaker_remote is installed too', ({ started }) => {
+  test.each([
+    { stopped: [pacemakerRemote], code: 0, starts: 1 },
+    { stopped: [pacemaker], code: 3, starts: 0 },
+    { stopped: [pacemakerRemote, pacemaker], code: 3, starts: 0 },
+    { stopped: [pacemakerRemote, corosync], code: 3, starts: 0 },
+  ])('a stop of $stopped ends the next run with $code', async ({ stopped, code, starts }) => {
+    const node = await lateBy(21_000, { file: waitsForData('deadline: 20s\n'), units: [{ name: pacemakerRemote }] });
+    expect((await node.run('up')).code).toBe(124);
+    node.systemctl(22_000, 'start', ...started);
+    node.systemctl(23_000, 'stop', ...stopped);
+    await node.pass(5000);
+    expect((await node.run('up')).code).toBe(code);
+    expect(node.startsOf(pacemaker)).toHaveLength(starts);
   });
 });
