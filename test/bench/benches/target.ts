@@ -8,7 +8,7 @@ import { dropIn } from '../../tiers/lab/support/site.ts';
 import { addStorage, site } from '../support/cluster-node.ts';
 import { program } from '../support/programs.ts';
 
-const budget = { laterMs: 1_000, timesEnabled: 1.4, timesMinimum: 1.25 };
+const budget = { laterMs: 1_000, timesEnabled: 1.4 };
 const minimum = 'only Node.js and corosync -t';
 /** Takes the place of `muster up`. It reads no file and checks no prerequisite, so no run of muster can be faster. */
 const minimumScript = `systemctl show --value --property=Job muster-gate.service >/run/gate-job &
@@ -65,18 +65,19 @@ async function compare(title: string, services: readonly string[], scale: Scale)
   };
 }
 
-/** Without pcsd, the minimum alone takes most of `timesEnabled`. So the budget there is for the part that muster adds. */
+/** The minimum has no budget. It shows how much of the delay muster cannot avoid. */
 function ratioChecks(title: string, own: Series, enabled: Series, minimal: Series | undefined): Check[] {
   const besideEnabled: Check = {
     what: `beside systemctl enable, ${title}`,
     value: ratio(own, enabled),
     unit: 'times',
+    atMost: budget.timesEnabled,
   };
-  if (!minimal) return [{ ...besideEnabled, atMost: budget.timesEnabled }];
+  if (!minimal) return [besideEnabled];
   return [
     besideEnabled,
     { what: `${minimum}, beside systemctl enable`, value: ratio(minimal, enabled), unit: 'times' },
-    { what: `beside ${minimum}`, value: ratio(own, minimal), unit: 'times', atMost: budget.timesMinimum },
+    { what: `beside ${minimum}`, value: ratio(own, minimal), unit: 'times' },
   ];
 }
 
