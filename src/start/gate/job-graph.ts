@@ -83,7 +83,7 @@ export async function readUnitsBehindGate(
     ({ unit, type }) => type === 'start' && !isIgnored(unit),
   );
   const own = new Set(services.filter(isStartedByMusterAtBoot).map(({ unit }) => unit));
-  // Only other units get their role from a dependency on the daemons, and each step of that search delays the boot.
+  // The search for units that depend on the daemons delays the boot. It is needless if only services of muster.yaml wait.
   const daemons = jobs.every(({ unit }) => own.has(unit)) ? [] : clusterDaemonUnits;
   const readUnit = createCachedUnitReader(systemd);
   const later = listServicesAfterDaemons(services).filter(isStartedByMusterAtBoot);

@@ -164,7 +164,7 @@ export class StopRequestWatcher implements Disposable {
     const { activeExitAt } = await systemd.unit(musterWaitingTarget);
     await files.write(dismissedStopTimePath, `${Math.ceil(activeExitAt * 1000)}\n`).catch(logError);
     await systemd.start(musterWaitingTarget);
-    await this.#sources.startDaemonMarkers();
+    await this.#sources.startDaemonMarkers().catch(logError);
   }
 
   async #readDismissedUntil(): Promise<Milliseconds> {

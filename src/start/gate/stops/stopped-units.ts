@@ -70,7 +70,7 @@ export async function findDeliberatelyStoppedUnits(
 }
 
 /**
- * Returns a function that tells the stops right before the start of a unit, because many starts take long enough for
+ * Returns a function that finds the stopped units right before the start of a unit, because many starts take long enough for
  * another stop. It searches all units again only if a stop marker that concerns this unit has newly stopped.
  */
 export async function createStopReader(
