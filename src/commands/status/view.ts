@@ -57,6 +57,8 @@ export interface StatusView {
   readonly nextBoot?: NextBootVerdict | undefined;
   /** The units that wait for the cluster. */
   readonly waiting?: readonly UnitWaitingForCluster[];
+  /** True if the boot waits for the jobs of those units. */
+  readonly isBootWaiting?: boolean;
   /** The units that have waited for the cluster, and stay down because of a stop or a conflict. */
   readonly stoppedUnits?: readonly string[];
   /** The commands that enable the cluster and show the log of the last boot on this node. */

@@ -66,7 +66,7 @@ export async function gatherNodeStatus(
 
   const gathering = caller.withReadOnlyPorts(async ports => {
     const inspection = { caller, ports, signal, timeoutMs, ...options };
-    const [units, rechecks, nextBoot, { waiting, stopped, leftDown }] = await Promise.all([
+    const [units, rechecks, nextBoot, { waiting, isBootWaiting, stopped, leftDown }] = await Promise.all([
       inspectDaemons(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
       ended && config ? recheckLastRunProblems(ended, config, inspection) : [],
       config && !lastRun.running ? forecastIfRunning(config, inspection, forecast) : undefined,
@@ -80,6 +80,7 @@ export async function gatherNodeStatus(
       laterFailure,
       nextBoot,
       waiting,
+      isBootWaiting,
       isDisabled: disabled === true,
       sawSystemd: true,
     };

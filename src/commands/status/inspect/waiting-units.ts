@@ -30,6 +30,8 @@ export interface UnitWaitingForCluster {
 
 interface WaitingView {
   readonly waiting: readonly UnitWaitingForCluster[];
+  /** Parked units get their jobs back when the cluster starts, so a job does not prove that the boot waits. */
+  readonly isBootWaiting: boolean;
   /** The units that have waited, and stay down because of a stop or a conflict. */
   readonly stopped: readonly string[];
   /** The other units that have waited, and are down although the cluster runs. */
@@ -38,7 +40,7 @@ interface WaitingView {
 
 type WaitingPorts = Pick<Ports, 'files' | 'systemd'>;
 
-export const noWaitingUnits: WaitingView = { waiting: [], stopped: [], leftDown: [] };
+export const noWaitingUnits: WaitingView = { waiting: [], isBootWaiting: false, stopped: [], leftDown: [] };
 /** A unit that has stayed active this long has come up. Its later failure has nothing to do with the wait. */
 const minUptimeMs: Milliseconds = 60_000;
 /** systemd keeps only the times of the last start. One that is later than this says nothing about the first. */
@@ -58,16 +60,18 @@ export async function inspectWaitingUnits(ports: WaitingPorts): Promise<WaitingV
 async function inspectBeforeStart(listed: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
   const others = listed.filter(({ unit }) => !clusterDaemonUnits.includes(unit));
   const { stoppedIndirectly } = await classifyBoundUnitStops(listed, ports);
-  const [{ stopped }, pendingLines, states] = await Promise.all([
+  const [{ stopped }, pendingLines, states, systemState] = await Promise.all([
     findDeliberatelyStoppedUnits(listed, ports, stoppedIndirectly),
     findUnitsNeedingStart(others, ports.systemd),
     ports.systemd.list(others.map(({ unit }) => unit)),
+    ports.systemd.systemState(),
   ]);
   const pending = pendingLines.map(({ unit }) => unit);
   const waiting = states
     .map(({ name, job, activeState }) => ({ unit: name, queued: job !== undefined && activeState === 'inactive' }))
     .filter(({ unit, queued }) => !stopped.has(unit) && (queued || pending.includes(unit)));
-  return { waiting, stopped: pending.filter(unit => stopped.has(unit)), leftDown: [] };
+  const isBootWaiting = ['initializing', 'starting'].includes(systemState) && waiting.some(({ queued }) => queued);
+  return { waiting, isBootWaiting, stopped: pending.filter(unit => stopped.has(unit)), leftDown: [] };
 }
 
 async function inspectAfterStart(waited: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
@@ -81,7 +85,7 @@ async function inspectAfterStart(waited: readonly ParkedUnit[], ports: WaitingPo
     ports.systemd.list([catchUpUnit]),
   ]);
   const leftDown = catchUp?.job ? [] : down.filter(unit => !stopped.has(unit));
-  return { waiting: [], stopped: down.filter(unit => stopped.has(unit)), leftDown };
+  return { ...noWaitingUnits, stopped: down.filter(unit => stopped.has(unit)), leftDown };
 }
 
 async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Promise<string[]> {

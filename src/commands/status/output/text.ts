@@ -155,9 +155,9 @@ function addEvidence(page: TerminalPage, view: StatusView): void {
   page.addRemedy('  to do:   ', crashes.remedy);
 }
 
-function addWaiting(page: TerminalPage, { waiting = [] }: StatusView): void {
+function addWaiting(page: TerminalPage, { waiting = [], isBootWaiting }: StatusView): void {
   if (waiting.length === 0) return;
-  const phase = waiting.some(({ queued }) => queued) ? 'the boot waits' : 'systemd has finished booting';
+  const phase = isBootWaiting ? 'the boot waits' : 'systemd has finished booting';
   const units = formatShortList(
     waiting.map(({ unit }) => unit),
     maxListed,

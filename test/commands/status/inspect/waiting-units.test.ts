@@ -30,6 +30,18 @@ test.each([
   expect((await machine.run('status')).out).not.toContain('units:');
 });
 
+test('the job of a parked unit does not make status say that the boot waits', async () => {
+  const machine = await lateBy(100_000, { enabled: [needs], daemons: { corosync: { starts: [{ takes: 20_000 }] } } });
+  const run = await machine.begin('up');
+  await machine.pass(105_000);
+  machine.world.systemd.administrator.start(needs.name);
+  machine.trigger = 'manual';
+  const waiting = [{ unit: needs.name, queued: true }];
+  expect(JSON.parse((await machine.run('status', '--format', 'json')).out)).toMatchObject({ waiting });
+  expect((await machine.run('status')).out).toContain('systemd has finished booting');
+  await run.end();
+});
+
 describe('once the cluster runs', () => {
   const check = async (node: Boot): Promise<string> => (await node.run('status', '--check')).out;
   async function startedWith(unit: VirtualUnit, dataAt = 200_000): Promise<Boot> {
