@@ -138,11 +138,17 @@ has_never_stopped() { # TARGET
 
 # Prints `cluster`, `dependency` or nothing. The time 0 stands for any time of this boot.
 source_down_at() { # TIME UNIT THOSE_THAT_STOP_WITH_THE_CLUSTER
-  if has_word "$3" "$2" && was_down_at muster-waiting.target "$1"; then echo cluster && return; fi
+  if has_word "$3" "$2" && was_cluster_stopped_at "$1"; then echo cluster && return; fi
   watched=$(watched_units)
   for source in $(without "$(reach "$2" "$passes_stop_to")" "$(reach "$2" "$gets_stop_from")"); do
     if has_word "$watched" "$source" && was_down_at "$(stop_marker_names "$source")" "$1"; then echo dependency && return; fi
   done
+}
+
+# Without muster, the target also stays down after a stop of an unused daemon.
+was_cluster_stopped_at() { # TIME
+  was_down_at muster-waiting.target "$1" || return 1
+  is_active muster-waiting.target || ! has_stop_spared_daemons
 }
 
 was_down_at() { # TARGET TIME

@@ -1,7 +1,8 @@
 # Follows muster, and steps in if it cannot run.
 
 fall_back() { # REASON
-  left_down=$(why_left_down)
+  # No later poll corrects this decision, so it waits for systemd's answers.
+  left_down=$(query_retries=3 && why_left_down)
   # Each further invocation of muster would start this unit again, and hide its failure.
   [ "$(property muster.service ActiveState)" != activating ] || systemctl stop --no-block muster.service
   if [ -n "$left_down" ]; then
@@ -29,20 +30,22 @@ read_heartbeat() {
 
 # Sets `state`: ended, pausing, queued, running or unable.
 read_muster_state() {
-  shown=$(systemctl show --property=ActiveState,InvocationID,Job,MainPID muster.service) || return 1
-  earlier=$invocation job='' has_died=''
+  shown=$(systemctl show --property=ActiveState,InvocationID,Job,MainPID,NRestarts muster.service) || return 1
+  earlier=$invocation earlier_restarts=$restarts job='' has_died=''
   for line in $shown; do
     case $line in
       ActiveState=*) active=${line#*=} ;;
       InvocationID=*) invocation=${line#*=} ;;
       Job=[1-9]*) job=${line#*=} ;;
       MainPID=*) pid=${line#*=} ;;
+      NRestarts=*) restarts=${line#*=} ;;
     esac
   done
   read_heartbeat
   word=${heartbeat%% *}
   if [ -n "$earlier" ] && [ "$invocation" != "$earlier" ]; then count_ended_invocation; fi
   [ "${heartbeat##* }" = "${invocation:-none}" ] || word=
+  record_overruled_stops
 
   if [ "$pid" != 0 ]; then
     # A muster that crashes again and again may have a process at every poll.
@@ -58,6 +61,14 @@ read_muster_state() {
   else
     state=unable
   fi
+}
+
+# A start by hand resets the counter of restarts, and overrules earlier stops. A muster that lives has judged them itself.
+record_overruled_stops() {
+  [ "$invocation" != "$overruling_invocation" ] || return 0
+  [ "$restarts" = 0 ] || [ "$restarts" -lt "$earlier_restarts" ] || [ "$word" = alive ] || return 0
+  read_facts "$(show_each "$fact_names" muster-waiting.target)"
+  if [ "$active_state" = active ]; then overruled_until=$active_exit overruling_invocation=$invocation; fi
 }
 
 # An invocation that ends cleanly says so in its last heartbeat.
@@ -169,6 +180,7 @@ end_watch() {
 watch() {
   state='' heartbeat='' last_heartbeat='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
   listens='' is_request_old='' unanswered=0 pause=1 quiet_polls=0
+  restarts=0 overruled_until=0 overruling_invocation=''
   # The next poll repeats a query, and the time limits count on short polls.
   query_retries=0
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.

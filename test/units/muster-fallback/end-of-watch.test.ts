@@ -73,21 +73,23 @@ describe('while the gate takes long to end', () => {
 });
 
 describe('without the cluster', () => {
-  test.each([musterWaitingTarget, wantedTarget])(
-    'a stop of %s parks the jobs and removes the login message',
-    target => {
-      const node = waitingNode('app.service needs', 'log.service follows');
-      node.set(target, inactive);
-      node.write(loginMessage, 'muster waits for its prerequisites\n');
-      const run = node.run('watch');
-      expect([run.status, openedAt(run), run.started, node.has(loginMessage)]).toEqual([0, 2, ['log.service'], false]);
-      expect(node.lines(listPath)).toEqual([
-        ...daemonLines,
-        'app.service needs watched',
-        'log.service follows watched queued',
-      ]);
-    },
-  );
+  test.each([
+    { target: musterWaitingTarget, pacemakerJob: 'stop', pacemakerLine: `${pacemaker} own enabled queued` },
+    { target: wantedTarget, pacemakerJob: 'start', pacemakerLine: `${pacemaker} own enabled` },
+  ])('a stop of $target parks the jobs and removes the login message', ({ target, pacemakerJob, pacemakerLine }) => {
+    const node = waitingNode('app.service needs', 'log.service follows');
+    node.set(target, inactive);
+    node.set(pacemaker, { JobType: pacemakerJob });
+    node.write(loginMessage, 'muster waits for its prerequisites\n');
+    const run = node.run('watch');
+    expect([run.status, openedAt(run), run.started, node.has(loginMessage)]).toEqual([0, 2, ['log.service'], false]);
+    expect(node.lines(listPath)).toEqual([
+      daemonLines[0],
+      pacemakerLine,
+      'app.service needs watched',
+      'log.service follows watched queued',
+    ]);
+  });
 
   test('a job that stops pacemaker requests no parked unit', () => {
     const node = parkedNode('agent.service own', 'app.service needs late');

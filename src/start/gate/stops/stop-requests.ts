@@ -150,21 +150,31 @@ export class StopRequestWatcher implements Disposable {
     const stoppedAt = (await ports.systemd.unit(musterWaitingTarget)).activeExitAt || ports.clock.now();
     if (stoppedAt <= (await this.#readDismissedUntil())) return;
 
-    const wasStopRequest = await this.#sources.consumeStop(stoppedAt);
+    const wereDaemonsSpared = await this.#sources.haveDaemonMarkersOutlasted(stoppedAt);
+    let wasStopRequest = await this.#sources.consumeStop(stoppedAt);
+    if (wereDaemonsSpared && !wasStopRequest) {
+      // Until the target is up again, only the stop markers record a stop of the cluster.
+      await this.#resetTarget();
+      wasStopRequest = !(await this.#sources.haveDaemonMarkersOutlasted(stoppedAt));
+    }
     const isStartedSince = (await ports.systemd.list([startRequestedTarget])).some(isUp);
     if (isStartedSince) await this.#bootWait.acceptRequestNow();
     if (wasStopRequest && !isStartedSince) this.#isHeld = true;
-    else await this.#dismissStop();
+    else if (wasStopRequest || !wereDaemonsSpared) await this.#dismissStop();
     wakeup.notify();
   }
 
-  /** Starts the target again for the next stop, and records for later invocations that this one does not count. */
   async #dismissStop(): Promise<void> {
+    await this.#resetTarget();
+    await this.#sources.startDaemonMarkers().catch(logError);
+  }
+
+  /** Starts the target again for the next stop, and records for later invocations that this one does not count. */
+  async #resetTarget(): Promise<void> {
     const { files, systemd } = this.#context.ports;
     const { activeExitAt } = await systemd.unit(musterWaitingTarget);
     await files.write(dismissedStopTimePath, `${Math.ceil(activeExitAt * 1000)}\n`).catch(logError);
     await systemd.start(musterWaitingTarget);
-    await this.#sources.startDaemonMarkers().catch(logError);
   }
 
   async #readDismissedUntil(): Promise<Milliseconds> {

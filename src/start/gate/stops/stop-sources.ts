@@ -5,7 +5,13 @@
  */
 import { clusterDaemonUnits, corosync, pacemaker } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isInactive, isUp, type UnitFacts, type UnitState } from '../../../system/systemd/systemd.ts';
+import {
+  hasQueuedStartJob,
+  isInactive,
+  isUp,
+  type UnitFacts,
+  type UnitState,
+} from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from '../../context/run-context.ts';
 import { startStopMarker, stopMarkerName } from './stop-markers.ts';
@@ -99,6 +105,13 @@ export class StopOriginTracker {
     });
   }
 
+  /** True if no stop has reached a daemon of this node since before that time. */
+  async haveDaemonMarkersOutlasted(stoppedAt: Milliseconds): Promise<boolean> {
+    const { systemd } = this.#context.ports;
+    const markers = await Promise.all(this.#daemons.map(daemon => systemd.unit(stopMarkerName(daemon))));
+    return markers.every(marker => isUp(marker) && marker.job?.type !== 'stop' && marker.activeEnterAt < stoppedAt);
+  }
+
   get #requiredUnits(): string[] {
     const units = new Set([...this.#sourcesByDaemon.values()].flatMap(sources => [...sources]));
     return [...units].filter(unit => !clusterDaemonUnits.includes(unit));
@@ -133,14 +146,15 @@ export class StopOriginTracker {
 
   /** muster has no signals from before this run, so it reads the traces that the stop has left. */
   async #wasEarlierStopRequest(stoppedAt: Milliseconds): Promise<boolean> {
-    if (await this.#haveDaemonMarkersOutlasted(stoppedAt)) return false;
+    if (await this.#haveDaemonsKeptBootJobs()) return false;
+    if (await this.haveDaemonMarkersOutlasted(stoppedAt)) return false;
     return !(await this.#hasRequiredChanged(stoppedAt));
   }
 
-  async #haveDaemonMarkersOutlasted(stoppedAt: Milliseconds): Promise<boolean> {
-    const { systemd } = this.#context.ports;
-    const markers = await Promise.all(this.#daemons.map(daemon => systemd.unit(stopMarkerName(daemon))));
-    return markers.every(marker => isUp(marker) && marker.job?.type !== 'stop' && marker.activeEnterAt < stoppedAt);
+  /** A stop of a daemon would have replaced its start job. */
+  async #haveDaemonsKeptBootJobs(): Promise<boolean> {
+    const daemons = await this.#context.ports.systemd.list(this.#daemons);
+    return isGateShut(this.#context) && daemons.every(hasQueuedStartJob);
   }
 
   async #hasRequiredChanged(stoppedAt: Milliseconds): Promise<boolean> {

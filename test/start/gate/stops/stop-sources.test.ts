@@ -1,5 +1,6 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker, pacemakerRemote } from '../../../../src/cluster/unit-names.ts';
+import { musterWaitingTarget } from '../../../../src/system/muster-units.ts';
 import { lateBy, needs, startsOfAll, waitsForData } from '../support/boot.ts';
 
 describe('a unit that pacemaker requires', () => {
@@ -63,4 +64,30 @@ describe.each([
     expect((await node.run('up')).code).toBe(code);
     expect(node.startsOf(pacemaker)).toHaveLength(starts);
   });
+});
+
+test.each([
+  { stopped: [pacemakerRemote], code: 0, starts: 1 },
+  { stopped: [pacemakerRemote, pacemaker], code: 3, starts: 0 },
+])('a stop of $stopped before the first run ends that run with $code', async ({ stopped, code, starts }) => {
+  const node = await lateBy(21_000, { units: [{ name: pacemakerRemote }] });
+  node.systemctl(1000, 'stop', ...stopped);
+  await node.pass(2000);
+  expect((await node.run('up')).code).toBe(code);
+  expect(node.startsOf(pacemaker)).toHaveLength(starts);
+});
+
+test('a stop of the cluster counts even while muster dismisses that of an unused daemon', async () => {
+  const node = await lateBy(200_000, { units: [{ name: pacemakerRemote }] });
+  const { systemd, host } = node.world;
+  const start = systemd.start.bind(systemd);
+  vi.spyOn(systemd, 'start').mockImplementation(async unit => {
+    if (unit === musterWaitingTarget) {
+      systemd.administrator.stop(pacemaker);
+      await host.clock.sleep(10, new AbortController().signal);
+    }
+    return start(unit);
+  });
+  node.systemctl(100_000, 'stop', pacemakerRemote);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
 });
