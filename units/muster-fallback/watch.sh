@@ -63,7 +63,7 @@ read_muster_state() {
   fi
 }
 
-# A start by hand resets the counter of restarts, and overrules earlier stops. A muster that lives has judged them itself.
+# A lower count of restarts shows a start by hand, which overrules earlier stops. A living muster has judged them itself.
 record_overruled_stops() {
   [ "$invocation" != "$overruling_invocation" ] || return 0
   [ "$restarts" = 0 ] || [ "$restarts" -lt "$earlier_restarts" ] || [ "$word" = alive ] || return 0
