@@ -39,6 +39,7 @@ export default class ResultReporter implements Reporter {
   onTestCaseResult(test: TestCase): void {
     const { state, errors } = test.result();
     if (state === 'failed') this.#addFailure(test.module.moduleId, ` > ${test.fullName}`, errors[0]?.message);
+    if (errors?.[0]?.diff) console.log(errors[0].diff);
     this.#endedTests += 1;
     const progress = `${this.#endedFiles} of ${this.#results.size} files, ${this.#endedTests} tests`;
     writeFileSync(join(folder, `${part}.running`), progress);
