@@ -44,6 +44,7 @@ export const properties = [
   'InvocationID',
   'Job',
   'MainPID',
+  'NRestarts',
   'Result',
 ];
 
