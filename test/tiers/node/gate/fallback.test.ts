@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { describe, expect } from 'vitest';
-import { configPath, manualInstallPaths } from '../../../../src/commands/install/layout.ts';
+import { configPath } from '../../../../src/commands/install/layout.ts';
 import { fallbackUnit, gateUnit, generatedDropInPath } from '../../../../src/system/muster-units.ts';
 import { isFull } from '../../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
@@ -24,6 +24,7 @@ import {
   pcsCluster,
   provideData,
   queuedUnits,
+  removeProgram,
   untilFallbackHasEnded,
   untilMusterWaits,
   untilParked,
@@ -37,11 +38,6 @@ const rounding = 2_000;
 const holdsAfterCrash = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n';
 const crashMark = '/var/lib/muster/guard/running';
 const hasStarted = 'so systemd has started the enabled cluster without waiting for any prerequisite';
-
-/** `node.muster()` still works, because it runs the program of the checkout. */
-async function removeProgram(node: LabNode): Promise<void> {
-  await rm(await node.path(manualInstallPaths.command));
-}
 
 async function signalUnit(node: LabNode, unit: string, signal: string): Promise<void> {
   const { mainPid } = await node.unit(unit);

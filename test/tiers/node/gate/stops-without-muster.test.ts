@@ -1,7 +1,5 @@
 /** As on an enabled node, a stop of pacemaker counts and that of an unused daemon does not, even if muster cannot see it. */
-import { rm } from 'node:fs/promises';
 import { describe, expect } from 'vitest';
-import { manualInstallPaths } from '../../../../src/commands/install/layout.ts';
 import { isFull } from '../../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
@@ -13,16 +11,13 @@ import {
   finishSlowUnit,
   it,
   provideData,
+  removeProgram,
   untilFallbackHasEnded,
   untilParked,
 } from '../support/gated-node.ts';
 import { expectLeftDown, signalMain } from '../support/waiting-node.ts';
 
 const unused = 'pacemaker_remote.service';
-
-async function removeProgram(node: LabNode): Promise<void> {
-  await rm(await node.path(manualInstallPaths.command));
-}
 
 async function stopBeforeFirstRun(node: LabNode, units: readonly string[]): Promise<void> {
   await addSlowUnit(node, 'muster.service');

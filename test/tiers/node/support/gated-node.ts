@@ -1,5 +1,7 @@
 /** A node with dummy daemons whose boot has units around the cluster, for the tests of the gate and of the fallback. */
+import { rm } from 'node:fs/promises';
 import { test, expect } from 'vitest';
+import { manualInstallPaths } from '../../../../src/commands/install/layout.ts';
 import { fallbackUnit, gateUnit } from '../../../../src/system/muster-units.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { Lab } from '../../../harnesses/lab/lab.ts';
@@ -49,6 +51,11 @@ export async function addSlowUnit(node: LabNode, before = 'corosync.service'): P
 
 export function finishSlowUnit(node: LabNode): Promise<void> {
   return node.write('/run/slow-may-end', '');
+}
+
+/** `node.muster()` still works, because it runs the program of the checkout. */
+export async function removeProgram(node: LabNode): Promise<void> {
+  await rm(await node.path(manualInstallPaths.command));
 }
 
 export function provideData(node: LabNode): Promise<void> {
