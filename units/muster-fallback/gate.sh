@@ -19,9 +19,8 @@ may_park() {
 
 # Takes the jobs that muster has listed, the last one first, because a job runs as soon as the one before it is gone.
 park_listed() {
-  last_first='' lines='' was_waiting=''
+  last_first='' lines=''
   [ -e "$parked" ] || return 0
-  if is_active muster-waiting.target; then was_waiting=yes; fi
   waiting=$(with_waiting_start)
   while read -r unit words; do
     if has_word "$waiting" "$unit" && ! has_word "$words" beyond; then
@@ -35,8 +34,11 @@ park_listed() {
   printf %s "$lines" | save_list
   [ -n "$last_first" ] || return 0
   stop_alone "$last_first" || cancel_refusing "$(without "$gated" "$last_first")"
-  # A stop of the cluster in this moment has reached the stop markers through the jobs, but it was not meant for the units.
-  if [ -n "$was_waiting" ] && ! is_active muster-waiting.target; then restore_stop_markers "$last_first"; fi
+  # Until now, a stop of the cluster or of a dependency could reach the stop markers through the jobs.
+  reached=$(with_stopped_marker "$last_first")
+  [ -n "$reached" ] || return 0
+  with_cluster=$(reach "$daemons" "$passes_stop_to")
+  restore_stop_markers "$(passed_on_to "$reached" "$with_cluster")"
 }
 
 # The services of the file go after the daemons. muster takes no stop for a request that follows that of a required unit.

@@ -2,7 +2,7 @@
  * Parks units: removes their start jobs, which wait for muster-gate.service, from systemd's queue, and requests them
  * again later. Jobs left queued for hours would keep cron and monitoring down, and block package scripts.
  */
-import { gateUnit, musterBootTarget, musterServiceUnit, musterWaitingTarget } from '../../../system/muster-units.ts';
+import { gateUnit, musterBootTarget, musterServiceUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { hasQueuedStartJob, isAutoRestartPending, isInactive, isUp } from '../../../system/systemd/systemd.ts';
 import {
@@ -13,6 +13,7 @@ import {
 } from '../job-graph.ts';
 import { parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import { startStopMarker, stopMarkerName } from '../stops/stop-markers.ts';
+import { undoPropagatedStops } from '../stops/stopped-units.ts';
 import {
   mergeParkedLists,
   readParkedUnits,
@@ -59,12 +60,9 @@ export async function parkQueuedUnits(
   await removeStartJobs(units, ports);
   await waitForStopJobs(units, ports);
 
-  // If somebody has stopped the cluster meanwhile, that has stopped the markers too, but was not meant for their units.
-  const isClusterStopped = !(await systemd.list([musterWaitingTarget])).every(isUp);
-  if (isClusterStopped) {
-    const affected = listed.filter(({ unit, isWatched }) => isWatched && !hasLostJob(unit));
-    await Promise.all(affected.map(({ unit }) => startStopMarker(unit, systemd)));
-  }
+  // Until now, a stop of the cluster or of a dependency could reach the markers through the jobs.
+  const parked = marked.filter(({ unit, isWatched }) => isWatched && !hasLostJob(unit));
+  await undoPropagatedStops(parked, ports);
   return listed;
 }
 

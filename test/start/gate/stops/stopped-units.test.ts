@@ -1,16 +1,29 @@
 /** The last instruction for a waiting unit wins. Nothing plays muster-unpark.service here, so muster starts the units. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { firstClusterStopMarker, stopMarkerName } from '../../../../src/start/gate/stops/stop-markers.ts';
 import { gateUnit, musterWaitingTarget } from '../../../../src/system/muster-units.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { afterBoot, failsAtFirst, follows, lateBy, needs, waitsForData } from '../support/boot.ts';
+import { afterBoot, failsAtFirst, follows, lateBy, needs, waitsForData, type Boot } from '../support/boot.ts';
 
 const db: VirtualUnit = { name: 'db.service', type: 'simple' };
 const shop: VirtualUnit = { ...follows, name: 'shop.service', requires: [db.name] };
 const blog: VirtualUnit = { ...follows, name: 'blog.service', wants: [db.name] };
 const repair: VirtualUnit = { name: 'repair.service', conflicts: [shop.name] };
 const enabled = [db, shop, blog, needs];
+
+/** All instructions come between two polls of muster. Somebody starts the cluster by hand if they have stopped it. */
+async function listActiveAfter(instructions: string, from: number, node: Boot): Promise<string> {
+  for (const [index, instruction] of instructions.split(', ').entries()) {
+    const [verb, name] = instruction.split(' ') as ['start' | 'stop', string];
+    node.systemctl(from + 10 * index, verb, `${name}.service`);
+  }
+  await node.run('up');
+  node.trigger = 'manual';
+  await node.run('up');
+  const active = node.world.systemd.activeUnits(enabled.map(({ name }) => name));
+  return active.join(' ').replaceAll('.service', '');
+}
 
 describe.each([
   { phase: 'while the boot waits', from: 10_100, dataAt: 60_000 },
@@ -27,17 +40,26 @@ describe.each([
     ['stop needs, stop pacemaker', 'db shop blog'],
   ])('%s: the cluster starts with %s', async (instructions, expected) => {
     const node = await lateBy(dataAt, { enabled, units: [repair] });
-    // All instructions come between two looks of muster.
-    for (const [index, instruction] of instructions.split(', ').entries()) {
-      const [verb, name] = instruction.split(' ') as ['start' | 'stop', string];
-      node.systemctl(from + 10 * index, verb, `${name}.service`);
-    }
-    await node.run('up');
-    node.trigger = 'manual';
-    await node.run('up');
-    const active = node.world.systemd.activeUnits(enabled.map(({ name }) => name));
-    expect(active.join(' ').replaceAll('.service', '')).toBe(expected);
+    expect(await listActiveAfter(instructions, from, node)).toBe(expected);
   });
+});
+
+test.each([
+  ['stop pacemaker', 'db shop blog needs'],
+  ['stop needs, stop pacemaker', 'db shop blog'],
+  ['stop blog, stop pacemaker', 'db shop needs'],
+  ['stop pacemaker, stop needs', 'db shop blog'],
+  ['stop db, start db', 'db shop blog needs'],
+  ['stop shop, stop db, start db', 'db blog needs'],
+])('%s just as muster parks: the cluster starts with %s', async (instructions, expected) => {
+  const node = await lateBy(200_000, { enabled });
+  const { systemd, host } = node.world;
+  const stopAlone = systemd.stopAlone.bind(systemd);
+  vi.spyOn(systemd, 'stopAlone').mockImplementationOnce(async unit => {
+    await host.clock.sleep(1000, new AbortController().signal);
+    return stopAlone(unit);
+  });
+  expect(await listActiveAfter(instructions, 90_100, node)).toBe(expected);
 });
 
 test('a stop counts for a unit that has lost its job to a stop of the cluster', async () => {
