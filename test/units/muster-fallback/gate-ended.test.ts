@@ -8,6 +8,7 @@ import {
   gateUnit,
   isMusterUnit,
   musterBootTarget,
+  musterWaitingTarget,
   startRequestedTarget,
 } from '../../../src/system/muster-units.ts';
 import type { Machine } from './support/machine.ts';
@@ -169,3 +170,18 @@ test('a request for the cluster in the moment of parking is made again', () => {
   node.set(corosync, { StartedMeanwhile: startRequestedTarget });
   expect(node.run('gate-ended').started).toEqual([corosync, pacemaker]);
 });
+
+test.each([
+  { first: 'the cluster', clusterStopAt: 19, isRestored: true },
+  { first: 'the unit', clusterStopAt: 21, isRestored: false },
+])(
+  'if $first stops first during parking, the stop marker starts again: $isRestored',
+  ({ clusterStopAt, isRestored }) => {
+    const node = waitingNode('app.service needs watched');
+    const marker = stopMarkerName('app.service');
+    node.set(pacemaker, { ...inactive, RequiredBy: 'app.service' });
+    node.set(marker, { ActiveExitTimestampMonotonic: 20 });
+    node.set(musterWaitingTarget, { ...inactive, ActiveExitTimestampMonotonic: clusterStopAt });
+    expect(node.run('gate-ended').orders.includes(`start --job-mode=ignore-dependencies ${marker}`)).toBe(isRestored);
+  },
+);

@@ -102,10 +102,10 @@ export async function findRunningBoundUnits(
 
 /**
  * Waits until systemd has run the stop jobs of these units, because it may refuse to start a unit whose stop is still
- * queued. Even stopping an inactive unit queues a job.
+ * queued. It also waits for their stop markers, which have the time of a stop only then.
  */
 async function waitForStopJobs(units: readonly UnitQueuedBehindGate[], { systemd }: ParkingPorts): Promise<void> {
-  const states = await systemd.list(units.map(({ unit }) => unit));
+  const states = await systemd.list(units.flatMap(({ unit }) => [unit, stopMarkerName(unit)]));
   const stopping = states.filter(({ job, activeState }) => job?.type === 'stop' && activeState !== 'deactivating');
   for (const { name } of stopping) {
     const job = await systemd.follow(name);
