@@ -160,8 +160,8 @@ src/start/gate/stops/stop-requests.ts:
     becomes: ''
   start-after-stop-ignored:
     means: a stop wins over the start that has followed it
-    code: if (wasStopRequest && !isStartedSince)
-    becomes: if (wasStopRequest)
+    code: if (isStartedSince)
+    becomes: if (false)
   old-conflict-holds:
     means: a start of muster does not overrule a conflicting unit
     code: inactiveExitAt > activeEnterAt

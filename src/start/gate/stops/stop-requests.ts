@@ -151,17 +151,37 @@ export class StopRequestWatcher implements Disposable {
     if (stoppedAt <= (await this.#readDismissedUntil())) return;
 
     const wereDaemonsSpared = await this.#sources.haveDaemonMarkersOutlasted(stoppedAt);
-    let wasStopRequest = await this.#sources.consumeStop(stoppedAt);
-    if (wereDaemonsSpared && !wasStopRequest) {
-      // Until the target is up again, only the stop markers record a stop of the cluster.
-      await this.#resetTarget();
-      wasStopRequest = !(await this.#sources.haveDaemonMarkersOutlasted(stoppedAt));
+    const wasStopRequest = await this.#sources.consumeStop(stoppedAt);
+    if (wasStopRequest) {
+      await this.#holdUnlessStartedSince();
+    } else if (wereDaemonsSpared) {
+      await this.#dismissStopOfUnusedDaemon(stoppedAt);
+    } else {
+      await this.#acceptStartRequest();
+      await this.#dismissStop();
     }
-    const isStartedSince = (await ports.systemd.list([startRequestedTarget])).some(isUp);
-    if (isStartedSince) await this.#bootWait.acceptRequestNow();
-    if (wasStopRequest && !isStartedSince) this.#isHeld = true;
-    else if (wasStopRequest || !wereDaemonsSpared) await this.#dismissStop();
     wakeup.notify();
+  }
+
+  async #holdUnlessStartedSince(): Promise<void> {
+    const isStartedSince = await this.#acceptStartRequest();
+    if (isStartedSince) await this.#dismissStop();
+    else this.#isHeld = true;
+  }
+
+  /** Until the target is up again, only the stop markers record a stop of the cluster. So this reads them once more. */
+  async #dismissStopOfUnusedDaemon(stoppedAt: Milliseconds): Promise<void> {
+    await this.#resetTarget();
+    if (await this.#sources.haveDaemonMarkersOutlasted(stoppedAt)) await this.#acceptStartRequest();
+    else await this.#holdUnlessStartedSince();
+  }
+
+  /** Returns false if nobody has requested the cluster since its last stop. */
+  async #acceptStartRequest(): Promise<boolean> {
+    const [requested] = await this.#context.ports.systemd.list([startRequestedTarget]);
+    if (!isUp(requested)) return false;
+    await this.#bootWait.acceptRequestNow();
+    return true;
   }
 
   async #dismissStop(): Promise<void> {
