@@ -144,21 +144,24 @@ export class StopOriginTracker {
     return /^Status: install \w+ (half-|unpacked)/m.test(stdout);
   }
 
-  /** muster has no signals from before this run, so it reads the traces that the stop has left. */
+  /**
+   * muster has no signals from before this run, so it reads the traces that the stop has left.
+   * units/muster-fallback/stop-requests.sh reads them too.
+   */
   async #wasEarlierStopRequest(stoppedAt: Milliseconds): Promise<boolean> {
-    if (await this.#haveDaemonsKeptBootJobs()) return false;
     if (await this.haveDaemonMarkersOutlasted(stoppedAt)) return false;
-    return !(await this.#hasRequiredChanged(stoppedAt));
-  }
+    if (!isGateShut(this.#context)) return true;
 
-  /** A stop of a daemon would have replaced its start job. */
-  async #haveDaemonsKeptBootJobs(): Promise<boolean> {
+    // A stop replaces the start job of a daemon. Only a unit that this very daemon requires can account for that.
     const daemons = await this.#context.ports.systemd.list(this.#daemons);
-    return isGateShut(this.#context) && daemons.every(hasQueuedStartJob);
+    const stopped = daemons.filter(daemon => !hasQueuedStartJob(daemon));
+    const areExplained = await Promise.all(stopped.map(({ name }) => this.#hasRequirementStopped(name, stoppedAt)));
+    return areExplained.includes(false);
   }
 
-  async #hasRequiredChanged(stoppedAt: Milliseconds): Promise<boolean> {
-    const required = await Promise.all(this.#requiredUnits.map(unit => this.#context.ports.systemd.unit(unit)));
+  async #hasRequirementStopped(daemon: string, stoppedAt: Milliseconds): Promise<boolean> {
+    const units = this.#requiredUnits.filter(unit => this.#sourcesByDaemon.get(daemon)?.has(unit));
+    const required = await Promise.all(units.map(unit => this.#context.ports.systemd.unit(unit)));
     return required.some(({ activeExitAt, inactiveEnterAt, inactiveExitAt, job }) => {
       const isStartedAgain = inactiveEnterAt > 0 && inactiveExitAt > Math.max(stoppedAt, inactiveEnterAt);
       const hasStopped = activeExitAt > 0 && activeExitAt >= stoppedAt - sameStopWindowMs;

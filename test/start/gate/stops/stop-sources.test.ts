@@ -30,6 +30,14 @@ describe('a unit that pacemaker requires', () => {
     expect((await node.run('up')).code).toBe(0);
   });
 
+  test('does not hide a stop of the cluster before muster has begun', async () => {
+    const node = await lateBy(60_000, options);
+    node.systemctl(1000, 'stop', pacemaker, corosync);
+    node.systemctl(1500, 'stop', store.name);
+    await node.pass(2000);
+    expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([3, []]);
+  });
+
   test('does not hide a stop of the cluster in the same command', async () => {
     const node = await lateBy(60_000, options);
     node.systemctl(10_000, 'stop', store.name);
