@@ -108,6 +108,13 @@ let_through() {
   open_gate
 }
 
+# The units that have lost their job stay on the list for the next start of pacemaker.
+let_remaining_jobs_through() {
+  park_stopped_jobs
+  [ ! -e "$parked" ] || true >"$folder/unpark"
+  open_gate
+}
+
 # The cluster stays down. Units that are only ordered after it start, as they do on a disabled node. They stay on the list,
 # because they may fail without the cluster.
 leave_down() {

@@ -62,46 +62,6 @@ is_disabled_since() {
   return 1
 }
 
-# These targets stop with the daemons and with muster.service, even if those have not started yet.
-was_stop_requested() {
-  if is_stopped muster-waiting.target && ! has_stop_spared_daemons; then return 0; fi
-  is_stopped muster-wanted.target
-}
-
-# A stop of an unused daemon reaches muster-waiting.target too. src/start/gate/stops/stop-sources.ts reads the same traces.
-has_stop_spared_daemons() {
-  used=$(grep -sE "$daemon_line" "$parked" | sed 's/ .*//')
-  have_kept_boot_jobs "$used" || have_markers_outlasted_stop "$used"
-}
-
-# The list names no daemon if muster has never run.
-have_kept_boot_jobs() { # DAEMONS
-  has_job "$gate" && ! is_active muster-requested.target || return 1
-  with_job=$(with_waiting_start)
-  [ -n "$(only "$with_job" "$cluster")" ] && [ -z "$(without "$with_job" "$1")" ]
-}
-
-have_markers_outlasted_stop() { # DAEMONS
-  [ -n "$(only "$1" "$cluster")" ] || return 1
-  stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic)
-  for marker in $(stop_marker_names "$1"); do
-    read_facts "$(show_each "$fact_names" "$marker")"
-    [ "$active_state" = active ] && [ -z "$job_id" ] && [ "$active_enter" -lt "${stopped_at:-0}" ] || return 1
-  done
-}
-
-# An automatic restart of muster starts muster-waiting.target again, but it overrules no stop.
-has_restart_hidden_stop() {
-  [ "$restarts" != 0 ] && [ ! -e "$folder/stopping-attempt" ] || return 1
-  stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic)
-  watched_since=$(property muster-fallback.service ActiveEnterTimestampMonotonic)
-  dismissed_until=$(grep -sxE '[0-9]+' "$folder/no-order")
-  for earlier_time in $watched_since $dismissed_until $overruled_until; do
-    [ "${stopped_at:-0}" -gt "$earlier_time" ] || return 1
-  done
-  ! is_active muster-requested.target && ! has_stop_spared_daemons
-}
-
 why_left_down() {
   if is_in_cluster; then return; fi
   if was_stop_requested || has_restart_hidden_stop; then

@@ -2,6 +2,7 @@
 
 fall_back() { # REASON
   # No later poll corrects this decision, so it waits for systemd's answers.
+  only_corosync=$(query_retries=3 && may_only_corosync_start && echo yes)
   left_down=$(query_retries=3 && why_left_down)
   # Each further invocation of muster would start this unit again, and hide its failure.
   [ "$(property muster.service ActiveState)" != activating ] || systemctl stop --no-block muster.service
@@ -9,6 +10,11 @@ fall_back() { # REASON
     message="$1, and the cluster stays down on this node because $left_down"
     leave_down
     { mkdir -p "${login_message%/*}" && printf '%s.\n' "$message" >"$login_message"; } 2>/dev/null
+  elif [ -n "$only_corosync" ] || may_only_corosync_start; then
+    rm -f "$login_message"
+    message="$1, so systemd has started corosync without waiting for any prerequisite"
+    message="$message; pacemaker stays down because somebody has stopped a unit that it requires"
+    let_remaining_jobs_through
   else
     rm -f "$login_message"
     message="$1, so systemd has started the enabled cluster without waiting for any prerequisite"
@@ -45,7 +51,7 @@ read_muster_state() {
   word=${heartbeat%% *}
   if [ -n "$earlier" ] && [ "$invocation" != "$earlier" ]; then count_ended_invocation; fi
   [ "${heartbeat##* }" = "${invocation:-none}" ] || word=
-  record_overruled_stops
+  record_overruled_stops || return 1
 
   if [ "$pid" != 0 ]; then
     # A muster that crashes again and again may have a process at every poll.
@@ -61,14 +67,6 @@ read_muster_state() {
   else
     state=unable
   fi
-}
-
-# A lower count of restarts shows a start by hand, which overrules earlier stops. A living muster has judged them itself.
-record_overruled_stops() {
-  [ "$invocation" != "$overruling_invocation" ] || return 0
-  [ "$restarts" = 0 ] || [ "$restarts" -lt "$earlier_restarts" ] || [ "$word" = alive ] || return 0
-  read_facts "$(show_each "$fact_names" muster-waiting.target)"
-  if [ "$active_state" = active ]; then overruled_until=$active_exit overruling_invocation=$invocation; fi
 }
 
 # An invocation that ends cleanly says so in its last heartbeat.
@@ -180,7 +178,7 @@ end_watch() {
 watch() {
   state='' heartbeat='' last_heartbeat='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
   listens='' is_request_old='' unanswered=0 pause=1 quiet_polls=0
-  restarts=0 overruled_until=0 overruling_invocation=''
+  restarts=0 overruled_until='' overruling_invocation='' ended_stopper=''
   # The next poll repeats a query, and the time limits count on short polls.
   query_retries=0
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.

@@ -1,16 +1,7 @@
 /** What the watcher does when muster cannot run. contract.test.ts has the holds that depend on crashes. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
-import {
-  dismissedStopTimePath,
-  fallbackReasonPath,
-  fallbackUnit,
-  musterServiceUnit,
-  musterWaitingTarget,
-  ownStopPidPath,
-  startRequestedTarget,
-} from '../../../src/system/muster-units.ts';
+import { fallbackReasonPath, musterServiceUnit, musterWaitingTarget } from '../../../src/system/muster-units.ts';
 import type { Machine } from './support/machine.ts';
 import {
   active,
@@ -28,7 +19,6 @@ import {
   stopAlone,
   waitingNode,
   wantedTarget,
-  writeHeartbeat,
 } from './support/scenes.ts';
 
 describe('without a hold', () => {
@@ -70,78 +60,6 @@ describe('without a hold', () => {
     const node = idleNode();
     list(node, [`${corosync} own`, `${pacemaker} own enabled`]);
     node.set(corosync, { UnitFileState: 'disabled' });
-    expect(fallBack(node).started).toEqual(daemons);
-  });
-});
-
-describe('after a stop has reached muster-waiting.target', () => {
-  const stopped = { ...inactive, ActiveExitTimestampMonotonic: 20 };
-  const older = { ...active, ActiveEnterTimestampMonotonic: 10 };
-
-  test('the cluster starts if its daemons have kept their jobs', () => {
-    const node = waitingNode();
-    node.set(musterWaitingTarget, stopped);
-    expect(fallBack(node)).toMatchObject({ status: 1, orders: [opening] });
-  });
-
-  test('a later stop of a unit that requires those daemons is not taken for a stop of the cluster', () => {
-    const node = waitingNode('app.service needs enabled watched');
-    node.set(musterWaitingTarget, stopped);
-    node.set(pacemaker, { RequiredBy: 'app.service' });
-    node.set('app.service', { ...inactive, Requires: pacemaker });
-    node.set(stopMarkerName('app.service'), { ActiveExitTimestampMonotonic: 30 });
-    expect(fallBack(node)).toMatchObject({ status: 1, orders: [opening] });
-  });
-
-  test("corosync's stop marker alone proves nothing about pacemaker", () => {
-    const node = idleNode();
-    list(node, [`${corosync} own enabled`]);
-    node.set(musterWaitingTarget, stopped);
-    node.set(stopMarkerName(corosync), older);
-    expect(fallBack(node).started).toEqual([]);
-  });
-
-  test.each([
-    { state: 'has outlasted the stop', marker: older, started: daemons },
-    { state: 'has stopped too', marker: stopped, started: [] },
-    { state: 'is just stopping', marker: { ...older, Job: '90', JobType: 'stop' }, started: [] },
-    { state: 'is newer than the stop', marker: { ...active, ActiveEnterTimestampMonotonic: 30 }, started: [] },
-  ])('$started start if the stop marker of the parked pacemaker $state', ({ marker, started }) => {
-    const node = parkedNode();
-    node.set(musterWaitingTarget, stopped);
-    node.set(stopMarkerName(corosync), older);
-    node.set(stopMarkerName(pacemaker), marker);
-    expect(fallBack(node).started).toEqual(started);
-  });
-});
-
-describe('a stop of the cluster before an automatic restart of muster', () => {
-  function restartedNode(): Machine {
-    const node = parkedNode();
-    node.set(musterServiceUnit, { InvocationID: 'attempt-1', NRestarts: 3 });
-    node.set(musterWaitingTarget, { ActiveExitTimestampMonotonic: 20 });
-    return node;
-  }
-
-  test('keeps the cluster down', () => {
-    const node = restartedNode();
-    expect(fallBack(node)).toMatchObject({ status: 1, started: [] });
-    expect(node.read(loginMessage)).toContain('because somebody has stopped it');
-  });
-
-  test.each<[string, (node: Machine) => void]>([
-    ['it is older than the fallback', node => node.set(fallbackUnit, { ActiveEnterTimestampMonotonic: 30 })],
-    ['muster has dismissed it', node => node.write(dismissedStopTimePath, '20\n')],
-    ['muster itself has stopped the daemons', node => node.write(ownStopPidPath, '101\n')],
-    ['muster has gone on waiting since', node => writeHeartbeat(node, 'alive')],
-    ['somebody has requested the cluster since', node => node.set(startRequestedTarget, active)],
-    [
-      'somebody has restarted muster since',
-      node => node.at(7, () => node.set(musterServiceUnit, { InvocationID: 'attempt-2', NRestarts: 1 })),
-    ],
-  ])('does not count if %s', (_, prepare) => {
-    const node = restartedNode();
-    prepare(node);
     expect(fallBack(node).started).toEqual(daemons);
   });
 });

@@ -27,7 +27,7 @@ function withInverses(name: string, units: Units): Facts {
 export function showUnits(node: Machine, units: Units): void {
   for (const name of Object.keys(units)) {
     const { job, isOneshot, ...facts } = withInverses(name, units);
-    node.set(name, { Job: `${job?.id ?? ''}`, Type: isOneshot ? 'oneshot' : 'simple' });
+    node.set(name, { Job: `${job?.id ?? ''}`, JobType: job?.type ?? 'start', Type: isOneshot ? 'oneshot' : 'simple' });
     for (const [key, value] of Object.entries(facts)) {
       const property = key.replace(/^./, letter => letter.toUpperCase()).replace(/At$/, 'TimestampMonotonic');
       // systemctl shows times in microseconds.

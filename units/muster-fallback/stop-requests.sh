@@ -1,0 +1,106 @@
+# Finds out whether somebody has stopped the cluster while muster could not see it.
+
+# These targets stop with the daemons and with muster.service, even if those have not started yet.
+was_stop_requested() {
+  if is_stopped muster-waiting.target && was_stop_meant_for_cluster; then return 0; fi
+  is_stopped muster-wanted.target
+}
+
+was_stop_meant_for_cluster() {
+  ! has_stop_spared_daemons && ! has_requirement_stopped_pacemaker
+}
+
+# A stop of an unused daemon reaches muster-waiting.target too. src/start/gate/stops/stop-sources.ts reads the same traces.
+has_stop_spared_daemons() {
+  used=$(grep -sE "$daemon_line" "$parked" | sed 's/ .*//')
+  have_kept_boot_jobs "$used" || have_markers_outlasted_stop "$used"
+}
+
+# The list names no daemon if muster has never run.
+have_kept_boot_jobs() { # DAEMONS
+  has_job "$gate" && ! is_active muster-requested.target || return 1
+  with_job=$(with_waiting_start)
+  [ -n "$(only "$with_job" "$cluster")" ] && [ -z "$(without "$with_job" "$1")" ]
+}
+
+have_markers_outlasted_stop() { # DAEMONS
+  [ -n "$(only "$1" "$cluster")" ] || return 1
+  stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic)
+  for marker in $(stop_marker_names "$1"); do
+    read_facts "$(show_each "$fact_names" "$marker")"
+    [ "$active_state" = active ] && [ -z "$job_id" ] && [ "$active_enter" -lt "${stopped_at:-0}" ] || return 1
+  done
+}
+
+# Such a stop leaves corosync its job. Somebody may have stopped pacemaker too, so only corosync may start.
+has_requirement_stopped_pacemaker() {
+  with_job=$(with_waiting_start)
+  has_job "$gate" && has_word "$with_job" corosync.service && [ -z "$(only "$with_job" "$cluster")" ] || return 1
+  stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic)
+  for required in $(without "$daemons" "$(reach pacemaker.service "$gets_stop_from")"); do
+    read_facts "$(show_each "$fact_names" "$required")"
+    if [ "$active_state" = active ] && [ -n "$job_id" ]; then return 0; fi
+    if [ "$active_exit" != 0 ] && [ "$active_exit" -ge $((${stopped_at:-0} - 1000000)) ]; then return 0; fi
+  done
+  return 1
+}
+
+may_only_corosync_start() {
+  is_last_stop_in_force && has_requirement_stopped_pacemaker
+}
+
+# An automatic restart of muster starts muster-waiting.target again, but it overrules no stop.
+has_restart_hidden_stop() {
+  is_last_stop_in_force && ! is_active muster-requested.target && was_stop_meant_for_cluster
+}
+
+is_last_stop_in_force() {
+  stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic)
+  dismissed_until=$(grep -sxE '[0-9]+' "$folder/no-order")
+  for earlier_time in $dismissed_until $overruled_until; do
+    [ "${stopped_at:-0}" -gt "$earlier_time" ] || return 1
+  done
+}
+
+# Sets `overruled_until`, the time up to which no stop counts. Fails if systemd does not answer.
+record_overruled_stops() {
+  [ -n "$overruled_until" ] || overrule_stops_before_watch || return 1
+  overrule_own_stops && overrule_stops_before_invocation
+}
+
+# A start of muster.service begins the watch, and overrules earlier stops. A restart after a kill overrules nothing.
+overrule_stops_before_watch() {
+  kills=$(property muster-fallback.service NRestarts) || return 1
+  if [ "$kills" != 0 ] && { read -r overruled_until ended_stopper <"$folder/overruled"; } 2>/dev/null; then return 0; fi
+  watched_since=$(property muster-fallback.service ActiveEnterTimestampMonotonic) || return 1
+  overrule_until "$watched_since"
+}
+
+# Once a process of muster has stopped a daemon, any stop may be its own until that process has ended.
+overrule_own_stops() {
+  { read -r stopper <"$folder/stopping-attempt"; } 2>/dev/null || return 0
+  [ "$stopper" != "$ended_stopper" ] || return 0
+  stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic) || return 1
+  [ "$stopper" = "$pid" ] || ended_stopper=$stopper
+  overrule_until "$stopped_at"
+}
+
+# A start by hand overrules earlier stops, and a muster that sends heartbeats has judged them itself.
+overrule_stops_before_invocation() {
+  [ "$invocation" != "$overruling_invocation" ] || return 0
+  [ "$word" = alive ] || was_started_by_hand || return 0
+  read_facts "$(show_each "$fact_names" muster-waiting.target)"
+  [ "$active_state" = active ] || return 0
+  overruling_invocation=$invocation
+  overrule_until "$active_exit"
+}
+
+# A count of restarts that has only now fallen to 0 proves nothing, because `systemctl reset-failed` clears it too.
+was_started_by_hand() {
+  [ "$invocation" != "$earlier" ] && [ "$restarts" = 0 ] && [ "$earlier_restarts" = 0 ]
+}
+
+overrule_until() { # TIME
+  overruled_until=$1
+  { echo "$1 $ended_stopper" >"$folder/overruled"; } 2>/dev/null || true
+}
