@@ -20,7 +20,11 @@ const siteUnits = {
   ],
   db: ['', staysUp],
   shop: ['Requires=db.service\nAfter=db.service pacemaker.service', staysUp],
-  web: ['After=multi-user.target', `ExecStart=/bin/sh -c 'trap "exit 143" TERM; sleep infinity & wait'`],
+  // A sleep that the shell is just forking misses SIGTERM, and would block the stop.
+  web: [
+    'After=multi-user.target',
+    `KillMode=mixed\nExecStart=/bin/sh -c 'trap "exit 143" TERM; sleep infinity & wait'`,
+  ],
   needer: ['Requires=pacemaker.service\nAfter=pacemaker.service', staysUp],
   route: ['Before=corosync.service', runsOnce],
   import: ['After=pacemaker.service', runsOnce],
