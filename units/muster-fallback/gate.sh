@@ -31,14 +31,11 @@ park_listed() {
     lines="$lines$unit $words
 "
   done <"$parked"
+  only "$(printf %s "$lines" | sed -n 's/ .* watched$//p')" "$last_first" >>"$folder/parking.$boot"
   printf %s "$lines" | save_list
   [ -n "$last_first" ] || return 0
   stop_alone "$last_first" || cancel_refusing "$(without "$gated" "$last_first")"
-  # Until now, a stop of the cluster or of a dependency could reach the stop markers through the jobs.
-  reached=$(with_stopped_marker "$last_first")
-  [ -n "$reached" ] || return 0
-  with_cluster=$(reach "$daemons" "$passes_stop_to")
-  restore_stop_markers "$(passed_on_to "$reached" "$with_cluster")"
+  settle_stops_during_parking
 }
 
 # The services of the file go after the daemons. muster takes no stop for a request that follows that of a required unit.

@@ -47,6 +47,11 @@ find_stops() {
 park_stopped_jobs() {
   [ -e "$parked" ] || return 0
   park_bound_units
+  park_jobless_units
+  settle_stops_during_parking
+}
+
+park_jobless_units() {
   reached=$(with_stopped_marker "$(sed -n 's/ .* watched queued$//p' "$parked")")
   jobless=$(show_each InactiveExitTimestampMonotonic "$(those_down "$reached")" | while read -r unit fact; do
     is_in_this_boot "${fact#*=}" || printf '%s\n' "$unit"
@@ -61,6 +66,19 @@ park_stopped_jobs() {
     fi
     printf '%s\n' "$unit $role${words:+ $words}"
   done <"$parked" | save_list
+}
+
+# src/start/gate/stops/stops-during-parking.ts explains the file.
+settle_stops_during_parking() {
+  [ -e "$folder/parking.$boot" ] || return 0
+  being_parked=$(cat "$folder/parking.$boot")
+  still_queued=$(only "$(queued_units)" "$being_parked")
+  reached=$(with_stopped_marker "$being_parked")
+  if [ -n "$reached" ]; then
+    with_cluster=$(reach "$daemons" "$passes_stop_to")
+    restore_stop_markers "$(passed_on_to "$reached" "$with_cluster")"
+  fi
+  if [ -n "$still_queued" ]; then printf '%s\n' "$still_queued" >"$folder/parking.$boot"; else rm -f "$folder/parking.$boot"; fi
 }
 
 # Marks the units with BindsTo= that have gone down as watched. src/start/gate/stops/bound-units.ts explains the rules.

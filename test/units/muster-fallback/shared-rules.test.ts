@@ -11,6 +11,7 @@ import {
   stopMarkerName,
 } from '../../../src/start/gate/stops/stop-markers.ts';
 import { parkUnitsThatLostTheirJob } from '../../../src/start/gate/stops/stopped-units.ts';
+import { readUnitsBeingParked, settleStopsDuringParking } from '../../../src/start/gate/stops/stops-during-parking.ts';
 import { gateUnit, musterWaitingTarget } from '../../../src/system/muster-units.ts';
 import type { Ports } from '../../../src/system/ports.ts';
 import { systemdOf, showUnits, type Facts, type Units } from './support/both-sides.ts';
@@ -222,10 +223,26 @@ const boundAndParked: readonly Case[] = [
   ['was stopped a second time', 'stays down', hasRunBound, { ...gateIsShut, ...secondStop }],
 ];
 
-function nodeWith(words: string, areDaemonsQueued = false): Machine {
+const halfParked: readonly Case[] = [
+  ['was stopped', 'stays down', needsCluster, stopOf(app)],
+  ['was stopped with the cluster', 'starts', needsCluster, clusterStop],
+  ['was stopped beside the cluster', 'stays down', wanted, clusterStop],
+  ['was stopped before the cluster', 'stays down', needsCluster, { ...clusterStop, ...stopOf(app, 18) }],
+  ['was stopped after the cluster', 'stays down', needsCluster, { ...clusterStop, ...secondStop }],
+  ['was stopped with a unit that runs again', 'starts', needsDb, { ...dbRunsAgain, ...noSecondStop }],
+];
+
+interface Listing {
+  readonly words: string;
+  readonly areDaemonsQueued?: boolean;
+  readonly isBeingParked?: boolean;
+}
+
+function nodeWith({ words, areDaemonsQueued, isBeingParked }: Listing): Machine {
   const node = parkedNode(`${app} ${words}`);
   if (areDaemonsQueued) list(node, [...daemonLines.map(line => `${line} queued`), `${app} ${words}`]);
   node.write(`/run/muster/watched.${sysinitId}`, `${app}\n${db}\n${disk}\n`);
+  if (isBeingParked) node.write(`/run/muster/parking.${sysinitId}`, `${app}\n`);
   // The script then requests the units even in the cases in which pacemaker has no job.
   node.set('pacemaker_remote.service', { Job: '21' });
   return node;
@@ -251,6 +268,7 @@ async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
     [...(await parkStoppedBoundUnits(saved, ports)), ...(await parkUnitsThatLostTheirJob(saved, ports))],
     saved,
   );
+  await settleStopsDuringParking(await readUnitsBeingParked(ports), ports);
   await requestPendingStarts(listed, listed, ports, new AbortController().signal);
   return outcome;
 }
@@ -258,13 +276,13 @@ async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
 describe.each([
   { kind: 'a parked unit', words: 'follows enabled watched', cases: parked },
   { kind: 'a unit with a job of the boot', words: 'follows enabled watched queued', cases: queued },
+  { kind: 'a unit of an interrupted parking', words: 'needs watched', cases: halfParked, isBeingParked: true },
   { kind: 'a bound unit', words: 'needs', cases: bound, areDaemonsQueued: true },
   { kind: 'a unit that is bound to a parked one', words: 'needs', cases: boundAndParked },
-])('$kind', ({ words, cases, areDaemonsQueued }) => {
+])('$kind', ({ cases, ...listing }) => {
   test.for(cases)('that %s: %s', async ([, outcome, facts, others]) => {
     const units = { ...usual, [app]: facts, ...others };
-    const node = nodeWith(words, areDaemonsQueued);
-    expect(await decideInMuster(node, units), 'muster').toBe(outcome);
-    expect(decideInShell(node, units), 'the fallback').toBe(outcome);
+    expect(await decideInMuster(nodeWith(listing), units), 'muster').toBe(outcome);
+    expect(decideInShell(nodeWith(listing), units), 'the fallback').toBe(outcome);
   });
 });

@@ -13,7 +13,7 @@ import {
 } from '../job-graph.ts';
 import { parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import { startStopMarker, stopMarkerName } from '../stops/stop-markers.ts';
-import { undoPropagatedStops } from '../stops/stopped-units.ts';
+import { addUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
 import {
   mergeParkedLists,
   readParkedUnits,
@@ -53,16 +53,15 @@ export async function parkQueuedUnits(
 
   // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
   // between.
+  const watched = marked.filter(({ unit, isWatched }) => isWatched && !hasLostJob(unit)).map(({ unit }) => unit);
+  const beingParked = await addUnitsBeingParked(watched, ports);
   const earlier = (await readParkedUnits(ports)).filter(old => !units.some(({ unit }) => unit === old.unit));
   const stoppedBound = await parkStoppedBoundUnits(known, ports);
   await writeParkedListAndUnparkFlag(replaceParkedEntries(mergeParkedLists(listed, earlier), stoppedBound), ports);
 
   await removeStartJobs(units, ports);
   await waitForStopJobs(units, ports);
-
-  // Until now, a stop of the cluster or of a dependency could reach the markers through the jobs.
-  const parked = marked.filter(({ unit, isWatched }) => isWatched && !hasLostJob(unit));
-  await undoPropagatedStops(parked, ports);
+  await settleStopsDuringParking(beingParked, ports);
   return listed;
 }
 

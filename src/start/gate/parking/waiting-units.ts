@@ -22,6 +22,7 @@ import {
   writeStopMarkerDropIns,
 } from '../stops/stop-markers.ts';
 import { isUpOrStarting, parkUnitsThatLostTheirJob } from '../stops/stopped-units.ts';
+import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
 import { preventOneshotRerun } from './finished-oneshots.ts';
 import { findRunningBoundUnits } from './park-jobs.ts';
 import {
@@ -104,6 +105,7 @@ export class WaitingUnitTracker {
     const listed = await this.#readAll();
     const parked = await parkUnitsThatLostTheirJob(listed, this.#ports, { hasStoppedStack });
     await this.#saveEntries(parked);
+    await settleStopsDuringParking(await readUnitsBeingParked(this.#ports), this.#ports);
   }
 
   /** Records which bound units have gone down. That changes no job, so it is safe at each poll of the gate. */

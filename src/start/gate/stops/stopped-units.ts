@@ -149,23 +149,6 @@ export async function parkUnitsThatLostTheirJob(
   return entries;
 }
 
-/** Starts again those stop markers of the units whose stop was meant for the cluster or a dependency. */
-export async function undoPropagatedStops(entries: readonly ParkedUnit[], ports: StopPorts): Promise<void> {
-  const { systemd } = ports;
-  const units = entries.map(({ unit }) => unit);
-  const stopped = await findUnitsWithStoppedMarker(units, systemd);
-  if (stopped.length === 0) return;
-
-  const readUnit = createCachedUnitReader(systemd);
-  const watched = await readUnitsWithStopMarker(entries, ports);
-  const propagated: string[] = [];
-  for (const unit of stopped) {
-    const targets = await findUpstreamStopMarkers(unit, watched, readUnit);
-    if (await wasStopOnlyPropagated(unit, targets, systemd)) propagated.push(unit);
-  }
-  await Promise.all(propagated.map(unit => restoreStopMarker(unit, systemd)));
-}
-
 /**
  * True if the stop of the unit came from one of the `targets`. Without a second stop marker, a stop of its own may have
  * followed unseen. The unit then stays down, unless the first stop was that of the cluster.
