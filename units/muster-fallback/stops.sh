@@ -69,17 +69,20 @@ park_jobless_units() {
 }
 
 # src/start/gate/stops/stops-during-parking.ts explains the file.
-settle_stops_during_parking() {
+settle_stops_during_parking() (
   [ -e "$folder/parking.$boot" ] || return 0
   being_parked=$(cat "$folder/parking.$boot")
-  still_queued=$(only "$(queued_units)" "$being_parked")
+  # No later poll corrects this decision, so it waits for systemd's answers.
+  query_retries=3
+  with_job=$(queued_units | sed 's/^parked-by-muster@\(.*\)\.target$/\1/')
+  still_queued=$(only "$with_job" "$being_parked")
   reached=$(with_stopped_marker "$being_parked")
   if [ -n "$reached" ]; then
     with_cluster=$(reach "$daemons" "$passes_stop_to")
-    restore_stop_markers "$(passed_on_to "$reached" "$with_cluster")"
+    restore_stop_markers "$(passed_on_to "$reached" "$with_cluster")" || return
   fi
   if [ -n "$still_queued" ]; then printf '%s\n' "$still_queued" >"$folder/parking.$boot"; else rm -f "$folder/parking.$boot"; fi
-}
+)
 
 # Marks the units with BindsTo= that have gone down as watched. src/start/gate/stops/bound-units.ts explains the rules.
 park_bound_units() {
@@ -119,7 +122,9 @@ had_its_jobs() { # BOUND_UNIT THOSE_THAT_STOP_WITH_THE_CLUSTER
 restore_stop_markers() { # UNITS
   restored=$(without "$(with_second_stop "$1")" "$1")
   start_stop_markers "$restored"
+  start_status=$?
   stop_alone "$(stop_marker_names "$(with_second_stop "$restored")")"
+  return "$start_status"
 }
 
 # One name that is too long would fail the query for all of them.

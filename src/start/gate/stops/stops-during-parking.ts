@@ -7,7 +7,12 @@ import type { Ports } from '../../../system/ports.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
 import { readParkedUnits, resolvePerBootPath } from '../parking/parked-list.ts';
-import { findUnitsWithStoppedMarker, findUpstreamStopMarkers, readUnitsWithStopMarker } from './stop-markers.ts';
+import {
+  findUnitsWithStoppedMarker,
+  findUpstreamStopMarkers,
+  readUnitsWithStopMarker,
+  stopMarkerName,
+} from './stop-markers.ts';
 import { restoreStopMarker, wasStopOnlyPropagated } from './stopped-units.ts';
 
 type StopPorts = Pick<Ports, 'files' | 'systemd'>;
@@ -28,8 +33,11 @@ export async function readUnitsBeingParked(ports: StopPorts): Promise<string[]> 
 export async function settleStopsDuringParking(units: readonly string[], ports: StopPorts): Promise<void> {
   if (units.length === 0) return;
   const states = await ports.systemd.list(units);
+  const markers = await ports.systemd.list(units.map(stopMarkerName));
   await undoPropagatedStops(units, ports);
-  const stillQueued = states.filter(({ job }) => job !== undefined).map(({ name }) => name);
+  const stillQueued = units.filter(
+    (_, index) => states[index]?.job !== undefined || markers[index]?.job?.type === 'stop',
+  );
   await writeUnitsBeingParked(stillQueued, ports);
 }
 
