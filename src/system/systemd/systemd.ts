@@ -125,6 +125,8 @@ export interface Systemd {
   follow(unit: string): Promise<SystemdJob>;
   /** Asks systemd to stop a unit with `--job-mode=fail`, so systemd refuses if a conflicting job is queued. */
   stop(unit: string): Promise<JobRequestResult>;
+  /** Queues a stop as `systemctl stop` does, so it replaces the start jobs of the unit and of those that require it. */
+  stopReplacingJobs(unit: string): Promise<SystemdRefusal | undefined>;
   /**
    * Stops a unit with `--job-mode=ignore-dependencies`, which replaces its queued job. Unlike cancelling that job, this
    * neither fails the jobs of units that require it nor triggers OnFailure=. Resolves with systemd's refusal, if there

@@ -43,6 +43,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
     follow: unit => ask('follow', systemd.follow(unit)),
     start: unit => ask('start', systemd.start(unit)),
     stop: unit => ask('stop', systemd.stop(unit)),
+    stopReplacingJobs: unit => ask('stopReplacingJobs', systemd.stopReplacingJobs(unit)),
     stopAlone: unit => ask('stopAlone', systemd.stopAlone(unit)),
     startAlone: unit => ask('startAlone', systemd.startAlone(unit)),
     startAtOnce: unit => ask('startAtOnce', systemd.startAtOnce(unit)),

@@ -109,6 +109,7 @@ const others = {
   stop: never,
   startAlone: never,
   startAtOnce: never,
+  stopReplacingJobs: never,
   stopAlone: never,
   order: never,
   jobsAfter: never,

@@ -158,6 +158,12 @@ export function exposeAsVirtualSystemd(
     start: (name, signal) => request('start', name, signal),
     follow: name => bus.ready('follow').then(() => follow(name)),
     stop: name => request('stop', name),
+    async stopReplacingJobs(name) {
+      await bus.ready('stop');
+      recordRequest('stop', name);
+      const unit = manager.find(name);
+      return unit ? manager.request('stop', unit) : createNoSuchUnitRefusal(name);
+    },
     stopAlone: name => requestAlone('stop', name, true),
     startAlone: name => requestAlone('start', name, false),
     startAtOnce: name => requestAlone('start', name, true),

@@ -8,9 +8,9 @@ import {
   decodeUnitListRow,
   serviceSettingProperties,
 } from '../properties.ts';
-import { SystemdError, type BusCallTimeouts, type Systemd, type SystemdRefusal } from '../systemd.ts';
+import { SystemdError, type BusCallTimeouts, type Systemd } from '../systemd.ts';
 import { isUnitName, parseUnitType, unitBusObjectPath } from '../unit-name.ts';
-import { lacksSystemd, systemBusSocket, type BusCallResult } from './connection.ts';
+import { lacksSystemd, systemBusSocket } from './connection.ts';
 import { SystemdJobTracker } from './jobs.ts';
 import {
   buildBusDaemonCall,
@@ -54,18 +54,6 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     name: string,
   ): Promise<Value> {
     return (await manager.ask<{ value: Value }>(purpose, buildGetPropertyCall(path, interfaceName, name))).value;
-  }
-
-  /**
-   * Asks systemd to queue a start or stop job, and does not wait for the job's end. So muster need not subscribe to the
-   * unit's signals or keep the unit loaded.
-   */
-  async function queueJob(method: string, unit: string, mode: string): Promise<SystemdRefusal | undefined> {
-    const call = buildManagerCall(method, 'ss', requireUnitName(unit), mode);
-    const end = await new Promise<BusCallResult>(resolve => manager.send(call, resolve));
-    if (end.kind === 'reply') return undefined;
-    if (end.kind === 'error') return end.refused;
-    throw end.error;
   }
 
   return {
@@ -119,9 +107,10 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     start: (unit, signal) => jobs.request('StartUnit', unit, signal),
     follow: unit => jobs.follow(unit),
     stop: unit => jobs.request('StopUnit', unit),
-    stopAlone: unit => queueJob('StopUnit', unit, 'ignore-dependencies'),
-    startAlone: unit => queueJob('StartUnit', unit, 'ignore-requirements'),
-    startAtOnce: unit => queueJob('StartUnit', unit, 'ignore-dependencies'),
+    stopReplacingJobs: async unit => jobs.queue('StopUnit', requireUnitName(unit), 'replace'),
+    stopAlone: async unit => jobs.queue('StopUnit', requireUnitName(unit), 'ignore-dependencies'),
+    startAlone: async unit => jobs.queue('StartUnit', requireUnitName(unit), 'ignore-requirements'),
+    startAtOnce: async unit => jobs.queue('StartUnit', requireUnitName(unit), 'ignore-dependencies'),
     cancel: async id =>
       (await manager.ask<unknown>(`cancel job ${id}`, buildManagerCall('CancelJob', 'u', id), jobMayBeGone)) !== null,
     async resetFailed(unit) {

@@ -1,6 +1,12 @@
 import { logError } from '../../../lib/debug-log.ts';
 import { createTimePropertyReader, decodeJob, decodeUnitDetails, type BusProperties } from '../properties.ts';
-import { SystemdError, type FinishedJob, type JobRequestResult, type SystemdJob } from '../systemd.ts';
+import {
+  SystemdError,
+  type FinishedJob,
+  type JobRequestResult,
+  type SystemdJob,
+  type SystemdRefusal,
+} from '../systemd.ts';
 import { isUnitName, unitBusObjectPath } from '../unit-name.ts';
 import type { BusCallResult } from './connection.ts';
 import {
@@ -38,6 +44,12 @@ export type JobTrackerBusClient = Pick<
 >;
 
 const timestamps = ['ConditionTimestampMonotonic', 'AssertTimestampMonotonic', 'StateChangeTimestampMonotonic'];
+
+const readMonotonicMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
+
+function hasChangedSince(time: number, unit: BusProperties): boolean {
+  return timestamps.some(key => createTimePropertyReader(key)(unit) >= time);
+}
 
 /**
  * Asks systemd to start or stop units, and waits for these jobs to end. systemd's JobRemoved signal gives the result,
@@ -101,6 +113,22 @@ export class SystemdJobTracker {
     });
   }
 
+  /**
+   * Queues a job, and does not wait for its end. So muster need not subscribe to the unit's signals or keep it loaded.
+   * If the reply is lost, a start that has left no trace is sent again. A stop throws, because it may be outdated then.
+   */
+  async queue(method: 'StartUnit' | 'StopUnit', unit: string, mode: string): Promise<SystemdRefusal | undefined> {
+    const requestedAt = readMonotonicMs();
+    const call = buildManagerCall(method, 'ss', unit, mode);
+    const end = await new Promise<BusCallResult>(resolve => this.#manager.send(call, resolve));
+    if (end.kind === 'reply') return undefined;
+    if (end.kind === 'error') return end.refused;
+    if (end.kind !== 'lost' || method === 'StopUnit') throw end.error;
+
+    const [properties] = await this.#manager.readUnit(unit);
+    return hasChangedSince(requestedAt, properties) ? undefined : this.queue(method, unit, mode);
+  }
+
   /** Follows the current job of a unit, no matter who requested it. */
   follow(unit: string): Promise<SystemdJob> {
     return this.#track(unit, async tracked => {
@@ -120,7 +148,7 @@ export class SystemdJobTracker {
    * `ask` yields no job.
    */
   async #track<Answer>(unit: string, ask: (tracked: TrackedJob) => Promise<Answer>): Promise<Answer> {
-    const requestedAt = Number(process.hrtime.bigint() / 1_000_000n);
+    const requestedAt = readMonotonicMs();
     const tracked: TrackedJob = {
       unit,
       path: unitBusObjectPath(unit),
@@ -159,7 +187,7 @@ export class SystemdJobTracker {
     // meanwhile looks unchanged, and may run twice.
     const [unit] = await this.#manager.readUnit(tracked.unit);
     const job = decodeJob(unit['Job']);
-    const hasChanged = timestamps.some(key => createTimePropertyReader(key)(unit) >= tracked.requestedAt);
+    const hasChanged = hasChangedSince(tracked.requestedAt, unit);
     return job || hasChanged ? { job: this.#accept(tracked, job?.id) } : this.#send(tracked, method, signal);
   }
 

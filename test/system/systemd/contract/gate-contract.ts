@@ -65,6 +65,15 @@ export function describeGate(open: () => Promise<World>): void {
       expect([await stateOf(app), await stateOf(part.name)]).toEqual(['inactive start', 'active']);
     });
 
+    it('replaces the job of a unit and of one that requires it by an ordinary stop', async () => {
+      await load();
+      await jobOf(world, gate);
+      const job = await jobOf(world, app);
+      expect(await world.wait(world.systemd.stopReplacingJobs(daemon))).toBeUndefined();
+      expect((await world.wait(job.ended)).result).toBe('canceled');
+      await until(daemon, 'inactive');
+    });
+
     it('leaves the job of a unit that refuses a stop by hand', async () => {
       await load({ ...behind, refuseManualStop: true });
       await jobOf(world, gate);

@@ -34,6 +34,7 @@ function createManager(answers: BusCallResult[]) {
   return {
     events: manager.events,
     requests,
+    queue: () => jobs.queue('StartUnit', unit, 'ignore-requirements'),
     /** Sets the properties that systemd reports from now on. It knows no others. */
     tell: (told: Readonly<Record<string, unknown>>) => (properties = told),
     /** Sets the work that runs between a request and its answer. */
@@ -84,3 +85,16 @@ test('a job that ends before its request is answered has ended', async () => {
   meanwhile(() => events.emit('jobRemoved', 7, 'done', unit));
   expect(await (await start()).ended).toMatchObject({ result: 'done' });
 });
+
+test.each([
+  { changedAt: 0, count: 2 },
+  { changedAt: later, count: 1 },
+])(
+  'a start that muster does not follow is repeated only if it has left no trace: $count',
+  async ({ changedAt, count }) => {
+    const { requests, tell, queue } = createManager([lost, accepted]);
+    tell({ StateChangeTimestampMonotonic: changedAt });
+    expect(await queue()).toBeUndefined();
+    expect(requests).toHaveLength(count);
+  },
+);
