@@ -207,15 +207,17 @@ export class BootJobQueue {
 
   /** Starts all units that still wait for the cluster. Call this after the last service of muster.yaml has started. */
   async startWaitingUnits(): Promise<void> {
-    const { unitStates, ports, stop } = this.#context;
+    const { config, unitStates, ports, stop } = this.#context;
     // A file of `--config` may lack corosync and pacemaker. The parked units must then continue to wait for the cluster.
     const hasCluster =
       isBootRun(this.#context) ||
       configOmitsGatedDaemons(this.#context) ||
       clusterDaemonUnits.some(unit => isUp(unitStates.get(unit)));
     if (!this.#isInUse || !hasCluster) return;
+    const required = config.services.filter(service => service.required).map(({ unit }) => unit);
+    const daemons = clusterDaemonUnits.filter(unit => required.includes(unit) || isUp(unitStates.get(unit)));
     await this.#serialize(async () => {
-      await this.#waitingUnits.start({ hasStoppedStack: this.#hasStoppedStack }, stop.signal);
+      await this.#waitingUnits.start({ daemons, hasStoppedStack: this.#hasStoppedStack }, stop.signal);
       await allowStopWhenUnneeded(ports);
     });
   }

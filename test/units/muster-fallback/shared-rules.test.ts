@@ -269,7 +269,7 @@ async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
     saved,
   );
   await settleStopsDuringParking(await readUnitsBeingParked(ports), ports);
-  await requestPendingStarts(listed, listed, ports, new AbortController().signal);
+  await requestPendingStarts({ due: listed, listed }, ports, new AbortController().signal);
   return outcome;
 }
 

@@ -38,12 +38,12 @@ export async function preventOneshotRerun(waiting: readonly string[], ports: One
  * Creates the flags around muster's own `request`, because only a request for a daemon that is down creates them by
  * itself.
  */
-export async function runWithFinishedOneshotsSkipped(
+export async function runWithFinishedOneshotsSkipped<Result>(
   units: readonly string[],
-  request: () => Promise<void>,
+  request: () => Promise<Result>,
   ports: OneshotPorts & Pick<Ports, 'clock'>,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<Result> {
   const { systemd, clock } = ports;
   const oneshots = await findOneshotsPulledIn(units, ports);
   if (oneshots.length === 0) return request();
@@ -54,7 +54,7 @@ export async function runWithFinishedOneshotsSkipped(
   await addSkipConditions(oneshots, ports);
   await systemd.startAlone(skipOneshotsUnit);
   try {
-    await request();
+    return await request();
   } finally {
     await systemd.startAlone(catchUpUnit);
   }

@@ -23,26 +23,35 @@ export async function startParkedUnitsWithoutCluster(
 
   const { stopped } = await findDeliberatelyStoppedUnits(listed, ports);
   const due = selected.filter(({ unit }) => !stopped.has(unit));
-  await requestPendingStarts(due, listed, ports, signal);
+  await requestPendingStarts({ due, listed }, ports, signal);
   const markQueued = (entry: ParkedUnit): ParkedUnit =>
     due.some(({ unit }) => unit === entry.unit) ? { ...entry, wasQueued: true } : entry;
   await writeParkedListAndUnparkFlag((await readParkedUnits(ports)).map(markQueued), ports);
 }
 
+interface PendingStarts {
+  readonly due: readonly ParkedUnit[];
+  readonly listed: readonly ParkedUnit[];
+  /** If one of these daemons stops, the units that could start it again get no request. */
+  readonly daemons?: readonly string[];
+}
+
+type RequestOutcome = 'requested' | 'cluster-stopped';
+
 /** Requests those of the `due` units that still have to start, except the services of muster.yaml. */
 export async function requestPendingStarts(
-  due: readonly ParkedUnit[],
-  listed: readonly ParkedUnit[],
+  { due, listed, daemons = [] }: PendingStarts,
   ports: PendingStartPorts,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<RequestOutcome> {
   const { systemd } = ports;
   const others = due.filter(({ role }) => role !== 'own');
   const pending = await findUnitsNeedingStart(others, systemd);
-  if (pending.length === 0) return;
+  if (pending.length === 0) return 'requested';
 
-  const request = async (): Promise<void> => {
+  const request = async (): Promise<RequestOutcome> => {
     const readStops = await createStopReader(listed, ports);
+    let outcome: RequestOutcome = 'requested';
     for (const entry of pending) {
       const { unit, role } = entry;
       // The request for an earlier unit may have run this one.
@@ -52,15 +61,30 @@ export async function requestPendingStarts(
       const { stopped, pulling } = await readStops(unit);
       if (stopped.has(unit)) continue;
       if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) continue;
+      if (await couldRestartDaemon(entry, daemons, systemd)) {
+        outcome = 'cluster-stopped';
+        continue;
+      }
       // A unit that has failed again and again would be refused for its start limit.
       if (facts.activeState === 'failed') await systemd.resetFailed(unit);
       // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
       if (role === 'wants' || pulling.has(unit)) await systemd.startAlone(unit);
       else await systemd.start(unit);
     }
+    return outcome;
   };
   const units = pending.map(({ unit }) => unit);
-  await runWithFinishedOneshotsSkipped(units, request, ports, signal);
+  return runWithFinishedOneshotsSkipped(units, request, ports, signal);
+}
+
+async function couldRestartDaemon(
+  { role }: ParkedUnit,
+  daemons: readonly string[],
+  systemd: Systemd,
+): Promise<boolean> {
+  if (role === 'follows' || role === 'wants') return false;
+  const states = await systemd.list(daemons);
+  return !states.every(isUpOrStarting);
 }
 
 /** Returns the units that are parked, have lost their job, or have failed without the cluster. It ignores stops. */

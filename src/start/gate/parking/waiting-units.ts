@@ -43,6 +43,13 @@ type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 /** The units after the boot's targets wait at most this long for the parked ones. */
 const catchUpTimeoutMs: Milliseconds = 30_000;
 
+interface StartedCluster {
+  /** The daemons that have come up. */
+  readonly daemons: readonly string[];
+  /** True if muster has stopped them before, for another attempt. */
+  readonly hasStoppedStack: boolean;
+}
+
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;
   /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
@@ -166,7 +173,7 @@ export class WaitingUnitTracker {
   }
 
   /** Starts what still has to start, now that the cluster runs, and empties the saved list. */
-  async start({ hasStoppedStack }: { readonly hasStoppedStack: boolean }, signal: AbortSignal): Promise<void> {
+  async start({ daemons, hasStoppedStack }: StartedCluster, signal: AbortSignal): Promise<void> {
     const ports = this.#ports;
     await this.load();
     if (this.#units.length === 0) return;
@@ -177,17 +184,13 @@ export class WaitingUnitTracker {
     const all = (await this.#readAll()).map(markParkedIfStopped);
     const afterTargets = all.filter(({ role }) => role === 'beyond');
     const beforeTargets = all.filter(({ role }) => role !== 'beyond');
-    await requestPendingStarts(beforeTargets, all, ports, signal);
+    const first = await requestPendingStarts({ due: beforeTargets, listed: all, daemons }, ports, signal);
+    if (first === 'cluster-stopped') return this.leaveToNextStart();
 
     const pendingAfterTargets = await findUnitsNeedingStart(afterTargets, ports.systemd);
-    if (pendingAfterTargets.length > 0) {
-      const daemons = (await ports.systemd.list(clusterDaemonUnits)).filter(isUp).map(({ name }) => name);
-      await this.#waitForStartJobs(beforeTargets, signal);
-      // Somebody may have stopped the cluster meanwhile, and a request could start it again.
-      const daemonsNow = await ports.systemd.list(daemons);
-      if (!daemonsNow.every(isUpOrStarting)) return this.leaveToNextStart();
-    }
-    await requestPendingStarts(afterTargets, all, ports, signal);
+    if (pendingAfterTargets.length > 0) await this.#waitForStartJobs(beforeTargets, signal);
+    const second = await requestPendingStarts({ due: afterTargets, listed: all, daemons }, ports, signal);
+    if (second === 'cluster-stopped') return this.leaveToNextStart();
     await writeParkedListAndUnparkFlag([], ports);
 
     if (!all.some(needsStopMarker)) return;
