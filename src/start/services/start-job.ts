@@ -1,5 +1,5 @@
 /** Requests one start job, waits for it, and decides on its result. */
-import { corosync, pacemaker } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
 import { createAbortScope, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
@@ -24,16 +24,24 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
-import { isBootRun, type RunContext } from '../context/run-context.ts';
+import { isBootRun, getClusterStackState, type RunContext } from '../context/run-context.ts';
 import { throwIfShuttingDown } from '../run/shutdown.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `RunStoppedError` synchronously. Await
  * nothing between that check and the request.
  */
-export function requestUnitStart({ stop, ports }: RunContext, unit: string): Promise<JobRequestResult> {
+export function requestUnitStart(context: RunContext, unit: string): Promise<JobRequestResult> {
+  const { stop, ports, progress } = context;
+  const startsCluster = clusterDaemonUnits.includes(unit) && getClusterStackState(context) === 'down';
+  const sentAt = ports.clock.now();
   stop.signal.throwIfAborted();
-  return ports.systemd.start(unit, stop.signal);
+  return ports.systemd.start(unit, stop.signal).then(answer => {
+    const firstDaemon = unit === pacemaker ? corosync : unit;
+    if (startsCluster && 'job' in answer)
+      progress.clusterRequest = { firstDaemon, sentAt, answeredAt: ports.clock.now() };
+    return answer;
+  });
 }
 
 export interface StartFailure {

@@ -26,6 +26,7 @@ import type { RunEnding } from '../../run/ending.ts';
 import { isInactiveWithoutJob } from '../../stop/stop-in-order.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
+import { findDaemonStartedAgainstStop } from './crossed-stop.ts';
 import { StopOriginTracker } from './stop-sources.ts';
 
 const advice = 'to start it: muster up';
@@ -151,8 +152,10 @@ export class StopRequestWatcher implements Disposable {
     if (stoppedAt <= (await this.#readDismissedUntil())) return;
 
     const wereDaemonsSpared = await this.#sources.haveDaemonMarkersOutlasted(stoppedAt);
-    const wasStopRequest = await this.#sources.consumeStop(stoppedAt);
-    if (wasStopRequest) {
+    const verdict = await this.#sources.consumeStop(stoppedAt);
+    if (verdict === 'proven-request') {
+      await this.#holdEvenAgainstOwnRequest(stoppedAt);
+    } else if (verdict === 'likely-request') {
       await this.#holdUnlessStartedSince();
     } else if (wereDaemonsSpared) {
       await this.#dismissStopOfUnusedDaemon(stoppedAt);
@@ -161,6 +164,13 @@ export class StopRequestWatcher implements Disposable {
       await this.#dismissStop();
     }
     wakeup.notify();
+  }
+
+  async #holdEvenAgainstOwnRequest(stoppedAt: Milliseconds): Promise<void> {
+    const daemon = await findDaemonStartedAgainstStop(this.#context, stoppedAt);
+    if (daemon === undefined) return this.#holdUnlessStartedSince();
+    await this.#context.ports.systemd.stopReplacingJobs(daemon);
+    this.#isHeld = true;
   }
 
   async #holdUnlessStartedSince(): Promise<void> {

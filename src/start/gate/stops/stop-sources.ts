@@ -30,6 +30,9 @@ const listStopSources = ({ requires, bindsTo, requisite, partOf }: UnitFacts): s
     unit => !/\.slice$|^(sysinit\.target|-\.mount)$/.test(unit),
   );
 
+/** A stop is a `proven-request` if muster has seen that it began with a job of a daemon that this node uses. */
+type StopVerdict = 'proven-request' | 'likely-request' | 'no-request';
+
 interface SeenJob {
   readonly unit: string;
   readonly id: number;
@@ -80,11 +83,12 @@ export class StopOriginTracker {
   }
 
   /**
-   * Returns true if the stop at this time was a person's request for a daemon that this node uses. If the first job
+   * Decides whether the stop at this time was a person's request for a daemon that this node uses. If the first job
    * does not prove that, it waits for the rest of the command, and removes the jobs of that stop from the record.
    */
-  async consumeStop(stoppedAt: Milliseconds): Promise<boolean> {
-    if (stoppedAt < this.#followsSince) return this.#wasEarlierStopRequest(stoppedAt);
+  async consumeStop(stoppedAt: Milliseconds): Promise<StopVerdict> {
+    if (stoppedAt < this.#followsSince)
+      return (await this.#wasEarlierStopRequest(stoppedAt)) ? 'likely-request' : 'no-request';
     const { ports } = this.#context;
     const listRecentJobs = () => this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
 
@@ -92,17 +96,18 @@ export class StopOriginTracker {
     const [origin] = listRecentJobs()
       .sort((first, second) => first.id - second.id)
       .map(({ unit }) => unit);
-    if (origin === undefined) return true;
-    if (this.#daemons.includes(origin) && !(await this.#isBeingUpgraded(origin))) return true;
+    if (origin === undefined) return 'likely-request';
+    if (this.#daemons.includes(origin) && !(await this.#isBeingUpgraded(origin))) return 'proven-request';
 
     await ports.clock.sleep(restOfCommandMs, this.#signal);
     const jobs = listRecentJobs();
     this.#jobs = [];
-    return this.#daemons.some(daemon => {
+    const hasFurtherJob = this.#daemons.some(daemon => {
       // The first stop accounts for one job of each daemon that it reaches. Any further job is a request of its own.
       const expectedJobs = daemon === origin || this.#sourcesByDaemon.get(daemon)?.has(origin) ? 1 : 0;
       return jobs.filter(({ unit }) => unit === daemon).length > expectedJobs;
     });
+    return hasFurtherJob ? 'likely-request' : 'no-request';
   }
 
   /** True if no stop has reached a daemon of this node since before that time. */
