@@ -26,6 +26,7 @@ import { reportParkedUnits, type BootDelaySummary } from './delayed-unit-finding
 import { JobsBehindGate } from './gated-jobs.ts';
 import { isStartedByMusterAtBoot } from './job-graph.ts';
 import { ParkedUnitStarter } from './parking/after-parking.ts';
+import { repeatRequestOfKilledParking } from './parking/cancelled-request.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
 import { cancelGateJob, openGate } from './parking/park-jobs.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
@@ -82,6 +83,7 @@ export class BootJobQueue {
     if (isGateShut(this.#context)) this.#runInBackground(this.#gatedJobs.prefetchGraph());
     this.#runInBackground(unitStates.follow([startRequestedTarget]));
     this.#runInBackground(this.#serialize(() => this.#waitingUnits.load()));
+    this.#runInBackground(this.#serialize(() => repeatRequestOfKilledParking(this.#context)));
     this.#runInBackground(this.#monitorGate());
   }
 

@@ -4,7 +4,7 @@ import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { gateUnit, isMusterUnit, musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
-import { isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
+import { isGateShut, type RunContext } from '../context/run-context.ts';
 import {
   doesSystemdKeepStackOrder,
   findLaterServicesToPark,
@@ -17,6 +17,7 @@ import {
   type UnitQueuedBehindGate,
   type WaitingJobGraph,
 } from './job-graph.ts';
+import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
@@ -124,7 +125,7 @@ export class JobsBehindGate {
    * cluster is not lost: if it has come already, this only opens the gate and returns undefined.
    */
   async parkAll(passing: string | undefined): Promise<ParkedUnit[] | undefined> {
-    const { config, ports } = this.#context;
+    const { ports } = this.#context;
     const queued = (await this.#readQueued(this.#graph)).filter(({ unit }) => unit !== passing);
     const [requested, waiting] = await ports.systemd.list([startRequestedTarget, musterWaitingTarget]);
     const acceptsRequests = this.#bootWait.isListening || !isUp(waiting);
@@ -135,13 +136,12 @@ export class JobsBehindGate {
       return undefined;
     }
 
-    const parked = await parkQueuedUnits(queued, ports);
-    await this.#waitingUnits.load();
-    const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([startRequestedTarget])).some(isUp);
-    if (hasCancelledRequest) {
-      // Parking has removed the job of a start request that came meanwhile, so muster repeats that request.
-      for (const unit of listConfiguredDaemons(config).toReversed()) await ports.systemd.start(unit);
-    }
+    const park = async (): Promise<ParkedUnit[]> => {
+      const entries = await parkQueuedUnits(queued, ports);
+      await this.#waitingUnits.load();
+      return entries;
+    };
+    const parked = isUp(requested) ? await park() : await parkWithoutLosingRequest(this.#context, park);
     this.#parkedAt ??= ports.clock.now();
     await openGate(ports);
     await this.#bootWait.recordEnd();

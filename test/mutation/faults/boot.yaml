@@ -130,8 +130,8 @@ src/start/gate/gated-jobs.ts:
     becomes: later.includes(entry.unit)
   request-lost-in-parking:
     means: a start of the cluster during parking is lost
-    code: if (hasCancelledRequest)
-    becomes: if (false)
+    code: await parkWithoutLosingRequest(this.#context, park)
+    becomes: await park()
 
 src/start/gate/boot-job-queue.ts:
   test: test/start/gate/boot-job-queue.test.ts

@@ -94,3 +94,15 @@ describe.runIf(isFull)('a stop just as muster', () => {
     await expectHeld(node);
   });
 });
+
+it.runIf(isFull)('a start that parking has cancelled outlasts a kill of muster and its fallback', async ({ node }) => {
+  const commands = [
+    'systemctl start --no-block pacemaker',
+    // These stops stand for the rest of parking.
+    'systemctl stop --job-mode=ignore-dependencies pacemaker corosync',
+    'systemctl kill --kill-who=main -s KILL muster-fallback muster',
+  ];
+  await deployWithInterruption(node, 'StopUnit pacemaker.service', commands.join('; '));
+  await node.boot();
+  await expectStartsAfter(node, behind, 'pacemaker.service');
+});
