@@ -38,12 +38,12 @@ export async function preventOneshotRerun(waiting: readonly string[], ports: One
  * Creates the flags around muster's own `request`, because only a request for a daemon that is down creates them by
  * itself.
  */
-export async function runWithFinishedOneshotsSkipped<Result>(
+export async function runWithFinishedOneshotsSkipped(
   units: readonly string[],
-  request: () => Promise<Result>,
+  request: () => Promise<void>,
   ports: OneshotPorts & Pick<Ports, 'clock'>,
   signal: AbortSignal,
-): Promise<Result> {
+): Promise<void> {
   const { systemd, clock } = ports;
   const oneshots = await findOneshotsPulledIn(units, ports);
   if (oneshots.length === 0) return request();
@@ -54,7 +54,7 @@ export async function runWithFinishedOneshotsSkipped<Result>(
   await addSkipConditions(oneshots, ports);
   await systemd.startAlone(skipOneshotsUnit);
   try {
-    return await request();
+    await request();
   } finally {
     await systemd.startAlone(catchUpUnit);
   }

@@ -36,22 +36,26 @@ interface PendingStarts {
   readonly daemons?: readonly string[];
 }
 
-type RequestOutcome = 'requested' | 'cluster-stopped';
+/** The units that got no request. */
+interface WithheldStarts {
+  readonly stopped: ParkedUnit[];
+  readonly withoutCluster: ParkedUnit[];
+}
 
 /** Requests those of the `due` units that still have to start, except the services of muster.yaml. */
 export async function requestPendingStarts(
   { due, listed, daemons = [] }: PendingStarts,
   ports: PendingStartPorts,
   signal: AbortSignal,
-): Promise<RequestOutcome> {
+): Promise<WithheldStarts> {
   const { systemd } = ports;
   const others = due.filter(({ role }) => role !== 'own');
   const pending = await findUnitsNeedingStart(others, systemd);
-  if (pending.length === 0) return 'requested';
+  const withheld: WithheldStarts = { stopped: [], withoutCluster: [] };
+  if (pending.length === 0) return withheld;
 
-  const request = async (): Promise<RequestOutcome> => {
+  const request = async (): Promise<void> => {
     const readStops = await createStopReader(listed, ports);
-    let outcome: RequestOutcome = 'requested';
     for (const entry of pending) {
       const { unit, role } = entry;
       // The request for an earlier unit may have run this one.
@@ -59,10 +63,13 @@ export async function requestPendingStarts(
       if (stillPending.length === 0) continue;
       const facts = await systemd.unit(unit);
       const { stopped, pulling } = await readStops(unit);
-      if (stopped.has(unit)) continue;
+      if (stopped.has(unit)) {
+        withheld.stopped.push(entry);
+        continue;
+      }
       if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) continue;
       if (await couldRestartDaemon(entry, daemons, systemd)) {
-        outcome = 'cluster-stopped';
+        withheld.withoutCluster.push(entry);
         continue;
       }
       // A unit that has failed again and again would be refused for its start limit.
@@ -71,10 +78,10 @@ export async function requestPendingStarts(
       if (role === 'wants' || pulling.has(unit)) await systemd.startAlone(unit);
       else await systemd.start(unit);
     }
-    return outcome;
   };
   const units = pending.map(({ unit }) => unit);
-  return runWithFinishedOneshotsSkipped(units, request, ports, signal);
+  await runWithFinishedOneshotsSkipped(units, request, ports, signal);
+  return withheld;
 }
 
 async function couldRestartDaemon(

@@ -185,12 +185,14 @@ export class WaitingUnitTracker {
     const afterTargets = all.filter(({ role }) => role === 'beyond');
     const beforeTargets = all.filter(({ role }) => role !== 'beyond');
     const first = await requestPendingStarts({ due: beforeTargets, listed: all, daemons }, ports, signal);
-    if (first === 'cluster-stopped') return this.leaveToNextStart();
-
     const pendingAfterTargets = await findUnitsNeedingStart(afterTargets, ports.systemd);
     if (pendingAfterTargets.length > 0) await this.#waitForStartJobs(beforeTargets, signal);
     const second = await requestPendingStarts({ due: afterTargets, listed: all, daemons }, ports, signal);
-    if (second === 'cluster-stopped') return this.leaveToNextStart();
+
+    // A unit without a request stays parked, or its own stop could later be taken for that of the cluster.
+    const withoutCluster = [...first.withoutCluster, ...second.withoutCluster];
+    this.#units = replaceParkedEntries(this.#units, [...first.stopped, ...second.stopped, ...withoutCluster]);
+    if (withoutCluster.length > 0) return writeParkedListAndUnparkFlag(this.#units, ports);
     await writeParkedListAndUnparkFlag([], ports);
 
     if (!all.some(needsStopMarker)) return;

@@ -116,23 +116,37 @@ test('a stop of the cluster in that time leaves such a unit to the next start', 
   expect(node.startsOf(afterBoot.name)).toHaveLength(1);
 });
 
-test('no parked unit starts the cluster again if somebody stops it while muster requests them', async () => {
-  const last = { ...follows, name: 'last.service', after: [needs.name] };
-  const node = await lateBy(200_000, { enabled: [follows, { ...needs, after: [pacemaker, follows.name] }, last] });
+function pauseAfterRequest(node: Boot, slowUnit: string): void {
   const { systemd, host } = node.world;
   const start = systemd.start.bind(systemd);
   systemd.start = async unit => {
     const answer = await start(unit);
-    if (unit !== follows.name) return answer;
-    systemd.administrator.stop(corosync);
-    await host.clock.sleep(5000, new AbortController().signal);
+    if (unit === slowUnit) await host.clock.sleep(5000, new AbortController().signal);
     return answer;
   };
+}
+
+test('no parked unit starts the cluster again if somebody stops it while muster requests them', async () => {
+  const last = { ...follows, name: 'last.service', after: [needs.name] };
+  const node = await lateBy(200_000, { enabled: [follows, { ...needs, after: [pacemaker, follows.name] }, last] });
+  pauseAfterRequest(node, follows.name);
+  node.systemctl(201_000, 'stop', corosync);
   expect((await node.run('up')).code).toBe(3);
   await node.pass(5000);
-  expect(systemd.activeUnits([corosync, pacemaker, needs.name, last.name])).toEqual([last.name]);
+  expect(node.world.systemd.activeUnits([corosync, pacemaker, needs.name, last.name])).toEqual([last.name]);
 
   node.trigger = 'manual';
   await node.run('up');
   expect(node.startsOf(needs.name)).toHaveLength(1);
+});
+
+test('a stop of a parked unit wins if it follows that of the cluster while muster requests the units', async () => {
+  const node = await lateBy(200_000, { enabled: [follows, { ...needs, after: [pacemaker, follows.name] }] });
+  pauseAfterRequest(node, follows.name);
+  node.systemctl(201_000, 'stop', corosync);
+  node.systemctl(204_000, 'stop', needs.name);
+  await node.run('up');
+  node.trigger = 'manual';
+  await node.run('up');
+  expect(node.startsOf(needs.name)).toEqual([]);
 });
