@@ -222,8 +222,11 @@ export class StopRequestWatcher implements Disposable {
     const { ports, lastOwnStop = 0 } = this.#context;
     // `pcs cluster stop` leaves muster-waiting.target down. If it is up, somebody has started muster.service since, which
     // overrules the stop. An automatic restart also starts that target, but overrules nothing.
-    const restarts = await ports.systemd.restarts(musterServiceUnit);
-    if (isTargetUp && restarts === 0 && !wasRestartedBySystemd(this.#context)) return false;
+    const [restarts, fallbackRestarts] = await Promise.all([
+      ports.systemd.restarts(musterServiceUnit),
+      ports.systemd.restarts(fallbackUnit),
+    ]);
+    if (isTargetUp && restarts + fallbackRestarts === 0 && !wasRestartedBySystemd(this.#context)) return false;
     const target = await ports.systemd.unit(musterWaitingTarget);
     if (target.activeExitAt <= lastOwnStop) return false;
     if (!isTargetUp) return true;
@@ -232,6 +235,8 @@ export class StopRequestWatcher implements Disposable {
       ports.systemd.unit(musterServiceUnit),
       ports.systemd.unit(fallbackUnit),
     ]);
+    // muster.service starts after that target, so a later start of the target comes from the killed fallback.
+    if (fallbackRestarts > 0 && target.activeEnterAt > service.inactiveExitAt) return true;
     if (hasStartedByRestart(service)) {
       // A restart by hand resets the counter. It overrules the stop even if an automatic one has brought the target back.
       if (restarts === 0) return false;

@@ -300,6 +300,18 @@ describe('before muster runs', () => {
     },
   );
 
+  test.each([
+    { by: 'the restart of a killed fallback', kills: 1, code: 3 },
+    { by: 'a start of muster', kills: 0, code: 0 },
+  ])('a stop gives $code if $by starts muster-waiting.target again', async ({ kills, code }) => {
+    const node = await lateBy(5000);
+    node.world.systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? kills : 0);
+    node.systemctl(500, 'stop', pacemaker);
+    node.systemctl(1000, 'start', musterWaitingTarget);
+    await node.pass(2000);
+    expect((await node.run('up')).code).toBe(code);
+  });
+
   test('a later start of corosync does not leave corosync alone', async () => {
     const node = await lateBy(0);
     node.systemctl(500, 'stop', corosync, gateUnit);
