@@ -59,15 +59,19 @@ export async function parkQueuedUnits(
   const stoppedBound = await parkStoppedBoundUnits(known, ports);
   await writeParkedListAndUnparkFlag(replaceParkedEntries(mergeParkedLists(listed, earlier), stoppedBound), ports);
 
-  await removeStartJobs(units, ports);
+  const unstopped = await removeStartJobs(units, ports);
   await waitForStopJobs(units, ports);
-  await settleStopsDuringParking(beingParked, ports);
+  await settleStopsDuringParking(beingParked, ports, unstopped);
   return listed;
 }
 
-/** Works in reverse start order, because systemd runs a job as soon as the job that it waits for is gone. */
-async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd }: ParkingPorts): Promise<void> {
+/**
+ * Works in reverse start order, because systemd runs a job as soon as the job that it waits for is gone. Returns the
+ * units whose stop marker has outlasted their job.
+ */
+async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd }: ParkingPorts): Promise<string[]> {
   const cancelLast: number[] = [];
+  const unstopped: string[] = [];
 
   for (const { unit, jobId, isAtGate } of units.toReversed()) {
     if (!isAtGate) {
@@ -76,7 +80,11 @@ async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd
       if (!states.every(isInactive)) continue;
     }
     const refusal = await systemd.stopAlone(unit);
-    if (refusal === undefined) continue;
+    if (refusal === undefined) {
+      const [marker] = isAtGate ? [] : await systemd.list([stopMarkerName(unit)]);
+      if (isUp(marker) && marker?.job === undefined) unstopped.push(unit);
+      continue;
+    }
     // This unit refuses a stop, as sbd does, so cancel its job instead. Cancelling fails the jobs of units that require
     // it, so those have to be removed first.
     if (isAtGate) cancelLast.push(jobId);
@@ -84,6 +92,7 @@ async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd
   }
 
   for (const jobId of cancelLast) await systemd.cancel(jobId);
+  return unstopped;
 }
 
 /** Returns the running or starting units that systemd stops when these units lose their jobs. */

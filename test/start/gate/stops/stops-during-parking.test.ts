@@ -25,3 +25,19 @@ describe('after a re-exec of systemd has interrupted parking', () => {
     expect(node.startsOf(needs.name)).toHaveLength(starts);
   });
 });
+
+test('a stop is its own for a unit whose job is gone, even if muster still parks a stopped cluster', async () => {
+  const node = await lateBy(200_000, { enabled: [needs] });
+  const { systemd, host } = node.world;
+  const stopAlone = systemd.stopAlone.bind(systemd);
+  systemd.stopAlone = async unit => {
+    if (unit === pacemaker) await host.clock.sleep(1000, new AbortController().signal);
+    return stopAlone(unit);
+  };
+  node.systemctl(90_100, 'stop', pacemaker);
+  node.systemctl(90_200, 'stop', needs.name);
+  await node.run('up');
+  node.trigger = 'manual';
+  await node.run('up');
+  expect(node.startsOf(needs.name)).toEqual([]);
+});

@@ -54,6 +54,12 @@ async function expectHeld(node: LabNode): Promise<void> {
   expect(await readReport(node)).toMatchObject({ outcome: 'held' });
 }
 
+async function startCluster(node: LabNode): Promise<void> {
+  await pcsCluster(node, 'start');
+  await expectStartsAfter(node, 'needer.service', 'pacemaker.service');
+  await untilSettled(node);
+}
+
 describe.runIf(isFull)('a stop just as muster', () => {
   it.concurrent.for([
     { command: 'systemctl stop pacemaker', started: [behind] },
@@ -63,10 +69,20 @@ describe.runIf(isFull)('a stop just as muster', () => {
     await deployWithInterruption(node, `StopUnit ${behind}`, command);
     await node.boot();
     await expectHeld(node);
-    await pcsCluster(node, 'start');
-    await expectStartsAfter(node, 'needer.service', 'pacemaker.service');
-    await untilSettled(node);
+    await startCluster(node);
     expect(await everStarted(node, behind)).toEqual(started);
+  });
+
+  it.concurrent('parks the daemons: that of a parked unit wins, also after that of the cluster', async ({ node }) => {
+    await deployWithInterruption(
+      node,
+      'StopUnit pacemaker.service',
+      `systemctl stop pacemaker; systemctl stop ${behind}`,
+    );
+    await node.boot();
+    await expectHeld(node);
+    await startCluster(node);
+    expect(await everStarted(node, behind)).toEqual([]);
   });
 
   it.concurrent.for(daemons)('requests the cluster: that of %s wins, and costs no unit', async (daemon, { node }) => {
