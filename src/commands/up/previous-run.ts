@@ -23,6 +23,7 @@ interface PreviousRunFacts {
   /** The identity of the new run, with what this boot has done before it. */
   readonly identity: RunIdentity;
   readonly lastOwnStop: Milliseconds;
+  readonly hasPreviousRunStoppedNothing: boolean;
   /** The report of the previous run, if systemd has restarted muster.service after it. */
   readonly restartedAfter: StateFileContent['report'] | undefined;
 }
@@ -38,12 +39,13 @@ export async function readPreviousRun(
   const invocation = countInvocation(stateAtBoot, context);
   const earlier = await summariseEarlierRuns(state, context, ports);
   const lastOwnStop = await findLastOwnStopTime(stateAtBoot, context);
+  const hasPreviousRunStoppedNothing = stateAtBoot !== undefined && !(await mayHaveStopped(stateAtBoot, context));
   const identity = {
     ...context.system.identity(),
     ...(invocation && { attempt: invocation }),
     ...(earlier && { earlier }),
   };
-  return { identity, lastOwnStop, restartedAfter: invocation && state?.report };
+  return { identity, lastOwnStop, hasPreviousRunStoppedNothing, restartedAfter: invocation && state?.report };
 }
 
 /**
@@ -108,7 +110,7 @@ export async function findLastOwnStopTime(
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
-  if (report.trigger === 'boot' && !(await mayHaveStopped(state, context))) return writtenAtMs - report.durationMs;
+  if (!(await mayHaveStopped(state, context))) return writtenAtMs - report.durationMs;
 
   // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
   // the current time.
@@ -119,6 +121,7 @@ async function mayHaveStopped(
   { report, pid }: StateFileContent,
   { host, system }: Pick<CommandContext, 'system' | 'host'>,
 ): Promise<boolean> {
+  if (report.trigger !== 'boot') return true;
   const daemons = report.services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
   if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
   // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.

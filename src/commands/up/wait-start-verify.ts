@@ -45,7 +45,7 @@ export async function waitStartAndVerify(
   const { config } = file;
   using heartbeat = startHeartbeat({ atBoot, system }, ports);
 
-  const { identity, lastOwnStop, restartedAfter } = await readPreviousRun(command, ports, dryRun);
+  const { identity, restartedAfter, ...ownStops } = await readPreviousRun(command, ports, dryRun);
   if (restartedAfter) cancelMusterStartJobInBackground(ports);
 
   const progress = startProgressDisplay(command, restartedAfter);
@@ -81,7 +81,7 @@ export async function waitStartAndVerify(
     dryRun,
     recover,
     usesBootFile,
-    lastOwnStop,
+    ...ownStops,
     advisor: {
       diagnose: diagnoseFailure,
       findObstacles: findClusterObstacles,

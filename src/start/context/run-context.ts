@@ -39,6 +39,8 @@ export interface RunSettings {
    * an administrator's request to keep the cluster down.
    */
   readonly lastOwnStop?: Milliseconds;
+  /** True if the previous run was one of muster.service, and has stopped no daemon. */
+  readonly hasPreviousRunStoppedNothing?: boolean;
   /**
    * True with `muster up --recover`. The run then starts corosync even if it is down while pacemaker is still active.
    */

@@ -228,6 +228,7 @@ export class StopRequestWatcher implements Disposable {
     ]);
     if (isTargetUp && restarts + fallbackRestarts === 0 && !wasRestartedBySystemd(this.#context)) return false;
     const target = await ports.systemd.unit(musterWaitingTarget);
+    if (restarts > 0 && (await this.#hasPreviousRunLeftDown(target))) return true;
     if (target.activeExitAt <= lastOwnStop) return false;
     if (!isTargetUp) return true;
 
@@ -245,6 +246,13 @@ export class StopRequestWatcher implements Disposable {
     // muster-fallback.service ends with each stop of the cluster, and starts with each `systemctl start muster`. If it
     // started after the last stop, that start has overruled the stop.
     return wasRestartedBySystemd(this.#context) && target.activeExitAt > fallback.activeEnterAt;
+  }
+
+  /** A run starts the target again if it dismisses a stop. So the previous one has died with a stop that still counts. */
+  async #hasPreviousRunLeftDown(target: UnitFacts): Promise<boolean> {
+    if (!this.#context.hasPreviousRunStoppedNothing || target.activeExitAt === 0) return false;
+    const service = await this.#context.ports.systemd.unit(musterServiceUnit);
+    return hasStartedByRestart(service) && target.activeEnterAt >= service.inactiveEnterAt;
   }
 }
 

@@ -6,10 +6,12 @@ import { isFull } from '../../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { dropIn, readReport } from '../../lab/support/site.ts';
 import {
+  addSlowUnit,
   daemons,
   deploySite,
   everStarted,
   expectStartsAfter,
+  finishSlowUnit,
   follower,
   it,
   pcsCluster,
@@ -121,4 +123,16 @@ it.runIf(isFull)('a start that parking has cancelled outlasts a kill of muster a
   await deployWithInterruption(node, 'StopUnit pacemaker.service', commands.join('; '));
   await node.boot();
   await expectStartsAfter(node, behind, 'pacemaker.service');
+});
+
+it.runIf(isFull)('a stop from before a run outlasts a kill of that run', async ({ node }) => {
+  await deployWithInterruption(node, 'StopUnit muster-gate.service', 'systemctl kill --kill-who=main -s KILL muster');
+  await addSlowUnit(node, 'muster.service');
+  await provideData(node);
+  await node.boot();
+  await node.waitForUnit('muster-waiting.target');
+  await node.systemctl('stop', 'pacemaker.service');
+  await finishSlowUnit(node);
+  await expectHeld(node);
+  expect(await readReport(node)).toMatchObject({ attempt: { last: 'killed' } });
 });
