@@ -34,6 +34,7 @@ import { WaitingUnitTracker } from './parking/waiting-units.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
+const endingGatePollMs: Milliseconds = 20;
 
 type OpenedFor = 'prerequisites' | 'request';
 
@@ -239,6 +240,10 @@ export class BootJobQueue {
     return this.#phase.is === 'starting';
   }
 
+  get #isGateEnding(): boolean {
+    return isGateShut(this.#context) && this.#context.unitStates.get(gateUnit)?.activeState === 'deactivating';
+  }
+
   get #passingUnit(): string | undefined {
     return this.#phase.is === 'passing' ? this.#phase.unit : undefined;
   }
@@ -384,14 +389,21 @@ export class BootJobQueue {
     const areDaemonsQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
     if (!areDaemonsQueued) await this.#prepareLateStart();
     stop.signal.throwIfAborted();
+    if (this.#isGateEnding) return this.#openAfterGateHasEnded();
     const gate = unitStates.get(gateUnit);
-    if (gate?.job && gate.activeState !== 'deactivating') {
+    if (gate?.job) {
       this.#phase = { is: 'starting', openedFor: this.bootWait.isRequested ? 'request' : 'prerequisites' };
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
       this.#runInBackground(cancelGateJob(gate.job.id, ports));
       this.#runInBackground(this.#serialize(() => this.#waitingUnits.recordStops({ isOpening: true })));
     }
     if (areDaemonsQueued) this.#followStartJobs(states);
+  }
+
+  /** A gate that somebody has killed parks the jobs as it ends, so muster must not rely on them before that. */
+  async #openAfterGateHasEnded(): Promise<void> {
+    while (this.#isGateEnding) await this.#context.ports.clock.sleep(endingGatePollMs, this.#runSignal);
+    await this.#openForCluster();
   }
 
   #followStartJobs(states: readonly UnitState[]): void {

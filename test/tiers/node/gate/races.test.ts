@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect } from 'vitest';
 import { isFull } from '../../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
-import { dropIn, readReport } from '../../lab/support/site.ts';
+import { addUnit, dropIn, readReport } from '../../lab/support/site.ts';
 import {
   addSlowUnit,
   daemons,
@@ -14,18 +14,19 @@ import {
   finishSlowUnit,
   follower,
   it,
+  oneshot,
   pcsCluster,
   provideData,
   untilFallbackHasEnded,
   untilParked,
 } from '../support/gated-node.ts';
-import { untilSettled } from '../support/waiting-node.ts';
+import { needsData, untilSettled } from '../support/waiting-node.ts';
 
 /** This unit is the last that requires the cluster, so muster parks it before the others. */
 const behind = 'behind.service';
 
-async function deployWithInterruption(node: LabNode, call: string, command: string): Promise<void> {
-  await deploySite(node);
+async function deployWithInterruption(node: LabNode, call: string, command: string, config?: string): Promise<void> {
+  await deploySite(node, config);
   await node.write(
     '/opt/relay.mts',
     await readFile(join(import.meta.dirname, '../support/interrupting-relay.ts'), 'utf8'),
@@ -135,4 +136,21 @@ it.runIf(isFull)('a stop from before a run outlasts a kill of that run', async (
   await finishSlowUnit(node);
   await expectHeld(node);
   expect(await readReport(node)).toMatchObject({ attempt: { last: 'killed' } });
+});
+
+it.runIf(isFull)('the cluster starts if somebody kills the gate just as muster opens it', async ({ node }) => {
+  // muster parks this later service right before it opens the gate.
+  const services = 'services: [corosync, pacemaker, { unit: late.service, requires: [data] }]\n';
+  const killGate = 'systemctl kill --kill-who=main -s 9 muster-gate';
+  const untilEnding = 'until systemctl is-active muster-gate | grep -q deactivating; do sleep 0.1; done';
+  await addUnit(node, 'late.service', oneshot('After=pacemaker.service'));
+  await deployWithInterruption(
+    node,
+    'StopUnit late.service',
+    `${killGate}; ${untilEnding}`,
+    `version: 1\n${needsData}${services}`,
+  );
+  await node.boot();
+  await expectStartsAfter(node, behind, 'pacemaker.service');
+  expect(await node.journal('muster-gate.service')).toContain('status=9/KILL');
 });
