@@ -86,7 +86,7 @@ export class VirtualJobManager extends EventEmitter<{
     for (const [unit, wanted] of transaction.jobs) {
       const queued = this.queue.get(unit);
       if (queued?.type === wanted) continue;
-      if (queued) this.finish(queued, 'canceled');
+      if (queued) this.finish(queued, 'canceled', { isReplaced: true });
       this.enqueue({ id: ++this.#lastId, type: wanted, unit });
     }
     this.#scheduleDispatch();
@@ -122,7 +122,8 @@ export class VirtualJobManager extends EventEmitter<{
     return [...this.queue.values()].filter(other => other.unit !== unit && isAhead(other));
   }
 
-  finish(job: VirtualJob, result: string): void {
+  /** As in systemd, a job that another one replaces does not fail the jobs that require it. */
+  finish(job: VirtualJob, result: string, { isReplaced = false } = {}): void {
     const { id, unit, type } = job;
     if (this.queue.get(unit) !== job) return;
     this.queue.delete(unit);
@@ -130,7 +131,8 @@ export class VirtualJobManager extends EventEmitter<{
     unit.job = undefined;
     this.changed(unit);
 
-    for (const other of type === 'start' && result !== 'done' ? this.all : []) {
+    const hasStartFailed = type === 'start' && result !== 'done' && !isReplaced;
+    for (const other of hasStartFailed ? this.all : []) {
       const waiting = this.queue.get(other);
       if (waiting?.type === 'start' && other.needs(unit)) this.finish(waiting, 'dependency');
     }
