@@ -167,9 +167,9 @@ class FullManager extends VirtualJobManager {
     return isBooting && state !== 'stopping' ? 'starting' : state;
   }
 
-  override finish(job: FullJob, result: string): void {
+  override finish(job: FullJob, result: string, options?: { isReplaced?: boolean }): void {
     job.cancelTimeout?.();
-    super.finish(job, result);
+    super.finish(job, result, options);
   }
 
   override requestAlone(type: VirtualJobType, unit: FullUnit, ignoresOrder: boolean): SystemdRefusal | undefined {
