@@ -85,10 +85,10 @@ overrule_own_stops() {
   overrule_until "$stopped_at"
 }
 
-# A start by hand overrules earlier stops, and a muster that sends heartbeats has judged them itself.
+# A start by hand overrules earlier stops, even if muster still cannot run.
 overrule_stops_before_invocation() {
   [ "$invocation" != "$overruling_invocation" ] || return 0
-  [ "$word" = alive ] || was_started_by_hand || return 0
+  was_started_by_hand || return 0
   read_facts "$(show_each "$fact_names" muster-waiting.target)"
   [ "$active_state" = active ] || return 0
   overruling_invocation=$invocation

@@ -23,7 +23,6 @@ interface PreviousRunFacts {
   /** The identity of the new run, with what this boot has done before it. */
   readonly identity: RunIdentity;
   readonly lastOwnStop: Milliseconds;
-  readonly hasPreviousRunStoppedNothing: boolean;
   /** The report of the previous run, if systemd has restarted muster.service after it. */
   readonly restartedAfter: StateFileContent['report'] | undefined;
 }
@@ -39,13 +38,12 @@ export async function readPreviousRun(
   const invocation = countInvocation(stateAtBoot, context);
   const earlier = await summariseEarlierRuns(state, context, ports);
   const lastOwnStop = await findLastOwnStopTime(stateAtBoot, context);
-  const hasPreviousRunStoppedNothing = stateAtBoot !== undefined && !(await mayHaveStopped(stateAtBoot, context));
   const identity = {
     ...context.system.identity(),
     ...(invocation && { attempt: invocation }),
     ...(earlier && { earlier }),
   };
-  return { identity, lastOwnStop, hasPreviousRunStoppedNothing, restartedAfter: invocation && state?.report };
+  return { identity, lastOwnStop, restartedAfter: invocation && state?.report };
 }
 
 /**
@@ -101,7 +99,7 @@ async function summariseEarlierRuns(
 
 /**
  * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
- * somebody else's. For a boot run that stopped nothing, that is the time at which it began.
+ * somebody else's. It is 0 for a boot run that stopped nothing.
  */
 export async function findLastOwnStopTime(
   state: StateFileContent | undefined,
@@ -110,7 +108,11 @@ export async function findLastOwnStopTime(
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
-  if (!(await mayHaveStopped(state, context))) return writtenAtMs - report.durationMs;
+  if (!(await mayHaveStopped(state, context))) {
+    // A typed run overrules the stops before its start, and an earlier version of muster has left no record of them.
+    const hasRecordedStops = report.trigger === 'boot' && report.version === context.system.identity().version;
+    return hasRecordedStops ? 0 : writtenAtMs - report.durationMs;
+  }
 
   // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
   // the current time.
@@ -121,11 +123,10 @@ async function mayHaveStopped(
   { report, pid }: StateFileContent,
   { host, system }: Pick<CommandContext, 'system' | 'host'>,
 ): Promise<boolean> {
-  if (report.trigger !== 'boot') return true;
   const daemons = report.services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
   if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
-  // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.
+  // systemd may stop a daemon after a failure, and a typed run or an earlier version of muster leaves no note.
   if (report.outcome === 'failed' || report.outcome === 'late') return true;
-  if (report.version !== system.identity().version) return true;
+  if (report.trigger !== 'boot' || report.version !== system.identity().version) return true;
   return Number(await host.files.read(ownStopPidPath).catch(logError)) === pid;
 }

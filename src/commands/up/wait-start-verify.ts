@@ -2,6 +2,7 @@
  * Connects a run to this process: to its signals and its heartbeat, to skip requests and changes of the file, and to
  * the progress display. The steps of the run are in src/start/run/run.ts.
  */
+import { dismissStopsUntil } from '../../start/gate/stops/dismissed-stops.ts';
 import { diagnoseFailure } from '../../advice/causes/diagnosis.ts';
 import { createNodeFacts } from '../../advice/checks/node-facts.ts';
 import { findClusterObstacles } from '../../advice/checks/run.ts';
@@ -45,7 +46,9 @@ export async function waitStartAndVerify(
   const { config } = file;
   using heartbeat = startHeartbeat({ atBoot, system }, ports);
 
-  const { identity, restartedAfter, ...ownStops } = await readPreviousRun(command, ports, dryRun);
+  const { identity, restartedAfter, lastOwnStop } = await readPreviousRun(command, ports, dryRun);
+  // This run replaces the state file, so the next one could no longer tell which stops were muster's own.
+  await dismissStopsUntil(lastOwnStop, ports.files, { mayBeParking: true });
   if (restartedAfter) cancelMusterStartJobInBackground(ports);
 
   const progress = startProgressDisplay(command, restartedAfter);
@@ -81,7 +84,7 @@ export async function waitStartAndVerify(
     dryRun,
     recover,
     usesBootFile,
-    ...ownStops,
+    lastOwnStop,
     advisor: {
       diagnose: diagnoseFailure,
       findObstacles: findClusterObstacles,

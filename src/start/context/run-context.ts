@@ -39,8 +39,6 @@ export interface RunSettings {
    * an administrator's request to keep the cluster down.
    */
   readonly lastOwnStop?: Milliseconds;
-  /** True if the previous run was one of muster.service, and has stopped no daemon. */
-  readonly hasPreviousRunStoppedNothing?: boolean;
   /**
    * True with `muster up --recover`. The run then starts corosync even if it is down while pacemaker is still active.
    */
@@ -93,8 +91,8 @@ export interface RunContext extends RunSettings {
 }
 
 interface ClusterRequest {
-  /** A stop of this daemon undoes the request. */
-  readonly firstDaemon: string;
+  /** The daemons of this node, in start order. */
+  readonly daemons: readonly string[];
   readonly sentAt: Milliseconds;
   readonly answeredAt: Milliseconds;
 }

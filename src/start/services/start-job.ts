@@ -1,5 +1,5 @@
 /** Requests one start job, waits for it, and decides on its result. */
-import { clusterDaemonUnits, corosync, pacemaker } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
 import { createAbortScope, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
@@ -37,9 +37,8 @@ export function requestUnitStart(context: RunContext, unit: string): Promise<Job
   const sentAt = ports.clock.now();
   stop.signal.throwIfAborted();
   return ports.systemd.start(unit, stop.signal).then(answer => {
-    const firstDaemon = unit === pacemaker ? corosync : unit;
-    if (startsCluster && 'job' in answer)
-      progress.clusterRequest = { firstDaemon, sentAt, answeredAt: ports.clock.now() };
+    const daemons = unit === pacemakerRemote ? [unit] : [corosync, pacemaker];
+    if (startsCluster && 'job' in answer) progress.clusterRequest = { daemons, sentAt, answeredAt: ports.clock.now() };
     return answer;
   });
 }

@@ -51,6 +51,8 @@ export interface Schedule {
   readonly earlier?: (world: World) => Promise<void>;
   /** The latest time at which an earlier run may have stopped corosync. */
   readonly lastOwnStop?: string;
+  /** The NRestarts of every service. */
+  readonly restarts?: number;
   /** Names that are not waited for. */
   readonly without?: readonly string[];
   readonly findings?: (world: World) => Promise<readonly Finding[]>;
@@ -107,6 +109,8 @@ export interface Played {
 export async function play(schedule: Schedule): Promise<Played> {
   const world = createWorld({ needs: {}, daemons: {}, units: [], cluster: {}, cmdline: 'quiet', ...schedule });
   const { clock } = world.host;
+  const { restarts } = schedule;
+  if (restarts !== undefined) world.ports.systemd.restarts = () => Promise.resolve(restarts);
   let state = initialRunState;
   const events: RunEvent[] = [];
   const told: string[] = [];

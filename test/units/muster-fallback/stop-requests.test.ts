@@ -87,6 +87,7 @@ describe('muster and its fallback agree on a stop of muster-waiting.target', () 
     ['pacemaker has stopped with its requirement', false, withStore(stopped)],
     ['that requirement runs again', false, withStore({ ...up, ...stopped, inactiveExitAt: 6000 })],
     ['corosync has stopped too, and does not require it', true, { ...withStore(stopped), [corosync]: {} }],
+    ['corosync has stopped too, and requires it', true, { ...withStore(stopped), [corosync]: { requires: [store] } }],
   ])('if %s, it is a stop request: %s', async (_, isRequest, units) => {
     expect(await isRequestForMuster(units), 'muster').toBe(isRequest);
     expect(isRequestForFallback(units), 'the fallback').toBe(isRequest);
@@ -185,6 +186,7 @@ describe('a stop of the cluster before an automatic restart of muster', () => {
 
   test.each<[string, (node: Machine) => void]>([
     ['nothing else happens', () => undefined],
+    ['muster has sent a heartbeat, but has not dismissed it', node => writeHeartbeat(node, 'alive')],
     ['somebody resets the count of restarts', node => node.at(7, () => node.set(musterServiceUnit, { NRestarts: 0 }))],
     [
       'somebody kills the fallback',
@@ -211,7 +213,6 @@ describe('a stop of the cluster before an automatic restart of muster', () => {
     ['it is older than the fallback', node => node.set(fallbackUnit, { ActiveEnterTimestampMonotonic: 30 })],
     ['muster has dismissed it', node => node.write(dismissedStopTimePath, '20\n')],
     ['muster itself has stopped the daemons', node => node.write(ownStopPidPath, '101\n')],
-    ['muster has gone on waiting since', node => writeHeartbeat(node, 'alive')],
     ['somebody has requested the cluster since', node => node.set(startRequestedTarget, active)],
     [
       'muster stops the daemons later, and then dies',

@@ -2,19 +2,38 @@
  * systemd has no conditional start, so muster's request overrules a stop whose signal is still on its way. muster finds
  * that out afterwards, and repeats the stop.
  */
+import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { startRequestedTarget } from '../../../system/muster-units.ts';
-import { isUp } from '../../../system/systemd/systemd.ts';
+import { isUp, SystemdError } from '../../../system/systemd/systemd.ts';
 import type { RunContext } from '../../context/run-context.ts';
 
-/** Returns the daemon to stop again, if it was muster's own request that followed the stop at this time. */
-export async function findDaemonStartedAgainstStop(
-  { ports, progress }: RunContext,
-  stoppedAt: Milliseconds,
-): Promise<string | undefined> {
+/** Stops the cluster again if it was muster's own request that followed the stop at this time. Returns true if it has. */
+export async function repeatCrossedStop(context: RunContext, stoppedAt: Milliseconds): Promise<boolean> {
+  while (await isOwnRequestInForce(context, stoppedAt)) {
+    try {
+      return await stopFirstDaemon(context);
+    } catch (error) {
+      // A re-exec of systemd may drop the stop or only its reply. The next check shows which.
+      if (!(error instanceof SystemdError && error.isTransient)) throw error;
+      logError(error);
+    }
+  }
+  return false;
+}
+
+async function isOwnRequestInForce({ ports, progress }: RunContext, stoppedAt: Milliseconds): Promise<boolean> {
   const request = progress.clusterRequest;
-  if (request === undefined || stoppedAt > request.answeredAt) return undefined;
+  if (request === undefined || stoppedAt > request.answeredAt) return false;
   const target = await ports.systemd.unit(startRequestedTarget);
-  const isOwnRequest = isUp(target) && target.activeEnterAt >= request.sentAt && target.activeExitAt < request.sentAt;
-  return isOwnRequest ? request.firstDaemon : undefined;
+  return isUp(target) && target.activeEnterAt >= request.sentAt && target.activeExitAt < request.sentAt;
+}
+
+/** If corosync refuses a stop, as with RefuseManualStop=, the administrator's stop was one of pacemaker. */
+async function stopFirstDaemon({ ports, progress }: RunContext): Promise<boolean> {
+  for (const daemon of progress.clusterRequest?.daemons ?? []) {
+    const refusal = await ports.systemd.stopReplacingJobs(daemon);
+    if (refusal === undefined) return true;
+  }
+  return false;
 }

@@ -6,27 +6,22 @@ import { corosync, pacemaker } from '../../../cluster/unit-names.ts';
 import { createAbortScope, untilAborted } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import {
-  dismissedStopTimePath,
-  fallbackUnit,
-  musterServiceUnit,
-  musterWaitingTarget,
-  startRequestedTarget,
-} from '../../../system/muster-units.ts';
-import { isInactive, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { fallbackUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
+import { isInactive, isUp } from '../../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
   isBootRun,
   isGateShut,
   listConfiguredDaemons,
-  wasRestartedBySystemd,
   type RunContext,
 } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
 import { isInactiveWithoutJob } from '../../stop/stop-in-order.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
-import { findDaemonStartedAgainstStop } from './crossed-stop.ts';
+import { repeatCrossedStop } from './crossed-stop.ts';
+import { dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
+import { wasMusterStartedAfterStop } from './overruled-stop.ts';
 import { StopOriginTracker } from './stop-sources.ts';
 
 const advice = 'to start it: muster up';
@@ -71,7 +66,7 @@ export class StopRequestWatcher implements Disposable {
 
   /** Begins to watch for a stop of the waiting cluster. Resolves once it has also checked for one before this run. */
   async startWatching(): Promise<void> {
-    const { config, ports, unitStates, progress } = this.#context;
+    const { config, unitStates } = this.#context;
     if (!isBootRun(this.#context)) return;
     const daemons = configOmitsGatedDaemons(this.#context)
       ? await findDaemonsStartedAtBoot(this.#context)
@@ -83,13 +78,7 @@ export class StopRequestWatcher implements Disposable {
     const wasUpAtFirst = isUp(unitStates.get(musterWaitingTarget));
     this.#evaluation = this.#sources.follow(daemons).catch(logError);
     this.#watchTarget(wasUpAtFirst);
-    if (progress.hasRequestedNothing && (await this.#hasMissedStop(wasUpAtFirst))) {
-      await this.#evaluation;
-      await this.#holdOrDismiss();
-    } else if (!wasUpAtFirst) {
-      // The target is also down after muster's own stop of corosync. Start it again to notice the next stop.
-      await ports.systemd.start(musterWaitingTarget);
-    }
+    await this.#judgeEarlierStop(wasUpAtFirst);
     this.#startDaemonMarkersUnlessHeld().catch(logError);
   }
 
@@ -149,16 +138,19 @@ export class StopRequestWatcher implements Disposable {
     const { ports, wakeup } = this.#context;
     // systemd forgets the time if nothing refers to the target any more, as after the removal of muster.
     const stoppedAt = (await ports.systemd.unit(musterWaitingTarget)).activeExitAt || ports.clock.now();
-    if (stoppedAt <= (await this.#readDismissedUntil())) return;
+    const dismissedUntil = await readDismissedUntil(ports.files, { mayBeParking: isGateShut(this.#context) });
+    if (stoppedAt <= dismissedUntil) return;
 
     const wereDaemonsSpared = await this.#sources.haveDaemonMarkersOutlasted(stoppedAt);
     const verdict = await this.#sources.consumeStop(stoppedAt);
-    if (verdict === 'proven-request') {
-      await this.#holdEvenAgainstOwnRequest(stoppedAt);
-    } else if (verdict === 'likely-request') {
-      await this.#holdUnlessStartedSince();
-    } else if (wereDaemonsSpared) {
+    const areDaemonsSpared = wereDaemonsSpared && (await this.#sources.haveDaemonMarkersOutlasted(stoppedAt));
+    // The stop markers decide first, because the latest jobs of the daemons may be those of parking.
+    if (areDaemonsSpared) {
       await this.#dismissStopOfUnusedDaemon(stoppedAt);
+    } else if (verdict === 'proven-request') {
+      await this.#holdEvenAgainstOwnRequest(stoppedAt);
+    } else if (verdict === 'likely-request' || wereDaemonsSpared) {
+      await this.#holdUnlessStartedSince();
     } else {
       await this.#acceptStartRequest();
       await this.#dismissStop();
@@ -167,10 +159,9 @@ export class StopRequestWatcher implements Disposable {
   }
 
   async #holdEvenAgainstOwnRequest(stoppedAt: Milliseconds): Promise<void> {
-    const daemon = await findDaemonStartedAgainstStop(this.#context, stoppedAt);
-    if (daemon === undefined) return this.#holdUnlessStartedSince();
-    await this.#context.ports.systemd.stopReplacingJobs(daemon);
-    this.#isHeld = true;
+    const isStoppedAgain = await repeatCrossedStop(this.#context, stoppedAt);
+    if (isStoppedAgain) this.#isHeld = true;
+    else await this.#holdUnlessStartedSince();
   }
 
   async #holdUnlessStartedSince(): Promise<void> {
@@ -203,65 +194,25 @@ export class StopRequestWatcher implements Disposable {
   async #resetTarget(): Promise<void> {
     const { files, systemd } = this.#context.ports;
     const { activeExitAt } = await systemd.unit(musterWaitingTarget);
-    await files.write(dismissedStopTimePath, `${Math.ceil(activeExitAt * 1000)}\n`).catch(logError);
+    await dismissStopsUntil(activeExitAt, files);
     await systemd.start(musterWaitingTarget);
   }
 
-  async #readDismissedUntil(): Promise<Milliseconds> {
-    const mayBeParking = isGateShut(this.#context);
-    const text = await this.#context.ports.files.read(dismissedStopTimePath).catch(logError);
-    if (text === undefined) return -Infinity;
-    if (/^\d+\n/.test(text)) return Number(text) / 1000;
-    // The fallback of 0.4.0 writes no time until it has parked the jobs. If it was killed, later stops must still
-    // count.
-    return mayBeParking ? Infinity : -Infinity;
-  }
-
-  /** True if the target has stopped while muster was not running: before it began, or between two invocations. */
-  async #hasMissedStop(isTargetUp: boolean): Promise<boolean> {
-    const { ports, lastOwnStop = 0 } = this.#context;
-    // `pcs cluster stop` leaves muster-waiting.target down. If it is up, somebody has started muster.service since, which
-    // overrules the stop. An automatic restart also starts that target, but overrules nothing.
-    const [restarts, fallbackRestarts] = await Promise.all([
-      ports.systemd.restarts(musterServiceUnit),
-      ports.systemd.restarts(fallbackUnit),
-    ]);
-    if (isTargetUp && restarts + fallbackRestarts === 0 && !wasRestartedBySystemd(this.#context)) return false;
+  /** Judges a stop that came while muster was not running: before it began, or between two invocations. */
+  async #judgeEarlierStop(wasUpAtFirst: boolean): Promise<void> {
+    const { ports, progress, lastOwnStop = 0 } = this.#context;
     const target = await ports.systemd.unit(musterWaitingTarget);
-    if (restarts > 0 && (await this.#hasPreviousRunLeftDown(target))) return true;
-    if (target.activeExitAt <= lastOwnStop) return false;
-    if (!isTargetUp) return true;
-
-    const [service, fallback] = await Promise.all([
-      ports.systemd.unit(musterServiceUnit),
-      ports.systemd.unit(fallbackUnit),
-    ]);
-    // muster.service starts after that target, so a later start of the target comes from the killed fallback.
-    if (fallbackRestarts > 0 && target.activeEnterAt > service.inactiveExitAt) return true;
-    if (hasStartedByRestart(service)) {
-      // A restart by hand resets the counter. It overrules the stop even if an automatic one has brought the target back.
-      if (restarts === 0) return false;
-      if (target.activeEnterAt >= service.inactiveEnterAt) return true;
+    const mayCount = progress.hasRequestedNothing && target.activeExitAt > lastOwnStop;
+    if (!mayCount) {
+      // The target is also down after muster's own stop of corosync. Start it again to notice the next stop.
+      if (!wasUpAtFirst) await ports.systemd.start(musterWaitingTarget);
+    } else if (await wasMusterStartedAfterStop(target, ports.systemd)) {
+      await dismissStopsUntil(target.activeExitAt, ports.files);
+    } else {
+      await this.#evaluation;
+      await this.#holdOrDismiss();
     }
-    // muster-fallback.service ends with each stop of the cluster, and starts with each `systemctl start muster`. If it
-    // started after the last stop, that start has overruled the stop.
-    return wasRestartedBySystemd(this.#context) && target.activeExitAt > fallback.activeEnterAt;
   }
-
-  /** A run starts the target again if it dismisses a stop. So the previous one has died with a stop that still counts. */
-  async #hasPreviousRunLeftDown(target: UnitFacts): Promise<boolean> {
-    if (!this.#context.hasPreviousRunStoppedNothing || target.activeExitAt === 0) return false;
-    const service = await this.#context.ports.systemd.unit(musterServiceUnit);
-    return hasStartedByRestart(service) && target.activeEnterAt >= service.inactiveEnterAt;
-  }
-}
-
-/** A service is inactive for less than this during a restart, because its `RestartSec=` counts as starting. */
-const maxRestartGapMs: Milliseconds = 1000;
-
-/** True if the latest start of the service was a restart, by systemd or by hand. */
-function hasStartedByRestart({ inactiveEnterAt, inactiveExitAt }: UnitFacts): boolean {
-  return inactiveEnterAt > 0 && inactiveExitAt - inactiveEnterAt <= maxRestartGapMs;
 }
 
 /** Returns the daemons that systemd starts at boot. corosync needs no link of its own, because pacemaker requires it. */

@@ -157,11 +157,13 @@ export class StopOriginTracker {
     if (await this.haveDaemonMarkersOutlasted(stoppedAt)) return false;
     if (!isGateShut(this.#context)) return true;
 
-    // A stop replaces the start job of a daemon. Only a unit that this very daemon requires can account for that.
+    // A stop replaces the start job of a daemon.
     const daemons = await this.#context.ports.systemd.list(this.#daemons);
-    const stopped = daemons.filter(daemon => !hasQueuedStartJob(daemon));
-    const areExplained = await Promise.all(stopped.map(({ name }) => this.#hasRequirementStopped(name, stoppedAt)));
-    return areExplained.includes(false);
+    const stopped = daemons.filter(daemon => !hasQueuedStartJob(daemon)).map(({ name }) => name);
+    if (stopped.length === 0) return false;
+    // Whatever has taken the job of the first daemon would keep an enabled node down too.
+    if (stopped.some(daemon => daemon !== pacemaker)) return true;
+    return !(await this.#hasRequirementStopped(pacemaker, stoppedAt));
   }
 
   async #hasRequirementStopped(daemon: string, stoppedAt: Milliseconds): Promise<boolean> {

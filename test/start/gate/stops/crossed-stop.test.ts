@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { corosync, pacemaker, pacemakerRemote } from '../../../../src/cluster/unit-names.ts';
+import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
 import { lateBy, needs, type Boot } from '../support/boot.ts';
 
 const all = [corosync, pacemaker, needs.name];
@@ -42,4 +43,30 @@ test.each([
   node.systemctl(199_990, 'stop', unit);
   expect((await node.run('up')).code).toBe(0);
   expect(node.world.systemd.activeUnits(all)).toEqual(all);
+});
+
+test.each([
+  { what: 'the repeated stop', arrives: false },
+  { what: 'its reply', arrives: true },
+])('the stop wins if a re-exec of systemd drops $what', async ({ arrives }) => {
+  const node = await bootWithLateSignals();
+  const { systemd } = node.world;
+  vi.spyOn(systemd, 'stopReplacingJobs').mockImplementationOnce(unit => {
+    if (arrives) systemd.administrator.stop(unit);
+    return Promise.reject(new SystemdError('bus-lost'));
+  });
+  node.systemctl(199_990, 'stop', pacemaker);
+  expect((await node.run('up')).code).toBe(3);
+  await node.pass(5000);
+  expect(systemd.activeUnits(all)).toEqual([]);
+});
+
+test('the stop of pacemaker wins if corosync refuses to stop', async () => {
+  const node = await bootWithLateSignals();
+  const refusal = { error: 'OnlyByDependency', message: 'Operation refused' } as const;
+  vi.spyOn(node.world.systemd, 'stopReplacingJobs').mockResolvedValueOnce(refusal);
+  node.systemctl(199_990, 'stop', pacemaker);
+  expect((await node.run('up')).code).toBe(3);
+  await node.pass(5000);
+  expect(node.startsOf(pacemaker)).toEqual([]);
 });

@@ -109,7 +109,7 @@ describe('a cluster that somebody has stopped while no run listened', () => {
     };
   const boot = {
     trigger: 'boot',
-    units: [{ name: fallbackUnit, wants: [musterWaitingTarget] }],
+    units: [{ name: fallbackUnit, after: [musterWaitingTarget] }],
     needs: { a: event('met 0s') },
   } as const;
   const stays = onlyPcsd('4s', 'held 3');
@@ -126,6 +126,7 @@ describe('a cluster that somebody has stopped while no run listened', () => {
       ...boot,
       title: 'is not started by the next invocation',
       attempt: 2,
+      restarts: 1,
       earlier: after(watch, stopCluster, nextAttempt),
       comes: stays,
     },
@@ -133,6 +134,7 @@ describe('a cluster that somebody has stopped while no run listened', () => {
       ...boot,
       title: 'is started if an earlier run has stopped it',
       attempt: 2,
+      restarts: 1,
       lastOwnStop: '2500ms',
       earlier: after(watch, stopCluster, nextAttempt),
       comes: bringsUp('4s'),
@@ -300,16 +302,13 @@ describe('before muster runs', () => {
     },
   );
 
-  test.each([
-    { by: 'the restart of a killed fallback', kills: 1, code: 3 },
-    { by: 'a start of muster', kills: 0, code: 0 },
-  ])('a stop gives $code if $by starts muster-waiting.target again', async ({ kills, code }) => {
+  test.each([0, 1])('a start of muster overrules a stop after %i kills of the fallback', async kills => {
     const node = await lateBy(5000);
     node.world.systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? kills : 0);
     node.systemctl(500, 'stop', pacemaker);
     node.systemctl(1000, 'start', musterWaitingTarget);
     await node.pass(2000);
-    expect((await node.run('up')).code).toBe(code);
+    expect((await node.run('up')).code).toBe(0);
   });
 
   test('a later start of corosync does not leave corosync alone', async () => {

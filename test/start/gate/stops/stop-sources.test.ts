@@ -99,3 +99,9 @@ test('a stop of the cluster counts even while muster dismisses that of an unused
   node.systemctl(100_000, 'stop', pacemakerRemote);
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
 });
+
+test('the jobs of parking do not turn a stop of an unused daemon into one of the cluster', async () => {
+  const node = await lateBy(200_000, { units: [{ name: pacemakerRemote }] });
+  node.systemctl(90_300, 'stop', pacemakerRemote);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [200_300]]);
+});
