@@ -9,6 +9,7 @@ import { boot, sanReturns, waitFor, withMuster, type Check, type Life } from '..
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../unit-texts.ts';
+import { until } from '../waiting-unit-steps.ts';
 
 const app = usesClusterAfter('pacemaker.service');
 const endsHeld: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'held' });
@@ -33,6 +34,20 @@ function instructionsIn(phase: Phase): Life {
         steps: [...bootInto(phase), 'systemctl stop pacemaker', sanReturns],
         ...onlyPacemakerStops,
         checks: [neverStarts('pacemaker.service'), endsHeld],
+      },
+      {
+        title: 'a stop of the cluster during a typed muster up, then Ctrl-C and the SAN',
+        steps: [
+          ...bootInto(phase),
+          withMuster(
+            `systemd-run --unit=typed muster up; ${until(`grep -q '"trigger": *"manual"' /run/muster/state.json`)}`,
+          ),
+          'systemctl stop pacemaker corosync',
+          withMuster(`systemctl kill -s INT typed; ${until('! systemctl -q is-active typed')}`),
+          sanReturns,
+        ],
+        wanted: 'down',
+        checks: [neverStarts('corosync.service'), endsHeld],
       },
       {
         title: 'a start of a unit that conflicts with pacemaker, and then the SAN',
