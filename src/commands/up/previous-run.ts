@@ -99,7 +99,7 @@ async function summariseEarlierRuns(
 
 /**
  * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
- * somebody else's. It is 0 for a boot run that stopped nothing.
+ * somebody else's. For a run that stopped nothing, that is its start, unless an earlier stop may still count.
  */
 export async function findLastOwnStopTime(
   state: StateFileContent | undefined,
@@ -108,15 +108,18 @@ export async function findLastOwnStopTime(
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
-  if (!(await mayHaveStopped(state, context))) {
-    // A typed run overrules the stops before its start, and an earlier version of muster has left no record of them.
-    const hasRecordedStops = report.trigger === 'boot' && report.version === context.system.identity().version;
-    return hasRecordedStops ? 0 : writtenAtMs - report.durationMs;
-  }
+  if (!(await mayHaveStopped(state, context)))
+    return mayHaveLeftStopInForce(state, context) ? 0 : writtenAtMs - report.durationMs;
 
   // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
   // the current time.
   return report.outcome === null ? context.host.clock.now() : writtenAtMs;
+}
+
+/** A typed run overrules earlier stops, and an earlier version of muster does not record all that it dismisses. */
+function mayHaveLeftStopInForce({ report }: StateFileContent, { system }: Pick<CommandContext, 'system'>): boolean {
+  if (report.trigger !== 'boot' || report.version !== system.identity().version) return false;
+  return report.outcome === null || report.outcome === 'held';
 }
 
 async function mayHaveStopped(
@@ -125,8 +128,10 @@ async function mayHaveStopped(
 ): Promise<boolean> {
   const daemons = report.services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
   if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
-  // systemd may stop a daemon after a failure, and a typed run or an earlier version of muster leaves no note.
+  // A typed run leaves no note. If it is held after a start, somebody else has stopped the cluster.
+  if (report.trigger !== 'boot') return report.outcome !== 'held';
+  // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.
   if (report.outcome === 'failed' || report.outcome === 'late') return true;
-  if (report.trigger !== 'boot' || report.version !== system.identity().version) return true;
+  if (report.version !== system.identity().version) return true;
   return Number(await host.files.read(ownStopPidPath).catch(logError)) === pid;
 }

@@ -39,16 +39,16 @@ interface Wait {
 export class BootWaitTracker {
   /** Set this while corosync.conf has a mistake, which no wait fixes. */
   hasConfMistake = false;
-  readonly #context: RunContext;
   /** The time at which the first invocation of muster.service began. */
-  readonly #firstInvocationAt: Milliseconds;
+  readonly firstInvocationAt: Milliseconds;
+  readonly #context: RunContext;
   #wait: Wait = { gateJob: 0, record: 'none', since: 0 };
   /** The time since which muster-waiting.target shows a stop. */
   #stoppedAt: Milliseconds | undefined;
 
   constructor(context: RunContext) {
     this.#context = context;
-    this.#firstInvocationAt = context.ports.clock.now() - (context.identity.attempt?.triedMs ?? 0);
+    this.firstInvocationAt = context.ports.clock.now() - (context.identity.attempt?.triedMs ?? 0);
   }
 
   /** True if the boot has waited beyond its first seconds. */
@@ -65,7 +65,7 @@ export class BootWaitTracker {
 
   /** The earliest time at which an ordinary wait parks the jobs, even if something else has parked them sooner. */
   get parkingDueAt(): Milliseconds {
-    return Math.min(this.#firstInvocationAt + this.#context.config.bootWait, this.#deadlineAt);
+    return Math.min(this.firstInvocationAt + this.#context.config.bootWait, this.#deadlineAt);
   }
 
   /** Brings the times up to date. `graph` has the jobs behind the gate. */
@@ -183,7 +183,7 @@ export class BootWaitTracker {
 
   get #deadlineAt(): Milliseconds {
     const { config, configuredDeadline } = this.#context;
-    return this.#firstInvocationAt + (wasRestartedBySystemd(this.#context) ? configuredDeadline : config.deadline);
+    return this.firstInvocationAt + (wasRestartedBySystemd(this.#context) ? configuredDeadline : config.deadline);
   }
 
   get #isWaitingTargetStopped(): boolean {

@@ -5,7 +5,7 @@ import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { SystemdError } from '../../system/systemd/systemd.ts';
 import { emitWarning, getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
 import { warnIfMetRightAfterParking } from '../gate/delayed-unit-findings.ts';
-import { findHoldByConflictingUnit } from '../gate/stops/stop-requests.ts';
+import { findHoldByConflictingUnit } from '../gate/stops/conflicting-unit.ts';
 import type { RunDiagnostics } from '../run/diagnostics.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { classifyOutsideStartTime } from '../run/outside-start.ts';
@@ -54,7 +54,7 @@ async function confirmStart(context: RunContext, waiter: PrerequisiteWaiter): Pr
 
   const [disabled, conflict] = await Promise.all([
     findHoldForDisabledCluster(context, queue),
-    findHoldByConflictingUnit(context, queue.parkedDaemons),
+    findHoldByConflictingUnit(context, queue.parkedDaemons, queue.bootWait.firstInvocationAt),
   ]);
   const hold = disabled ?? conflict;
   return hold ? { is: 'ended', ending: hold } : { is: 'met' };

@@ -59,6 +59,7 @@ test('a run that crashed counts as an invocation', async () => {
 test.each([
   ['held', '1.0', undefined, 0],
   [null, '1.0', '400', 0],
+  ['broken', '1.0', undefined, 4000],
   [null, '1.0', '401', 20_000],
   [null, '0.4', undefined, 20_000],
   ['interrupted', '1.0', '401', 9000],

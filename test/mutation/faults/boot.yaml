@@ -152,23 +152,26 @@ src/start/gate/stops/stop-requests.ts:
   test: test/start/gate/stops/stop-requests.test.ts
   missed-stop-forgotten:
     means: the next attempt of muster.service starts a cluster that somebody has just stopped
-    code: target.activeExitAt > lastOwnStop
+    code: target.activeExitAt > countsAfter
     becomes: 'false'
   own-stop-holds:
     means: the node stays down because an earlier run has stopped corosync
-    code: target.activeExitAt > lastOwnStop
+    code: target.activeExitAt > countsAfter
     becomes: target.activeExitAt > 0
   start-after-stop-ignored:
     means: a stop wins over the start that has followed it
     code: if (isStartedSince)
     becomes: if (false)
+
+src/start/gate/stops/conflicting-unit.ts:
+  test: test/start/gate/stops/conflicting-unit.test.ts
   old-conflict-holds:
     means: a start of muster does not overrule a conflicting unit
-    code: inactiveExitAt > activeEnterAt
+    code: inactiveExitAt > startedAt
     becomes: inactiveExitAt > 0
   conflict-holds-run-by-hand:
     means: muster up by hand does not overrule a conflicting unit
-    code: if (!isBootRun(context)) return undefined;
+    code: if (!isBootRun(context)) return firstRunAt;
     becomes: ''
 
 src/start/gate/cluster-enabled.ts:

@@ -6,8 +6,13 @@ import { corosync, pacemaker } from '../../../cluster/unit-names.ts';
 import { createAbortScope, untilAborted } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { fallbackUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
-import { isInactive, isUp } from '../../../system/systemd/systemd.ts';
+import {
+  musterServiceUnit,
+  musterWaitingTarget,
+  ownStopPidPath,
+  startRequestedTarget,
+} from '../../../system/muster-units.ts';
+import { isUp, type FinishedJob } from '../../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
   isBootRun,
@@ -67,7 +72,7 @@ export class StopRequestWatcher implements Disposable {
   /** Begins to watch for a stop of the waiting cluster. Resolves once it has also checked for one before this run. */
   async startWatching(): Promise<void> {
     const { config, unitStates } = this.#context;
-    if (!isBootRun(this.#context)) return;
+    if (!(await isWaitOfBoot(this.#context))) return;
     const daemons = configOmitsGatedDaemons(this.#context)
       ? await findDaemonsStartedAtBoot(this.#context)
       : listConfiguredDaemons(config);
@@ -84,7 +89,7 @@ export class StopRequestWatcher implements Disposable {
 
   /** Turns the failure of a daemon into `held` if somebody's stop is its cause. */
   async holdIfCausedByStop(ending: RunEnding): Promise<RunEnding> {
-    const { config, unitStates } = this.#context;
+    const { config, unitStates, stop } = this.#context;
     const { outcome, culprit = '', reasonCode } = ending;
     if (outcome !== 'failed' || !listConfiguredDaemons(config).includes(culprit) || reasonCode === 'ended-for-good')
       return ending;
@@ -92,8 +97,16 @@ export class StopRequestWatcher implements Disposable {
     const reason = `somebody stopped ${culprit} before muster had verified the node, so muster does not start it again`;
     if (this.#stoppedDaemons.has(culprit) && unitStates.get(culprit)?.activeState !== 'failed')
       return { outcome: 'held', reason, advice, keepsCorosync: true };
-    if (reasonCode === 'start-cancelled' && (await this.checkForHold())) return { outcome: 'held', reason, advice };
-    return ending;
+    if (reasonCode !== 'start-cancelled') return ending;
+
+    // systemd reports the cancelled start before it runs the jobs of the stop.
+    if (isUp(unitStates.get(musterWaitingTarget))) await untilAborted(this.#waitForJobOfTarget(), stop.signal);
+    return (await this.checkForHold()) ? { outcome: 'held', reason, advice } : ending;
+  }
+
+  async #waitForJobOfTarget(): Promise<FinishedJob> {
+    const job = await this.#context.ports.systemd.follow(musterWaitingTarget);
+    return await job.ended;
   }
 
   async #startDaemonMarkersUnlessHeld(): Promise<void> {
@@ -115,11 +128,10 @@ export class StopRequestWatcher implements Disposable {
   }
 
   #watchTarget(wasUpAtFirst: boolean): void {
-    const { unitStates, ports } = this.#context;
+    const { unitStates } = this.#context;
     const evaluateStop = async () => {
       // `systemctl restart corosync` also stops the target for a moment.
-      const job = await ports.systemd.follow(musterWaitingTarget);
-      const { unit } = await job.ended;
+      const { unit } = await this.#waitForJobOfTarget();
       if (isInactiveWithoutJob(unit)) await this.#holdOrDismiss();
       else await this.#dismissStop();
     };
@@ -202,10 +214,11 @@ export class StopRequestWatcher implements Disposable {
   async #judgeEarlierStop(wasUpAtFirst: boolean): Promise<void> {
     const { ports, progress, lastOwnStop = 0 } = this.#context;
     const target = await ports.systemd.unit(musterWaitingTarget);
-    const mayCount = progress.hasRequestedNothing && target.activeExitAt > lastOwnStop;
+    // A typed run overrules the stops before its start.
+    const countsAfter = isBootRun(this.#context) ? lastOwnStop : this.#bootWait.firstInvocationAt;
+    const mayCount = progress.hasRequestedNothing && target.activeExitAt > countsAfter;
     if (!mayCount) {
-      // The target is also down after muster's own stop of corosync. Start it again to notice the next stop.
-      if (!wasUpAtFirst) await ports.systemd.start(musterWaitingTarget);
+      if (!wasUpAtFirst) await this.#dismissOwnStop(target.activeExitAt);
     } else if (await wasMusterStartedAfterStop(target, ports.systemd)) {
       await dismissStopsUntil(target.activeExitAt, ports.files);
     } else {
@@ -213,33 +226,26 @@ export class StopRequestWatcher implements Disposable {
       await this.#holdOrDismiss();
     }
   }
+
+  /** The target is also down after muster's own stop of corosync. Once that is recorded, each later stop is a request. */
+  async #dismissOwnStop(stoppedAt: Milliseconds): Promise<void> {
+    const { files } = this.#context.ports;
+    await this.#resetTarget();
+    const isRecorded = stoppedAt <= (await readDismissedUntil(files));
+    if (isRecorded) await files.remove(ownStopPidPath).catch(logError);
+  }
+}
+
+/** A typed run waits for the boot if it has taken over from muster.service, which then waits for the lock. */
+async function isWaitOfBoot(context: RunContext): Promise<boolean> {
+  if (isBootRun(context)) return true;
+  if (context.dryRun || context.identity.trigger !== 'manual') return false;
+  const [service] = await context.ports.systemd.list([musterServiceUnit]);
+  return service?.activeState === 'activating' || service?.job?.type === 'start';
 }
 
 /** Returns the daemons that systemd starts at boot. corosync needs no link of its own, because pacemaker requires it. */
 async function findDaemonsStartedAtBoot({ ports }: RunContext): Promise<string[]> {
   const enabled = await findEnabledUnlistedDaemons([], ports.systemd);
   return enabled.includes(pacemaker) ? [...new Set([corosync, ...enabled])] : enabled;
-}
-
-/**
- * Returns the outcome `held` if somebody has started a unit with Conflicts= on a parked daemon. systemd reports no stop
- * for a daemon without a job, but that start would have stopped a running one.
- */
-export async function findHoldByConflictingUnit(
-  context: RunContext,
-  parkedDaemons: readonly string[],
-): Promise<RunEnding | undefined> {
-  if (!isBootRun(context)) return undefined;
-  const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => context.ports.systemd.unit(unit)));
-  const daemons = await readUnits(parkedDaemons);
-  const conflicting = await readUnits(daemons.flatMap(({ conflictedBy }) => conflictedBy));
-  const running = conflicting.filter(unit => !isInactive(unit));
-  if (running.length === 0) return undefined;
-
-  // A later `systemctl start muster` overrules the conflict. It also starts the fallback, which shows its time.
-  const { activeEnterAt } = await context.ports.systemd.unit(fallbackUnit);
-  const conflictingUnit = running.find(({ inactiveExitAt }) => inactiveExitAt > activeEnterAt);
-  if (!conflictingUnit) return undefined;
-  const reason = `${conflictingUnit.name} was started while muster waited. It conflicts with the cluster, so muster does not start that`;
-  return { outcome: 'held', reason, advice };
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { dismissStopsUntil, readDismissedUntil } from '../../../../src/start/gate/stops/dismissed-stops.ts';
-import { musterWaitingTarget } from '../../../../src/system/muster-units.ts';
-import { boot, lateBy, waitsForData, type Boot } from '../support/boot.ts';
+import { musterWaitingTarget, ownStopPidPath } from '../../../../src/system/muster-units.ts';
+import { boot, failsAtFirst, lateBy, waitsForData, type Boot } from '../support/boot.ts';
 
 const file = waitsForData('deadline: 20s\n');
 
@@ -55,11 +55,38 @@ test('a stop before a typed `muster up` counts for no later run', async () => {
   expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
 });
 
-test('a stop while a typed `muster up` waits in vain counts when muster.service resumes', async () => {
-  const node = await lateBy(30_000, { file });
-  node.systemctl(10_000, 'stop', corosync);
+test.each([
+  { when: 'waits', time: 10_000 },
+  { when: 'starts corosync', time: 15_100 },
+])('a stop while a typed `muster up` $when holds that run and muster.service', async ({ time }) => {
+  const node = await lateBy(15_000, { file });
+  node.systemctl(time, 'stop', pacemaker, corosync);
+  node.trigger = 'manual';
+  expect((await node.run('up')).code).toBe(3);
+  node.trigger = 'boot';
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+});
+
+test('a repair during a typed `muster up` does not hold muster.service', async () => {
+  const store = { name: 'store.service', type: 'simple' } as const;
+  const node = await lateBy(30_000, {
+    file,
+    enabled: [store],
+    daemons: { pacemaker: { requires: [corosync, store.name] } },
+  });
+  node.systemctl(10_000, 'stop', store.name);
+  node.systemctl(12_000, 'start', store.name);
   node.trigger = 'manual';
   expect((await node.run('up')).code).toBe(124);
   node.trigger = 'boot';
-  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  expect((await node.run('up')).code).toBe(0);
+});
+
+test('muster dismisses its own stop before its next attempt, so that a later stop outlasts a kill', async () => {
+  const services = 'services: [corosync, { unit: pacemaker, attempts: 1 }]\nstack: { attempts: 2 }\n';
+  const node = await lateBy(5000, { file: waitsForData(services), daemons: { pacemaker: failsAtFirst } });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(corosync)).toHaveLength(2);
+  expect(await readDismissedUntil(node.ports.files)).toBeGreaterThan(5000);
+  expect(node.stores.text(ownStopPidPath)).toBeUndefined();
 });

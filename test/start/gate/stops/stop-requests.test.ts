@@ -254,29 +254,6 @@ test('a stop of pacemaker while corosync starts holds the node', async () => {
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
 });
 
-test.each([
-  { what: 'still runs', type: 'simple', code: 3 },
-  { what: 'has ended', type: 'oneshot', code: 0 },
-] as const)('a conflicting unit that was started on a parked node and $what gives $code', async ({ type, code }) => {
-  const node = await lateBy(200_000, { units: [{ name: 'maintenance.service', type, conflicts: [pacemaker] }] });
-  node.systemctl(100_000, 'start', 'maintenance.service');
-  expect((await node.run('up')).code).toBe(code);
-});
-
-test.each([
-  { command: 'systemctl start muster', trigger: 'boot', pulledIn: [fallbackUnit] },
-  { command: 'muster up', trigger: 'manual', pulledIn: [] },
-] as const)('a later `$command` overrules a conflicting unit', async ({ trigger, pulledIn }) => {
-  const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
-  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
-  node.systemctl(100_000, 'start', rival.name);
-  expect((await node.run('up')).code).toBe(3);
-  node.systemctl(210_000, 'start', ...pulledIn);
-  await node.pass(20_000);
-  node.trigger = trigger;
-  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
-});
-
 describe('before muster runs', () => {
   test.each([
     { when: 'while corosync starts', stopAt: 2100 },

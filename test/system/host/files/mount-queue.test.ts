@@ -70,3 +70,15 @@ test.each(['disk', 'remote'] as const)('a long queue of a %s mount that answers 
   const answers = await clock.run(Promise.all(Array.from({ length: 60 }, (_, number) => ask('slow', String(number)))));
   expect(answers.at(-1)).toBe('/slow/59');
 });
+
+test('an hour of calls to a dead server leaves one child, and no call that still waits', async () => {
+  const { clock, calls, ask, recover } = setUp('remote');
+  for (let second = 0; second < 3600; second += 1) {
+    void ask('dead', String(second));
+    await clock.advance(1000);
+  }
+  await clock.advance(fileCallTimeoutMs);
+  recover();
+  await clock.advance(0);
+  expect([calls, clock.pending()]).toEqual([['child /dead/0'], 0]);
+});

@@ -13,6 +13,9 @@ import { until } from '../waiting-unit-steps.ts';
 
 const app = usesClusterAfter('pacemaker.service');
 const endsHeld: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'held' });
+const killFallbackIfRunning = withMuster(
+  `systemctl kill --kill-who=main -s KILL muster-fallback || exit 0; ${until('systemctl show -P NRestarts muster-fallback | grep -qx 1')}`,
+);
 
 function instructionsIn(phase: Phase): Life {
   return {
@@ -36,14 +39,13 @@ function instructionsIn(phase: Phase): Life {
         checks: [neverStarts('pacemaker.service'), endsHeld],
       },
       {
-        title: 'a stop of the cluster during a typed muster up, then Ctrl-C and the SAN',
+        title: 'a stop of the cluster during a typed muster up, and then the SAN',
         steps: [
           ...bootInto(phase),
           withMuster(
-            `systemd-run --unit=typed muster up; ${until(`grep -q '"trigger": *"manual"' /run/muster/state.json`)}`,
+            `setsid muster up >/dev/null 2>&1 </dev/null & ${until(`grep -q '"trigger": *"manual"' /run/muster/state.json`)}`,
           ),
           'systemctl stop pacemaker corosync',
-          withMuster(`systemctl kill -s INT typed; ${until('! systemctl -q is-active typed')}`),
           sanReturns,
         ],
         wanted: 'down',
@@ -52,6 +54,12 @@ function instructionsIn(phase: Phase): Life {
       {
         title: 'a start of a unit that conflicts with pacemaker, and then the SAN',
         steps: [...bootInto(phase), 'systemctl start maintenance', sanReturns],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
+      },
+      {
+        title: 'such a start, a kill of the fallback, and then the SAN',
+        steps: [...bootInto(phase), 'systemctl start maintenance', killFallbackIfRunning, sanReturns],
         ...onlyPacemakerStops,
         checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
       },

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { fallbackUnit } from '../../../../src/system/muster-units.ts';
+import { lateBy } from '../support/boot.ts';
+
+const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
+
+test.each([
+  { what: 'still runs', type: 'simple', code: 3 },
+  { what: 'has ended', type: 'oneshot', code: 0 },
+] as const)('a conflicting unit that was started on a parked node and $what gives $code', async ({ type, code }) => {
+  const node = await lateBy(200_000, { units: [{ name: 'maintenance.service', type, conflicts: [pacemaker] }] });
+  node.systemctl(100_000, 'start', 'maintenance.service');
+  expect((await node.run('up')).code).toBe(code);
+});
+
+test.each([
+  { command: 'systemctl start muster', trigger: 'boot', pulledIn: [fallbackUnit] },
+  { command: 'muster up', trigger: 'manual', pulledIn: [] },
+] as const)('a later `$command` overrules a conflicting unit', async ({ trigger, pulledIn }) => {
+  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  node.systemctl(100_000, 'start', rival.name);
+  expect((await node.run('up')).code).toBe(3);
+  node.systemctl(210_000, 'start', ...pulledIn);
+  await node.pass(20_000);
+  node.trigger = trigger;
+  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
+});
+
+test.each(['boot', 'manual'] as const)('a conflict in a %s run outlasts a kill of the fallback', async trigger => {
+  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  node.trigger = trigger;
+  node.world.systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? 1 : 0);
+  node.systemctl(100_000, 'start', rival.name);
+  node.systemctl(110_000, 'start', fallbackUnit);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+});
