@@ -119,7 +119,9 @@ export async function findLastOwnStopTime(
 /** A typed run overrules earlier stops, and an earlier version of muster does not record all that it dismisses. */
 function mayHaveLeftStopInForce({ report }: StateFileContent, { system }: Pick<CommandContext, 'system'>): boolean {
   if (report.trigger !== 'boot' || report.version !== system.identity().version) return false;
-  return report.outcome === null || report.outcome === 'held';
+  // A run that has waited in vain has judged all earlier stops, even if /run was too full to record that.
+  const hasWaitedInVain = report.prerequisites.some(({ state }) => state === report.outcome);
+  return !hasWaitedInVain;
 }
 
 async function mayHaveStopped(

@@ -60,6 +60,7 @@ test.each([
   ['held', '1.0', undefined, 0],
   [null, '1.0', '400', 0],
   ['broken', '1.0', undefined, 4000],
+  ['interrupted', '1.0', undefined, 0],
   [null, '1.0', '401', 20_000],
   [null, '0.4', undefined, 20_000],
   ['interrupted', '1.0', '401', 9000],
@@ -70,7 +71,7 @@ test.each([
   async (outcome, version, note, time) => {
     const services = [{ unit: 'corosync.service', attempts: [{}] }];
     const state = {
-      report: { trigger: 'boot', outcome, version, durationMs: 5000, services },
+      report: { trigger: 'boot', outcome, version, durationMs: 5000, services, prerequisites: [{ state: 'broken' }] },
       pid: 401,
       writtenAtMs: 9000,
     };

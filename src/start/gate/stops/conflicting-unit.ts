@@ -13,6 +13,7 @@ export async function findHoldByConflictingUnit(
   parkedDaemons: readonly string[],
   firstRunAt: Milliseconds,
 ): Promise<RunEnding | undefined> {
+  if (!isBootRun(context) && !context.usesBootFile) return undefined;
   const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => context.ports.systemd.unit(unit)));
   const daemons = await readUnits(parkedDaemons);
   const conflicting = await readUnits(daemons.flatMap(({ conflictedBy }) => conflictedBy));
@@ -32,5 +33,5 @@ async function findLastStartOfMuster(context: RunContext, firstRunAt: Millisecon
   if (!isBootRun(context)) return firstRunAt;
   // The fallback starts with muster.service and outlasts a typed run, so it has the better time unless it was killed.
   const [fallback, kills] = await Promise.all([systemd.unit(fallbackUnit), systemd.restarts(fallbackUnit)]);
-  return kills === 0 ? fallback.activeEnterAt : firstRunAt;
+  return kills === 0 ? fallback.activeEnterAt : Math.min(fallback.activeEnterAt, firstRunAt);
 }

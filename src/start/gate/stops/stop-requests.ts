@@ -100,7 +100,8 @@ export class StopRequestWatcher implements Disposable {
     if (reasonCode !== 'start-cancelled') return ending;
 
     // systemd reports the cancelled start before it runs the jobs of the stop.
-    if (isUp(unitStates.get(musterWaitingTarget))) await untilAborted(this.#waitForJobOfTarget(), stop.signal);
+    if (isUp(unitStates.get(musterWaitingTarget)))
+      await untilAborted(this.#waitForJobOfTarget().catch(logError), stop.signal);
     return (await this.checkForHold()) ? { outcome: 'held', reason, advice } : ending;
   }
 
@@ -239,7 +240,7 @@ export class StopRequestWatcher implements Disposable {
 /** A typed run waits for the boot if it has taken over from muster.service, which then waits for the lock. */
 async function isWaitOfBoot(context: RunContext): Promise<boolean> {
   if (isBootRun(context)) return true;
-  if (context.dryRun || context.identity.trigger !== 'manual') return false;
+  if (context.dryRun || !context.usesBootFile) return false;
   const [service] = await context.ports.systemd.list([musterServiceUnit]);
   return service?.activeState === 'activating' || service?.job?.type === 'start';
 }

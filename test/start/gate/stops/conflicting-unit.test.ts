@@ -35,3 +35,14 @@ test.each(['boot', 'manual'] as const)('a conflict in a %s run outlasts a kill o
   node.systemctl(110_000, 'start', fallbackUnit);
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
 });
+
+test('a conflict during a typed run holds muster.service too, even if the fallback was killed before', async () => {
+  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  node.world.systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? 1 : 0);
+  node.systemctl(1000, 'start', fallbackUnit);
+  node.systemctl(100_000, 'start', rival.name);
+  for (const trigger of ['manual', 'boot'] as const) {
+    node.trigger = trigger;
+    expect((await node.run('up')).code).toBe(3);
+  }
+});
