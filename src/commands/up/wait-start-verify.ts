@@ -2,7 +2,6 @@
  * Connects a run to this process: to its signals and its heartbeat, to skip requests and changes of the file, and to
  * the progress display. The steps of the run are in src/start/run/run.ts.
  */
-import { dismissStopsUntil } from '../../start/gate/stops/dismissed-stops.ts';
 import { diagnoseFailure } from '../../advice/causes/diagnosis.ts';
 import { createNodeFacts } from '../../advice/checks/node-facts.ts';
 import { findClusterObstacles } from '../../advice/checks/run.ts';
@@ -10,6 +9,7 @@ import { collectStartupFindings } from '../../advice/checks/startup-checks.ts';
 import { findCrashesAndFailedUnits } from '../../advice/node/crashes-and-failed-units.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { describeBootWaitForPeers } from '../../report/phrases/published-wait.ts';
+import { dismissStopsUntil } from '../../start/gate/stops/dismissed-stops.ts';
 import type { StartupRunOptions } from '../../start/run/begin-run.ts';
 import type { RunResult } from '../../start/run/end-run.ts';
 import { runStartup } from '../../start/run/run.ts';
