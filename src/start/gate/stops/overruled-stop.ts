@@ -16,11 +16,12 @@ export async function wasMusterStartedAfterStop(target: UnitFacts, systemd: Syst
   if (restarts === 0) return true;
 
   const { inactiveEnterAt, inactiveExitAt } = await systemd.unit(musterServiceUnit);
-  // Before systemd 257, the count outlasts a stop during RestartSec=. So it does not prove an automatic restart.
+  // The count can outlast a stop during RestartSec=. So it does not prove an automatic restart.
   const isRestart = inactiveExitAt - inactiveEnterAt <= maxRestartGapMs;
   const hasThisInvocationStartedTarget = target.activeEnterAt >= inactiveEnterAt;
   if (hasThisInvocationStartedTarget && isRestart) return false;
-  if (!hasThisInvocationStartedTarget && restarts === 1) return true;
+  const wasPreviousStartByHand = restarts === 1;
+  if (!hasThisInvocationStartedTarget && wasPreviousStartByHand) return true;
 
   // The fallback ends soon after a stop, and starts with the next start of muster.service.
   const [fallback, fallbackRestarts] = await Promise.all([systemd.unit(fallbackUnit), systemd.restarts(fallbackUnit)]);
