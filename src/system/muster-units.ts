@@ -47,13 +47,10 @@ export const fallbackReasonPath = `${musterRunFolder}/fallback`;
  * crashes, then does not count that stop as a clean shutdown.
  */
 export const ownStopFlagPath = `${musterRunFolder}/own-stop`;
-/** This file has the process id of the last invocation of muster.service that has itself stopped a daemon. */
-export const ownStopPidPath = `${musterRunFolder}/stopping-attempt`;
-/**
- * This file has a time in systemd's microseconds. Up to that time, no stop of muster-waiting.target counts as a request
- * to stop the cluster.
- */
-export const dismissedStopTimePath = `${musterRunFolder}/no-order`;
+/** This folder has the notes by which later runs and the fallback judge a stop of the cluster. */
+export const stopNotesFolder = `${musterRunFolder}/stops`;
+/** Version 0.4.0 and its fallback write here up to which time no stop counts. They may run on after an upgrade. */
+export const oldDismissedStopPath = `${musterRunFolder}/no-order`;
 
 /** An upgrade may leave muster-starts.target of earlier versions loaded. units/muster-fallback has the same list. */
 const ownUnits: ReadonlySet<string> = new Set([

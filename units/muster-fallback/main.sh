@@ -46,6 +46,7 @@ query_retries=3
 . ./late-start.sh
 . ./gate.sh
 . ./hand-back.sh
+. ./stop-notes.sh
 . ./stop-requests.sh
 . ./holds.sh
 . ./watch.sh

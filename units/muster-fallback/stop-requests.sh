@@ -56,8 +56,9 @@ has_restart_hidden_stop() {
 
 is_last_stop_in_force() {
   stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic)
-  dismissed_until=$(grep -sxE '[0-9]+' "$folder/no-order")
-  for earlier_time in $dismissed_until $overruled_until; do
+  read_note dismissed
+  dismissed_by_old_version=$(grep -sxE '[0-9]+' "$folder/no-order")
+  for earlier_time in $note $dismissed_by_old_version $overruled_until; do
     [ "${stopped_at:-0}" -gt "$earlier_time" ] || return 1
   done
 }
@@ -71,17 +72,23 @@ record_overruled_stops() {
 # A start of muster.service begins the watch, and overrules earlier stops. A restart after a kill overrules nothing.
 overrule_stops_before_watch() {
   kills=$(property muster-fallback.service NRestarts) || return 1
-  if [ "$kills" != 0 ] && { read -r overruled_until ended_stopper <"$folder/overruled"; } 2>/dev/null; then return 0; fi
+  read_note overruled
+  if [ "$kills" != 0 ] && [ -n "$note" ]; then
+    overruled_until=$note
+    return 0
+  fi
   watched_since=$(property muster-fallback.service ActiveEnterTimestampMonotonic) || return 1
+  write_note watching "$watched_since"
   overrule_until "$watched_since"
 }
 
 # Once a process of muster has stopped a daemon, any stop may be its own until that process has ended.
 overrule_own_stops() {
-  { read -r stopper <"$folder/stopping-attempt"; } 2>/dev/null || return 0
-  [ "$stopper" != "$ended_stopper" ] || return 0
+  read_note stopping
+  stopper=$note
+  [ -n "$stopper" ] && ! has_note ended "$stopper" || return 0
   stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic) || return 1
-  [ "$stopper" = "$pid" ] || ended_stopper=$stopper
+  [ "$stopper" = "$pid" ] || write_note ended "$stopper"
   overrule_until "$stopped_at"
 }
 
@@ -102,5 +109,5 @@ was_started_by_hand() {
 
 overrule_until() { # TIME
   overruled_until=$1
-  { echo "$1 $ended_stopper" >"$folder/overruled"; } 2>/dev/null || true
+  write_note overruled "$1"
 }

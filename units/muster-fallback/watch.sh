@@ -178,7 +178,7 @@ end_watch() {
 watch() {
   state='' heartbeat='' last_heartbeat='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
   listens='' is_request_old='' unanswered=0 pause=1 quiet_polls=0
-  restarts=0 overruled_until='' overruling_invocation='' ended_stopper=''
+  restarts=0 overruled_until='' overruling_invocation=''
   # The next poll repeats a query, and the time limits count on short polls.
   query_retries=0
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.

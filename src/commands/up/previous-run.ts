@@ -11,18 +11,18 @@ import { summarizeBoot } from '../../report/boot/boot-summary.ts';
 import { startedWithoutMusterText } from '../../report/boot/wait-ending.ts';
 import type { StateFileContent } from '../../report/files/state-file.ts';
 import type { BootRunsSummary, MusterRestartInfo, RunIdentity } from '../../start/events/run-event.ts';
+import { readStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { exitCodeForSystemdRestart } from '../../start/run/ending.ts';
-import { ownStopPidPath } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import { readRunStateFile } from '../shared/latest-run.ts';
 
-type PreviousRunContext = Pick<CommandContext, 'system' | 'host' | 'atBoot' | 'runtime' | 'notice' | 'within'>;
+type PreviousRunContext = Pick<CommandContext, 'system' | 'host' | 'bus' | 'atBoot' | 'runtime' | 'notice' | 'within'>;
 
 interface PreviousRunFacts {
   /** The identity of the new run, with what this boot has done before it. */
   readonly identity: RunIdentity;
-  readonly lastOwnStop: Milliseconds;
+  readonly stopsCountAfter: Milliseconds;
   /** The report of the previous run, if systemd has restarted muster.service after it. */
   readonly restartedAfter: StateFileContent['report'] | undefined;
 }
@@ -33,17 +33,21 @@ export async function readPreviousRun(
   dryRun: boolean,
 ): Promise<PreviousRunFacts> {
   const ignoreNotice = () => undefined;
-  const state = dryRun ? undefined : await readRunStateFile(context, ignoreNotice);
+  const changesCluster = !dryRun && context.bus === 'system';
+  const [state, stoppingPid] = await Promise.all([
+    dryRun ? undefined : readRunStateFile(context, ignoreNotice),
+    changesCluster ? readStopNote('stopping', ports.files) : undefined,
+  ]);
   const stateAtBoot = context.atBoot ? state : undefined;
   const invocation = countInvocation(stateAtBoot, context);
   const earlier = await summariseEarlierRuns(state, context, ports);
-  const lastOwnStop = await findLastOwnStopTime(stateAtBoot, context);
+  const stopsCountAfter = findTimeAfterWhichStopsCount(stateAtBoot, stoppingPid, context);
   const identity = {
     ...context.system.identity(),
     ...(invocation && { attempt: invocation }),
     ...(earlier && { earlier }),
   };
-  return { identity, lastOwnStop, restartedAfter: invocation && state?.report };
+  return { identity, stopsCountAfter, restartedAfter: invocation && state?.report };
 }
 
 /**
@@ -98,17 +102,21 @@ async function summariseEarlierRuns(
 }
 
 /**
- * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
- * somebody else's. For a run that stopped nothing, that is its start, unless an earlier stop may still count.
+ * Returns the latest time at which an earlier run may itself have stopped corosync. For a run that stopped nothing, that
+ * is its start, unless an earlier stop may still count. `stoppingPid` has left a note of its own stop.
  */
-export async function findLastOwnStopTime(
+export function findTimeAfterWhichStopsCount(
   state: StateFileContent | undefined,
+  stoppingPid: number | undefined,
   context: Pick<CommandContext, 'system' | 'host'>,
-): Promise<Milliseconds> {
+): Milliseconds {
+  const hasNote = stoppingPid !== undefined;
+  // A full /run has kept that process from writing its state file.
+  if (hasNote && stoppingPid !== state?.pid) return context.host.clock.now();
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
-  if (!(await mayHaveStopped(state, context)))
+  if (!hasNote && !mayHaveStoppedWithoutNote(state, context))
     return mayHaveLeftStopInForce(state, context) ? 0 : writtenAtMs - report.durationMs;
 
   // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
@@ -119,21 +127,17 @@ export async function findLastOwnStopTime(
 /** A typed run overrules earlier stops, and an earlier version of muster does not record all that it dismisses. */
 function mayHaveLeftStopInForce({ report }: StateFileContent, { system }: Pick<CommandContext, 'system'>): boolean {
   if (report.trigger !== 'boot' || report.version !== system.identity().version) return false;
-  // A run that has waited in vain has judged all earlier stops, even if /run was too full to record that.
+  // A run that has waited in vain has judged all earlier stops.
   const hasWaitedInVain = report.prerequisites.some(({ state }) => state === report.outcome);
   return !hasWaitedInVain;
 }
 
-async function mayHaveStopped(
-  { report, pid }: StateFileContent,
-  { host, system }: Pick<CommandContext, 'system' | 'host'>,
-): Promise<boolean> {
+function mayHaveStoppedWithoutNote({ report }: StateFileContent, { system }: Pick<CommandContext, 'system'>): boolean {
   const daemons = report.services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
   if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
   // A typed run leaves no note. If it is held after a start, somebody else has stopped the cluster.
   if (report.trigger !== 'boot') return report.outcome !== 'held';
   // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.
   if (report.outcome === 'failed' || report.outcome === 'late') return true;
-  if (report.version !== system.identity().version) return true;
-  return Number(await host.files.read(ownStopPidPath).catch(logError)) === pid;
+  return report.version !== system.identity().version;
 }

@@ -9,7 +9,7 @@ import { collectStartupFindings } from '../../advice/checks/startup-checks.ts';
 import { findCrashesAndFailedUnits } from '../../advice/node/crashes-and-failed-units.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { describeBootWaitForPeers } from '../../report/phrases/published-wait.ts';
-import { dismissStopsUntil } from '../../start/gate/stops/dismissed-stops.ts';
+import { dismissOwnStopsUntil } from '../../start/gate/stops/dismissed-stops.ts';
 import type { StartupRunOptions } from '../../start/run/begin-run.ts';
 import type { RunResult } from '../../start/run/end-run.ts';
 import { runStartup } from '../../start/run/run.ts';
@@ -46,9 +46,9 @@ export async function waitStartAndVerify(
   const { config } = file;
   using heartbeat = startHeartbeat({ atBoot, system }, ports);
 
-  const { identity, restartedAfter, lastOwnStop } = await readPreviousRun(command, ports, dryRun);
+  const { identity, restartedAfter, stopsCountAfter } = await readPreviousRun(command, ports, dryRun);
   // This run replaces the state file, so the next one could no longer tell which stops were muster's own.
-  await dismissStopsUntil(lastOwnStop, ports.files, { mayBeParking: true });
+  if (stopsCountAfter > 0) await dismissOwnStopsUntil(stopsCountAfter, ports.files);
   if (restartedAfter) cancelMusterStartJobInBackground(ports);
 
   const progress = startProgressDisplay(command, restartedAfter);
@@ -84,7 +84,7 @@ export async function waitStartAndVerify(
     dryRun,
     recover,
     usesBootFile,
-    lastOwnStop,
+    stopsCountAfter,
     advisor: {
       diagnose: diagnoseFailure,
       findObstacles: findClusterObstacles,

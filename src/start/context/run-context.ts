@@ -34,11 +34,8 @@ export interface RunSettings {
   readonly describeWait?: (state: RunState) => string | undefined;
   readonly identity: RunIdentity;
   readonly dryRun: boolean;
-  /**
-   * The latest time at which an earlier run of muster may itself have stopped corosync. muster treats any later stop as
-   * an administrator's request to keep the cluster down.
-   */
-  readonly lastOwnStop?: Milliseconds;
+  /** No stop up to this time is a request, because an earlier run may have made it, or has judged it already. */
+  readonly stopsCountAfter?: Milliseconds;
   /**
    * True with `muster up --recover`. The run then starts corosync even if it is down while pacemaker is still active.
    */

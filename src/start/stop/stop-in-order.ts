@@ -6,7 +6,7 @@ import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote } from '..
 import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { ownStopFlagPath, ownStopPidPath } from '../../system/muster-units.ts';
+import { ownStopFlagPath } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { parseConflictingJob } from '../../system/systemd/down-reasons.ts';
 import {
@@ -18,6 +18,7 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { listUnitProcessIds } from '../daemons/unit-processes.ts';
 import { isRejoinGuardConfigured } from '../rejoin/crash-records.ts';
 import { queryLocalResources } from './stop-objections.ts';
@@ -299,7 +300,7 @@ async function recordOwnStop(context: RunContext): Promise<void> {
 /** If this invocation is killed, the next one must not mistake its stop for that of an administrator. */
 export async function recordStopByThisInvocation(context: RunContext): Promise<void> {
   const { ports, identity } = context;
-  if (isBootRun(context)) await ports.files.write(ownStopPidPath, `${identity.pid}\n`).catch(logError);
+  if (isBootRun(context)) await writeStopNote('stopping', identity.pid, ports.files);
 }
 
 /** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */

@@ -1,8 +1,8 @@
 /** muster.service begins a run again that was late at boot: each says which it is. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { CommandContext } from '../../../src/commands/shared/command-context.ts';
 import type { HostSystemAccess } from '../../../src/commands/shared/process.ts';
-import { findLastOwnStopTime } from '../../../src/commands/up/previous-run.ts';
+import { findTimeAfterWhichStopsCount } from '../../../src/commands/up/previous-run.ts';
 import type { StateFileContent } from '../../../src/report/files/state-file.ts';
 import { bootId, node, type NodeOptions } from '../support/node.ts';
 
@@ -56,29 +56,34 @@ test('a run that crashed counts as an invocation', async () => {
   expect(err).toMatch(/; this boot has tried for 32s$/m);
 });
 
-test.each([
-  ['held', '1.0', undefined, 0],
-  [null, '1.0', '400', 0],
-  ['broken', '1.0', undefined, 4000],
-  ['interrupted', '1.0', undefined, 0],
-  [null, '1.0', '401', 20_000],
-  [null, '0.4', undefined, 20_000],
-  ['interrupted', '1.0', '401', 9000],
-  ['failed', '1.0', undefined, 9000],
-  ['late', '1.0', undefined, 9000],
-])(
-  'a run that ended %s in version %s with the note %s may have stopped corosync until %i',
-  async (outcome, version, note, time) => {
+describe('stops count only after those that muster may have made', () => {
+  const caller = {
+    host: { clock: { now: () => 20_000 } },
+    system: { identity: () => ({ version: '1.0' }) },
+  } as unknown as CommandContext;
+
+  test.each([
+    ['held', '1.0', undefined, 0],
+    [null, '1.0', undefined, 0],
+    ['broken', '1.0', undefined, 4000],
+    ['interrupted', '1.0', undefined, 0],
+    [null, '1.0', 401, 20_000],
+    [null, '0.4', undefined, 20_000],
+    ['interrupted', '1.0', 401, 9000],
+    ['failed', '1.0', undefined, 9000],
+    ['late', '1.0', undefined, 9000],
+    ['broken', '1.0', 402, 20_000],
+  ])('a run that ended %s in version %s, and a note of the process %s, give %i', (outcome, version, note, time) => {
     const services = [{ unit: 'corosync.service', attempts: [{}] }];
     const state = {
       report: { trigger: 'boot', outcome, version, durationMs: 5000, services, prerequisites: [{ state: 'broken' }] },
       pid: 401,
       writtenAtMs: 9000,
     };
-    const host = { clock: { now: () => 20_000 }, files: { read: () => Promise.resolve(note) } };
-    const caller = { host, system: { identity: () => ({ version: '1.0' }) } };
-    expect(await findLastOwnStopTime(state as unknown as StateFileContent, caller as unknown as CommandContext)).toBe(
-      time,
-    );
-  },
-);
+    expect(findTimeAfterWhichStopsCount(state as unknown as StateFileContent, note, caller)).toBe(time);
+  });
+
+  test('a note counts without a state file too', () => {
+    expect(findTimeAfterWhichStopsCount(undefined, 401, caller)).toBe(20_000);
+  });
+});

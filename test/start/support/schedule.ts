@@ -49,8 +49,8 @@ export interface Schedule {
   readonly tried?: string;
   /** What happens before muster runs. */
   readonly earlier?: (world: World) => Promise<void>;
-  /** The latest time at which an earlier run may have stopped corosync. */
-  readonly lastOwnStop?: string;
+  /** No stop up to this time is a request. */
+  readonly stopsCountAfter?: string;
   /** The NRestarts of every service. */
   readonly restarts?: number;
   /** Names that are not waited for. */
@@ -132,7 +132,7 @@ export async function play(schedule: Schedule): Promise<Played> {
       advisor: { diagnose: diagnoseFailure, findObstacles: findClusterObstacles },
       identity: identityOf(schedule),
       dryRun: schedule.dryRun ?? false,
-      lastOwnStop: ms(schedule.lastOwnStop ?? '0s'),
+      stopsCountAfter: ms(schedule.stopsCountAfter ?? '0s'),
       sinks: [
         event => {
           state = applyRunEvent(state, event);

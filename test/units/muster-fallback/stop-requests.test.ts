@@ -3,14 +3,14 @@ import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { RunContext } from '../../../src/start/context/run-context.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
+import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
 import { StopOriginTracker } from '../../../src/start/gate/stops/stop-sources.ts';
 import {
-  dismissedStopTimePath,
   fallbackUnit,
   gateUnit,
   musterServiceUnit,
   musterWaitingTarget,
-  ownStopPidPath,
+  oldDismissedStopPath,
   startRequestedTarget,
 } from '../../../src/system/muster-units.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
@@ -124,7 +124,7 @@ describe('after a stop has reached muster-waiting.target', () => {
   test('pacemaker starts too if muster has dismissed that stop', () => {
     const node = nodeWithStoppedStore();
     node.set(pacemaker, { WantedBy: 'multi-user.target' });
-    node.write(dismissedStopTimePath, '20\n');
+    node.write(stopNotePath('dismissed', 20), '');
     expect(fallBack(node).started).toContain(pacemaker);
   });
 
@@ -198,7 +198,7 @@ describe('a stop of the cluster before an automatic restart of muster', () => {
     [
       'an earlier invocation has itself stopped the daemons',
       node => {
-        node.write(ownStopPidPath, '101\n');
+        node.write(stopNotePath('stopping', 101), '');
         node.at(7, () => node.set(musterWaitingTarget, { ActiveExitTimestampMonotonic: 40 }));
       },
     ],
@@ -211,14 +211,15 @@ describe('a stop of the cluster before an automatic restart of muster', () => {
 
   test.each<[string, (node: Machine) => void]>([
     ['it is older than the fallback', node => node.set(fallbackUnit, { ActiveEnterTimestampMonotonic: 30 })],
-    ['muster has dismissed it', node => node.write(dismissedStopTimePath, '20\n')],
-    ['muster itself has stopped the daemons', node => node.write(ownStopPidPath, '101\n')],
+    ['muster has dismissed it', node => node.write(stopNotePath('dismissed', 20), '')],
+    ['version 0.4.0 has dismissed it', node => node.write(oldDismissedStopPath, '20\n')],
+    ['muster itself has stopped the daemons', node => node.write(stopNotePath('stopping', 101), '')],
     ['somebody has requested the cluster since', node => node.set(startRequestedTarget, active)],
     [
       'muster stops the daemons later, and then dies',
       node => {
         musterRuns(node);
-        node.write(ownStopPidPath, '101\n');
+        node.write(stopNotePath('stopping', 101), '');
         node.at(7, () => {
           node.set(musterWaitingTarget, { ActiveExitTimestampMonotonic: 40 });
           musterExits(node, 'activating');

@@ -1,25 +1,32 @@
 /**
- * A stop of the cluster counts until a run dismisses it. One file holds the time up to which all stops are dismissed, so
+ * A stop of the cluster counts until a run dismisses it. A note holds the time up to which all stops are dismissed, so
  * that later runs and the fallback agree.
  */
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { dismissedStopTimePath } from '../../../system/muster-units.ts';
-import type { Ports } from '../../../system/ports.ts';
+import { oldDismissedStopPath } from '../../../system/muster-units.ts';
+import type { FileSystemPort } from '../../../system/ports.ts';
+import { readStopNote, removeStopNote, writeStopNote } from './stop-notes.ts';
 
 /** The fallback of 0.4.0 writes no time until it has parked the jobs. All stops are its own while it `mayBeParking`. */
-export async function readDismissedUntil(files: Ports['files'], { mayBeParking = false } = {}): Promise<Milliseconds> {
-  const text = await files.read(dismissedStopTimePath).catch(logError);
-  if (text === undefined) return -Infinity;
-  if (/^\d+\n/.test(text)) return Number(text) / 1000;
-  return mayBeParking ? Infinity : -Infinity;
+export async function readDismissedUntil(files: FileSystemPort, { mayBeParking = false } = {}): Promise<Milliseconds> {
+  const [note = -Infinity, oldText] = await Promise.all([
+    readStopNote('dismissed', files),
+    files.read(oldDismissedStopPath).catch(logError),
+  ]);
+  if (oldText === undefined) return note / 1000;
+  if (/^\d+\n/.test(oldText)) return Math.max(note, Number(oldText)) / 1000;
+  return mayBeParking ? Infinity : note / 1000;
 }
 
-export async function dismissStopsUntil(
-  time: Milliseconds,
-  files: Ports['files'],
-  { mayBeParking = false } = {},
-): Promise<void> {
-  if (time === 0 || time <= (await readDismissedUntil(files, { mayBeParking }))) return;
-  await files.write(dismissedStopTimePath, `${Math.ceil(time * 1000)}\n`).catch(logError);
+/** Returns false if later runs cannot know of it. */
+export async function dismissStopsUntil(time: Milliseconds, files: FileSystemPort): Promise<boolean> {
+  if (time === 0 || time <= (await readDismissedUntil(files))) return true;
+  return writeStopNote('dismissed', Math.ceil(time * 1000), files);
+}
+
+/** Call this with a time after muster's own last stop of a daemon. Each later stop is then a request. */
+export async function dismissOwnStopsUntil(time: Milliseconds, files: FileSystemPort): Promise<void> {
+  const isRecorded = await dismissStopsUntil(time, files);
+  if (isRecorded) await removeStopNote('stopping', files);
 }

@@ -6,12 +6,7 @@ import { corosync, pacemaker } from '../../../cluster/unit-names.ts';
 import { createAbortScope, untilAborted } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import {
-  musterServiceUnit,
-  musterWaitingTarget,
-  ownStopPidPath,
-  startRequestedTarget,
-} from '../../../system/muster-units.ts';
+import { musterServiceUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
 import { isUp, type FinishedJob } from '../../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
@@ -25,7 +20,7 @@ import { isInactiveWithoutJob } from '../../stop/stop-in-order.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
 import { repeatCrossedStop } from './crossed-stop.ts';
-import { dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
+import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
 import { StopOriginTracker } from './stop-sources.ts';
 
@@ -213,10 +208,10 @@ export class StopRequestWatcher implements Disposable {
 
   /** Judges a stop that came while muster was not running: before it began, or between two invocations. */
   async #judgeEarlierStop(wasUpAtFirst: boolean): Promise<void> {
-    const { ports, progress, lastOwnStop = 0 } = this.#context;
+    const { ports, progress, stopsCountAfter = 0 } = this.#context;
     const target = await ports.systemd.unit(musterWaitingTarget);
     // A typed run overrules the stops before its start.
-    const countsAfter = isBootRun(this.#context) ? lastOwnStop : this.#bootWait.firstInvocationAt;
+    const countsAfter = isBootRun(this.#context) ? stopsCountAfter : this.#bootWait.firstInvocationAt;
     const mayCount = progress.hasRequestedNothing && target.activeExitAt > countsAfter;
     if (!mayCount) {
       if (!wasUpAtFirst) await this.#dismissOwnStop(target.activeExitAt);
@@ -228,12 +223,10 @@ export class StopRequestWatcher implements Disposable {
     }
   }
 
-  /** The target is also down after muster's own stop of corosync. Once that is recorded, each later stop is a request. */
+  /** The target is also down after muster's own stop of corosync. */
   async #dismissOwnStop(stoppedAt: Milliseconds): Promise<void> {
-    const { files } = this.#context.ports;
     await this.#resetTarget();
-    const isRecorded = stoppedAt <= (await readDismissedUntil(files));
-    if (isRecorded) await files.remove(ownStopPidPath).catch(logError);
+    await dismissOwnStopsUntil(stoppedAt, this.#context.ports.files);
   }
 }
 

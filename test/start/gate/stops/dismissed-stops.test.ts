@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { dismissStopsUntil, readDismissedUntil } from '../../../../src/start/gate/stops/dismissed-stops.ts';
-import { musterWaitingTarget, ownStopPidPath } from '../../../../src/system/muster-units.ts';
+import { readStopNote } from '../../../../src/start/gate/stops/stop-notes.ts';
+import { musterWaitingTarget, oldDismissedStopPath } from '../../../../src/system/muster-units.ts';
 import { boot, failsAtFirst, lateBy, waitsForData, type Boot } from '../support/boot.ts';
 
 const file = waitsForData('deadline: 20s\n');
@@ -22,6 +23,13 @@ test('a dismissed stop never counts again', async () => {
   await dismissStopsUntil(2000, files);
   await dismissStopsUntil(1000, files);
   expect(await readDismissedUntil(files)).toBe(2000);
+});
+
+test('a stop that version 0.4.0 has dismissed does not count either', async () => {
+  const { files } = (await boot()).ports;
+  await files.write(oldDismissedStopPath, '3000000\n');
+  await dismissStopsUntil(2000, files);
+  expect(await readDismissedUntil(files)).toBe(3000);
 });
 
 test('a stop between two runs still counts for the third', async () => {
@@ -88,5 +96,5 @@ test('muster dismisses its own stop before its next attempt, so that a later sto
   expect((await node.run('up')).code).toBe(0);
   expect(node.startsOf(corosync)).toHaveLength(2);
   expect(await readDismissedUntil(node.ports.files)).toBeGreaterThan(5000);
-  expect(node.stores.text(ownStopPidPath)).toBeUndefined();
+  expect(await readStopNote('stopping', node.ports.files)).toBeUndefined();
 });

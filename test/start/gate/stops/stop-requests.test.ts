@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../../../src/cluster/unit-names.ts';
 import {
-  dismissedStopTimePath,
+  oldDismissedStopPath,
   fallbackUnit,
   gateUnit,
   musterServiceUnit,
@@ -135,7 +135,7 @@ describe('a cluster that somebody has stopped while no run listened', () => {
       title: 'is started if an earlier run has stopped it',
       attempt: 2,
       restarts: 1,
-      lastOwnStop: '2500ms',
+      stopsCountAfter: '2500ms',
       earlier: after(watch, stopCluster, nextAttempt),
       comes: bringsUp('4s'),
     },
@@ -213,14 +213,14 @@ describe.each([
 
 test('a later stop counts even if the fallback was killed while it parked', async () => {
   const node = await lateBy(200_000);
-  node.stores.put(dismissedStopTimePath, 'Infinity\n');
+  node.stores.put(oldDismissedStopPath, 'Infinity\n');
   node.systemctl(100_000, 'stop', corosync);
   expect((await node.run('up')).code).toBe(3);
 });
 
 test('the stops with which the fallback parks the jobs are no stop request', async () => {
   const node = await lateBy(60_000);
-  node.at(9999, () => node.stores.put(dismissedStopTimePath, 'Infinity\n'));
+  node.at(9999, () => node.stores.put(oldDismissedStopPath, 'Infinity\n'));
   node.systemctl(10_000, 'stop', corosync);
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [60_300]]);
 });

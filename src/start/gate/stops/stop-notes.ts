@@ -1,0 +1,46 @@
+/**
+ * Keeps the numbers by which later runs and the fallback judge a stop. Each note is an empty file `NAME.NUMBER`, because
+ * a full /run still takes that. units/muster-fallback/stop-notes.sh uses the same files.
+ */
+import { logError, logErrorAndUse } from '../../../lib/debug-log.ts';
+import { stopNotesFolder } from '../../../system/muster-units.ts';
+import type { FileSystemPort } from '../../../system/ports.ts';
+
+/** Times are in systemd's microseconds. */
+export type StopNoteName =
+  /** Up to this time, no stop of muster-waiting.target counts as a request to stop the cluster. */
+  | 'dismissed'
+  /** This process of muster.service has itself stopped a daemon, and no run has dismissed that stop yet. */
+  | 'stopping'
+  /** A start of muster.service has started the fallback at this time. A restart after a kill does not change it. */
+  | 'watching';
+
+export const stopNotePath = (name: StopNoteName, value: number): string => `${stopNotesFolder}/${name}.${value}`;
+
+/** Returns the greatest number, because a killed writer may have left the old one too. */
+export async function readStopNote(name: StopNoteName, files: FileSystemPort): Promise<number | undefined> {
+  const values = await listValues(name, files);
+  return values.length > 0 ? Math.max(...values) : undefined;
+}
+
+/** Returns false if the note could not be written. */
+export async function writeStopNote(name: StopNoteName, value: number, files: FileSystemPort): Promise<boolean> {
+  const outdated = (await listValues(name, files)).filter(old => old !== value);
+  const isWritten = await files.write(stopNotePath(name, value), '').then(() => true, logErrorAndUse(false));
+  if (isWritten) await removeValues(name, outdated, files);
+  return isWritten;
+}
+
+export async function removeStopNote(name: StopNoteName, files: FileSystemPort): Promise<void> {
+  await removeValues(name, await listValues(name, files), files);
+}
+
+async function listValues(name: StopNoteName, files: FileSystemPort): Promise<number[]> {
+  const entries = (await files.list(stopNotesFolder).catch(logError)) ?? [];
+  const pattern = new RegExp(`^${name}\\.\\d+$`);
+  return entries.filter(entry => pattern.test(entry)).map(entry => Number(entry.slice(name.length + 1)));
+}
+
+async function removeValues(name: StopNoteName, values: readonly number[], files: FileSystemPort): Promise<void> {
+  await Promise.all(values.map(value => files.remove(stopNotePath(name, value)).catch(logError)));
+}
