@@ -3,6 +3,7 @@ import { fallbackUnit } from '../../../system/muster-units.ts';
 import { isInactive } from '../../../system/systemd/systemd.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
+import { readStopNote } from './stop-notes.ts';
 
 /**
  * Returns the outcome `held` if somebody has started a unit with Conflicts= on a parked daemon. systemd reports no stop
@@ -29,9 +30,11 @@ export async function findHoldByConflictingUnit(
 
 /** Returns when somebody last started muster, which overrules an earlier conflict. */
 async function findLastStartOfMuster(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
-  const { systemd } = context.ports;
+  const { files, systemd } = context.ports;
   if (!isBootRun(context)) return firstRunAt;
-  // The fallback starts with muster.service and outlasts a typed run, so it has the better time unless it was killed.
+  // The fallback starts with muster.service and outlasts a typed run, so it has the better time.
   const [fallback, kills] = await Promise.all([systemd.unit(fallbackUnit), systemd.restarts(fallbackUnit)]);
-  return kills === 0 ? fallback.activeEnterAt : Math.min(fallback.activeEnterAt, firstRunAt);
+  if (kills === 0) return fallback.activeEnterAt;
+  const watchingSince = (await readStopNote('watching', files)) ?? Infinity;
+  return Math.min(watchingSince / 1000, fallback.activeEnterAt, firstRunAt);
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { writeStopNote } from '../../../../src/start/gate/stops/stop-notes.ts';
 import { fallbackUnit } from '../../../../src/system/muster-units.ts';
 import { lateBy } from '../support/boot.ts';
 
@@ -36,10 +37,14 @@ test.each(['boot', 'manual'] as const)('a conflict in a %s run outlasts a kill o
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
 });
 
-test('a conflict during a typed run holds muster.service too, even if the fallback was killed before', async () => {
+test.each([
+  { when: 'before', killedAt: 1000 },
+  { when: 'after', killedAt: 110_000 },
+])('a conflict in a typed run holds muster.service too, if the fallback is killed $when it', async ({ killedAt }) => {
   const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
   node.world.systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? 1 : 0);
-  node.systemctl(1000, 'start', fallbackUnit);
+  await writeStopNote('watching', 1, node.ports.files);
+  node.systemctl(killedAt, 'start', fallbackUnit);
   node.systemctl(100_000, 'start', rival.name);
   for (const trigger of ['manual', 'boot'] as const) {
     node.trigger = trigger;
