@@ -8,7 +8,8 @@ import { ignoreAbort, untilAborted } from '../../lib/async.ts';
 import { logDebug, logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { gateUnit, startRequestedTarget } from '../../system/muster-units.ts';
-import { isUp, SystemdError, type SystemdJob, type UnitState } from '../../system/systemd/systemd.ts';
+import { ignoreSystemdError } from '../../system/systemd/retry.ts';
+import { isUp, type SystemdJob, type UnitState } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
 import {
   configOmitsGatedDaemons,
@@ -440,9 +441,4 @@ export class BootJobQueue {
     if (this.#isLateStartPrepared) return;
     this.#isLateStartPrepared = await this.#waitingUnits.prepareLateStart({ isStarting: this.#isStarting });
   }
-}
-
-function ignoreSystemdError(error: unknown): void {
-  if (!(error instanceof SystemdError)) throw error;
-  logError(error);
 }

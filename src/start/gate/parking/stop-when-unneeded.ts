@@ -6,7 +6,8 @@ import { corosync } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { hasQueuedStartJob, isUp, SystemdError, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
+import { hasQueuedStartJob, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { startStopMarker, stopMarkerName } from '../stops/stop-markers.ts';
 
@@ -45,11 +46,7 @@ export async function preventStopWhenUnneeded(
     files.write(`${dropInFolder}/${unit}.conf`, `# Written by muster for this boot.\n[Unit]\nWants=${unit}\n`);
   await settleAllLoggingErrors(notYetWanted.map(writeDropIn));
   await startStopMarker(corosync, systemd);
-  try {
-    if (notYetWanted.length > 0) await systemd.reload();
-  } catch (error) {
-    if (!(error instanceof SystemdError)) throw error;
-  }
+  if (notYetWanted.length > 0) await systemd.reload().catch(ignoreSystemdError);
 }
 
 /**

@@ -2,24 +2,17 @@
  * systemd has no conditional start, so muster's request overrules a stop whose signal is still on its way. muster finds
  * that out afterwards, and repeats the stop.
  */
-import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { startRequestedTarget } from '../../../system/muster-units.ts';
-import { isUp, SystemdError } from '../../../system/systemd/systemd.ts';
+import { retryUntilAnswered } from '../../../system/systemd/retry.ts';
+import { isUp } from '../../../system/systemd/systemd.ts';
 import type { RunContext } from '../../context/run-context.ts';
 
 /** Stops the cluster again if it was muster's own request that followed the stop at this time. Returns true if it has. */
-export async function repeatCrossedStop(context: RunContext, stoppedAt: Milliseconds): Promise<boolean> {
-  while (await isOwnRequestInForce(context, stoppedAt)) {
-    try {
-      return await stopFirstDaemon(context);
-    } catch (error) {
-      // A re-exec of systemd may drop the stop or only its reply. The next check shows which.
-      if (!(error instanceof SystemdError && error.isTransient)) throw error;
-      logError(error);
-    }
-  }
-  return false;
+export function repeatCrossedStop(context: RunContext, stoppedAt: Milliseconds): Promise<boolean> {
+  // A re-exec of systemd may drop the stop or only its reply. The next check shows which.
+  const stopIfOverruled = async () => (await isOwnRequestInForce(context, stoppedAt)) && stopFirstDaemon(context);
+  return retryUntilAnswered(stopIfOverruled, context.finished);
 }
 
 async function isOwnRequestInForce({ ports, progress }: RunContext, stoppedAt: Milliseconds): Promise<boolean> {

@@ -3,11 +3,12 @@
  * watches muster-waiting.target, which systemd stops along with each daemon (PartOf=).
  */
 import { corosync, pacemaker } from '../../../cluster/unit-names.ts';
-import { createAbortScope, untilAborted } from '../../../lib/async.ts';
+import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterServiceUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
-import { isUp, type FinishedJob } from '../../../system/systemd/systemd.ts';
+import { ignoreSystemdError, retryUntilAnswered } from '../../../system/systemd/retry.ts';
+import { isUp, SystemdError, type FinishedJob } from '../../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
   isBootRun,
@@ -60,7 +61,9 @@ export class StopRequestWatcher implements Disposable {
 
   /** Like `hold`, but it first finishes evaluating a stop that has just come. */
   async checkForHold(): Promise<RunEnding | undefined> {
-    await untilAborted(this.#evaluation, this.#context.stop.signal);
+    const { config, ports, stop } = this.#context;
+    const result = await withTimeout(this.#evaluation, config.deadline, ports.clock, stop.signal);
+    if (result === timedOut) throw new SystemdError('systemd-late');
     return this.hold;
   }
 
@@ -135,10 +138,19 @@ export class StopRequestWatcher implements Disposable {
     let wasUp = wasUpAtFirst;
     const onChange = () => {
       const isUpNow = isUp(unitStates.get(musterWaitingTarget));
-      if (wasUp && !isUpNow) this.#evaluation = this.#evaluation.then(evaluateStop).catch(logError);
+      if (wasUp && !isUpNow) this.#evaluateInTurn(evaluateStop);
       wasUp = isUpNow;
     };
     unitStates.onChange(musterWaitingTarget, onChange, this.#watchScope.signal);
+  }
+
+  /** A bug stays an unhandled rejection. muster then crashes, and its next invocation judges the stop. */
+  #evaluateInTurn(evaluate: () => Promise<void>): void {
+    const { signal } = this.#watchScope;
+    this.#evaluation = this.#evaluation
+      .then(() => retryUntilAnswered(evaluate, signal))
+      .catch(ignoreSystemdError)
+      .catch(ignoreAbort(signal));
   }
 
   /** Holds the node if the latest stop of muster-waiting.target was a stop request that no start has overruled. */
@@ -150,7 +162,7 @@ export class StopRequestWatcher implements Disposable {
     if (stoppedAt <= dismissedUntil) return;
 
     const wereDaemonsSpared = await this.#sources.haveDaemonMarkersOutlasted(stoppedAt);
-    const verdict = await this.#sources.consumeStop(stoppedAt);
+    const verdict = await this.#sources.judgeStop(stoppedAt);
     const areDaemonsSpared = wereDaemonsSpared && (await this.#sources.haveDaemonMarkersOutlasted(stoppedAt));
     // The stop markers decide first, because the latest jobs of the daemons may be those of parking.
     if (areDaemonsSpared) {
@@ -203,7 +215,7 @@ export class StopRequestWatcher implements Disposable {
     const { files, systemd } = this.#context.ports;
     const { activeExitAt } = await systemd.unit(musterWaitingTarget);
     await dismissStopsUntil(activeExitAt, files);
-    await systemd.start(musterWaitingTarget);
+    await retryUntilAnswered(() => systemd.start(musterWaitingTarget), this.#watchScope.signal);
   }
 
   /** Judges a stop that came while muster was not running: before it began, or between two invocations. */

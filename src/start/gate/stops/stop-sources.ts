@@ -46,8 +46,9 @@ export class StopOriginTracker {
   #daemons: readonly string[] = [];
   /** For each of those daemons, the units whose stop systemd passes on to it. */
   readonly #sourcesByDaemon = new Map<string, ReadonlySet<string>>();
-  /** The latest jobs, except those that have turned out to be starts. Signals omit the type of a job. */
+  /** The latest jobs, except starts and those of a stop that has its verdict. Signals omit the type of a job. */
   #jobs: SeenJob[] = [];
+  #latestStop: { readonly at: Milliseconds; readonly verdict: StopVerdict } | undefined;
   #followsSince: Milliseconds = Infinity;
 
   constructor(context: RunContext, signal: AbortSignal) {
@@ -82,13 +83,18 @@ export class StopOriginTracker {
     await Promise.all(this.#daemons.map(daemon => startStopMarker(daemon, ports.systemd)));
   }
 
-  /**
-   * Decides whether the stop at this time was a person's request for a daemon that this node uses. If the first job
-   * does not prove that, it waits for the rest of the command, and removes the jobs of that stop from the record.
-   */
-  async consumeStop(stoppedAt: Milliseconds): Promise<StopVerdict> {
+  /** Decides whether the stop at this time was a person's request for a daemon that this node uses. */
+  async judgeStop(stoppedAt: Milliseconds): Promise<StopVerdict> {
     if (stoppedAt < this.#followsSince)
       return (await this.#wasEarlierStopRequest(stoppedAt)) ? 'likely-request' : 'no-request';
+    // The caller asks again after an error of systemd, and the jobs of that stop are gone by then.
+    if (this.#latestStop?.at !== stoppedAt)
+      this.#latestStop = { at: stoppedAt, verdict: await this.#consumeJobsOfStop(stoppedAt) };
+    return this.#latestStop.verdict;
+  }
+
+  /** If the first job proves no request, this waits for the rest of the command, and then forgets its jobs. */
+  async #consumeJobsOfStop(stoppedAt: Milliseconds): Promise<StopVerdict> {
     const { ports } = this.#context;
     const listRecentJobs = () => this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
 
