@@ -92,14 +92,14 @@ overrule_own_stops() {
   overrule_until "$stopped_at"
 }
 
-# A start by hand overrules earlier stops, even if muster still cannot run.
+# A start by hand overrules earlier stops. The note also tells muster, whose run may crash before it has judged them.
 overrule_stops_before_invocation() {
   [ "$invocation" != "$overruling_invocation" ] || return 0
   was_started_by_hand || return 0
   read_facts "$(show_each "$fact_names" muster-waiting.target)"
   [ "$active_state" = active ] || return 0
   overruling_invocation=$invocation
-  overrule_until "$active_exit"
+  write_note dismissed "$active_exit"
 }
 
 # A count of restarts that has only now fallen to 0 proves nothing, because `systemctl reset-failed` clears it too.

@@ -13,6 +13,7 @@ export function filesOf(node: Machine): FileSystemPort {
     ...files({}),
     read: path => hostFiles.read(node.root + path),
     type: path => hostFiles.type(node.root + path),
+    list: path => hostFiles.list(node.root + path),
     entry: path => hostFiles.entry(node.root + path),
     write: (path, text) => Promise.resolve(node.write(path, text)),
     remove: path => hostFiles.remove(node.root + path),

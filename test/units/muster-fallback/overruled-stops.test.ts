@@ -1,0 +1,108 @@
+/** A start of muster.service by hand overrules a stop of the cluster, and an automatic restart does not. */
+import { expect, test } from 'vitest';
+import { readDismissedUntil } from '../../../src/start/gate/stops/dismissed-stops.ts';
+import { wasMusterStartedAfterStop } from '../../../src/start/gate/stops/overruled-stop.ts';
+import { fallbackUnit, musterServiceUnit, musterWaitingTarget } from '../../../src/system/muster-units.ts';
+import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import { showUnits, systemdOf, type Facts } from './support/both-sides.ts';
+import { filesOf } from './support/muster-side.ts';
+import { parkedNode } from './support/scenes.ts';
+
+type Step = 'stop' | 'crash' | 'restart' | 'reset-failed' | 'kill fallback';
+
+/** What systemd remembers of a node on which no invocation of muster lives long enough to judge a stop. */
+interface Traces {
+  readonly target: Facts;
+  readonly invokedAt: number;
+  readonly restarts: number;
+  readonly fallbackStartedAt: number;
+  readonly fallbackKills: number;
+}
+
+const afterBoot: Traces = {
+  target: { activeState: 'active', activeEnterAt: 1 },
+  invokedAt: 1,
+  restarts: 0,
+  fallbackStartedAt: 1,
+  fallbackKills: 0,
+};
+const secondsPerStep = 2;
+
+function applyStep(traces: Traces, step: Step, at: number): Traces {
+  const started: Facts = { activeState: 'active', activeEnterAt: at };
+  const target = traces.target.activeState === 'active' ? traces.target : { ...traces.target, ...started };
+  switch (step) {
+    case 'stop':
+      return { ...traces, target: { ...traces.target, activeState: 'inactive', activeExitAt: at } };
+    case 'crash':
+      return { ...traces, target, invokedAt: at, restarts: traces.restarts + 1 };
+    case 'restart':
+      return { ...traces, target, invokedAt: at, restarts: 0 };
+    case 'reset-failed':
+      return { ...traces, restarts: 0 };
+    case 'kill fallback':
+      return { ...traces, fallbackStartedAt: at, fallbackKills: traces.fallbackKills + 1 };
+  }
+}
+
+function toUnits({ target, invokedAt, fallbackStartedAt }: Traces): Record<string, Facts> {
+  return {
+    [musterWaitingTarget]: target,
+    [musterServiceUnit]: { activeState: 'activating', inactiveEnterAt: invokedAt, inactiveExitAt: invokedAt },
+    [fallbackUnit]: { activeState: 'active', activeEnterAt: fallbackStartedAt },
+  };
+}
+
+/** The fallback watches all steps. muster then finds their traces, and the notes of the fallback. */
+async function doesStopCount(steps: readonly Step[]): Promise<{ forMuster: boolean; forFallback: boolean }> {
+  const node = parkedNode();
+  const show = (traces: Traces): void => {
+    showUnits(node, toUnits(traces));
+    node.set(musterServiceUnit, { InvocationID: `at-${traces.invokedAt}`, NRestarts: traces.restarts });
+    node.set(fallbackUnit, { NRestarts: traces.fallbackKills });
+  };
+
+  let traces = afterBoot;
+  let second = 0;
+  show(traces);
+  for (const [index, step] of steps.entries()) {
+    traces = applyStep(traces, step, (index + 1) * secondsPerStep * 1000);
+    second += secondsPerStep;
+    const now = traces;
+    node.at(second, () => show(now));
+    if (step !== 'kill fallback') continue;
+    node.run('watch', { seconds: second });
+    second = 0;
+  }
+  const forFallback = node.run('watch').said.includes('because somebody has stopped it');
+
+  const systemd = systemdOf(toUnits(traces)) as Systemd;
+  systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? traces.fallbackKills : traces.restarts);
+  const target = await systemd.unit(musterWaitingTarget);
+  const isDismissed = target.activeExitAt <= (await readDismissedUntil(filesOf(node)));
+  return { forMuster: !isDismissed && !(await wasMusterStartedAfterStop(target, systemd)), forFallback };
+}
+
+test.each<[Step[], boolean]>([
+  [['stop'], true],
+  [['stop', 'crash'], true],
+  [['stop', 'crash', 'crash'], true],
+  [['stop', 'reset-failed', 'crash'], true],
+  [['stop', 'kill fallback', 'crash'], true],
+  [['stop', 'crash', 'kill fallback', 'crash'], true],
+  [['restart', 'stop', 'crash'], true],
+  [['stop', 'restart', 'stop', 'crash'], true],
+  [['stop', 'restart'], false],
+  [['stop', 'restart', 'crash'], false],
+  [['stop', 'restart', 'crash', 'crash'], false],
+  [['stop', 'restart', 'kill fallback'], false],
+  [['stop', 'restart', 'crash', 'kill fallback', 'crash'], false],
+  [['stop', 'kill fallback', 'restart'], false],
+])('after %j, muster and its fallback agree that the stop counts: %s', async (steps, counts) => {
+  expect(await doesStopCount(steps)).toEqual({ forMuster: counts, forFallback: counts });
+});
+
+// Both steps clear the count of restarts, and leave no other trace. docs/boot.md names this limit.
+test.each<Step>(['restart', 'reset-failed'])('after a crash, only muster takes `%s` for a start', async step => {
+  expect(await doesStopCount(['stop', 'crash', step])).toEqual({ forMuster: false, forFallback: true });
+});
