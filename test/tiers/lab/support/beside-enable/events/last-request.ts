@@ -16,6 +16,9 @@ const endsHeld: Check = async muster => expect(await readReport(muster)).toMatch
 const killFallbackIfRunning = withMuster(
   `systemctl kill --kill-who=main -s KILL muster-fallback || exit 0; ${until('systemctl show -P NRestarts muster-fallback | grep -qx 1')}`,
 );
+const typeMusterUp = withMuster(
+  `setsid muster up >/dev/null 2>&1 </dev/null & ${until(`grep -q '"trigger": *"manual"' /run/muster/state.json`)}`,
+);
 
 function instructionsIn(phase: Phase): Life {
   return {
@@ -40,14 +43,7 @@ function instructionsIn(phase: Phase): Life {
       },
       {
         title: 'a stop of the cluster during a typed muster up, and then the SAN',
-        steps: [
-          ...bootInto(phase),
-          withMuster(
-            `setsid muster up >/dev/null 2>&1 </dev/null & ${until(`grep -q '"trigger": *"manual"' /run/muster/state.json`)}`,
-          ),
-          'systemctl stop pacemaker corosync',
-          sanReturns,
-        ],
+        steps: [...bootInto(phase), typeMusterUp, 'systemctl stop pacemaker corosync', sanReturns],
         wanted: 'down',
         checks: [neverStarts('corosync.service'), endsHeld],
       },
@@ -60,6 +56,12 @@ function instructionsIn(phase: Phase): Life {
       {
         title: 'such a start, a kill of the fallback, and then the SAN',
         steps: [...bootInto(phase), 'systemctl start maintenance', killFallbackIfRunning, sanReturns],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
+      },
+      {
+        title: 'the same during a typed muster up',
+        steps: [...bootInto(phase), typeMusterUp, 'systemctl start maintenance', killFallbackIfRunning, sanReturns],
         ...onlyPacemakerStops,
         checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
       },

@@ -14,6 +14,13 @@ const storage = (name: string) =>
     install: 'WantedBy=sysinit.target',
   });
 
+const systemctlWrapper = '/usr/local/sbin/systemctl';
+/** systemctl fails like this during a re-exec of systemd. */
+const dropsFirstRequest = `#!/bin/sh
+case $* in start*muster-stop-order.target) if mkdir /run/dropped 2>/dev/null; then exit 1; fi ;; esac
+exec /bin/systemctl "$@"
+`;
+
 const powerOff: Step = async node => await node.poweroff();
 const powerOn: Step = async node => await node.boot();
 
@@ -54,6 +61,21 @@ export const stopOrderLives: readonly Life[] = [
         steps: [`: >${log}`, powerOff, stoppedInOrder, powerOn],
         wanted: 'up',
         quick: true,
+      },
+      {
+        title: 'the order also holds if systemd drops the first request for it',
+        steps: [
+          node => node.write(systemctlWrapper, dropsFirstRequest, 0o755),
+          boot,
+          withMuster(waitFor('muster-stop-order.service')),
+          waitFor('agent.service'),
+          withMuster('test -e /run/dropped'),
+          `rm ${systemctlWrapper}; : >${log}`,
+          powerOff,
+          stoppedInOrder,
+          powerOn,
+        ],
+        wanted: 'up',
       },
       {
         title: 'an optional unit whose start hangs costs its timeout',
