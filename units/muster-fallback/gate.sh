@@ -5,10 +5,16 @@ park_gated_jobs() {
   may_park || return 0
   mkdir -p "$folder"
   gated=$(units_in "$gate" Before | grep -v '\.target$')
+  start_daemon_markers
   park_stopped_jobs
   park_listed
   park_the_rest
   park_stopped_jobs
+}
+
+# Once the daemons have no job, only their markers show that a stop was meant for an unused daemon. muster may not have run yet.
+start_daemon_markers() {
+  start_stop_markers "$(with_stopped_marker "$(only "$(with_waiting_start)" "$daemons")")"
 }
 
 # A request wins once muster has begun to listen. It is tested last, because a stop of the daemons would cancel it.

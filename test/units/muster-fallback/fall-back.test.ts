@@ -16,6 +16,7 @@ import {
   musterExits,
   opening,
   parkedNode,
+  startMarkers,
   stopAlone,
   waitingNode,
   wantedTarget,
@@ -105,7 +106,7 @@ describe('the cluster stays down', () => {
   test('in a waiting boot too, because the jobs go before the gate opens', () => {
     const node = waitingNode();
     node.environment['MUSTER_HOLDS'] = 'always';
-    expect(fallBack(node).orders).toEqual([stopAlone(...daemons), opening]);
+    expect(fallBack(node).orders).toEqual([startMarkers(...daemons), stopAlone(...daemons), opening]);
     expect(node.lines(listPath)).toEqual(daemonLines);
   });
 });

@@ -19,6 +19,7 @@ import {
   inactive,
   listPath,
   queued,
+  startMarkers,
   stopAlone,
   sysinitId,
   unparkMark,
@@ -92,8 +93,9 @@ test('listed jobs are parked in reverse order and before the daemons, except tho
   const node = waitingNode(`${escapedMount} needs`, 'b.service follows', 'c.service wants', 'web.service beyond');
   node.set('c.service', { JobState: 'running' });
   expect(node.run('gate-ended').orders).toEqual([
-    `start --job-mode=ignore-dependencies ${stopMarkerName(escapedMount)}`,
-    `start --job-mode=ignore-dependencies ${stopMarkerName('b.service')}`,
+    startMarkers(corosync, pacemaker),
+    startMarkers(escapedMount),
+    startMarkers('b.service'),
     `stop --no-block --job-mode=ignore-dependencies -- b.service ${escapedMount}`,
     stopAlone(corosync, pacemaker),
   ]);
@@ -141,7 +143,7 @@ test('a running service behind the gate is not stopped', () => {
   const node = waitingNode();
   node.set('agent.service', { ...active, ...queued });
   node.set(gateUnit, { Before: `agent.service ${corosync} ${pacemaker}` });
-  expect(node.run('gate-ended').orders).toEqual([stopAlone(corosync, pacemaker)]);
+  expect(node.run('gate-ended').orders).toEqual([startMarkers(corosync, pacemaker), stopAlone(corosync, pacemaker)]);
 });
 
 test('an ordinary stop goes only to units that cannot pass it on to a daemon', () => {
@@ -149,6 +151,7 @@ test('an ordinary stop goes only to units that cannot pass it on to a daemon', (
   for (const unit of ['app.service', 'ring.service']) node.set(unit, queued);
   node.set(corosync, { Requires: 'ring.service', ConsistsOf: 'ring.service app.service' });
   expect(node.run('gate-ended').orders).toEqual([
+    startMarkers(corosync, pacemaker),
     'stop --no-block -- app.service',
     stopAlone('ring.service', corosync, pacemaker),
   ]);

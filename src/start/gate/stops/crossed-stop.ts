@@ -1,5 +1,5 @@
 /**
- * systemd has no conditional start, so muster's request overrules a stop whose signal is still on its way. muster finds
+ * A start request has no condition, so muster's request overrules a stop whose signal is still on its way. muster finds
  * that out afterwards, and repeats the stop.
  */
 import type { Milliseconds } from '../../../lib/duration.ts';

@@ -1,5 +1,6 @@
 /** The situations in which the fallback finds a node, and the things that muster does there. */
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { stopMarkerName } from '../../../../src/start/gate/stops/stop-markers.ts';
 import { formatHeartbeatLine, heartbeatPath, type HeartbeatStatus } from '../../../../src/system/heartbeat-file.ts';
 import {
   gateUnit,
@@ -32,6 +33,9 @@ export const opening = `stop --no-block --job-mode=ignore-dependencies ${musterB
 
 export const stopAlone = (...units: string[]): string =>
   `stop --no-block --job-mode=ignore-dependencies -- ${units.join(' ')}`;
+
+export const startMarkers = (...units: string[]): string =>
+  `start --job-mode=ignore-dependencies ${units.map(stopMarkerName).join(' ')}`;
 
 export function list(node: Machine, lines: readonly string[]): void {
   node.write(listPath, lines.map(line => `${line}\n`).join(''));

@@ -170,6 +170,9 @@ const hasRestarted = (unit: string): string => until(`[ "$(systemctl show -P NRe
 const killFallback = withMuster(
   `${kill} muster-fallback; ${hasRestarted('muster-fallback')}; ${until('systemctl -q is-active muster-fallback')}`,
 );
+const killGate = withMuster(
+  `${until('systemctl is-active muster-gate | grep -qx activating')}; ${kill} muster-gate; ${until('[ -e /run/muster/unpark ] && ! systemctl list-jobs | grep -q muster-gate')}`,
+);
 const noInterruption = interruptAt('None none', 'true');
 const stopCluster = 'systemctl stop pacemaker corosync';
 
@@ -217,6 +220,18 @@ const beforeMusterRuns: Life = {
     {
       title: 'outlasts a kill of the fallback',
       steps: [noInterruption, ...beforeFirstRun, stopCluster, killFallback, resume],
+      wanted: 'down',
+      checks: [isHeld],
+    },
+    {
+      title: 'does not count for an unused daemon, even if a killed gate has parked the jobs',
+      steps: [noInterruption, ...beforeFirstRun, killGate, 'systemctl stop pacemaker_remote', resume],
+      wanted: 'up',
+      checks: [allAreUp],
+    },
+    {
+      title: 'counts for the cluster in that case',
+      steps: [noInterruption, ...beforeFirstRun, killGate, stopCluster, resume],
       wanted: 'down',
       checks: [isHeld],
     },
