@@ -1,4 +1,5 @@
-# Keeps numbers in the names of empty files. src/start/gate/stops/stop-notes.ts explains them.
+# Keeps numbers in the names of empty files. src/start/gate/stops/stop-notes.ts explains those that muster reads.
+# The script keeps two more for its own restart: `overruled` has `overruled_until`, and `ended` a process that has stopped a daemon.
 
 # Sets `note` to the greatest number of that name, or to nothing.
 read_note() { # NAME

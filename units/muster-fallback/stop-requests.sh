@@ -88,8 +88,8 @@ overrule_own_stops() {
   stopper=$note
   [ -n "$stopper" ] && ! has_note ended "$stopper" || return 0
   stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic) || return 1
-  [ "$stopper" = "$pid" ] || write_note ended "$stopper"
   overrule_until "$stopped_at"
+  [ "$stopper" = "$pid" ] || write_note ended "$stopper"
 }
 
 # A start by hand overrules earlier stops. The note also tells muster, whose run may crash before it has judged them.
@@ -99,6 +99,7 @@ overrule_stops_before_invocation() {
   read_facts "$(show_each "$fact_names" muster-waiting.target)"
   [ "$active_state" = active ] || return 0
   overruling_invocation=$invocation
+  overrule_until "$active_exit"
   write_note dismissed "$active_exit"
 }
 

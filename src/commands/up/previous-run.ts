@@ -111,7 +111,7 @@ export function findTimeAfterWhichStopsCount(
   context: Pick<CommandContext, 'system' | 'host'>,
 ): Milliseconds {
   const hasNote = stoppingPid !== undefined;
-  // A full /run has kept that process from writing its state file.
+  // Without the state file of that process, as in a typed run or after a full /run, nothing says when it stopped.
   if (hasNote && stoppingPid !== state?.pid) return context.host.clock.now();
   if (state === undefined) return 0;
 

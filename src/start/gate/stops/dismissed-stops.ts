@@ -20,13 +20,19 @@ export async function readDismissedUntil(files: FileSystemPort, { mayBeParking =
 }
 
 /** Returns false if later runs cannot know of it. */
-export async function dismissStopsUntil(time: Milliseconds, files: FileSystemPort): Promise<boolean> {
-  if (time === 0 || time <= (await readDismissedUntil(files))) return true;
-  return writeStopNote('dismissed', Math.ceil(time * 1000), files);
+export async function dismissStopsUntil(
+  time: Milliseconds,
+  files: FileSystemPort,
+  { mayBeParking = false } = {},
+): Promise<boolean> {
+  if (time === 0 || time <= (await readDismissedUntil(files, { mayBeParking }))) return true;
+  const isWritten = await writeStopNote('dismissed', Math.ceil(time * 1000), files);
+  if (isWritten) await files.remove(oldDismissedStopPath).catch(logError);
+  return isWritten;
 }
 
 /** Call this with a time after muster's own last stop of a daemon. Each later stop is then a request. */
 export async function dismissOwnStopsUntil(time: Milliseconds, files: FileSystemPort): Promise<void> {
-  const isRecorded = await dismissStopsUntil(time, files);
+  const isRecorded = await dismissStopsUntil(time, files, { mayBeParking: true });
   if (isRecorded) await removeStopNote('stopping', files);
 }

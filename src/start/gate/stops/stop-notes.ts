@@ -17,15 +17,15 @@ export type StopNoteName =
 
 export const stopNotePath = (name: StopNoteName, value: number): string => `${stopNotesFolder}/${name}.${value}`;
 
-/** Returns the greatest number, because a killed writer may have left the old one too. */
+/** Returns the greatest number, because the fallback removes no old ones. */
 export async function readStopNote(name: StopNoteName, files: FileSystemPort): Promise<number | undefined> {
   const values = await listValues(name, files);
   return values.length > 0 ? Math.max(...values) : undefined;
 }
 
-/** Returns false if the note could not be written. */
+/** Removes only smaller numbers, because the fallback may just have written a greater one. Returns false if it fails. */
 export async function writeStopNote(name: StopNoteName, value: number, files: FileSystemPort): Promise<boolean> {
-  const outdated = (await listValues(name, files)).filter(old => old !== value);
+  const outdated = (await listValues(name, files)).filter(old => old < value);
   const isWritten = await files.write(stopNotePath(name, value), '').then(() => true, logErrorAndUse(false));
   if (isWritten) await removeValues(name, outdated, files);
   return isWritten;

@@ -215,7 +215,12 @@ export class StopRequestWatcher implements Disposable {
     const { files, systemd } = this.#context.ports;
     const { activeExitAt } = await systemd.unit(musterWaitingTarget);
     await dismissStopsUntil(activeExitAt, files);
-    await retryUntilAnswered(() => systemd.start(musterWaitingTarget), this.#watchScope.signal);
+    // If only the reply was lost, a repeated start would hide a stop that has come since.
+    const startUnlessStoppedAgain = async (): Promise<void> => {
+      const target = await systemd.unit(musterWaitingTarget);
+      if (target.activeExitAt === activeExitAt) await systemd.start(musterWaitingTarget);
+    };
+    await retryUntilAnswered(startUnlessStoppedAgain, this.#watchScope.signal);
   }
 
   /** Judges a stop that came while muster was not running: before it began, or between two invocations. */

@@ -32,6 +32,13 @@ test('a stop that version 0.4.0 has dismissed does not count either', async () =
   expect(await readDismissedUntil(files)).toBe(3000);
 });
 
+test('a dismissal ends the parking of a killed fallback of 0.4.0', async () => {
+  const { files } = (await boot()).ports;
+  await files.write(oldDismissedStopPath, 'Infinity\n');
+  await dismissStopsUntil(2000, files);
+  expect(await readDismissedUntil(files, { mayBeParking: true })).toBe(2000);
+});
+
 test('a stop between two runs still counts for the third', async () => {
   const node = await lateBy(60_000, { file });
   expect((await node.run('up')).code).toBe(124);

@@ -8,10 +8,10 @@ import {
 import { stopNotesFolder } from '../../../../src/system/muster-units.ts';
 import { boot } from '../support/boot.ts';
 
-test('a note is an empty file that replaces only the note of its name', async () => {
+test('a note is an empty file that replaces a smaller number of its name', async () => {
   const { files } = (await boot()).ports;
   await writeStopNote('dismissed', 7, files);
-  for (const pid of [900, 12, 12]) await writeStopNote('stopping', pid, files);
+  for (const pid of [9, 12, 12]) await writeStopNote('stopping', pid, files);
   expect((await files.list(stopNotesFolder))?.toSorted()).toEqual(['dismissed.7', 'stopping.12']);
   expect(await files.read(stopNotePath('stopping', 12))).toBe('');
 
@@ -21,7 +21,7 @@ test('a note is an empty file that replaces only the note of its name', async ()
 
 test('the greatest of several numbers counts', async () => {
   const { files } = (await boot()).ports;
-  for (const time of [9, 10]) await files.write(stopNotePath('dismissed', time), '');
+  for (const time of [10, 9]) await writeStopNote('dismissed', time, files);
   expect(await readStopNote('dismissed', files)).toBe(10);
 });
 

@@ -216,12 +216,12 @@ describe.each([
 describe('if systemd drops a reply while muster judges a stop', () => {
   const store = { name: 'store.service', type: 'simple' } as const;
 
+  const bootWithStore = (): Promise<Boot> =>
+    lateBy(60_000, { enabled: [store], daemons: { pacemaker: { requires: [corosync, store.name] } } });
+
   /** Fails the first such call about that unit after 10 s. */
   async function bootWithLostReply(call: 'unit' | 'list' | 'start', unit: string): Promise<Boot> {
-    const node = await lateBy(60_000, {
-      enabled: [store],
-      daemons: { pacemaker: { requires: [corosync, store.name] } },
-    });
+    const node = await bootWithStore();
     const { systemd, host } = node.world;
     const answer = systemd[call].bind(systemd) as (units: unknown) => Promise<never>;
     const spy = vi.spyOn(systemd, call).mockImplementation((units: unknown) => {
@@ -252,6 +252,20 @@ describe('if systemd drops a reply while muster judges a stop', () => {
       expect([(await node.run('up')).code, node.world.host.clock.now()]).toEqual([3, 30_000]);
     },
   );
+
+  test('a stop counts that comes while muster waits for the reply to its start of the target', async () => {
+    const node = await bootWithStore();
+    const { systemd, host } = node.world;
+    const startWithoutReply = async (unit: string): Promise<never> => {
+      systemd.administrator.start(unit);
+      await host.clock.sleep(25_000, new AbortController().signal);
+      throw new SystemdError('bus-lost');
+    };
+    node.at(9999, () => vi.spyOn(systemd, 'start').mockImplementationOnce(startWithoutReply));
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(20_000, 'stop', corosync);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  });
 
   test('the run ends without a start if no reply comes any more', async () => {
     const node = await lateBy(60_000);
