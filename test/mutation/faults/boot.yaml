@@ -149,7 +149,7 @@ src/start/gate/boot-job-queue.ts:
     becomes: ''
 
 src/start/gate/stops/stop-requests.ts:
-  test: test/start/gate/stops/stop-requests.test.ts
+  test: test/start/gate/stops/stop-requests/holds.test.ts
   missed-stop-forgotten:
     means: the next attempt of muster.service starts a cluster that somebody has just stopped
     code: target.activeExitAt > countsAfter
@@ -227,7 +227,7 @@ src/start/gate/parking/expected-corosync-failure.ts:
 src/start/gate/stops/stop-sources.ts:
   test: test/start/gate/stops/stop-sources.test.ts
   unpacked-is-no-upgrade:
-    test: test/start/gate/stops/stop-requests.test.ts
+    test: test/start/gate/stops/stop-requests/holds.test.ts
     means: the stop by an unpacked pacemaker package holds the node
     code: '(half-|unpacked)'
     becomes: '(half-)'

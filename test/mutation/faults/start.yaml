@@ -99,7 +99,7 @@ src/start/wait/waiter.ts:
     code: "if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };"
     becomes: ''
   masked-meanwhile-ignored:
-    test: test/start/gate/stops/stop-requests.test.ts
+    test: test/start/gate/stops/stop-requests/holds.test.ts
     means: a unit that is masked while muster waits is waited for in vain up to the deadline
     code: "if (hopeless) return { is: 'ended', ending: hopeless };"
     becomes: ''

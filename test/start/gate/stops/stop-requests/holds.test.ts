@@ -1,19 +1,17 @@
 import { describe, expect, test, vi } from 'vitest';
-import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../../../src/cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../../../../src/cluster/unit-names.ts';
 import {
   fallbackUnit,
   gateUnit,
   musterServiceUnit,
   musterWaitingTarget,
   oldDismissedStopPath,
-  startRequestedTarget,
-} from '../../../../src/system/muster-units.ts';
-import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
-import { event } from '../../support/needs.ts';
-import { schedules, type Schedule } from '../../support/schedule.ts';
-import { bringsUp, onlyPcsd } from '../../support/stories.ts';
-import type { World } from '../../support/world.ts';
-import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, withSbd, type Boot } from '../support/boot.ts';
+} from '../../../../../src/system/muster-units.ts';
+import { event } from '../../../support/needs.ts';
+import { schedules, type Schedule } from '../../../support/schedule.ts';
+import { bringsUp, onlyPcsd } from '../../../support/stories.ts';
+import type { World } from '../../../support/world.ts';
+import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, withSbd } from '../../support/boot.ts';
 
 /** As `pcs cluster stop` does, one after the other. */
 const stopCluster = ({ systemd }: World) => {
@@ -210,74 +208,6 @@ describe.each([
         .flat()
         .filter(at => at < time + 1000),
     ).toHaveLength(2);
-  });
-});
-
-describe('if systemd drops a reply while muster judges a stop', () => {
-  const store = { name: 'store.service', type: 'simple' } as const;
-
-  const bootWithStore = (): Promise<Boot> =>
-    lateBy(60_000, { enabled: [store], daemons: { pacemaker: { requires: [corosync, store.name] } } });
-
-  /** Fails the first such call about that unit after 10 s. */
-  async function bootWithLostReply(call: 'unit' | 'list' | 'start', unit: string): Promise<Boot> {
-    const node = await bootWithStore();
-    const { systemd, host } = node.world;
-    const answer = systemd[call].bind(systemd) as (units: unknown) => Promise<never>;
-    const spy = vi.spyOn(systemd, call).mockImplementation((units: unknown) => {
-      if (host.clock.now() < 10_000 || String(units) !== unit) return answer(units);
-      spy.mockRestore();
-      return Promise.reject(new SystemdError('bus-lost'));
-    });
-    return node;
-  }
-
-  const calls = [
-    ['unit', musterWaitingTarget],
-    ['list', startRequestedTarget],
-  ] as const;
-
-  test.each(calls)('a stop of the cluster still counts (%s %s)', async (call, unit) => {
-    const node = await bootWithLostReply(call, unit);
-    node.systemctl(10_000, 'stop', corosync);
-    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
-  });
-
-  test.each([...calls, ['start', musterWaitingTarget] as const])(
-    'a stop of a requirement still does not count, and the next stop does (%s %s)',
-    async (call, unit) => {
-      const node = await bootWithLostReply(call, unit);
-      node.systemctl(10_000, 'stop', store.name);
-      node.systemctl(30_000, 'stop', corosync);
-      expect([(await node.run('up')).code, node.world.host.clock.now()]).toEqual([3, 30_000]);
-    },
-  );
-
-  test('a stop counts that comes while muster waits for the reply to its start of the target', async () => {
-    const node = await bootWithStore();
-    const { systemd, host } = node.world;
-    const startWithoutReply = async (unit: string): Promise<never> => {
-      systemd.administrator.start(unit);
-      await host.clock.sleep(25_000, new AbortController().signal);
-      throw new SystemdError('bus-lost');
-    };
-    node.at(9999, () => vi.spyOn(systemd, 'start').mockImplementationOnce(startWithoutReply));
-    node.systemctl(10_000, 'stop', store.name);
-    node.systemctl(20_000, 'stop', corosync);
-    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
-  });
-
-  test('the run ends without a start if no reply comes any more', async () => {
-    const node = await lateBy(60_000);
-    const { systemd, host } = node.world;
-    const readUnit = systemd.unit.bind(systemd);
-    vi.spyOn(systemd, 'unit').mockImplementation(async unit => {
-      if (host.clock.now() < 10_000 || unit !== musterWaitingTarget) return readUnit(unit);
-      await host.clock.sleep(25_000, new AbortController().signal);
-      throw new SystemdError('bus-lost');
-    });
-    node.systemctl(10_000, 'stop', corosync);
-    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([124, []]);
   });
 });
 
