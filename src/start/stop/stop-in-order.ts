@@ -18,8 +18,8 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
-import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { listUnitProcessIds } from '../daemons/unit-processes.ts';
+import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { isRejoinGuardConfigured } from '../rejoin/crash-records.ts';
 import { queryLocalResources } from './stop-objections.ts';
 
