@@ -10,16 +10,21 @@ import { bootWaits, untilTwoMoreHeartbeats } from '../../lab/support/boot-phases
 const fillRun =
   'mount -o remount,size=$(($(df --output=used -k /run | tail -1) + 64))k /run; ! head -c 1m /dev/zero >/run/fill';
 
-const repairInFullRun: readonly Step[] = [
+const stopInFullRun: readonly Step[] = [
   ...bootInto(bootWaits),
   fillRun,
   'systemctl stop store',
   withMuster(until('systemctl -q is-active muster-waiting.target && systemctl -q is-active multi-user.target')),
+];
+const repair: readonly Step[] = [
   'rm /run/fill; mount -o remount,size=64m /run',
   'systemctl start store',
   withEnable('start', 'pacemaker'),
 ];
-const crash = [killMuster, withMuster(untilTwoMoreHeartbeats)];
+const secondRunWaits = withMuster(
+  until('[ "$(systemctl show -P NRestarts muster)" = 1 ] && systemctl show -P StatusText muster | grep -q san'),
+);
+const musterGoesOn = withMuster(untilTwoMoreHeartbeats);
 
 compareBesideEnable([
   {
@@ -30,12 +35,22 @@ compareBesideEnable([
     events: [
       {
         title: 'does not hold a later run',
-        steps: [...repairInFullRun, ...crash, ...crash, nothingHasStarted, sanReturns],
+        steps: [
+          ...stopInFullRun,
+          killMuster,
+          secondRunWaits,
+          ...repair,
+          musterGoesOn,
+          killMuster,
+          musterGoesOn,
+          nothingHasStarted,
+          sanReturns,
+        ],
         wanted: 'up',
       },
       {
         title: 'does not hold the fallback',
-        steps: [...repairInFullRun, withMuster(`rm ${manualInstallPaths.command}`), killMuster],
+        steps: [...stopInFullRun, ...repair, withMuster(`rm ${manualInstallPaths.command}`), killMuster],
         wanted: 'up',
         fallsBack: true,
       },
