@@ -35,6 +35,7 @@ async function findLastStartOfMuster(context: RunContext, firstRunAt: Millisecon
   // The fallback starts with muster.service and outlasts a typed run, so it has the better time.
   const [fallback, kills] = await Promise.all([systemd.unit(fallbackUnit), systemd.restarts(fallbackUnit)]);
   if (kills === 0) return fallback.activeEnterAt;
+  // A kill has overwritten that time in systemd, so only the fallback's note still has it.
   const watchingSince = (await readStopNote('watching', files)) ?? Infinity;
   return Math.min(watchingSince / 1000, fallback.activeEnterAt, firstRunAt);
 }

@@ -11,7 +11,10 @@ import type { RunContext } from '../../context/run-context.ts';
 /** Stops the cluster again if it was muster's own request that followed the stop at this time. Returns true if it has. */
 export function repeatCrossedStop(context: RunContext, stoppedAt: Milliseconds): Promise<boolean> {
   // A re-exec of systemd may drop the stop or only its reply. The next check shows which.
-  const stopIfOverruled = async () => (await isOwnRequestInForce(context, stoppedAt)) && stopFirstDaemon(context);
+  const stopIfOverruled = async (): Promise<boolean> => {
+    if (!(await isOwnRequestInForce(context, stoppedAt))) return false;
+    return stopFirstDaemon(context);
+  };
   return retryUntilAnswered(stopIfOverruled, context.finished);
 }
 

@@ -7,7 +7,7 @@ import { stopNotesFolder } from '../../../system/muster-units.ts';
 import type { FileSystemPort } from '../../../system/ports.ts';
 
 /** Times are in systemd's microseconds. */
-export type StopNoteName =
+type StopNoteName =
   /** Up to this time, no stop of muster-waiting.target counts as a request to stop the cluster. */
   | 'dismissed'
   /** This process of muster.service has itself stopped a daemon, and no run has dismissed that stop yet. */
