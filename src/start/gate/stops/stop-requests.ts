@@ -7,7 +7,7 @@ import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } fr
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterServiceUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
-import { ignoreSystemdError, retryUntilAnswered } from '../../../system/systemd/retry.ts';
+import { retryUntilAnswered } from '../../../system/systemd/retry.ts';
 import { isUp, SystemdError, type FinishedJob } from '../../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
@@ -144,13 +144,10 @@ export class StopRequestWatcher implements Disposable {
     unitStates.onChange(musterWaitingTarget, onChange, this.#watchScope.signal);
   }
 
-  /** A bug stays an unhandled rejection. muster then crashes, and its next invocation judges the stop. */
+  /** A bug or a refused query stays an unhandled rejection. muster then crashes, and its next invocation judges the stop. */
   #evaluateInTurn(evaluate: () => Promise<void>): void {
     const { signal } = this.#watchScope;
-    this.#evaluation = this.#evaluation
-      .then(() => retryUntilAnswered(evaluate, signal))
-      .catch(ignoreSystemdError)
-      .catch(ignoreAbort(signal));
+    this.#evaluation = this.#evaluation.then(() => retryUntilAnswered(evaluate, signal)).catch(ignoreAbort(signal));
   }
 
   /** Holds the node if the latest stop of muster-waiting.target was a stop request that no start has overruled. */
