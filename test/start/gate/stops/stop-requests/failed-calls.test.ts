@@ -83,3 +83,17 @@ test.each([
   await Promise.allSettled([node.run('up')]);
   expect(await Promise.race([unhandled, nextTurn()])).toBe(error);
 });
+
+test('a refusal that the run has waited for starts nothing, and leaves the stop to the fallback', async () => {
+  const node = await lateBy(11_000);
+  const { systemd, host } = node.world;
+  const readUnit = systemd.unit.bind(systemd);
+  vi.spyOn(systemd, 'unit').mockImplementation(async unit => {
+    if (host.clock.now() < 10_000 || unit !== musterWaitingTarget) return readUnit(unit);
+    await host.clock.sleep(5000, new AbortController().signal);
+    throw new SystemdError('systemd-refused', { purpose: `tell about ${unit}`, reason: 'No memory' });
+  });
+  node.systemctl(10_000, 'stop', corosync);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([1, []]);
+  expect(node.signs.filter(sign => sign.endsWith('ended'))).toEqual([]);
+});
