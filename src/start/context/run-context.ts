@@ -155,14 +155,21 @@ export const listConfiguredDaemons = (config: Config): string[] =>
  */
 export const isBootRun = ({ identity, dryRun }: RunSettings): boolean => identity.trigger === 'boot' && !dryRun;
 
+/** True for a typed run with `--config` or `--user`. */
+export const usesOtherFile = (run: RunSettings): boolean => !isBootRun(run) && !run.usesBootFile;
+
+/** True if the run has another file than the boot, and that file lists no daemon. */
+export const leavesClusterAlone = (run: RunSettings): boolean =>
+  usesOtherFile(run) && listConfiguredDaemons(run.config).length === 0;
+
 /**
  * True if the file of the boot lists no daemon, although the gate stands in front of them. They then wait for the
  * prerequisites, but nobody has asked that they depend on the listed services.
  */
 export function configOmitsGatedDaemons(context: RunContext): boolean {
-  const { config, unitStates, usesBootFile = false, dryRun } = context;
-  if (dryRun || listConfiguredDaemons(config).length > 0) return false;
-  return (isBootRun(context) || usesBootFile) && unitStates.get(gateUnit)?.loadState === 'loaded';
+  const { config, unitStates, dryRun } = context;
+  if (dryRun || usesOtherFile(context) || listConfiguredDaemons(config).length > 0) return false;
+  return unitStates.get(gateUnit)?.loadState === 'loaded';
 }
 
 /**

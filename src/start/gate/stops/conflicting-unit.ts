@@ -1,7 +1,7 @@
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { fallbackUnit } from '../../../system/muster-units.ts';
 import { isInactive } from '../../../system/systemd/systemd.ts';
-import { isBootRun, type RunContext } from '../../context/run-context.ts';
+import { isBootRun, leavesClusterAlone, type RunContext } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
 import { readStopNote } from './stop-notes.ts';
 
@@ -14,7 +14,7 @@ export async function findHoldByConflictingUnit(
   parkedDaemons: readonly string[],
   firstRunAt: Milliseconds,
 ): Promise<RunEnding | undefined> {
-  if (!isBootRun(context) && !context.usesBootFile) return undefined;
+  if (leavesClusterAlone(context)) return undefined;
   const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => context.ports.systemd.unit(unit)));
   const daemons = await readUnits(parkedDaemons);
   const conflicting = await readUnits(daemons.flatMap(({ conflictedBy }) => conflictedBy));

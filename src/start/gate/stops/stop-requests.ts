@@ -13,7 +13,9 @@ import {
   configOmitsGatedDaemons,
   isBootRun,
   isGateShut,
+  leavesClusterAlone,
   listConfiguredDaemons,
+  usesOtherFile,
   type RunContext,
 } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
@@ -69,11 +71,9 @@ export class StopRequestWatcher implements Disposable {
 
   /** Begins to watch for a stop of the waiting cluster. Resolves once it has also checked for one before this run. */
   async startWatching(): Promise<void> {
-    const { config, unitStates } = this.#context;
+    const { unitStates } = this.#context;
     if (!(await isWaitOfBoot(this.#context))) return;
-    const daemons = configOmitsGatedDaemons(this.#context)
-      ? await findDaemonsStartedAtBoot(this.#context)
-      : listConfiguredDaemons(config);
+    const daemons = await findDaemonsInUse(this.#context);
     if (daemons.length === 0) return;
     await unitStates.follow([musterWaitingTarget]);
     if (unitStates.get(musterWaitingTarget)?.loadState !== 'loaded') return;
@@ -247,9 +247,16 @@ export class StopRequestWatcher implements Disposable {
 /** A typed run waits for the boot if it has taken over from muster.service, which then waits for the lock. */
 async function isWaitOfBoot(context: RunContext): Promise<boolean> {
   if (isBootRun(context)) return true;
-  if (context.dryRun || !context.usesBootFile) return false;
+  if (context.dryRun || leavesClusterAlone(context)) return false;
   const [service] = await context.ports.systemd.list([musterServiceUnit]);
   return service?.activeState === 'activating' || service?.job?.type === 'start';
+}
+
+/** A file of `--config` may list fewer daemons than the boot starts, and a stop of the others must count too. */
+async function findDaemonsInUse(context: RunContext): Promise<string[]> {
+  const listed = listConfiguredDaemons(context.config);
+  if (!usesOtherFile(context) && !configOmitsGatedDaemons(context)) return listed;
+  return [...new Set([...listed, ...(await findDaemonsStartedAtBoot(context))])];
 }
 
 /** Returns the daemons that systemd starts at boot. corosync needs no link of its own, because pacemaker requires it. */

@@ -5,7 +5,7 @@ import { placeCib } from '../../../../../harnesses/lab/lab.ts';
 import { phases, type Phase } from '../../boot-phases.ts';
 import { cluster, readReport } from '../../site.ts';
 import { neverStarts, startInOrder, startsOnce } from '../checks.ts';
-import { boot, sanReturns, waitFor, withMuster, type Check, type Life } from '../life.ts';
+import { boot, sanReturns, waitFor, withMuster, type Check, type Life, type Step } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../unit-texts.ts';
@@ -16,9 +16,16 @@ const endsHeld: Check = async muster => expect(await readReport(muster)).toMatch
 const killFallbackIfRunning = withMuster(
   `systemctl kill --kill-who=main -s KILL muster-fallback || exit 0; ${until('systemctl show -P NRestarts muster-fallback | grep -qx 1')}`,
 );
-const typeMusterUp = withMuster(
-  `setsid muster up >/dev/null 2>&1 </dev/null & ${until(`grep -q '"trigger": *"manual"' /run/muster/state.json`)}`,
-);
+
+function typeMusterUp(options = ''): Step {
+  const hasTakenOver = until(`grep -q '"trigger": *"manual"' /run/muster/state.json`);
+  return withMuster(`setsid muster up ${options} >/dev/null 2>&1 </dev/null & ${hasTakenOver}`);
+}
+
+const typeMusterUpWithCopy = [
+  withMuster('cp /etc/muster/muster.yaml /run/copy.yaml'),
+  typeMusterUp('--config /run/copy.yaml'),
+];
 
 function instructionsIn(phase: Phase): Life {
   return {
@@ -43,7 +50,13 @@ function instructionsIn(phase: Phase): Life {
       },
       {
         title: 'a stop of the cluster during a typed muster up, and then the SAN',
-        steps: [...bootInto(phase), typeMusterUp, 'systemctl stop pacemaker corosync', sanReturns],
+        steps: [...bootInto(phase), typeMusterUp(), 'systemctl stop pacemaker corosync', sanReturns],
+        wanted: 'down',
+        checks: [neverStarts('corosync.service'), endsHeld],
+      },
+      {
+        title: 'a stop of the cluster during muster up --config, and then the SAN',
+        steps: [...bootInto(phase), ...typeMusterUpWithCopy, 'systemctl stop pacemaker corosync', sanReturns],
         wanted: 'down',
         checks: [neverStarts('corosync.service'), endsHeld],
       },
@@ -61,7 +74,13 @@ function instructionsIn(phase: Phase): Life {
       },
       {
         title: 'the same during a typed muster up',
-        steps: [...bootInto(phase), typeMusterUp, 'systemctl start maintenance', killFallbackIfRunning, sanReturns],
+        steps: [...bootInto(phase), typeMusterUp(), 'systemctl start maintenance', killFallbackIfRunning, sanReturns],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
+      },
+      {
+        title: 'such a start during muster up --config, and then the SAN',
+        steps: [...bootInto(phase), ...typeMusterUpWithCopy, 'systemctl start maintenance', sanReturns],
         ...onlyPacemakerStops,
         checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
       },
