@@ -39,6 +39,22 @@ const corosyncTimeoutMs: Milliseconds = 90_000;
 const diskTimeoutMs: Milliseconds = 20_000;
 
 /**
+ * systemd ignores StopWhenUnneeded= if corosync only loses its job, as when a unit that it requires fails. The marker
+ * `running` would then look like a crash, so muster stops muster-guard.service itself throughout the run.
+ */
+export function stopGuardWheneverUnneeded({ guard, dryRun, unitStates, ports, finished }: RunContext): void {
+  if (!guard || dryRun) return;
+  const onCorosyncDown = () => void stopGuardIfUnneeded(ports).catch(logError);
+  unitStates.when(corosync, isInactiveWithoutJob, onCorosyncDown, finished);
+}
+
+async function stopGuardIfUnneeded({ systemd }: Ports): Promise<void> {
+  const [guard, corosyncState] = await systemd.list([rejoinGuardUnit, corosync]);
+  if (!isUp(guard) || guard?.job || !corosyncState) return;
+  if (isInactiveWithoutJob(corosyncState)) await systemd.stop(rejoinGuardUnit);
+}
+
+/**
  * Returns the outcome `held` if this node may not rejoin by itself after a crash. Returns undefined if it may, or if
  * somebody else has started the cluster. It also records the wait on disk, and sets the pause after a crash.
  */

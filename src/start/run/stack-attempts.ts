@@ -20,7 +20,7 @@ import {
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
-import { enforceRejoinGuard } from '../rejoin/rejoin-guard.ts';
+import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { rollBackStartedStack } from '../stop/stop-in-order.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
@@ -48,6 +48,7 @@ export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps
     if (preflightEnding) return preflightEnding;
 
     queue.startMonitoring();
+    stopGuardWheneverUnneeded(context);
     const held = await untilAborted(enforceRejoinGuard(context), context.stop.signal);
     if (held) return held;
 

@@ -99,6 +99,39 @@ describe('a guard that is still about to note how the stack was stopped', () => 
   });
 });
 
+describe('a guard that systemd has left active without corosync', () => {
+  const leftActive = { ...guard, initially: 'active', stopTakes: 500 } as const;
+
+  test('is stopped before muster judges its marker', async () => {
+    const testNode = crashed({ units: [leftActive, boot] });
+    const recordStop = (): void => {
+      void testNode.stores.files.remove(`${folder}/running`);
+      testNode.stores.put(`${folder}/clean`, 'run-1\n');
+    };
+    const { signal } = new AbortController();
+    testNode.world.systemd.watch(guard.name, ({ activeState }) => activeState === 'inactive' && recordStop(), signal);
+    expect([(await testNode.run('up')).code, testNode.requests()[0]]).toEqual([0, 'stop muster-guard']);
+  });
+
+  test('is stopped when a unit that corosync requires fails during the run', async () => {
+    const failing = { name: 'first.service', starts: [{ takes: 2000, ends: { exitStatus: 1 } }] } as const;
+    const testNode = node({
+      file: hold,
+      units: [guard, boot, failing],
+      daemons: { corosync: { wants: [guard.name], requires: [failing.name], after: [guard.name, failing.name] } },
+    });
+    expect((await testNode.run('up')).code).toBe(1);
+    expect(await testNode.world.systemd.unit(guard.name)).toMatchObject({ activeState: 'inactive' });
+    expect(testNode.requests()).toContain('stop muster-guard');
+  });
+
+  test('stays active in a dry run', async () => {
+    const testNode = crashed({ units: [leftActive, boot] });
+    await testNode.run('up', '--dry-run');
+    expect(testNode.requests()).toEqual([]);
+  });
+});
+
 describe('what cannot be read or written', () => {
   test.each([
     ['hold refuses', hold, 3],

@@ -1,24 +1,27 @@
 import { expect, it } from 'vitest';
+import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { Lab } from '../../../harnesses/lab/lab.ts';
-import { addUnit, deploy } from '../support/site.ts';
+import { addUnit, deploy, dropIn } from '../support/site.ts';
 
 const folder = '/var/lib/muster/guard';
+
+/** corosync requires a unit that fails until /srv/works exists. It fails only after the guard has written its marker. */
+async function deployWithFailingRequirement(node: LabNode, rejoin: string): Promise<void> {
+  await deploy(node, { config: `version: 1\nrejoin: ${rejoin}\n` });
+  const unit = '[Unit]\nAfter=muster-guard.service\n[Service]\nType=oneshot\nExecStart=test -e /srv/works\n';
+  await addUnit(node, 'first.service', unit);
+  await dropIn(node, 'corosync.service', '[Unit]\nRequires=first.service\nAfter=first.service\n');
+}
 
 it('the record of a crash outlasts a start that never reaches corosync, and ends with a stop in order', async () => {
   await using lab = await Lab.create({ daemons: 'dummy-pcsd' });
   const node = lab.node('n1');
-  await deploy(node, { config: 'version: 1\nrejoin: { pause: 1s }\n' });
-  await addUnit(node, 'first.service', '[Service]\nType=oneshot\nExecStart=test -e /srv/works\n');
-  await node.write(
-    '/etc/systemd/system/corosync.service.d/first.conf',
-    '[Unit]\nRequires=first.service\nAfter=first.service\n',
-  );
+  await deployWithFailingRequirement(node, '{ pause: 1s }');
   await node.write(`${folder}/running`, 'crashed\n');
 
   await node.boot();
   await node.waitForUnit('muster.service', 'failed');
-  // systemd stops the guard at once or at shutdown, depending on which of the two start jobs ends first.
-  await node.systemctl('stop', 'muster-guard.service');
+  await node.waitForUnit('muster-guard.service', 'inactive');
   expect(await node.journal('muster-guard.service')).toContain('Stopped');
   expect(await node.execChecked(['cat', `${folder}/running`])).toBe('crashed');
 
@@ -27,4 +30,20 @@ it('the record of a crash outlasts a start that never reaches corosync, and ends
   expect(await node.muster(['down'])).toMatchObject({ exitCode: 0 });
   await node.waitForUnit('muster-guard.service', 'inactive');
   expect(await node.execChecked(['ls', folder])).toBe('clean\nrecord.json');
+});
+
+it('a start that never reaches corosync is no crash, whoever has requested it', async () => {
+  await using lab = await Lab.create({ daemons: 'dummy' });
+  const node = lab.node('n1');
+  await deployWithFailingRequirement(node, '{ afterUncleanShutdown: hold }');
+
+  await node.boot();
+  await node.waitForUnit('muster.service', 'failed');
+  expect(await node.muster(['up'])).toMatchObject({ exitCode: 1 });
+  await node.waitForUnit('muster-guard.service', 'inactive');
+
+  expect(await node.exec(['systemctl', 'start', 'corosync'])).toMatchObject({ exitCode: 1 });
+  await node.write('/srv/works', '');
+  expect(await node.muster(['up'])).toMatchObject({ exitCode: 0 });
+  expect(await node.unit('muster-guard.service')).toMatchObject({ activeState: 'active' });
 });
