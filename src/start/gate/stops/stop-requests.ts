@@ -2,7 +2,7 @@
  * Detects that somebody stops the cluster during a run, because the last instruction wins. While no daemon runs, muster
  * watches muster-waiting.target, which systemd stops along with each daemon (PartOf=).
  */
-import { corosync, pacemaker } from '../../../cluster/unit-names.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
 import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
@@ -252,11 +252,11 @@ async function isWaitOfBoot(context: RunContext): Promise<boolean> {
   return service?.activeState === 'activating' || service?.job?.type === 'start';
 }
 
-/** A file of `--config` may list fewer daemons than the boot starts, and a stop of the others must count too. */
+/** A file of `--config` may list only one of corosync and pacemaker, but a stop of the other must count too. */
 async function findDaemonsInUse(context: RunContext): Promise<string[]> {
+  if (configOmitsGatedDaemons(context)) return findDaemonsStartedAtBoot(context);
   const listed = listConfiguredDaemons(context.config);
-  if (!usesOtherFile(context) && !configOmitsGatedDaemons(context)) return listed;
-  return [...new Set([...listed, ...(await findDaemonsStartedAtBoot(context))])];
+  return usesOtherFile(context) && !listed.includes(pacemakerRemote) ? [corosync, pacemaker] : listed;
 }
 
 /** Returns the daemons that systemd starts at boot. corosync needs no link of its own, because pacemaker requires it. */

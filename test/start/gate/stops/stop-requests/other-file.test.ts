@@ -24,7 +24,7 @@ test.each([
   { services: 'corosync, pacemaker', stopped: pacemaker },
   { services: 'corosync', stopped: pacemaker },
 ])('a stop of $stopped holds a run of [$services], and muster.service after it', async ({ services, stopped }) => {
-  const node = await bootWith({ daemons: { pacemaker: { unitFileState: 'enabled' } } });
+  const node = await bootWith();
   node.systemctl(10_000, 'stop', stopped);
   expect(await runOtherFile(node, services)).toBe(3);
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
