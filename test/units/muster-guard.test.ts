@@ -43,7 +43,8 @@ function machine(initial: FolderContent = {}): Machine {
   const state = (unit: string) => join(root, unit);
   for (const unit of ['corosync.service', 'pacemaker.service']) writeFileSync(state(unit), inOrder);
   for (const name of ['mkdir', 'mv', 'rm', 'sync', 'systemctl']) {
-    const standIns: Readonly<Record<string, string>> = { sync: ':', systemctl: `cat "${root}/$3"` };
+    const systemctl = `if [ "$4" = --value ]; then sed -n "s/^\${2#*=}=//p"; else cat; fi <"${root}/$3"`;
+    const standIns: Readonly<Record<string, string>> = { sync: ':', systemctl };
     const real = standIns[name] ?? `/bin/${name} "$@"`;
     const path = join(programs, name);
     writeFileSync(
@@ -236,6 +237,18 @@ describe('after the daemons', () => {
     if (who === 'muster') writeFileSync(node.ownStop, '');
     expect(node.run('clean')).toBe(0);
     expect([node.content(), existsSync(node.ownStop)]).toEqual([after, false]);
+  });
+
+  it.each([
+    ['has never run', 0, unclean],
+    ['last ran before the guard started', 900, unclean],
+    ['has run since the guard started', 11_000, { clean: 'run-2\n' }],
+  ])('keeps an earlier crash only if corosync has not run: it %s', (_, downSince, after) => {
+    const node = machine(unclean);
+    node.run('running');
+    node.states('muster-guard.service', 'InactiveExitTimestampMonotonic=2000\n');
+    node.states('corosync.service', `${inOrder}InactiveEnterTimestampMonotonic=${downSince}\n`);
+    expect([node.run('clean'), node.content()]).toEqual([0, after]);
   });
 
   it('syncs only what it names, also with the sync of Rust coreutils', () => {

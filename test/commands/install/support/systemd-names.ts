@@ -37,16 +37,7 @@ export const newerDirectives: Readonly<Record<string, { readonly since: number; 
 };
 
 /** These are no directives, but answers of `systemctl show`. */
-export const properties = [
-  'ActiveState',
-  'ExecMainStatus',
-  'InactiveExitTimestampMonotonic',
-  'InvocationID',
-  'Job',
-  'MainPID',
-  'NRestarts',
-  'Result',
-];
+export const properties = ['ActiveState', 'ExecMainStatus', 'InvocationID', 'Job', 'MainPID', 'NRestarts', 'Result'];
 
 /** Verbs and options. An older systemd refuses a command with an unknown one, so these are all known to 239. */
 export const commands: Readonly<Record<string, readonly string[]>> = {

@@ -47,3 +47,20 @@ it('a start that never reaches corosync is no crash, whoever has requested it', 
   expect(await node.muster(['up'])).toMatchObject({ exitCode: 0 });
   expect(await node.unit('muster-guard.service')).toMatchObject({ activeState: 'active' });
 });
+
+it('the record of a crash outlasts such a start also if corosync has run earlier in the boot', async () => {
+  await using lab = await Lab.create({ daemons: 'dummy-pcsd' });
+  const node = lab.node('n1');
+  await deployWithFailingRequirement(node, '{ pause: 1s }');
+  await node.write('/srv/works', '');
+  await node.boot();
+  await node.waitForUnit('muster.service');
+  await node.systemctl('stop', 'corosync');
+  await node.waitForUnit('muster-guard.service', 'inactive');
+
+  await node.write(`${folder}/running`, 'crashed\n');
+  await node.execChecked(['rm', '/srv/works']);
+  expect(await node.muster(['up'])).toMatchObject({ exitCode: 1 });
+  await node.waitForUnit('muster-guard.service', 'inactive');
+  expect(await node.execChecked(['cat', `${folder}/running`])).toBe('crashed');
+});
