@@ -9,7 +9,7 @@ import type { Ports } from '../../../system/ports.ts';
 import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { hasQueuedStartJob, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
-import { startStopMarker, stopMarkerName } from '../stops/stop-markers.ts';
+import { startStopMarkerUnlessUp, stopMarkerName } from '../stops/stop-markers.ts';
 
 type NeededPorts = Pick<Ports, 'files' | 'systemd'>;
 
@@ -45,7 +45,7 @@ export async function preventStopWhenUnneeded(
   const writeDropIn = (unit: string): Promise<void> =>
     files.write(`${dropInFolder}/${unit}.conf`, `# Written by muster for this boot.\n[Unit]\nWants=${unit}\n`);
   await settleAllLoggingErrors(notYetWanted.map(writeDropIn));
-  await startStopMarker(corosync, systemd);
+  await startStopMarkerUnlessUp(corosync, systemd);
   if (notYetWanted.length > 0) await systemd.reload().catch(ignoreSystemdError);
 }
 

@@ -41,6 +41,12 @@ export async function startStopMarker(unit: string, systemd: Systemd): Promise<b
   return refusal === undefined;
 }
 
+/** A request for an active marker would replace a stop job that systemd has not run yet, and so erase that stop. */
+export async function startStopMarkerUnlessUp(unit: string, systemd: Systemd): Promise<void> {
+  const [marker] = await systemd.list([stopMarkerName(unit)]);
+  if (!isUp(marker)) await startStopMarker(unit, systemd);
+}
+
 /** Returns those of the units whose stop marker has recorded a stop. */
 export async function findUnitsWithStoppedMarker(units: readonly string[], systemd: Systemd): Promise<string[]> {
   if (units.length === 0) return [];
@@ -110,7 +116,7 @@ export async function writeStopMarkerDropIns(
       `# Written by muster for this boot.\n[Unit]\n${settings.join('\n')}\n`,
     );
 
-  await startStopMarker(musterWaitingTarget, systemd);
+  await startStopMarkerUnlessUp(musterWaitingTarget, systemd);
   const version = await systemd.version();
   const hasOnSuccess = Number(/\d+/.exec(version)?.[0]) >= minVersionForOnSuccess;
   const withBindsToMarker = bound.filter(unit => watched.includes(unit) && isUnitName(bindsToMarkerName(unit)));

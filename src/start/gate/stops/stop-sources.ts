@@ -14,7 +14,7 @@ import {
 } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from '../../context/run-context.ts';
-import { startStopMarker, stopMarkerName } from './stop-markers.ts';
+import { startStopMarkerUnlessUp, stopMarkerName } from './stop-markers.ts';
 
 /** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
 const sameStopWindowMs: Milliseconds = 1000;
@@ -80,7 +80,7 @@ export class StopOriginTracker {
     const { unitStates, ports } = this.#context;
     const unused = clusterDaemonUnits.filter(unit => !this.#daemons.includes(unit));
     if (unused.every(unit => unitStates.get(unit)?.loadState === 'not-found')) return;
-    await Promise.all(this.#daemons.map(daemon => startStopMarker(daemon, ports.systemd)));
+    await Promise.all(this.#daemons.map(daemon => startStopMarkerUnlessUp(daemon, ports.systemd)));
   }
 
   /** Decides whether the stop at this time was a person's request for a daemon that this node uses. */

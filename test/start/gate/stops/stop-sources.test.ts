@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker, pacemakerRemote } from '../../../../src/cluster/unit-names.ts';
+import { stopMarkerName } from '../../../../src/start/gate/stops/stop-markers.ts';
 import { musterWaitingTarget } from '../../../../src/system/muster-units.ts';
 import { lateBy, needs, startsOfAll, waitsForData } from '../support/boot.ts';
 
@@ -104,4 +105,16 @@ test('the jobs of parking do not turn a stop of an unused daemon into one of the
   const node = await lateBy(200_000, { units: [{ name: pacemakerRemote }] });
   node.systemctl(90_300, 'stop', pacemakerRemote);
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [200_300]]);
+});
+
+test('a stop counts even if systemd runs its jobs only after muster has begun to watch', async () => {
+  const markers = [corosync, pacemaker].map(stopMarkerName);
+  const slow = { name: 'slow.service', type: 'simple', initially: 'active', stopTakes: 2000 } as const;
+  const node = await lateBy(200_000, {
+    units: [{ name: pacemakerRemote }, { ...slow, partOf: [pacemaker], after: [musterWaitingTarget, ...markers] }],
+  });
+  for (const marker of markers) node.world.systemd.administrator.start(marker);
+  node.systemctl(100, 'stop', pacemaker);
+  await node.pass(200);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
 });

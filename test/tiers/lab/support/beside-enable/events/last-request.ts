@@ -1,5 +1,6 @@
 /** The last instruction of an administrator wins, also if its unit has not started yet. */
 import { expect } from 'vitest';
+import { stopMarkerName } from '../../../../../../src/start/gate/stops/stop-markers.ts';
 import { knownCib } from '../../../../../harnesses/lab/cluster-files.ts';
 import { placeCib } from '../../../../../harnesses/lab/lab.ts';
 import { phases, type Phase } from '../../boot-phases.ts';
@@ -9,7 +10,7 @@ import { boot, sanReturns, waitFor, withMuster, type Check, type Life, type Step
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../unit-texts.ts';
-import { until } from '../waiting-unit-steps.ts';
+import { until, withEnable } from '../waiting-unit-steps.ts';
 
 const app = usesClusterAfter('pacemaker.service');
 const endsHeld: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'held' });
@@ -26,6 +27,28 @@ const typeMusterUpWithCopy = [
   withMuster('cp /etc/muster/muster.yaml /run/copy.yaml'),
   typeMusterUp('--config /run/copy.yaml'),
 ];
+
+/** systemd keeps the stop jobs of muster's targets queued for as long as this unit stops. */
+const delayStopJobs = withMuster(
+  `systemd-run --unit slow -p PartOf=pacemaker.service -p After=muster-waiting.target -p After=${stopMarkerName('pacemaker.service')} -p 'ExecStop=/bin/sh -c "${until('test -e /run/may-stop')}"' sleep infinity`,
+);
+
+/** The conflict comes after the first line of the run, and its stop jobs run only after the run has begun to wait. */
+const startConflictAsTypedRunBegins = withMuster(
+  [
+    'mkfifo /run/output',
+    'setsid muster up >/run/output 2>&1 </dev/null & run=$!',
+    'exec 3</run/output',
+    'until read -r line <&3 && case $line in *"prerequisites, then"*) ;; *) false ;; esac; do :; done',
+    'kill -STOP $run',
+    'setsid cat <&3 >/run/output.log 2>&1 &',
+    'systemctl start --no-block maintenance',
+    'kill -CONT $run',
+    until('grep -q "san: not met" /run/output.log'),
+    'touch /run/may-stop',
+    until('! systemctl list-jobs | grep -q muster-waiting.target'),
+  ].join('\n'),
+);
 
 function instructionsIn(phase: Phase): Life {
   return {
@@ -81,6 +104,18 @@ function instructionsIn(phase: Phase): Life {
       {
         title: 'such a start during muster up --config, and then the SAN',
         steps: [...bootInto(phase), ...typeMusterUpWithCopy, 'systemctl start maintenance', sanReturns],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
+      },
+      {
+        title: 'such a start just as a typed muster up begins, and then the SAN',
+        steps: [
+          ...bootInto(phase),
+          delayStopJobs,
+          startConflictAsTypedRunBegins,
+          withEnable('start', 'maintenance'),
+          sanReturns,
+        ],
         ...onlyPacemakerStops,
         checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
       },
