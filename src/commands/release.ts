@@ -5,10 +5,10 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { UserError } from '../lib/messages/catalogue.ts';
 import { exitStatus } from '../lib/messages/exit-status.ts';
 import { getErrorMessage } from '../lib/text/phrasing.ts';
-import { rejoinGuardFolder } from '../start/rejoin/crash-records.ts';
+import { rejoinGuardFolder, rejoinGuardUnit } from '../start/rejoin/crash-records.ts';
 import { musterServiceUnit } from '../system/muster-units.ts';
 import type { Ports } from '../system/ports.ts';
-import { isUp } from '../system/systemd/systemd.ts';
+import { isUp, isUpWithoutJob } from '../system/systemd/systemd.ts';
 import { throwIfLockspaceAbandoned } from './shared/abandoned-lockspace.ts';
 import type { CommandContext } from './shared/command-context.ts';
 import { createCallerRejoinGuard } from './shared/config-and-guard.ts';
@@ -60,14 +60,15 @@ async function releaseGuard(
   const lock = await acquireRunLock(context, 'release');
 
   const releasing = context.withPorts(async ({ systemd }): Promise<ReleaseResult> => {
-    const daemons = await systemd.list([corosync, pacemaker]);
+    const [guardUnit, ...daemons] = await systemd.list([rejoinGuardUnit, corosync, pacemaker]);
     if (daemons.some(isUp)) return { is: 'needless', reason: 'the cluster is running' };
 
-    const state = await guard?.previewDecision();
+    const unit = { isLeftUp: isUpWithoutJob(guardUnit) };
+    const state = await guard?.previewDecision(unit);
     if (state?.held === undefined)
       return { is: 'needless', reason: 'this node is not held; to start the cluster: muster up' };
 
-    await guard?.release(once).catch((error: unknown) => {
+    await guard?.release(once, unit).catch((error: unknown) => {
       throw new UserError('release-unwritable', { folder: rejoinGuardFolder, reason: getErrorMessage(error) });
     });
     return { is: 'released' };

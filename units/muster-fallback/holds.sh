@@ -22,11 +22,15 @@ read_guard() { # NAME
 read_marks() {
   record=$(read_guard record.json) || return 1
   case $record in '' | '{'*'"muster.guard/1"'*'}') ;; *) return 1 ;; esac
-  for mark in running clean; do
-    id=$(read_guard "$mark") || return 1
-    [ -e "$guard/$mark" ] || continue
+  crash_file=running
+  # A failed start can leave the guard active, and its own mark proves no crash.
+  if is_active muster-guard.service && ! has_job muster-guard.service; then crash_file=running.earlier; fi
+  for mark_file in $crash_file clean; do
+    id=$(read_guard "$mark_file") || return 1
+    [ -e "$guard/$mark_file" ] || continue
+    mark=${mark_file%.earlier}
     # On a full disk the mark is empty, and its time is the id.
-    if [ -n "$id" ]; then run="\"$id\""; else run=$(date -u -r "$guard/$mark" '+"%FT%T'); fi
+    if [ -n "$id" ]; then run="\"$id\""; else run=$(date -u -r "$guard/$mark_file" '+"%FT%T'); fi
     return 0
   done
   mark='' run=null

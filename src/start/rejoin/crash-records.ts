@@ -19,6 +19,8 @@ export const rejoinGuardFolder = '/var/lib/muster/guard';
 // because a rename works on a full disk and is atomic.
 /** This mark exists while the cluster runs and after a crash. It contains the id of the run. */
 const runningMark = 'running';
+/** While muster-guard.service is up, this is the marker `running` that it has found and replaced. */
+const earlierMark = `${runningMark}.earlier`;
 /** This marker file exists after an orderly stop of the cluster. If the file `running` exists too, that one counts. */
 const cleanMark = 'clean';
 /** The file in which muster counts crashes and notes releases. muster-guard.service never writes it. */
@@ -29,7 +31,7 @@ const crashesName = 'crashes';
 export const rejoinGuardFileNames = [
   runningMark,
   `${runningMark}.new`,
-  `${runningMark}.earlier`,
+  earlierMark,
   cleanMark,
   recordName,
   crashesName,
@@ -53,17 +55,19 @@ interface GuardAnswer extends Partial<RejoinDecision> {
   readonly trouble: string | undefined;
 }
 
+/** A failed start can leave muster-guard.service up without the cluster. Its own marker then proves no crash. */
+interface GuardUnitState {
+  readonly isLeftUp?: boolean;
+}
+
 export interface RejoinGuard {
-  /**
-   * Decides whether this node may rejoin, and writes nothing. Call it only while the cluster and muster-guard.service
-   * are stopped. Never throws.
-   */
-  previewDecision(): Promise<GuardAnswer>;
+  /** Decides whether this node may rejoin, and writes nothing. Call it only while the cluster is down. Never throws. */
+  previewDecision(unit?: GuardUnitState): Promise<GuardAnswer>;
   /**
    * Decides whether this node may rejoin, and records on disk that muster is waiting to start the cluster. Never
    * throws.
    */
-  decideAndRecordWait(): Promise<GuardAnswer>;
+  decideAndRecordWait(unit?: GuardUnitState): Promise<GuardAnswer>;
   /**
    * Records that muster no longer waits, so that a later reboot is not counted as a crash during the wait. Never
    * throws.
@@ -72,7 +76,7 @@ export interface RejoinGuard {
   /** True if muster-guard.service has recorded that the cluster runs. Throws if that cannot be read. */
   isMarked(): Promise<boolean>;
   /** Releases a held node. Throws if that cannot be recorded. */
-  release(once: boolean): Promise<void>;
+  release(once: boolean, unit?: GuardUnitState): Promise<void>;
 }
 
 /**
@@ -85,13 +89,13 @@ export function isRejoinGuardConfigured({ afterUncleanShutdown, maxUncleanBoots,
 
 export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions): RejoinGuard {
   const save = (record: RejoinGuardRecord) => files.write(getGuardPath(recordName), serializeGuardRecord(record));
-  const decide = async (shouldRecord: boolean): Promise<GuardAnswer> => {
+  const decide = async (shouldRecord: boolean, unit?: GuardUnitState): Promise<GuardAnswer> => {
     if (!isRejoinGuardConfigured(rejoin)) return { held: undefined, trouble: undefined };
 
     const step = 'if only the record is damaged: muster release';
     const advice = `make sure that ${rejoinGuardFolder} can be read and written and has free space: ${inspectGuardDiskCommand}; then: muster up`;
     try {
-      const { damaged, ...stored } = await readStoredState(files);
+      const { damaged, ...stored } = await readStoredState(files, getCrashMarkName(unit));
       const damage = `${getGuardPath(recordName)}, which counts the crashes of this node, is damaged`;
       if (damaged && rejoin.afterUncleanShutdown === 'hold')
         return decideRejoinWithoutRecords(rejoin, damage, advice, step);
@@ -110,15 +114,17 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
 
   let entered: Promise<GuardAnswer> | undefined;
   return {
-    previewDecision: () => decide(false),
-    decideAndRecordWait: () => (entered = decide(true)),
+    previewDecision: unit => decide(false, unit),
+    decideAndRecordWait: unit => (entered = decide(true, unit)),
     async recordEndOfWait() {
       const record = (await entered)?.record;
       if (record && record.waiting !== null) await save({ ...record, waiting: null }).catch(logError);
     },
     isMarked: () => hasClusterRunningMarker(files),
-    release: async once =>
-      save(applyReleaseToGuardRecord({ ...(await readStoredState(files)), bootId, now: '' }, once)),
+    release: async (once, unit) =>
+      save(
+        applyReleaseToGuardRecord({ ...(await readStoredState(files, getCrashMarkName(unit))), bootId, now: '' }, once),
+      ),
   };
 }
 
@@ -150,19 +156,21 @@ export function decideRejoinWithoutRecords(
   return { held: { reason, advice: `${advice}; ${step}`, step }, trouble };
 }
 
+const getCrashMarkName = (unit?: GuardUnitState): string => (unit?.isLeftUp ? earlierMark : runningMark);
+
 type StoredState = Pick<GuardFacts, 'lastRun' | 'record'> & { readonly damaged: boolean };
 
-async function readStoredState(files: GuardOptions['files']): Promise<StoredState> {
+async function readStoredState(files: GuardOptions['files'], crashMark: string): Promise<StoredState> {
   // Fail if the folder is really a plain file, because the marker files would seem absent and hide a crash.
   for (const path of [dirname(rejoinGuardFolder), rejoinGuardFolder])
     if ((await files.type(path)) === 'file') throw new Error(`${path} is not a folder`);
 
-  const paths = [runningMark, cleanMark, recordName].map(getGuardPath);
+  const paths = [crashMark, cleanMark, recordName].map(getGuardPath);
   const [running, clean, text] = await Promise.all(paths.map(path => files.read(path)));
   const record = text === undefined ? emptyGuardRecord : parseGuardRecord(text);
 
   const end = pickMarker(running, clean);
-  const modified = end && (await files.entry(getGuardPath(end)))?.modifiedAt;
+  const modified = end && (await files.entry(getGuardPath(end === runningMark ? crashMark : end)))?.modifiedAt;
   const at = modified === undefined ? undefined : epochMsToIsoTime(modified);
   // The marker file (`running` or `clean`) normally holds an id that tells one start of the cluster from another. On a
   // full disk the file is empty, so its modification time serves as the id.

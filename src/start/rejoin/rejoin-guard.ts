@@ -9,7 +9,7 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import { ownStopFlagPath } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
-import { isInactive, isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import { isInactive, isUp, isUpWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
 import { emitWarning, getClusterStackState, type RunContext } from '../context/run-context.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from '../services/start-job.ts';
@@ -50,7 +50,7 @@ export function stopGuardWheneverUnneeded({ guard, dryRun, unitStates, ports, fi
 
 async function stopGuardIfUnneeded({ systemd }: Ports): Promise<void> {
   const [guard, corosyncState] = await systemd.list([rejoinGuardUnit, corosync]);
-  if (!isUp(guard) || guard?.job || !corosyncState) return;
+  if (!isUpWithoutJob(guard) || !corosyncState) return;
   if (isInactiveWithoutJob(corosyncState)) await systemd.stop(rejoinGuardUnit);
 }
 
@@ -65,8 +65,9 @@ export async function enforceRejoinGuard(context: RunContext): Promise<RunEnding
   const hasSettled = await waitUntilGuardSettles(context);
   if (!hasSettled || getClusterStackState(context) !== 'down') return undefined;
 
+  const unit = { isLeftUp: isUpWithoutJob(context.unitStates.get(rejoinGuardUnit)) };
   const answer = await withTimeout(
-    dryRun ? guard.previewDecision() : guard.decideAndRecordWait(),
+    dryRun ? guard.previewDecision(unit) : guard.decideAndRecordWait(unit),
     diskTimeoutMs,
     ports.clock,
     stop.signal,
@@ -99,11 +100,11 @@ export async function enforceRejoinGuard(context: RunContext): Promise<RunEnding
 }
 
 /**
- * Waits until muster-guard.service is inactive or the cluster is up, because only then does its marker file `running`
- * prove a crash. Returns false if somebody else's start of corosync is still in progress at the time limit.
+ * Waits until muster-guard.service is inactive or the cluster is up, because the guard may be about to record a stop or
+ * a crash. Returns false if somebody else's start of corosync is still in progress at the time limit.
  */
 async function waitUntilGuardSettles(context: RunContext): Promise<boolean> {
-  const { unitStates, wakeup, ports, stop } = context;
+  const { unitStates, wakeup, ports, stop, dryRun } = context;
   await unitStates.follow([rejoinGuardUnit]);
 
   let giveUpAt = ports.clock.now() + corosyncTimeoutMs + guardTimeoutMs;
@@ -111,8 +112,11 @@ async function waitUntilGuardSettles(context: RunContext): Promise<boolean> {
     const guard = unitStates.get(rejoinGuardUnit);
     const corosyncState = unitStates.get(corosync);
     if (guard?.loadState !== 'loaded' || isInactive(guard) || getClusterStackState(context) !== 'down') return true;
-    if (!corosyncState || isInactiveWithoutJob(corosyncState))
+    if (!corosyncState || isInactiveWithoutJob(corosyncState)) {
+      // A dry run does not stop the guard, so it would wait in vain.
+      if (dryRun && isUpWithoutJob(guard)) return true;
       giveUpAt = Math.min(giveUpAt, ports.clock.now() + guardTimeoutMs);
+    }
     if (ports.clock.now() >= giveUpAt)
       return corosyncState?.activeState !== 'activating' && corosyncState?.job?.type !== 'start';
     await wakeup.waitForChange(ports.clock, giveUpAt, stop.signal);

@@ -172,6 +172,8 @@ export function isUp(state: { readonly activeState: string } | undefined): boole
   return state?.activeState === 'active' || state?.activeState === 'reloading' || state?.activeState === 'refreshing';
 }
 
+export const isUpWithoutJob = (state: UnitState | undefined): boolean => isUp(state) && state?.job === undefined;
+
 /** True if the unit is inactive or failed. It may still have a job. */
 export function isInactive(state: UnitState | undefined): boolean {
   return state?.activeState === 'inactive' || state?.activeState === 'failed';

@@ -13,7 +13,12 @@ import {
   type ParkedUnitRole,
 } from '../../../src/start/gate/parking/parked-list.ts';
 import { writeBootWaitRecord } from '../../../src/start/gate/wait-record.ts';
-import { createRejoinGuard, rejoinGuardFolder, type RejoinGuard } from '../../../src/start/rejoin/crash-records.ts';
+import {
+  createRejoinGuard,
+  rejoinGuardFolder,
+  rejoinGuardUnit,
+  type RejoinGuard,
+} from '../../../src/start/rejoin/crash-records.ts';
 import type { HeartbeatStatus } from '../../../src/system/heartbeat-file.ts';
 import { acquireLock } from '../../../src/system/host/lock.ts';
 import { musterRunFolder, startRequestedTarget, unparkUnit } from '../../../src/system/muster-units.ts';
@@ -49,9 +54,10 @@ describe('muster and the fallback decide a hold alike', () => {
   const both = 'rejoin: { afterUncleanShutdown: hold, maxUncleanBoots: 1 }';
   const loop = 'crash, boot, muster, crash, boot, muster';
 
-  /** Plays the events of a history, and returns the guard of its last boot. Only units/muster-guard writes marks. */
-  async function liveThrough(node: Machine, file: string, history: string): Promise<RejoinGuard> {
+  /** Plays the events of a history, and returns true if muster then holds the node. Only units/muster-guard writes marks. */
+  async function isHeldAfter(node: Machine, file: string, history: string): Promise<boolean> {
     let [thisBoot, run] = [bootId, 0];
+    const unit = { isLeftUp: false };
     const clock = { wallTime: (): Date => new Date(0) };
     const guard = (): RejoinGuard =>
       createRejoinGuard({ files: filesOf(node), clock, bootId: thisBoot, rejoin: config(file).rejoin });
@@ -61,16 +67,23 @@ describe('muster and the fallback decide a hold alike', () => {
     };
     const events: Readonly<Record<string, () => unknown>> = {
       boot: () => node.write('/proc/sys/kernel/random/boot_id', `${(thisBoot += '1')}\n`),
-      muster: () => guard().decideAndRecordWait(),
+      muster: () => guard().decideAndRecordWait(unit),
+      'failed start': () => {
+        const crash = node.read(`${rejoinGuardFolder}/running`);
+        if (crash !== undefined) node.write(`${rejoinGuardFolder}/running.earlier`, crash);
+        mark('running');
+        node.set(rejoinGuardUnit, active);
+        unit.isLeftUp = true;
+      },
       crash: () => mark('running'),
       'crash on a full disk': () => mark('running', ''),
       'orderly stop': () => mark('clean'),
       'damaged record': () => node.write(`${rejoinGuardFolder}/record.json`, '{'),
-      release: () => guard().release(false),
-      'release --once': () => guard().release(true),
+      release: () => guard().release(false, unit),
+      'release --once': () => guard().release(true, unit),
     };
     for (const name of history.split(', ')) await (events[name] ?? expect.unreachable(name))();
-    return guard();
+    return (await guard().previewDecision(unit)).held !== undefined;
   }
 
   test.each<[string, string, boolean]>([
@@ -94,11 +107,15 @@ describe('muster and the fallback decide a hold alike', () => {
     [hold, 'orderly stop, boot, damaged record', true],
     [limit, `${loop}, release --once, orderly stop, boot`, false],
     [both, 'muster, boot, muster, boot, muster', true],
+    [hold, 'orderly stop, boot, failed start', false],
+    [hold, 'crash, boot, failed start', true],
+    [hold, 'crash, boot, release, failed start', false],
+    [hold, 'crash, boot, failed start, release --once', false],
+    [limit, 'crash, boot, muster, failed start, muster', false],
   ])('%s after %s: %s', async (file, history, isHeld) => {
     const node = parkedNode();
     configure(node, file);
-    const { held } = await (await liveThrough(node, file, history)).previewDecision();
-    expect(held !== undefined).toBe(isHeld);
+    expect(await isHeldAfter(node, file, history)).toBe(isHeld);
     expect(fallBack(node)).toMatchObject({ status: 1, started: isHeld ? [] : daemons });
   });
 });

@@ -8,7 +8,7 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterServiceUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
 import { retryUntilAnswered } from '../../../system/systemd/retry.ts';
-import { isUp, SystemdError, type FinishedJob } from '../../../system/systemd/systemd.ts';
+import { isUp, isUpWithoutJob, SystemdError, type FinishedJob } from '../../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
   isBootRun,
@@ -120,7 +120,7 @@ export class StopRequestWatcher implements Disposable {
       const state = unitStates.get(unit);
       const hasNewJob = state?.job !== undefined && state.job.id !== before?.job?.id;
       if (isUp(before) && hasNewJob) this.#stoppedDaemons.add(unit);
-      if (isUp(state) && !state?.job) this.#stoppedDaemons.delete(unit);
+      if (isUpWithoutJob(state)) this.#stoppedDaemons.delete(unit);
       before = state;
     };
     unitStates.onChange(unit, onChange, this.#watchScope.signal);

@@ -44,6 +44,7 @@ it('a start that never reaches corosync is no crash, whoever has requested it', 
 
   expect(await node.exec(['systemctl', 'start', 'corosync'])).toMatchObject({ exitCode: 1 });
   await node.write('/srv/works', '');
+  expect(await node.muster(['up', '--dry-run'])).toMatchObject({ exitCode: 0 });
   expect(await node.muster(['up'])).toMatchObject({ exitCode: 0 });
   expect(await node.unit('muster-guard.service')).toMatchObject({ activeState: 'active' });
 });
