@@ -46,6 +46,8 @@ export function beginRun({ sinks, onBegin, without, ...request }: StartupRunOpti
   const shouldPublish = request.config.publish && !request.dryRun;
   const publisher = shouldPublish ? new NodeAttributePublisher(request, finished.signal) : undefined;
   const context = createContext(request, [...sinks, event => publisher?.handleEvent(event)], finished.signal);
+  // A typed run overrules each stop before the queue's creation, so that must precede the run's first line.
+  const queue = new BootJobQueue(context);
 
   announceRun(context);
   if (without) skipPrerequisites(context, without.names, without.by);
@@ -53,7 +55,6 @@ export function beginRun({ sinks, onBegin, without, ...request }: StartupRunOpti
   stopRunOnShutdown(context);
 
   const diagnostics = new RunDiagnostics(context);
-  const queue = new BootJobQueue(context);
   request.watchGate?.(() => queue.whenIdle());
   return { context, diagnostics, queue, publisher, [Symbol.dispose]: () => finished.abort() };
 }
