@@ -3,7 +3,7 @@ import { timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { SystemdError } from '../../system/systemd/systemd.ts';
-import { emitWarning, getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
+import { emitWarning, getClusterStackState, type RunContext } from '../context/run-context.ts';
 import { warnIfMetRightAfterParking } from '../gate/delayed-unit-findings.ts';
 import { findHoldByConflictingUnit } from '../gate/stops/conflicting-unit.ts';
 import type { RunDiagnostics } from '../run/diagnostics.ts';
@@ -28,10 +28,10 @@ export async function waitForPrerequisites(
   const stack = getClusterStackState(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void diagnostics.checkSetUp();
-  if (stack === 'corosync-alone' && isBootRun(context)) {
-    // Somebody may have stopped pacemaker while muster.service restarted.
+  if (stack === 'corosync-alone' || stack === 'starting') {
+    // Somebody may stop pacemaker before it is up, or may have done so while muster.service restarted.
     await untilAborted(stopRequests.startWatching(), stop.signal);
-    if (stopRequests.hold) return { is: 'ended', ending: stopRequests.hold };
+    if (stack === 'corosync-alone' && stopRequests.hold) return { is: 'ended', ending: stopRequests.hold };
   }
   if (stack !== 'down') return { is: 'started-elsewhere', stack, when: classifyOutsideStartTime(context) };
 

@@ -139,7 +139,7 @@ export class PrerequisiteWaiter {
    * not happen.
    */
   async waitBeforeRetry(): Promise<RunEnding | undefined> {
-    if (!this.#firstWait) return undefined;
+    if (!this.#firstWait) return this.stopRequests.checkBeforeStart();
     this.missing = new Set(this.#firstWait.missing);
     const result = await this.waitBeforeCluster(this.#firstWait.jobsAhead);
     if (result.is === 'ended') return result.ending;
@@ -304,18 +304,13 @@ export class PrerequisiteWaiter {
 
   /** Clears the way for a service. Returns the run's result if it must not start. */
   async waitBeforeService(service: Service, verifier: ServiceVerifier): Promise<RunEnding | undefined> {
-    const held = await this.#checkStopRequests();
+    const held = await this.stopRequests.checkBeforeStart();
     if (held) return held;
     await this.queue.letThrough(service.unit);
     // That may have waited for parking to end, and a new request would overrule a stop of that time.
-    const heldSince = this.queue.hasJobFor(service.unit) ? undefined : await this.#checkStopRequests();
+    const heldSince = this.queue.hasJobFor(service.unit) ? undefined : await this.stopRequests.checkBeforeStart();
     if (heldSince) return heldSince;
     return this.mustWaitBefore(service) ? this.#waitForRequires(service, verifier) : undefined;
-  }
-
-  async #checkStopRequests(): Promise<RunEnding | undefined> {
-    if (getClusterStackState(this.#context) !== 'down' || this.queue.bootWait.isRequested) return undefined;
-    return this.stopRequests.checkForHold();
   }
 
   /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */

@@ -8,9 +8,10 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterServiceUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
 import { retryUntilAnswered } from '../../../system/systemd/retry.ts';
-import { isUp, isUpWithoutJob, SystemdError, type FinishedJob } from '../../../system/systemd/systemd.ts';
+import { isUp, SystemdError, type FinishedJob } from '../../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
+  getClusterStackState,
   isBootRun,
   isGateShut,
   leavesClusterAlone,
@@ -26,6 +27,7 @@ import { repeatCrossedStop } from './crossed-stop.ts';
 import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
 import { StopOriginTracker } from './stop-sources.ts';
+import { StoppedDaemonTracker } from './stopped-daemons.ts';
 
 const advice = 'to start it: muster up';
 const heldInWait: RunEnding = {
@@ -34,14 +36,18 @@ const heldInWait: RunEnding = {
   advice,
 };
 
+function describeStopOf(daemon: string): RunEnding {
+  const reason = `somebody stopped ${daemon} before muster had verified the node, so muster does not start it again`;
+  return { outcome: 'held', reason, advice };
+}
+
 /** Watches while muster waits for and starts the cluster. Dispose of it before muster itself stops a daemon. */
 export class StopRequestWatcher implements Disposable {
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
   readonly #watchScope = createAbortScope();
   readonly #sources: StopOriginTracker;
-  /** The daemons that got a job while they ran, and have not come back. A daemon that dies gets none. */
-  readonly #stoppedDaemons = new Set<string>();
+  readonly #stoppedDaemons: StoppedDaemonTracker;
   #evaluation: Promise<void> = Promise.resolve();
   #isHeld = false;
 
@@ -49,7 +55,7 @@ export class StopRequestWatcher implements Disposable {
     this.#context = context;
     this.#bootWait = bootWait;
     this.#sources = new StopOriginTracker(context, this.#watchScope.signal);
-    for (const unit of listConfiguredDaemons(context.config)) this.#watchDaemon(unit);
+    this.#stoppedDaemons = new StoppedDaemonTracker(context, this.#watchScope.signal);
   }
 
   [Symbol.dispose](): void {
@@ -67,6 +73,19 @@ export class StopRequestWatcher implements Disposable {
     const result = await withTimeout(this.#evaluation, config.deadline, ports.clock, stop.signal);
     if (result === timedOut) throw new SystemdError('systemd-late');
     return this.hold;
+  }
+
+  /** Returns the outcome `held` if a start of a service could undo somebody's stop of the cluster. */
+  async checkBeforeStart(): Promise<RunEnding | undefined> {
+    const { unitStates, stop } = this.#context;
+    const stopped = await untilAborted(this.#stoppedDaemons.find(), stop.signal);
+    if (stopped !== undefined) return { ...describeStopOf(stopped), keepsCorosync: true };
+
+    const stack = getClusterStackState(this.#context);
+    if (stack === 'starting' || stack === 'running' || this.#bootWait.isRequested) return undefined;
+    // If the last request was one for corosync, it must not stay alone.
+    if (stack === 'corosync-alone' && isUp(unitStates.get(startRequestedTarget))) return undefined;
+    return this.checkForHold();
   }
 
   /** Begins to watch for a stop of the waiting cluster. Resolves once it has also checked for one before this run. */
@@ -92,15 +111,14 @@ export class StopRequestWatcher implements Disposable {
     if (outcome !== 'failed' || !listConfiguredDaemons(config).includes(culprit) || reasonCode === 'ended-for-good')
       return ending;
 
-    const reason = `somebody stopped ${culprit} before muster had verified the node, so muster does not start it again`;
     if (this.#stoppedDaemons.has(culprit) && unitStates.get(culprit)?.activeState !== 'failed')
-      return { outcome: 'held', reason, advice, keepsCorosync: true };
+      return { ...describeStopOf(culprit), keepsCorosync: true };
     if (reasonCode !== 'start-cancelled') return ending;
 
     // systemd reports the cancelled start before it runs the jobs of the stop.
     if (isUp(unitStates.get(musterWaitingTarget)))
       await untilAborted(this.#waitForJobOfTarget().catch(logError), stop.signal);
-    return (await this.checkForHold()) ? { outcome: 'held', reason, advice } : ending;
+    return (await this.checkForHold()) ? describeStopOf(culprit) : ending;
   }
 
   async #waitForJobOfTarget(): Promise<FinishedJob> {
@@ -111,19 +129,6 @@ export class StopRequestWatcher implements Disposable {
   async #startDaemonMarkersUnlessHeld(): Promise<void> {
     await this.#evaluation;
     if (!this.#isHeld) await this.#sources.startDaemonMarkers();
-  }
-
-  #watchDaemon(unit: string): void {
-    const { unitStates } = this.#context;
-    let before = unitStates.get(unit);
-    const onChange = () => {
-      const state = unitStates.get(unit);
-      const hasNewJob = state?.job !== undefined && state.job.id !== before?.job?.id;
-      if (isUp(before) && hasNewJob) this.#stoppedDaemons.add(unit);
-      if (isUpWithoutJob(state)) this.#stoppedDaemons.delete(unit);
-      before = state;
-    };
-    unitStates.onChange(unit, onChange, this.#watchScope.signal);
   }
 
   #watchTarget(wasUpAtFirst: boolean): void {

@@ -189,6 +189,17 @@ export async function lateBy(time: Milliseconds, options: BootOptions = {}): Pro
   return machine;
 }
 
+/** From now on, each query takes this long. */
+export function delayQueries({ world }: Boot, delay: Milliseconds): void {
+  for (const query of ['list', 'unit', 'details'] as const) {
+    const answer = world.systemd[query].bind(world.systemd) as (units: unknown) => Promise<never>;
+    world.systemd[query] = async (units: unknown) => {
+      await world.host.clock.sleep(delay, new AbortController().signal);
+      return answer(units);
+    };
+  }
+}
+
 export const startsOfAll = (machine: Boot, units: readonly string[]): Milliseconds[][] =>
   units.map(unit => machine.startsOf(unit));
 

@@ -151,8 +151,8 @@ describe('a start is not retried if that cannot help', () => {
         if (event.type === 'service-active' && event.unit === 'corosync.service')
           systemd.administrator.stop('corosync.service');
       },
-      comes: ['0s start corosync', '0.3s start pacemaker', ...onlyPcsd('0.3s', 'failed 1')],
-      says: /^pacemaker\.service did not start, because it was cancelled by someone else/,
+      comes: ['0s start corosync', '0.3s start pacemaker', ...onlyPcsd('0.3s', 'held 3')],
+      says: /^somebody stopped corosync\.service before muster had verified the node/,
     },
     {
       title: 'corosync went down before pacemaker could start: a further attempt would pull it in unseen',

@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../../../../src/cluster/unit-names.ts';
 import {
   fallbackUnit,
@@ -11,7 +11,7 @@ import { event } from '../../../support/needs.ts';
 import { schedules, type Schedule } from '../../../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../../../support/stories.ts';
 import type { World } from '../../../support/world.ts';
-import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, withSbd } from '../../support/boot.ts';
+import { lateBy, multiUser, needs, startsOfAll, withSbd } from '../../support/boot.ts';
 
 /** As `pcs cluster stop` does, one after the other. */
 const stopCluster = ({ systemd }: World) => {
@@ -223,35 +223,6 @@ test('the stops with which the fallback parks the jobs are no stop request', asy
   node.at(9999, () => node.stores.put(oldDismissedStopPath, 'Infinity\n'));
   node.systemctl(10_000, 'stop', corosync);
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [60_300]]);
-});
-
-test.each(['corosync', 'pacemaker'])(
-  'a stop in the pause before another attempt of %s holds the node',
-  async daemon => {
-    const node = await lateBy(5000, { daemons: { [daemon]: failsAtFirst } });
-    node.systemctl(5900, 'stop', pacemaker);
-    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
-  },
-);
-
-test('a stop holds the node if it comes after the prerequisites, while muster still parks', async () => {
-  const node = await lateBy(90_500);
-  const { systemd, host } = node.world;
-  const stopAlone = systemd.stopAlone.bind(systemd);
-  vi.spyOn(systemd, 'stopAlone').mockImplementationOnce(async unit => {
-    await host.clock.sleep(5000, new AbortController().signal);
-    return stopAlone(unit);
-  });
-  node.systemctl(93_000, 'stop', corosync);
-  const { code, err } = await node.run('up');
-  expect([code, node.startsOf(pacemaker)]).toEqual([3, []]);
-  expect(err).toContain('all prerequisites met');
-});
-
-test('a stop of pacemaker while corosync starts holds the node', async () => {
-  const node = await lateBy(5000);
-  node.systemctl(5100, 'stop', pacemaker);
-  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
 });
 
 describe('before muster runs', () => {

@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { expect } from 'vitest';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
 import { countStarts, monotonic } from '../journal.ts';
+import { readReport } from '../site.ts';
 import type { Check } from './life.ts';
 
 /** Seconds that a busy machine may add to a limit, mostly for the start of Node.js. Nothing may come earlier for it. */
@@ -70,6 +71,8 @@ export function startsOnce(unit: string): Check {
 export function neverStarts(unit: string): Check {
   return async muster => expect(await countStarts(muster, unit), `starts of ${unit}`).toBe(0);
 }
+
+export const endsHeld: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'held' });
 
 async function outOfOrder(node: LabNode, names: readonly string[]): Promise<string[]> {
   const units = await node.units(...names);

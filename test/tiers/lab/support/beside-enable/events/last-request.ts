@@ -4,16 +4,15 @@ import { stopMarkerName } from '../../../../../../src/start/gate/stops/stop-mark
 import { knownCib } from '../../../../../harnesses/lab/cluster-files.ts';
 import { placeCib } from '../../../../../harnesses/lab/lab.ts';
 import { phases, type Phase } from '../../boot-phases.ts';
-import { cluster, readReport } from '../../site.ts';
-import { neverStarts, startInOrder, startsOnce } from '../checks.ts';
-import { boot, sanReturns, waitFor, withMuster, type Check, type Life, type Step } from '../life.ts';
+import { cluster } from '../../site.ts';
+import { endsHeld, neverStarts, startInOrder, startsOnce } from '../checks.ts';
+import { boot, sanReturns, waitFor, withMuster, type Life, type Step } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../unit-texts.ts';
 import { until, withEnable } from '../waiting-unit-steps.ts';
 
 const app = usesClusterAfter('pacemaker.service');
-const endsHeld: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'held' });
 const killFallbackIfRunning = withMuster(
   `systemctl kill --kill-who=main -s KILL muster-fallback || exit 0; ${until('systemctl show -P NRestarts muster-fallback | grep -qx 1')}`,
 );

@@ -1,0 +1,70 @@
+/** Somebody stops the cluster after the wait, while muster starts it. */
+import { describe, expect, test, vi } from 'vitest';
+import { corosync, pacemaker } from '../../../../../src/cluster/unit-names.ts';
+import { gateUnit } from '../../../../../src/system/muster-units.ts';
+import { delayQueries, failsAtFirst, lateBy, needs, waitsForData } from '../../support/boot.ts';
+
+test.each(['corosync', 'pacemaker'])(
+  'a stop in the pause before another attempt of %s holds the node',
+  async daemon => {
+    const node = await lateBy(5000, { daemons: { [daemon]: failsAtFirst } });
+    node.systemctl(5900, 'stop', pacemaker);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  },
+);
+
+test('a stop holds the node if it comes after the prerequisites, while muster still parks', async () => {
+  const node = await lateBy(90_500);
+  const { systemd, host } = node.world;
+  const stopAlone = systemd.stopAlone.bind(systemd);
+  vi.spyOn(systemd, 'stopAlone').mockImplementationOnce(async unit => {
+    await host.clock.sleep(5000, new AbortController().signal);
+    return stopAlone(unit);
+  });
+  node.systemctl(93_000, 'stop', corosync);
+  const { code, err } = await node.run('up');
+  expect([code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  expect(err).toContain('all prerequisites met');
+});
+
+test('a stop of pacemaker while corosync starts holds the node', async () => {
+  const node = await lateBy(5000);
+  node.systemctl(5100, 'stop', pacemaker);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+});
+
+test('a stop in the pause before another attempt also counts if somebody has requested the cluster', async () => {
+  const node = await lateBy(200_000, { daemons: { corosync: failsAtFirst } });
+  node.systemctl(10_000, 'start', pacemaker);
+  node.systemctl(10_900, 'stop', pacemaker);
+  expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([3, []]);
+});
+
+describe('while a service between corosync and pacemaker starts', () => {
+  const dlm = { name: 'dlm.service', requires: [corosync], after: [corosync], starts: [{ takes: 5000 }] };
+  const withDlm = { file: waitsForData('services: [corosync, dlm, pacemaker]'), units: [dlm] };
+
+  test('a stop of pacemaker holds the node', async () => {
+    const node = await lateBy(5000, withDlm);
+    node.systemctl(7000, 'stop', pacemaker);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  });
+
+  test('a later start of corosync does not leave corosync alone', async () => {
+    const node = await lateBy(5000, withDlm);
+    node.systemctl(7000, 'stop', pacemaker);
+    node.systemctl(8000, 'start', corosync);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
+  });
+});
+
+describe.each([corosync, pacemaker])('a run finds the cluster starting, and somebody stops %s', unit => {
+  test.each([5, 15, 25, 35, 100])('%i ms later', async delay => {
+    const node = await lateBy(200_000, { enabled: [needs] });
+    node.systemctl(1000, 'stop', gateUnit);
+    await node.pass(1100);
+    delayQueries(node, 10);
+    node.systemctl(1100 + delay, 'stop', unit);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  });
+});
