@@ -34,6 +34,8 @@ import type { RunEnding } from './ending.ts';
  */
 const stackDaemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
+const stoppedMeanwhile = 'not started again: somebody has stopped the cluster';
+
 /** The steps of one attempt: wait, start and verify. */
 type AttemptSteps = (waiter: PrerequisiteWaiter) => Promise<RunEnding>;
 
@@ -67,10 +69,11 @@ async function retryWhileStackFails(
   const units = listServiceUnits(config);
   const stack = units.slice(0, units.findLastIndex(unit => stackDaemons.includes(unit)) + 1);
   for (let attempt = 1; ; attempt += 1) {
-    const ending = await runAttempt(context, queue, steps);
+    using stopRequests = new StopRequestWatcher(context, queue.bootWait);
+    const ending = await runAttempt(new PrerequisiteWaiter(context, queue, stopRequests), steps);
     if (!hasOwnStackFailed(context, stack, ending)) return ending;
 
-    const objection = attempt < attempts ? await findObjectionToRetry(context, ending) : undefined;
+    const objection = attempt < attempts ? await findObjectionToRetry(context, ending, stopRequests) : undefined;
     const isLast = attempt >= attempts || objection !== undefined;
     const attemptNote = describeAttempt(attempt, attempts);
     const giveUp = (note = ''): RunEnding => ({
@@ -83,7 +86,7 @@ async function retryWhileStackFails(
       if (onFailure === 'leave') return giveUp();
     }
 
-    const { stuck, stopped } = await rollBackStartedStack(context, stack);
+    const { stuck, stopped } = await rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
     // If DLM (the kernel's cluster lock manager) still has a lockspace after the stop, starting the cluster again would
     // reboot the node. So muster retries in that case only at boot.
@@ -91,17 +94,16 @@ async function retryWhileStackFails(
       !isLast && !isBootRun(context) && (await findAbandonedDlmLockspace(context.ports.files)) !== undefined;
     if (isLast || wouldReset) return giveUp(stopped ? 'the stack was stopped' : '');
 
+    if (await stopRequests.checkForHold()) return giveUp(stoppedMeanwhile);
     stop.signal.throwIfAborted();
     prepareRetry(context, queue, { attempt: attempt + 1, reason: ending.reason, hasStoppedStack: stopped === true });
   }
 }
 
-async function runAttempt(context: RunContext, queue: BootJobQueue, steps: AttemptSteps): Promise<RunEnding> {
-  using stopRequests = new StopRequestWatcher(context, queue.bootWait);
-  const waiter = new PrerequisiteWaiter(context, queue, stopRequests);
+async function runAttempt(waiter: PrerequisiteWaiter, steps: AttemptSteps): Promise<RunEnding> {
   try {
     const ending = await steps(waiter);
-    return await stopRequests.holdIfCausedByStop(ending);
+    return await waiter.stopRequests.holdIfCausedByStop(ending);
   } finally {
     waiter.watchlist.stopAll();
   }
@@ -178,8 +180,10 @@ async function preflight(context: RunContext): Promise<RunEnding | undefined> {
 async function findObjectionToRetry(
   { probes, stop }: RunContext,
   { hopeless }: RunEnding,
+  stopRequests: StopRequestWatcher,
 ): Promise<string | undefined> {
   if (hopeless) return 'not started again: another attempt would not help';
+  if (await stopRequests.checkForHold()) return stoppedMeanwhile;
   if (!(await probes.waitsForAll(stop.signal))) return undefined;
   return 'not started again: without quorum it only waits for its peers (wait_for_all, which two_node implies)';
 }

@@ -7,7 +7,7 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { isUp, type FinishedJob, type JobRequestResult, type SystemdJob } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { recordStopByThisInvocation } from '../stop/stop-in-order.ts';
+import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { listCorosyncUnitConditions } from './queued-job-order.ts';
 import { findInactiveDependencies, requestUnitStart } from './start-job.ts';
 
@@ -30,6 +30,7 @@ export class CorosyncPacemakerJointStart {
   joined = false;
   readonly #context: RunContext;
   readonly #queue: BootJobQueue;
+  readonly #stopRequests: StopRequestWatcher;
   /** pacemaker's start job, which is kept here until muster has finished with corosync and waits for pacemaker. */
   #pacemakerJob: SystemdJob | undefined;
   /**
@@ -38,9 +39,10 @@ export class CorosyncPacemakerJointStart {
    */
   #pullsInQdevice = false;
 
-  constructor(context: RunContext, queue: BootJobQueue) {
+  constructor(context: RunContext, queue: BootJobQueue, stopRequests: StopRequestWatcher) {
     this.#context = context;
     this.#queue = queue;
+    this.#stopRequests = stopRequests;
   }
 
   /**
@@ -138,8 +140,7 @@ export class CorosyncPacemakerJointStart {
     if (ended === timedOut || !isUp(ended.unit)) return undefined;
     if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
 
-    await recordStopByThisInvocation(this.#context);
-    const request = await ports.systemd.stop(pacemaker);
+    const request = await this.#stopRequests.requestOwnStop(pacemaker);
     if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;
     await withTimeout(request.job.ended, settleTimeoutMs, ports.clock, finished);
     return `${pacemaker}, which systemd had started without it, was stopped`;

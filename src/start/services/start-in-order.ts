@@ -59,7 +59,7 @@ export class ServiceStartSequence implements Disposable {
     }
 
     if (CorosyncPacemakerJointStart.isPossible(context))
-      this.#joint = new CorosyncPacemakerJointStart(context, waiter.queue);
+      this.#joint = new CorosyncPacemakerJointStart(context, waiter.queue, waiter.stopRequests);
     const failure = await this.#startUntilFailure(this.#joint?.order ?? context.config.services);
     if (failure && leavesCorosyncAlone(context)) return failure;
 

@@ -15,6 +15,7 @@ import {
   isUp,
   type FinishedJob,
   type JobRequestResult,
+  type Systemd,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
@@ -206,10 +207,14 @@ async function reportResources(unit: string, ports: Ports, report: ReportStep, s
   }
 }
 
-/** Stops the cluster services that this run has started, unless that is unsafe. If some still run, `stuck` says why. */
+/**
+ * Stops the cluster services that this run has started, unless that is unsafe. If some still run, `stuck` says why.
+ * Each request goes through `requestOwnStop`.
+ */
 export async function rollBackStartedStack(
   context: RunContext,
   stack: string[],
+  requestOwnStop: Systemd['stop'],
 ): Promise<{ stuck?: string; stopped?: true }> {
   const { config, ports, probes, stop } = context;
   if ((await ports.systemd.list(stack)).every(isInactiveWithoutJob)) return {};
@@ -220,10 +225,11 @@ export async function rollBackStartedStack(
   if (objection !== undefined) return { stuck: objection };
 
   const report: ReportStep = step => emitStopStep(context, step);
-  await recordOwnStop(context);
+  await recordOwnStopForGuard(context);
+  const systemd = { ...ports.systemd, stop: requestOwnStop };
   // Only a shutdown may interrupt these stops, because it stops both daemons anyway. After SIGINT or SIGTERM, corosync
   // would be left without pacemaker.
-  const results = await stopUnitsInReverseOrder(stack, ports, report, stop.shutdown);
+  const results = await stopUnitsInReverseOrder(stack, { ...ports, systemd }, report, stop.shutdown);
   const failed = results.find(({ result }) => result === 'failed');
   return failed ? { stuck: `${failed.unit} did not stop: ${failed.detail}` } : { stopped: true };
 }
@@ -275,7 +281,8 @@ export async function stopLoneCorosync(context: RunContext): Promise<void> {
 async function stopCorosync(context: RunContext, { job }: UnitState): Promise<string | undefined> {
   const { ports, emit, finished } = context;
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
-  await recordOwnStop(context);
+  await recordStopByThisInvocation(context);
+  await recordOwnStopForGuard(context);
 
   // Cancel corosync's unfinished start job first, because it would conflict with the stop.
   if (job?.type === 'start') await ports.systemd.cancel(job.id);
@@ -291,9 +298,7 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
  * Writes a note in /run that muster itself stops the cluster, so that muster-guard.service keeps its record of an
  * earlier crash. A write error is ignored, because corosync must stop regardless.
  */
-async function recordOwnStop(context: RunContext): Promise<void> {
-  const { guard, config, ports } = context;
-  await recordStopByThisInvocation(context);
+async function recordOwnStopForGuard({ guard, config, ports }: RunContext): Promise<void> {
   if (guard && isRejoinGuardConfigured(config.rejoin)) await ports.files.write(ownStopFlagPath, '').catch(logError);
 }
 

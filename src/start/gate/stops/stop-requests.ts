@@ -8,7 +8,7 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterServiceUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
 import { retryUntilAnswered } from '../../../system/systemd/retry.ts';
-import { isUp, SystemdError, type FinishedJob } from '../../../system/systemd/systemd.ts';
+import { isUp, SystemdError, type FinishedJob, type JobRequestResult } from '../../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
   getClusterStackState,
@@ -20,7 +20,7 @@ import {
   type RunContext,
 } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
-import { isInactiveWithoutJob } from '../../stop/stop-in-order.ts';
+import { isInactiveWithoutJob, recordStopByThisInvocation } from '../../stop/stop-in-order.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
 import { repeatCrossedStop } from './crossed-stop.ts';
@@ -41,7 +41,7 @@ function describeStopOf(daemon: string): RunEnding {
   return { outcome: 'held', reason, advice };
 }
 
-/** Watches while muster waits for and starts the cluster. Dispose of it before muster itself stops a daemon. */
+/** Watches during one attempt of the stack. While it does, muster stops a daemon only through `requestOwnStop`. */
 export class StopRequestWatcher implements Disposable {
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
@@ -49,6 +49,7 @@ export class StopRequestWatcher implements Disposable {
   readonly #sources: StopOriginTracker;
   readonly #stoppedDaemons: StoppedDaemonTracker;
   #evaluation: Promise<void> = Promise.resolve();
+  #isWatchingTarget = false;
   #isHeld = false;
 
   constructor(context: RunContext, bootWait: BootWaitTracker) {
@@ -121,6 +122,32 @@ export class StopRequestWatcher implements Disposable {
     return (await this.checkForHold()) ? describeStopOf(culprit) : ending;
   }
 
+  /**
+   * Asks systemd to stop a unit, and then starts the target again. Only the target shows somebody's stop that systemd
+   * merges with muster's own.
+   */
+  requestOwnStop(unit: string): Promise<JobRequestResult> {
+    const request = this.#evaluation.then(() => this.#sendOwnStop(unit));
+    this.#evaluateInTurn(async () => {
+      const answer = await request.catch(logError);
+      const isRefused = answer !== undefined && 'refused' in answer;
+      if (isRefused || !this.#isWatchingTarget || this.#isHeld) return;
+      await this.#waitForJobOfTarget();
+      this.#sources.forgetJobs();
+      await this.#dismissOwnStop();
+      // systemd would refuse the next stop while the target has its start job.
+      await this.#waitForJobOfTarget();
+    });
+    return request;
+  }
+
+  async #sendOwnStop(unit: string): Promise<JobRequestResult> {
+    await recordStopByThisInvocation(this.#context);
+    const request = await this.#context.ports.systemd.stop(unit);
+    if ('job' in request) request.job.ended.then(() => this.#stoppedDaemons.forget(unit), logError);
+    return request;
+  }
+
   async #waitForJobOfTarget(): Promise<FinishedJob> {
     const job = await this.#context.ports.systemd.follow(musterWaitingTarget);
     return await job.ended;
@@ -140,6 +167,7 @@ export class StopRequestWatcher implements Disposable {
       else await this.#dismissStop();
     };
 
+    this.#isWatchingTarget = true;
     let wasUp = wasUpAtFirst;
     const onChange = () => {
       const isUpNow = isUp(unitStates.get(musterWaitingTarget));
@@ -212,8 +240,11 @@ export class StopRequestWatcher implements Disposable {
     await this.#sources.startDaemonMarkers().catch(logError);
   }
 
-  /** Starts the target again for the next stop, and records for later invocations that this one does not count. */
-  async #resetTarget(): Promise<void> {
+  /**
+   * Starts the target again for the next stop, and records for later invocations that this one does not count. Returns
+   * the time of this stop.
+   */
+  async #resetTarget(): Promise<Milliseconds> {
     const { files, systemd } = this.#context.ports;
     const { activeExitAt } = await systemd.unit(musterWaitingTarget);
     await dismissStopsUntil(activeExitAt, files);
@@ -223,6 +254,7 @@ export class StopRequestWatcher implements Disposable {
       if (target.activeExitAt === activeExitAt) await systemd.start(musterWaitingTarget);
     };
     await retryUntilAnswered(startUnlessStoppedAgain, this.#watchScope.signal);
+    return activeExitAt;
   }
 
   /** Judges a stop that came while muster was not running: before it began, or between two invocations. */
@@ -231,9 +263,10 @@ export class StopRequestWatcher implements Disposable {
     const target = await ports.systemd.unit(musterWaitingTarget);
     // A typed run overrules the stops before its start.
     const countsAfter = isBootRun(this.#context) ? stopsCountAfter : this.#bootWait.firstInvocationAt;
-    const mayCount = progress.hasRequestedNothing && target.activeExitAt > countsAfter;
-    if (!mayCount) {
-      if (!wasUpAtFirst) await this.#dismissOwnStop(target.activeExitAt);
+    // An earlier attempt of this run has started the target again after each stop that does not count.
+    const isJudged = !progress.hasRequestedNothing && isUp(target);
+    if (isJudged || target.activeExitAt <= countsAfter) {
+      if (!wasUpAtFirst) await this.#dismissOwnStop();
     } else if (await wasMusterStartedAfterStop(target, ports.systemd)) {
       await dismissStopsUntil(target.activeExitAt, ports.files);
     } else {
@@ -243,8 +276,8 @@ export class StopRequestWatcher implements Disposable {
   }
 
   /** The target is also down after muster's own stop of corosync. */
-  async #dismissOwnStop(stoppedAt: Milliseconds): Promise<void> {
-    await this.#resetTarget();
+  async #dismissOwnStop(): Promise<void> {
+    const stoppedAt = await this.#resetTarget();
     await dismissOwnStopsUntil(stoppedAt, this.#context.ports.files);
   }
 }

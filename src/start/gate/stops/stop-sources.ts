@@ -93,6 +93,11 @@ export class StopOriginTracker {
     return this.#latestStop.verdict;
   }
 
+  /** Call this after muster's own stop, so that its jobs do not count for the next stop. */
+  forgetJobs(): void {
+    this.#jobs = [];
+  }
+
   /** If the first job proves no request, this waits for the rest of the command, and then forgets its jobs. */
   async #consumeJobsOfStop(stoppedAt: Milliseconds): Promise<StopVerdict> {
     const { ports } = this.#context;
@@ -103,11 +108,11 @@ export class StopOriginTracker {
       .sort((first, second) => first.id - second.id)
       .map(({ unit }) => unit);
     if (origin === undefined) return 'likely-request';
-    if (this.#daemons.includes(origin) && !(await this.#isBeingUpgraded(origin))) return 'proven-request';
+    if (await this.#isStopByPerson(origin, stoppedAt)) return 'proven-request';
 
     await ports.clock.sleep(restOfCommandMs, this.#signal);
     const jobs = listRecentJobs();
-    this.#jobs = [];
+    this.forgetJobs();
     const hasFurtherJob = this.#daemons.some(daemon => {
       // The first stop accounts for one job of each daemon that it reaches. Any further job is a request of its own.
       const expectedJobs = daemon === origin || this.#sourcesByDaemon.get(daemon)?.has(origin) ? 1 : 0;
@@ -145,6 +150,20 @@ export class StopOriginTracker {
       before = state;
     };
     unitStates.onChange(unit, onChange, this.#signal);
+  }
+
+  /** Says whether a stop that began with a job of this unit is a person's stop of the cluster. */
+  async #isStopByPerson(origin: string, stoppedAt: Milliseconds): Promise<boolean> {
+    if (!this.#daemons.includes(origin)) return false;
+    return !(await this.#isBeingUpgraded(origin)) && !(await this.#hasBoundUnitFailed(origin, stoppedAt));
+  }
+
+  /** systemd itself stops a daemon if a unit in its BindsTo= fails. */
+  async #hasBoundUnitFailed(daemon: string, stoppedAt: Milliseconds): Promise<boolean> {
+    const { progress, ports } = this.#context;
+    const bindsTo = progress.unitFacts.get(daemon)?.bindsTo ?? [];
+    const units = await Promise.all(bindsTo.map(unit => ports.systemd.unit(unit)));
+    return units.some(unit => unit.activeState === 'failed' && unit.inactiveEnterAt >= stoppedAt - sameStopWindowMs);
   }
 
   /** Only Debian's packages of Pacemaker stop their daemon. That of corosync and all .rpm packages restart it. */

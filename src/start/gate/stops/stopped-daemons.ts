@@ -16,6 +16,11 @@ export class StoppedDaemonTracker {
     return this.#daemons.has(unit);
   }
 
+  /** Call this when muster's own stop of the daemon has ended. */
+  forget(unit: string): void {
+    this.#daemons.delete(unit);
+  }
+
   /** Returns a daemon that somebody has stopped or is stopping, and not restarting. */
   async find(): Promise<string | undefined> {
     if (this.#daemons.size === 0) return undefined;
