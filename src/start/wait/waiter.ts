@@ -139,12 +139,13 @@ export class PrerequisiteWaiter {
    * not happen.
    */
   async waitBeforeRetry(): Promise<RunEnding | undefined> {
-    if (!this.#firstWait) return this.stopRequests.checkBeforeStart();
-    this.missing = new Set(this.#firstWait.missing);
-    const result = await this.waitBeforeCluster(this.#firstWait.jobsAhead);
-    if (result.is === 'ended') return result.ending;
-    await this.queue.prepareRetry();
-    return undefined;
+    if (this.#firstWait) {
+      this.missing = new Set(this.#firstWait.missing);
+      const result = await this.waitBeforeCluster(this.#firstWait.jobsAhead);
+      if (result.is === 'ended') return result.ending;
+      await this.queue.prepareRetry();
+    }
+    return this.stopRequests.checkBeforeStart();
   }
 
   /**

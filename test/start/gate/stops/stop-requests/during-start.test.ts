@@ -40,6 +40,13 @@ test('a stop in the pause before another attempt also counts if somebody has req
   expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([3, []]);
 });
 
+test('a stop of pacemaker in that pause counts even if somebody has just started the cluster', async () => {
+  const node = await lateBy(5000, { daemons: { corosync: failsAtFirst } });
+  node.systemctl(5100, 'start', pacemaker);
+  node.systemctl(5500, 'stop', pacemaker);
+  expect([(await node.run('up')).code, node.world.systemd.activeUnits([pacemaker])]).toEqual([3, []]);
+});
+
 describe('while a service between corosync and pacemaker starts', () => {
   const dlm = { name: 'dlm.service', requires: [corosync], after: [corosync], starts: [{ takes: 5000 }] };
   const withDlm = { file: waitsForData('services: [corosync, dlm, pacemaker]'), units: [dlm] };
