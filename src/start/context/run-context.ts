@@ -118,6 +118,8 @@ export class RunProgress {
   readonly started = new Set<string>();
   /** Units that this run started and stopped again. */
   readonly stopped = new Set<string>();
+  /** The oneshot services that have done their work, and are inactive. */
+  readonly finished = new Set<string>();
   /** The services that have passed their readiness check. */
   readonly ready = new Set<string>();
   /** The number of times that this run has requested each unit. */
@@ -138,7 +140,8 @@ export class RunProgress {
    * attempts stays.
    */
   resetUnit(unit: string): void {
-    for (const units of [this.handled, this.requested, this.started, this.stopped, this.ready]) units.delete(unit);
+    const records = [this.handled, this.requested, this.started, this.stopped, this.finished, this.ready];
+    for (const units of records) units.delete(unit);
   }
 }
 

@@ -5,7 +5,7 @@ import { formatLabelledList, joinClauses, joinNames, maxListedNames } from '../.
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { emitWarning, isBootRun, type ClusterStackState, type RunContext } from '../context/run-context.ts';
 import type { OutsideStartTime } from '../events/run-event.ts';
-import { listSkippedPrerequisites, ServiceStartSequence } from '../services/start-in-order.ts';
+import { listSkippedPrerequisites, startAndVerify } from '../services/start-in-order.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { PrerequisiteWatchlist } from '../wait/watchlist.ts';
 import { isSuccessfulEnding, suggestCheckCommand, type RunEnding } from './ending.ts';
@@ -45,12 +45,6 @@ export async function continueWithRunningCluster(
   const [unmet, ending] = await Promise.all([checking, startAndVerify(context, waiter)]);
   warnOfUnmet(context, waiter.watchlist, when, unmet);
   return degradeIfUnmet(context, ending, when, unmet);
-}
-
-async function startAndVerify(context: RunContext, waiter: PrerequisiteWaiter): Promise<RunEnding> {
-  using services = new ServiceStartSequence(context, waiter);
-  const failure = await services.start();
-  return failure ?? (await services.verify());
 }
 
 /** Says when a cluster was started that the run finds running as it begins. */

@@ -1,5 +1,6 @@
 /** Starts the services of the file one after the other, and decides the outcome from their results. */
 import {
+  clusterDaemonUnits,
   corosync,
   getResourceManagerUnit,
   listServicesAfterDaemons,
@@ -34,6 +35,7 @@ export class ServiceStartSequence implements Disposable {
   readonly #waiter: PrerequisiteWaiter;
   readonly #verification: ServiceVerifier;
   readonly #results: StartResults;
+  readonly #earlierNewStarts: number;
   #joint: CorosyncPacemakerJointStart | undefined;
   /** The reason why a required service did not start. */
   #startFailure: RunEnding | undefined;
@@ -46,6 +48,7 @@ export class ServiceStartSequence implements Disposable {
     this.#waiter = waiter;
     this.#verification = new ServiceVerifier(context, lifetime.signal);
     this.#results = new StartResults(context, waiter);
+    this.#earlierNewStarts = waiter.stopRequests.newStarts;
   }
 
   /** Starts the services. Returns a failure only if it leaves nothing to verify; `verify` reports any other. */
@@ -68,12 +71,19 @@ export class ServiceStartSequence implements Disposable {
     return undefined;
   }
 
-  /** Waits until each started service is ready or has failed. That ends the sequence. */
+  /**
+   * Waits until each started service is ready or has failed. That ends the sequence. If somebody has stopped the cluster
+   * and started it again meanwhile, a new sequence continues with that cluster.
+   */
   async verify(): Promise<RunEnding> {
     const verified = await this.#verification.finish(this.#context.config.stack.settle);
     const ending = this.#results.ending(this.#startFailure, verified);
     this[Symbol.dispose]();
-    return ending;
+
+    const isStartedAgain = this.#waiter.stopRequests.newStarts > this.#earlierNewStarts;
+    if (!isStartedAgain || (ending.outcome !== 'failed' && ending.outcome !== 'held')) return ending;
+    forgetStoppedServices(this.#context);
+    return startAndVerify(this.#context, this.#waiter);
   }
 
   [Symbol.dispose](): void {
@@ -84,7 +94,7 @@ export class ServiceStartSequence implements Disposable {
   async #startUntilFailure(services: readonly Service[]): Promise<RunEnding | undefined> {
     const context = this.#context;
     const waiter = this.#waiter;
-    for (const service of services) {
+    for (const service of services.filter(({ unit }) => !context.progress.finished.has(unit))) {
       const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
       if (waiter.mustWaitBefore(service)) this.#verifyPrevious();
       const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification);
@@ -101,6 +111,20 @@ export class ServiceStartSequence implements Disposable {
 
   #verifyPrevious(nextStart?: Promise<unknown>): void {
     for (const start of this.#results.unverified.splice(0)) this.#verification.begin(start.service, nextStart, start);
+  }
+}
+
+export async function startAndVerify(context: RunContext, waiter: PrerequisiteWaiter): Promise<RunEnding> {
+  using services = new ServiceStartSequence(context, waiter);
+  const failure = await services.start();
+  return failure ?? (await services.verify());
+}
+
+/** The daemons are no longer those that this run has started, and the services that need them have stopped with them. */
+function forgetStoppedServices({ config, progress, unitStates }: RunContext): void {
+  for (const unit of listServiceUnits(config)) {
+    const isUntouched = isUp(unitStates.get(unit)) || progress.finished.has(unit);
+    if (clusterDaemonUnits.includes(unit) || !isUntouched) progress.resetUnit(unit);
   }
 }
 
@@ -153,6 +177,7 @@ class StartResults {
         this.unverified.push(start);
         return undefined;
       case 'finished':
+        this.#context.progress.finished.add(service.unit);
         this.#waiter.dropUnneededWatches(service);
         this.#context.emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
         return undefined;
@@ -243,7 +268,7 @@ async function failIfDownBelowPacemaker(context: RunContext): Promise<RunEnding 
   const managerIndex = listServiceUnits(config).indexOf(manager);
   const down = config.services
     .slice(0, managerIndex)
-    .find(({ unit, required }) => required && !isUp(unitStates.get(unit)))?.unit;
+    .find(({ unit, required }) => required && !isUp(unitStates.get(unit)) && !progress.finished.has(unit))?.unit;
   if (down === undefined) return undefined;
 
   const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;

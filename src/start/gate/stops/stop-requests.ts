@@ -68,6 +68,11 @@ export class StopRequestWatcher implements Disposable {
     return this.#isHeld ? heldInWait : undefined;
   }
 
+  /** How often somebody has started a daemon again after stopping it. */
+  get newStarts(): number {
+    return this.#stoppedDaemons.newStarts;
+  }
+
   /** Like `hold`, but it first finishes evaluating a stop that has just come. */
   async checkForHold(): Promise<RunEnding | undefined> {
     const { config, ports, stop } = this.#context;
@@ -112,7 +117,7 @@ export class StopRequestWatcher implements Disposable {
     if (outcome !== 'failed' || !listConfiguredDaemons(config).includes(culprit) || reasonCode === 'ended-for-good')
       return ending;
 
-    if (this.#stoppedDaemons.has(culprit) && unitStates.get(culprit)?.activeState !== 'failed')
+    if (this.#stoppedDaemons.hadJobWhileUp(culprit) && unitStates.get(culprit)?.activeState !== 'failed')
       return { ...describeStopOf(culprit), keepsCorosync: true };
     if (reasonCode !== 'start-cancelled') return ending;
 

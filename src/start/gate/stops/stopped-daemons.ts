@@ -1,46 +1,69 @@
-/** Detects that somebody stops a daemon that is running. Such a daemon gets a job first, and one that dies gets none. */
+/**
+ * Detects that somebody stops a daemon that is running, and starts it again. A daemon that is stopped gets a job first,
+ * and one that dies gets none.
+ */
 import { isUp, isUpWithoutJob, type UnitState } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
+import { isInactiveWithoutJob } from '../../stop/stop-in-order.ts';
 
 export class StoppedDaemonTracker {
   readonly #context: RunContext;
-  /** The daemons that had a job while they ran, and have not come back. */
-  readonly #daemons = new Set<string>();
+  /** The daemons that had a job while they ran, and have not come back. That job may be a restart. */
+  readonly #withJob = new Set<string>();
+  /** The daemons that somebody has surely stopped, and not started since. */
+  readonly #stopped = new Set<string>();
+  #newStarts = 0;
 
   constructor(context: RunContext, signal: AbortSignal) {
     this.#context = context;
     for (const unit of listConfiguredDaemons(context.config)) this.#watch(unit, signal);
   }
 
-  has(unit: string): boolean {
-    return this.#daemons.has(unit);
+  /** How often somebody has started a daemon again after stopping it. */
+  get newStarts(): number {
+    return this.#newStarts;
+  }
+
+  hadJobWhileUp(unit: string): boolean {
+    return this.#withJob.has(unit);
+  }
+
+  /** Returns a daemon that was running, and that somebody has stopped or is stopping. */
+  async find(): Promise<string | undefined> {
+    if (this.#withJob.size === 0) return undefined;
+    // Signals omit the type of a job.
+    const states = await this.#context.ports.systemd.list([...this.#withJob]);
+    const stopped = states.filter(isStoppedOrStopping).map(({ name }) => name);
+    for (const unit of stopped) this.#stopped.add(unit);
+    return stopped[0];
   }
 
   /** Call this when muster's own stop of the daemon has ended. */
   forget(unit: string): void {
-    this.#daemons.delete(unit);
-  }
-
-  /** Returns a daemon that somebody has stopped or is stopping, and not restarting. */
-  async find(): Promise<string | undefined> {
-    if (this.#daemons.size === 0) return undefined;
-    // Signals omit the type of a job.
-    const states = await this.#context.ports.systemd.list([...this.#daemons]);
-    return states.find(isStoppedOrStopping)?.name;
+    this.#withJob.delete(unit);
+    this.#stopped.delete(unit);
   }
 
   #watch(unit: string, signal: AbortSignal): void {
     const { unitStates } = this.#context;
     let before = unitStates.get(unit);
-    if (isUp(before) && before?.job) this.#daemons.add(unit);
+    if (isUp(before) && before?.job) this.#withJob.add(unit);
 
     const onChange = (state: UnitState): void => {
-      const hasNewJob = state.job !== undefined && state.job.id !== before?.job?.id;
-      if (isUp(before) && hasNewJob) this.#daemons.add(unit);
-      if (isUpWithoutJob(state)) this.#daemons.delete(unit);
+      this.#record(unit, before, state);
       before = state;
     };
     unitStates.onChange(unit, onChange, signal);
+  }
+
+  #record(unit: string, before: UnitState | undefined, state: UnitState): void {
+    const hasNewJob = state.job !== undefined && state.job.id !== before?.job?.id;
+    if (isUp(before) && hasNewJob) this.#withJob.add(unit);
+    if (this.#withJob.has(unit) && isInactiveWithoutJob(state)) this.#stopped.add(unit);
+    if (isUpWithoutJob(state)) this.#withJob.delete(unit);
+
+    const hasStarted = state.activeState === 'activating' || isUpWithoutJob(state);
+    if (hasStarted && this.#stopped.delete(unit)) this.#newStarts += 1;
   }
 }
 

@@ -43,12 +43,38 @@ test('a later service does not bring back a pacemaker that muster has started an
   expect(node.world.systemd.activeUnits([corosync, app.name])).toEqual([corosync]);
 });
 
-test('a stop and a start of pacemaker cost no later service', async () => {
-  const node = await startCluster(withApp);
-  node.systemctl(5100, 'stop', pacemaker);
-  node.systemctl(5200, 'start', pacemaker);
-  await node.run('up');
-  expect(node.world.systemd.activeUnits([pacemaker, app.name])).toEqual([pacemaker, app.name]);
+describe.each([corosync, pacemaker])('somebody stops %s and starts the cluster again while muster is busy', unit => {
+  const job = { name: 'job.service', type: 'oneshot' } as const;
+
+  async function bootWithNewStart(): Promise<Boot> {
+    const services = 'services: [job, corosync, { unit: pacemaker, readyTimeout: 10s }, slow, app]';
+    const node = await lateBy(5000, {
+      file: waitsForData(`stack: { onFailure: stop }\n${services}`),
+      units: [job, slow, app],
+    });
+    node.systemctl(5800, 'stop', unit);
+    node.systemctl(7000, 'start', pacemaker);
+    return node;
+  }
+
+  test('muster continues with that cluster, and runs no oneshot again', async () => {
+    const node = await bootWithNewStart();
+    expect((await node.run('up')).code).toBe(0);
+    expect(node.world.systemd.activeUnits([pacemaker, app.name])).toEqual([pacemaker, app.name]);
+    expect(node.requests().filter(request => request.includes('job'))).toHaveLength(1);
+  });
+
+  test('muster does not stop that cluster if it never becomes ready', async () => {
+    const node = await bootWithNewStart();
+    node.world.cluster.joins = Infinity;
+    expect([(await node.run('up')).code, node.world.systemd.activeUnits([pacemaker])]).toEqual([1, [pacemaker]]);
+  });
+
+  test('a second stop wins', async () => {
+    const node = await bootWithNewStart();
+    node.systemctl(7600, 'stop', unit);
+    await expectHeld(node);
+  });
 });
 
 test.each(['restart', 'reload'] as const)('a %s job of pacemaker is no stop', async type => {

@@ -1,20 +1,35 @@
 /** A stop of the cluster wins although muster still has services to start, some of which would bring the cluster back. */
+import { expect } from 'vitest';
+import { musterWaitingTarget } from '../../../../../../src/system/muster-units.ts';
 import { bootHasEnded } from '../../boot-phases.ts';
-import { cluster } from '../../site.ts';
+import { cluster, readReport } from '../../site.ts';
 import { endsHeld, neverStarts, startsOnce } from '../checks.ts';
-import { boot, sanReturns, waitFor, withMuster, type Life, type Step } from '../life.ts';
+import {
+  boot,
+  bootWithoutSan,
+  defaultConfig,
+  sanReturns,
+  waitFor,
+  withMuster,
+  type Check,
+  type Life,
+  type Step,
+} from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import { until } from '../waiting-unit-steps.ts';
 
 const pausable = (...unit: string[]): string => oneshot({ unit, start: until('! test -e /run/%N-pauses') });
+const isInState = (unit: string, state: string): string => `systemctl show -P ActiveState ${unit} | grep -qx ${state}`;
+const killCorosync = `systemctl kill -s KILL corosync; ${until(isInState('corosync', 'failed'))}`;
+const stopCluster = 'systemctl stop pacemaker corosync';
+const endsReady: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'ready' });
 
 /** Runs `command` on both nodes. On muster's node, `trigger` has just made muster start `unit`. */
-function duringStartOf(unit: string, trigger: string, command: string): Step[] {
-  const isStarting = `systemctl show -P ActiveState ${unit} | grep -qx activating`;
+function duringStartOf(unit: string, trigger: string, command: Step): Step[] {
   return [
-    withMuster(`touch /run/${unit}-pauses; ${trigger}; ${until(isStarting)}`),
+    withMuster(`touch /run/${unit}-pauses; ${trigger}; ${until(isInState(unit, 'activating'))}`),
     command,
     `rm -f /run/${unit}-pauses`,
   ];
@@ -54,14 +69,52 @@ export const stopDuringStartLives: readonly Life[] = [
         title: 'a stop of the cluster after a restarted muster has found it running',
         steps: [
           ...bootWithSan,
-          ...duringStartOf(
-            'early',
-            'systemctl stop early; systemctl restart --no-block muster',
-            'systemctl stop pacemaker corosync',
-          ),
+          ...duringStartOf('early', 'systemctl stop early; systemctl restart --no-block muster', stopCluster),
         ],
         wanted: 'down',
         checks: [startsOnce('corosync.service'), startsOnce('pacemaker.service'), endsHeld],
+      },
+    ],
+  },
+  {
+    title: 'a stack with two attempts',
+    lab: { daemons: 'dummy' },
+    config: `${defaultConfig}stack: { attempts: 2, onFailure: stop }\nservices: [corosync, pacemaker, later]\n`,
+    units: [...cluster, 'later.service'],
+    files: {
+      ...unitFiles({ 'later.service': pausable('After=pacemaker.service') }),
+      '/etc/systemd/system/pacemaker.service.d/pause.conf': `[Service]\nExecStop=/bin/sh -c '${until('! test -e /run/stop-pauses')}'\n`,
+    },
+    events: [
+      {
+        title: 'corosync dies while muster is busy',
+        steps: [...bootWithoutSan, ...duringStartOf('later', sanReturns, withMuster(killCorosync))],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+      {
+        title: 'the same, and then somebody stops the cluster',
+        steps: [...bootWithoutSan, ...duringStartOf('later', sanReturns, `${killCorosync}; ${stopCluster}`)],
+        wanted: 'down',
+        checks: [startsOnce('corosync.service')],
+      },
+      {
+        title: "the same, but systemd merges that stop with muster's own",
+        steps: [
+          ...bootWithoutSan,
+          'touch /run/stop-pauses',
+          ...duringStartOf('later', sanReturns, killCorosync),
+          withMuster(until(`${isInState('pacemaker', 'deactivating')} && ${isInState(musterWaitingTarget, 'active')}`)),
+          'systemctl stop --no-block pacemaker; rm /run/stop-pauses',
+        ],
+        wanted: 'down',
+        checks: [startsOnce('corosync.service')],
+      },
+      {
+        title: 'somebody stops the cluster and starts it again while muster is busy',
+        steps: [...bootWithoutSan, ...duringStartOf('later', sanReturns, `${stopCluster}; systemctl start pacemaker`)],
+        wanted: 'up',
+        checks: [endsReady],
       },
     ],
   },
