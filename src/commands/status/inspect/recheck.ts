@@ -14,7 +14,7 @@ import { listMissedPrerequisites } from '../../../report/phrases/outcome.ts';
 import { isClusterDisabled } from '../../../start/gate/cluster-enabled.ts';
 import { rejoinGuardUnit } from '../../../start/rejoin/crash-records.ts';
 import { heldByValueForDisabledCluster } from '../../../start/wait/disabled-cluster.ts';
-import { isUp } from '../../../system/systemd/systemd.ts';
+import { isUp, isUpWithoutJob } from '../../../system/systemd/systemd.ts';
 import { createCallerRejoinGuard } from '../../shared/config-and-guard.ts';
 import type { RecheckResult, StatusView } from '../view.ts';
 import type { StatusCheckContext } from './context.ts';
@@ -70,7 +70,9 @@ async function recheckHold(
 ): Promise<RecheckResult> {
   const heldBy = events.findLast(event => event.type === 'run-ended')?.heldBy;
   if (heldBy === rejoinGuardUnit) {
-    const guard = await createCallerRejoinGuard(caller, config)?.previewDecision();
+    const [guardUnit, corosyncState] = await ports.systemd.list([rejoinGuardUnit, corosync]);
+    const unit = { isLeftUp: isUpWithoutJob(guardUnit) && !isUp(corosyncState) };
+    const guard = await createCallerRejoinGuard(caller, config)?.previewDecision(unit);
     return resolvedIf(guard?.held === undefined, 'the rejoin guard no longer holds this node');
   }
 

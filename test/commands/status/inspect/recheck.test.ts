@@ -1,6 +1,7 @@
 /** `muster status` repeats the cause of a failed run only as long as it is true. */
 import { describe, expect, test } from 'vitest';
 import type { StatusDocument } from '../../../../src/commands/status/output/json-and-metrics.ts';
+import { rejoinGuardFolder, rejoinGuardUnit } from '../../../../src/start/rejoin/crash-records.ts';
 import { node, type CliNode, type NodeOptions } from '../../support/node.ts';
 
 async function headlineOn(machine: CliNode): Promise<StatusDocument['headline']> {
@@ -149,4 +150,19 @@ test('a missed corosync-config is not tested at each call once corosync runs', a
   await repaired.run('status', '--check');
   expect(repaired.world.isActive('corosync')).toBe(true);
   expect(commands.calls.slice(before)).not.toContain('corosync -t');
+});
+
+test.each([
+  { marks: ['running'], word: 'DOWN' },
+  { marks: ['running', 'running.earlier'], word: 'HELD' },
+])('a guard that a failed start has left active, with the marks $marks, gives $word', async ({ marks, word }) => {
+  const file = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n';
+  const machine = node({ file, units: [{ name: rejoinGuardUnit }] });
+  machine.stores.put(`${rejoinGuardFolder}/running`, 'run-1\n');
+  await machine.run('up');
+
+  for (const mark of marks) machine.stores.put(`${rejoinGuardFolder}/${mark}`, 'run-1\n');
+  machine.world.systemd.administrator.start(rejoinGuardUnit);
+  await machine.world.host.clock.advance(1000);
+  expect(await headlineOn(machine)).toMatchObject({ word });
 });
