@@ -28,12 +28,12 @@ export async function waitForPrerequisites(
   const stack = getClusterStackState(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void diagnostics.checkSetUp();
-  if (stack === 'corosync-alone' || stack === 'starting') {
-    // Somebody may stop pacemaker before it is up, or may have done so while muster.service restarted.
+  if (stack !== 'down') {
     await untilAborted(stopRequests.startWatching(), stop.signal);
+    // Somebody may have stopped pacemaker while muster.service restarted.
     if (stack === 'corosync-alone' && stopRequests.hold) return { is: 'ended', ending: stopRequests.hold };
+    return { is: 'started-elsewhere', stack, when: classifyOutsideStartTime(context) };
   }
-  if (stack !== 'down') return { is: 'started-elsewhere', stack, when: classifyOutsideStartTime(context) };
 
   waiter.watchlist.startImplicitChecks();
   const subscribing = Promise.all([watchJobsAhead(context, queue), stopRequests.startWatching()]);

@@ -132,7 +132,7 @@ export class StopRequestWatcher implements Disposable {
    * merges with muster's own.
    */
   requestOwnStop(unit: string): Promise<JobRequestResult> {
-    const request = this.#evaluation.then(() => this.#sendOwnStop(unit));
+    const request = this.#sendOwnStop(unit);
     this.#evaluateInTurn(async () => {
       const answer = await request.catch(logError);
       const isRefused = answer !== undefined && 'refused' in answer;
@@ -147,8 +147,11 @@ export class StopRequestWatcher implements Disposable {
   }
 
   async #sendOwnStop(unit: string): Promise<JobRequestResult> {
-    await recordStopByThisInvocation(this.#context);
-    const request = await this.#context.ports.systemd.stop(unit);
+    const { config, ports, stop } = this.#context;
+    await withTimeout(this.#evaluation, config.deadline, ports.clock, stop.shutdown);
+    // After a kill, the note would make the next run ignore somebody's stop too.
+    if (!this.#isHeld) await recordStopByThisInvocation(this.#context);
+    const request = await ports.systemd.stop(unit);
     if ('job' in request) request.job.ended.then(() => this.#stoppedDaemons.forget(unit), logError);
     return request;
   }

@@ -8,7 +8,7 @@ import { isInactiveWithoutJob } from '../../stop/stop-in-order.ts';
 
 export class StoppedDaemonTracker {
   readonly #context: RunContext;
-  /** The daemons that had a job while they ran, and have not come back. That job may be a restart. */
+  /** The daemons that had a job while they ran, and have not begun to start again. That job may be a restart. */
   readonly #withJob = new Set<string>();
   /** The daemons that somebody has surely stopped, and not started since. */
   readonly #stopped = new Set<string>();
@@ -38,7 +38,7 @@ export class StoppedDaemonTracker {
     return stopped[0];
   }
 
-  /** Call this when muster's own stop of the daemon has ended. */
+  /** Call this when muster's own stop of the daemon has ended, so that it does not count. */
   forget(unit: string): void {
     this.#withJob.delete(unit);
     this.#stopped.delete(unit);
@@ -60,10 +60,11 @@ export class StoppedDaemonTracker {
     const hasNewJob = state.job !== undefined && state.job.id !== before?.job?.id;
     if (isUp(before) && hasNewJob) this.#withJob.add(unit);
     if (this.#withJob.has(unit) && isInactiveWithoutJob(state)) this.#stopped.add(unit);
-    if (isUpWithoutJob(state)) this.#withJob.delete(unit);
 
     const hasStarted = state.activeState === 'activating' || isUpWithoutJob(state);
-    if (hasStarted && this.#stopped.delete(unit)) this.#newStarts += 1;
+    if (!hasStarted) return;
+    if (this.#stopped.has(unit)) this.#newStarts += 1;
+    this.forget(unit);
   }
 }
 

@@ -46,11 +46,12 @@ test('a later service does not bring back a pacemaker that muster has started an
 describe.each([corosync, pacemaker])('somebody stops %s and starts the cluster again while muster is busy', unit => {
   const job = { name: 'job.service', type: 'oneshot' } as const;
 
-  async function bootWithNewStart(): Promise<Boot> {
+  async function bootWithNewStart(options: BootOptions = {}): Promise<Boot> {
     const services = 'services: [job, corosync, { unit: pacemaker, readyTimeout: 10s }, slow, app]';
     const node = await lateBy(5000, {
       file: waitsForData(`stack: { onFailure: stop }\n${services}`),
       units: [job, slow, app],
+      ...options,
     });
     node.systemctl(5800, 'stop', unit);
     node.systemctl(7000, 'start', pacemaker);
@@ -68,6 +69,12 @@ describe.each([corosync, pacemaker])('somebody stops %s and starts the cluster a
     const node = await bootWithNewStart();
     node.world.cluster.joins = Infinity;
     expect([(await node.run('up')).code, node.world.systemd.activeUnits([pacemaker])]).toEqual([1, [pacemaker]]);
+  });
+
+  test('muster tries again if that start of pacemaker fails', async () => {
+    const starts = [{}, { takes: 100, ends: { exitStatus: 1 } }, {}];
+    const node = await bootWithNewStart({ daemons: { pacemaker: { type: 'notify', starts } } });
+    expect([(await node.run('up')).code, node.world.systemd.activeUnits([pacemaker])]).toEqual([0, [pacemaker]]);
   });
 
   test('a second stop wins', async () => {

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker, pacemakerRemote } from '../../../../../src/cluster/unit-names.ts';
 import { readStopNote } from '../../../../../src/start/gate/stops/stop-notes.ts';
+import { gateUnit } from '../../../../../src/system/muster-units.ts';
 import { lateBy, waitsForData, type Boot, type BootOptions } from '../../support/boot.ts';
 
 const slow = { name: 'slow.service', starts: [{ takes: 3000 }] };
@@ -45,6 +46,7 @@ describe.each([corosync, pacemaker])('a stop of %s prevents the second attempt',
     const node = await bootThatIsNotReadyAtFirst();
     node.systemctl(time, 'stop', unit);
     await expectNoSecondAttempt(node);
+    expect(await readStopNote('stopping', node.ports.files), 'a note that would hide the stop').toBeUndefined();
   });
 
   test.each([{}, { bindsTo: [corosync] }])('after corosync has died under a pacemaker with %j', async ofPacemaker => {
@@ -69,6 +71,13 @@ describe('the second attempt comes', () => {
 
   test('after systemd has stopped a pacemaker that is bound to the dead corosync', async () => {
     await expectSecondAttempt(await bootWhoseCorosyncDies({ bindsTo: [corosync] }));
+  });
+
+  test('after the same in a run that has found the cluster running', async () => {
+    const node = await bootWhoseCorosyncDies({ bindsTo: [corosync] });
+    node.systemctl(5000, 'stop', gateUnit);
+    await node.pass(5500);
+    await expectSecondAttempt(node);
   });
 });
 

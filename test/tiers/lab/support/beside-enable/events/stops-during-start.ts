@@ -66,6 +66,11 @@ export const stopDuringStartLives: readonly Life[] = [
         checks: [startsOnce('pacemaker.service'), neverStarts('app.service'), endsHeld],
       },
       {
+        title: 'that service comes with the next start of pacemaker',
+        steps: ['systemctl start pacemaker', withMuster(waitFor('app.service'))],
+        wanted: 'up',
+      },
+      {
         title: 'a stop of the cluster after a restarted muster has found it running',
         steps: [
           ...bootWithSan,
