@@ -119,9 +119,10 @@ export function findTimeAfterWhichStopsCount(
   if (!hasNote && !mayHaveStoppedWithoutNote(state, context))
     return mayHaveLeftStopInForce(state, context) ? 0 : writtenAtMs - report.durationMs;
 
-  // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
-  // the current time.
-  return report.outcome === null ? context.host.clock.now() : writtenAtMs;
+  // A killed run may have stopped corosync after it last wrote its state file. And while muster.service stops, systemd
+  // delays the stop of muster-waiting.target until muster has exited.
+  const mayHaveStoppedLater = report.outcome === null || (hasNote && report.outcome === 'interrupted');
+  return mayHaveStoppedLater ? context.host.clock.now() : writtenAtMs;
 }
 
 /** A typed run overrules earlier stops, and an earlier version of muster does not record all that it dismisses. */

@@ -20,7 +20,7 @@ import {
   willSystemdRestartMuster,
   type RunEnding,
 } from './ending.ts';
-import { stopRunIfShuttingDown } from './shutdown.ts';
+import { isRestartQueued, stopRunIfShuttingDown } from './shutdown.ts';
 
 export type RunResult = RunEnding & { readonly exitCode: number };
 
@@ -50,7 +50,8 @@ async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEn
     context.emit({ type: 'run-held', reason, advice: composeAdvice(context, ending), ...(step && { step }) });
 
   const diagnosing = diagnostics.diagnose(ending);
-  if (!ending.keepsCorosync) await stopLoneCorosync(context).catch(ignoreStopOrLostBus);
+  const isHandedOver = outcome === 'interrupted' && (await isRestartQueued(context));
+  if (!ending.keepsCorosync && !isHandedOver) await stopLoneCorosync(context).catch(ignoreStopOrLostBus);
   if (outcome === 'interrupted') return describeInterruption(context);
 
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without

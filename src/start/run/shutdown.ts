@@ -1,8 +1,9 @@
-/** Stops a run when the system shuts down. */
-import { withTimeout } from '../../lib/async.ts';
+/** Stops a run when the system shuts down, and finds out why systemd ends it. */
+import { timedOut, withTimeout } from '../../lib/async.ts';
 import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import type { RunContext } from '../context/run-context.ts';
+import { musterServiceUnit } from '../../system/muster-units.ts';
+import { isBootRun, type RunContext } from '../context/run-context.ts';
 
 /**
  * Stops the run as soon as a shutdown begins. A manual `muster up` would get its SIGTERM only at the end of the
@@ -46,4 +47,16 @@ export async function stopRunIfShuttingDown({ ports, stop, finished }: RunContex
 export async function throwIfShuttingDown(context: RunContext): Promise<void> {
   await stopRunIfShuttingDown(context);
   context.stop.signal.throwIfAborted();
+}
+
+/** An unreachable systemd must not keep muster from stopping for longer than this. */
+const restartQueryTimeoutMs: Milliseconds = 2000;
+
+/** True after `systemctl restart muster`. The next run then continues the start that this one has begun. */
+export async function isRestartQueued(context: RunContext): Promise<boolean> {
+  const { ports, stop, finished } = context;
+  if (!isBootRun(context) || stop.shuttingDown) return false;
+  const query = ports.systemd.list([musterServiceUnit]);
+  const states = await withTimeout(query, restartQueryTimeoutMs, ports.clock, finished).catch(logErrorAndUse([]));
+  return states !== timedOut && states.some(({ job }) => job?.type === 'restart');
 }

@@ -7,7 +7,6 @@ import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { ReasonCode } from '../../lib/reason-code.ts';
 import { formatLabelledList } from '../../lib/text/phrasing.ts';
-import { musterServiceUnit } from '../../system/muster-units.ts';
 import {
   explainFailedStartJob,
   explainRefusedStart,
@@ -24,8 +23,8 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
-import { isBootRun, getClusterStackState, type RunContext } from '../context/run-context.ts';
-import { throwIfShuttingDown } from '../run/shutdown.ts';
+import { getClusterStackState, type RunContext } from '../context/run-context.ts';
+import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `RunStoppedError` synchronously. Await
@@ -205,23 +204,10 @@ async function waitWhileQueued(
     return await withTimeout(leftQueue, extraMs, ports.clock, stop.signal);
   } catch (error) {
     // muster was told to stop, so cancel the queued job. But keep pacemaker's job, because corosync is up and must not
-    // run without pacemaker.
+    // run without pacemaker. Also keep a job for the next run, or the units after it would start too early.
     if (unit !== pacemaker && !(await isRestartQueued(context))) await cancelQueued(context, unit, job);
     throw error;
   }
-}
-
-/** After `systemctl restart muster` the next run takes the job over. Without it, the units after it would start too early. */
-async function isRestartQueued(context: RunContext): Promise<boolean> {
-  const { ports, stop, finished } = context;
-  if (!isBootRun(context) || stop.shuttingDown) return false;
-  const states = await withTimeout(
-    ports.systemd.list([musterServiceUnit]),
-    cancelTimeoutMs,
-    ports.clock,
-    finished,
-  ).catch(logErrorAndUse([]));
-  return states !== timedOut && states.some(({ job }) => job?.type === 'restart');
 }
 
 /** Cancels a queued start job because muster was told to stop. A failure to cancel is ignored. */

@@ -148,7 +148,8 @@ export class StopRequestWatcher implements Disposable {
 
   async #sendOwnStop(unit: string): Promise<JobRequestResult> {
     const { config, ports, stop } = this.#context;
-    await withTimeout(this.#evaluation, config.deadline, ports.clock, stop.shutdown);
+    // After `systemctl stop muster`, the target stops only when muster has exited. So an evaluation would never end.
+    await withTimeout(this.#evaluation, config.deadline, ports.clock, stop.signal).catch(ignoreAbort(stop.signal));
     // After a kill, the note would make the next run ignore somebody's stop too.
     if (!this.#isHeld) await recordStopByThisInvocation(this.#context);
     const request = await ports.systemd.stop(unit);

@@ -37,6 +37,8 @@ interface SeenJob {
   readonly unit: string;
   readonly id: number;
   readonly at: Milliseconds;
+  /** True if the unit had been down without a job for a while, so that no stop of another unit can have reached it. */
+  readonly wasIdle: boolean;
 }
 
 export class StopOriginTracker {
@@ -115,8 +117,9 @@ export class StopOriginTracker {
     this.forgetJobs();
     const hasFurtherJob = this.#daemons.some(daemon => {
       // The first stop accounts for one job of each daemon that it reaches. Any further job is a request of its own.
-      const expectedJobs = daemon === origin || this.#sourcesByDaemon.get(daemon)?.has(origin) ? 1 : 0;
-      return jobs.filter(({ unit }) => unit === daemon).length > expectedJobs;
+      const ownJobs = jobs.filter(({ unit }) => unit === daemon);
+      const isReached = this.#sourcesByDaemon.get(daemon)?.has(origin) && !ownJobs[0]?.wasIdle;
+      return ownJobs.length > (daemon === origin || isReached ? 1 : 0);
     });
     return hasFurtherJob ? 'likely-request' : 'no-request';
   }
@@ -136,18 +139,22 @@ export class StopOriginTracker {
   #recordJobs(unit: string): void {
     const { unitStates, ports } = this.#context;
     let before = unitStates.get(unit);
+    let changedAt = ports.clock.now();
     const onChange = (state: UnitState) => {
       const { job } = state;
       const at = ports.clock.now();
       if (job && job.id !== before?.job?.id) {
         const recentJobs = this.#jobs.filter(old => old.at > at - 10 * sameStopWindowMs);
-        this.#jobs = [...recentJobs, { unit, id: job.id, at }];
+        // A stop first cancels the job that it replaces.
+        const wasIdle = isInactive(before) && before?.job === undefined && at > changedAt + sameStopWindowMs;
+        this.#jobs = [...recentJobs, { unit, id: job.id, at, wasIdle }];
       }
 
       const hasStarted = isInactive(before) && !isInactive(state);
       const latestJob = job ?? before?.job;
       if (hasStarted && latestJob) this.#jobs = this.#jobs.filter(({ id }) => id !== latestJob.id);
       before = state;
+      changedAt = at;
     };
     unitStates.onChange(unit, onChange, this.#signal);
   }

@@ -55,6 +55,18 @@ describe('a unit that pacemaker requires', () => {
   });
 });
 
+test('a skipped start of a unit that corosync requires does not hide a stop of the pacemaker that is still down', async () => {
+  const route = { name: 'route.service', starts: [{ takes: 0, ends: 'condition-unmet' }] } as const;
+  const dlm = { name: 'dlm.service', starts: [{ takes: 5000 }] };
+  const node = await lateBy(100_000, {
+    file: waitsForData('services: [corosync, dlm, pacemaker]'),
+    units: [route, dlm],
+    daemons: { corosync: { requires: [route.name], after: [route.name] } },
+  });
+  node.systemctl(100_500, 'stop', pacemaker);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+});
+
 describe.each([
   { stack: 'the cluster is down', started: [] },
   { stack: 'corosync runs alone', started: [corosync] },

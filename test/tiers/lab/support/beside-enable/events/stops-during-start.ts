@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { musterWaitingTarget } from '../../../../../../src/system/muster-units.ts';
 import { bootHasEnded } from '../../boot-phases.ts';
 import { cluster, readReport } from '../../site.ts';
-import { endsHeld, neverStarts, startsOnce } from '../checks.ts';
+import { endsHeld, neverStarts, startInOrder, startsOnce } from '../checks.ts';
 import {
   boot,
   bootWithoutSan,
@@ -23,6 +23,7 @@ import { until } from '../waiting-unit-steps.ts';
 const pausable = (...unit: string[]): string => oneshot({ unit, start: until('! test -e /run/%N-pauses') });
 const isInState = (unit: string, state: string): string => `systemctl show -P ActiveState ${unit} | grep -qx ${state}`;
 const killCorosync = `systemctl kill -s KILL corosync; ${until(isInState('corosync', 'failed'))}`;
+const untilRestarted = until(`! systemctl list-jobs | grep -q 'muster.service *restart'`);
 const stopCluster = 'systemctl stop pacemaker corosync';
 const endsReady: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'ready' });
 
@@ -55,6 +56,15 @@ export const stopDuringStartLives: readonly Life[] = [
         steps: [...bootInto(bootHasEnded), ...duringStartOf('between', sanReturns, 'systemctl stop pacemaker')],
         ...onlyPacemakerStops,
         checks: [neverStarts('pacemaker.service'), endsHeld],
+      },
+      {
+        title: 'a restart of muster in that moment',
+        steps: [
+          ...bootInto(bootHasEnded),
+          ...duringStartOf('between', sanReturns, withMuster(`systemctl restart --no-block muster; ${untilRestarted}`)),
+        ],
+        wanted: 'up',
+        checks: [startsOnce('corosync.service'), startInOrder('corosync', 'between', 'pacemaker', 'later', 'app')],
       },
       {
         title: 'a stop of pacemaker before the turn of a service that requires it',
@@ -114,6 +124,18 @@ export const stopDuringStartLives: readonly Life[] = [
         ],
         wanted: 'down',
         checks: [startsOnce('corosync.service')],
+      },
+      {
+        title: 'the same death, and a restart of muster while it stops the cluster',
+        steps: [
+          ...bootWithoutSan,
+          withMuster('touch /run/stop-pauses'),
+          ...duringStartOf('later', sanReturns, withMuster(killCorosync)),
+          withMuster(`${until(isInState('pacemaker', 'deactivating'))}; systemctl restart --no-block muster`),
+          'rm -f /run/stop-pauses',
+        ],
+        wanted: 'up',
+        checks: [endsReady],
       },
       {
         title: 'somebody stops the cluster and starts it again while muster is busy',
