@@ -32,6 +32,8 @@ export interface Sequence {
   readonly seed: number;
   /** When the first action comes. */
   readonly moment: Moment;
+  /** True if the file lists slow services around the daemons. The SAN then comes first, so that the actions meet them. */
+  readonly hasServices: boolean;
   /** Each pause follows its action. */
   readonly steps: readonly { readonly action: Action; readonly pauseMs: number }[];
 }
@@ -43,9 +45,12 @@ export function generateSequence(seed: number): Sequence {
     action: choose<Action>(choose(groups, random), random),
     pauseMs: choose(pausesMs, random),
   }));
-  return { seed, moment, steps };
+  const hasServices = below(3, random) === 2;
+  if (hasServices) steps.unshift({ action: 'provide san', pauseMs: below(3000, random) });
+  return { seed, moment, hasServices, steps };
 }
 
-export function describeSequence({ seed, moment, steps }: Sequence): string {
-  return `seed ${seed}, ${moment}: ${steps.map(({ action, pauseMs }) => `${action} (${pauseMs}ms)`).join(', ')}`;
+export function describeSequence({ seed, moment, hasServices, steps }: Sequence): string {
+  const actions = steps.map(({ action, pauseMs }) => `${action} (${pauseMs}ms)`).join(', ');
+  return `seed ${seed}, ${moment}${hasServices ? ', with services' : ''}: ${actions}`;
 }

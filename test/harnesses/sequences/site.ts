@@ -30,6 +30,16 @@ const siteUnits = {
   import: ['After=pacemaker.service', runsOnce],
 } as const;
 
+/** The lines of [Unit] of the services that only the file names. Each takes a moment to start. */
+const listedUnits = {
+  early: '',
+  lock: 'Requires=corosync.service\nAfter=corosync.service\nBefore=pacemaker.service',
+  later: 'After=pacemaker.service',
+  last: 'Requires=pacemaker.service\nAfter=pacemaker.service',
+};
+const withServices =
+  'services: [early, corosync, { unit: lock, required: false }, pacemaker, later, last]\nstack: { attempts: 2 }';
+
 /** muster records the wait after 3s, so with 4s it parks a second later. */
 const bootWaits: Record<Moment, string> = {
   'boot-waits': '1h',
@@ -38,9 +48,9 @@ const bootWaits: Record<Moment, string> = {
   'after-parking': '1s',
 };
 
-function configFor(moment: Moment): string {
-  const rest = 'services: [corosync, pacemaker]\nprerequisites:\n  san: { path: /run/san }\n';
-  return `version: 1\nbootWait: ${bootWaits[moment]}\n${rest}`;
+function configFor(moment: Moment, hasServices = false): string {
+  const services = hasServices ? withServices : 'services: [corosync, pacemaker]';
+  return `version: 1\nbootWait: ${bootWaits[moment]}\n${services}\nprerequisites:\n  san: { path: /run/san }\n`;
 }
 
 export async function installSite(node: LabNode): Promise<void> {
@@ -52,6 +62,10 @@ export async function installSite(node: LabNode): Promise<void> {
     const text = `[Unit]\n${unit}\n[Service]\n${service}\n[Install]\nWantedBy=multi-user.target\n`;
     await addUnit(node, `${name}.service`, text);
   }
+  for (const [name, unit] of Object.entries(listedUnits)) {
+    const service = 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sleep 0.7';
+    await node.write(`/etc/systemd/system/${name}.service`, `[Unit]\n${unit}\n[Service]\n${service}\n`);
+  }
 
   const notesStart = `[Service]\nPrivateTmp=no\nExecStartPre=/bin/sh -c '${noteStart}'\n`;
   await dropIn(node, 'corosync.service', `[Unit]\nRequires=route.service\n${notesStart}`);
@@ -62,12 +76,12 @@ export async function installSite(node: LabNode): Promise<void> {
 }
 
 /** Boots the node as if for the first time, and returns the trace. The node stays on, so that its journal can be read. */
-export async function play(node: LabNode, { moment, steps }: Sequence): Promise<string> {
+export async function play(node: LabNode, { moment, hasServices, steps }: Sequence): Promise<string> {
   if (await node.isRunning()) await node.crash();
   const machineId = (await node.read('/etc/machine-id')).trim();
   for (const folder of ['/var/lib/muster', `/var/log/journal/${machineId}`])
     await rm(await node.path(folder), { recursive: true, force: true });
-  await node.write('/etc/muster/muster.yaml', configFor(moment));
+  await node.write('/etc/muster/muster.yaml', configFor(moment, hasServices));
   await node.boot();
   const words = steps.flatMap(({ action, pauseMs }) => [action, String(pauseMs / 1000)]);
   return await node.execChecked([script, moment, ...words], { timeout: 600_000 });

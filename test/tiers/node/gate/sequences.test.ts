@@ -12,8 +12,11 @@ import { findBreaches } from '../../../harnesses/sequences/laws.ts';
 import { describeSequence, generateSequence } from '../../../harnesses/sequences/sequence.ts';
 import { installSite, play } from '../../../harnesses/sequences/site.ts';
 
-/** One for each moment. They stop a unit while muster restarts, through a requirement, and so that it fails. */
-const fixedSeeds = [1, 4, 15, 21];
+/**
+ * One for each moment. They stop a unit while muster restarts, through a requirement, and so that it fails. The fifth
+ * restarts muster between the daemons.
+ */
+const fixedSeeds = [1, 4, 15, 21, 1028];
 const logFolder = '.vitest/sequences';
 
 function readNumbers(variable: string): number[] | undefined {
