@@ -11,7 +11,6 @@ import {
 import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
-import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { findUnmetRequiredPrerequisites } from '../context/probes.ts';
@@ -19,6 +18,7 @@ import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../c
 import { restartClusterCommand, suggestCheckCommand, type FailedService, type RunEnding } from '../run/ending.ts';
 import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
+import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
 import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
@@ -55,7 +55,7 @@ export class ServiceStartSequence implements Disposable {
   async start(): Promise<RunEnding | undefined> {
     const context = this.#context;
     const waiter = this.#waiter;
-    const stackFailure = await failIfDownBelowPacemaker(context);
+    const stackFailure = await reviewEarlierServices(context);
     if (stackFailure) {
       await waiter.queue.letThrough(getResourceManagerUnit(context.config));
       return stackFailure;
@@ -254,31 +254,6 @@ function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): bool
     !progress.started.has(pacemaker) &&
     !isUp(unitStates.get(pacemaker));
   return isMissing && isUp(unitStates.get(corosync));
-}
-
-/**
- * Reports a failure if pacemaker was already running but a required service before it, such as corosync, is down.
- * muster starts nothing in such a cluster.
- */
-async function failIfDownBelowPacemaker(context: RunContext): Promise<RunEnding | undefined> {
-  const { config, unitStates, emit, progress } = context;
-  const manager = getResourceManagerUnit(config);
-  if (context.recover || !isUp(unitStates.get(manager))) return undefined;
-
-  const managerIndex = listServiceUnits(config).indexOf(manager);
-  const down = config.services
-    .slice(0, managerIndex)
-    .find(({ unit, required }) => required && !isUp(unitStates.get(unit)) && !progress.finished.has(unit))?.unit;
-  if (down === undefined) return undefined;
-
-  const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
-  progress.handled.add(down);
-  emit({ type: 'service-failed', unit: down, detail, log: [] });
-  if (config.services[managerIndex]) await new ServiceStarter(context, config.services[managerIndex]).run();
-
-  const reason = `${down} does not work, because ${detail}`;
-  const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;
-  return { outcome: 'failed', reason, advice, culprit: down, rerunCommand: 'muster up --recover' };
 }
 
 const qdeviceAdvice =

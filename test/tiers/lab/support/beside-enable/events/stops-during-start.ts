@@ -17,7 +17,7 @@ import {
 } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
-import { oneshot, unitFiles } from '../unit-texts.ts';
+import { oneshot, runsOnlyOnce, unitFiles } from '../unit-texts.ts';
 import { until } from '../waiting-unit-steps.ts';
 
 const pausable = (...unit: string[]): string => oneshot({ unit, start: until('! test -e /run/%N-pauses') });
@@ -88,6 +88,36 @@ export const stopDuringStartLives: readonly Life[] = [
         ],
         wanted: 'down',
         checks: [startsOnce('corosync.service'), startsOnce('pacemaker.service'), endsHeld],
+      },
+    ],
+  },
+  {
+    title: 'enabled services of the file before and after the daemons',
+    lab: { daemons: 'dummy' },
+    config: `${configFor(bootHasEnded)}services: [job, early, corosync, pacemaker, later]\n`,
+    site: {
+      'job.service': runsOnlyOnce.replace('RequiredBy=corosync.service', 'WantedBy=multi-user.target'),
+      'early.service': oneshot({ unit: ['Before=corosync.service'] }),
+      'later.service': oneshot({ unit: ['After=pacemaker.service'] }),
+    },
+    events: [
+      {
+        title: 'somebody starts the cluster while muster hangs',
+        steps: [
+          ...bootInto(bootHasEnded),
+          withMuster('systemctl kill --kill-who=main -s STOP muster'),
+          'systemctl start pacemaker',
+          withMuster('systemctl kill --kill-who=main -s KILL muster'),
+          waitFor('later.service'),
+        ],
+        wanted: 'up',
+        checks: [startsOnce('job.service')],
+      },
+      {
+        title: 'a boot with the SAN, and then a restart of muster',
+        steps: [sanReturns, boot, waitFor('later.service'), withMuster('systemctl restart muster')],
+        wanted: 'up',
+        checks: [startsOnce('job.service'), endsReady],
       },
     ],
   },

@@ -1,0 +1,67 @@
+/** Decides about the services before pacemaker that are down, if a run finds that the cluster has been started. */
+import { clusterDaemonUnits, getResourceManagerUnit } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
+import { shellQuote } from '../../lib/text/shell-quote.ts';
+import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
+import { getClusterStackState, type RunContext } from '../context/run-context.ts';
+import { isInThisBoot } from '../gate/parking/parked-list.ts';
+import type { RunEnding } from '../run/ending.ts';
+import { ServiceStarter } from './start-service.ts';
+
+/** systemd forgets that a oneshot has run if no other unit pulls it in. */
+type ServiceHistory = 'not-started' | 'finished' | 'maybe-finished' | 'went-down';
+
+/**
+ * Marks the oneshots that must not run again. Returns a failure if a required service, such as corosync, has gone down
+ * under a running pacemaker. muster starts nothing in such a cluster.
+ */
+export async function reviewEarlierServices(context: RunContext): Promise<RunEnding | undefined> {
+  const { ports, progress, emit } = context;
+  const stack = getClusterStackState(context);
+  if (context.recover || stack === 'down') return undefined;
+
+  const isRunning = stack === 'running';
+  for (const { unit, required } of listDownBeforeLastDaemon(context)) {
+    const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
+    if (history === 'went-down' && isRunning && required) return failBelowPacemaker(context, unit);
+    if (history === 'finished' || (history === 'maybe-finished' && isRunning)) {
+      progress.finished.add(unit);
+      progress.handled.add(unit);
+      emit({ type: 'service-ready', unit, detail: 'not run again, because the cluster has already started' });
+    }
+  }
+  return undefined;
+}
+
+function listDownBeforeLastDaemon({ config, unitStates, progress }: RunContext): Service[] {
+  const lastDaemon = config.services.findLastIndex(({ unit }) => clusterDaemonUnits.includes(unit));
+  const earlier = config.services.slice(0, lastDaemon);
+  return earlier.filter(({ unit }) => !isUp(unitStates.get(unit)) && !progress.finished.has(unit));
+}
+
+async function readHistory(unit: string, systemd: Systemd): Promise<ServiceHistory> {
+  const details = await systemd.details(unit);
+  const { activeState, job, service, inactiveExitAt } = details;
+  if (job?.type === 'start') return 'not-started';
+  if (activeState !== 'inactive') return 'went-down';
+
+  const hasRun = await isInThisBoot(inactiveExitAt, systemd);
+  if (service?.type !== 'oneshot' || service.remainAfterExit) return hasRun ? 'went-down' : 'not-started';
+  if (hasRun) return 'finished';
+  return listUnitsThatStart(details).length === 0 ? 'maybe-finished' : 'not-started';
+}
+
+async function failBelowPacemaker(context: RunContext, down: string): Promise<RunEnding> {
+  const { config, unitStates, emit, progress } = context;
+  const manager = getResourceManagerUnit(config);
+  const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
+  progress.handled.add(down);
+  emit({ type: 'service-failed', unit: down, detail, log: [] });
+
+  const managerService = config.services.find(({ unit }) => unit === manager);
+  if (managerService && isUp(unitStates.get(manager))) await new ServiceStarter(context, managerService).run();
+
+  const reason = `${down} does not work, because ${detail}`;
+  const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;
+  return { outcome: 'failed', reason, advice, culprit: down, rerunCommand: 'muster up --recover' };
+}

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { node, type CliNode } from '../../commands/support/node.ts';
+
+const early = 'early.service';
+const app = 'app.service';
+const oneshot: VirtualUnit = { name: early, type: 'oneshot' };
+const lasting: VirtualUnit = { name: early, type: 'simple' };
+const pullsItIn: VirtualUnit = { name: 'site.target', initially: 'active', wants: [early] };
+
+type Request = readonly ['start' | 'stop', string];
+
+async function createNodeAfter(units: readonly VirtualUnit[], ...requests: readonly Request[]): Promise<CliNode> {
+  const file = 'version: 1\nservices: [early, corosync, pacemaker, app]\n';
+  const machine = node({ file, units: [...units, { name: app }] });
+  for (const [verb, unit] of requests) {
+    await machine.world.host.clock.advance(1000);
+    machine.world.systemd.administrator[verb](unit);
+  }
+  await machine.world.host.clock.advance(1000);
+  return machine;
+}
+
+async function readCodeAndStarts(machine: CliNode): Promise<[number, string[]]> {
+  const { code } = await machine.run('up');
+  return [code, machine.requests().filter(request => /^start (early|app)/.test(request))];
+}
+
+test.each([corosync, pacemaker])('a finished oneshot does not run again after a start of %s', async daemon => {
+  const machine = await createNodeAfter([oneshot, pullsItIn], ['start', early], ['start', daemon]);
+  expect(await readCodeAndStarts(machine)).toEqual([0, ['start app']]);
+});
+
+test.each([
+  { daemon: pacemaker, starts: ['start app'] },
+  { daemon: corosync, starts: ['start early', 'start app'] },
+])('a oneshot that systemd may have forgotten, after a start of $daemon, gives $starts', async ({ daemon, starts }) => {
+  expect(await readCodeAndStarts(await createNodeAfter([oneshot], ['start', daemon]))).toEqual([0, starts]);
+});
+
+test.each([oneshot, lasting])('a $type service that has not started yet starts beside the cluster', async unit => {
+  const machine = await createNodeAfter([unit, pullsItIn], ['start', pacemaker]);
+  expect(await readCodeAndStarts(machine)).toEqual([0, ['start early', 'start app']]);
+});
+
+test('a service that has gone down under pacemaker fails the run, and nothing starts', async () => {
+  const machine = await createNodeAfter([lasting, pullsItIn], ['start', early], ['start', pacemaker], ['stop', early]);
+  expect(await readCodeAndStarts(machine)).toEqual([1, []]);
+});
