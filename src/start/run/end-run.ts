@@ -51,7 +51,7 @@ async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEn
 
   const diagnosing = diagnostics.diagnose(ending);
   const isHandedOver = outcome === 'interrupted' && (await isRestartQueued(context));
-  if (!ending.keepsCorosync && !isHandedOver) await stopLoneCorosync(context).catch(ignoreStopOrLostBus);
+  if (!ending.keepsCorosync && !isHandedOver) await stopLoneCorosync(context, outcome).catch(ignoreStopOrLostBus);
   if (outcome === 'interrupted') return describeInterruption(context);
 
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without

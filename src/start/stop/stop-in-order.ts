@@ -20,6 +20,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { listUnitProcessIds } from '../daemons/unit-processes.ts';
+import type { RunOutcome } from '../events/run-event.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { isRejoinGuardConfigured } from '../rejoin/crash-records.ts';
 import { queryLocalResources } from './stop-objections.ts';
@@ -258,7 +259,7 @@ function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): 
  * pacemaker has worked before, because resources may still run and peers might fence the node. Also does nothing during
  * a shutdown.
  */
-export async function stopLoneCorosync(context: RunContext): Promise<void> {
+export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome): Promise<void> {
   const { config, progress, ports, emit, stop } = context;
   const listsPacemaker = listServiceUnits(config).includes(pacemaker);
   if (!listsPacemaker || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown)
@@ -272,16 +273,17 @@ export async function stopLoneCorosync(context: RunContext): Promise<void> {
   const leftAlone = config.stack.stopLoneCorosync
     ? pacemakerState && (await describeLeftoverProcesses(pacemakerState, ports))
     : 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
-  const reason = leftAlone ?? (await stopCorosync(context, corosyncState));
+  const reason = leftAlone ?? (await stopCorosync(context, corosyncState, outcome));
   if (reason === undefined) progress.stopped.add(corosync);
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
 }
 
 /** Stops a corosync that runs without pacemaker, and resolves with the reason if it did not stop. */
-async function stopCorosync(context: RunContext, { job }: UnitState): Promise<string | undefined> {
+async function stopCorosync(context: RunContext, { job }: UnitState, outcome: RunOutcome): Promise<string | undefined> {
   const { ports, emit, finished } = context;
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
-  await recordStopByThisInvocation(context);
+  // After a kill, the note would make the next run ignore the stop that holds this node too.
+  if (outcome !== 'held') await recordStopByThisInvocation(context);
   await recordOwnStopForGuard(context);
 
   // Cancel corosync's unfinished start job first, because it would conflict with the stop.

@@ -26,7 +26,7 @@ async function stoppedWith(pacemaker: readonly Partial<UnitState>[], ready: read
   const context = contextOf({ clock, systemd });
   context.progress.requested.add('corosync.service');
   for (const unit of ready) context.progress.ready.add(unit);
-  await clock.run(stopLoneCorosync(context));
+  await clock.run(stopLoneCorosync(context, 'failed'));
   return stopped;
 }
 

@@ -1,6 +1,7 @@
 /** Somebody stops the cluster after the wait, while muster starts it. */
 import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker } from '../../../../../src/cluster/unit-names.ts';
+import { readStopNote } from '../../../../../src/start/gate/stops/stop-notes.ts';
 import { gateUnit } from '../../../../../src/system/muster-units.ts';
 import { delayQueries, failsAtFirst, lateBy, needs, waitsForData } from '../../support/boot.ts';
 
@@ -55,6 +56,14 @@ describe('while a service between corosync and pacemaker starts', () => {
     const node = await lateBy(5000, withDlm);
     node.systemctl(7000, 'stop', pacemaker);
     expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  });
+
+  test("muster's stop of the lone corosync leaves no note that would hide that stop after a kill", async () => {
+    const node = await lateBy(5000, withDlm);
+    node.systemctl(7000, 'stop', pacemaker);
+    await node.run('up');
+    expect(node.requests()).toContain('stop corosync');
+    expect(await readStopNote('stopping', node.ports.files)).toBeUndefined();
   });
 
   test('a later start of corosync does not leave corosync alone', async () => {

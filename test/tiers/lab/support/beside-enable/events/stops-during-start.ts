@@ -24,6 +24,11 @@ const pausable = (...unit: string[]): string => oneshot({ unit, start: until('! 
 const isInState = (unit: string, state: string): string => `systemctl show -P ActiveState ${unit} | grep -qx ${state}`;
 const killCorosync = `systemctl kill -s KILL corosync; ${until(isInState('corosync', 'failed'))}`;
 const untilRestarted = until(`! systemctl list-jobs | grep -q 'muster.service *restart'`);
+const killMusterAtStopOfCorosync = [
+  'mkdir -p /run/systemd/system/corosync.service.d',
+  `printf '[Service]\\nExecStopPost=-systemctl kill --kill-who=main -s KILL muster\\n' >/run/systemd/system/corosync.service.d/kill.conf`,
+  'systemctl daemon-reload',
+].join('\n');
 const stopCluster = 'systemctl stop pacemaker corosync';
 const endsReady: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'ready' });
 
@@ -58,7 +63,18 @@ export const stopDuringStartLives: readonly Life[] = [
         checks: [neverStarts('pacemaker.service'), endsHeld],
       },
       {
-        title: 'a restart of muster in that moment',
+        title: 'the same, and muster is killed while it stops the lone corosync',
+        steps: [
+          ...bootInto(bootHasEnded),
+          withMuster(killMusterAtStopOfCorosync),
+          ...duringStartOf('between', sanReturns, 'systemctl stop pacemaker'),
+          withMuster(until('systemctl show -P NRestarts muster | grep -qx 1')),
+        ],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), endsHeld],
+      },
+      {
+        title: 'a restart of muster while the service before pacemaker starts',
         steps: [
           ...bootInto(bootHasEnded),
           ...duringStartOf('between', sanReturns, withMuster(`systemctl restart --no-block muster; ${untilRestarted}`)),
