@@ -152,12 +152,12 @@ src/start/gate/stops/stop-requests.ts:
   test: test/start/gate/stops/stop-requests/holds.test.ts
   missed-stop-forgotten:
     means: the next attempt of muster.service starts a cluster that somebody has just stopped
-    code: target.activeExitAt > countsAfter
-    becomes: 'false'
+    code: target.activeExitAt <= countsAfter
+    becomes: 'true'
   own-stop-holds:
     means: the node stays down because an earlier run has stopped corosync
-    code: target.activeExitAt > countsAfter
-    becomes: target.activeExitAt > 0
+    code: target.activeExitAt <= countsAfter
+    becomes: target.activeExitAt <= 0
   start-after-stop-ignored:
     means: a stop wins over the start that has followed it
     code: if (isStartedSince)

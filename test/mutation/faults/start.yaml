@@ -423,7 +423,7 @@ src/start/run/end-run.ts:
   lone-corosync-forgotten:
     test: test/start/stop/stop-in-order/lone-corosync.test.ts
     means: a node without pacemaker goes on voting after a failed run
-    code: await stopLoneCorosync(context).catch(ignoreStopOrLostBus);
+    code: await stopLoneCorosync(context, outcome).catch(ignoreStopOrLostBus);
     becomes: ''
   findings-not-awaited:
     test: test/start/run/diagnostics/set-up-checks.test.ts
