@@ -19,11 +19,12 @@ import {
   usesOtherFile,
   type RunContext,
 } from '../../context/run-context.ts';
-import type { RunEnding } from '../../run/ending.ts';
+import { createUnitFailureEnding, type RunEnding } from '../../run/ending.ts';
 import { isInactiveWithoutJob, recordStopByThisInvocation } from '../../stop/stop-in-order.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
 import { repeatCrossedStop } from './crossed-stop.ts';
+import { findDeadRequirement } from './dead-requirement.ts';
 import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
 import { StopOriginTracker } from './stop-sources.ts';
@@ -85,7 +86,7 @@ export class StopRequestWatcher implements Disposable {
   async checkBeforeStart(): Promise<RunEnding | undefined> {
     const { unitStates, stop } = this.#context;
     const stopped = await untilAborted(this.#stoppedDaemons.find(), stop.signal);
-    if (stopped !== undefined) return { ...describeStopOf(stopped), keepsCorosync: true };
+    if (stopped !== undefined) return this.#explainStopOfRunning(stopped);
 
     const stack = getClusterStackState(this.#context);
     if (stack === 'starting' || stack === 'running' || this.#bootWait.isRequested) return undefined;
@@ -117,8 +118,8 @@ export class StopRequestWatcher implements Disposable {
     if (outcome !== 'failed' || !listConfiguredDaemons(config).includes(culprit) || reasonCode === 'ended-for-good')
       return ending;
 
-    if (this.#stoppedDaemons.hadJobWhileUp(culprit) && unitStates.get(culprit)?.activeState !== 'failed')
-      return { ...describeStopOf(culprit), keepsCorosync: true };
+    if (this.#stoppedDaemons.getTimeOfJob(culprit) !== undefined && unitStates.get(culprit)?.activeState !== 'failed')
+      return this.#explainStopOfRunning(culprit);
     if (reasonCode !== 'start-cancelled') return ending;
 
     // systemd reports the cancelled start before it runs the jobs of the stop.
@@ -144,6 +145,13 @@ export class StopRequestWatcher implements Disposable {
       await this.#waitForJobOfTarget();
     });
     return request;
+  }
+
+  async #explainStopOfRunning(daemon: string): Promise<RunEnding> {
+    const stoppedAt = this.#stoppedDaemons.getTimeOfJob(daemon) ?? this.#context.ports.clock.now();
+    const dead = await findDeadRequirement(this.#context, daemon, stoppedAt);
+    if (dead === undefined) return { ...describeStopOf(daemon), keepsCorosync: true };
+    return createUnitFailureEnding(dead, `${dead} went down, so systemd has stopped ${daemon} too (BindsTo=)`);
   }
 
   async #sendOwnStop(unit: string): Promise<JobRequestResult> {

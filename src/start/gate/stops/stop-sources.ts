@@ -14,10 +14,9 @@ import {
 } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from '../../context/run-context.ts';
+import { findDeadRequirement, sameStopWindowMs } from './dead-requirement.ts';
 import { startStopMarkerUnlessUp, stopMarkerName } from './stop-markers.ts';
 
-/** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
-const sameStopWindowMs: Milliseconds = 1000;
 /** `systemctl stop` with several units has requested them all after this time. */
 const restOfCommandMs: Milliseconds = 200;
 
@@ -161,16 +160,8 @@ export class StopOriginTracker {
 
   /** Says whether a stop that began with a job of this unit is a person's stop of the cluster. */
   async #isStopByPerson(origin: string, stoppedAt: Milliseconds): Promise<boolean> {
-    if (!this.#daemons.includes(origin)) return false;
-    return !(await this.#isBeingUpgraded(origin)) && !(await this.#hasBoundUnitFailed(origin, stoppedAt));
-  }
-
-  /** systemd itself stops a daemon if a unit in its BindsTo= fails. */
-  async #hasBoundUnitFailed(daemon: string, stoppedAt: Milliseconds): Promise<boolean> {
-    const { progress, ports } = this.#context;
-    const bindsTo = progress.unitFacts.get(daemon)?.bindsTo ?? [];
-    const units = await Promise.all(bindsTo.map(unit => ports.systemd.unit(unit)));
-    return units.some(unit => unit.activeState === 'failed' && unit.inactiveEnterAt >= stoppedAt - sameStopWindowMs);
+    if (!this.#daemons.includes(origin) || (await this.#isBeingUpgraded(origin))) return false;
+    return (await findDeadRequirement(this.#context, origin, stoppedAt)) === undefined;
   }
 
   /** Only Debian's packages of Pacemaker stop their daemon. That of corosync and all .rpm packages restart it. */

@@ -2,14 +2,15 @@
  * Detects that somebody stops a daemon that is running, and starts it again. A daemon that is stopped gets a job first,
  * and one that dies gets none.
  */
+import type { Milliseconds } from '../../../lib/duration.ts';
 import { isUp, isUpWithoutJob, type UnitState } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import { isInactiveWithoutJob } from '../../stop/stop-in-order.ts';
 
 export class StoppedDaemonTracker {
   readonly #context: RunContext;
-  /** The daemons that had a job while they ran, and have not begun to start again. That job may be a restart. */
-  readonly #withJob = new Set<string>();
+  /** When each daemon got a job while it ran, if it has not begun to start again. That job may be a restart. */
+  readonly #jobSeenAt = new Map<string, Milliseconds>();
   /** The daemons that somebody has surely stopped, and not started since. */
   readonly #stopped = new Set<string>();
   #newStarts = 0;
@@ -24,15 +25,16 @@ export class StoppedDaemonTracker {
     return this.#newStarts;
   }
 
-  hadJobWhileUp(unit: string): boolean {
-    return this.#withJob.has(unit);
+  /** Returns when the daemon got a job while it ran, or undefined if it has started again since. */
+  getTimeOfJob(unit: string): Milliseconds | undefined {
+    return this.#jobSeenAt.get(unit);
   }
 
   /** Returns a daemon that was running, and that somebody has stopped or is stopping. */
   async find(): Promise<string | undefined> {
-    if (this.#withJob.size === 0) return undefined;
+    if (this.#jobSeenAt.size === 0) return undefined;
     // Signals omit the type of a job.
-    const states = await this.#context.ports.systemd.list([...this.#withJob]);
+    const states = await this.#context.ports.systemd.list([...this.#jobSeenAt.keys()]);
     const stopped = states.filter(isStoppedOrStopping).map(({ name }) => name);
     for (const unit of stopped) this.#stopped.add(unit);
     return stopped[0];
@@ -40,14 +42,14 @@ export class StoppedDaemonTracker {
 
   /** Call this when muster's own stop of the daemon has ended, so that it does not count. */
   forget(unit: string): void {
-    this.#withJob.delete(unit);
+    this.#jobSeenAt.delete(unit);
     this.#stopped.delete(unit);
   }
 
   #watch(unit: string, signal: AbortSignal): void {
     const { unitStates } = this.#context;
     let before = unitStates.get(unit);
-    if (isUp(before) && before?.job) this.#withJob.add(unit);
+    if (isUp(before) && before?.job) this.#jobSeenAt.set(unit, this.#context.ports.clock.now());
 
     const onChange = (state: UnitState): void => {
       this.#record(unit, before, state);
@@ -58,8 +60,8 @@ export class StoppedDaemonTracker {
 
   #record(unit: string, before: UnitState | undefined, state: UnitState): void {
     const hasNewJob = state.job !== undefined && state.job.id !== before?.job?.id;
-    if (isUp(before) && hasNewJob) this.#withJob.add(unit);
-    if (this.#withJob.has(unit) && isInactiveWithoutJob(state)) this.#stopped.add(unit);
+    if (isUp(before) && hasNewJob) this.#jobSeenAt.set(unit, this.#context.ports.clock.now());
+    if (this.#jobSeenAt.has(unit) && isInactiveWithoutJob(state)) this.#stopped.add(unit);
 
     const hasStarted = state.activeState === 'activating' || isUpWithoutJob(state);
     if (!hasStarted) return;

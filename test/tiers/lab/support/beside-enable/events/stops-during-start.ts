@@ -7,6 +7,7 @@ import { endsHeld, neverStarts, startInOrder, startsOnce } from '../checks.ts';
 import {
   boot,
   bootWithoutSan,
+  debian11To13,
   defaultConfig,
   sanReturns,
   waitFor,
@@ -23,6 +24,7 @@ import { until } from '../waiting-unit-steps.ts';
 const pausable = (...unit: string[]): string => oneshot({ unit, start: until('! test -e /run/%N-pauses') });
 const isInState = (unit: string, state: string): string => `systemctl show -P ActiveState ${unit} | grep -qx ${state}`;
 const killCorosync = `systemctl kill -s KILL corosync; ${until(isInState('corosync', 'failed'))}`;
+const killCorosyncUntilRestart = `systemctl kill -s KILL corosync; ${until(`systemctl show -P NRestarts corosync | grep -qx 1 && ${isInState('corosync', 'active')}`)}`;
 const untilRestarted = until(`! systemctl list-jobs | grep -q 'muster.service *restart'`);
 const killMusterAtStopOfCorosync = [
   'mkdir -p /run/systemd/system/corosync.service.d',
@@ -188,6 +190,37 @@ export const stopDuringStartLives: readonly Life[] = [
         steps: [...bootWithoutSan, ...duringStartOf('later', sanReturns, `${stopCluster}; systemctl start pacemaker`)],
         wanted: 'up',
         checks: [endsReady],
+      },
+    ],
+  },
+  {
+    title: 'a pacemaker that is bound to a corosync with Restart=',
+    suites: debian11To13,
+    lab: { daemons: 'dummy' },
+    config: `${defaultConfig}stack: { attempts: 2 }\nservices: [corosync, pacemaker, later, app]\n`,
+    files: {
+      ...unitFiles({
+        'later.service': pausable('After=pacemaker.service'),
+        'app.service': oneshot({ unit: ['Requires=pacemaker.service', 'After=pacemaker.service'] }),
+      }),
+      '/etc/systemd/system/corosync.service.d/restart.conf': '[Service]\nRestart=on-failure\n',
+      '/etc/systemd/system/pacemaker.service.d/bound.conf': '[Unit]\nBindsTo=corosync.service\n',
+    },
+    events: [
+      {
+        title: 'corosync dies while muster is busy, which is no stop',
+        steps: [...bootWithoutSan, ...duringStartOf('later', sanReturns, withMuster(killCorosyncUntilRestart))],
+        wanted: 'up',
+        checks: [endsReady, async muster => await muster.waitForUnit('app.service', 'active')],
+      },
+      {
+        title: 'the same, and then somebody stops the cluster',
+        steps: [
+          ...bootWithoutSan,
+          ...duringStartOf('later', sanReturns, `${killCorosyncUntilRestart}; ${stopCluster}`),
+        ],
+        wanted: 'down',
+        checks: [neverStarts('app.service')],
       },
     ],
   },
