@@ -1,11 +1,13 @@
 #!/bin/bash
-# Runs in a node that boots: play.sh MOMENT [ACTION PAUSE]... Prints a trace, whose lines laws.ts explains.
+# Runs in a node that boots: play.sh MOMENT plain|other [ACTION PAUSE]... Prints a trace, whose lines laws.ts explains.
 # After the actions the SAN comes. If the cluster then stays down, the script starts it to see what comes with it.
 set -u
 trace=/run/trace
+commands=$2
 units=(corosync pacemaker app db shop web needer)
 # In seconds, and only for what hangs.
 timeout_seconds=60
+typed_runs=()
 
 # Reading a pipe that stays empty is a sleep without a process.
 exec {silence}<> <(:)
@@ -63,14 +65,43 @@ act() { # ACTION
   esac
 }
 
-play() { # ACTION
+# If muster refuses a command, as while another run starts the daemons, the administrator turns to systemctl.
+act_by_other_command() { # ACTION
+  case $1 in
+    'stop cluster') timeout $timeout_seconds muster down --force || act 'stop cluster' ;;
+    'stop corosync') ask stop muster && act 'stop corosync' ;;
+    'stop pacemaker') ask restart maintenance ;;
+    'restart muster') take_over_wait || act 'restart muster' ;;
+    'reload systemd') ask reset-failed ;;
+    'provide san') timeout $timeout_seconds muster skip san || act 'provide san' ;;
+    *) act "$1" ;;
+  esac
+}
+
+is_typed_run_over() { ! kill -0 "$typed_run" 2>/dev/null; }
+has_first_line() { grep -q 'prerequisites\?, then' "$1"; }
+has_first_line_or_ended() { has_first_line "$1" || is_typed_run_over; }
+
+# The manual says that only a run which takes over from muster.service hears a stop, and only after its first line.
+take_over_wait() {
+  local output
+  [ "$(systemctl is-active muster)" = activating ] || return 1
+  output=$(mktemp)
+  muster up > >(tee "$output") 2>&1 </dev/null &
+  typed_run=$!
+  typed_runs+=("$typed_run")
+  wait_until 0.02 has_first_line_or_ended "$output" && has_first_line "$output"
+}
+
+play() { # ACTION [plain|other]
   note begin "$1"
-  act "$1"
+  if [ "${2:-}" = other ]; then act_by_other_command "$1"; else act "$1"; fi
   note end "$1"
 }
 
 is_at_rest() {
-  local jobs
+  local jobs typed_run
+  for typed_run in "${typed_runs[@]}"; do is_typed_run_over || return 1; done
   ! has_processes muster && ! has_processes muster-fallback || return 1
   [[ $(systemctl is-active muster muster-fallback) != *ing* ]] || return 1
   jobs=$(systemctl list-jobs --no-legend) && [ -z "$jobs" ]
@@ -90,7 +121,7 @@ note_rest() {
 play_all() { # [ACTION PAUSE]...
   local is_requested=
   while [ $# -gt 0 ]; do
-    play "$1"
+    play "$1" "$commands"
     case $1 in
       'start cluster' | 'start pacemaker') is_requested=yes ;;
       'stop cluster' | 'stop pacemaker' | 'stop corosync') is_requested= ;;
@@ -107,7 +138,7 @@ play_all() { # [ACTION PAUSE]...
 }
 
 if reach "$1"; then
-  play_all "${@:2}" > >(exec systemd-cat --identifier=sequence) 2>&1
+  play_all "${@:3}" > >(exec systemd-cat --identifier=sequence) 2>&1
 else
   note stuck "the boot before $1" >&2
 fi

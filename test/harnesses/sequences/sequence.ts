@@ -34,6 +34,8 @@ export interface Sequence {
   readonly moment: Moment;
   /** True if the file lists slow services around the daemons. The SAN then comes first, so that the actions meet them. */
   readonly hasServices: boolean;
+  /** With `other`, play.sh reaches the same ends by other commands, such as `muster down` or a conflicting unit. */
+  readonly commands: 'plain' | 'other';
   /** Each pause follows its action. */
   readonly steps: readonly { readonly action: Action; readonly pauseMs: number }[];
 }
@@ -47,10 +49,11 @@ export function generateSequence(seed: number): Sequence {
   }));
   const hasServices = below(3, random) === 2;
   if (hasServices) steps.unshift({ action: 'provide san', pauseMs: below(3000, random) });
-  return { seed, moment, hasServices, steps };
+  const commands = choose(['plain', 'plain', 'other'] as const, random);
+  return { seed, moment, hasServices, commands, steps };
 }
 
-export function describeSequence({ seed, moment, hasServices, steps }: Sequence): string {
+export function describeSequence({ seed, moment, hasServices, commands, steps }: Sequence): string {
   const actions = steps.map(({ action, pauseMs }) => `${action} (${pauseMs}ms)`).join(', ');
-  return `seed ${seed}, ${moment}${hasServices ? ', with services' : ''}: ${actions}`;
+  return `seed ${seed}, ${moment}${hasServices ? ', with services' : ''}, ${commands} commands: ${actions}`;
 }

@@ -40,6 +40,10 @@ const listedUnits = {
 const withServices =
   'services: [early, corosync, { unit: lock, required: false }, pacemaker, later, last]\nstack: { attempts: 2 }';
 
+/** Its start stops pacemaker, and returns only once that has happened. */
+const maintenance =
+  '[Unit]\nConflicts=pacemaker.service\nAfter=pacemaker.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n';
+
 /** muster records the wait after 3s, so with 4s it parks a second later. */
 const bootWaits: Record<Moment, string> = {
   'boot-waits': '1h',
@@ -66,6 +70,7 @@ export async function installSite(node: LabNode): Promise<void> {
     const service = 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sleep 0.7';
     await node.write(`/etc/systemd/system/${name}.service`, `[Unit]\n${unit}\n[Service]\n${service}\n`);
   }
+  await node.write('/etc/systemd/system/maintenance.service', maintenance);
 
   const notesStart = `[Service]\nPrivateTmp=no\nExecStartPre=/bin/sh -c '${noteStart}'\n`;
   await dropIn(node, 'corosync.service', `[Unit]\nRequires=route.service\n${notesStart}`);
@@ -76,7 +81,7 @@ export async function installSite(node: LabNode): Promise<void> {
 }
 
 /** Boots the node as if for the first time, and returns the trace. The node stays on, so that its journal can be read. */
-export async function play(node: LabNode, { moment, hasServices, steps }: Sequence): Promise<string> {
+export async function play(node: LabNode, { moment, hasServices, commands, steps }: Sequence): Promise<string> {
   if (await node.isRunning()) await node.crash();
   const machineId = (await node.read('/etc/machine-id')).trim();
   for (const folder of ['/var/lib/muster', `/var/log/journal/${machineId}`])
@@ -84,5 +89,5 @@ export async function play(node: LabNode, { moment, hasServices, steps }: Sequen
   await node.write('/etc/muster/muster.yaml', configFor(moment, hasServices));
   await node.boot();
   const words = steps.flatMap(({ action, pauseMs }) => [action, String(pauseMs / 1000)]);
-  return await node.execChecked([script, moment, ...words], { timeout: 600_000 });
+  return await node.execChecked([script, moment, commands, ...words], { timeout: 600_000 });
 }
