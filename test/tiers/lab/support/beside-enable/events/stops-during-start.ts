@@ -198,10 +198,11 @@ export const stopDuringStartLives: readonly Life[] = [
     suites: debian11To13,
     lab: { daemons: 'dummy' },
     config: `${defaultConfig}stack: { attempts: 2 }\nservices: [corosync, pacemaker, later, app]\n`,
+    units: [...cluster, 'later.service', 'app.service'],
     files: {
       ...unitFiles({
         'later.service': pausable('After=pacemaker.service'),
-        'app.service': oneshot({ unit: ['Requires=pacemaker.service', 'After=pacemaker.service'] }),
+        'app.service': oneshot({ unit: ['Requires=pacemaker.service', 'After=pacemaker.service later.service'] }),
       }),
       '/etc/systemd/system/corosync.service.d/restart.conf': '[Service]\nRestart=on-failure\n',
       '/etc/systemd/system/pacemaker.service.d/bound.conf': '[Unit]\nBindsTo=corosync.service\n',
@@ -211,7 +212,7 @@ export const stopDuringStartLives: readonly Life[] = [
         title: 'corosync dies while muster is busy, which is no stop',
         steps: [...bootWithoutSan, ...duringStartOf('later', sanReturns, withMuster(killCorosyncUntilRestart))],
         wanted: 'up',
-        checks: [endsReady, async muster => await muster.waitForUnit('app.service', 'active')],
+        checks: [endsReady, startsOnce('app.service')],
       },
       {
         title: 'the same, and then somebody stops the cluster',
