@@ -19,7 +19,7 @@ const usage = `usage: scripts/lab VERB ...
   halt NODE | crash NODE     power off in order | as if the plug was pulled
   cut NODE | heal NODE       unplug | plug in the network cable
   down                       remove everything
-To run this checkout's muster: scripts/lab exec n1 /opt/muster-src/bin/node /opt/muster-src/dist/muster.mjs status
+To run this checkout's muster: scripts/lab exec n1 /opt/muster-src/dist/muster status
 Needs root and the Debian trees (scripts/setup lab).`;
 
 type Verb = (...args: string[]) => Promise<number>;

@@ -25,6 +25,9 @@ const consoleTail = 2_000;
 /** The node's clock is the host's: nothing in the node may set it, neither a daemon nor a command of a test. */
 const withheldCapabilities = ['sys_time', 'sys_module', 'sys_rawio'];
 
+/** Nodes run what the packages ship. It also starts with less than half the CPU of the bundle. */
+export const executable = '/opt/muster-src/dist/muster';
+
 export const nodeFolder = (name: string): string => `/run/box/nodes/${name}`;
 
 /** One machine of a lab. Paths are the node's own unless said otherwise; times are milliseconds. */
@@ -184,7 +187,7 @@ export class LabNode extends SystemdNode {
 
   /** Runs the program of this checkout in the node. */
   async muster(args: readonly string[], options?: RunOptions): Promise<RunResult> {
-    return await this.exec(['/opt/muster-src/bin/node', '/opt/muster-src/dist/muster.mjs', ...args], options);
+    return await this.exec([executable, ...args], options);
   }
 
   /** Installs the program as an administrator does, `muster install`. The node must run. */

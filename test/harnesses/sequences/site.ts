@@ -1,10 +1,8 @@
 /** A node that plays one sequence in each boot. Its units note their starts in the trace of play.sh. */
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { manualInstallPaths } from '../../../src/commands/install/layout.ts';
 import { addUnit, deploy, dropIn } from '../../tiers/lab/support/site.ts';
 import type { LabNode } from '../lab/lab-node.ts';
-import { productFolder } from '../lab/lab.ts';
 import type { Moment, Sequence } from './sequence.ts';
 
 const script = '/opt/play.sh';
@@ -59,8 +57,6 @@ function configFor(moment: Moment, hasServices = false): string {
 
 export async function installSite(node: LabNode): Promise<void> {
   await deploy(node, { config: configFor('boot-waits') });
-  // The executable starts with much less CPU than the bundle.
-  await node.write(manualInstallPaths.command, `#!/bin/sh\nexec ${productFolder}/dist/muster "$@"\n`, 0o755);
   await node.write(script, await readFile(join(import.meta.dirname, 'play.sh'), 'utf8'), 0o755);
   for (const [name, [unit, service]] of Object.entries(siteUnits)) {
     const text = `[Unit]\n${unit}\n[Service]\n${service}\n[Install]\nWantedBy=multi-user.target\n`;

@@ -1,11 +1,12 @@
 import { expect } from 'vitest';
+import { executable } from '../../../harnesses/lab/lab-node.ts';
 import { awaitBootRun, readReport } from '../../lab/support/site.ts';
 import { it } from '../../node/support/gated-node.ts';
 
 it('the kernel command line switches the debug log on for one boot, and it shows no secret', async ({ node }) => {
   await node.write('/etc/muster/muster.yaml', 'version: 1\nprerequisites:\n  - command: [echo, hunter2]\n', 0o600);
   await node.boot();
-  await node.execChecked(['/opt/muster-src/dist/muster', 'install']);
+  await node.execChecked([executable, 'install']);
   const bootAndRead = async (cmdline: readonly string[]): Promise<string> => {
     await node.poweroff();
     await node.boot({ cmdline });

@@ -67,7 +67,7 @@ describe.each(suites)('the sandbox of the boot unit on %s', suite => {
     await node.write('/root/server.mjs', serve);
     await dropIn(node, 'muster.service', ofTheSite);
     await node.boot();
-    await poll('muster waits', 30_000, async () => (await node.exec(['pgrep', '-f', 'muster.mjs up'])).exitCode === 0);
+    await poll('muster waits', 30_000, async () => (await node.exec(['pgrep', '-f', 'dist/muster up'])).exitCode === 0);
     main = (await node.execChecked(['systemctl', 'show', '--value', '--property=MainPID', 'muster.service'])).trim();
   });
   afterAll(() => lab.down());

@@ -26,10 +26,10 @@ import { parseConfig } from '../../../../src/config/parse/parse-config.ts';
 import { hostFiles } from '../../../../src/system/host/files/files.ts';
 import type { CommandRunner, FileSystemPort } from '../../../../src/system/ports.ts';
 import { decodeUnit } from '../../../../src/system/systemd/properties.ts';
-import { nodeFolder, type LabNode } from '../../../harnesses/lab/lab-node.ts';
+import { executable, nodeFolder, type LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { run } from '../../../harnesses/lab/run.ts';
 
-const launcher = '#!/bin/sh\nexec /opt/muster-src/bin/node /opt/muster-src/dist/muster.mjs "$@"\n';
+const launcher = `#!/bin/sh\nexec ${executable} "$@"\n`;
 
 /** As a package leaves a node: the program and its units are there, and nothing is enabled. */
 export async function unpack(node: LabNode): Promise<void> {

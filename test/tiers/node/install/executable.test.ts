@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
 import { isFull } from '../../../harnesses/lab/debian-tree.ts';
+import { executable } from '../../../harnesses/lab/lab-node.ts';
 import { Lab } from '../../../harnesses/lab/lab.ts';
 import { awaitBootRun } from '../../lab/support/site.ts';
-
-const executable = '/opt/muster-src/dist/muster';
 
 it('installed by itself on a node without Node.js, the executable brings the cluster up at boot', async () => {
   await using lab = await Lab.create({ daemons: 'dummy' });

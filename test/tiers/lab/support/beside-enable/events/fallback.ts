@@ -1,4 +1,5 @@
 /** What keeps muster from running, or only looks as if it would. */
+import { executable } from '../../../../../harnesses/lab/lab-node.ts';
 import { poll } from '../../../../../harnesses/lab/poll.ts';
 import { faultMark, laterByAtMost, startInOrder, stepsInAfter } from '../checks.ts';
 import {
@@ -17,9 +18,8 @@ import {
 } from '../life.ts';
 import { oneshot } from '../unit-texts.ts';
 
-const built = '/opt/muster-src/dist/muster';
 const program = '/usr/local/sbin/muster';
-const cutShort = `rm -f ${program}; head -c 50m ${built} >${program}; chmod +x ${program}`;
+const cutShort = `rm -f ${program}; head -c 50m ${executable} >${program}; chmod +x ${program}`;
 const signal = (name: string) => `systemctl kill --kill-who=main --signal=${name} muster`;
 
 const site = {
@@ -51,7 +51,7 @@ export const damageLives: readonly Life[] = [
     suites: debian11To13,
     lab: { daemons: 'dummy' },
     site,
-    install: `${built} install`,
+    install: `${executable} install`,
     events: [
       cannotRun(
         'it is cut short while muster waits',
@@ -61,7 +61,7 @@ export const damageLives: readonly Life[] = [
       cannotRun('it is cut short', withMuster(cutShort), sanReturns, boot),
       cannotRun('it is empty', withMuster(`: >${program}`), boot),
       cannotRun('it is missing', withMuster(`rm ${program}`), boot),
-      cannotRun('it is not executable', withMuster(`install -m 644 ${built} ${program}`), boot),
+      cannotRun('it is not executable', withMuster(`install -m 644 ${executable} ${program}`), boot),
       cannotRun(
         'DefaultLimitAS=1G',
         withMuster(`chmod +x ${program}`),
