@@ -79,9 +79,12 @@ async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd
       const states = await systemd.list([unit]);
       if (!states.every(isInactive)) continue;
     }
-    const refusal = await systemd.stopAlone(unit);
+    // Both calls go out together, because a busy muster may read the first reply only after somebody's next stops.
+    const [refusal, [marker]] = await Promise.all([
+      systemd.stopAlone(unit),
+      isAtGate ? [] : systemd.list([stopMarkerName(unit)]),
+    ]);
     if (refusal === undefined) {
-      const [marker] = isAtGate ? [] : await systemd.list([stopMarkerName(unit)]);
       if (isUp(marker) && marker?.job === undefined) unstopped.push(unit);
       continue;
     }

@@ -41,3 +41,20 @@ test('a stop is its own for a unit whose job is gone, even if muster still parks
   await node.run('up');
   expect(node.startsOf(needs.name)).toEqual([]);
 });
+
+test("that stop is also its own if both stops come before muster reads systemd's reply", async () => {
+  const node = await lateBy(200_000, { enabled: [needs] });
+  const { systemd, host } = node.world;
+  const stopAlone = systemd.stopAlone.bind(systemd);
+  systemd.stopAlone = async unit => {
+    const refusal = await stopAlone(unit);
+    if (unit === needs.name) await host.clock.sleep(1000, new AbortController().signal);
+    return refusal;
+  };
+  node.systemctl(90_100, 'stop', pacemaker);
+  node.systemctl(90_200, 'stop', needs.name);
+  await node.run('up');
+  node.trigger = 'manual';
+  await node.run('up');
+  expect(node.startsOf(needs.name)).toEqual([]);
+});
