@@ -1,7 +1,7 @@
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { fallbackUnit } from '../../../system/muster-units.ts';
 import { isInactive } from '../../../system/systemd/systemd.ts';
-import { isBootRun, leavesClusterAlone, type RunContext } from '../../context/run-context.ts';
+import { isBootRun, leavesClusterAlone, listServiceUnits, type RunContext } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
 import { readStopNote } from './stop-notes.ts';
 
@@ -18,7 +18,8 @@ export async function findHoldByConflictingUnit(
   const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => context.ports.systemd.unit(unit)));
   const daemons = await readUnits(parkedDaemons);
   const conflicting = await readUnits(daemons.flatMap(({ conflictedBy }) => conflictedBy));
-  const running = conflicting.filter(unit => !isInactive(unit));
+  const ownServices = listServiceUnits(context.config);
+  const running = conflicting.filter(unit => !isInactive(unit) && !ownServices.includes(unit.name));
   if (running.length === 0) return undefined;
 
   const startedAt = await findLastStartOfMuster(context, firstRunAt);

@@ -23,6 +23,7 @@ import { createUnitFailureEnding, type RunEnding } from '../../run/ending.ts';
 import { isInactiveWithoutJob, recordStopByThisInvocation } from '../../stop/stop-in-order.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
+import { findHoldByConflictingUnit } from './conflicting-unit.ts';
 import { repeatCrossedStop } from './crossed-stop.ts';
 import { findDeadRequirement } from './dead-requirement.ts';
 import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
@@ -87,6 +88,8 @@ export class StopRequestWatcher implements Disposable {
     const { unitStates, stop } = this.#context;
     const stopped = await untilAborted(this.#stoppedDaemons.find(), stop.signal);
     if (stopped !== undefined) return this.#explainStopOfRunning(stopped);
+    const conflict = await untilAborted(this.#findConflictSinceWait(), stop.signal);
+    if (conflict) return conflict;
 
     const stack = getClusterStackState(this.#context);
     if (stack === 'starting' || stack === 'running' || this.#bootWait.isRequested) return undefined;
@@ -145,6 +148,17 @@ export class StopRequestWatcher implements Disposable {
       await this.#waitForJobOfTarget();
     });
     return request;
+  }
+
+  /** The wait has looked for conflicts at its end, but a daemon may have no job until long after that. */
+  async #findConflictSinceWait(): Promise<RunEnding | undefined> {
+    const context = this.#context;
+    if (!this.#isWatchingTarget || context.progress.hasRequestedNothing) return undefined;
+    const jobless = listConfiguredDaemons(context.config).filter(daemon => {
+      const state = context.unitStates.get(daemon);
+      return state !== undefined && isInactiveWithoutJob(state);
+    });
+    return findHoldByConflictingUnit(context, jobless, this.#bootWait.firstInvocationAt);
   }
 
   async #explainStopOfRunning(daemon: string): Promise<RunEnding> {

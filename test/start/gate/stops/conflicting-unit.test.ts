@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { writeStopNote } from '../../../../src/start/gate/stops/stop-notes.ts';
 import { fallbackUnit } from '../../../../src/system/muster-units.ts';
-import { lateBy } from '../support/boot.ts';
+import { failsAtFirst, lateBy, waitsForData } from '../support/boot.ts';
 
 const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
 
@@ -50,4 +50,28 @@ test.each([
     node.trigger = trigger;
     expect((await node.run('up')).code).toBe(3);
   }
+});
+
+test.each([
+  { when: 'before', services: 'slow, corosync, pacemaker' },
+  { when: 'between', services: 'corosync, slow, pacemaker' },
+])('a conflict holds a parked node while a service $when the daemons starts', async ({ services }) => {
+  const slow = { name: 'slow.service', starts: [{ takes: 5000 }] };
+  const node = await lateBy(200_000, { file: waitsForData(`services: [${services}]`), units: [rival, slow] });
+  node.systemctl(203_000, 'start', rival.name);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  expect(node.world.systemd.activeUnits([corosync, rival.name])).toEqual([rival.name]);
+});
+
+test('a conflict holds a parked node in the pause before another attempt of corosync', async () => {
+  const node = await lateBy(200_000, { daemons: { corosync: failsAtFirst }, units: [rival] });
+  node.systemctl(200_900, 'start', rival.name);
+  expect([(await node.run('up')).code, node.world.systemd.activeUnits([pacemaker])]).toEqual([3, []]);
+});
+
+test('a conflicting service that the file lists before the daemons holds nothing', async () => {
+  const file = waitsForData('services: [maintenance, corosync, pacemaker]');
+  const node = await lateBy(200_000, { file, units: [rival] });
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([pacemaker])).toEqual([pacemaker]);
 });

@@ -56,8 +56,15 @@ export const stopDuringStartLives: readonly Life[] = [
       'between.service': pausable('After=corosync.service', 'Before=pacemaker.service'),
       'later.service': pausable('After=pacemaker.service'),
       'app.service': oneshot({ unit: ['Requires=pacemaker.service', 'After=pacemaker.service later.service'] }),
+      'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service', 'After=pacemaker.service'] }),
     }),
     events: [
+      {
+        title: 'a start of a conflicting unit while the service before pacemaker starts',
+        steps: [...bootInto(bootHasEnded), ...duringStartOf('between', sanReturns, 'systemctl start maintenance')],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), endsHeld],
+      },
       {
         title: 'a stop of pacemaker while the service before it starts',
         steps: [...bootInto(bootHasEnded), ...duringStartOf('between', sanReturns, 'systemctl stop pacemaker')],
