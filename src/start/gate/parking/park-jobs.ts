@@ -4,7 +4,13 @@
  */
 import { gateUnit, musterBootTarget, musterServiceUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { hasQueuedStartJob, isAutoRestartPending, isInactive, isUp } from '../../../system/systemd/systemd.ts';
+import {
+  hasQueuedStartJob,
+  isAutoRestartPending,
+  isInactive,
+  isUp,
+  isUpWithoutJob,
+} from '../../../system/systemd/systemd.ts';
 import {
   readJobsBehindGate,
   readUnitsBehindGate,
@@ -80,12 +86,12 @@ async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd
       if (!states.every(isInactive)) continue;
     }
     // Both calls go out together, because a busy muster may read the first reply only after somebody's next stops.
-    const [refusal, [marker]] = await Promise.all([
+    const [refusal, [state, marker]] = await Promise.all([
       systemd.stopAlone(unit),
-      isAtGate ? [] : systemd.list([stopMarkerName(unit)]),
+      isAtGate ? [] : systemd.list([unit, stopMarkerName(unit)]),
     ]);
     if (refusal === undefined) {
-      if (isUp(marker) && marker?.job === undefined) unstopped.push(unit);
+      if (state && !hasQueuedStartJob(state) && isUpWithoutJob(marker)) unstopped.push(unit);
       continue;
     }
     // This unit refuses a stop, as sbd does, so cancel its job instead. Cancelling fails the jobs of units that require
