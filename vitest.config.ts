@@ -24,9 +24,9 @@ const notInQuickSet = [
   'test/tiers/lab/daemons/{cluster-view,more-services,qdevice}.test.ts',
   'test/tiers/lab/recovery/{crash-record,down,pause,recover-fenced,recover}.test.ts',
   'test/tiers/node/advice/{finding-sites,findings,run-findings}.test.ts',
-  'test/tiers/node/boot/wait-messages.test.ts',
-  'test/tiers/node/install/{init-sites,stop-order}.test.ts',
-  'test/tiers/node/prerequisites/{events,flapping-link,network-kinds,site-needs}.test.ts',
+  'test/tiers/node/boot/{deadline,failed-login,realistic-boot,wait-messages}.test.ts',
+  'test/tiers/node/install/{deploy,init,init-sites,stop-order}.test.ts',
+  'test/tiers/node/prerequisites/{events,flapping-link,local-kinds,network-kinds,requires,site-needs}.test.ts',
   'test/tiers/node/run/{bus,reload-and-skip,signals}.test.ts',
 ];
 /** `npm run test:full` continues where its last call on the same code has ended. */
