@@ -8,6 +8,7 @@ import { runCliAndExit } from './run-process.ts';
 import { warmUpWithSimulatedRun } from './warm-up.ts';
 
 async function load(): Promise<void> {
+  // oxlint-disable-next-line no-restricted-imports -- This only loads execa into the snapshot.
   await Promise.all([preloadVerbModules(), import('../system/systemd/dbus/client.ts'), import('execa')]);
   await withSignalsKept(warmUpWithSimulatedRun);
 }

@@ -3,7 +3,6 @@
  * editor, but the program that reads it misreads it.
  */
 import { shellQuote } from './shell-quote.ts';
-/* eslint muster/quoted-in-commands: off -- `findEncodingFault` quotes the name of the file before a fault gets it. */
 
 interface Fault {
   /**

@@ -143,7 +143,7 @@ describe('the schema as such', () => {
     const { onUnmet } = schema['properties'] as Record<string, JsonSchema>;
     for (const field of [state, onUnmet]) {
       const meanings = (field?.['enumDescriptions'] ?? []) as unknown[];
-      expect(meanings.map(meaning => typeof meaning)).toEqual((field?.['enum'] as unknown[]).map(() => 'string'));
+      expect(meanings.map(meaning => typeof meaning)).toEqual((field!['enum'] as unknown[]).map(() => 'string'));
     }
   });
 
