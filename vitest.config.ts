@@ -16,16 +16,16 @@ const besideEachOther = {
 /** lintian, the packers and pcs compute for long within a time limit, which they miss beside busy nodes. */
 const needTheMachine = ['test/tiers/full/packages/contents.test.ts', 'test/tiers/full/advice/same-conf.test.ts'];
 
-/** `npm test` may take 10 minutes on two cores, and has no time for these files. */
+/** `npm test` may take 15 minutes on two cores, and has no time for these files. */
 const notInQuickSet = [
   'test/tiers/lab/advice/{diagnosis,late-journal,obstacles,stopped-resources,takeover}.test.ts',
-  'test/tiers/lab/beside-enable/site.test.ts',
+  'test/tiers/lab/beside-enable/{fallback,site}.test.ts',
   'test/tiers/lab/boot/{faults,resource-unit,same-at-boot,sandbox}.test.ts',
   'test/tiers/lab/daemons/{cluster-view,more-services,qdevice}.test.ts',
   'test/tiers/lab/recovery/{crash-record,down,pause,recover-fenced,recover}.test.ts',
   'test/tiers/node/advice/{finding-sites,findings,run-findings}.test.ts',
   'test/tiers/node/boot/{deadline,failed-login,realistic-boot,wait-messages}.test.ts',
-  'test/tiers/node/install/{deploy,init,init-sites,stop-order}.test.ts',
+  'test/tiers/node/install/{deploy,executable,init,init-sites,stop-order}.test.ts',
   'test/tiers/node/prerequisites/{events,flapping-link,local-kinds,network-kinds,requires,site-needs}.test.ts',
   'test/tiers/node/run/{bus,reload-and-skip,signals}.test.ts',
 ];
