@@ -11,12 +11,16 @@ const files: Readonly<Record<string, string>> = {
   '/etc/systemd/network/10-ring.network':
     '[Match]\nName=host0\n[Network]\nAddress=10.77.0.11/24\nLinkLocalAddressing=no\n',
   '/etc/systemd/system/mystore.service': `[Service]
-ExecStartPre=/bin/sleep ${lateSeconds}
 ExecStart=/bin/nc -l -k 127.0.0.1 7000
 [Install]
 WantedBy=multi-user.target
 `,
 };
+/** The delay begins once muster waits, because on a busy machine it could otherwise pass before the first check. */
+const startsLate = `[Service]
+ExecStartPre=/bin/sh -c 'until journalctl -b -u muster | grep -q "mystore: not met"; do sleep 0.2; done'
+ExecStartPre=/bin/sleep ${lateSeconds}
+`;
 const failsOnce = `[Service]
 ExecStart=
 ExecStart=/bin/sh -c 'mkdir /run/corosync-has-failed 2>/dev/null && exit 1; exec /usr/sbin/corosync -f'
@@ -37,6 +41,7 @@ await show(node, ['/opt/muster-src/bin/node', '/opt/muster-src/dist/muster.mjs',
 
 printTitle(`The node reboots. ${story}: journalctl -u muster`);
 await node.poweroff();
+await dropIn(node, 'mystore.service', startsLate);
 await dropIn(node, 'corosync.service', failsOnce);
 await node.boot();
 const state = await followBootRun(node);
@@ -76,18 +81,21 @@ async function show(target: LabNode, argv: readonly string[]): Promise<void> {
  */
 async function followBootRun(target: LabNode): Promise<string> {
   const ending = awaitBootRun(target, 120_000);
+  let shownLines = 0;
   for (;;) {
     const state = await Promise.race([ending, sleep(250, undefined)]);
     if (state !== undefined) await target.execChecked(['journalctl', '--sync']);
-    await showNewJournal(target);
+    const newLines = (await readJournal(target)).slice(shownLines);
+    for (const line of newLines) console.log(line);
+    shownLines += newLines.length;
     if (state !== undefined) return state;
   }
 }
 
-async function showNewJournal(target: LabNode): Promise<void> {
-  const selection = ['--boot', '--unit=muster.service', '--cursor-file=/run/demo.cursor'];
-  const { stdout } = await target.exec(['journalctl', '--quiet', '--output=cat', ...selection]);
-  if (stdout !== '') console.log(stdout);
+/** This reads all of it each time, because journalctl can skip an entry after a cursor if it also has a filter. */
+async function readJournal(target: LabNode): Promise<string[]> {
+  const { stdout } = await target.exec(['journalctl', '--quiet', '--output=cat', '--boot', '--unit=muster.service']);
+  return stdout === '' ? [] : stdout.split('\n');
 }
 
 async function showOrder(target: LabNode): Promise<void> {
