@@ -37,6 +37,7 @@ async function marks(node: LabNode): Promise<string> {
     .replaceAll('\n', ' ');
 }
 
+/** The run writes its report before it gives up its lock, so this also waits for its end. */
 async function waitForOutcome(node: LabNode, outcome: string): Promise<void> {
   await poll(
     `a run ends ${outcome}`,
@@ -44,6 +45,7 @@ async function waitForOutcome(node: LabNode, outcome: string): Promise<void> {
     async () => (await node.muster(['report', '--format', 'json'])).stdout.includes(`"outcome": "${outcome}"`),
     200,
   );
+  await node.waitForUnit('muster.service', 'active');
 }
 
 describe.each(pickSuitesForTurn(suites))('a node with afterUncleanShutdown: hold on %s', suite => {
