@@ -49,6 +49,23 @@ export interface SystemdRefusal {
 
 export type JobRequestResult = { readonly job: SystemdJob } | { readonly refused: SystemdRefusal };
 
+/** The other units that a conditional start concerns. */
+export interface StartLinks {
+  /** A stop of one of these units drops the start. */
+  readonly watched: readonly string[];
+  /** The start stops these units in the same transaction. */
+  readonly conflicts: readonly string[];
+}
+
+/** A start request that is not sent yet. Dispose of it in any case, because systemd keeps a unit for it. */
+export interface ConditionalStart extends Disposable {
+  /**
+   * Requests the start as `Systemd.start` does. Resolves without a job if a stop has come first, or if systemd refuses
+   * the start or finds the unit active.
+   */
+  send(): Promise<SystemdJob | undefined>;
+}
+
 /** A job in systemd's queue, as `systemctl list-jobs` shows it, no matter who requested it. */
 export interface ListedJob {
   readonly id: number;
@@ -118,6 +135,11 @@ export interface Systemd {
    * disconnected the request waits. If `signal` aborts meanwhile, the request is not sent and the promise rejects.
    */
   start(unit: string, signal?: AbortSignal): Promise<JobRequestResult>;
+  /**
+   * Prepares a start that systemd itself drops if somebody stops the unit or one of the `watched` units first. The caller
+   * must look for earlier stops once this has resolved.
+   */
+  prepareStart(unit: string, links: StartLinks, signal: AbortSignal): Promise<ConditionalStart>;
   /**
    * Lets the caller await the unit's current job, even if somebody else requested it. If the job has already ended, its
    * result is `lost`, which means unknown.

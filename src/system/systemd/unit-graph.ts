@@ -13,6 +13,11 @@ export function createCachedUnitReader(systemd: Pick<Systemd, 'unit'>): UnitFact
   };
 }
 
+/** Returns the units that a start of this one starts too. */
+export function listPulledInUnits({ requires, bindsTo, wants }: UnitFacts): string[] {
+  return [...requires, ...bindsTo, ...wants];
+}
+
 /**
  * Follows the dependencies that `next` selects, transitively from the units in `starts`. Returns all units reached,
  * including `starts`.

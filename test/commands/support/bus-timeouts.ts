@@ -7,6 +7,9 @@ interface Connection {
   readonly closed: () => void;
 }
 
+/** All calls share it, because a stack trace for each would cost seconds. */
+const abortReason = new Error('answered');
+
 /** A connection to the virtual systemd, whose calls fail after `patience`, as the real one's do. Closing ends this one only. */
 export function impatient(systemd: Systemd, { patience, clock, closed }: Connection): Systemd {
   let answered = false;
@@ -27,7 +30,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
       answered = true;
       return got;
     } finally {
-      over.abort(new Error('answered'));
+      over.abort(abortReason);
     }
   };
   return {
@@ -42,6 +45,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
     expectStarts: units => systemd.expectStarts(units),
     follow: unit => ask('follow', systemd.follow(unit)),
     start: unit => ask('start', systemd.start(unit)),
+    prepareStart: (unit, links, signal) => ask('prepareStart', systemd.prepareStart(unit, links, signal)),
     stop: unit => ask('stop', systemd.stop(unit)),
     stopReplacingJobs: unit => ask('stopReplacingJobs', systemd.stopReplacingJobs(unit)),
     stopAlone: unit => ask('stopAlone', systemd.stopAlone(unit)),

@@ -107,6 +107,7 @@ const others = {
   follow: never,
   start: never,
   stop: never,
+  prepareStart: never,
   startAlone: never,
   startAtOnce: never,
   stopReplacingJobs: never,

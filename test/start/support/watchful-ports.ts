@@ -69,10 +69,14 @@ export function watchPorts(
     job.ended.then(end, end);
   }
 
-  function ask(method: 'start' | 'stop', unit: string): Promise<JobRequestResult> {
+  function noteJob(method: 'start' | 'stop', unit: string): void {
     const together = method === 'start' && unit === pacemaker && bringsCorosync();
     untold = together;
     note(method, together ? corosync : unit, together);
+  }
+
+  function ask(method: 'start' | 'stop', unit: string): Promise<JobRequestResult> {
+    noteJob(method, unit);
     const answer = inner.systemd[method](unit).then(request => {
       if (method === 'start' && 'job' in request) follow(unit, request.job);
       return request;
@@ -103,6 +107,16 @@ export function watchPorts(
       settings: unit => during(`settings ${unit}`, systemd.settings(unit)),
       order: (unit, direction) => during(`order ${unit}`, systemd.order(unit, direction)),
       start: unit => ask('start', unit),
+      async prepareStart(unit, links, signal) {
+        const start = await during(`prepare ${unit}`, systemd.prepareStart(unit, links, signal));
+        const send = async (): Promise<SystemdJob | undefined> => {
+          noteJob('start', unit);
+          const job = await during(`start ${unit}`, start.send());
+          if (job) follow(unit, job);
+          return job;
+        };
+        return { ...start, send };
+      },
       async follow(unit) {
         const job = await during(`follow ${unit}`, systemd.follow(unit));
         follow(unit, job);

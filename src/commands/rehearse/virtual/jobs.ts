@@ -78,8 +78,10 @@ export class VirtualJobManager extends EventEmitter<{
     type: VirtualJobType,
     anchor: VirtualUnitInstance,
     mode: VirtualJobTransaction['mode'] = 'replace',
+    stopping: readonly VirtualUnitInstance[] = [],
   ): SystemdRefusal | undefined {
     const transaction: VirtualJobTransaction = { type, anchor, mode, jobs: new Map() };
+    for (const unit of stopping) this.#addStop(unit, transaction);
     const refused = this.plan(transaction) ?? this.#refuseIfDestructive(transaction);
     if (refused) return refused;
 
@@ -156,14 +158,9 @@ export class VirtualJobManager extends EventEmitter<{
   }
 
   protected plan(transaction: VirtualJobTransaction): SystemdRefusal | undefined {
-    const { type, anchor, jobs } = transaction;
+    const { type, anchor } = transaction;
     if (type === 'start') return this.addStart(anchor, transaction);
-    const addStop = (unit: VirtualUnitInstance): void => {
-      jobs.set(unit, 'stop');
-      for (const other of this.all)
-        if (other.stopsWith(unit) && (!other.isDown || other.job) && !jobs.has(other)) addStop(other);
-    };
-    addStop(anchor);
+    this.#addStop(anchor, transaction);
     return undefined;
   }
 
@@ -192,6 +189,13 @@ export class VirtualJobManager extends EventEmitter<{
     job.isRunning = true;
     if (job.type === 'start' && job.unit.activeState === 'active') this.finish(job, 'done');
     else job.unit[job.type](result => this.finish(job, result));
+  }
+
+  #addStop(unit: VirtualUnitInstance, transaction: VirtualJobTransaction): void {
+    const { jobs } = transaction;
+    jobs.set(unit, 'stop');
+    for (const other of this.all)
+      if (other.stopsWith(unit) && (!other.isDown || other.job) && !jobs.has(other)) this.#addStop(other, transaction);
   }
 
   #pullIn(name: string, transaction: VirtualJobTransaction): SystemdRefusal | undefined {

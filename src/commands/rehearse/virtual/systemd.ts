@@ -11,7 +11,10 @@ import {
   type UnitState,
 } from '../../../system/systemd/properties.ts';
 import {
+  isUp,
   SystemdError,
+  type ConditionalStart,
+  type StartLinks,
   type FinishedJob,
   type JobRequestResult,
   type Systemd,
@@ -21,7 +24,7 @@ import {
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
 import type { VirtualClock } from './clock.ts';
 import { createNoSuchUnitRefusal, VirtualJobManager, type VirtualJobType } from './jobs.ts';
-import type { VirtualUnitDefinition } from './unit.ts';
+import type { VirtualUnitDefinition, VirtualUnitInstance } from './unit.ts';
 
 /** A request that muster sent, with the time at which systemd received it. */
 export interface RecordedSystemdRequest {
@@ -106,7 +109,12 @@ export function exposeAsVirtualSystemd(
     return unitNamed(name).details(name, manager.all);
   }
 
-  async function request(type: VirtualJobType, name: string, signal?: AbortSignal): Promise<JobRequestResult> {
+  async function request(
+    type: VirtualJobType,
+    name: string,
+    signal?: AbortSignal,
+    conflicts: readonly string[] = [],
+  ): Promise<JobRequestResult> {
     if (!bus.isUp) await bus.ready(type);
     signal?.throwIfAborted();
     recordRequest(type, name);
@@ -114,7 +122,8 @@ export function exposeAsVirtualSystemd(
     if (!isUnitName(name)) return { refused: { error: 'InvalidArgs', message: `"${name}" is not the name of a unit` } };
     const unit = manager.find(name);
     if (!unit) return { refused: createNoSuchUnitRefusal(name) };
-    const refused = manager.request(type, unit, 'fail');
+    const stopping = conflicts.flatMap(other => manager.find(other) ?? []);
+    const refused = manager.request(type, unit, 'fail', stopping);
     return await bus.answer(refused ? { refused } : { job: follow(name) });
   }
 
@@ -123,10 +132,32 @@ export function exposeAsVirtualSystemd(
     name: string,
     ignoresOrder: boolean,
   ): Promise<SystemdRefusal | undefined> {
-    await bus.ready(type);
+    if (!bus.isUp) await bus.ready(type);
     recordRequest(type, name);
     const unit = manager.find(name);
     return unit ? manager.requestAlone(type, unit, ignoresOrder) : createNoSuchUnitRefusal(name);
+  }
+
+  async function prepareStart(
+    name: string,
+    { watched, conflicts }: StartLinks,
+    signal: AbortSignal,
+  ): Promise<ConditionalStart> {
+    await bus.ready('prepareStart');
+    let isStopped = false;
+    const noteStop = ({ script, job }: VirtualUnitInstance): void => {
+      isStopped ||= job?.type === 'stop' && [name, ...watched].includes(script.name);
+    };
+    manager.on('changed', noteStop);
+    return {
+      async send() {
+        if (!bus.isUp) await bus.ready('start');
+        if (isStopped || isUp(stateOf(name))) return undefined;
+        const answer = await request('start', name, signal, conflicts);
+        return 'job' in answer ? answer.job : undefined;
+      },
+      [Symbol.dispose]: () => void manager.off('changed', noteStop),
+    };
   }
 
   function follow(name: string): SystemdJob {
@@ -142,7 +173,11 @@ export function exposeAsVirtualSystemd(
     watch: unitWatches.add,
     watchName: nameWatches.add,
     name: name => bus.ready('name').then(() => ({ owned: owned.has(name), activatable: false })),
-    list: units => bus.ready('list').then(() => units.map(stateOf)),
+    async list(units) {
+      // A request must not overtake this query, because systemd answers in order.
+      if (!bus.isUp) await bus.ready('list');
+      return units.map(stateOf);
+    },
     async failedUnits() {
       await bus.ready('failedUnits');
       return [...manager.units.keys()].filter(name => stateOf(name).activeState === 'failed');
@@ -156,6 +191,7 @@ export function exposeAsVirtualSystemd(
     // before a start.
     expectStarts: () => undefined,
     start: (name, signal) => request('start', name, signal),
+    prepareStart,
     follow: name => bus.ready('follow').then(() => follow(name)),
     stop: name => request('stop', name),
     async stopReplacingJobs(name) {

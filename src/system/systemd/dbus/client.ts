@@ -8,8 +8,9 @@ import {
   decodeUnitListRow,
   serviceSettingProperties,
 } from '../properties.ts';
-import { SystemdError, type BusCallTimeouts, type Systemd } from '../systemd.ts';
+import { SystemdError, type BusCallTimeouts, type Systemd, type UnitState } from '../systemd.ts';
 import { isUnitName, parseUnitType, unitBusObjectPath } from '../unit-name.ts';
+import { prepareConditionalStart } from './conditional-start.ts';
 import { lacksSystemd, systemBusSocket } from './connection.ts';
 import { SystemdJobTracker } from './jobs.ts';
 import {
@@ -31,6 +32,8 @@ const defaultTimeouts: BusCallTimeouts = { first: 25_000, later: 25_000 };
  * come.
  */
 const timeoutsWithoutSystemd: BusCallTimeouts = { first: 100, later: 100 };
+/** A unit is read again if its job has ended before systemd could tell its type. */
+const maxReadsOfChangingUnit = 3;
 
 /**
  * Returns a systemd client at once; its calls wait until D-Bus is connected. The client reconnects after every loss of
@@ -56,6 +59,30 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     return (await manager.ask<{ value: Value }>(purpose, buildGetPropertyCall(path, interfaceName, name))).value;
   }
 
+  async function list(units: readonly string[]): Promise<UnitState[]> {
+    const validNames = units.filter(isUnitName);
+    const call = buildManagerCall('ListUnitsByNames', 'as', validNames);
+    const rows = validNames.length === 0 ? [] : await manager.ask<unknown[]>(`list ${validNames.length} units`, call);
+    if (rows.length !== validNames.length) {
+      const answer = `${rows.length} units when asked for ${validNames.length}: ${validNames.join(' ')}`;
+      throw new SystemdError('systemd-strange', { answer });
+    }
+
+    const states = new Map(validNames.map((name, i) => [name, decodeUnitListRow(name, rows[i]).state]));
+    return units.map(name => states.get(name) ?? createNotFoundUnitState(name));
+  }
+
+  /** The properties of a unit do not say whether its job is a start or a stop, so a job costs one more call. */
+  async function readWithJobType<Facts extends UnitState>(read: () => Promise<Facts>): Promise<Facts> {
+    for (let reads = 1; ; reads += 1) {
+      const facts = await read();
+      if (facts.job === undefined) return facts;
+      const [state] = await list([facts.name]);
+      if (state?.job?.id === facts.job.id) return { ...facts, job: state.job };
+      if (reads === maxReadsOfChangingUnit) return facts;
+    }
+  }
+
   return {
     watch: (unit, listener, signal) => unitWatch.add(unit, listener, signal),
     watchName: (name, listener, signal) => nameWatch.add(name, listener, signal),
@@ -66,20 +93,11 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
       ]);
       return { owned, activatable: activatable.includes(name) };
     },
-    async list(units) {
-      const validNames = units.filter(isUnitName);
-      const call = buildManagerCall('ListUnitsByNames', 'as', validNames);
-      const rows = validNames.length === 0 ? [] : await manager.ask<unknown[]>(`list ${validNames.length} units`, call);
-      if (rows.length !== validNames.length) {
-        const answer = `${rows.length} units when asked for ${validNames.length}: ${validNames.join(' ')}`;
-        throw new SystemdError('systemd-strange', { answer });
-      }
-
-      const states = new Map(validNames.map((name, i) => [name, decodeUnitListRow(name, rows[i]).state]));
-      return units.map(name => states.get(name) ?? createNotFoundUnitState(name));
-    },
-    details: async unit => decodeUnitDetails(unit, ...(await manager.readUnit(requireUnitName(unit)))),
-    unit: async unit => decodeUnit(unit, await manager.readAll(requireUnitName(unit), dbusInterfaces.unit)),
+    list,
+    details: unit =>
+      readWithJobType(async () => decodeUnitDetails(unit, ...(await manager.readUnit(requireUnitName(unit))))),
+    unit: unit =>
+      readWithJobType(async () => decodeUnit(unit, await manager.readAll(requireUnitName(unit), dbusInterfaces.unit))),
     async settings(unit) {
       if (parseUnitType(requireUnitName(unit)) !== 'service') return undefined;
       const read = (name: string) =>
@@ -105,6 +123,8 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     },
     expectStarts: units => jobs.expect(units),
     start: (unit, signal) => jobs.request('StartUnit', unit, signal),
+    prepareStart: async (unit, links, signal) =>
+      prepareConditionalStart(requireUnitName(unit), links, { manager, jobs }, signal),
     follow: unit => jobs.follow(unit),
     stop: unit => jobs.request('StopUnit', unit),
     stopReplacingJobs: async unit => jobs.queue('StopUnit', requireUnitName(unit), 'replace'),

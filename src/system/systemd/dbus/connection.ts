@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
-import { Message, MessageType, sessionBus } from 'dbus-next';
+import { Message, MessageType, sessionBus, Variant } from 'dbus-next';
 import { startDebugTimer } from '../../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../../lib/duration.ts';
 import { getErrorMessage } from '../../../lib/text/phrasing.ts';
@@ -264,6 +264,11 @@ export abstract class BusConnection {
     pending.logEnd(end.kind === 'error' ? `refused (${end.refused.error})` : end.kind);
     pending.settle(end);
   }
+}
+
+/** Wraps a value whose type the signature of the call leaves open. */
+export function toVariant(signature: string, value: unknown): unknown {
+  return new Variant(signature, value);
 }
 
 /** The debug log gets no reply, because the properties of a unit may hold passwords. */

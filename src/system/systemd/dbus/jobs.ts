@@ -8,7 +8,7 @@ import {
   type SystemdRefusal,
 } from '../systemd.ts';
 import { isUnitName, unitBusObjectPath } from '../unit-name.ts';
-import type { BusCallResult } from './connection.ts';
+import type { BusCall, BusCallResult } from './connection.ts';
 import {
   buildGetPropertyCall,
   buildManagerCall,
@@ -35,6 +35,12 @@ interface TrackedJob {
   readonly changes: Record<string, BusProperties>;
   jobId?: number;
   hasEnded?: true;
+}
+
+interface JobCall {
+  readonly call: BusCall;
+  /** Finds the job of the unit in systemd's reply. */
+  readonly findJobId: (reply: readonly unknown[]) => number | undefined;
 }
 
 /** The methods of the D-Bus client for systemd (`SystemdManagerClient`) that the class `SystemdJobTracker` uses. */
@@ -103,9 +109,15 @@ export class SystemdJobTracker {
    */
   async request(method: 'StartUnit' | 'StopUnit', unit: string, signal?: AbortSignal): Promise<JobRequestResult> {
     if (!isUnitName(unit)) return { refused: { error: 'InvalidArgs', message: `"${unit}" is not the name of a unit` } };
+    const call = buildManagerCall(method, 'ss', unit, 'fail');
+    return this.requestByCall(unit, { call, findJobId: ([path]) => parseJobPath(path) }, signal);
+  }
+
+  /** Like `request`, for any call that may queue a job for the unit. */
+  requestByCall(unit: string, request: JobCall, signal?: AbortSignal): Promise<JobRequestResult> {
     return this.#track(unit, tracked => {
       if (!this.#referenced.has(unit)) this.#manager.addMatch(buildMatchRule(unit));
-      const answer = this.#send(tracked, method, signal);
+      const answer = this.#send(tracked, request, signal);
       // RefUnit, which keeps the unit loaded in systemd, is sent after the start or stop request, so that it does not
       // delay that request.
       this.#reference(unit, { isListening: true });
@@ -167,17 +179,17 @@ export class SystemdJobTracker {
     }
   }
 
-  async #send(tracked: TrackedJob, method: string, signal: AbortSignal | undefined): Promise<JobRequestResult> {
+  async #send(tracked: TrackedJob, request: JobCall, signal: AbortSignal | undefined): Promise<JobRequestResult> {
     const { promise, resolve, reject } = Promise.withResolvers<JobRequestResult | 'lost'>();
     // The job's id is recorded synchronously in this reply callback. After an `await`, muster might already have
     // handled systemd's JobRemoved signal for that job.
     const settle = (end: BusCallResult) => {
-      if (end.kind === 'reply') resolve({ job: this.#accept(tracked, parseJobPath(end.body[0])) });
+      if (end.kind === 'reply') resolve(this.#acceptReply(tracked, request.findJobId(end.body)));
       else if (end.kind === 'error') resolve({ refused: end.refused });
       else if (end.kind === 'lost') resolve('lost');
       else reject(end.error);
     };
-    this.#manager.send(buildManagerCall(method, 'ss', tracked.unit, 'fail'), settle, signal);
+    this.#manager.send(request.call, settle, signal);
 
     const answer = await promise;
     if (answer !== 'lost') return answer;
@@ -188,7 +200,12 @@ export class SystemdJobTracker {
     const [unit] = await this.#manager.readUnit(tracked.unit);
     const job = decodeJob(unit['Job']);
     const hasChanged = hasChangedSince(tracked.requestedAt, unit);
-    return job || hasChanged ? { job: this.#accept(tracked, job?.id) } : this.#send(tracked, method, signal);
+    return job || hasChanged ? { job: this.#accept(tracked, job?.id) } : this.#send(tracked, request, signal);
+  }
+
+  #acceptReply(tracked: TrackedJob, jobId: number | undefined): JobRequestResult {
+    if (jobId !== undefined) return { job: this.#accept(tracked, jobId) };
+    return { refused: { error: 'NoSuchJob', message: `systemd has queued no job for ${tracked.unit}` } };
   }
 
   /**

@@ -1,5 +1,6 @@
 /** Jobs that wait behind a start that never ends, and the requests that take them off the queue and bring them back. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { ConditionalStart } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { jobOf, watch } from '../support/steps.ts';
 import type { World } from '../support/world.ts';
@@ -8,6 +9,7 @@ const [gate, daemon, app] = ['gate.service', 'daemon.service', 'app.service'];
 const shut: VirtualUnit = { name: gate, type: 'oneshot', starts: [{ ends: 'never' }] };
 const behind: VirtualUnit = { name: daemon, type: 'simple', after: [gate] };
 const onTop: VirtualUnit = { name: app, type: 'simple', requires: [daemon], after: [daemon] };
+const rival: VirtualUnit = { name: 'rival.service', conflicts: [app], after: [app], refuseManualStop: true };
 const part: VirtualUnit = { name: 'part.target', partOf: [daemon] };
 
 export function describeGate(open: () => Promise<World>): void {
@@ -43,6 +45,13 @@ export function describeGate(open: () => Promise<World>): void {
       expect(await after(last.id)).toEqual([]);
       await world.wait(world.systemd.cancel(middle.id));
       expect(await after(middle.id)).toEqual([]);
+    });
+
+    it.each(['unit', 'details'] as const)('gives the type of a queued job in the answer of %s', async method => {
+      await load();
+      await jobOf(world, gate);
+      const { id } = await jobOf(world, daemon);
+      expect((await world.wait(world.systemd[method](daemon))).job).toEqual({ id, type: 'start' });
     });
 
     it('lets them run when the gate is stopped alone', async () => {
@@ -113,6 +122,62 @@ export function describeGate(open: () => Promise<World>): void {
     ])('refuses a start alone with %s', async (error, file) => {
       await load({ ...onTop, ...file });
       expect(await world.wait(world.systemd.startAlone(app))).toMatchObject({ error });
+    });
+
+    const prepare = (...conflicts: string[]): Promise<ConditionalStart> =>
+      world.wait(world.systemd.prepareStart(app, { watched: [daemon], conflicts }, new AbortController().signal));
+
+    it('starts nothing until a conditional start is sent, and then gives the job of the unit', async () => {
+      await load();
+      using start = await prepare();
+      expect([await stateOf(app), await stateOf(daemon)]).toEqual(['inactive', 'inactive']);
+      const job = await world.wait(start.send());
+      expect(await world.wait(job!.ended)).toMatchObject({
+        result: 'done',
+        unit: { name: app, activeState: 'active' },
+      });
+      expect(await stateOf(daemon)).toBe('active');
+    });
+
+    it('keeps the queued jobs of a conditional start that is disposed of', async () => {
+      await load();
+      await jobOf(world, gate);
+      const start = await prepare();
+      const job = await world.wait(start.send());
+      start[Symbol.dispose]();
+      await world.wait(world.systemd.stopAlone(gate));
+      expect((await world.wait(job!.ended)).result).toBe('done');
+    });
+
+    it.each([app, daemon])('drops a conditional start after a stop of %s', async unit => {
+      await load();
+      using start = await prepare();
+      await world.administratorStops(unit);
+      expect(await world.wait(start.send())).toBeUndefined();
+      expect([await stateOf(app), await stateOf(daemon)]).toEqual(['inactive', 'inactive']);
+    });
+
+    it.each([
+      { what: 'is queued', dependent: onTop, state: 'inactive' },
+      { what: 'is refused', dependent: { ...onTop, loadState: 'masked' }, state: 'active' },
+    ] as const)(
+      'leaves a conflicting unit and its part $state once a conditional start $what',
+      async ({ dependent, state }) => {
+        await load(dependent, rival, { ...part, partOf: [rival.name], after: [rival.name] });
+        await world.wait((await jobOf(world, rival.name)).ended);
+        await world.wait((await jobOf(world, part.name)).ended);
+        using start = await prepare(rival.name);
+        expect(await stateOf(rival.name)).toBe('active');
+        const job = await world.wait(start.send());
+        if (job) await world.wait(job.ended);
+        expect([await stateOf(rival.name), await stateOf(part.name)]).toEqual([state, state]);
+      },
+    );
+
+    it('gives no job for the conditional start of a masked unit', async () => {
+      await load({ ...onTop, loadState: 'masked' });
+      using start = await prepare();
+      expect(await world.wait(start.send())).toBeUndefined();
     });
 
     it('stops a part of a unit that is down at a stop, and not at a try-restart', async () => {
