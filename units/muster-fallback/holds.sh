@@ -66,10 +66,41 @@ is_disabled_since() {
   return 1
 }
 
+# systemd passes no conflict on to a parked daemon. Sets `rival` to a conflicting unit that has started during the watch.
+find_conflicting_unit() { # [EARLIEST_TIME]
+  read_note watching
+  [ -n "$note" ] || return 1
+  since=$((note > ${1:-0} ? note : ${1:-0}))
+  for rival in $(units_in "$(listed_daemons)" ConflictedBy); do
+    if is_started_after "$rival" "$since" && ! may_belong_to_start "$rival"; then return 0; fi
+  done
+  return 1
+}
+
+# Parking may have taken the job of a request, and a conflict then leaves muster-requested.target active.
+has_conflict_followed_request() {
+  requested_at=$(property muster-requested.target ActiveEnterTimestampMonotonic) || return 1
+  find_conflicting_unit "$requested_at"
+}
+
+# A job that is still queued has no time, and in doubt a stop wins. The jobs come first, so that none begins unseen.
+is_started_after() { # UNIT TIME
+  if has_word "$(with_waiting_start)" "$1"; then return 0; fi
+  read_facts "$(show_each "$fact_names" "$1")"
+  case $active_state/$job_id in active/ | activating/*) [ "$inactive_exit" -gt "$2" ] ;; *) false ;; esac
+}
+
+# The start of a unit that muster.yaml names or pulls in is nobody's request. The state of the run names those of the file.
+may_belong_to_start() { # UNIT
+  [ -n "$(units_in "$1" WantedBy,RequiredBy,BoundBy)" ] || grep -qsF "$1" "$folder/state.json"
+}
+
 why_left_down() {
   if is_in_cluster; then return; fi
   if was_stop_requested || has_restart_hidden_stop; then
     echo 'somebody has stopped it'
+  elif find_conflicting_unit; then
+    echo "somebody has started $rival, which conflicts with it"
   elif is_disabled_since; then
     echo 'it is disabled'
   else

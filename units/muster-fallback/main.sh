@@ -36,6 +36,7 @@ unanswered_limit=15
 # Invocations in a row that sent heartbeats and then died.
 crash_limit=5
 query_retries=3
+stop_before_decision=
 
 . ./word-sets.sh
 . ./systemd.sh

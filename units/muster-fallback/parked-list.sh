@@ -7,6 +7,10 @@ find_parked_list() {
   boot=$(property sysinit.target InvocationID) && parked=$folder/parked.$boot
 }
 
+listed_daemons() {
+  grep -sE "$daemon_line" "$parked" | sed 's/ .*//'
+}
+
 # A unit keeps its times through a soft-reboot.
 is_in_this_boot() { # TIME
   [ "$1" != 0 ] || return 1

@@ -12,7 +12,7 @@ was_stop_meant_for_cluster() {
 
 # A stop of an unused daemon reaches muster-waiting.target too. src/start/gate/stops/stop-sources.ts reads the same traces.
 has_stop_spared_daemons() {
-  used=$(grep -sE "$daemon_line" "$parked" | sed 's/ .*//')
+  used=$(listed_daemons)
   have_kept_boot_jobs "$used" || have_markers_outlasted_stop "$used"
 }
 
@@ -63,6 +63,35 @@ is_last_stop_in_force() {
   done
 }
 
+# Call this before the decision to start the cluster, because many queries lie between that and the request.
+remember_last_stop() {
+  # The script never stops a daemon that ran before its request.
+  if is_in_cluster; then return; fi
+  stop_before_decision=$(query_retries=3 && property muster-waiting.target ActiveExitTimestampMonotonic)
+}
+
+# Stops the daemons if this request has overruled a stop or a conflict, and fails otherwise. The request starts
+# muster-requested.target only if nobody else has requested the cluster since that stop.
+repeat_stop_of_cluster() { # TRANSACTION
+  [ -n "$stop_before_decision" ] || return 1
+  if has_word "$1" muster-requested.target/start.; then
+    has_stop_come_since_decision || find_conflicting_unit || return 1
+  else
+    has_conflict_followed_request || return 1
+  fi
+  # A stop that has come after the request has taken effect by itself.
+  is_active muster-requested.target || return 1
+  echo 'repeating a stop of the cluster that came with the request'
+  # shellcheck disable=SC2046
+  systemctl stop --no-block -- $(listed_daemons)
+  return 0
+}
+
+has_stop_come_since_decision() {
+  latest_stop=$(query_retries=3 && property muster-waiting.target ActiveExitTimestampMonotonic) || return 1
+  [ "$latest_stop" != "$stop_before_decision" ] && ! has_stop_spared_daemons
+}
+
 # Sets `overruled_until`, the time up to which no stop counts. Fails if systemd does not answer.
 record_overruled_stops() {
   [ -n "$overruled_until" ] || overrule_stops_before_watch || return 1
@@ -98,6 +127,8 @@ overrule_stops_before_invocation() {
   was_started_by_hand || return 0
   read_facts "$(show_each "$fact_names" muster-waiting.target)"
   [ "$active_state" = active ] || return 0
+  # An automatic restart may have started the target since the last question about muster.
+  [ "$(property muster.service NRestarts)" = 0 ] || return 0
   overruling_invocation=$invocation
   overrule_until "$active_exit"
   write_note dismissed "$active_exit"

@@ -1,6 +1,7 @@
 # Follows muster, and steps in if it cannot run.
 
 fall_back() { # REASON
+  remember_last_stop
   # No later poll corrects this decision, so it waits for systemd's answers.
   only_corosync=$(query_retries=3 && may_only_corosync_start && echo yes)
   left_down=$(query_retries=3 && why_left_down)
@@ -130,11 +131,17 @@ handle_start_request() {
     # A request in the first seconds may come from a timer. So without muster, only one counts that follows its failure.
     if is_muster_unresponsive && [ -z "$(why_held)" ]; then listens=yes; fi
   elif [ -n "$listens" ] || is_stopped muster-waiting.target || grep -qs "^$gate_job " "$folder/boot-waits.$boot"; then
-    if [ -n "$is_request_old" ] || [ "$state" != running ]; then let_through; fi
+    if [ -n "$is_request_old" ] || [ "$state" != running ]; then grant_request; fi
     is_request_old=yes
   elif is_muster_stuck && [ -z "$(why_held)" ]; then
-    let_through
+    grant_request
   fi
+}
+
+grant_request() {
+  remember_last_stop
+  if is_active muster-requested.target && ! has_conflict_followed_request; then let_through; fi
+  stop_before_decision=
 }
 
 # Counts the polls since an early request. A working muster grants or cancels it within seconds, unless other jobs still run.

@@ -1,8 +1,15 @@
 /** What the watcher does when muster cannot run. contract.test.ts has the holds that depend on crashes. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import { fallbackReasonPath, musterServiceUnit, musterWaitingTarget } from '../../../src/system/muster-units.ts';
-import type { Machine } from './support/machine.ts';
+import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
+import {
+  fallbackReasonPath,
+  fallbackUnit,
+  musterServiceUnit,
+  musterWaitingTarget,
+  startRequestedTarget,
+} from '../../../src/system/muster-units.ts';
+import type { Machine, Properties } from './support/machine.ts';
 import {
   active,
   daemonLines,
@@ -16,11 +23,21 @@ import {
   musterExits,
   opening,
   parkedNode,
+  queued,
   startMarkers,
   stopAlone,
   waitingNode,
   wantedTarget,
 } from './support/scenes.ts';
+
+const fallbackStartedAt = 5000;
+const conflict = 'somebody has started maintenance.service, which conflicts with it';
+
+function addConflictingUnit(node: Machine, state: Properties, startedAt: number): void {
+  node.set(fallbackUnit, { ActiveEnterTimestampMonotonic: fallbackStartedAt });
+  node.set(pacemaker, { ConflictedBy: 'maintenance.service' });
+  node.set('maintenance.service', { ...state, InactiveExitTimestampMonotonic: startedAt });
+}
 
 describe('without a hold', () => {
   test('the queued jobs run, and none is requested again', () => {
@@ -57,6 +74,28 @@ describe('without a hold', () => {
     expect(fallBack(node).started).toEqual(daemons);
   });
 
+  test.each([
+    { what: 'has ended', state: inactive, startedAt: fallbackStartedAt + 1 },
+    { what: 'has a stop job', state: { ...active, Job: '7', JobType: 'stop' }, startedAt: fallbackStartedAt + 1 },
+    {
+      what: 'another unit pulls in',
+      state: { ...active, RequiredBy: 'early.service' },
+      startedAt: fallbackStartedAt + 1,
+    },
+    { what: 'is older than the start of muster.service', state: active, startedAt: fallbackStartedAt - 1 },
+  ])('a conflicting unit that $what holds nothing', ({ state, startedAt }) => {
+    const node = parkedNode();
+    addConflictingUnit(node, state, startedAt);
+    expect(fallBack(node).started).toEqual(daemons);
+  });
+
+  test('a conflicting unit that muster.yaml names holds nothing', () => {
+    const node = parkedNode();
+    addConflictingUnit(node, active, fallbackStartedAt + 1);
+    node.write('/run/muster/state.json', '{"unit":"maintenance.service"}');
+    expect(fallBack(node).started).toEqual(daemons);
+  });
+
   test('an enabled pacemaker starts although corosync is not enabled', () => {
     const node = idleNode();
     list(node, [`${corosync} own`, `${pacemaker} own enabled`]);
@@ -68,6 +107,8 @@ describe('without a hold', () => {
 describe('the cluster stays down', () => {
   test.each<[string, (node: Machine) => void]>([
     ['the file has fallback: hold', node => (node.environment['MUSTER_HOLDS'] = 'always')],
+    [conflict, node => addConflictingUnit(node, active, fallbackStartedAt + 1)],
+    [conflict, node => addConflictingUnit(node, queued, 0)],
     ['it is disabled', node => node.set(pacemaker, { UnitFileState: 'disabled' })],
     [
       'somebody has stopped it',
@@ -108,6 +149,50 @@ describe('the cluster stays down', () => {
     node.environment['MUSTER_HOLDS'] = 'always';
     expect(fallBack(node).orders).toEqual([startMarkers(...daemons), stopAlone(...daemons), opening]);
     expect(node.lines(listPath)).toEqual(daemonLines);
+  });
+});
+
+describe('an instruction between the decision and the request', () => {
+  const repeatedStop = `stop --no-block -- ${daemons.join(' ')}`;
+  const stopCluster = (node: Machine): void =>
+    node.set(musterWaitingTarget, { ...inactive, ActiveExitTimestampMonotonic: 120_000_000 });
+
+  function fallBackAround(instruction: (node: Machine) => void): { node: Machine; orders: readonly string[] } {
+    const node = parkedNode('a.service needs');
+    node.beforeQueryOf('a.service', () => instruction(node));
+    return { node, orders: fallBack(node).orders };
+  }
+
+  test.each([
+    { what: 'a stop', instruction: stopCluster },
+    { what: 'a conflict', instruction: (node: Machine) => addConflictingUnit(node, active, fallbackStartedAt + 1) },
+  ])('$what is repeated, and the waiting unit stays on the list', ({ instruction }) => {
+    const { node, orders } = fallBackAround(instruction);
+    expect(orders).toContain(repeatedStop);
+    expect(node.lines(listPath)).toContain('a.service needs queued');
+  });
+
+  test('a stop that a start has followed is not repeated', () => {
+    const { orders } = fallBackAround(node => {
+      stopCluster(node);
+      node.set(startRequestedTarget, active);
+    });
+    expect(orders).not.toContain(repeatedStop);
+  });
+
+  test('a corosync that ran before is not stopped', () => {
+    const node = parkedNode();
+    node.set(corosync, active);
+    addConflictingUnit(node, active, fallbackStartedAt + 1);
+    expect(fallBack(node).orders).not.toContain(repeatedStop);
+  });
+
+  test('a stop of an unused daemon is not repeated', () => {
+    const { orders } = fallBackAround(node => {
+      stopCluster(node);
+      for (const daemon of daemons) node.set(stopMarkerName(daemon), { ...active, ActiveEnterTimestampMonotonic: 1 });
+    });
+    expect(orders).not.toContain(repeatedStop);
   });
 });
 

@@ -34,7 +34,7 @@ describe('unpark', () => {
     const node = requestedNode(`${escapedMount} needs enabled`, 'agent.service own');
     const units = `${escapedMount} agent.service`;
     expect(node.run('unpark')).toMatchObject({
-      orders: [`reset-failed -- ${units}`, `start --no-block --job-mode=fail -- ${units}`],
+      orders: [`reset-failed -- ${units}`, `start --no-block --show-transaction --job-mode=fail -- ${units}`],
       said: `requesting the parked units: ${units}\n`,
     });
     expect(readdirSync(`${node.root}/run/muster`)).toEqual([]);
@@ -103,6 +103,37 @@ describe('unpark', () => {
       return calls.length;
     };
     expect(callsFor(150)).toBe(callsFor(1));
+  });
+
+  describe('a stop that comes just before the request', () => {
+    const [app, db] = [escapedMount, 'db.service'];
+    function nodeWithAppAndDb(): Machine {
+      const node = requestedNode(`${app} needs enabled watched`, `${db} follows enabled watched`);
+      for (const unit of [app, db]) node.set(stopMarkerName(unit), { ActiveState: 'active' });
+      return node;
+    }
+    const stopsOf = (node: Machine): string[] => node.run('unpark').orders.filter(order => order.startsWith('stop'));
+
+    test.each([app, db])('is repeated for %s', stopped => {
+      const node = nodeWithAppAndDb();
+      node.set(app, { StoppedMeanwhile: stopped });
+      expect(stopsOf(node)).toEqual([`stop --no-block -- ${stopped}`]);
+    });
+
+    test('is repeated for a unit that starts without the stopped unit that it wants', () => {
+      const node = requestedNode('web.service follows watched', `${db} follows watched`);
+      node.set(db, { WantedBy: 'web.service' });
+      node.set(stopMarkerName('web.service'), { ActiveState: 'active' });
+      node.set('web.service', { StoppedMeanwhile: 'web.service' });
+      expect(stopsOf(node)).toEqual(['stop --no-block -- web.service']);
+    });
+
+    test.each([{ StopWhenUnneeded: 'yes' }, { JobType: 'stop' }])('is not repeated for a unit with %o', properties => {
+      const node = nodeWithAppAndDb();
+      node.set(app, { StoppedMeanwhile: db });
+      node.set(db, properties);
+      expect(stopsOf(node)).toEqual([]);
+    });
   });
 
   test('serves a remote node', () => {

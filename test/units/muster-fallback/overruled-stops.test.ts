@@ -102,6 +102,19 @@ test.each<[Step[], boolean]>([
   expect(await doesStopCount(steps)).toEqual({ forMuster: counts, forFallback: counts });
 });
 
+test('a restarted fallback dismisses no stop if muster restarts between two of its queries', async () => {
+  const node = parkedNode();
+  const stopped = applyStep(applyStep(afterBoot, 'kill fallback', 1000), 'stop', 2000);
+  showUnits(node, toUnits(stopped));
+  node.set(musterServiceUnit, { InvocationID: 'first' });
+  node.beforeQueryOf(musterWaitingTarget, () => {
+    showUnits(node, toUnits(applyStep(stopped, 'crash', 3000)));
+    node.set(musterServiceUnit, { InvocationID: 'second', NRestarts: 1 });
+  });
+  node.run('watch', { seconds: 2 });
+  expect(await readDismissedUntil(filesOf(node))).toBeLessThan(2000);
+});
+
 // Both steps clear the count of restarts, and leave no other trace. docs/boot.md names this limit.
 test.each<Step>(['restart', 'reset-failed'])('after a crash, only muster takes `%s` for a start', async step => {
   expect(await doesStopCount(['stop', 'crash', step])).toEqual({ forMuster: false, forFallback: true });

@@ -1,12 +1,14 @@
 /** The watcher hears `pcs cluster start` while the boot waits, even if muster does not. */
 import { describe, expect, test } from 'vitest';
-import { corosync } from '../../../src/cluster/unit-names.ts';
-import { musterWaitingTarget, startRequestedTarget } from '../../../src/system/muster-units.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { fallbackUnit, musterWaitingTarget, startRequestedTarget } from '../../../src/system/muster-units.ts';
 import type { Machine, Run } from './support/machine.ts';
 import {
   active,
+  daemonLines,
   gateJob,
   inactive,
+  list,
   musterExits,
   musterLives,
   musterRuns,
@@ -44,6 +46,19 @@ test('a request passes at once if muster has died during its wait, also under fa
   const node = listeningNode();
   node.environment['MUSTER_HOLDS'] = 'always';
   expect(openedAt(requestAt(node, 1))).toBe(1);
+});
+
+test.each([
+  { when: 'before', startedAt: 1999, opened: 1 },
+  { when: 'after', startedAt: 2001, opened: undefined },
+])('with a conflict $when the request, the gate opens in second $opened', ({ startedAt, opened }) => {
+  const node = listeningNode();
+  list(node, daemonLines);
+  node.set(fallbackUnit, { ActiveEnterTimestampMonotonic: 1000 });
+  node.set(startRequestedTarget, { ActiveEnterTimestampMonotonic: 2000 });
+  node.set(pacemaker, { ConflictedBy: 'maintenance.service' });
+  node.set('maintenance.service', { ...active, InactiveExitTimestampMonotonic: startedAt });
+  expect(openedAt(requestAt(node, 1))).toBe(opened);
 });
 
 describe('before muster has begun to wait', () => {

@@ -62,7 +62,7 @@ describe('muster and its fallback agree on a stop of muster-waiting.target', () 
     };
     const tracker = new StopOriginTracker(context as unknown as RunContext, new AbortController().signal);
     await tracker.follow(daemons);
-    return (await tracker.judgeStop(stoppedAt)) !== 'no-request';
+    return await tracker.wasStopRequested(stoppedAt);
   }
 
   function isRequestForFallback(units: Units): boolean {

@@ -1,6 +1,7 @@
 /** Enables and disables units, through a running systemd or in a chroot. */
 import { corosync, pacemaker } from '../../../cluster/unit-names.ts';
 import type { CommandResult } from '../../../system/ports.ts';
+import { listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import type { InstallContext, InstallStep, OfflineInstallContext } from './steps.ts';
 
 export interface UnitEnabler {
@@ -17,10 +18,7 @@ export interface UnitEnabler {
 export function createOnlineUnitEnabler({ systemd }: InstallContext): UnitEnabler {
   return {
     stateOf: async unit => (await systemd.unit(unit)).unitFileState,
-    async pulledInBy(unit) {
-      const { requires, wants, bindsTo } = await systemd.unit(unit);
-      return [...requires, ...wants, ...bindsTo];
-    },
+    pulledInBy: async unit => listPulledInUnits(await systemd.unit(unit)),
     async isPulledIn(unit) {
       const { requiredBy, wantedBy, boundBy } = await systemd.unit(unit);
       const services = [...requiredBy, ...wantedBy, ...boundBy].filter(name => name.endsWith('.service'));

@@ -50,7 +50,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
     cancel cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs
     list-sockets list-unit-files mask reboot reenable rescue reset-failed restart set-default show start status stop try-restart unmask
     -p -s --after --all --before --failed --force --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
-    --signal --user --value --version
+    --show-transaction --signal --user --value --version
   `),
   'systemd-analyze': words('security verify --generators --man'),
   'systemd-cat': words('--identifier --priority'),
@@ -58,7 +58,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   timedatectl: words('show timesync-status --property --value'),
 };
 
-/** Newer verbs whose refusal muster expects. */
+/** Newer verbs and options whose refusal muster expects. */
 export const newerVerbs: typeof newerDirectives = {
   'systemd-analyze condition': { since: 243, without: 'muster parks the jobs, and starts the daemons one by one' },
 };

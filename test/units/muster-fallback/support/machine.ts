@@ -33,6 +33,9 @@ const defaults = {
   RefuseManualStop: 'no',
   /** No property of systemd. Somebody starts that unit in the moment in which this one is stopped. */
   StartedMeanwhile: '',
+  /** No property of systemd. Somebody stops that unit right before this one is requested. */
+  StoppedMeanwhile: '',
+  StopWhenUnneeded: 'no',
   FragmentPath: '',
   Type: 'simple',
   After: '',
@@ -92,7 +95,7 @@ export class Machine {
   readonly environment: Record<string, string> = {};
   readonly #units = new Set<string>();
   /** While this is set, a change becomes a step of the scenario. */
-  #second: number | undefined;
+  #moment: string | undefined;
 
   constructor() {
     mkdirSync(`${this.root}/bin`);
@@ -105,9 +108,12 @@ export class Machine {
 
   /** Makes the changes of `step` happen in this second of the next run. */
   at(second: number, step: () => void): void {
-    this.#second = second;
-    step();
-    this.#second = undefined;
+    this.#schedule(`${second}`, step);
+  }
+
+  /** Makes them happen right before the script first asks about this unit. */
+  beforeQueryOf(unit: string, step: () => void): void {
+    this.#schedule(unit, step);
   }
 
   set(unit: string, properties: Properties): void {
@@ -185,9 +191,15 @@ export class Machine {
     };
   }
 
+  #schedule(moment: string, step: () => void): void {
+    this.#moment = moment;
+    step();
+    this.#moment = undefined;
+  }
+
   #change(later: string, now: () => void): void {
-    if (this.#second === undefined) now();
-    else appendFileSync(this.#prepare(`/stand-ins/steps/${this.#second}`), `${later}\n`);
+    if (this.#moment === undefined) now();
+    else appendFileSync(this.#prepare(`/stand-ins/steps/${this.#moment}`), `${later}\n`);
   }
 
   #prepare(name: string): string {

@@ -15,6 +15,7 @@ _change() { # UNIT ASSIGNMENTS
 }
 
 _show() { # UNIT
+  if [ -e "$_state/steps/$1" ]; then . "$_state/steps/$1" && rm "$_state/steps/$1"; fi
   _load "$1"
   _left=$_names
   while [ -n "$_left" ]; do
@@ -33,7 +34,29 @@ _list_jobs() {
 }
 
 _start() { # UNIT
+  _load "$1"
+  [ -z "$StoppedMeanwhile" ] || _overrule_stop_of "$StoppedMeanwhile"
   case $1 in *.target) _change "$1" ActiveState=active ;; *) _change "$1" Job=900 ;; esac
+  case $1 in corosync.service | pacemaker.service) _request_cluster ;; esac
+}
+
+# A daemon pulls this target in, but systemd queues no job for an active one.
+_request_cluster() {
+  _load muster-requested.target
+  [ "$ActiveState" != active ] || return 0
+  _change muster-requested.target ActiveState=active
+  case $_options in *--show-transaction*) echo 'Enqueued auxiliary job 903 muster-requested.target/start.' >&2 ;; esac
+}
+
+# An ordinary request starts the stopped unit again, and its stop marker too.
+_overrule_stop_of() { # UNIT
+  _marker=parked-by-muster@$1.target
+  _change "$_marker" 'ActiveState=inactive ActiveExitTimestampMonotonic=99000000'
+  _change "$1" 'ActiveState=inactive Job='
+  case $_options in *ignore-requirements*) return 0 ;; esac
+  _change "$_marker" ActiveState=active
+  _change "$1" Job=901
+  case $_options in *--show-transaction*) printf 'Enqueued auxiliary job 902 %s/start.\n' "$_marker" >&2 ;; esac
 }
 
 _stop() { # UNIT
