@@ -12,6 +12,7 @@ import { gateUnit } from '../../system/muster-units.ts';
 import { emptyDaemonEnvironment, readDaemonEnvironmentFile } from '../../system/systemd/environment-file.ts';
 import { listUnitsThatStart } from '../../system/systemd/systemd.ts';
 import { mountUnitName } from '../../system/systemd/unit-name.ts';
+import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { readFactsOfInactiveUnits, type NodeFacts } from '../checks/node-facts.ts';
 import {
   isPathProvidedBy,
@@ -164,7 +165,7 @@ export async function checkCircularWaitsOnDaemons(node: NodeFacts): Promise<Find
   const [down, ...pulling] = await Promise.all([readFactsOfInactiveUnits(names, node), ...daemons.map(node.unit)]);
   // A running unit that no cluster daemon wants or requires evidently starts without the cluster. muster skips it, to
   // save requests to systemd.
-  const pulledIn = new Set(pulling.flatMap(({ wants, requires, bindsTo }) => [...wants, ...requires, ...bindsTo]));
+  const pulledIn = new Set(pulling.flatMap(listPulledInUnits));
   const asked = prerequisites.filter(({ unit }) => down.has(unit) || pulledIn.has(unit));
 
   return flatMapAsync(asked, async ({ prerequisite: { name, required }, unit, state, alternative, started }) => {

@@ -87,13 +87,6 @@ export interface RunContext extends RunSettings {
   readonly finished: AbortSignal;
 }
 
-interface ClusterRequest {
-  /** The daemons of this node, in start order. */
-  readonly daemons: readonly string[];
-  readonly sentAt: Milliseconds;
-  readonly answeredAt: Milliseconds;
-}
-
 /** Records what a run has read and done so far. */
 export class RunProgress {
   /** The units of the services, as systemd described them before the wait. */
@@ -124,8 +117,6 @@ export class RunProgress {
   readonly ready = new Set<string>();
   /** The number of times that this run has requested each unit. */
   readonly attempts = new Map<string, number>();
-  /** The latest request with which this run has started a cluster that was down. */
-  clusterRequest: ClusterRequest | undefined;
 
   /**
    * True until the run asks systemd to start a service. If a run at boot fails before that, systemd can safely restart

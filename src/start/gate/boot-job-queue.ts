@@ -98,10 +98,11 @@ export class BootJobQueue {
     return this.#phase.is === 'starting' ? this.#phase.openedFor : undefined;
   }
 
-  /** The daemons whose jobs the boot had queued, once they are parked. */
+  /** The daemons whose jobs the boot had queued, once they are parked or have lost that job. */
   get parkedDaemons(): string[] {
-    if (isGateShut(this.#context)) return [];
-    return this.#waitingUnits.all.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
+    const daemons = this.#waitingUnits.all.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
+    if (!isGateShut(this.#context)) return daemons;
+    return daemons.filter(unit => this.#context.unitStates.get(unit)?.job === undefined);
   }
 
   /** The waiting units that were enabled when muster found their jobs. */

@@ -2,6 +2,7 @@
 import { timedOut, withTimeout } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
+import { isMusterUnit } from '../../system/muster-units.ts';
 import { emitWarning, type RunContext } from '../context/run-context.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 
@@ -16,7 +17,9 @@ export interface BootDelaySummary {
 const soonAfterParkingMs: Milliseconds = 15_000;
 const checkTimeoutMs: Milliseconds = 2000;
 
-export function reportParkedUnits({ emit }: RunContext, parked: readonly ParkedUnit[]): void {
+/** muster's own units are on the list if their daemon has lost its job, but they tell a reader nothing. */
+export function reportParkedUnits({ emit }: Pick<RunContext, 'emit'>, listed: readonly ParkedUnit[]): void {
+  const parked = listed.filter(({ unit }) => !isMusterUnit(unit));
   if (parked.length === 0) return;
   const units = formatShortList(parked.map(({ unit }) => unit));
   const message = `${units} must start after the cluster, so the boot went on without ${parked.length === 1 ? 'it' : 'them'}`;

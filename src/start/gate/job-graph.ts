@@ -7,7 +7,7 @@ import type { Service } from '../../config/config.ts';
 import { walkBreadthFirst } from '../../lib/graph.ts';
 import { gateUnit, isMusterUnit } from '../../system/muster-units.ts';
 import { listUnitsThatStart, type ListedJob, type Systemd, type UnitFacts } from '../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
+import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import type { ParkedUnit, ParkedUnitRole } from './parking/parked-list.ts';
 
 export type ConfiguredServiceUnits = readonly Pick<Service, 'unit' | 'evenIfHeld'>[];
@@ -96,8 +96,7 @@ export async function readUnitsBehindGate(
   ]);
 
   const inQueue = new Set(jobs.map(({ unit }) => unit));
-  const listQueuedDependencies = ({ wants, requires, bindsTo }: UnitFacts) =>
-    [...wants, ...requires, ...bindsTo].filter(unit => inQueue.has(unit));
+  const listQueuedDependencies = (facts: UnitFacts) => listPulledInUnits(facts).filter(unit => inQueue.has(unit));
   const ownDaemons = clusterDaemonUnits.filter(unit => own.has(unit));
   const pulledInByDaemons = await findReachableUnits(ownDaemons, readUnit, listQueuedDependencies);
 

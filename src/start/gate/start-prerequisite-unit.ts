@@ -8,6 +8,7 @@ import {
   type UnitFacts,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
+import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { classifyStartJobResult, requestUnitStart } from '../services/start-job.ts';
 
@@ -43,7 +44,7 @@ export async function requestUnitStartWithoutCluster(
 
   // systemd can leave out only all dependencies of a start, so muster requests the others by themselves.
   const { systemd } = context.ports;
-  const names = [...unit.requires, ...unit.bindsTo, ...unit.wants].filter(name => !omitted.includes(name));
+  const names = listPulledInUnits(unit).filter(name => !omitted.includes(name));
   const others = (await systemd.list(names)).filter(other => !isUp(other));
   // They are requested together, because systemd orders only jobs that are queued at the same time.
   const starts = Promise.all(others.map(other => startDependency(context, other, unit)));

@@ -27,7 +27,7 @@ export async function continueWithRunningCluster(
   context.adminRequests.acceptOnly([]);
   context.emit({ type: 'stack-found', when });
   if (stack === 'corosync-alone' && !context.recover) {
-    const message = `${corosync} was already running without pacemaker, so this node votes and its peers may fence it. muster started pacemaker at once, without waiting`;
+    const message = `${corosync} was already running without pacemaker, so this node votes and its peers may fence it. muster starts pacemaker without waiting, unless that was stopped on purpose`;
     const remedy =
       'nothing to do if an earlier run of muster was killed; otherwise see what starts corosync at boot: muster plan';
     emitWarning(context, 'corosync-alone', message, remedy);

@@ -4,12 +4,11 @@ import type { Service } from '../../config/config.ts';
 import { timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isUp, type FinishedJob, type JobRequestResult, type SystemdJob } from '../../system/systemd/systemd.ts';
+import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, listServiceUnits, type RunContext } from '../context/run-context.ts';
-import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { listCorosyncUnitConditions } from './queued-job-order.ts';
-import { findInactiveDependencies, requestUnitStart } from './start-job.ts';
+import { requestServiceStart, type BootGate, type ServiceRequestResult } from './request-service.ts';
+import { findInactiveDependencies } from './start-job.ts';
 
 /**
  * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
@@ -29,8 +28,7 @@ export class CorosyncPacemakerJointStart {
    */
   joined = false;
   readonly #context: RunContext;
-  readonly #queue: BootJobQueue;
-  readonly #stopRequests: StopRequestWatcher;
+  readonly #gate: BootGate;
   /** pacemaker's start job, which is kept here until muster has finished with corosync and waits for pacemaker. */
   #pacemakerJob: SystemdJob | undefined;
   /**
@@ -39,10 +37,9 @@ export class CorosyncPacemakerJointStart {
    */
   #pullsInQdevice = false;
 
-  constructor(context: RunContext, queue: BootJobQueue, stopRequests: StopRequestWatcher) {
+  constructor(context: RunContext, gate: BootGate) {
     this.#context = context;
-    this.#queue = queue;
-    this.#stopRequests = stopRequests;
+    this.#gate = gate;
   }
 
   /**
@@ -80,23 +77,26 @@ export class CorosyncPacemakerJointStart {
   }
 
   /** Asks systemd to start pacemaker, which pulls in corosync, unless both have a job. Resolves with corosync's job. */
-  async request(): Promise<JobRequestResult> {
+  async request(onRequest: () => void): Promise<ServiceRequestResult> {
     const { progress, unitStates, ports } = this.#context;
     this.#pullsInQdevice = !isUp(unitStates.get(qdevice));
-    const { openedFor } = this.#queue;
+    const { openedFor } = this.#gate.queue;
     this.joined = openedFor ? openedFor === 'request' : getClusterStackState(this.#context) === 'starting';
-    const queuedJob = this.#queue.takeJob(pacemaker);
-    const requesting = queuedJob?.then(job => ({ job })) ?? requestUnitStart(this.#context, pacemaker);
-    progress.requested.add(corosync).add(pacemaker);
+    const recordRequest = (): void => {
+      progress.requested.add(corosync).add(pacemaker);
+      onRequest();
+    };
 
-    const request = await requesting;
-    if ('refused' in request) {
+    const request = await requestServiceStart(this.#context, { unit: pacemaker, onRequest: recordRequest }, this.#gate);
+    // The open gate has let corosync's job run, and the run must stop a corosync that stays alone.
+    if ('held' in request && openedFor === 'prerequisites') progress.requested.add(corosync);
+    if (!('job' in request)) {
       progress.requested.delete(pacemaker);
       return request;
     }
 
     this.#pacemakerJob = request.job;
-    const job = await (this.#queue.takeJob(corosync) ?? ports.systemd.follow(corosync));
+    const job = await (this.#gate.queue.takeJob(corosync) ?? ports.systemd.follow(corosync));
     const isStillQueued = job.id !== 0;
     if (isStillQueued) return { job };
 
@@ -140,7 +140,7 @@ export class CorosyncPacemakerJointStart {
     if (ended === timedOut || !isUp(ended.unit)) return undefined;
     if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
 
-    const request = await this.#stopRequests.requestOwnStop(pacemaker);
+    const request = await this.#gate.stopRequests.requestOwnStop(pacemaker);
     if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;
     await withTimeout(request.job.ended, settleTimeoutMs, ports.clock, finished);
     return `${pacemaker}, which systemd had started without it, was stopped`;

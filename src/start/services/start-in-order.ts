@@ -61,8 +61,7 @@ export class ServiceStartSequence implements Disposable {
       return stackFailure;
     }
 
-    if (CorosyncPacemakerJointStart.isPossible(context))
-      this.#joint = new CorosyncPacemakerJointStart(context, waiter.queue, waiter.stopRequests);
+    if (CorosyncPacemakerJointStart.isPossible(context)) this.#joint = new CorosyncPacemakerJointStart(context, waiter);
     const failure = await this.#startUntilFailure(this.#joint?.order ?? context.config.services);
     if (failure && leavesCorosyncAlone(context)) return failure;
 

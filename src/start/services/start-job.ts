@@ -1,5 +1,5 @@
 /** Requests one start job, waits for it, and decides on its result. */
-import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
 import { createAbortScope, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
@@ -23,23 +23,16 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
-import { getClusterStackState, type RunContext } from '../context/run-context.ts';
+import type { RunContext } from '../context/run-context.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `RunStoppedError` synchronously. Await
  * nothing between that check and the request.
  */
-export function requestUnitStart(context: RunContext, unit: string): Promise<JobRequestResult> {
-  const { stop, ports, progress } = context;
-  const startsCluster = clusterDaemonUnits.includes(unit) && getClusterStackState(context) === 'down';
-  const sentAt = ports.clock.now();
+export function requestUnitStart({ ports, stop }: RunContext, unit: string): Promise<JobRequestResult> {
   stop.signal.throwIfAborted();
-  return ports.systemd.start(unit, stop.signal).then(answer => {
-    const daemons = unit === pacemakerRemote ? [unit] : [corosync, pacemaker];
-    if (startsCluster && 'job' in answer) progress.clusterRequest = { daemons, sentAt, answeredAt: ports.clock.now() };
-    return answer;
-  });
+  return ports.systemd.start(unit, stop.signal);
 }
 
 export interface StartFailure {

@@ -19,6 +19,7 @@ import { throwIfShuttingDown } from '../run/shutdown.ts';
 import { appendExitReasonFromLog, isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { CorosyncPacemakerJointStart } from './joint-start.ts';
+import { requestServiceStart, type ServiceRequestResult } from './request-service.ts';
 import { explainPermanentSbdFailure } from './sbd-failure.ts';
 import {
   classifyRefusedStart,
@@ -26,7 +27,6 @@ import {
   createUnretryableFailure,
   findInactiveDependencies,
   findStoppingUnitBlockingStart,
-  requestUnitStart,
   waitForStartJob,
   waitUntilUnitHasNoJob,
   type StartFailure,
@@ -49,6 +49,16 @@ class AttemptFailed extends Error {
   constructor(failure: StartFailure) {
     super(failure.detail);
     this.failure = failure;
+  }
+}
+
+/** Somebody has stopped the cluster just before the first request, so the service counts as skipped. */
+class StartHeld extends Error {
+  readonly ending: RunEnding;
+
+  constructor(ending: RunEnding) {
+    super(ending.reason);
+    this.ending = ending;
   }
 }
 
@@ -80,7 +90,7 @@ export class ServiceStarter {
   }
 
   /**
-   * Starts the service unless it is up, and retries after a failure. The first start request goes to systemd
+   * Starts the service unless it is up, and retries after a failure. A first plain request goes to systemd
    * synchronously, before this returns its promise.
    */
   async run(): Promise<ServiceStartResult> {
@@ -122,7 +132,7 @@ export class ServiceStarter {
 
   /** `current` gives the result of the attempt that is due or under way. */
   async #runWithRetries(current: () => Promise<Started>, signal: AbortSignal): Promise<ServiceStartResult> {
-    const { emit, stop } = this.#context;
+    const { emit, stop, progress } = this.#context;
     const { unit, attempts, backoff } = this.service;
     const earlier = Math.max(0, this.#attemptsMade - 1);
     const initial = Math.min(backoff.max, backoff.initial * backoff.factor ** earlier);
@@ -136,8 +146,10 @@ export class ServiceStarter {
     } catch (error) {
       // The connection to systemd has failed, possibly after the start request arrived. So report that the service may
       // have started.
-      if (error instanceof SystemdError && !stop.signal.aborted)
+      if (error instanceof SystemdError && !stop.signal.aborted && progress.handled.has(unit))
         emit({ type: 'service-failed', unit, detail: `it may have started; ${error.message}`, log: [] });
+      if (error instanceof StartHeld)
+        return { is: 'failed', failure: { unit, detail: error.message, ending: error.ending } };
       if (!(error instanceof AttemptFailed)) throw error;
       emit({ type: 'service-failed', unit, detail: error.message, log: [] });
       const ending = describeFailedStart(unit, error.failure, this.#retryBlocker);
@@ -256,24 +268,27 @@ export class ServiceStarter {
   async #request(joint: CorosyncPacemakerJointStart | undefined): Promise<SystemdJob> {
     const { emit, progress } = this.#context;
     const { unit } = this.service;
-    const adoptQueuedJob = () => this.#waiter?.queue.takeJob(unit)?.then(job => ({ job }));
-    const sendRequest = () => joint?.request() ?? adoptQueuedJob() ?? requestUnitStart(this.#context, unit);
+    const pacemakerJob = unit === pacemaker ? this.#joint?.takePacemakerJob() : undefined;
+    if (pacemakerJob) {
+      this.#recordRequest();
+      return pacemakerJob;
+    }
 
-    const job = unit === pacemaker ? this.#joint?.takePacemakerJob() : undefined;
-    const requesting = job ? { job } : sendRequest();
-    emit({ type: 'service-requested', unit, attempt: this.attempt });
-    progress.attempts.set(unit, this.attempt);
-    progress.requested.add(unit);
-    progress.handled.add(unit);
+    const sendRequest = (onRequest: () => void): Promise<ServiceRequestResult> =>
+      joint?.request(onRequest) ?? requestServiceStart(this.#context, { unit, onRequest }, this.#waiter);
+    let request = await sendRequest(() => this.#recordRequest());
+    if ('held' in request) {
+      this.#retryBlocker = request.held;
+      throw new AbortError(this.#lastFailure ?? new StartHeld(request.held));
+    }
 
-    let request = await requesting;
     try {
       while ('refused' in request) {
         progress.requested.delete(unit);
         const failure = await this.#waitForBlockingStop(request.refused);
         const pacemakerNote = joint && `systemd starts it only together with ${pacemaker}`;
         if (failure) this.#fail('refused', { ...failure, detail: joinClauses(failure.detail, pacemakerNote) }, []);
-        request = await sendRequest();
+        request = await sendRequest(() => undefined);
       }
     } catch (error) {
       const detail = 'systemd refused its start until something else had stopped';
@@ -281,8 +296,21 @@ export class ServiceStarter {
         emit({ type: 'service-skipped', unit, cause: 'stopped', detail });
       throw error;
     }
+    if ('held' in request) {
+      this.#retryBlocker = request.held;
+      this.#fail('refused', createUnretryableFailure('systemd refused the start until something else had stopped'), []);
+    }
     progress.requested.add(unit);
     return request.job;
+  }
+
+  #recordRequest(): void {
+    const { emit, progress } = this.#context;
+    const { unit } = this.service;
+    emit({ type: 'service-requested', unit, attempt: this.attempt });
+    progress.attempts.set(unit, this.attempt);
+    progress.requested.add(unit);
+    progress.handled.add(unit);
   }
 
   /**

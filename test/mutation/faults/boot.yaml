@@ -44,8 +44,8 @@ src/start/gate/parking/pending-starts.ts:
   test: test/start/gate/parking/park-jobs.test.ts
   wanting-unit-starts-cluster:
     means: a parked unit that wants pacemaker brings the cluster up before its prerequisites
-    code: await systemd.startAlone(unit);
-    becomes: await systemd.start(unit);
+    code: systemd.startAlone(unit)
+    becomes: systemd.start(unit)
   start-limit-not-reset:
     test: test/start/gate/parking/pending-starts.test.ts
     means: a unit at its start limit stays down when the cluster comes
@@ -167,8 +167,12 @@ src/start/gate/stops/conflicting-unit.ts:
   test: test/start/gate/stops/conflicting-unit.test.ts
   old-conflict-holds:
     means: a start of muster does not overrule a conflicting unit
-    code: inactiveExitAt > startedAt
-    becomes: inactiveExitAt > 0
+    code: unit.inactiveExitAt > time
+    becomes: 'true'
+  queued-conflict-overruled:
+    means: a conflicting unit whose job is still queued holds nothing
+    code: return isInactive(unit) || unit.inactiveExitAt
+    becomes: return unit.inactiveExitAt
   conflict-holds-run-by-hand:
     means: muster up by hand does not overrule a conflicting unit
     code: if (!isBootRun(context)) return firstRunAt;

@@ -472,8 +472,8 @@ src/start/services/start-service.ts:
   asked-for-apart:
     test: test/start/services/joint-start.test.ts
     means: a muster that is killed while corosync starts leaves it without pacemaker
-    code: joint?.request() ?? adoptQueuedJob()
-    becomes: adoptQueuedJob()
+    code: joint?.request(onRequest) ?? requestServiceStart
+    becomes: requestServiceStart
   stack-of-others-stopped:
     test: test/start/run/stack-attempts/whole-stack.test.ts
     means: a stack that somebody started between two attempts is stopped as if it were ours

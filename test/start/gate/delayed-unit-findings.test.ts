@@ -1,4 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import type { EmitRunEvent } from '../../../src/start/events/run-event.ts';
+import { reportParkedUnits } from '../../../src/start/gate/delayed-unit-findings.ts';
 import { afterBoot, lateBy, reportOf, waitsForData } from '../gate/support/boot.ts';
 
 const optional = 'version: 1\nprerequisites: { data: { path: /srv/data, required: false, timeout: 20s } }\n';
@@ -19,4 +21,16 @@ test('without a unit after the boot there is no such warning', async () => {
   const node = await lateBy(91_000);
   await node.run('up');
   expect(await reportOf(node)).not.toContain('met-after-boot');
+});
+
+test("the note on parked units leaves out muster's own", () => {
+  const emit = vi.fn<EmitRunEvent>();
+  const units = ['muster-catch-up.service', 'app.service'];
+  reportParkedUnits(
+    { emit },
+    units.map(unit => ({ unit, role: 'follows', isLate: false })),
+  );
+  expect(emit.mock.calls).toMatchObject([
+    [{ finding: { message: expect.stringMatching(/^app\.service must start/) } }],
+  ]);
 });

@@ -3,7 +3,7 @@ import { defineFinding, defineNoteFinding, defineWarningFinding } from './entry.
 
 export const runFindings = {
   'corosync-alone': defineWarningFinding(
-    'corosync was running without pacemaker when the run started. Such a node votes but cannot act, and its peers may fence it. muster started pacemaker at once.',
+    'corosync was running without pacemaker when the run started. Such a node votes but cannot act, and its peers may fence it. muster starts pacemaker at once, unless somebody has stopped it.',
     'Find out who started corosync alone. `muster plan` shows what starts it at boot.',
   ),
   'guard-failed': defineFinding(

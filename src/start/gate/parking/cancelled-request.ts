@@ -4,8 +4,9 @@
  */
 import { logError } from '../../../lib/debug-log.ts';
 import { startRequestedTarget } from '../../../system/muster-units.ts';
-import { isUp } from '../../../system/systemd/systemd.ts';
+import { isUp, type Systemd } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
+import { findDaemonsInConflict, findOverruledUnits, repeatStopsOfConflicts } from '../stops/conflicting-unit.ts';
 import { resolvePerBootPath } from './parked-list.ts';
 
 const flagName = 'parking-daemons';
@@ -36,8 +37,27 @@ export async function repeatRequestOfKilledParking(context: RunContext): Promise
   await repeatRequest(context);
 }
 
-async function repeatRequest({ config, ports }: RunContext): Promise<void> {
-  const [requested] = await ports.systemd.list([startRequestedTarget]);
-  if (!isUp(requested)) return;
-  for (const unit of listConfiguredDaemons(config).toReversed()) await ports.systemd.start(unit);
+async function repeatRequest(context: RunContext): Promise<void> {
+  const { config, ports, finished } = context;
+  const { systemd } = ports;
+  if (!(await isClusterRequested(systemd))) return;
+  const { activeEnterAt: requestedAt } = await systemd.unit(startRequestedTarget);
+  const checkedAt = ports.clock.now();
+  const daemonsInConflict = await findDaemonsInConflict(context, requestedAt);
+  if (daemonsInConflict.length > 0) return;
+
+  const daemons = listConfiguredDaemons(config);
+  const conflicts = await findOverruledUnits(context, requestedAt);
+  for (const daemon of daemons.toReversed()) {
+    using start = await systemd.prepareStart(daemon, { watched: daemons, conflicts }, finished);
+    if (!(await isClusterRequested(systemd))) return;
+    const job = await start.send();
+    if (job === undefined && (await isClusterRequested(systemd))) await systemd.start(daemon);
+  }
+  await repeatStopsOfConflicts(context, checkedAt);
+}
+
+async function isClusterRequested(systemd: Systemd): Promise<boolean> {
+  const [target] = await systemd.list([startRequestedTarget]);
+  return isUp(target) && target?.job?.type !== 'stop';
 }

@@ -12,7 +12,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { catchUpUnit, isMusterUnit, musterRunFolder, skipOneshotsUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { readParkedUnits, resolvePerBootPath } from './parked-list.ts';
 
 type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
@@ -101,5 +101,5 @@ async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPo
 function listPulledIn(facts: UnitFacts): string[] {
   // systemd starts nothing for a unit that is active already.
   if (isUp(facts) || finalBootTargets.includes(facts.name)) return [];
-  return [...facts.wants, ...facts.requires, ...facts.bindsTo].filter(unit => !isMusterUnit(unit));
+  return listPulledInUnits(facts).filter(unit => !isMusterUnit(unit));
 }

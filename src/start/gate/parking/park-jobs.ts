@@ -176,5 +176,10 @@ export async function cancelMusterStartJob({ systemd }: ParkingPorts, { unlessAw
   const [muster] = await systemd.list([musterServiceUnit]);
   if (muster?.job?.type !== 'start') return;
   if (unlessAwaited && (await systemd.jobsAfter(muster.job.id)).length > 0) return;
-  await systemd.cancel(muster.job.id);
+
+  // `systemctl restart` merges with that job and keeps its id, so muster may cancel a restart that has just stopped it.
+  // Both calls go out together, because muster then has little time left.
+  const [isCancelled, [state]] = await Promise.all([systemd.cancel(muster.job.id), systemd.list([musterServiceUnit])]);
+  const wasRestart = isCancelled && state?.activeState === 'deactivating' && state.job === undefined;
+  if (wasRestart) await systemd.start(musterServiceUnit);
 }

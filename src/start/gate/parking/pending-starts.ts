@@ -5,6 +5,7 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { findUnitsWithStoppedMarker } from '../stops/stop-markers.ts';
 import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
 import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
@@ -62,7 +63,7 @@ export async function requestPendingStarts(
       const stillPending = await findUnitsNeedingStart([entry], systemd);
       if (stillPending.length === 0) continue;
       const facts = await systemd.unit(unit);
-      const { stopped, pulling } = await readStops(unit);
+      const { stopped, pulling, unstopped } = await readStops(unit);
       if (stopped.has(unit)) {
         withheld.stopped.push(entry);
         continue;
@@ -75,13 +76,27 @@ export async function requestPendingStarts(
       // A unit that has failed again and again would be refused for its start limit.
       if (facts.activeState === 'failed') await systemd.resetFailed(unit);
       // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
-      if (role === 'wants' || pulling.has(unit)) await systemd.startAlone(unit);
-      else await systemd.start(unit);
+      const startsAlone = role === 'wants' || pulling.has(unit);
+      const start = () => (startsAlone ? systemd.startAlone(unit) : systemd.start(unit));
+      await startAndRepeatCrossedStops(start, unstopped, systemd);
     }
   };
   const units = pending.map(({ unit }) => unit);
   await runWithFinishedOneshotsSkipped(units, request, ports, signal);
   return withheld;
+}
+
+/** A request overrules a stop whose signal is still on its way. This stops such a `watched` unit again. */
+async function startAndRepeatCrossedStops(
+  start: () => Promise<unknown>,
+  watched: readonly string[],
+  systemd: Systemd,
+): Promise<void> {
+  // The request starts the stop markers again. So the query goes out right before it, with no reply in between.
+  const [stopped] = await Promise.all([findUnitsWithStoppedMarker(watched, systemd), start()]);
+  if (stopped.length === 0) return;
+  const overruled = (await systemd.list(stopped)).filter(isUpOrStarting);
+  for (const { name } of overruled) await systemd.stopReplacingJobs(name);
 }
 
 async function couldRestartDaemon(

@@ -8,7 +8,7 @@ import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { hasQueuedStartJob, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { startStopMarkerUnlessUp, stopMarkerName } from '../stops/stop-markers.ts';
 
 type NeededPorts = Pick<Ports, 'files' | 'systemd'>;
@@ -23,9 +23,7 @@ export async function findStopWhenUnneededUnits(
 ): Promise<string[]> {
   const readUnit = createCachedUnitReader(systemd);
   // An active unit keeps its own dependencies needed.
-  const reached = await findReachableUnits(waiting, readUnit, unit =>
-    isUp(unit) ? [] : [...unit.wants, ...unit.requires, ...unit.bindsTo],
-  );
+  const reached = await findReachableUnits(waiting, readUnit, unit => (isUp(unit) ? [] : listPulledInUnits(unit)));
   // The rejoin guard notices the death of corosync only by becoming unneeded.
   const names = [...reached].filter(unit => !waiting.includes(unit) && !isMusterUnit(unit));
   const others = await Promise.all(names.map(readUnit));

@@ -22,6 +22,8 @@ async function hasDiedJustBefore(unit: string, time: Milliseconds, systemd: Syst
   const state = await systemd.unit(unit);
   const { activeState, activeExitAt, inactiveEnterAt } = state;
   if (activeExitAt > time || Math.max(activeExitAt, inactiveEnterAt) < time - sameStopWindowMs) return false;
+  // A device that is lost goes inactive, because it has no failed state.
+  if (unit.endsWith('.device')) return true;
   if (activeState === 'failed' || isAutoRestartPending(state)) return true;
   // A restart by hand sets this count back to 0.
   return unit.endsWith('.service') && (await systemd.restarts(unit)) > 0;

@@ -12,6 +12,7 @@ import { hasQueuedStartJob, isUp, type Systemd, type UnitFacts } from '../../../
 import {
   createCachedUnitReader,
   findReachableUnits,
+  listPulledInUnits,
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
@@ -190,7 +191,7 @@ export function listStopPropagatingDependencies({
 /** Returns the units that a request for this one starts too. */
 export function listUnitsStartedWith(unit: UnitFacts): string[] {
   if (isDaemon(unit.name) || isUp(unit)) return [];
-  return [...unit.requires, ...unit.bindsTo, ...unit.wants].filter(isWatchable);
+  return listPulledInUnits(unit).filter(isWatchable);
 }
 
 async function findDependencies(waiting: readonly string[], systemd: Systemd): Promise<string[]> {

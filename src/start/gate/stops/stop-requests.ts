@@ -8,7 +8,13 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterServiceUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
 import { retryUntilAnswered } from '../../../system/systemd/retry.ts';
-import { isUp, SystemdError, type FinishedJob, type JobRequestResult } from '../../../system/systemd/systemd.ts';
+import {
+  isUp,
+  SystemdError,
+  type FinishedJob,
+  type JobRequestResult,
+  type UnitState,
+} from '../../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
   getClusterStackState,
@@ -23,13 +29,15 @@ import { createUnitFailureEnding, type RunEnding } from '../../run/ending.ts';
 import { isInactiveWithoutJob, recordStopByThisInvocation } from '../../stop/stop-in-order.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
-import { findHoldByConflictingUnit } from './conflicting-unit.ts';
-import { repeatCrossedStop } from './crossed-stop.ts';
+import { findHoldByConflictingUnit, readParkedDaemons } from './conflicting-unit.ts';
 import { findDeadRequirement } from './dead-requirement.ts';
 import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
 import { StopOriginTracker } from './stop-sources.ts';
 import { StoppedDaemonTracker } from './stopped-daemons.ts';
+
+/** A busy systemd answers calls before it has sent all signals. */
+const maxSignalDelayMs: Milliseconds = 1000;
 
 const advice = 'to start it: muster up';
 const heldInWait: RunEnding = {
@@ -51,7 +59,7 @@ export class StopRequestWatcher implements Disposable {
   readonly #sources: StopOriginTracker;
   readonly #stoppedDaemons: StoppedDaemonTracker;
   #evaluation: Promise<void> = Promise.resolve();
-  #isWatchingTarget = false;
+  #watchedDaemons: readonly string[] = [];
   #isHeld = false;
 
   constructor(context: RunContext, bootWait: BootWaitTracker) {
@@ -70,6 +78,11 @@ export class StopRequestWatcher implements Disposable {
     return this.#isHeld ? heldInWait : undefined;
   }
 
+  /** The daemons whose stop counts even while they are down. Only a run that waits for the boot has any. */
+  get watchedDaemons(): readonly string[] {
+    return this.#watchedDaemons;
+  }
+
   /** How often somebody has started a daemon again after stopping it. */
   get newStarts(): number {
     return this.#stoppedDaemons.newStarts;
@@ -85,12 +98,32 @@ export class StopRequestWatcher implements Disposable {
 
   /** Returns the outcome `held` if a start of a service could undo somebody's stop of the cluster. */
   async checkBeforeStart(): Promise<RunEnding | undefined> {
-    const { unitStates, stop } = this.#context;
+    const { config, progress, stop } = this.#context;
     const stopped = await untilAborted(this.#stoppedDaemons.find(), stop.signal);
     if (stopped !== undefined) return this.#explainStopOfRunning(stopped);
-    const conflict = await untilAborted(this.#findConflictSinceWait(), stop.signal);
-    if (conflict) return conflict;
+    // The wait has just looked for conflicts, and a boot with nothing to wait for must not pay for that twice.
+    const conflict = progress.hasRequestedNothing ? undefined : await this.#findConflict(listConfiguredDaemons(config));
+    return conflict ?? this.#checkForHoldUnlessStartedSince();
+  }
 
+  /** Also finds a stop that systemd has accepted but not reported yet, and a conflict that has come during parking. */
+  async checkForLatestStop(): Promise<RunEnding | undefined> {
+    const { ports, unitStates, stop } = this.#context;
+    const { unit } = await untilAborted(this.#waitForJobOfTarget(), stop.signal);
+    if (!isUp(unit)) {
+      using listening = createAbortScope();
+      const { promise: reported, resolve } = Promise.withResolvers<UnitState>();
+      unitStates.when(musterWaitingTarget, state => !isUp(state), resolve, listening.signal);
+      await withTimeout(reported, maxSignalDelayMs, ports.clock, stop.signal);
+      const stoppedUnits = [musterWaitingTarget, startRequestedTarget, ...this.#watchedDaemons];
+      await untilAborted(unitStates.refresh(stoppedUnits), stop.signal);
+    }
+    const conflict = await this.#findConflict(await readParkedDaemons(this.#context));
+    return conflict ?? this.#checkForHoldUnlessStartedSince();
+  }
+
+  async #checkForHoldUnlessStartedSince(): Promise<RunEnding | undefined> {
+    const { unitStates } = this.#context;
     const stack = getClusterStackState(this.#context);
     if (stack === 'starting' || stack === 'running' || this.#bootWait.isRequested) return undefined;
     // If the last request was one for corosync, it must not stay alone.
@@ -109,6 +142,7 @@ export class StopRequestWatcher implements Disposable {
 
     const wasUpAtFirst = isUp(unitStates.get(musterWaitingTarget));
     this.#evaluation = this.#sources.follow(daemons).catch(logError);
+    this.#watchedDaemons = daemons;
     this.#watchTarget(wasUpAtFirst);
     await this.#judgeEarlierStop(wasUpAtFirst);
     this.#startDaemonMarkersUnlessHeld().catch(logError);
@@ -150,15 +184,22 @@ export class StopRequestWatcher implements Disposable {
     return request;
   }
 
-  /** The wait has looked for conflicts at its end, but a daemon may have no job until long after that. */
-  async #findConflictSinceWait(): Promise<RunEnding | undefined> {
+  get #isWatchingTarget(): boolean {
+    return this.#watchedDaemons.length > 0;
+  }
+
+  /** systemd itself passes a conflict on to a daemon that runs or has a job. */
+  async #findConflict(daemons: readonly string[]): Promise<RunEnding | undefined> {
     const context = this.#context;
-    if (!this.#isWatchingTarget || context.progress.hasRequestedNothing) return undefined;
-    const jobless = listConfiguredDaemons(context.config).filter(daemon => {
+    if (!this.#isWatchingTarget) return undefined;
+    const jobless = daemons.filter(daemon => {
       const state = context.unitStates.get(daemon);
       return state !== undefined && isInactiveWithoutJob(state);
     });
-    return findHoldByConflictingUnit(context, jobless, this.#bootWait.firstInvocationAt);
+    return untilAborted(
+      findHoldByConflictingUnit(context, jobless, this.#bootWait.firstInvocationAt),
+      context.stop.signal,
+    );
   }
 
   async #explainStopOfRunning(daemon: string): Promise<RunEnding> {
@@ -198,7 +239,6 @@ export class StopRequestWatcher implements Disposable {
       else await this.#dismissStop();
     };
 
-    this.#isWatchingTarget = true;
     let wasUp = wasUpAtFirst;
     const onChange = () => {
       const isUpNow = isUp(unitStates.get(musterWaitingTarget));
@@ -223,26 +263,18 @@ export class StopRequestWatcher implements Disposable {
     if (stoppedAt <= dismissedUntil) return;
 
     const wereDaemonsSpared = await this.#sources.haveDaemonMarkersOutlasted(stoppedAt);
-    const verdict = await this.#sources.judgeStop(stoppedAt);
+    const isRequest = await this.#sources.wasStopRequested(stoppedAt);
     const areDaemonsSpared = wereDaemonsSpared && (await this.#sources.haveDaemonMarkersOutlasted(stoppedAt));
     // The stop markers decide first, because the latest jobs of the daemons may be those of parking.
     if (areDaemonsSpared) {
       await this.#dismissStopOfUnusedDaemon(stoppedAt);
-    } else if (verdict === 'proven-request') {
-      await this.#holdEvenAgainstOwnRequest(stoppedAt);
-    } else if (verdict === 'likely-request' || wereDaemonsSpared) {
+    } else if (isRequest || wereDaemonsSpared) {
       await this.#holdUnlessStartedSince();
     } else {
       await this.#acceptStartRequest();
       await this.#dismissStop();
     }
     wakeup.notify();
-  }
-
-  async #holdEvenAgainstOwnRequest(stoppedAt: Milliseconds): Promise<void> {
-    const isStoppedAgain = await repeatCrossedStop(this.#context, stoppedAt);
-    if (isStoppedAgain) this.#isHeld = true;
-    else await this.#holdUnlessStartedSince();
   }
 
   async #holdUnlessStartedSince(): Promise<void> {

@@ -29,9 +29,6 @@ const listStopSources = ({ requires, bindsTo, requisite, partOf }: UnitFacts): s
     unit => !/\.slice$|^(sysinit\.target|-\.mount)$/.test(unit),
   );
 
-/** A stop is a `proven-request` if muster has seen that it began with a job of a daemon that this node uses. */
-type StopVerdict = 'proven-request' | 'likely-request' | 'no-request';
-
 interface SeenJob {
   readonly unit: string;
   readonly id: number;
@@ -47,9 +44,9 @@ export class StopOriginTracker {
   #daemons: readonly string[] = [];
   /** For each of those daemons, the units whose stop systemd passes on to it. */
   readonly #sourcesByDaemon = new Map<string, ReadonlySet<string>>();
-  /** The latest jobs, except starts and those of a stop that has its verdict. Signals omit the type of a job. */
+  /** The latest jobs, except starts and those of a stop that is judged. Signals omit the type of a job. */
   #jobs: SeenJob[] = [];
-  #latestStop: { readonly at: Milliseconds; readonly verdict: StopVerdict } | undefined;
+  #latestStop: { readonly at: Milliseconds; readonly isRequest: boolean } | undefined;
   #followsSince: Milliseconds = Infinity;
 
   constructor(context: RunContext, signal: AbortSignal) {
@@ -85,13 +82,12 @@ export class StopOriginTracker {
   }
 
   /** Decides whether the stop at this time was a person's request for a daemon that this node uses. */
-  async judgeStop(stoppedAt: Milliseconds): Promise<StopVerdict> {
-    if (stoppedAt < this.#followsSince)
-      return (await this.#wasEarlierStopRequest(stoppedAt)) ? 'likely-request' : 'no-request';
+  async wasStopRequested(stoppedAt: Milliseconds): Promise<boolean> {
+    if (stoppedAt < this.#followsSince) return this.#wasEarlierStopRequest(stoppedAt);
     // The caller asks again after an error of systemd, and the jobs of that stop are gone by then.
     if (this.#latestStop?.at !== stoppedAt)
-      this.#latestStop = { at: stoppedAt, verdict: await this.#consumeJobsOfStop(stoppedAt) };
-    return this.#latestStop.verdict;
+      this.#latestStop = { at: stoppedAt, isRequest: await this.#consumeJobsOfStop(stoppedAt) };
+    return this.#latestStop.isRequest;
   }
 
   /** Call this after muster's own stop, so that its jobs do not count for the next stop. */
@@ -100,7 +96,7 @@ export class StopOriginTracker {
   }
 
   /** If the first job proves no request, this waits for the rest of the command, and then forgets its jobs. */
-  async #consumeJobsOfStop(stoppedAt: Milliseconds): Promise<StopVerdict> {
+  async #consumeJobsOfStop(stoppedAt: Milliseconds): Promise<boolean> {
     const { ports } = this.#context;
     const listRecentJobs = () => this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
 
@@ -108,19 +104,17 @@ export class StopOriginTracker {
     const [origin] = listRecentJobs()
       .sort((first, second) => first.id - second.id)
       .map(({ unit }) => unit);
-    if (origin === undefined) return 'likely-request';
-    if (await this.#isStopByPerson(origin, stoppedAt)) return 'proven-request';
+    if (origin === undefined || (await this.#isStopByPerson(origin, stoppedAt))) return true;
 
     await ports.clock.sleep(restOfCommandMs, this.#signal);
     const jobs = listRecentJobs();
     this.forgetJobs();
-    const hasFurtherJob = this.#daemons.some(daemon => {
+    return this.#daemons.some(daemon => {
       // The first stop accounts for one job of each daemon that it reaches. Any further job is a request of its own.
       const ownJobs = jobs.filter(({ unit }) => unit === daemon);
       const isReached = this.#sourcesByDaemon.get(daemon)?.has(origin) && !ownJobs[0]?.wasIdle;
       return ownJobs.length > (daemon === origin || isReached ? 1 : 0);
     });
-    return hasFurtherJob ? 'likely-request' : 'no-request';
   }
 
   /** True if no stop has reached a daemon of this node since before that time. */

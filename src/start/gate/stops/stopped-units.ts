@@ -36,6 +36,11 @@ interface StoppedUnits {
   readonly pulling: ReadonlySet<string>;
 }
 
+interface StopsBeforeStart extends StoppedUnits {
+  /** The watched units that the start concerns, and that nobody has stopped so far. */
+  readonly unstopped: readonly string[];
+}
+
 export function isUpOrStarting(unit: UnitState): boolean {
   if (unit.job !== undefined) return hasQueuedStartJob(unit);
   return isUp(unit) || unit.activeState === 'activating';
@@ -76,7 +81,7 @@ export async function findDeliberatelyStoppedUnits(
 export async function createStopReader(
   listed: readonly ParkedUnit[],
   ports: StopPorts,
-): Promise<(unit: string) => Promise<StoppedUnits>> {
+): Promise<(unit: string) => Promise<StopsBeforeStart>> {
   const readUnit = createCachedUnitReader(ports.systemd);
   const watched = await readUnitsWithStopMarker(listed, ports);
   const known = await findUnitsWithStoppedMarker(watched, ports.systemd);
@@ -94,14 +99,19 @@ export async function createStopReader(
     const newlyStopped = await findUnitsWithStoppedMarker(candidates, ports.systemd);
     known.push(...newlyStopped);
     if (newlyStopped.length > 0) stops = await findDeliberatelyStoppedUnits(listed, ports, ignored);
-    return stops;
+    const exempt = [...known, ...ignored, ...listOwnUnits(listed)];
+    return { ...stops, unstopped: candidates.filter(name => !exempt.includes(name)) };
   };
+}
+
+function listOwnUnits(listed: readonly ParkedUnit[]): string[] {
+  return listed.filter(({ role }) => role === 'own').map(({ unit }) => unit);
 }
 
 /** Returns the watched units that are down after a stop, or whose start would stop a unit that conflicts with them. */
 async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
   const { systemd } = ports;
-  const own = listed.filter(({ role }) => role === 'own').map(({ unit }) => unit);
+  const own = listOwnUnits(listed);
   const watched = (await readUnitsWithStopMarker(listed, ports)).filter(unit => !own.includes(unit));
   const down = (await systemd.list(watched)).filter(unit => !isUpOrStarting(unit)).map(({ name }) => name);
 

@@ -162,4 +162,18 @@ describe('the job of muster.service', () => {
     await cancelMusterStartJob(node.ports, { unlessAwaited });
     expect(await node.queued(musterServiceUnit)).toEqual(queued);
   });
+
+  test.each([
+    { what: 'a restart', job: undefined, requests: ['start muster'] },
+    { what: 'a later stop', job: { id: 7, type: 'stop' }, requests: [] },
+  ])('is requested again if $what has stopped muster: $requests', async ({ job, requests }) => {
+    const node = await boot();
+    const { systemd } = node.world;
+    const [starting] = await systemd.list([musterServiceUnit]);
+    vi.spyOn(systemd, 'list')
+      .mockResolvedValueOnce([starting!])
+      .mockResolvedValueOnce([{ ...starting!, activeState: 'deactivating', job }]);
+    await cancelMusterStartJob(node.ports);
+    expect(node.requests().filter(request => request.startsWith('start'))).toEqual(requests);
+  });
 });

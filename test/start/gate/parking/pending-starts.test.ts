@@ -1,4 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { afterBoot, failsAtFirst, follows, lateBy } from '../support/boot.ts';
 
@@ -33,6 +34,26 @@ test('a stop counts even if it comes while muster requests an earlier unit', asy
   expect(node.startsOf(follows.name)).toHaveLength(1);
   expect(node.startsOf(second.name)).toEqual([]);
   expect(node.startsOf(third.name)).toHaveLength(1);
+});
+
+test.each([follows.name, 'db.service'])('a stop of %s wins although it comes after the last check', async stopped => {
+  const db = { name: 'db.service', type: 'simple' } as const;
+  const app = { ...follows, requires: [db.name, pacemaker] };
+  const node = await lateBy(100_000, { enabled: [db, app] });
+  const { systemd, host } = node.world;
+  const list = systemd.list.bind(systemd);
+  let hasStopped = false;
+  // muster checks the daemons last.
+  vi.spyOn(systemd, 'list').mockImplementation(async names => {
+    if (!hasStopped && host.clock.now() > 100_000 && names.join() === `${corosync},${pacemaker}`) {
+      hasStopped = true;
+      systemd.administrator.stop(stopped);
+      await host.clock.sleep(10, new AbortController().signal);
+    }
+    return list(names);
+  });
+  await node.run('up');
+  expect([hasStopped, systemd.activeUnits([pacemaker, app.name, stopped])]).toEqual([true, [pacemaker]]);
 });
 
 test('the stop of a helper that is not needed yet does not keep the unit down that requires it', async () => {

@@ -2,9 +2,10 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { writeStopNote } from '../../../../src/start/gate/stops/stop-notes.ts';
 import { fallbackUnit } from '../../../../src/system/muster-units.ts';
-import { failsAtFirst, lateBy, waitsForData } from '../support/boot.ts';
+import { delayQueries, failsAtFirst, lateBy, waitsForData } from '../support/boot.ts';
 
 const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
+const prepare = { name: 'prepare.service', wants: [rival.name] };
 
 test.each([
   { what: 'still runs', type: 'simple', code: 3 },
@@ -26,6 +27,53 @@ test.each([
   await node.pass(20_000);
   node.trigger = trigger;
   expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
+  expect(node.world.systemd.activeUnits([rival.name])).toEqual([]);
+});
+
+test('`muster up` stops a unit that has stopped the running cluster', async () => {
+  const node = await lateBy(0, { units: [rival] });
+  await node.run('up');
+  node.systemctl(10_000, 'start', rival.name);
+  await node.pass(20_000);
+  node.trigger = 'manual';
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.world.systemd.activeUnits([pacemaker, rival.name])).toEqual([pacemaker]);
+});
+
+test('`muster up --dry-run` leaves a conflicting unit running', async () => {
+  const node = await lateBy(200_000, { units: [rival] });
+  node.systemctl(100_000, 'start', rival.name);
+  await node.run('up');
+  node.trigger = 'manual';
+  await node.run('up', '--dry-run');
+  expect(node.world.systemd.activeUnits([pacemaker, rival.name])).toEqual([rival.name]);
+});
+
+test.each([
+  { what: 'refuses a stop by hand', file: { refuseManualStop: true } },
+  { what: 'is slow to stop', file: { stopTakes: 2000 } },
+])('an overruled unit that $what does not keep the cluster down', async ({ file }) => {
+  const node = await lateBy(200_000, { units: [{ ...rival, ...file }] });
+  node.systemctl(100_000, 'start', rival.name);
+  node.systemctl(150_000, 'start', corosync);
+  expect((await node.run('up')).code).toBe(0);
+  await node.pass(5000);
+  expect(node.world.systemd.activeUnits([pacemaker, rival.name])).toEqual([pacemaker]);
+});
+
+test.each([
+  { what: 'the unit that it runs in', cgroup: rival.name },
+  { what: 'a part of it in which it runs', cgroup: 'script.service' },
+  { what: 'a part of it that the file lists', services: 'services: [script, corosync, pacemaker]' },
+])('`muster up` spares a conflicting unit whose stop would end $what', async ({ cgroup = 'ssh.service', services }) => {
+  const script = { name: 'script.service', partOf: [rival.name] };
+  const node = await lateBy(200_000, { file: waitsForData(services), units: [rival, script] });
+  node.systemctl(100_000, 'start', rival.name, script.name);
+  await node.run('up');
+  node.trigger = 'manual';
+  node.world.host.files.put('/proc/self/cgroup', { text: `0::/system.slice/${cgroup}\n` });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.world.systemd.activeUnits([pacemaker, script.name])).toEqual([pacemaker, script.name]);
 });
 
 test.each(['boot', 'manual'] as const)('a conflict in a %s run outlasts a kill of the fallback', async trigger => {
@@ -69,9 +117,70 @@ test('a conflict holds a parked node in the pause before another attempt of coro
   expect([(await node.run('up')).code, node.world.systemd.activeUnits([pacemaker])]).toEqual([3, []]);
 });
 
-test('a conflicting service that the file lists before the daemons holds nothing', async () => {
-  const file = waitsForData('services: [maintenance, corosync, pacemaker]');
-  const node = await lateBy(200_000, { file, units: [rival] });
-  await node.run('up');
+test.each([
+  { how: 'lists as a service', file: waitsForData('services: [maintenance, corosync, pacemaker]') },
+  { how: 'pulls in through a service', file: waitsForData('services: [prepare, corosync, pacemaker]') },
+  { how: 'pulls in between the daemons', file: waitsForData('services: [corosync, prepare, pacemaker]') },
+  { how: 'awaits', file: 'version: 1\nprerequisites: { ready: { unit: maintenance.service } }', starts: rival.name },
+  {
+    how: 'awaits indirectly',
+    file: 'version: 1\nprerequisites: { ready: { unit: prepare.service } }',
+    starts: prepare.name,
+  },
+])('a conflicting unit that the file $how holds nothing', async ({ file, starts }) => {
+  const node = await lateBy(200_000, { file, units: [rival, prepare] });
+  if (starts) node.systemctl(200_000, 'start', starts);
+  expect([(await node.run('up')).code, node.startsOf(rival.name).length]).toEqual([0, 1]);
   expect(node.world.systemd.activeUnits([pacemaker])).toEqual([pacemaker]);
+});
+
+test('a later start of corosync by hand overrules a conflicting unit', async () => {
+  const node = await lateBy(200_000, { units: [rival] });
+  node.systemctl(100_000, 'start', rival.name);
+  node.systemctl(150_000, 'start', corosync);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
+  expect(node.world.systemd.activeUnits([rival.name])).toEqual([]);
+});
+
+test.each(['boot', 'manual'] as const)('a conflicting unit holds a %s run while its job is queued', async trigger => {
+  const slow = { name: 'slow.service', type: 'notify', starts: [{ takes: 20_000 }] } as const;
+  const node = await lateBy(200_000, { units: [{ ...rival, wants: [slow.name], after: [slow.name] }, slow] });
+  node.trigger = trigger;
+  node.systemctl(195_000, 'start', rival.name);
+  const { code, out, err } = await node.run('up');
+  expect([code, node.startsOf(corosync)]).toEqual([3, []]);
+  expect(out + err).toContain('systemctl stop maintenance.service && muster up');
+});
+
+test.each([2000, 5000])('a unit that has taken the job of pacemaker from the boot holds nothing at %i ms', async at => {
+  const node = await lateBy(at, { units: [rival] });
+  await node.world.systemd.stopAlone(pacemaker);
+  node.systemctl(1000, 'start', rival.name);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
+  expect(node.world.systemd.activeUnits([rival.name])).toEqual([rival.name]);
+});
+
+test('a unit that has taken the job of pacemaker from the boot holds no retry while it is queued', async () => {
+  const slow = { name: 'slow.service', type: 'notify', starts: [{ takes: 20_000 }] } as const;
+  const units = [{ ...rival, wants: [slow.name], after: [slow.name] }, slow];
+  const node = await lateBy(2000, { daemons: { corosync: failsAtFirst }, units });
+  await node.world.systemd.stopAlone(pacemaker);
+  node.systemctl(1000, 'start', rival.name);
+  expect((await node.run('up')).code).toBe(0);
+});
+
+test.each([
+  { when: 'before', at: 9998, corosyncStarts: 0 },
+  { when: 'after', at: 10_005, corosyncStarts: 1 },
+])('a conflict $when the last check in front of the gate leaves no corosync alone', async ({ at, corosyncStarts }) => {
+  const node = await lateBy(10_000, { file: waitsForData('bootWait: 1h'), units: [rival] });
+  const { systemd } = node.world;
+  node.at(9900, () => delayQueries(node, 10));
+  // The job of pacemaker goes without a stop that counts, as after one that a later run has dismissed.
+  node.at(at, () => void systemd.stopAlone(pacemaker));
+  node.systemctl(at + 1, 'start', rival.name);
+  const { code } = await node.run('up');
+  await node.pass(5000);
+  expect([code, systemd.activeUnits([corosync, pacemaker])]).toEqual([3, []]);
+  expect(node.startsOf(corosync)).toHaveLength(corosyncStarts);
 });

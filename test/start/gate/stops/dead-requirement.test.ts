@@ -35,3 +35,16 @@ describe.each([100, 2000])('pacemaker is bound to a corosync that systemd restar
     expect(node.world.systemd.activeUnits([pacemaker, app.name])).toEqual([]);
   });
 });
+
+test('the loss of a device in BindsTo= is a failure that names it', async () => {
+  const disk = { name: 'dev-sdb.device', initially: 'active' } as const;
+  const node = await lateBy(5000, {
+    file: waitsForData('services: [corosync, pacemaker, slow, app]'),
+    units: [slow, app, disk],
+    daemons: { pacemaker: { bindsTo: [disk.name] } },
+  });
+  node.systemctl(5800, 'stop', disk.name);
+  const { code, err } = await node.run('up');
+  expect(err).toContain('dev-sdb.device went down');
+  expect(code).toBe(1);
+});

@@ -58,8 +58,6 @@ const beginnings = [
   { from: dataComesAt },
   { from: dataComesAt + 1000 },
 ];
-/** The manual says that a stop may be lost just as muster starts a unit. */
-const crossingMs: Milliseconds = 25;
 
 interface Request {
   readonly at: Milliseconds;
@@ -84,11 +82,7 @@ function chooseRequests(from: Milliseconds, lastVerb: Request['verb'], random: R
   });
 }
 
-async function play(
-  lastVerb: Request['verb'],
-  kinds: readonly Daemons[],
-  random: Random,
-): Promise<{ node: Boot; last: Request }> {
+async function play(lastVerb: Request['verb'], kinds: readonly Daemons[], random: Random): Promise<Boot> {
   const daemons = choose(kinds, random);
   const fields = [
     `bootWait: ${choose(['4s', '1h'], random)}`,
@@ -102,27 +96,22 @@ async function play(
   await node.pass(1000);
 
   delayQueries(node, choose([1, 10], random));
-  const requests = chooseRequests(from, lastVerb, random);
-  for (const request of requests) node.systemctl(request.at, request.verb, ...request.daemons);
+  for (const request of chooseRequests(from, lastVerb, random))
+    node.systemctl(request.at, request.verb, ...request.daemons);
   await node.run('up');
   await node.pass(30_000);
-  return { node, last: requests.at(-1)! };
-}
-
-function hasCrossedStart({ world }: Boot, { at }: Request): boolean {
-  return world.systemd.requests.some(own => own.method === 'start' && own.at >= at && own.at <= at + crossingMs);
+  return node;
 }
 
 const isRunning = ({ world }: Boot): boolean => world.systemd.activeUnits([pacemaker]).length > 0;
 const seeds = Array.from({ length: Number(process.env['MUSTER_SEQUENCES'] ?? 50) }, (_, index) => index + 1);
 
-test.for(seeds)('a last stop wins with seed %i', async (seed, { skip }) => {
-  const { node, last } = await play('stop', [...healthyDaemons, ...failingDaemons], generator(seed));
-  skip(isRunning(node) && hasCrossedStart(node, last), 'the stop has crossed a start');
+test.each(seeds)('a last stop wins with seed %i', async seed => {
+  const node = await play('stop', [...healthyDaemons, ...failingDaemons], generator(seed));
   expect(isRunning(node)).toBe(false);
 });
 
 test.each(seeds)('a last start wins with seed %i', async seed => {
-  const { node } = await play('start', healthyDaemons, generator(seed));
+  const node = await play('start', healthyDaemons, generator(seed));
   expect(isRunning(node)).toBe(true);
 });

@@ -61,7 +61,7 @@ export function compareBesideEnable(lives: readonly Life[]): void {
       if (faults.length > 0) throw new Error(`muster's node: ${faults.join(', ')}\n${await describeNode(muster, end)}`);
       await withStory(muster, async () => {
         for (const check of event.checks ?? []) await check(muster, plain);
-        await (event.fallsBack ? expectLoudFallback(muster) : expectNoFallback(muster));
+        await (event.fallsBack ? expectLoudFallback(muster, event.fallbackMessage) : expectNoFallback(muster));
       });
     });
   });

@@ -3,9 +3,11 @@ import { expect } from 'vitest';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
 
 const fallback = 'muster-fallback.service';
-const message = 'so systemd has started the enabled cluster';
 
-export async function expectLoudFallback(node: LabNode): Promise<void> {
+export async function expectLoudFallback(
+  node: LabNode,
+  message = 'so systemd has started the enabled cluster',
+): Promise<void> {
   expect((await node.unit(fallback)).activeState, fallback).toBe('failed');
   expect(await node.waitForBoot()).toBe('degraded');
   // A node of the lab has no terminal, so what is written there becomes a file.

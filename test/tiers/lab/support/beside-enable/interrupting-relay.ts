@@ -1,11 +1,12 @@
 /**
- * Runs on a node, between muster and D-Bus: interrupting-relay.ts METHOD UNIT COMMAND. It holds muster's first such call
- * back until the shell command has ended.
+ * Runs on a node, between muster and D-Bus: interrupting-relay.ts call|reply|call-then-kill METHOD UNIT_PREFIX COMMAND. It
+ * holds muster's first such call, or the reply to it, back until the shell command has ended. With `call-then-kill`,
+ * muster is killed before it hears of the command or of the reply.
  */
-import { execSync } from 'node:child_process';
+import { exec, execSync } from 'node:child_process';
 import { connect, createServer } from 'node:net';
 
-const [method = '', unit = '', command = ''] = process.argv.slice(2);
+const [held = '', method = '', unit = '', command = ''] = process.argv.slice(2);
 let hasRun = false;
 
 const server = createServer(muster => {
@@ -14,8 +15,17 @@ const server = createServer(muster => {
   muster.on('error', () => bus.destroy());
   muster.on('end', () => bus.end());
   muster.on('data', (bytes: Buffer) => {
-    if (!hasRun && bytes.includes(`\0${method}\0`) && bytes.includes(`\0${unit}\0`)) {
-      hasRun = true;
+    const isAwaited = !hasRun && bytes.includes(`\0${method}\0`) && bytes.includes(`\0${unit}`);
+    hasRun ||= isAwaited;
+    if (isAwaited && held === 'reply') {
+      bus.unpipe(muster);
+      exec(command, () => bus.pipe(muster));
+    } else if (isAwaited && held === 'call-then-kill') {
+      bus.unpipe(muster);
+      execSync(command);
+      bus.write(bytes, () => execSync('systemctl kill --kill-who=main -s KILL muster'));
+      return;
+    } else if (isAwaited) {
       execSync(command);
       // The call of a muster that the command has killed must not arrive.
       if (command.includes('KILL')) return;

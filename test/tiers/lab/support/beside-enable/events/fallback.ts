@@ -1,7 +1,7 @@
 /** What keeps muster from running, or only looks as if it would. */
 import { executable } from '../../../../../harnesses/lab/lab-node.ts';
 import { poll } from '../../../../../harnesses/lab/poll.ts';
-import { faultMark, laterByAtMost, startInOrder, stepsInAfter } from '../checks.ts';
+import { faultMark, laterByAtMost, neverStarts, startInOrder, stepsInAfter } from '../checks.ts';
 import {
   boot,
   bootAndPark,
@@ -16,7 +16,9 @@ import {
   type Life,
   type Step,
 } from '../life.ts';
-import { oneshot } from '../unit-texts.ts';
+import { onlyPacemakerStops } from '../node-state.ts';
+import { oneshot, unitFiles } from '../unit-texts.ts';
+import { until, withEnable } from '../waiting-unit-steps.ts';
 
 const program = '/usr/local/sbin/muster';
 const cutShort = `rm -f ${program}; head -c 50m ${executable} >${program}; chmod +x ${program}`;
@@ -27,6 +29,19 @@ const site = {
   'requires.service': oneshot({ unit: ['Requires=pacemaker.service', 'After=pacemaker.service'] }),
 };
 const inTheirOrder = ['after', 'requires'].map(unit => startInOrder('corosync', 'pacemaker', unit));
+
+/** The script resets the failures once it has chosen the units. */
+const stopsClusterBeforeRequest = `#!/bin/sh
+case $* in reset-failed*corosync*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl stop corosync ;; esac
+exec /bin/systemctl "$@"
+`;
+
+const untilFallbackEnds = `[Unit]
+Before=maintenance.service
+[Service]
+Type=oneshot
+ExecStart=/bin/sh -c 'while systemctl -q is-active muster-fallback; do sleep 0.1; done'
+`;
 
 function cannotRun(title: string, ...steps: readonly Step[]): Event {
   return { title, steps, wanted: 'up', fallsBack: true, checks: [stepsInAfter(15), ...inTheirOrder] };
@@ -45,6 +60,63 @@ const secondAttemptGivesSigns: Step = async node =>
   );
 
 export const damageLives: readonly Life[] = [
+  {
+    title: 'an instruction while the program is damaged',
+    config: parksSoon,
+    suites: debian11To13,
+    lab: { daemons: 'dummy' },
+    site: { 'requires.service': site['requires.service'] },
+    files: unitFiles({
+      'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }),
+      'until-fallback-ends.service': untilFallbackEnds,
+    }),
+    install: `${executable} install`,
+    events: [
+      {
+        title: 'a conflict keeps the cluster down',
+        steps: [
+          ...bootAndPark,
+          'systemctl start maintenance',
+          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
+        ],
+        ...onlyPacemakerStops,
+        fallsBack: true,
+        fallbackMessage: 'maintenance.service, which conflicts with it',
+        checks: [neverStarts('pacemaker.service')],
+      },
+      {
+        title: 'so does one whose job is still queued',
+        steps: [
+          withMuster(`install ${executable} ${program}`),
+          ...bootAndPark,
+          'systemctl start --no-block until-fallback-ends maintenance',
+          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
+        ],
+        ...onlyPacemakerStops,
+        fallsBack: true,
+        fallbackMessage: 'maintenance.service, which conflicts with it',
+        checks: [neverStarts('pacemaker.service')],
+      },
+      {
+        title: 'a stop right before the request of the fallback wins',
+        steps: [
+          withMuster(`install ${executable} ${program}`),
+          ...bootAndPark,
+          withMuster(node => node.write('/usr/local/sbin/systemctl', stopsClusterBeforeRequest, 0o755)),
+          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
+          withEnable('stop', 'corosync'),
+        ],
+        wanted: 'down',
+        fallsBack: true,
+      },
+      {
+        title: 'the next start brings the waiting units',
+        steps: ['systemctl start pacemaker', withEnable('start', 'requires')],
+        wanted: 'up',
+        fallsBack: true,
+      },
+    ],
+  },
   {
     title: 'a damaged program',
     config: parksSoon,
@@ -111,10 +183,7 @@ export const lossLives: readonly Life[] = [
         wanted: 'up',
         checks: inTheirOrder,
       },
-      {
-        ...cannotRun('no file, and no last valid one', 'rm -rf /etc/muster /var/lib/muster/last-valid.json', boot),
-        quick: true,
-      },
+      cannotRun('no file, and no last valid one', 'rm -rf /etc/muster /var/lib/muster/last-valid.json', boot),
       cannotRun(
         'an invalid file, and no last valid one',
         'mkdir -p /etc/muster; echo "prerequisite: {" >/etc/muster/muster.yaml',

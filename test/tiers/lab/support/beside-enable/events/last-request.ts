@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { stopMarkerName } from '../../../../../../src/start/gate/stops/stop-markers.ts';
 import { knownCib } from '../../../../../harnesses/lab/cluster-files.ts';
 import { placeCib } from '../../../../../harnesses/lab/lab.ts';
-import { phases, type Phase } from '../../boot-phases.ts';
+import { bootWaits, phases, type Phase } from '../../boot-phases.ts';
 import { cluster } from '../../site.ts';
 import { endsHeld, neverStarts, startInOrder, startsOnce } from '../checks.ts';
 import { boot, sanReturns, waitFor, withMuster, type Life, type Step } from '../life.ts';
@@ -16,6 +16,20 @@ const app = usesClusterAfter('pacemaker.service');
 const killFallbackIfRunning = withMuster(
   `systemctl kill --kill-who=main -s KILL muster-fallback || exit 0; ${until('systemctl show -P NRestarts muster-fallback | grep -qx 1')}`,
 );
+
+const signal = (name: string): string => `systemctl kill --kill-who=main -s ${name} muster`;
+/** The fallback starts one sleep before each poll, and grants a request at its second poll. */
+const untilFallbackHasPolled = `main=$(systemctl show -P MainPID muster-fallback); ${until(
+  '! [ -d /proc/$main ] || { pgrep -P $main -x sleep >>/run/sleeps; [ $(sort -u /run/sleeps | wc -l) -gt 3 ]; }',
+)}`;
+
+/** The stop stands for parking. */
+const cancelledStart = 'systemctl start --no-block pacemaker; systemctl stop --job-mode=ignore-dependencies pacemaker';
+/** The script resets the failures once it has chosen the units. */
+const startsConflictBeforeRequest = `#!/bin/sh
+case $* in reset-failed*pacemaker*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl start maintenance ;; esac
+exec /bin/systemctl "$@"
+`;
 
 function typeMusterUp(options = ''): Step {
   const hasTakenOver = until(`grep -q '"trigger": *"manual"' /run/muster/state.json`);
@@ -124,6 +138,66 @@ function instructionsIn(phase: Phase): Life {
 
 export const instructionLives: readonly Life[] = [
   ...phases.map(instructionsIn),
+  {
+    title: 'a request that parking has cancelled',
+    lab: { daemons: 'dummy' },
+    config: configFor(bootWaits),
+    files: unitFiles({ 'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }) }),
+    events: [
+      {
+        title: 'the fallback heeds a later conflict',
+        steps: [
+          ...bootInto(bootWaits),
+          withMuster(signal('STOP')),
+          `${cancelledStart}; systemctl start maintenance`,
+          withMuster(`${untilFallbackHasPolled}; ${signal('KILL')}`),
+          sanReturns,
+        ],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), endsHeld],
+      },
+      {
+        title: 'also one right before its own request',
+        steps: [
+          ...bootInto(bootWaits),
+          withMuster(node => node.write('/usr/local/sbin/systemctl', startsConflictBeforeRequest, 0o755)),
+          withMuster(signal('STOP')),
+          cancelledStart,
+          withEnable('start', 'maintenance'),
+          withMuster(until('journalctl -b -u muster-fallback | grep -q "repeating a stop of the cluster"')),
+          withMuster(signal('KILL')),
+          sanReturns,
+        ],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service')],
+      },
+    ],
+  },
+  {
+    title: 'a cleared count of restarts',
+    lab: { daemons: 'dummy' },
+    config: configFor(bootWaits),
+    files: unitFiles({
+      'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }),
+      'muster.service.d/reset.conf': '[Service]\nExecStartPre=+/bin/systemctl reset-failed muster\n',
+    }),
+    events: [
+      {
+        title: 'a conflict before a kill starts no corosync',
+        steps: [
+          ...bootInto(bootWaits),
+          withMuster(signal('STOP')),
+          // Without this record the next run does not park at once, so it always comes to the shut gate.
+          withMuster('rm /run/muster/boot-waits.*'),
+          'systemctl start maintenance',
+          sanReturns,
+          withMuster(signal('KILL')),
+        ],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('corosync.service'), endsHeld],
+      },
+    ],
+  },
   {
     title: 'a first node that is not online yet',
     lab: { daemons: 'dummy-pcsd' },

@@ -1,5 +1,4 @@
 /** A stop that systemd passes on to a unit neither costs it its start, nor hides a stop by a person. */
-import { expect } from 'vitest';
 import { minTimeoutMs, poll } from '../../../../../harnesses/lab/poll.ts';
 import { bootHasEnded, bootWaits, untilWaitIsRecorded } from '../../boot-phases.ts';
 import { neverStarts } from '../checks.ts';
@@ -170,61 +169,37 @@ const parkedBoundUnits: Life = {
   ],
 };
 
-/** muster-unpark.service resets the failures after it has chosen the units, and before it requests them. */
-function whileUnparking(order: string): Step {
-  const script = `#!/bin/sh
-if [ "$1" = reset-failed ]; then rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl ${order}; fi
+/** The next question about muster-waiting.target waits until systemd has restarted a killed muster. */
+const restartsMusterWithinPoll = `#!/bin/sh
+case "$*" in show*muster-waiting.target*)
+  rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl kill --kill-who=main -s KILL muster
+  ${until('/bin/systemctl -q is-active muster-waiting.target')} ;;
+esac
 exec /bin/systemctl "$@"
 `;
-  return withMuster(node => node.write('/usr/local/sbin/systemctl', script, 0o755));
-}
 
-const stopsWhileUnparking: Life = {
+const stopsBetweenAttempts: Life = {
   ...tiedLife,
-  title: 'a stop while the parked units are requested',
   suites: debian11To13,
-  config: configFor(bootHasEnded),
-  site: { 'app.service': needsCluster, 'agent.service': needsCluster },
+  title: 'a stop of the cluster while muster restarts',
+  site: {},
+  config: `${configFor(bootHasEnded)}\nstack: { settle: 10s }\n`,
   events: [
     {
-      title: 'that of the cluster wins',
+      title: 'counts if a restarted fallback sees only half of that restart',
       steps: [
         ...bootInto(bootHasEnded),
-        whileUnparking('stop corosync'),
+        freezeMuster,
+        'systemctl stop pacemaker corosync',
         sanReturns,
-        musterHasEnded,
-        withEnable('stop', 'pacemaker', 'corosync'),
+        withMuster(node => node.write('/usr/local/sbin/systemctl', restartsMusterWithinPoll, 0o755)),
+        withMuster('systemctl kill -s KILL muster-fallback'),
+        withMuster(until('systemctl show -P NRestarts muster | grep -qx 1')),
         'rm -f /usr/local/sbin/systemctl',
       ],
       wanted: 'down',
       checks: [neverStarts('corosync.service')],
     },
-    {
-      title: 'that of a unit wins, and the other unit starts',
-      steps: [whileUnparking('stop app'), 'systemctl start pacemaker', withEnable('start', 'agent')],
-      wanted: 'up',
-      checks: [neverStarts('app.service'), warnsOfNoUnit],
-    },
-    {
-      title: 'a restart of muster in that moment cancels no job',
-      steps: [
-        'rm -f /usr/local/sbin/systemctl',
-        ...bootInto(bootHasEnded),
-        whileUnparking(`restart --no-block muster; ${until('journalctl -b -u muster | grep -q "interrupted after"')}`),
-        sanReturns,
-      ],
-      wanted: 'up',
-      checks: [async muster => expect(await muster.journal()).not.toContain('Dependency failed')],
-    },
-  ],
-};
-
-const stopsBetweenAttempts: Life = {
-  ...stopsWhileUnparking,
-  title: 'a stop of the cluster while muster restarts',
-  site: {},
-  config: `${configFor(bootHasEnded)}\nstack: { settle: 10s }\n`,
-  events: [
     {
       title: 'counts even if the killed attempt has left no state',
       steps: [
@@ -297,7 +272,6 @@ export const passedOnStopLives: readonly Life[] = [
   tiedUnits,
   secondStops,
   parkedBoundUnits,
-  stopsWhileUnparking,
   stopsBetweenAttempts,
   afterSoftReboot,
 ];

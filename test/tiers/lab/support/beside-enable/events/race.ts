@@ -1,90 +1,37 @@
 /** The last instruction wins, even if it comes right before one of muster's calls to systemd. */
-import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
-import { readReport } from '../../site.ts';
 import { neverStarts, startInOrder } from '../checks.ts';
 import {
   boot,
   bootAndPark,
   bootWithoutSan,
-  debian12And13,
   defaultConfig,
-  parksSoon,
-  runStep,
   sanReturns,
   waitFor,
   withMuster,
-  type Check,
   type Event,
   type Life,
-  type Step,
 } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
+import {
+  afterEnabledBoot,
+  allAreUp,
+  bootLate,
+  files,
+  interruptAt,
+  isHeld,
+  kill,
+  relayedLife,
+  sanAfterParking,
+  site,
+  startBringsAll,
+  startCluster,
+  stopAt,
+  wasKilled,
+} from '../relayed-life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { afterCluster, until, withEnable } from '../waiting-unit-steps.ts';
+import { afterCluster, until } from '../waiting-unit-steps.ts';
 
-const kill = 'systemctl kill --kill-who=main -s KILL';
-const bootLate: readonly Step[] = ['rm -f /srv/san', boot];
-
-const site = {
-  'follower.service': afterCluster(),
-  'needer.service': afterCluster('Requires=pacemaker.service'),
-  'requisite.service': afterCluster('Requisite=pacemaker.service'),
-  // This unit is the last that requires the cluster, so muster parks it before the others.
-  'behind.service': oneshot({ unit: ['Requires=needer.service', 'After=needer.service'] }),
-};
-const files = {
-  '/opt/relay.mts': readFileSync(new URL('../interrupting-relay.ts', import.meta.url), 'utf8'),
-  ...unitFiles({
-    'relay.socket': '[Socket]\nListenStream=/run/relay\n',
-    'muster.service.d/relay.conf':
-      '[Unit]\nWants=relay.socket\n[Service]\nEnvironment=DBUS_SYSTEM_BUS_ADDRESS=unix:path=/run/relay\n',
-  }),
-};
-const relayedLife = { lab: { daemons: 'dummy' }, suites: debian12And13, config: parksSoon, site, files } as const;
-
-/** In the next boot, the command runs right before muster's first such call. */
-function interruptAt(call: string, command: string): Step {
-  const unit = `[Service]\nExecStart=/opt/muster-src/bin/node /opt/relay.mts ${call} "${command}"\n`;
-  return withMuster(node => node.write('/etc/systemd/system/relay.service', unit));
-}
-
-function afterEnabledBoot(command: string): Step {
-  return async (node, way) => {
-    if (way !== 'enable') return;
-    await node.waitForBoot();
-    await runStep(command, node, way);
-  };
-}
-
-const isHeld: Check = async muster => {
-  expect((await muster.unit('corosync.service')).activeState).not.toBe('active');
-  expect(await readReport(muster)).toMatchObject({ outcome: 'held' });
-};
-const wasKilled: Check = async muster =>
-  expect(await readReport(muster)).toMatchObject({ attempt: { last: 'killed' } });
-const allAreUp = startInOrder('pacemaker', 'needer', 'behind');
-
-function stopAt(call: string, command: string, steps: readonly Step[] = bootLate): Event {
-  return {
-    title: `${command}, before ${call}`,
-    steps: [interruptAt(call, command), ...steps, afterEnabledBoot(command.replace(`${kill} muster; `, ''))],
-    ...(command.includes('stop corosync') ? { wanted: 'down' } : onlyPacemakerStops),
-    checks: [isHeld],
-  };
-}
-
-/** On the enabled node, the administrator also has to start what the stop of the cluster has taken along. */
-const startCluster = [
-  'systemctl start corosync; systemctl start pacemaker',
-  withEnable('start', 'needer', 'requisite'),
-];
-const startBringsAll: Event = {
-  title: 'the next start brings all units',
-  steps: [...startCluster, withEnable('start', 'behind')],
-  wanted: 'up',
-  checks: [allAreUp],
-};
 const startLeavesStoppedUnit: Event = {
   title: 'the next start leaves the stopped unit down',
   steps: startCluster,
@@ -99,6 +46,12 @@ const cancelledStartAndKills = [
   `${kill} muster-fallback muster`,
 ].join('; ');
 
+const restartMuster = `systemctl restart --no-block muster; ${until('systemctl is-active muster | grep -q deactivating')}`;
+const hasBegunTwice = '[ "$(journalctl -b -u muster | grep -c "prerequisites, then")" = 2 ]';
+
+const stopPacemakerAndUnit = 'systemctl stop pacemaker; systemctl stop behind';
+const untilUnitHasNoJob = until('! systemctl list-jobs | grep -q behind');
+
 const whileParking: Life = {
   ...relayedLife,
   title: 'an instruction just as muster parks',
@@ -109,36 +62,30 @@ const whileParking: Life = {
     startLeavesStoppedUnit,
     stopAt('StopUnit behind.service', `${kill} muster; systemctl stop pacemaker`),
     startBringsAll,
-    stopAt('StopUnit pacemaker.service', 'systemctl stop pacemaker; systemctl stop behind'),
+    stopAt('StopUnit pacemaker.service', stopPacemakerAndUnit),
     startLeavesStoppedUnit,
+    {
+      title: 'the same stops, after the unit has lost its job but before muster knows that',
+      steps: [
+        interruptAt('StopUnit behind.service', `${untilUnitHasNoJob}; ${stopPacemakerAndUnit}`, 'reply'),
+        ...bootLate,
+        afterEnabledBoot(stopPacemakerAndUnit),
+      ],
+      ...onlyPacemakerStops,
+      checks: [isHeld],
+    },
+    startLeavesStoppedUnit,
+    {
+      title: 'a restart of muster outlasts the cancellation of its job',
+      steps: [interruptAt("CancelJob ''", restartMuster), ...bootAndPark, withMuster(until(hasBegunTwice)), sanReturns],
+      wanted: 'up',
+      checks: [allAreUp],
+    },
     {
       title: 'a start that parking has cancelled outlasts a kill of muster and its fallback',
       steps: [interruptAt('StopUnit pacemaker.service', cancelledStartAndKills), ...bootLate],
       wanted: 'up',
       checks: [allAreUp],
-    },
-  ],
-};
-
-const sanAfterParking = [...bootAndPark, sanReturns];
-
-const whileStarting: Life = {
-  ...relayedLife,
-  title: 'a stop just as muster requests the cluster',
-  events: [
-    stopAt('StartUnit pacemaker.service', 'systemctl stop corosync', sanAfterParking),
-    startBringsAll,
-    stopAt('StartUnit pacemaker.service', 'systemctl stop pacemaker', sanAfterParking),
-    startBringsAll,
-    {
-      title: 'that of an unused daemon changes nothing',
-      steps: stopAt('StartUnit pacemaker.service', 'systemctl stop pacemaker_remote', sanAfterParking).steps,
-      wanted: 'up',
-      checks: [
-        allAreUp,
-        async muster => expect((await muster.unit('muster.service')).activeState).toBe('active'),
-        async muster => expect((await muster.unit('muster-waiting.target')).activeExit).toBeGreaterThan(0),
-      ],
     },
   ],
 };
@@ -153,6 +100,27 @@ const whileUnparking: Life = {
     ...unitFiles({ 'muster-unpark.service.d/off.conf': '[Service]\nExecStart=\nExecStart=/bin/true\n' }),
   },
   events: [stopAt('StartUnit follower.service', 'systemctl stop corosync', sanAfterParking)],
+};
+
+const whileRetrying: Life = {
+  ...relayedLife,
+  title: 'a stop after the last check of a unit that failed without the cluster',
+  site: { 'web.service': oneshot({ unit: ['After=multi-user.target'], start: 'systemctl is-active pacemaker' }) },
+  // The repeated stop may end the start, which must not leave the unit failed.
+  files: { ...files, ...unitFiles({ 'web.service.d/stop.conf': '[Service]\nSuccessExitStatus=SIGTERM\n' }) },
+  events: [
+    {
+      title: 'wins',
+      steps: [
+        interruptAt('ResetFailedUnit web.service', 'systemctl stop web'),
+        ...bootAndPark,
+        withMuster(until('systemctl -q is-failed web')),
+        sanReturns,
+        afterEnabledBoot('systemctl stop web'),
+      ],
+      wanted: 'up',
+    },
+  ],
 };
 
 /** muster.service does not start, or start again, while the file /srv/pause exists. */
@@ -267,4 +235,4 @@ const whileOpening: Life = {
   ],
 };
 
-export const raceLives: readonly Life[] = [whileParking, whileStarting, whileUnparking, beforeMusterRuns, whileOpening];
+export const raceLives: readonly Life[] = [whileParking, whileUnparking, whileRetrying, beforeMusterRuns, whileOpening];

@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { musterWaitingTarget } from '../../../../../../src/system/muster-units.ts';
 import { bootHasEnded } from '../../boot-phases.ts';
+import { countStarts } from '../../journal.ts';
 import { cluster, readReport } from '../../site.ts';
 import { endsHeld, neverStarts, startInOrder, startsOnce } from '../checks.ts';
 import {
@@ -143,6 +144,23 @@ export const stopDuringStartLives: readonly Life[] = [
         steps: [sanReturns, boot, waitFor('later.service'), withMuster('systemctl restart muster')],
         wanted: 'up',
         checks: [startsOnce('job.service'), endsReady],
+      },
+    ],
+  },
+  {
+    title: 'a service of the file that requires a unit in conflict with pacemaker',
+    lab: { daemons: 'dummy' },
+    config: `${configFor(bootHasEnded)}services: [early, corosync, pacemaker]\n`,
+    files: unitFiles({
+      'early.service': oneshot({ unit: ['Requires=scrub.service', 'After=scrub.service'] }),
+      'scrub.service': oneshot({ unit: ['Conflicts=pacemaker.service', 'Before=pacemaker.service'] }),
+    }),
+    events: [
+      {
+        title: 'holds no parked node',
+        steps: [...bootInto(bootHasEnded), sanReturns],
+        wanted: 'up',
+        checks: [async muster => expect(await countStarts(muster, 'scrub.service')).toBe(1)],
       },
     ],
   },

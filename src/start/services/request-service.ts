@@ -1,0 +1,108 @@
+/** Gets a start job for a service. A plain request for a daemon would overrule a stop that muster has not heard of yet. */
+import { ignoreSystemdError } from '../../system/systemd/retry.ts';
+import {
+  SystemdError,
+  type ConditionalStart,
+  type JobRequestResult,
+  type SystemdJob,
+} from '../../system/systemd/systemd.ts';
+import { listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
+import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import { findOverruledUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
+import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
+import type { RunEnding } from '../run/ending.ts';
+import { requestUnitStart } from './start-job.ts';
+
+/** `held` means that somebody has just stopped the cluster, and that systemd has queued nothing. */
+export type ServiceRequestResult = JobRequestResult | { readonly held: RunEnding };
+
+export interface ServiceRequest {
+  readonly unit: string;
+  /** Is called once the request counts, so that the run reports no request that a stop has prevented. */
+  readonly onRequest: () => void;
+}
+
+export interface BootGate {
+  readonly queue: BootJobQueue;
+  readonly stopRequests: StopRequestWatcher;
+}
+
+const maxConditionalRequests = 3;
+
+/** Takes the job that the boot has queued, or else requests one. */
+export async function requestServiceStart(
+  context: RunContext,
+  request: ServiceRequest,
+  gate: BootGate | undefined,
+): Promise<ServiceRequestResult> {
+  const queuedJob = gate?.queue.takeJob(request.unit);
+  if (queuedJob) {
+    request.onRequest();
+    return { job: await queuedJob };
+  }
+
+  if (gate?.stopRequests.watchedDaemons.includes(request.unit)) {
+    const result = await requestUnlessStopped(context, request, gate);
+    if (result) return result;
+  } else if (gate && mayConflict(context, request.unit)) {
+    const job = await requestAgainstConflicts(context, request, gate);
+    if (job) return { job };
+  }
+
+  // For a daemon, this gets the reason for a refusal. It also works where systemd takes no conditional request.
+  const answer = requestUnitStart(context, request.unit);
+  request.onRequest();
+  return answer;
+}
+
+/** Tries again after a stop that does not count. Returns undefined if systemd still queues no job. */
+async function requestUnlessStopped(
+  context: RunContext,
+  request: ServiceRequest,
+  { queue, stopRequests }: BootGate,
+): Promise<ServiceRequestResult | undefined> {
+  const { ports, stop } = context;
+  const checkedAt = ports.clock.now();
+  for (let count = 0; count < maxConditionalRequests; count += 1) {
+    const conflicts = await findOverruledUnits(context, queue.bootWait.firstInvocationAt);
+    const links = { watched: stopRequests.watchedDaemons, conflicts };
+    using start = await ports.systemd.prepareStart(request.unit, links, stop.signal);
+    const held = await stopRequests.checkForLatestStop();
+    if (held) return { held };
+    const job = await send(start, request);
+    if (job === undefined) continue;
+    repeatStopsOfConflicts(context, checkedAt).catch(ignoreSystemdError);
+    return { job };
+  }
+  const held = await stopRequests.checkForLatestStop();
+  return held && { held };
+}
+
+/** Uses the facts from the beginning of the run, so that an ordinary request goes out at once. */
+function mayConflict({ config, progress }: RunContext, unit: string): boolean {
+  const daemons = listConfiguredDaemons(config);
+  const conflicting = daemons.flatMap(daemon => progress.unitFacts.get(daemon)?.conflictedBy ?? []);
+  return daemons.includes(unit) && conflicting.length > 0;
+}
+
+/** Returns undefined if no unit has to stop, or if systemd queues no job. */
+async function requestAgainstConflicts(
+  context: RunContext,
+  request: ServiceRequest,
+  { queue }: BootGate,
+): Promise<SystemdJob | undefined> {
+  const conflicts = await findOverruledUnits(context, queue.bootWait.firstInvocationAt);
+  if (conflicts.length === 0) return undefined;
+  using start = await context.ports.systemd.prepareStart(request.unit, { watched: [], conflicts }, context.stop.signal);
+  return await send(start, request);
+}
+
+async function send(start: ConditionalStart, { onRequest }: ServiceRequest): Promise<SystemdJob | undefined> {
+  const job = await start.send().catch((error: unknown) => {
+    // The request may have arrived although its answer has not.
+    if (error instanceof SystemdError) onRequest();
+    throw error;
+  });
+  if (job !== undefined) onRequest();
+  return job;
+}

@@ -1,0 +1,122 @@
+/** A stop wins although muster-unpark.service has already chosen the units that it requests. */
+import { expect } from 'vitest';
+import { bootHasEnded } from '../../boot-phases.ts';
+import { neverStarts } from '../checks.ts';
+import { debian11To13, sanReturns, waitFor, withMuster, type Life, type Step } from '../life.ts';
+import { onlyPacemakerStops } from '../node-state.ts';
+import { bootInto, configFor } from '../phase-steps.ts';
+import { oneshot } from '../unit-texts.ts';
+import { afterCluster, musterHasEnded, until, warnsOfNoUnit, withEnable } from '../waiting-unit-steps.ts';
+
+const needsCluster = afterCluster('Requires=pacemaker.service');
+
+/** Gives the order before a call of muster-unpark.service. It resets the failures once it has chosen the units. */
+function whileUnparking(order: string, before = 'reset-failed'): Step {
+  const script = `#!/bin/sh
+case "$*" in *${before}*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl ${order} ;; esac
+exec /bin/systemctl "$@"
+`;
+  return withMuster(node => node.write('/usr/local/sbin/systemctl', script, 0o755));
+}
+
+const stopsWhileUnparking: Life = {
+  lab: { daemons: 'dummy' },
+  title: 'a stop while the parked units are requested',
+  suites: debian11To13,
+  config: configFor(bootHasEnded),
+  site: { 'app.service': needsCluster, 'agent.service': needsCluster },
+  events: [
+    {
+      title: 'that of the cluster wins',
+      steps: [
+        ...bootInto(bootHasEnded),
+        whileUnparking('stop corosync'),
+        sanReturns,
+        musterHasEnded,
+        withEnable('stop', 'pacemaker', 'corosync'),
+        'rm -f /usr/local/sbin/systemctl',
+      ],
+      wanted: 'down',
+      checks: [neverStarts('corosync.service')],
+    },
+    {
+      title: 'that of a unit wins, and the other unit starts',
+      steps: [whileUnparking('stop app'), 'systemctl start pacemaker', withEnable('start', 'agent')],
+      wanted: 'up',
+      checks: [neverStarts('app.service'), warnsOfNoUnit],
+    },
+    {
+      title: 'a restart of muster in that moment cancels no job',
+      steps: [
+        'rm -f /usr/local/sbin/systemctl',
+        ...bootInto(bootHasEnded),
+        whileUnparking(`restart --no-block muster; ${until('journalctl -b -u muster | grep -q "interrupted after"')}`),
+        sanReturns,
+      ],
+      wanted: 'up',
+      checks: [async muster => expect(await muster.journal()).not.toContain('Dependency failed')],
+    },
+  ],
+};
+
+function rightBeforeRequest(order: string): Step[] {
+  return [
+    'rm -f /usr/local/sbin/systemctl',
+    ...bootInto(bootHasEnded),
+    whileUnparking(order, '--job-mode=fail*app.service'),
+    sanReturns,
+  ];
+}
+
+/** The stop of pacemaker ends the script before it has looked for the stop of db. */
+const stopsAroundRequest = `#!/bin/sh
+case "$*" in *--job-mode=fail*app.service*)
+  rm "$0"; ln -s /bin/systemctl "$0"
+  /bin/systemctl stop db; /bin/systemctl "$@"; /bin/systemctl stop --no-block pacemaker; exec sleep infinity ;;
+esac
+exec /bin/systemctl "$@"
+`;
+
+const stopsBeforeRequest: Life = {
+  ...stopsWhileUnparking,
+  title: 'a stop after the last check before that request',
+  site: {
+    'db.service': oneshot({}),
+    'app.service': afterCluster('Requires=db.service'),
+    'agent.service': needsCluster,
+  },
+  events: [
+    {
+      title: 'that of a unit wins',
+      steps: [...rightBeforeRequest('stop app'), waitFor('agent.service'), withEnable('stop', 'app')],
+      wanted: 'up',
+      checks: [neverStarts('app.service'), warnsOfNoUnit],
+    },
+    {
+      title: 'that of its requirement wins',
+      steps: [...rightBeforeRequest('stop db'), waitFor('agent.service'), withEnable('stop', 'db')],
+      wanted: 'up',
+      checks: [neverStarts('app.service'), warnsOfNoUnit],
+    },
+    {
+      title: 'it outlasts a stop of pacemaker',
+      steps: [
+        'rm -f /usr/local/sbin/systemctl',
+        ...bootInto(bootHasEnded),
+        withMuster(node => node.write('/usr/local/sbin/systemctl', stopsAroundRequest, 0o755)),
+        sanReturns,
+        musterHasEnded,
+        withEnable('stop', 'db', 'pacemaker'),
+      ],
+      ...onlyPacemakerStops,
+      checks: [async muster => expect((await muster.unit('db.service')).activeState).toBe('inactive')],
+    },
+    {
+      title: 'a restart of its requirement is no stop',
+      steps: [...rightBeforeRequest('restart db'), waitFor('app.service')],
+      wanted: 'up',
+    },
+  ],
+};
+
+export const stopWhileUnparkingLives: readonly Life[] = [stopsWhileUnparking, stopsBeforeRequest];
