@@ -28,7 +28,8 @@ test('the demo builds the one tree that it boots and names, and its node becomes
     /^mystore: met after [^]*^corosync.service: attempt 1 ended [^]*^ready after /m,
   );
   expect(stdout).not.toMatch(/cannot tell|to do:/);
-  expect(stdout.match(/see: muster status/g)).toHaveLength(1);
+  // journald files this hint under muster.service only if it reads the entry before logger has exited.
+  expect(stdout).not.toMatch(/see: muster status[^]*see: muster status/);
   expect(section(stdout, 'muster report')).toMatch(/^READY after /m);
   expect(section(stdout, 'pcs status')).toMatch(/Online: \[ n1 \]/);
 });

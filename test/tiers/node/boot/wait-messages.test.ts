@@ -44,7 +44,7 @@ describe('a waiting boot is reported', () => {
     const narrow = ['env', 'COLUMNS=80', 'systemctl', 'status', '--no-pager', daemon];
     const shown = async () => (await node.exec(narrow)).stdout;
     await poll('it names muster', 20_000, async () => (await shown()).includes('muster status'));
-    expect(await shown()).toMatch(/: see: muster status \(muster waits/);
+    expect((await shown()).match(/: see: muster status \(muster waits/g)).toHaveLength(1);
   });
 
   it('by the login message', async () => {
