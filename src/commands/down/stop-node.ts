@@ -12,15 +12,12 @@ import { renderNextBoot } from '../../report/text/next-boot.ts';
 import type { ConfiguredServiceUnits } from '../../start/gate/job-graph.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { keepClusterDown } from '../../start/gate/parking/park-jobs.ts';
-import {
-  describeLeftoverProcesses,
-  isInactiveWithoutJob,
-  type ServiceStopResult,
-} from '../../start/stop/stop-in-order.ts';
+import { describeLeftoverProcesses, type ServiceStopResult } from '../../start/stop/stop-in-order.ts';
 import { findObjectionsToStop, type StopObjection } from '../../start/stop/stop-objections.ts';
 import { musterServiceUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import type { UnitState } from '../../system/systemd/properties.ts';
+import { isInactiveWithoutJob } from '../../system/systemd/systemd.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import { loadCallerConfig } from '../shared/config-and-guard.ts';
 import { stopMusterServiceIfStarting } from '../shared/lock.ts';

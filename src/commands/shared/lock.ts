@@ -14,10 +14,9 @@ import { replaceControlCharacters } from '../../lib/text/terminal-text.ts';
 import { parseJsonOrUndefined } from '../../report/json-report.ts';
 import { runHeartbeatLoop } from '../../start/gate/heartbeat.ts';
 import { cancelMusterStartJob } from '../../start/gate/parking/park-jobs.ts';
-import { isInactiveWithoutJob } from '../../start/stop/stop-in-order.ts';
 import { gateUnit, musterServiceUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
-import { isInactive } from '../../system/systemd/systemd.ts';
+import { isInactive, isInactiveWithoutJob } from '../../system/systemd/systemd.ts';
 import type { CommandContext } from './command-context.ts';
 import type { HostSystemAccess, LockResult } from './process.ts';
 

@@ -9,11 +9,16 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import { ownStopFlagPath } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
-import { isInactive, isUp, isUpWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
+import {
+  isInactive,
+  isInactiveWithoutJob,
+  isUp,
+  isUpWithoutJob,
+  type UnitState,
+} from '../../system/systemd/systemd.ts';
 import { emitWarning, getClusterStackState, type RunContext } from '../context/run-context.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from '../services/start-job.ts';
-import { isInactiveWithoutJob } from '../stop/stop-in-order.ts';
 import {
   decideRejoinWithoutRecords,
   inspectGuardDiskCommand,

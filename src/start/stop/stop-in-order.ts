@@ -12,6 +12,7 @@ import { parseConflictingJob } from '../../system/systemd/down-reasons.ts';
 import {
   isAutoRestartPending,
   isInactive,
+  isInactiveWithoutJob,
   isUp,
   type FinishedJob,
   type JobRequestResult,
@@ -74,9 +75,6 @@ export async function stopUnitsInReverseOrder(
   }
   return services;
 }
-
-/** True if the unit is inactive or failed, and has no job. */
-export const isInactiveWithoutJob = (state: UnitState): boolean => isInactive(state) && state.job === undefined;
 
 /** True for the daemons that run the resources, and that stop those before they stop themselves. */
 const isManager = (unit: string): boolean => unit === pacemaker || unit === pacemakerRemote;

@@ -201,6 +201,9 @@ export function isInactive(state: UnitState | undefined): boolean {
   return state?.activeState === 'inactive' || state?.activeState === 'failed';
 }
 
+/** True if the unit is inactive or failed, and has no job. */
+export const isInactiveWithoutJob = (state: UnitState): boolean => isInactive(state) && state.job === undefined;
+
 /**
  * True if a unit that ran or was about to start has got a new job. Signals omit the type of a job, so it may turn out to
  * be a reload or a restart. A service that ends by itself gets no job.

@@ -9,6 +9,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterServiceUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
 import { retryUntilAnswered } from '../../../system/systemd/retry.ts';
 import {
+  isInactiveWithoutJob,
   isUp,
   SystemdError,
   type FinishedJob,
@@ -26,7 +27,7 @@ import {
   type RunContext,
 } from '../../context/run-context.ts';
 import { createUnitFailureEnding, type RunEnding } from '../../run/ending.ts';
-import { isInactiveWithoutJob, recordStopByThisInvocation } from '../../stop/stop-in-order.ts';
+import { recordStopByThisInvocation } from '../../stop/stop-in-order.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
 import { findHoldByConflictingUnit, readParkedDaemons } from './conflicting-unit.ts';

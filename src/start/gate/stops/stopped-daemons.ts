@@ -3,9 +3,8 @@
  * and one that dies gets none.
  */
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isUp, isUpWithoutJob, type UnitState } from '../../../system/systemd/systemd.ts';
+import { isInactiveWithoutJob, isUp, isUpWithoutJob, type UnitState } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
-import { isInactiveWithoutJob } from '../../stop/stop-in-order.ts';
 
 export class StoppedDaemonTracker {
   readonly #context: RunContext;
