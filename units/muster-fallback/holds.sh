@@ -71,7 +71,7 @@ find_conflicting_unit() { # [EARLIEST_TIME]
   read_note watching
   [ -n "$note" ] || return 1
   since=$((note > ${1:-0} ? note : ${1:-0}))
-  for rival in $(units_in "$(listed_daemons)" ConflictedBy); do
+  for rival in $(without shutdown.target "$(units_in "$(listed_daemons)" Conflicts,ConflictedBy)"); do
     if is_started_after "$rival" "$since" && ! may_belong_to_start "$rival"; then return 0; fi
   done
   return 1
@@ -83,11 +83,16 @@ has_conflict_followed_request() {
   find_conflicting_unit "$requested_at"
 }
 
-# A job that is still queued has no time, and in doubt a stop wins. The jobs come first, so that none begins unseen.
+# src/start/gate/stops/conflicting-unit.ts decides the same for muster. The job comes first, so that none begins unseen.
 is_started_after() { # UNIT TIME
-  if has_word "$(with_waiting_start)" "$1"; then return 0; fi
+  # A job has no time, so in doubt a stop wins.
+  case $(job_of "$1") in
+    'start waiting' | 'restart '*) return 0 ;;
+    'stop '*) return 1 ;;
+  esac
   read_facts "$(show_each "$fact_names" "$1")"
-  case $active_state/$job_id in active/ | activating/*) [ "$inactive_exit" -gt "$2" ] ;; *) false ;; esac
+  case $active_state in inactive | failed) return 1 ;; esac
+  [ "$inactive_exit" -gt "$2" ]
 }
 
 # The start of a unit that muster.yaml names or pulls in is nobody's request. The state of the run names those of the file.

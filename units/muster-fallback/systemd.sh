@@ -120,6 +120,13 @@ with_waiting_start() {
   done
 }
 
+# Prints the type and the state of the unit's job.
+job_of() { # UNIT
+  with_retries systemctl list-jobs --no-legend --full | while read -r _ unit type job_state _; do
+    [ "$unit" != "$1" ] || echo "$type $job_state"
+  done
+}
+
 stop_alone() { # UNITS
   # shellcheck disable=SC2086
   [ -z "$1" ] || systemctl stop --no-block --job-mode=ignore-dependencies -- $1 2>/dev/null

@@ -167,12 +167,12 @@ src/start/gate/stops/conflicting-unit.ts:
   test: test/start/gate/stops/conflicting-unit.test.ts
   old-conflict-holds:
     means: a start of muster does not overrule a conflicting unit
-    code: unit.inactiveExitAt > time
+    code: unit.inactiveExitAt > lastStartAt
     becomes: 'true'
   queued-conflict-overruled:
     means: a conflicting unit whose job is still queued holds nothing
-    code: return isInactive(unit) || unit.inactiveExitAt
-    becomes: return unit.inactiveExitAt
+    code: isAboutToStart(unit) && isDaemonParked
+    becomes: 'false'
   conflict-holds-run-by-hand:
     means: muster up by hand does not overrule a conflicting unit
     code: if (!isBootRun(context)) return firstRunAt;

@@ -23,7 +23,6 @@ import {
   musterExits,
   opening,
   parkedNode,
-  queued,
   startMarkers,
   stopAlone,
   waitingNode,
@@ -74,28 +73,6 @@ describe('without a hold', () => {
     expect(fallBack(node).started).toEqual(daemons);
   });
 
-  test.each([
-    { what: 'has ended', state: inactive, startedAt: fallbackStartedAt + 1 },
-    { what: 'has a stop job', state: { ...active, Job: '7', JobType: 'stop' }, startedAt: fallbackStartedAt + 1 },
-    {
-      what: 'another unit pulls in',
-      state: { ...active, RequiredBy: 'early.service' },
-      startedAt: fallbackStartedAt + 1,
-    },
-    { what: 'is older than the start of muster.service', state: active, startedAt: fallbackStartedAt - 1 },
-  ])('a conflicting unit that $what holds nothing', ({ state, startedAt }) => {
-    const node = parkedNode();
-    addConflictingUnit(node, state, startedAt);
-    expect(fallBack(node).started).toEqual(daemons);
-  });
-
-  test('a conflicting unit that muster.yaml names holds nothing', () => {
-    const node = parkedNode();
-    addConflictingUnit(node, active, fallbackStartedAt + 1);
-    node.write('/run/muster/state.json', '{"unit":"maintenance.service"}');
-    expect(fallBack(node).started).toEqual(daemons);
-  });
-
   test('an enabled pacemaker starts although corosync is not enabled', () => {
     const node = idleNode();
     list(node, [`${corosync} own`, `${pacemaker} own enabled`]);
@@ -108,7 +85,6 @@ describe('the cluster stays down', () => {
   test.each<[string, (node: Machine) => void]>([
     ['the file has fallback: hold', node => (node.environment['MUSTER_HOLDS'] = 'always')],
     [conflict, node => addConflictingUnit(node, active, fallbackStartedAt + 1)],
-    [conflict, node => addConflictingUnit(node, queued, 0)],
     ['it is disabled', node => node.set(pacemaker, { UnitFileState: 'disabled' })],
     [
       'somebody has stopped it',

@@ -1,6 +1,6 @@
 /**
- * Applies Conflicts= between another unit and a daemon, in both directions. systemd passes no conflict on to a daemon
- * without a job, and muster's requests (`--job-mode=fail`) leave a conflicting unit running.
+ * Applies Conflicts= between another unit and a daemon, so that the later start wins. systemd passes no conflict on to
+ * a daemon without a job, and muster's requests (`--job-mode=fail`) can leave a conflicting unit running.
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
@@ -8,7 +8,13 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import { fallbackUnit, startRequestedTarget } from '../../../system/muster-units.ts';
-import { hasQueuedStartJob, isInactive, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  isInactive,
+  isInactiveWithoutJob,
+  isUp,
+  type Systemd,
+  type UnitFacts,
+} from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
 import {
@@ -23,29 +29,71 @@ import { readParkedUnits } from '../parking/parked-list.ts';
 import { listStopPropagatingDependencies } from './stop-markers.ts';
 import { readStopNote } from './stop-notes.ts';
 
+/**
+ * `about-to-start` and `started` keep the daemon down. `overruled` means that a later start of muster or of a daemon has
+ * to stop the unit.
+ */
+type Verdict = 'about-to-start' | 'started' | 'overruled' | 'ignored';
+
+interface Conflict {
+  readonly unit: UnitFacts;
+  readonly daemon: string;
+}
+
+interface Circumstances {
+  readonly isDaemonParked: boolean;
+  /** True if muster.yaml names the unit or pulls it in. Its start is then nobody's request. */
+  readonly belongsToStart: boolean;
+  readonly lastStartAt: Milliseconds;
+}
+
+type JudgedConflict = Conflict & { readonly verdict: Verdict };
+
+/** units/muster-fallback/holds.sh decides the same for the fallback. */
+function decideConflict(conflict: Conflict, { isDaemonParked, belongsToStart, lastStartAt }: Circumstances): Verdict {
+  const { unit } = conflict;
+  if (belongsToStart || mayHaveSparedDaemon(conflict)) return 'ignored';
+  // A later start of a daemon by hand gives the conflicting unit a stop job.
+  if (unit.job?.type === 'stop') return 'ignored';
+  // A job has no time, so in doubt a stop wins. Unless the daemon is parked, systemd may have preferred that job at boot.
+  if (isAboutToStart(unit) && isDaemonParked) return 'about-to-start';
+  if (isInactive(unit)) return 'ignored';
+  if (unit.inactiveExitAt > lastStartAt) return 'started';
+  // systemd would refuse a request that has to replace the job of a unit.
+  return unit.job === undefined ? 'overruled' : 'ignored';
+}
+
+/** If only the daemon declares the conflict, systemd leaves it running when a device pulls in the other unit. */
+function mayHaveSparedDaemon({ unit, daemon }: Conflict): boolean {
+  if (unit.conflicts.includes(daemon)) return false;
+  return [...unit.wantedBy, ...unit.requiredBy, ...unit.boundBy].some(puller => puller !== 'multi-user.target');
+}
+
+function isAboutToStart({ job, activeState }: UnitFacts): boolean {
+  return job?.type === 'restart' || (job?.type === 'start' && activeState !== 'activating');
+}
+
+function keepsDaemonDown({ verdict }: JudgedConflict): boolean {
+  return verdict === 'about-to-start' || verdict === 'started';
+}
+
 /** Returns the outcome `held` if somebody has started a unit that conflicts with one of these daemons without a job. */
 export async function findHoldByConflictingUnit(
   context: RunContext,
   daemons: readonly string[],
   firstRunAt: Milliseconds,
 ): Promise<RunEnding | undefined> {
-  const conflicting = await findConflictingUnits(context, daemons);
-  if (conflicting.length === 0) return undefined;
+  const conflicts = await judgeConflicts(context, daemons, () => findLastStart(context, firstRunAt));
+  const conflict = conflicts.find(keepsDaemonDown);
+  if (!conflict) return undefined;
 
-  const lastStartAt = await findLastStart(context, firstRunAt);
-  const parked = await readParkedDaemons(context);
-  // Unless the daemon is parked, a queued job may be the one that systemd has preferred at boot.
-  const hasParkedDaemon = ({ conflicts }: UnitFacts): boolean => conflicts.some(name => parked.includes(name));
-  const candidates = conflicting.filter(unit => !isInactive(unit) || hasParkedDaemon(unit));
-  const unit = candidates.find(candidate => isStartedAfter(candidate, lastStartAt));
-  if (!unit) return undefined;
-
+  const { name } = conflict.unit;
   const consequence = 'It conflicts with the cluster, so muster does not start that';
-  if (isInactive(unit)) {
-    const advice = `to start it: systemctl stop ${shellQuote(unit.name)} && muster up`;
-    return { outcome: 'held', reason: `${unit.name} is about to start. ${consequence}`, advice };
+  if (conflict.verdict === 'about-to-start') {
+    const advice = `to start it: systemctl stop ${shellQuote(name)} && muster up`;
+    return { outcome: 'held', reason: `${name} is about to start. ${consequence}`, advice };
   }
-  const reason = `${unit.name} was started while muster waited. ${consequence}`;
+  const reason = `${name} was started while muster waited. ${consequence}`;
   return { outcome: 'held', reason, advice: 'to start it: muster up' };
 }
 
@@ -55,18 +103,15 @@ export async function findOverruledUnits(context: RunContext, firstRunAt: Millis
   // systemd itself has decided the conflicts of a boot, unless the daemon is parked.
   const daemons = isBootRun(context) ? await readParkedDaemons(context) : listConfiguredDaemons(config);
   const down = daemons.filter(daemon => !isUp(unitStates.get(daemon)));
-  const conflicting = await findConflictingUnits(context, down);
-  if (conflicting.length === 0) return [];
-
   // The run's own request for corosync overrules nothing.
   const hasRequestedDaemon = daemons.some(daemon => progress.attempts.has(daemon));
-  const lastStartAt = hasRequestedDaemon
-    ? await findLastStartOfMuster(context, firstRunAt)
-    : await findLastStart(context, firstRunAt);
+  const findOverrulingStart = hasRequestedDaemon ? findLastStartOfMuster : findLastStart;
+  const conflicts = await judgeConflicts(context, down, () => findOverrulingStart(context, firstRunAt));
+  const overruled = conflicts.filter(({ verdict }) => verdict === 'overruled').map(({ unit }) => unit.name);
+  if (overruled.length === 0) return [];
+
   const needed = await findUnitsWhoseStopHarmsRun(context);
-  // systemd would refuse a request that has to replace the job of a unit.
-  const stoppable = conflicting.filter(({ name, job }) => job === undefined && !needed.has(name));
-  return stoppable.filter(unit => !isStartedAfter(unit, lastStartAt)).map(({ name }) => name);
+  return overruled.filter(unit => !needed.has(unit));
 }
 
 /** A stop must reach no unit of the file, and not the unit of a maintenance script that ends with `muster up`. */
@@ -80,12 +125,8 @@ async function findUnitsWhoseStopHarmsRun(context: RunContext): Promise<Readonly
 
 /** Returns the parked daemons whose conflicting unit was started after that time. */
 export async function findDaemonsInConflict(context: RunContext, since: Milliseconds): Promise<string[]> {
-  const daemons: string[] = [];
-  for (const daemon of await readParkedDaemons(context)) {
-    const conflicting = await findConflictingUnits(context, [daemon]);
-    if (conflicting.some(unit => isStartedAfter(unit, since))) daemons.push(daemon);
-  }
-  return daemons;
+  const conflicts = await judgeConflicts(context, await readParkedDaemons(context), () => Promise.resolve(since));
+  return [...new Set(conflicts.filter(keepsDaemonDown).map(({ daemon }) => daemon))];
 }
 
 /** Call this after a request for the daemons, because systemd has dropped the stop of a conflict that came just before. */
@@ -100,30 +141,35 @@ export async function readParkedDaemons({ ports }: RunContext): Promise<string[]
   return parked.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
 }
 
-/** Returns the units that conflict with one of the daemons and that run or have a start job, except muster's own. */
-async function findConflictingUnits(context: RunContext, daemons: readonly string[]): Promise<UnitFacts[]> {
+/** Asks for the circumstances only if a conflicting unit runs or has a job, so that an ordinary start does not wait for them. */
+async function judgeConflicts(
+  context: RunContext,
+  daemons: readonly string[],
+  readLastStart: () => Promise<Milliseconds>,
+): Promise<JudgedConflict[]> {
   if (leavesClusterAlone(context)) return [];
-  const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => context.ports.systemd.unit(unit)));
-  const daemonFacts = await readUnits(daemons);
-  const conflicting = await readUnits(daemonFacts.flatMap(({ conflictedBy }) => conflictedBy));
-  const started = conflicting.filter(isStarted);
-  if (started.length === 0) return [];
-  const expected = await findUnitsOfOwnStart(context);
-  return started.filter(({ name }) => !expected.has(name));
+  const declared = await Promise.all(daemons.map(daemon => readConflicts(daemon, context.ports.systemd)));
+  const conflicts = declared.flat().filter(({ unit }) => !isInactiveWithoutJob(unit));
+  if (conflicts.length === 0) return [];
+
+  const ownUnits = await findUnitsOfOwnStart(context);
+  const lastStartAt = await readLastStart();
+  const parked = await readParkedDaemons(context);
+  return conflicts.map(conflict => {
+    const isDaemonParked = parked.includes(conflict.daemon);
+    const belongsToStart = ownUnits.has(conflict.unit.name);
+    return { ...conflict, verdict: decideConflict(conflict, { isDaemonParked, belongsToStart, lastStartAt }) };
+  });
 }
 
-/** A later start of a daemon by hand gives the conflicting unit a stop job. */
-function isStarted(unit: UnitFacts): boolean {
-  if (unit.job?.type === 'stop') return false;
-  return !isInactive(unit) || hasQueuedStartJob(unit);
+/** Either unit may declare the conflict. Every service has one with shutdown.target, and a shutdown is no hold. */
+async function readConflicts(daemon: string, systemd: Systemd): Promise<Conflict[]> {
+  const { conflicts, conflictedBy } = await systemd.unit(daemon);
+  const names = [...new Set([...conflictedBy, ...conflicts])].filter(name => name !== 'shutdown.target');
+  return Promise.all(names.map(async name => ({ daemon, unit: await systemd.unit(name) })));
 }
 
-/** A job that is still queued has no time, and in doubt a stop wins. */
-function isStartedAfter(unit: UnitFacts, time: Milliseconds): boolean {
-  return isInactive(unit) || unit.inactiveExitAt > time;
-}
-
-/** Returns the services and prerequisites of the file, and all that they pull in. Their start is nobody's request. */
+/** Returns the services and prerequisites of the file, and all that they pull in. */
 function findUnitsOfOwnStart({ config, ports }: RunContext): Promise<ReadonlySet<string>> {
   const listed = [...listServiceUnits(config), ...listAwaitedUnits(config)];
   const readUnit = createCachedUnitReader(ports.systemd);

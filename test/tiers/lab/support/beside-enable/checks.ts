@@ -72,6 +72,10 @@ export function neverStarts(unit: string): Check {
   return async muster => expect(await countStarts(muster, unit), `starts of ${unit}`).toBe(0);
 }
 
+export function hasState(unit: string, state: string): Check {
+  return async muster => expect((await muster.unit(unit)).activeState, `the state of ${unit}`).toBe(state);
+}
+
 export const endsHeld: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'held' });
 
 async function outOfOrder(node: LabNode, names: readonly string[]): Promise<string[]> {

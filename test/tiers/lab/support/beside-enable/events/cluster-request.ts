@@ -1,6 +1,6 @@
 /** A stop or a conflict that comes just as muster requests the parked cluster. */
 import { expect } from 'vitest';
-import { endsHeld, neverStarts } from '../checks.ts';
+import { endsHeld, hasState, neverStarts } from '../checks.ts';
 import { bootAndPark, sanReturns, withMuster, type Check, type Event, type Life, type Step } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import {
@@ -33,7 +33,7 @@ function stopWins(call: string, command: string): Event {
 function clusterStartsAfter(title: string, command: string): Event {
   const hasSeenStop: Check = async muster =>
     expect((await muster.unit('muster-waiting.target')).activeExit).toBeGreaterThan(0);
-  const isReady: Check = async muster => expect((await muster.unit('muster.service')).activeState).toBe('active');
+  const isReady = hasState('muster.service', 'active');
   const { steps } = stopAt(request, command, sanAfterParking);
   return { title, steps, wanted: 'up', checks: [allAreUp, isReady, hasSeenStop, leavesNoSlice] };
 }
@@ -45,16 +45,12 @@ const untilWaitEnds = until('journalctl -b -u muster | grep -q all.prerequisites
 
 const startOnEnabled = withEnable('start', 'pacemaker', 'needer', 'requisite', 'behind');
 
-function rivalIs(state: string): Check {
-  return async muster => expect((await muster.unit('maintenance.service')).activeState).toBe(state);
-}
-
 function conflictWins(title: string, call: string, command: string, steps: readonly Step[]): Event {
   return {
     title,
     steps: [interruptAt(call, command), ...steps, afterEnabledBoot(startRival)],
     ...onlyPacemakerStops,
-    checks: [endsHeld, rivalIs('active'), neverStarts('pacemaker.service')],
+    checks: [endsHeld, hasState('maintenance.service', 'active'), neverStarts('pacemaker.service')],
   };
 }
 
@@ -137,7 +133,7 @@ export const clusterRequestLives: readonly Life[] = [
         title: 'muster up then stops the unit',
         steps: [withMuster('muster up'), startOnEnabled],
         wanted: 'up',
-        checks: [rivalIs('inactive')],
+        checks: [hasState('maintenance.service', 'inactive')],
       },
       {
         title: 'a later start of corosync stops the unit',
@@ -149,7 +145,7 @@ export const clusterRequestLives: readonly Life[] = [
           startOnEnabled,
         ],
         wanted: 'up',
-        checks: [rivalIs('inactive'), allAreUp],
+        checks: [hasState('maintenance.service', 'inactive'), allAreUp],
       },
     ],
   },

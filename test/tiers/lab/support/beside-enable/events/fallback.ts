@@ -69,6 +69,8 @@ export const damageLives: readonly Life[] = [
     files: unitFiles({
       'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }),
       'until-fallback-ends.service': untilFallbackEnds,
+      'backup.service': oneshot({}),
+      'pacemaker.service.d/backup.conf': '[Unit]\nConflicts=backup.service\n',
     }),
     install: `${executable} install`,
     events: [
@@ -95,6 +97,19 @@ export const damageLives: readonly Life[] = [
         ...onlyPacemakerStops,
         fallsBack: true,
         fallbackMessage: 'maintenance.service, which conflicts with it',
+        checks: [neverStarts('pacemaker.service')],
+      },
+      {
+        title: 'so does one that pacemaker declares',
+        steps: [
+          withMuster(`install ${executable} ${program}`),
+          ...bootAndPark,
+          'systemctl start backup',
+          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
+        ],
+        ...onlyPacemakerStops,
+        fallsBack: true,
+        fallbackMessage: 'backup.service, which conflicts with it',
         checks: [neverStarts('pacemaker.service')],
       },
       {

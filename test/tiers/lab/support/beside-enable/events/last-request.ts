@@ -6,9 +6,9 @@ import { placeCib } from '../../../../../harnesses/lab/lab.ts';
 import { bootWaits, phases, type Phase } from '../../boot-phases.ts';
 import { cluster } from '../../site.ts';
 import { endsHeld, neverStarts, startInOrder, startsOnce } from '../checks.ts';
-import { boot, sanReturns, waitFor, withMuster, type Life, type Step } from '../life.ts';
+import { boot, sanReturns, waitFor, withMuster, type Life } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
-import { bootInto, configFor } from '../phase-steps.ts';
+import { bootInto, configFor, typeMusterUp } from '../phase-steps.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../unit-texts.ts';
 import { until, withEnable } from '../waiting-unit-steps.ts';
 
@@ -30,11 +30,6 @@ const startsConflictBeforeRequest = `#!/bin/sh
 case $* in reset-failed*pacemaker*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl start maintenance ;; esac
 exec /bin/systemctl "$@"
 `;
-
-function typeMusterUp(options = ''): Step {
-  const hasTakenOver = until(`grep -q '"trigger": *"manual"' /run/muster/state.json`);
-  return withMuster(`setsid muster up ${options} >/dev/null 2>&1 </dev/null & ${hasTakenOver}`);
-}
 
 const typeMusterUpWithCopy = [
   withMuster('cp /etc/muster/muster.yaml /run/copy.yaml'),

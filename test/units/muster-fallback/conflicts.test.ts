@@ -1,0 +1,102 @@
+/** muster and its fallback both decide whether a conflicting unit keeps a parked cluster down. Each case runs on both. */
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { RunContext } from '../../../src/start/context/run-context.ts';
+import { findHoldByConflictingUnit } from '../../../src/start/gate/stops/conflicting-unit.ts';
+import { fallbackUnit } from '../../../src/system/muster-units.ts';
+import { config } from '../../advice/support/node.ts';
+import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
+import { filesOf } from './support/muster-side.ts';
+import { fallBack, parkedNode } from './support/scenes.ts';
+
+const rival = 'maintenance.service';
+const musterStartedAt = 5;
+const older: Facts = { activeState: 'active', inactiveExitAt: musterStartedAt - 1 };
+const newer: Facts = { activeState: 'active', inactiveExitAt: musterStartedAt + 1 };
+const withJob = (type: 'start' | 'stop' | 'restart' | 'reload', facts: Facts = {}): Facts => ({
+  ...facts,
+  job: { id: 20, type },
+});
+
+type Outcome = 'starts' | 'stays down';
+type Declarer = 'the unit' | 'pacemaker';
+
+interface Scene {
+  readonly facts: Facts;
+  readonly declarer: Declarer;
+  readonly isListed?: boolean;
+}
+
+function unitsOf({ facts, declarer }: Scene): Units {
+  return {
+    [fallbackUnit]: { activeState: 'active', activeEnterAt: musterStartedAt },
+    [pacemaker]: { conflicts: declarer === 'pacemaker' ? [rival, 'shutdown.target'] : ['shutdown.target'] },
+    [rival]: { ...facts, conflicts: declarer === 'the unit' ? [pacemaker] : [] },
+    'shutdown.target': withJob('start'),
+  };
+}
+
+async function decideInMuster(scene: Scene): Promise<Outcome> {
+  const context = {
+    identity: { trigger: 'boot' },
+    config: config(`services: [${scene.isListed ? rival : 'pcsd'}, corosync, pacemaker]`),
+    ports: { files: filesOf(parkedNode()), systemd: { ...systemdOf(unitsOf(scene)), restarts: () => 0 } },
+  } as unknown as RunContext;
+  const hold = await findHoldByConflictingUnit(context, [corosync, pacemaker], musterStartedAt);
+  return hold ? 'stays down' : 'starts';
+}
+
+function decideInShell(scene: Scene): Outcome {
+  const node = parkedNode();
+  showUnits(node, unitsOf(scene));
+  if (scene.facts.activeState?.endsWith('ing')) node.set(rival, { JobState: 'running' });
+  if (scene.isListed) node.write('/run/muster/state.json', JSON.stringify({ unit: rival }));
+  return fallBack(node).started.includes(pacemaker) ? 'starts' : 'stays down';
+}
+
+async function decideInBoth(scene: Scene): Promise<{ muster: Outcome; fallback: Outcome }> {
+  return { muster: await decideInMuster(scene), fallback: decideInShell(scene) };
+}
+
+const declarers: readonly Declarer[] = ['the unit', 'pacemaker'];
+
+test.each<[string, Outcome, Facts]>([
+  ['has never run', 'starts', {}],
+  ['has ended', 'starts', { ...newer, activeState: 'inactive' }],
+  ['has failed', 'starts', { ...newer, activeState: 'failed' }],
+  ['runs', 'stays down', newer],
+  ['still starts', 'stays down', withJob('start', { ...newer, activeState: 'activating' })],
+  ['reloads', 'stays down', withJob('reload', { ...newer, activeState: 'reloading' })],
+  ['is ending by itself', 'stays down', { ...newer, activeState: 'deactivating' }],
+  ['has a queued start', 'stays down', withJob('start')],
+  ['has a queued stop', 'starts', withJob('stop', newer)],
+  ['was stopped during its start', 'starts', withJob('stop', { ...newer, activeState: 'activating' })],
+  ['is older than the start of muster', 'starts', older],
+  ['is older, and still starts', 'starts', withJob('start', { ...older, activeState: 'activating' })],
+  ['is older, and reloads', 'starts', withJob('reload', { ...older, activeState: 'reloading' })],
+  ['is older, and has a queued start', 'stays down', withJob('start', older)],
+  ['is older, and has a queued restart', 'stays down', withJob('restart', older)],
+  ['is older, and restarts', 'stays down', withJob('restart', { ...older, activeState: 'deactivating' })],
+])('beside a conflicting unit that %s, the cluster %s', async (_, outcome, facts) => {
+  for (const declarer of declarers)
+    expect(await decideInBoth({ facts, declarer }), declarer).toEqual({ muster: outcome, fallback: outcome });
+});
+
+test.each(declarers)('a unit that muster.yaml names holds nothing if %s declares the conflict', async declarer => {
+  const scene = { facts: newer, declarer, isListed: true };
+  expect(await decideInBoth(scene)).toEqual({ muster: 'starts', fallback: 'starts' });
+});
+
+// The fallback cannot read muster.yaml, so any unit may be one that the file pulls in. docs/boot.md names this limit.
+test.each<[string, Declarer, Outcome]>([
+  ['multi-user.target', 'the unit', 'stays down'],
+  ['multi-user.target', 'pacemaker', 'stays down'],
+  ['dev-sdb.device', 'the unit', 'stays down'],
+  ['dev-sdb.device', 'pacemaker', 'starts'],
+])(
+  'if %s wants the unit and %s declares the conflict, with muster the cluster %s',
+  async (puller, declarer, muster) => {
+    const facts = { ...newer, wantedBy: [puller] };
+    expect(await decideInBoth({ facts, declarer })).toEqual({ muster, fallback: 'starts' });
+  },
+);
