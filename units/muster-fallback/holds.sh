@@ -83,7 +83,7 @@ has_conflict_followed_request() {
   find_conflicting_unit "$requested_at"
 }
 
-# src/start/gate/stops/conflicting-unit.ts decides the same for muster. The job comes first, so that none begins unseen.
+# src/start/gate/stops/conflicting-unit.ts has this rule for muster. The job comes first, so that none begins unseen.
 is_started_after() { # UNIT TIME
   # A job has no time, so in doubt a stop wins.
   case $(job_of "$1") in
@@ -97,7 +97,7 @@ is_started_after() { # UNIT TIME
 
 # The start of a unit that muster.yaml names or pulls in is nobody's request. The state of the run names those of the file.
 may_belong_to_start() { # UNIT
-  [ -n "$(units_in "$1" WantedBy,RequiredBy,BoundBy)" ] || grep -qsF "$1" "$folder/state.json"
+  [ -n "$(units_in "$1" WantedBy,RequiredBy,BoundBy,UpheldBy)" ] || grep -qsF "$1" "$folder/state.json"
 }
 
 why_left_down() {

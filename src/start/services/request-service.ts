@@ -8,7 +8,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { findOverruledUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
+import { listConflictingUnits, repeatStopsOfConflicts, settleOverruledUnits } from '../gate/stops/conflicting-unit.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from './start-job.ts';
@@ -64,7 +64,7 @@ async function requestUnlessStopped(
   const { ports, stop } = context;
   const checkedAt = ports.clock.now();
   for (let count = 0; count < maxConditionalRequests; count += 1) {
-    const conflicts = await findOverruledUnits(context, queue.bootWait.firstInvocationAt);
+    const conflicts = await settleOverruledUnits(context, queue.bootWait.firstInvocationAt);
     const links = { watched: stopRequests.watchedDaemons, conflicts };
     using start = await ports.systemd.prepareStart(request.unit, links, stop.signal);
     const held = await stopRequests.checkForLatestStop();
@@ -81,8 +81,8 @@ async function requestUnlessStopped(
 /** Uses the facts from the beginning of the run, so that an ordinary request goes out at once. */
 function mayConflict({ config, progress }: RunContext, unit: string): boolean {
   const daemons = listConfiguredDaemons(config);
-  const conflicting = daemons.flatMap(daemon => progress.unitFacts.get(daemon)?.conflictedBy ?? []);
-  return daemons.includes(unit) && conflicting.length > 0;
+  const daemonFacts = daemons.flatMap(daemon => progress.unitFacts.get(daemon) ?? []);
+  return daemons.includes(unit) && daemonFacts.flatMap(listConflictingUnits).length > 0;
 }
 
 /** Returns undefined if no unit has to stop, or if systemd queues no job. */
@@ -91,7 +91,7 @@ async function requestAgainstConflicts(
   request: ServiceRequest,
   { queue }: BootGate,
 ): Promise<SystemdJob | undefined> {
-  const conflicts = await findOverruledUnits(context, queue.bootWait.firstInvocationAt);
+  const conflicts = await settleOverruledUnits(context, queue.bootWait.firstInvocationAt);
   if (conflicts.length === 0) return undefined;
   using start = await context.ports.systemd.prepareStart(request.unit, { watched: [], conflicts }, context.stop.signal);
   return await send(start, request);

@@ -25,14 +25,16 @@ interface Scene {
   readonly facts: Facts;
   readonly declarer: Declarer;
   readonly isListed?: boolean;
+  readonly others?: Units;
 }
 
-function unitsOf({ facts, declarer }: Scene): Units {
+function unitsOf({ facts, declarer, others }: Scene): Units {
   return {
     [fallbackUnit]: { activeState: 'active', activeEnterAt: musterStartedAt },
     [pacemaker]: { conflicts: declarer === 'pacemaker' ? [rival, 'shutdown.target'] : ['shutdown.target'] },
     [rival]: { ...facts, conflicts: declarer === 'the unit' ? [pacemaker] : [] },
     'shutdown.target': withJob('start'),
+    ...others,
   };
 }
 
@@ -87,16 +89,31 @@ test.each(declarers)('a unit that muster.yaml names holds nothing if %s declares
   expect(await decideInBoth(scene)).toEqual({ muster: 'starts', fallback: 'starts' });
 });
 
+const hasStarted: Facts = { activeState: 'active', inactiveExitAt: musterStartedAt + 1 };
+const wantsRival: Facts = { ...hasStarted, wants: [rival] };
+
 // The fallback cannot read muster.yaml, so any unit may be one that the file pulls in. docs/boot.md names this limit.
-test.each<[string, Declarer, Outcome]>([
-  ['multi-user.target', 'the unit', 'stays down'],
-  ['multi-user.target', 'pacemaker', 'stays down'],
-  ['dev-sdb.device', 'the unit', 'stays down'],
-  ['dev-sdb.device', 'pacemaker', 'starts'],
+test.each<[string, Declarer, Outcome, Units]>([
+  ['a target', 'the unit', 'stays down', { 'repair.target': wantsRival }],
+  ['a target', 'pacemaker', 'stays down', { 'repair.target': wantsRival }],
+  ['a service that has never run', 'pacemaker', 'stays down', { 'app.service': { wants: [rival] } }],
+  ['a device', 'the unit', 'stays down', { 'dev-sdb.device': wantsRival }],
+  ['a device', 'pacemaker', 'starts', { 'dev-sdb.device': wantsRival }],
+  ['a queued service', 'pacemaker', 'starts', { 'app.service': withJob('start', { wants: [rival] }) }],
+  [
+    'the target of a device',
+    'pacemaker',
+    'starts',
+    { 'disk.target': wantsRival, 'dev-sdb.device': { ...hasStarted, wants: ['disk.target'] } },
+  ],
 ])(
   'if %s wants the unit and %s declares the conflict, with muster the cluster %s',
-  async (puller, declarer, muster) => {
-    const facts = { ...newer, wantedBy: [puller] };
-    expect(await decideInBoth({ facts, declarer })).toEqual({ muster, fallback: 'starts' });
+  async (_, declarer, muster, others) => {
+    expect(await decideInBoth({ facts: newer, declarer, others })).toEqual({ muster, fallback: 'starts' });
   },
 );
+
+test('an upheld unit holds nothing if only pacemaker declares the conflict', async () => {
+  const facts = { ...newer, upheldBy: ['app.target'] };
+  expect(await decideInBoth({ facts, declarer: 'pacemaker' })).toEqual({ muster: 'starts', fallback: 'starts' });
+});

@@ -6,7 +6,7 @@ import { logError } from '../../../lib/debug-log.ts';
 import { startRequestedTarget } from '../../../system/muster-units.ts';
 import { isUp, type Systemd } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
-import { findDaemonsInConflict, findOverruledUnits, repeatStopsOfConflicts } from '../stops/conflicting-unit.ts';
+import { findDaemonsInConflict, repeatStopsOfConflicts, settleOverruledUnits } from '../stops/conflicting-unit.ts';
 import { resolvePerBootPath } from './parked-list.ts';
 
 const flagName = 'parking-daemons';
@@ -47,7 +47,7 @@ async function repeatRequest(context: RunContext): Promise<void> {
   if (daemonsInConflict.length > 0) return;
 
   const daemons = listConfiguredDaemons(config);
-  const conflicts = await findOverruledUnits(context, requestedAt);
+  const conflicts = await settleOverruledUnits(context, requestedAt);
   for (const daemon of daemons.toReversed()) {
     using start = await systemd.prepareStart(daemon, { watched: daemons, conflicts }, finished);
     if (!(await isClusterRequested(systemd))) return;

@@ -29,10 +29,7 @@ import { readParkedUnits } from '../parking/parked-list.ts';
 import { listStopPropagatingDependencies } from './stop-markers.ts';
 import { readStopNote } from './stop-notes.ts';
 
-/**
- * `about-to-start` and `started` keep the daemon down. `overruled` means that a later start of muster or of a daemon has
- * to stop the unit.
- */
+/** `about-to-start` and `started` keep the daemon down. An `overruled` unit has to stop when the daemon starts. */
 type Verdict = 'about-to-start' | 'started' | 'overruled' | 'ignored';
 
 interface Conflict {
@@ -44,29 +41,24 @@ interface Circumstances {
   readonly isDaemonParked: boolean;
   /** True if muster.yaml names the unit or pulls it in. Its start is then nobody's request. */
   readonly belongsToStart: boolean;
+  /** True if the unit's start may have left the daemon running on an enabled node. */
+  readonly maySpareDaemon: boolean;
   readonly lastStartAt: Milliseconds;
 }
 
 type JudgedConflict = Conflict & { readonly verdict: Verdict };
 
-/** units/muster-fallback/holds.sh decides the same for the fallback. */
-function decideConflict(conflict: Conflict, { isDaemonParked, belongsToStart, lastStartAt }: Circumstances): Verdict {
-  const { unit } = conflict;
-  if (belongsToStart || mayHaveSparedDaemon(conflict)) return 'ignored';
+/** units/muster-fallback/holds.sh has this rule too, but ignores every unit that another one pulls in. */
+function decideConflict(unit: UnitFacts, circumstances: Circumstances): Verdict {
+  const { isDaemonParked, belongsToStart, maySpareDaemon, lastStartAt } = circumstances;
+  if (belongsToStart) return 'ignored';
   // A later start of a daemon by hand gives the conflicting unit a stop job.
   if (unit.job?.type === 'stop') return 'ignored';
+  if (maySpareDaemon) return 'overruled';
   // A job has no time, so in doubt a stop wins. Unless the daemon is parked, systemd may have preferred that job at boot.
   if (isAboutToStart(unit) && isDaemonParked) return 'about-to-start';
   if (isInactive(unit)) return 'ignored';
-  if (unit.inactiveExitAt > lastStartAt) return 'started';
-  // systemd would refuse a request that has to replace the job of a unit.
-  return unit.job === undefined ? 'overruled' : 'ignored';
-}
-
-/** If only the daemon declares the conflict, systemd leaves it running when a device pulls in the other unit. */
-function mayHaveSparedDaemon({ unit, daemon }: Conflict): boolean {
-  if (unit.conflicts.includes(daemon)) return false;
-  return [...unit.wantedBy, ...unit.requiredBy, ...unit.boundBy].some(puller => puller !== 'multi-user.target');
+  return unit.inactiveExitAt > lastStartAt ? 'started' : 'overruled';
 }
 
 function isAboutToStart({ job, activeState }: UnitFacts): boolean {
@@ -97,8 +89,20 @@ export async function findHoldByConflictingUnit(
   return { outcome: 'held', reason, advice: 'to start it: muster up' };
 }
 
-/** Returns the conflicting units that a later start has overruled. A request for the daemons has to stop them. */
-export async function findOverruledUnits(context: RunContext, firstRunAt: Milliseconds): Promise<string[]> {
+/**
+ * Returns the overruled units that a request for the daemons has to stop. Those with a job it stops at once, because
+ * systemd refuses a request that would replace a job.
+ */
+export async function settleOverruledUnits(context: RunContext, firstRunAt: Milliseconds): Promise<string[]> {
+  const withoutJob: string[] = [];
+  for (const { name, job } of await findOverruledUnits(context, firstRunAt)) {
+    if (job === undefined) withoutJob.push(name);
+    else await context.ports.systemd.stopReplacingJobs(name);
+  }
+  return withoutJob;
+}
+
+async function findOverruledUnits(context: RunContext, firstRunAt: Milliseconds): Promise<UnitFacts[]> {
   const { config, progress, unitStates } = context;
   // systemd itself has decided the conflicts of a boot, unless the daemon is parked.
   const daemons = isBootRun(context) ? await readParkedDaemons(context) : listConfiguredDaemons(config);
@@ -107,11 +111,11 @@ export async function findOverruledUnits(context: RunContext, firstRunAt: Millis
   const hasRequestedDaemon = daemons.some(daemon => progress.attempts.has(daemon));
   const findOverrulingStart = hasRequestedDaemon ? findLastStartOfMuster : findLastStart;
   const conflicts = await judgeConflicts(context, down, () => findOverrulingStart(context, firstRunAt));
-  const overruled = conflicts.filter(({ verdict }) => verdict === 'overruled').map(({ unit }) => unit.name);
+  const overruled = conflicts.filter(({ verdict }) => verdict === 'overruled').map(({ unit }) => unit);
   if (overruled.length === 0) return [];
 
   const needed = await findUnitsWhoseStopHarmsRun(context);
-  return overruled.filter(unit => !needed.has(unit));
+  return overruled.filter(({ name }) => !needed.has(name));
 }
 
 /** A stop must reach no unit of the file, and not the unit of a maintenance script that ends with `muster up`. */
@@ -148,25 +152,50 @@ async function judgeConflicts(
   readLastStart: () => Promise<Milliseconds>,
 ): Promise<JudgedConflict[]> {
   if (leavesClusterAlone(context)) return [];
-  const declared = await Promise.all(daemons.map(daemon => readConflicts(daemon, context.ports.systemd)));
+  const { systemd } = context.ports;
+  const declared = await Promise.all(daemons.map(daemon => readConflicts(daemon, systemd)));
   const conflicts = declared.flat().filter(({ unit }) => !isInactiveWithoutJob(unit));
   if (conflicts.length === 0) return [];
 
   const ownUnits = await findUnitsOfOwnStart(context);
   const lastStartAt = await readLastStart();
   const parked = await readParkedDaemons(context);
-  return conflicts.map(conflict => {
-    const isDaemonParked = parked.includes(conflict.daemon);
-    const belongsToStart = ownUnits.has(conflict.unit.name);
-    return { ...conflict, verdict: decideConflict(conflict, { isDaemonParked, belongsToStart, lastStartAt }) };
-  });
+  const judge = async ({ unit, daemon }: Conflict): Promise<JudgedConflict> => {
+    const verdict = decideConflict(unit, {
+      isDaemonParked: parked.includes(daemon),
+      belongsToStart: ownUnits.has(unit.name),
+      maySpareDaemon: !unit.conflicts.includes(daemon) && (await mayHaveBeenPulledIn(unit, systemd)),
+      lastStartAt,
+    });
+    return { unit, daemon, verdict };
+  };
+  return Promise.all(conflicts.map(judge));
+}
+
+async function readConflicts(daemon: string, systemd: Systemd): Promise<Conflict[]> {
+  const names = listConflictingUnits(await systemd.unit(daemon));
+  return Promise.all(names.map(async name => ({ daemon, unit: await systemd.unit(name) })));
 }
 
 /** Either unit may declare the conflict. Every service has one with shutdown.target, and a shutdown is no hold. */
-async function readConflicts(daemon: string, systemd: Systemd): Promise<Conflict[]> {
-  const { conflicts, conflictedBy } = await systemd.unit(daemon);
-  const names = [...new Set([...conflictedBy, ...conflicts])].filter(name => name !== 'shutdown.target');
-  return Promise.all(names.map(async name => ({ daemon, unit: await systemd.unit(name) })));
+export function listConflictingUnits({ conflicts, conflictedBy }: UnitFacts): string[] {
+  return [...new Set([...conflictedBy, ...conflicts])].filter(name => name !== 'shutdown.target');
+}
+
+/**
+ * systemd uses `--job-mode=fail` for what a new device or mount pulls in, and so does muster for a waiting unit. That
+ * mode drops the stop of a daemon if only the daemon declares the conflict.
+ */
+async function mayHaveBeenPulledIn(unit: UnitFacts, systemd: Systemd): Promise<boolean> {
+  if (unit.upheldBy.length > 0) return true;
+  const isTarget = ({ name }: UnitFacts): boolean => name.endsWith('.target');
+  const listPullers = ({ wantedBy, requiredBy, boundBy }: UnitFacts) => [...wantedBy, ...requiredBy, ...boundBy];
+  const readUnit = createCachedUnitReader(systemd);
+  const reached = await findReachableUnits(listPullers(unit), readUnit, other =>
+    isTarget(other) ? listPullers(other) : [],
+  );
+  const pullers = await Promise.all([...reached].map(readUnit));
+  return pullers.some(puller => !isTarget(puller) && (puller.inactiveExitAt > 0 || puller.job !== undefined));
 }
 
 /** Returns the services and prerequisites of the file, and all that they pull in. */

@@ -61,6 +61,15 @@ test.each([
   expect(node.world.systemd.activeUnits([pacemaker, rival.name])).toEqual([pacemaker]);
 });
 
+test('`muster up` stops a conflicting unit that is still starting', async () => {
+  const node = await lateBy(200_000, { units: [{ ...rival, type: 'notify', starts: [{ takes: 3_600_000 }] }] });
+  node.systemctl(100_000, 'start', rival.name);
+  await node.run('up');
+  node.trigger = 'manual';
+  expect((await node.run('up')).code).toBe(0);
+  expect(await node.ports.systemd.unit(rival.name)).toMatchObject({ activeState: 'failed', job: undefined });
+});
+
 test.each([
   { what: 'the unit that it runs in', cgroup: rival.name },
   { what: 'a part of it in which it runs', cgroup: 'script.service' },

@@ -5,23 +5,29 @@ import { sanReturns, withMuster, type Life } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor, typeMusterUp } from '../phase-steps.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { until, withEnable } from '../waiting-unit-steps.ts';
+import { musterHasEnded, until, withEnable } from '../waiting-unit-steps.ts';
+
+export const conflictsOfPacemaker = {
+  'backup.service': oneshot({}),
+  'backup.target': '[Unit]\nWants=backup.service\n',
+  'scan.service': oneshot({ start: until('systemctl -q is-active pacemaker') }),
+  'mnt.mount': '[Unit]\nWants=scan.service\n[Mount]\nWhat=tmpfs\nWhere=/mnt\nType=tmpfs\n',
+  'pacemaker.service.d/conflicts.conf': '[Unit]\nConflicts=backup.service scan.service\n',
+};
+
+/** systemd pulls in the units of a mount that appears, as it does those of a device. */
+export const mountStartsScan = `mount -t tmpfs tmpfs /mnt; ${until('systemctl show -P InactiveExitTimestampMonotonic scan | grep -qvx 0')}`;
 
 function declaredByPacemaker(phase: Phase): Life {
   return {
     title: `a conflict in a drop-in of pacemaker ${phase.when}`,
     lab: { daemons: 'dummy' },
     config: configFor(phase),
-    files: unitFiles({
-      'backup.service': oneshot({}),
-      'monitor.service': oneshot({}),
-      'disk.target': '[Unit]\nWants=monitor.service\n',
-      'pacemaker.service.d/conflicts.conf': '[Unit]\nConflicts=backup.service monitor.service\n',
-    }),
+    files: unitFiles(conflictsOfPacemaker),
     events: [
       {
-        title: 'a start of the other unit, and then the SAN',
-        steps: [...bootInto(phase), 'systemctl start backup', sanReturns],
+        title: 'a start of the other unit through a target',
+        steps: [...bootInto(phase), 'systemctl start backup.target', sanReturns],
         ...onlyPacemakerStops,
         checks: [neverStarts('pacemaker.service'), hasState('backup.service', 'active'), endsHeld],
       },
@@ -32,8 +38,8 @@ function declaredByPacemaker(phase: Phase): Life {
         checks: [hasState('backup.service', 'inactive')],
       },
       {
-        title: 'a unit that is pulled in as by udev holds nothing',
-        steps: [...bootInto(phase), 'systemctl start --job-mode=fail disk.target', sanReturns],
+        title: 'a unit that a new mount starts holds nothing',
+        steps: [...bootInto(phase), mountStartsScan, sanReturns],
         wanted: 'up',
       },
       {
@@ -52,11 +58,14 @@ const stopsAfterTypedRun = oneshot({
   stop: until('! pgrep -f "muster[^ ]* [u]p --config"'),
 });
 
-const restartOfOverruledUnit: Life = {
+const overruledUnits: Life = {
   title: 'a conflicting unit that a typed muster up has overruled',
   lab: { daemons: 'dummy' },
   config: configFor(bootHasEnded),
-  files: unitFiles({ 'maintenance.service': stopsAfterTypedRun }),
+  files: unitFiles({
+    'maintenance.service': stopsAfterTypedRun,
+    'scrub.service': oneshot({ unit: ['Conflicts=pacemaker.service'], start: 'exec sleep infinity' }),
+  }),
   events: [
     {
       title: 'its restart counts while it still stops',
@@ -71,7 +80,20 @@ const restartOfOverruledUnit: Life = {
       ...onlyPacemakerStops,
       checks: [neverStarts('pacemaker.service'), hasState('maintenance.service', 'active')],
     },
+    {
+      title: 'it stops even if it is still starting',
+      steps: [
+        ...bootInto(bootHasEnded),
+        `systemctl start --no-block scrub; ${until('systemctl is-active scrub | grep -q activating')}`,
+        sanReturns,
+        musterHasEnded,
+        withMuster('muster up'),
+        withEnable('start', 'pacemaker'),
+      ],
+      wanted: 'up',
+      checks: [hasState('scrub.service', 'failed')],
+    },
   ],
 };
 
-export const conflictLives: readonly Life[] = [...phases.map(declaredByPacemaker), restartOfOverruledUnit];
+export const conflictLives: readonly Life[] = [...phases.map(declaredByPacemaker), overruledUnits];

@@ -19,6 +19,7 @@ import {
 import { onlyPacemakerStops } from '../node-state.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import { until, withEnable } from '../waiting-unit-steps.ts';
+import { conflictsOfPacemaker, mountStartsScan } from './conflict.ts';
 
 const program = '/usr/local/sbin/muster';
 const cutShort = `rm -f ${program}; head -c 50m ${executable} >${program}; chmod +x ${program}`;
@@ -69,8 +70,7 @@ export const damageLives: readonly Life[] = [
     files: unitFiles({
       'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }),
       'until-fallback-ends.service': untilFallbackEnds,
-      'backup.service': oneshot({}),
-      'pacemaker.service.d/backup.conf': '[Unit]\nConflicts=backup.service\n',
+      ...conflictsOfPacemaker,
     }),
     install: `${executable} install`,
     events: [
@@ -111,6 +111,17 @@ export const damageLives: readonly Life[] = [
         fallsBack: true,
         fallbackMessage: 'backup.service, which conflicts with it',
         checks: [neverStarts('pacemaker.service')],
+      },
+      {
+        title: 'one that a new mount starts does not',
+        steps: [
+          withMuster(`install ${executable} ${program}`),
+          ...bootAndPark,
+          mountStartsScan,
+          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
+        ],
+        wanted: 'up',
+        fallsBack: true,
       },
       {
         title: 'a stop right before the request of the fallback wins',
