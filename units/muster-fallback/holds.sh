@@ -66,11 +66,15 @@ is_disabled_since() {
   return 1
 }
 
-# systemd passes no conflict on to a parked daemon. Sets `rival` to a conflicting unit that has started during the watch.
+# systemd passes no conflict on to a parked daemon. Sets `rival` to a conflicting unit that no later start has overruled.
 find_conflicting_unit() { # [EARLIEST_TIME]
   read_note watching
   [ -n "$note" ] || return 1
-  since=$((note > ${1:-0} ? note : ${1:-0}))
+  since=$note
+  read_note typed
+  for start_time in $note ${1:-}; do
+    [ "$start_time" -le "$since" ] || since=$start_time
+  done
   for rival in $(without shutdown.target "$(units_in "$(listed_daemons)" Conflicts,ConflictedBy)"); do
     if is_started_after "$rival" "$since" && ! may_belong_to_start "$rival"; then return 0; fi
   done

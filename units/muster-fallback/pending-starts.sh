@@ -106,7 +106,7 @@ start_units() { # UNITS
 
 # A daemon stops these units anyway. But systemd refuses a request that would replace a job, and corosync would vote alone.
 stop_starting_conflicts() { # DAEMONS
-  for starting in $(units_in "$1" Conflicts | grep -v '\.target$'); do
+  for starting in $(without shutdown.target "$(units_in "$1" Conflicts)"); do
     if has_job "$starting" && ! find_conflicting_unit; then systemctl stop --no-block -- "$starting"; fi
   done
 }

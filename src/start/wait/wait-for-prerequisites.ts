@@ -5,7 +5,7 @@ import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { SystemdError } from '../../system/systemd/systemd.ts';
 import { emitWarning, getClusterStackState, type RunContext } from '../context/run-context.ts';
 import { warnIfMetRightAfterParking } from '../gate/delayed-unit-findings.ts';
-import { findHoldByConflictingUnit } from '../gate/stops/conflicting-unit.ts';
+import { findHoldByOtherUnit } from '../gate/stops/stop-requests.ts';
 import type { RunDiagnostics } from '../run/diagnostics.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { classifyOutsideStartTime } from '../run/outside-start.ts';
@@ -45,18 +45,18 @@ export async function waitForPrerequisites(
   return wait.is === 'met' ? await confirmStart(context, waiter) : wait;
 }
 
-/** All prerequisites are met. A dry run, a disabled cluster or a conflicting unit still ends the run here. */
+/** All prerequisites are met. A dry run, a disabled cluster or an instruction for another unit still ends the run here. */
 async function confirmStart(context: RunContext, waiter: PrerequisiteWaiter): Promise<WaitForPrerequisitesResult> {
   const { queue } = waiter;
   warnOfUnverified(context, waiter);
   if (context.dryRun) return { is: 'ended', ending: describeDryRun(context, waiter) };
   if (waiter.missing.size === 0) warnIfMetRightAfterParking(context, queue.bootDelay);
 
-  const [disabled, conflict] = await Promise.all([
+  const [disabled, byOtherUnit] = await Promise.all([
     findHoldForDisabledCluster(context, queue),
-    findHoldByConflictingUnit(context, queue.parkedDaemons, queue.bootWait.firstInvocationAt),
+    findHoldByOtherUnit(context, queue.parkedDaemons, queue.bootWait.firstInvocationAt),
   ]);
-  const hold = disabled ?? conflict;
+  const hold = disabled ?? byOtherUnit;
   return hold ? { is: 'ended', ending: hold } : { is: 'met' };
 }
 

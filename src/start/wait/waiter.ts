@@ -39,6 +39,7 @@ import {
 } from './decide-wait.ts';
 import { PeerStartWatcher } from './follow-peers.ts';
 import { createBlockedByJobsEnding, type JobsAheadWatcher } from './jobs-ahead.ts';
+import { requirementPollMs, StoppedRequirementWait } from './requirement-wait.ts';
 import { PrerequisiteWatchlist } from './watchlist.ts';
 
 /** The result of the wait for everything that must come before corosync starts. */
@@ -85,6 +86,7 @@ export class PrerequisiteWaiter {
   readonly #context: RunContext;
   readonly #peers: PeerStartWatcher;
   readonly #carrier: LinkCarrierWait;
+  readonly #requirements: StoppedRequirementWait;
   /**
    * Set once the first wait for prerequisites has succeeded. A retry of corosync reuses its watcher of blocking systemd
    * jobs, and its list of the prerequisites that were not met.
@@ -110,6 +112,7 @@ export class PrerequisiteWaiter {
     this.watchlist = new PrerequisiteWatchlist(context);
     this.#peers = new PeerStartWatcher(context);
     this.#carrier = new LinkCarrierWait(context, this.watchlist);
+    this.#requirements = new StoppedRequirementWait(context, queue);
   }
 
   /**
@@ -149,8 +152,8 @@ export class PrerequisiteWaiter {
   }
 
   /**
-   * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, a ring's carrier, and
-   * the random delay `stack.stagger`. After any change it checks all of them again.
+   * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, a ring's carrier, a
+   * stopped requirement, and the random delay `stack.stagger`. After any change it checks all of them again.
    */
   async #waitUntilClear(
     jobsAhead: JobsAheadWatcher,
@@ -190,9 +193,7 @@ export class PrerequisiteWaiter {
         continue;
       }
 
-      const carrierDelay = this.#carrier.delay(deadlineAt);
-      if (carrierDelay) {
-        await carrierDelay;
+      if (await this.#sleepIfDelayed(deadlineAt)) {
         wokenAt = ports.clock.now();
         continue;
       }
@@ -210,6 +211,18 @@ export class PrerequisiteWaiter {
       this.#finishWait(jobsAhead, all, statuses, deadlineAt);
       return { is: 'met' };
     }
+  }
+
+  /** Sleeps for a while if a ring's carrier or a stopped requirement may still come. Returns false if it has not slept. */
+  async #sleepIfDelayed(deadlineAt: Milliseconds): Promise<boolean> {
+    const carrierDelay = this.#carrier.delay(deadlineAt);
+    if (carrierDelay) {
+      await carrierDelay;
+      return true;
+    }
+    if (!(await this.#requirements.isWorthWaiting())) return false;
+    await this.#sleep(this.#context.ports.clock.now() + requirementPollMs);
+    return true;
   }
 
   /**

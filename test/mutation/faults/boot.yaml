@@ -173,6 +173,20 @@ src/start/gate/stops/conflicting-unit.ts:
     means: a conflicting unit whose job is still queued holds nothing
     code: isAboutToStart(unit) && isDaemonParked
     becomes: 'false'
+
+src/start/gate/stops/stopped-requirement.ts:
+  test: test/start/gate/stops/stopped-requirement.test.ts
+  old-stop-of-requirement-holds:
+    means: a start of muster does not overrule the stop of a unit that pacemaker requires
+    code: if (stoppedAt <= since) return false;
+    becomes: ''
+  lost-device-holds:
+    means: the loss of a device counts as a stop of its mount
+    code: '[...dependencies, ...markers].some(isCause)'
+    becomes: 'false'
+
+src/start/gate/stops/last-start.ts:
+  test: test/start/gate/stops/last-start.test.ts
   conflict-holds-run-by-hand:
     means: muster up by hand does not overrule a conflicting unit
     code: if (!isBootRun(context)) return firstRunAt;
@@ -235,18 +249,21 @@ src/start/gate/stops/stop-sources.ts:
     means: the stop by an unpacked pacemaker package holds the node
     code: '(half-|unpacked)'
     becomes: '(half-)'
+
+src/start/gate/stops/stop-markers.ts:
+  test: test/start/gate/stops/stop-sources.test.ts
   bound-unit-stop-holds-node:
     means: the repair of a unit that pacemaker is bound to holds the node
-    code: '[...requires, ...bindsTo, ...requisite, ...partOf]'
-    becomes: '[...requires, ...requisite, ...partOf]'
+    code: '[...requires, ...bindsTo, ...requisite,'
+    becomes: '[...requires, ...requisite,'
   requisite-stop-holds-node:
     means: the repair of a requisite of pacemaker holds the node
-    code: '...requisite, ...partOf]'
-    becomes: '...partOf]'
+    code: '...requisite, ...partOf,'
+    becomes: '...partOf,'
   part-of-stop-holds-node:
     means: the repair of a unit that pacemaker is part of holds the node
-    code: '...requisite, ...partOf]'
-    becomes: '...requisite]'
+    code: '...requisite, ...partOf,'
+    becomes: '...requisite,'
 
 src/start/gate/parking/after-parking.ts:
   test: test/start/gate/parking/expected-corosync-failure.test.ts

@@ -3,9 +3,11 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { RunContext } from '../../../src/start/context/run-context.ts';
 import { findHoldByConflictingUnit } from '../../../src/start/gate/stops/conflicting-unit.ts';
+import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
 import { fallbackUnit } from '../../../src/system/muster-units.ts';
 import { config } from '../../advice/support/node.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
+import type { Machine } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
 import { fallBack, parkedNode } from './support/scenes.ts';
 
@@ -25,6 +27,7 @@ interface Scene {
   readonly facts: Facts;
   readonly declarer: Declarer;
   readonly isListed?: boolean;
+  readonly typedRunAt?: number;
   readonly others?: Units;
 }
 
@@ -38,18 +41,24 @@ function unitsOf({ facts, declarer, others }: Scene): Units {
   };
 }
 
+function nodeOf({ typedRunAt }: Scene): Machine {
+  const node = parkedNode();
+  if (typedRunAt !== undefined) node.write(stopNotePath('typed', typedRunAt * 1000), '');
+  return node;
+}
+
 async function decideInMuster(scene: Scene): Promise<Outcome> {
   const context = {
     identity: { trigger: 'boot' },
     config: config(`services: [${scene.isListed ? rival : 'pcsd'}, corosync, pacemaker]`),
-    ports: { files: filesOf(parkedNode()), systemd: { ...systemdOf(unitsOf(scene)), restarts: () => 0 } },
+    ports: { files: filesOf(nodeOf(scene)), systemd: { ...systemdOf(unitsOf(scene)), restarts: () => 0 } },
   } as unknown as RunContext;
   const hold = await findHoldByConflictingUnit(context, [corosync, pacemaker], musterStartedAt);
   return hold ? 'stays down' : 'starts';
 }
 
 function decideInShell(scene: Scene): Outcome {
-  const node = parkedNode();
+  const node = nodeOf(scene);
   showUnits(node, unitsOf(scene));
   if (scene.facts.activeState?.endsWith('ing')) node.set(rival, { JobState: 'running' });
   if (scene.isListed) node.write('/run/muster/state.json', JSON.stringify({ unit: rival }));
@@ -87,6 +96,14 @@ test.each<[string, Outcome, Facts]>([
 test.each(declarers)('a unit that muster.yaml names holds nothing if %s declares the conflict', async declarer => {
   const scene = { facts: newer, declarer, isListed: true };
   expect(await decideInBoth(scene)).toEqual({ muster: 'starts', fallback: 'starts' });
+});
+
+test.each<[string, Outcome, number]>([
+  ['before', 'stays down', musterStartedAt],
+  ['after', 'starts', musterStartedAt + 2],
+])('with a typed run %s the conflict, the cluster %s', async (_, outcome, typedRunAt) => {
+  const scene: Scene = { facts: newer, declarer: 'the unit', typedRunAt };
+  expect(await decideInBoth(scene)).toEqual({ muster: outcome, fallback: outcome });
 });
 
 const hasStarted: Facts = { activeState: 'active', inactiveExitAt: musterStartedAt + 1 };

@@ -14,6 +14,7 @@ import { readUnitsAfterBootTargets, type UnitQueuedBehindGate, type WaitingJobGr
 import { mayBeBoundUnit, parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import {
   addStopMarkers,
+  findRequirementsOfDaemons,
   findUnitsLackingMarkerDropIn,
   findUnitsWithStoppedMarker,
   readUnitsWithStopMarker,
@@ -79,12 +80,14 @@ export class WaitingUnitTracker {
   async add(queued: readonly UnitQueuedBehindGate[], graph: WaitingJobGraph): Promise<void> {
     const ports = this.#ports;
     const siteUnits = queued.filter(({ unit }) => !isMusterUnit(unit) && !sbdUnits.includes(unit));
-    const [afterTargets, bound] = await Promise.all([
+    const daemons = queued.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
+    const [afterTargets, bound, requirements] = await Promise.all([
       readUnitsAfterBootTargets(graph, ports.systemd),
       findRunningBoundUnits(queued, ports),
+      findRequirementsOfDaemons(daemons, ports.systemd),
     ]);
     const found = [...siteUnits.map(toQueuedEntry), ...afterTargets];
-    const watched = await this.#addMarkers([...found, ...bound].filter(needsStopMarker));
+    const watched = await this.#addMarkers([...found, ...bound].filter(needsStopMarker), requirements);
 
     const saved = await readParkedUnits(ports);
     const entries = found.map((entry): ParkedUnit => {
@@ -195,7 +198,6 @@ export class WaitingUnitTracker {
     if (withoutCluster.length > 0) return writeParkedListAndUnparkFlag(this.#units, ports);
     await writeParkedListAndUnparkFlag([], ports);
 
-    if (!all.some(needsStopMarker)) return;
     // After a wait, `muster status` needs the stop markers to tell a stopped unit from one that did not come up.
     const waited = await readUnitsThatWaited(ports);
     if (waited.length === 0) await removeStopMarkers(all, ports);
@@ -217,16 +219,16 @@ export class WaitingUnitTracker {
   }
 
   /** Gives these units and their dependencies a stop marker. Returns all units that have one. */
-  async #addMarkers(entries: readonly ParkedUnit[]): Promise<string[]> {
-    if (entries.length === 0) return [];
+  async #addMarkers(entries: readonly ParkedUnit[], requirements: readonly string[] = []): Promise<string[]> {
+    if (entries.length === 0 && requirements.length === 0) return [];
     const { systemd } = this.#ports;
     const known = await readUnitsWithStopMarker(this.#units, this.#ports);
     // Until its drop-in is loaded, a start of a unit does not start its stop marker again.
     const stopped = await findUnitsWithStoppedMarker(known, systemd);
     const startedAgain = (await systemd.list(stopped)).filter(isUpOrStarting);
     await Promise.all(startedAgain.map(({ name }) => startStopMarker(name, systemd)));
-    const units = entries.map(({ unit }) => unit);
-    return addStopMarkers(units, known, this.#ports);
+    const waiting = entries.map(({ unit }) => unit);
+    return addStopMarkers({ waiting, requirements }, known, this.#ports);
   }
 
   /** Gives a stop marker to each parked unit that is down and has none, because another process has listed it. */

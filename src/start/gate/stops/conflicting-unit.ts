@@ -7,7 +7,6 @@ import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
-import { fallbackUnit, startRequestedTarget } from '../../../system/muster-units.ts';
 import {
   isInactive,
   isInactiveWithoutJob,
@@ -26,8 +25,8 @@ import {
 } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
 import { readParkedUnits } from '../parking/parked-list.ts';
+import { findLastStart, findLastStartOfMuster } from './last-start.ts';
 import { listStopPropagatingDependencies } from './stop-markers.ts';
-import { readStopNote } from './stop-notes.ts';
 
 /** `about-to-start` and `started` keep the daemon down. An `overruled` unit has to stop when the daemon starts. */
 type Verdict = 'about-to-start' | 'started' | 'overruled' | 'ignored';
@@ -203,21 +202,4 @@ function findUnitsOfOwnStart({ config, ports }: RunContext): Promise<ReadonlySet
   const listed = [...listServiceUnits(config), ...listAwaitedUnits(config)];
   const readUnit = createCachedUnitReader(ports.systemd);
   return findReachableUnits(listed, readUnit, listPulledInUnits);
-}
-
-/** Returns when somebody last started muster or a daemon, which overrules an earlier conflict. */
-async function findLastStart(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
-  const request = await context.ports.systemd.unit(startRequestedTarget);
-  return Math.max(await findLastStartOfMuster(context, firstRunAt), isUp(request) ? request.activeEnterAt : 0);
-}
-
-async function findLastStartOfMuster(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
-  const { files, systemd } = context.ports;
-  if (!isBootRun(context)) return firstRunAt;
-  // The fallback starts with muster.service and outlasts a typed run, so it has the better time.
-  const [fallback, kills] = await Promise.all([systemd.unit(fallbackUnit), systemd.restarts(fallbackUnit)]);
-  if (kills === 0) return fallback.activeEnterAt;
-  // A kill has overwritten that time in systemd, so only the fallback's note still has it.
-  const watchingSince = (await readStopNote('watching', files)) ?? Infinity;
-  return Math.min(watchingSince / 1000, fallback.activeEnterAt, firstRunAt);
 }

@@ -69,11 +69,18 @@ export async function readUnitsWithStopMarker(listed: readonly ParkedUnit[], por
   return [...new Set([...recorded, ...flagged])];
 }
 
+interface UnitsToWatch {
+  readonly waiting: readonly string[];
+  /** The result of `findRequirementsOfDaemons`. */
+  readonly requirements: readonly string[];
+}
+
 /**
- * Gives the waiting units and their dependencies a stop marker, unless they are `watched`. Returns all that have one.
+ * Gives these units and the dependencies of the waiting ones a stop marker, unless they are `watched`. Returns all that
+ * have one.
  */
 export async function addStopMarkers(
-  waiting: readonly string[],
+  { waiting, requirements }: UnitsToWatch,
   watched: readonly string[],
   ports: MarkerPorts,
 ): Promise<string[]> {
@@ -84,7 +91,9 @@ export async function addStopMarkers(
   };
   const addedWaiting = await startMarkers(waiting);
   const dependencies = await findDependencies(waiting, ports.systemd);
-  const addedDependencies = await startMarkers(dependencies);
+  const addedDependencies = await startMarkers(
+    [...new Set([...dependencies, ...requirements])].filter(unit => !waiting.includes(unit)),
+  );
   const added = [...addedWaiting, ...addedDependencies];
   const all = [...watched, ...added];
   if (added.length > 0)
@@ -173,19 +182,16 @@ export async function findUpstreamStopMarkers(
 }
 
 /**
- * Returns the units whose stop systemd propagates to this one. It returns none for a daemon, because a start of the
- * cluster starts them anyway.
+ * Returns the units whose stop systemd propagates to this one. It returns none for a daemon, because
+ * stopped-requirement.ts judges those for the whole cluster.
  */
-export function listStopPropagatingDependencies({
-  name,
-  requires,
-  bindsTo,
-  requisite,
-  partOf,
-  stopPropagatedFrom,
-}: UnitFacts): string[] {
-  if (isDaemon(name)) return [];
-  return [...requires, ...bindsTo, ...requisite, ...partOf, ...stopPropagatedFrom].filter(canPropagateStop);
+export function listStopPropagatingDependencies(unit: UnitFacts): string[] {
+  return isDaemon(unit.name) ? [] : listStopSources(unit).filter(canPropagateStop);
+}
+
+/** Returns all units whose stop systemd propagates to this one, even devices and slices. */
+export function listStopSources({ requires, bindsTo, requisite, partOf, stopPropagatedFrom }: UnitFacts): string[] {
+  return [...requires, ...bindsTo, ...requisite, ...partOf, ...stopPropagatedFrom];
 }
 
 /** Returns the units that a request for this one starts too. */
@@ -200,16 +206,32 @@ async function findDependencies(waiting: readonly string[], systemd: Systemd): P
     ...listStopPropagatingDependencies(unit).filter(isWatchable),
     ...listUnitsStartedWith(unit),
   ]);
-  const dependencies: string[] = [];
-  for (const unit of [...reached].filter(name => !waiting.includes(name))) {
+  return keepThoseIndependentOfCluster(
+    [...reached].filter(name => !waiting.includes(name)),
+    readUnit,
+  );
+}
+
+/** Returns the units whose stop would reach one of these daemons, as far as a stop marker can show a request. */
+export async function findRequirementsOfDaemons(daemons: readonly string[], systemd: Systemd): Promise<string[]> {
+  const readUnit = createCachedUnitReader(systemd);
+  const reached = await findReachableUnits(daemons, readUnit, unit => listStopSources(unit).filter(isWatchable));
+  // Nobody unmounts these on a running node, and their markers would cost a reload of systemd.
+  const stoppable = [...reached].filter(unit => !/^(usr|tmp|var(-lib|-log|-tmp)?)\.mount$/.test(unit));
+  return keepThoseIndependentOfCluster(stoppable, readUnit);
+}
+
+/** systemd itself stops the other units when the cluster loses its jobs, which must not count as a stop request. */
+async function keepThoseIndependentOfCluster(units: readonly string[], readUnit: UnitFactsReader): Promise<string[]> {
+  const independent: string[] = [];
+  for (const unit of units) {
     const sources = [...(await findReachableUnits([unit], readUnit, listStopPropagatingDependencies))];
     const { loadState, stopWhenUnneeded } = await readUnit(unit);
     const areBound = await Promise.all(sources.map(source => isBoundToJob(source, readUnit)));
-    // systemd itself stops such a unit when the cluster loses its jobs, which must not count as a stop request.
     if (stopWhenUnneeded || sources.some(isDaemon) || areBound.includes(true)) continue;
-    if (loadState === 'loaded') dependencies.push(unit);
+    if (loadState === 'loaded') independent.push(unit);
   }
-  return dependencies;
+  return independent;
 }
 
 /** True if the unit runs only while another one has its start job, as nfs-mountd does before nfs-server. */

@@ -33,9 +33,11 @@ import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
 import { findHoldByConflictingUnit, readParkedDaemons } from './conflicting-unit.ts';
 import { findDeadRequirement } from './dead-requirement.ts';
 import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
+import { recordStartIfTyped } from './last-start.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
 import { StopOriginTracker } from './stop-sources.ts';
 import { StoppedDaemonTracker } from './stopped-daemons.ts';
+import { findHoldByStoppedRequirement } from './stopped-requirement.ts';
 
 /** A busy systemd answers calls before it has sent all signals. */
 const maxSignalDelayMs: Milliseconds = 1000;
@@ -102,9 +104,11 @@ export class StopRequestWatcher implements Disposable {
     const { config, progress, stop } = this.#context;
     const stopped = await untilAborted(this.#stoppedDaemons.find(), stop.signal);
     if (stopped !== undefined) return this.#explainStopOfRunning(stopped);
-    // The wait has just looked for conflicts, and a boot with nothing to wait for must not pay for that twice.
-    const conflict = progress.hasRequestedNothing ? undefined : await this.#findConflict(listConfiguredDaemons(config));
-    return conflict ?? this.#checkForHoldUnlessStartedSince();
+    // The wait has just looked at the other units, and a boot with nothing to wait for must not pay for that twice.
+    const hold = progress.hasRequestedNothing
+      ? undefined
+      : await this.#findHoldByOtherUnit(listConfiguredDaemons(config));
+    return hold ?? this.#checkForHoldUnlessStartedSince();
   }
 
   /** Also finds a stop that systemd has accepted but not reported yet, and a conflict that has come during parking. */
@@ -119,8 +123,8 @@ export class StopRequestWatcher implements Disposable {
       const stoppedUnits = [musterWaitingTarget, startRequestedTarget, ...this.#watchedDaemons];
       await untilAborted(unitStates.refresh(stoppedUnits), stop.signal);
     }
-    const conflict = await this.#findConflict(await readParkedDaemons(this.#context));
-    return conflict ?? this.#checkForHoldUnlessStartedSince();
+    const hold = await this.#findHoldByOtherUnit(await readParkedDaemons(this.#context));
+    return hold ?? this.#checkForHoldUnlessStartedSince();
   }
 
   async #checkForHoldUnlessStartedSince(): Promise<RunEnding | undefined> {
@@ -146,6 +150,7 @@ export class StopRequestWatcher implements Disposable {
     this.#watchedDaemons = daemons;
     this.#watchTarget(wasUpAtFirst);
     await this.#judgeEarlierStop(wasUpAtFirst);
+    await recordStartIfTyped(this.#context, this.#bootWait.firstInvocationAt);
     this.#startDaemonMarkersUnlessHeld().catch(logError);
   }
 
@@ -189,18 +194,15 @@ export class StopRequestWatcher implements Disposable {
     return this.#watchedDaemons.length > 0;
   }
 
-  /** systemd itself passes a conflict on to a daemon that runs or has a job. */
-  async #findConflict(daemons: readonly string[]): Promise<RunEnding | undefined> {
+  /** systemd itself passes a conflict or a stop on to a daemon that runs or has a job. */
+  async #findHoldByOtherUnit(daemons: readonly string[]): Promise<RunEnding | undefined> {
     const context = this.#context;
     if (!this.#isWatchingTarget) return undefined;
     const jobless = daemons.filter(daemon => {
       const state = context.unitStates.get(daemon);
       return state !== undefined && isInactiveWithoutJob(state);
     });
-    return untilAborted(
-      findHoldByConflictingUnit(context, jobless, this.#bootWait.firstInvocationAt),
-      context.stop.signal,
-    );
+    return untilAborted(findHoldByOtherUnit(context, jobless, this.#bootWait.firstInvocationAt), context.stop.signal);
   }
 
   async #explainStopOfRunning(daemon: string): Promise<RunEnding> {
@@ -344,6 +346,19 @@ export class StopRequestWatcher implements Disposable {
     const stoppedAt = await this.#resetTarget();
     await dismissOwnStopsUntil(stoppedAt, this.#context.ports.files);
   }
+}
+
+/** Returns the outcome `held` if an instruction for another unit would have stopped one of these daemons without a job. */
+export async function findHoldByOtherUnit(
+  context: RunContext,
+  daemons: readonly string[],
+  firstRunAt: Milliseconds,
+): Promise<RunEnding | undefined> {
+  const [conflict, stop] = await Promise.all([
+    findHoldByConflictingUnit(context, daemons, firstRunAt),
+    findHoldByStoppedRequirement(context, daemons, firstRunAt),
+  ]);
+  return conflict ?? stop;
 }
 
 /** A typed run waits for the boot if it has taken over from muster.service, which then waits for the lock. */

@@ -15,19 +15,14 @@ import {
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from '../../context/run-context.ts';
 import { findDeadRequirement, sameStopWindowMs } from './dead-requirement.ts';
-import { startStopMarkerUnlessUp, stopMarkerName } from './stop-markers.ts';
+import { listStopSources, startStopMarkerUnlessUp, stopMarkerName } from './stop-markers.ts';
 
 /** `systemctl stop` with several units has requested them all after this time. */
 const restOfCommandMs: Milliseconds = 200;
 
-/**
- * Returns the units whose stop systemd propagates to this one. It leaves out slices and units of the early boot,
- * because nobody stops those for a repair.
- */
-const listStopSources = ({ requires, bindsTo, requisite, partOf }: UnitFacts): string[] =>
-  [...requires, ...bindsTo, ...requisite, ...partOf].filter(
-    unit => !/\.slice$|^(sysinit\.target|-\.mount)$/.test(unit),
-  );
+/** Nobody stops a slice or a unit of the early boot for a repair. */
+const listRepairableSources = (facts: UnitFacts): string[] =>
+  listStopSources(facts).filter(unit => !/\.slice$|^(sysinit\.target|-\.mount)$/.test(unit));
 
 interface SeenJob {
   readonly unit: string;
@@ -62,7 +57,7 @@ export class StopOriginTracker {
     const readUnit = async (unit: string) => progress.unitFacts.get(unit) ?? (await readCached(unit));
     // systemd passes a stop on only through a daemon that has a job.
     for (const daemon of isGateShut(this.#context) ? daemons : [])
-      this.#sourcesByDaemon.set(daemon, await findReachableUnits([daemon], readUnit, listStopSources));
+      this.#sourcesByDaemon.set(daemon, await findReachableUnits([daemon], readUnit, listRepairableSources));
 
     const units = [...clusterDaemonUnits, ...this.#requiredUnits];
     await unitStates.follow(units);

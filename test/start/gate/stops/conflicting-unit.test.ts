@@ -1,7 +1,5 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { writeStopNote } from '../../../../src/start/gate/stops/stop-notes.ts';
-import { fallbackUnit } from '../../../../src/system/muster-units.ts';
 import { delayQueries, failsAtFirst, lateBy, waitsForData } from '../support/boot.ts';
 
 const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
@@ -14,20 +12,6 @@ test.each([
   const node = await lateBy(200_000, { units: [{ name: 'maintenance.service', type, conflicts: [pacemaker] }] });
   node.systemctl(100_000, 'start', 'maintenance.service');
   expect((await node.run('up')).code).toBe(code);
-});
-
-test.each([
-  { command: 'systemctl start muster', trigger: 'boot', pulledIn: [fallbackUnit] },
-  { command: 'muster up', trigger: 'manual', pulledIn: [] },
-] as const)('a later `$command` overrules a conflicting unit', async ({ trigger, pulledIn }) => {
-  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
-  node.systemctl(100_000, 'start', rival.name);
-  expect((await node.run('up')).code).toBe(3);
-  node.systemctl(210_000, 'start', ...pulledIn);
-  await node.pass(20_000);
-  node.trigger = trigger;
-  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
-  expect(node.world.systemd.activeUnits([rival.name])).toEqual([]);
 });
 
 test('`muster up` stops a unit that has stopped the running cluster', async () => {
@@ -83,30 +67,6 @@ test.each([
   node.world.host.files.put('/proc/self/cgroup', { text: `0::/system.slice/${cgroup}\n` });
   expect((await node.run('up')).code).toBe(0);
   expect(node.world.systemd.activeUnits([pacemaker, script.name])).toEqual([pacemaker, script.name]);
-});
-
-test.each(['boot', 'manual'] as const)('a conflict in a %s run outlasts a kill of the fallback', async trigger => {
-  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
-  node.trigger = trigger;
-  node.world.systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? 1 : 0);
-  node.systemctl(100_000, 'start', rival.name);
-  node.systemctl(110_000, 'start', fallbackUnit);
-  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
-});
-
-test.each([
-  { when: 'before', killedAt: 1000 },
-  { when: 'after', killedAt: 110_000 },
-])('a conflict in a typed run holds muster.service too, if the fallback is killed $when it', async ({ killedAt }) => {
-  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
-  node.world.systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? 1 : 0);
-  await writeStopNote('watching', 1, node.ports.files);
-  node.systemctl(killedAt, 'start', fallbackUnit);
-  node.systemctl(100_000, 'start', rival.name);
-  for (const trigger of ['manual', 'boot'] as const) {
-    node.trigger = trigger;
-    expect((await node.run('up')).code).toBe(3);
-  }
 });
 
 test.each([

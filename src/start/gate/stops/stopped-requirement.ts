@@ -1,0 +1,103 @@
+/**
+ * A request for a daemon would start a unit that it requires, even while an administrator repairs that unit. So the
+ * cluster stays down if such a unit is still stopped when the wait ends, as on an enabled node.
+ */
+import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import {
+  leavesClusterAlone,
+  listConfiguredDaemons,
+  listServiceUnits,
+  type RunContext,
+} from '../../context/run-context.ts';
+import type { RunEnding } from '../../run/ending.ts';
+import { findLastStart } from './last-start.ts';
+import {
+  findRequirementsOfDaemons,
+  findUnitsWithStoppedMarker,
+  listStopSources,
+  readUnitsWithStopMarker,
+  stopMarkerName,
+} from './stop-markers.ts';
+import { isUpOrStarting } from './stopped-units.ts';
+
+/** A busy systemd may pass on the loss of a device this much later. */
+const maxPropagationMs: Milliseconds = 10_000;
+
+/** Returns the outcome `held` if somebody has stopped a unit that one of these daemons without a job depends on. */
+export async function findHoldByStoppedRequirement(
+  context: RunContext,
+  daemons: readonly string[],
+  firstRunAt: Milliseconds,
+): Promise<RunEnding | undefined> {
+  if (daemons.length === 0 || leavesClusterAlone(context)) return undefined;
+  const { config, ports } = context;
+  const watched = await readUnitsWithStopMarker([], ports);
+  // The file asks muster to start or to await these units, whoever has stopped them.
+  const listed = [...listServiceUnits(config), ...listAwaitedUnits(config)];
+  const stopped = await findUnitsWithStoppedMarker(
+    watched.filter(unit => !listed.includes(unit)),
+    ports.systemd,
+  );
+  if (stopped.length === 0) return undefined;
+
+  const requirements = await findRequirementsOfDaemons(daemons, ports.systemd);
+  // muster-requested.target ends with a failed attempt, but a daemon keeps the time of its start.
+  const configured = await Promise.all(listConfiguredDaemons(config).map(daemon => ports.systemd.unit(daemon)));
+  const lastStartAt = Math.max(
+    await findLastStart(context, firstRunAt),
+    ...configured.map(({ inactiveExitAt }) => inactiveExitAt),
+  );
+  for (const unit of stopped.filter(name => requirements.includes(name))) {
+    if (!(await isStoppedByRequestSince(unit, lastStartAt, watched, ports.systemd))) continue;
+    const reason = `${unit} was stopped while muster waited. The cluster depends on it, so muster starts neither`;
+    return { outcome: 'held', reason, advice: 'to start the cluster: muster up' };
+  }
+  return undefined;
+}
+
+async function isStoppedByRequestSince(
+  unit: string,
+  since: Milliseconds,
+  watched: readonly string[],
+  systemd: Systemd,
+): Promise<boolean> {
+  const [facts, marker] = await Promise.all([systemd.unit(unit), systemd.unit(stopMarkerName(unit))]);
+  const stoppedAt = marker.activeExitAt;
+  if (stoppedAt <= since) return false;
+  if (isUpOrStarting(facts) || facts.inactiveExitAt > stoppedAt) return false;
+  // systemd itself stops an automounted file system that is idle, as it may be while the cluster is down.
+  if (facts.triggeredBy.some(trigger => trigger.endsWith('.automount'))) return false;
+  return !(await mayDependencyHaveCausedStop(unit, stoppedAt, watched, systemd));
+}
+
+/** Such a stop is no request for this unit. If somebody has stopped the dependency, that counts for the dependency. */
+async function mayDependencyHaveCausedStop(
+  unit: string,
+  stoppedAt: Milliseconds,
+  watched: readonly string[],
+  systemd: Systemd,
+): Promise<boolean> {
+  const readUnit = createCachedUnitReader(systemd);
+  const reached = await Promise.all([...(await findReachableUnits([unit], readUnit, listStopSources))].map(readUnit));
+  const dependencies = reached.filter(({ name }) => name !== unit);
+  const watchedDependencies = dependencies.filter(({ name }) => watched.includes(name));
+  const markers = await Promise.all(watchedDependencies.map(({ name }) => readUnit(stopMarkerName(name))));
+
+  // These cause a stop by being down, and the others only by getting a stop themselves.
+  const bound = reached.flatMap(({ bindsTo, stopPropagatedFrom }) => [...bindsTo, ...stopPropagatedFrom]);
+  const isCause = (other: UnitFacts): boolean =>
+    bound.includes(other.name) ? !wasUpAround(other, stoppedAt) : hasStoppedAroundOrAfter(other, stoppedAt);
+  return [...dependencies, ...markers].some(isCause);
+}
+
+function wasUpAround(unit: UnitFacts, time: Milliseconds): boolean {
+  if (unit.activeEnterAt > time) return false;
+  return isUp(unit) || unit.activeExitAt > time + maxPropagationMs;
+}
+
+function hasStoppedAroundOrAfter({ activeExitAt }: UnitFacts, time: Milliseconds): boolean {
+  return activeExitAt > Math.max(0, time - maxPropagationMs);
+}

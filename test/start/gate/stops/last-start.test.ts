@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { writeStopNote } from '../../../../src/start/gate/stops/stop-notes.ts';
+import { fallbackUnit } from '../../../../src/system/muster-units.ts';
+import { lateBy } from '../support/boot.ts';
+
+const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
+
+test.each([
+  { command: 'systemctl start muster', trigger: 'boot', pulledIn: [fallbackUnit] },
+  { command: 'muster up', trigger: 'manual', pulledIn: [] },
+] as const)('a later `$command` overrules a conflicting unit', async ({ trigger, pulledIn }) => {
+  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  node.systemctl(100_000, 'start', rival.name);
+  expect((await node.run('up')).code).toBe(3);
+  node.systemctl(210_000, 'start', ...pulledIn);
+  await node.pass(20_000);
+  node.trigger = trigger;
+  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
+  expect(node.world.systemd.activeUnits([rival.name])).toEqual([]);
+});
+
+test.each(['boot', 'manual'] as const)('a conflict in a %s run outlasts a kill of the fallback', async trigger => {
+  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  node.trigger = trigger;
+  node.world.systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? 1 : 0);
+  node.systemctl(100_000, 'start', rival.name);
+  node.systemctl(110_000, 'start', fallbackUnit);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+});
+
+test.each([
+  { when: 'before', killedAt: 1000 },
+  { when: 'after', killedAt: 110_000 },
+])('a conflict in a typed run holds muster.service too, if the fallback is killed $when it', async ({ killedAt }) => {
+  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  node.world.systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? 1 : 0);
+  await writeStopNote('watching', 1, node.ports.files);
+  node.systemctl(killedAt, 'start', fallbackUnit);
+  node.systemctl(100_000, 'start', rival.name);
+  for (const trigger of ['manual', 'boot'] as const) {
+    node.trigger = trigger;
+    expect((await node.run('up')).code).toBe(3);
+  }
+});
