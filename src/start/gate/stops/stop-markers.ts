@@ -244,7 +244,7 @@ async function isBoundToJob(unit: string, readUnit: UnitFactsReader): Promise<bo
 
 const isDaemon = (unit: string): boolean => clusterDaemonUnits.includes(unit);
 
-function isWatchable(unit: string): boolean {
+export function isWatchable(unit: string): boolean {
   return canPropagateStop(unit) && !isNeverParked(unit) && !unit.startsWith('systemd-');
 }
 

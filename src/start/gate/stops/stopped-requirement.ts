@@ -2,21 +2,18 @@
  * A request for a daemon would start a unit that it requires, even while an administrator repairs that unit. So the
  * cluster stays down if such a unit is still stopped when the wait ends, as on an enabled node.
  */
+import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
-import {
-  leavesClusterAlone,
-  listConfiguredDaemons,
-  listServiceUnits,
-  type RunContext,
-} from '../../context/run-context.ts';
+import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
 import { findLastStart } from './last-start.ts';
 import {
   findRequirementsOfDaemons,
   findUnitsWithStoppedMarker,
+  isWatchable,
   listStopSources,
   readUnitsWithStopMarker,
   stopMarkerName,
@@ -32,7 +29,7 @@ export async function findHoldByStoppedRequirement(
   daemons: readonly string[],
   firstRunAt: Milliseconds,
 ): Promise<RunEnding | undefined> {
-  if (daemons.length === 0 || leavesClusterAlone(context)) return undefined;
+  if (daemons.length === 0 || !hasSiteRequirements(context)) return undefined;
   const { config, ports } = context;
   const watched = await readUnitsWithStopMarker([], ports);
   // The file asks muster to start or to await these units, whoever has stopped them.
@@ -56,6 +53,12 @@ export async function findHoldByStoppedRequirement(
     return { outcome: 'held', reason, advice: 'to start the cluster: muster up' };
   }
   return undefined;
+}
+
+/** Uses the facts from the beginning of the run, so that an ordinary node asks systemd nothing. */
+function hasSiteRequirements({ config, progress }: RunContext): boolean {
+  const daemonFacts = listConfiguredDaemons(config).flatMap(daemon => progress.unitFacts.get(daemon) ?? []);
+  return daemonFacts.flatMap(listStopSources).some(unit => isWatchable(unit) && !clusterDaemonUnits.includes(unit));
 }
 
 async function isStoppedByRequestSince(
