@@ -414,7 +414,19 @@ export class BootJobQueue {
       // The run may end before anybody awaits this job.
       job.catch(logError);
       this.#jobs.set(name, job);
+      if (!clusterDaemonUnits.includes(name)) this.#runInBackground(this.#forgetIfLostWithDaemon(name, job));
     }
+  }
+
+  /** A daemon that goes down takes the jobs of the services that require it. Such a service needs a new request. */
+  async #forgetIfLostWithDaemon(unit: string, job: Promise<SystemdJob>): Promise<void> {
+    const { config, ports } = this.#context;
+    const followedAt = ports.clock.now();
+    const end = await job.then(({ ended }) => ended).catch(logError);
+    if (end?.result !== 'canceled') return;
+    const daemons = await Promise.all(listConfiguredDaemons(config).map(daemon => ports.systemd.unit(daemon)));
+    const hasDaemonGoneDown = daemons.some(({ activeExitAt }) => activeExitAt > followedAt);
+    if (hasDaemonGoneDown && this.#jobs.get(unit) === job) this.#jobs.delete(unit);
   }
 
   async #parkAll(): Promise<void> {
