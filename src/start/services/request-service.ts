@@ -8,7 +8,8 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { listConflictingUnits, repeatStopsOfConflicts, settleOverruledUnits } from '../gate/stops/conflicting-unit.ts';
+import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
+import { settleOverruledUnits } from '../gate/stops/overruled-units.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from './start-job.ts';

@@ -6,7 +6,8 @@ import { logError } from '../../../lib/debug-log.ts';
 import { startRequestedTarget } from '../../../system/muster-units.ts';
 import { isUp, type Systemd } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
-import { findDaemonsInConflict, repeatStopsOfConflicts, settleOverruledUnits } from '../stops/conflicting-unit.ts';
+import { findDaemonsInConflict, repeatStopsOfConflicts } from '../stops/conflicting-unit.ts';
+import { settleOverruledUnits } from '../stops/overruled-units.ts';
 import { resolvePerBootPath } from './parked-list.ts';
 
 const flagName = 'parking-daemons';

@@ -66,6 +66,12 @@ export function readParkedUnits(ports: ListPorts): Promise<ParkedUnit[]> {
   return readList('parked', ports);
 }
 
+/** A daemon is not on the list if an enabled unit, such as booth-arbitrator, has taken its job from the boot. */
+export async function readParkedDaemons(ports: ListPorts): Promise<string[]> {
+  const parked = await readParkedUnits(ports);
+  return parked.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
+}
+
 /** Returns all units that have waited in this boot. This list outlasts the start of the cluster, for `muster status`. */
 export function readUnitsThatWaited(ports: ListPorts): Promise<ParkedUnit[]> {
   return readList('waited', ports);

@@ -1,32 +1,16 @@
 /**
- * Applies Conflicts= between another unit and a daemon, so that the later start wins. systemd passes no conflict on to
- * a daemon without a job, and muster's requests (`--job-mode=fail`) can leave a conflicting unit running.
+ * Judges Conflicts= between another unit and a daemon, so that the later start wins. systemd passes no conflict on to
+ * a daemon without a job.
  */
-import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
-import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
-import {
-  isInactive,
-  isInactiveWithoutJob,
-  isUp,
-  type Systemd,
-  type UnitFacts,
-} from '../../../system/systemd/systemd.ts';
+import { isInactive, isInactiveWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
-import { isUnitName } from '../../../system/systemd/unit-name.ts';
-import {
-  isBootRun,
-  leavesClusterAlone,
-  listConfiguredDaemons,
-  listServiceUnits,
-  type RunContext,
-} from '../../context/run-context.ts';
+import { leavesClusterAlone, listServiceUnits, type RunContext } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
-import { readParkedUnits } from '../parking/parked-list.ts';
-import { findLastStart, findLastStartOfMuster } from './last-start.ts';
-import { listStopPropagatingDependencies } from './stop-markers.ts';
+import { readParkedDaemons } from '../parking/parked-list.ts';
+import { findLastStart } from './last-start.ts';
 
 /** `about-to-start` and `started` keep the daemon down. An `overruled` unit has to stop when the daemon starts. */
 type Verdict = 'about-to-start' | 'started' | 'overruled' | 'ignored';
@@ -88,47 +72,9 @@ export async function findHoldByConflictingUnit(
   return { outcome: 'held', reason, advice: 'to start it: muster up' };
 }
 
-/**
- * Returns the overruled units that a request for the daemons has to stop. Those with a job it stops at once, because
- * systemd refuses a request that would replace a job.
- */
-export async function settleOverruledUnits(context: RunContext, firstRunAt: Milliseconds): Promise<string[]> {
-  const withoutJob: string[] = [];
-  for (const { name, job } of await findOverruledUnits(context, firstRunAt)) {
-    if (job === undefined) withoutJob.push(name);
-    else await context.ports.systemd.stopReplacingJobs(name);
-  }
-  return withoutJob;
-}
-
-async function findOverruledUnits(context: RunContext, firstRunAt: Milliseconds): Promise<UnitFacts[]> {
-  const { config, progress, unitStates } = context;
-  // systemd itself has decided the conflicts of a boot, unless the daemon is parked.
-  const daemons = isBootRun(context) ? await readParkedDaemons(context) : listConfiguredDaemons(config);
-  const down = daemons.filter(daemon => !isUp(unitStates.get(daemon)));
-  // The run's own request for corosync overrules nothing.
-  const hasRequestedDaemon = daemons.some(daemon => progress.attempts.has(daemon));
-  const findOverrulingStart = hasRequestedDaemon ? findLastStartOfMuster : findLastStart;
-  const conflicts = await judgeConflicts(context, down, () => findOverrulingStart(context, firstRunAt));
-  const overruled = conflicts.filter(({ verdict }) => verdict === 'overruled').map(({ unit }) => unit);
-  if (overruled.length === 0) return [];
-
-  const needed = await findUnitsWhoseStopHarmsRun(context);
-  return overruled.filter(({ name }) => !needed.has(name));
-}
-
-/** A stop must reach no unit of the file, and not the unit of a maintenance script that ends with `muster up`. */
-async function findUnitsWhoseStopHarmsRun(context: RunContext): Promise<ReadonlySet<string>> {
-  const { files, systemd } = context.ports;
-  const cgroups = await files.read('/proc/self/cgroup').catch(logError);
-  const enclosing = cgroups?.split(/[\n/]/).filter(isUnitName) ?? [];
-  const units = [...enclosing, ...(await findUnitsOfOwnStart(context))];
-  return findReachableUnits(units, createCachedUnitReader(systemd), listStopPropagatingDependencies);
-}
-
 /** Returns the parked daemons whose conflicting unit was started after that time. */
 export async function findDaemonsInConflict(context: RunContext, since: Milliseconds): Promise<string[]> {
-  const conflicts = await judgeConflicts(context, await readParkedDaemons(context), () => Promise.resolve(since));
+  const conflicts = await judgeConflicts(context, await readParkedDaemons(context.ports), () => Promise.resolve(since));
   return [...new Set(conflicts.filter(keepsDaemonDown).map(({ daemon }) => daemon))];
 }
 
@@ -138,14 +84,8 @@ export async function repeatStopsOfConflicts(context: RunContext, since: Millise
     await context.ports.systemd.stopReplacingJobs(daemon);
 }
 
-/** A daemon is not on the list if an enabled unit, such as booth-arbitrator, has taken its job from the boot. */
-export async function readParkedDaemons({ ports }: RunContext): Promise<string[]> {
-  const parked = await readParkedUnits(ports);
-  return parked.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
-}
-
 /** Asks for the circumstances only if a conflicting unit runs or has a job, so that an ordinary start does not wait for them. */
-async function judgeConflicts(
+export async function judgeConflicts(
   context: RunContext,
   daemons: readonly string[],
   readLastStart: () => Promise<Milliseconds>,
@@ -158,7 +98,7 @@ async function judgeConflicts(
 
   const ownUnits = await findUnitsOfOwnStart(context);
   const lastStartAt = await readLastStart();
-  const parked = await readParkedDaemons(context);
+  const parked = await readParkedDaemons(context.ports);
   const judge = async ({ unit, daemon }: Conflict): Promise<JudgedConflict> => {
     const verdict = decideConflict(unit, {
       isDaemonParked: parked.includes(daemon),
@@ -198,7 +138,7 @@ async function mayHaveBeenPulledIn(unit: UnitFacts, systemd: Systemd): Promise<b
 }
 
 /** Returns the services and prerequisites of the file, and all that they pull in. */
-function findUnitsOfOwnStart({ config, ports }: RunContext): Promise<ReadonlySet<string>> {
+export function findUnitsOfOwnStart({ config, ports }: RunContext): Promise<ReadonlySet<string>> {
   const listed = [...listServiceUnits(config), ...listAwaitedUnits(config)];
   const readUnit = createCachedUnitReader(ports.systemd);
   return findReachableUnits(listed, readUnit, listPulledInUnits);

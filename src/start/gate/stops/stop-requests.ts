@@ -30,7 +30,8 @@ import { createUnitFailureEnding, type RunEnding } from '../../run/ending.ts';
 import { recordStopByThisInvocation } from '../../stop/stop-in-order.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
-import { findHoldByConflictingUnit, readParkedDaemons } from './conflicting-unit.ts';
+import { readParkedDaemons } from '../parking/parked-list.ts';
+import { findHoldByConflictingUnit } from './conflicting-unit.ts';
 import { findDeadRequirement } from './dead-requirement.ts';
 import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
 import { recordStartIfTyped } from './last-start.ts';
@@ -123,7 +124,7 @@ export class StopRequestWatcher implements Disposable {
       const stoppedUnits = [musterWaitingTarget, startRequestedTarget, ...this.#watchedDaemons];
       await untilAborted(unitStates.refresh(stoppedUnits), stop.signal);
     }
-    const hold = await this.#findHoldByOtherUnit(await readParkedDaemons(this.#context));
+    const hold = await this.#findHoldByOtherUnit(await readParkedDaemons(ports));
     return hold ?? this.#checkForHoldUnlessStartedSince();
   }
 
