@@ -5,7 +5,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { UserError } from '../lib/messages/catalogue.ts';
 import { exitStatus } from '../lib/messages/exit-status.ts';
 import { getErrorMessage } from '../lib/text/phrasing.ts';
-import { rejoinGuardFolder, rejoinGuardUnit } from '../start/rejoin/crash-records.ts';
+import { rejoinGuardFolder, rejoinGuardUnit, type RejoinGuard } from '../start/rejoin/crash-records.ts';
 import { musterServiceUnit } from '../system/muster-units.ts';
 import type { Ports } from '../system/ports.ts';
 import { isUp, isUpWithoutJob } from '../system/systemd/systemd.ts';
@@ -24,7 +24,9 @@ import type { VerbOptions } from './verbs.ts';
 const stopTimeoutMs: Milliseconds = 10_000;
 const logTimeoutMs: Milliseconds = 5_000;
 
-type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needless'; readonly reason: string };
+type Needless = { readonly is: 'needless'; readonly reason: string };
+type Hold = { readonly is: 'held'; readonly unit: { readonly isLeftUp: boolean } };
+type ReleaseResult = { readonly is: 'released' } | Needless;
 
 /** Lets a node rejoin that muster has held back after a crash, and starts muster.service without waiting for it. */
 export async function runReleaseCommand(context: CommandContext<VerbOptions<'release'>>): Promise<number> {
@@ -55,25 +57,33 @@ async function releaseGuard(
 ): Promise<ReleaseResult> {
   await throwIfLockspaceAbandoned(context);
   const guard = createCallerRejoinGuard(context, await loadConfigOrThrow(context));
+  // Taking the lock restarts a waiting muster.service, and that would overrule a conflict with the cluster.
+  const preview = await context.withPorts(ports => findHold(guard, ports));
+  if (preview.is === 'needless') return preview;
+
   // Take the lock that `muster up` uses. Otherwise a concurrent run could miss this release and keep the node out of
   // the cluster.
   const lock = await acquireRunLock(context, 'release');
-
-  const releasing = context.withPorts(async ({ systemd }): Promise<ReleaseResult> => {
-    const [guardUnit, ...daemons] = await systemd.list([rejoinGuardUnit, corosync, pacemaker]);
-    if (daemons.some(isUp)) return { is: 'needless', reason: 'the cluster is running' };
-
-    const unit = { isLeftUp: isUpWithoutJob(guardUnit) };
-    const state = await guard?.previewDecision(unit);
-    if (state?.held === undefined)
-      return { is: 'needless', reason: 'this node is not held; to start the cluster: muster up' };
-
-    await guard?.release(once, unit).catch((error: unknown) => {
+  const releasing = context.withPorts(async (ports): Promise<ReleaseResult> => {
+    const hold = await findHold(guard, ports);
+    if (hold.is === 'needless') return hold;
+    await guard?.release(once, hold.unit).catch((error: unknown) => {
       throw new UserError('release-unwritable', { folder: rejoinGuardFolder, reason: getErrorMessage(error) });
     });
     return { is: 'released' };
   });
   return releasing.finally(() => lock.release());
+}
+
+async function findHold(guard: RejoinGuard | undefined, { systemd }: Ports): Promise<Hold | Needless> {
+  const [guardUnit, ...daemons] = await systemd.list([rejoinGuardUnit, corosync, pacemaker]);
+  if (daemons.some(isUp)) return { is: 'needless', reason: 'the cluster is running' };
+
+  const unit = { isLeftUp: isUpWithoutJob(guardUnit) };
+  const state = await guard?.previewDecision(unit);
+  if (state?.held === undefined)
+    return { is: 'needless', reason: 'this node is not held; to start the cluster: muster up' };
+  return { is: 'held', unit };
 }
 
 /** Logs the release and starts muster.service without waiting for it. Returns the confirmation to print. */

@@ -21,6 +21,12 @@ function waiting(options: NodeOptions = {}): CliNode {
 const ofBootUnit = (testNode: CliNode) => testNode.requests().filter(request => request.endsWith('muster'));
 
 describe('while muster.service waits', () => {
+  test('muster release leaves it alone on a node that is not held', async () => {
+    const testNode = waiting();
+    const { code, out } = await testNode.run('release');
+    expect([code, out, ofBootUnit(testNode)]).toEqual([0, expect.stringContaining('nothing to release'), []]);
+  });
+
   test('muster up takes the lock, and restarts muster.service to wait for it', async () => {
     const testNode = waiting();
     const { code, err } = await testNode.run('up');
