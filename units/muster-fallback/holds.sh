@@ -66,50 +66,14 @@ is_disabled_since() {
   return 1
 }
 
-# systemd passes no conflict on to a parked daemon. Sets `rival` to a conflicting unit that no later start has overruled.
-find_conflicting_unit() { # [EARLIEST_TIME]
-  read_note watching
-  [ -n "$note" ] || return 1
-  since=$note
-  read_note typed
-  for start_time in $note ${1:-}; do
-    [ "$start_time" -le "$since" ] || since=$start_time
-  done
-  for rival in $(without shutdown.target "$(units_in "$(listed_daemons)" Conflicts,ConflictedBy)"); do
-    if is_started_after "$rival" "$since" && ! may_belong_to_start "$rival"; then return 0; fi
-  done
-  return 1
-}
-
-# Parking may have taken the job of a request, and a conflict then leaves muster-requested.target active.
-has_conflict_followed_request() {
-  requested_at=$(property muster-requested.target ActiveEnterTimestampMonotonic) || return 1
-  find_conflicting_unit "$requested_at"
-}
-
-# src/start/gate/stops/conflicting-unit.ts has this rule for muster. The job comes first, so that none begins unseen.
-is_started_after() { # UNIT TIME
-  # A job has no time, so in doubt a stop wins.
-  case $(job_of "$1") in
-    'start waiting' | 'restart '*) return 0 ;;
-    'stop '*) return 1 ;;
-  esac
-  read_facts "$(show_each "$fact_names" "$1")"
-  case $active_state in inactive | failed) return 1 ;; esac
-  [ "$inactive_exit" -gt "$2" ]
-}
-
-# The start of a unit that muster.yaml names or pulls in is nobody's request. The state of the run names those of the file.
-may_belong_to_start() { # UNIT
-  [ -n "$(units_in "$1" WantedBy,RequiredBy,BoundBy,UpheldBy)" ] || grep -qsF "$1" "$folder/state.json"
-}
-
 why_left_down() {
   if is_in_cluster; then return; fi
   if was_stop_requested || has_restart_hidden_stop; then
     echo 'somebody has stopped it'
   elif find_conflicting_unit; then
     echo "somebody has started $rival, which conflicts with it"
+  elif find_stopped_requirement; then
+    echo "somebody has stopped $requirement, which it depends on"
   elif is_disabled_since; then
     echo 'it is disabled'
   else

@@ -49,6 +49,9 @@ stop_before_decision=
 . ./hand-back.sh
 . ./stop-notes.sh
 . ./stop-requests.sh
+. ./last-start.sh
+. ./conflicts.sh
+. ./stopped-requirements.sh
 . ./holds.sh
 . ./watch.sh
 

@@ -11,6 +11,14 @@ listed_daemons() {
   grep -sE "$daemon_line" "$parked" | sed 's/ .*//'
 }
 
+# True if muster.yaml may name one of the units. The script cannot read that file, but the state of the run repeats it.
+may_be_in_file() { # UNITS
+  for sought in $1; do
+    if grep -qsF -e "$sought" "$folder/state.json"; then return 0; fi
+  done
+  return 1
+}
+
 # A unit keeps its times through a soft-reboot.
 is_in_this_boot() { # TIME
   [ "$1" != 0 ] || return 1

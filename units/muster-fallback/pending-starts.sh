@@ -88,7 +88,7 @@ start_units() { # UNITS
   done
   set -- "$(without "$stopped" "$1")"
   [ -n "$1" ] || return 0
-  stop_starting_conflicts "$(only "$1" "$daemons")"
+  stop_overruled_units "$(only "$1" "$daemons")"
   if [ "$(without "$pulling" "$1")" = "$1" ]; then
     request_start fail "$1"
     return
@@ -102,13 +102,6 @@ start_units() { # UNITS
     fi
   done
   return "$refused"
-}
-
-# A daemon stops these units anyway. But systemd refuses a request that would replace a job, and corosync would vote alone.
-stop_starting_conflicts() { # DAEMONS
-  for starting in $(without shutdown.target "$(units_in "$1" Conflicts)"); do
-    if has_job "$starting" && ! find_conflicting_unit; then systemctl stop --no-block -- "$starting"; fi
-  done
 }
 
 request_start() { # JOB_MODE UNITS

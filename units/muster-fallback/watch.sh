@@ -70,10 +70,11 @@ read_muster_state() {
   fi
 }
 
-# An invocation that ends cleanly says so in its last heartbeat.
+# An invocation that ends cleanly says so in its last heartbeat. After `ended`, systemd starts no other by itself.
 count_ended_invocation() {
   case $heartbeat in
-    "again "*" $earlier" | "ended "*" $earlier") crashes=0 ;;
+    "again "*" $earlier") crashes=0 ;;
+    "ended "*" $earlier") crashes=0 && record_start_by_hand ;;
     "alive "*" $earlier") has_died=yes crashes=$((crashes + 1)) ;;
     *) has_died=yes ;;
   esac

@@ -25,6 +25,8 @@ interface PreviousRunFacts {
   readonly stopsCountAfter: Milliseconds;
   /** The report of the previous run, if systemd has restarted muster.service after it. */
   readonly restartedAfter: StateFileContent['report'] | undefined;
+  /** When the previous run of this boot ended, if muster.service runs again although that run has asked for no restart. */
+  readonly finalRunEndedAt: Milliseconds | undefined;
 }
 
 export async function readPreviousRun(
@@ -47,7 +49,9 @@ export async function readPreviousRun(
     ...(invocation && { attempt: invocation }),
     ...(earlier && { earlier }),
   };
-  return { identity, stopsCountAfter, restartedAfter: invocation && state?.report };
+  const isFinal = !invocation && stateAtBoot?.report.bootId === identity.bootId;
+  const finalRunEndedAt = isFinal ? stateAtBoot.writtenAtMs : undefined;
+  return { identity, stopsCountAfter, restartedAfter: invocation && state?.report, finalRunEndedAt };
 }
 
 /**

@@ -10,10 +10,12 @@ import { findCrashesAndFailedUnits } from '../../advice/node/crashes-and-failed-
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { describeBootWaitForPeers } from '../../report/phrases/published-wait.ts';
 import { dismissOwnStopsUntil } from '../../start/gate/stops/dismissed-stops.ts';
+import { recordStartOfServiceAfter } from '../../start/gate/stops/last-start.ts';
 import type { StartupRunOptions } from '../../start/run/begin-run.ts';
 import type { RunResult } from '../../start/run/end-run.ts';
 import { runStartup } from '../../start/run/run.ts';
 import type { Ports } from '../../system/ports.ts';
+import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import { createCallerRejoinGuard } from '../shared/config-and-guard.ts';
 import { cancelMusterStartJobInBackground } from '../shared/lock.ts';
@@ -46,9 +48,10 @@ export async function waitStartAndVerify(
   const { config } = file;
   using heartbeat = startHeartbeat({ atBoot, system }, ports);
 
-  const { identity, restartedAfter, stopsCountAfter } = await readPreviousRun(command, ports, dryRun);
+  const { identity, restartedAfter, stopsCountAfter, finalRunEndedAt } = await readPreviousRun(command, ports, dryRun);
   // This run replaces the state file, so the next one could no longer tell which stops were muster's own.
   if (stopsCountAfter > 0) await dismissOwnStopsUntil(stopsCountAfter, ports.files);
+  if (finalRunEndedAt !== undefined) await recordStartOfServiceAfter(finalRunEndedAt, ports).catch(ignoreSystemdError);
   if (restartedAfter) cancelMusterStartJobInBackground(ports);
 
   const progress = startProgressDisplay(command, restartedAfter);

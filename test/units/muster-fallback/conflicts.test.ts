@@ -4,12 +4,13 @@ import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { RunContext } from '../../../src/start/context/run-context.ts';
 import { findHoldByConflictingUnit } from '../../../src/start/gate/stops/conflicting-unit.ts';
 import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
-import { fallbackUnit } from '../../../src/system/muster-units.ts';
+import type { HeartbeatStatus } from '../../../src/system/heartbeat-file.ts';
+import { fallbackUnit, musterServiceUnit } from '../../../src/system/muster-units.ts';
 import { config } from '../../advice/support/node.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
-import type { Machine } from './support/machine.ts';
+import type { Machine, Run } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
-import { fallBack, parkedNode } from './support/scenes.ts';
+import { fallBack, musterExits, musterRuns, parkedNode, writeHeartbeat } from './support/scenes.ts';
 
 const rival = 'maintenance.service';
 const musterStartedAt = 5;
@@ -26,7 +27,7 @@ type Declarer = 'the unit' | 'pacemaker';
 interface Scene {
   readonly facts: Facts;
   readonly declarer: Declarer;
-  readonly isListed?: boolean;
+  readonly listed?: string;
   readonly typedRunAt?: number;
   readonly others?: Units;
 }
@@ -41,32 +42,30 @@ function unitsOf({ facts, declarer, others }: Scene): Units {
   };
 }
 
-function nodeOf({ typedRunAt }: Scene): Machine {
+function nodeOf(scene: Scene): Machine {
   const node = parkedNode();
-  if (typedRunAt !== undefined) node.write(stopNotePath('typed', typedRunAt * 1000), '');
+  if (scene.typedRunAt !== undefined) node.write(stopNotePath('by-hand', scene.typedRunAt * 1000), '');
+  showUnits(node, unitsOf(scene));
+  if (scene.facts.activeState?.endsWith('ing')) node.set(rival, { JobState: 'running' });
+  node.write('/run/muster/state.json', JSON.stringify({ unit: scene.listed }));
   return node;
 }
 
 async function decideInMuster(scene: Scene): Promise<Outcome> {
   const context = {
     identity: { trigger: 'boot' },
-    config: config(`services: [${scene.isListed ? rival : 'pcsd'}, corosync, pacemaker]`),
+    config: config(`services: [${scene.listed ?? 'pcsd'}, corosync, pacemaker]`),
     ports: { files: filesOf(nodeOf(scene)), systemd: { ...systemdOf(unitsOf(scene)), restarts: () => 0 } },
   } as unknown as RunContext;
   const hold = await findHoldByConflictingUnit(context, [corosync, pacemaker], musterStartedAt);
   return hold ? 'stays down' : 'starts';
 }
 
-function decideInShell(scene: Scene): Outcome {
-  const node = nodeOf(scene);
-  showUnits(node, unitsOf(scene));
-  if (scene.facts.activeState?.endsWith('ing')) node.set(rival, { JobState: 'running' });
-  if (scene.isListed) node.write('/run/muster/state.json', JSON.stringify({ unit: rival }));
-  return fallBack(node).started.includes(pacemaker) ? 'starts' : 'stays down';
-}
+const runFallback = (scene: Scene): Run => fallBack(nodeOf(scene));
 
 async function decideInBoth(scene: Scene): Promise<{ muster: Outcome; fallback: Outcome }> {
-  return { muster: await decideInMuster(scene), fallback: decideInShell(scene) };
+  const fallback = runFallback(scene).started.includes(pacemaker) ? 'starts' : 'stays down';
+  return { muster: await decideInMuster(scene), fallback };
 }
 
 const declarers: readonly Declarer[] = ['the unit', 'pacemaker'];
@@ -94,7 +93,13 @@ test.each<[string, Outcome, Facts]>([
 });
 
 test.each(declarers)('a unit that muster.yaml names holds nothing if %s declares the conflict', async declarer => {
-  const scene = { facts: newer, declarer, isListed: true };
+  const scene = { facts: newer, declarer, listed: rival };
+  expect(await decideInBoth(scene)).toEqual({ muster: 'starts', fallback: 'starts' });
+});
+
+test('nor does a unit that a service of muster.yaml pulls in', async () => {
+  const others: Units = { 'app.service': { wants: ['app.target'] }, 'app.target': { requires: [rival] } };
+  const scene: Scene = { facts: newer, declarer: 'the unit', listed: 'app.service', others };
   expect(await decideInBoth(scene)).toEqual({ muster: 'starts', fallback: 'starts' });
 });
 
@@ -109,7 +114,6 @@ test.each<[string, Outcome, number]>([
 const hasStarted: Facts = { activeState: 'active', inactiveExitAt: musterStartedAt + 1 };
 const wantsRival: Facts = { ...hasStarted, wants: [rival] };
 
-// The fallback cannot read muster.yaml, so any unit may be one that the file pulls in. docs/boot.md names this limit.
 test.each<[string, Declarer, Outcome, Units]>([
   ['a target', 'the unit', 'stays down', { 'repair.target': wantsRival }],
   ['a target', 'pacemaker', 'stays down', { 'repair.target': wantsRival }],
@@ -123,14 +127,56 @@ test.each<[string, Declarer, Outcome, Units]>([
     'starts',
     { 'disk.target': wantsRival, 'dev-sdb.device': { ...hasStarted, wants: ['disk.target'] } },
   ],
+])('if %s wants the unit and %s declares the conflict, the cluster %s', async (_, declarer, outcome, others) => {
+  expect(await decideInBoth({ facts: newer, declarer, others })).toEqual({ muster: outcome, fallback: outcome });
+});
+
+test.each<[string, Facts]>([
+  ['an upheld unit', { ...newer, upheldBy: ['app.target'] }],
+  ['a unit of systemd-run', { ...newer, unitFileState: 'transient' }],
+])('%s keeps the cluster down only if it declares the conflict itself', async (_, facts) => {
+  expect(await decideInBoth({ facts, declarer: 'pacemaker' })).toEqual({ muster: 'starts', fallback: 'starts' });
+  expect(await decideInBoth({ facts, declarer: 'the unit' })).toEqual({ muster: 'stays down', fallback: 'stays down' });
+});
+
+test('a timer of systemd-run starts its unit as systemctl does', async () => {
+  const facts = { ...newer, unitFileState: 'transient', triggeredBy: ['maintenance.timer'] };
+  expect(await decideInBoth({ facts, declarer: 'pacemaker' })).toEqual({
+    muster: 'stays down',
+    fallback: 'stays down',
+  });
+});
+
+test.each<[HeartbeatStatus, boolean]>([
+  ['ended', true],
+  ['again', false],
+  ['alive', false],
 ])(
-  'if %s wants the unit and %s declares the conflict, with muster the cluster %s',
-  async (_, declarer, muster, others) => {
-    expect(await decideInBoth({ facts: newer, declarer, others })).toEqual({ muster, fallback: 'starts' });
+  'after the heartbeat "%s", a new invocation that cannot run overrules a conflict: %s',
+  (lastHeartbeat, overrules) => {
+    const node = nodeOf({ facts: newer, declarer: 'the unit' });
+    musterRuns(node);
+    node.at(8, () => {
+      writeHeartbeat(node, lastHeartbeat);
+      musterExits(node, 'failed');
+      node.set(musterServiceUnit, { InvocationID: 'attempt-2', InactiveExitTimestampMonotonic: 8_000_000 });
+    });
+    expect(node.run('watch', { slowness: 5, seconds: 60 }).started.includes(pacemaker)).toBe(overrules);
   },
 );
 
-test('an upheld unit holds nothing if only pacemaker declares the conflict', async () => {
-  const facts = { ...newer, upheldBy: ['app.target'] };
-  expect(await decideInBoth({ facts, declarer: 'pacemaker' })).toEqual({ muster: 'starts', fallback: 'starts' });
+const stopOfRival = `stop --no-block -- ${rival}`;
+
+test.each(declarers)(
+  'the fallback stops an overruled unit before its request if %s declares the conflict',
+  declarer => {
+    const { orders } = runFallback({ facts: older, declarer });
+    const requests = orders.filter(order => order === stopOfRival || order.includes('--show-transaction'));
+    expect(requests).toEqual([stopOfRival, expect.stringContaining(pacemaker)]);
+  },
+);
+
+test.each([rival, 'part.service'])('the fallback stops no unit if that would stop %s of muster.yaml', listed => {
+  const others: Units = { 'part.service': { partOf: [rival] } };
+  expect(runFallback({ facts: older, declarer: 'the unit', listed, others }).orders).not.toContain(stopOfRival);
 });

@@ -31,7 +31,7 @@ interface Circumstances {
 
 type JudgedConflict = Conflict & { readonly verdict: Verdict };
 
-/** units/muster-fallback/holds.sh has this rule too, but ignores every unit that another one pulls in. */
+/** units/muster-fallback/conflicts.sh has this rule too. */
 function decideConflict(unit: UnitFacts, circumstances: Circumstances): Verdict {
   const { isDaemonParked, belongsToStart, maySpareDaemon, lastStartAt } = circumstances;
   if (belongsToStart) return 'ignored';
@@ -103,7 +103,7 @@ export async function judgeConflicts(
     const verdict = decideConflict(unit, {
       isDaemonParked: parked.includes(daemon),
       belongsToStart: ownUnits.has(unit.name),
-      maySpareDaemon: !unit.conflicts.includes(daemon) && (await mayHaveBeenPulledIn(unit, systemd)),
+      maySpareDaemon: !unit.conflicts.includes(daemon) && (await mayHaveStartedInFailMode(unit, systemd)),
       lastStartAt,
     });
     return { unit, daemon, verdict };
@@ -122,10 +122,11 @@ export function listConflictingUnits({ conflicts, conflictedBy }: UnitFacts): st
 }
 
 /**
- * systemd uses `--job-mode=fail` for what a new device or mount pulls in, and so does muster for a waiting unit. That
- * mode drops the stop of a daemon if only the daemon declares the conflict.
+ * systemd uses `--job-mode=fail` for what a new device or mount pulls in. So does systemd-run without a timer, and
+ * muster for a waiting unit. That mode drops the stop of a daemon if only the daemon declares the conflict.
  */
-async function mayHaveBeenPulledIn(unit: UnitFacts, systemd: Systemd): Promise<boolean> {
+async function mayHaveStartedInFailMode(unit: UnitFacts, systemd: Systemd): Promise<boolean> {
+  if (unit.unitFileState === 'transient' && unit.triggeredBy.length === 0) return true;
   if (unit.upheldBy.length > 0) return true;
   const isTarget = ({ name }: UnitFacts): boolean => name.endsWith('.target');
   const listPullers = ({ wantedBy, requiredBy, boundBy }: UnitFacts) => [...wantedBy, ...requiredBy, ...boundBy];

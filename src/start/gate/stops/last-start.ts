@@ -1,9 +1,18 @@
 /** A start of muster or of a daemon overrules an earlier conflict, and an earlier stop of a unit that a daemon needs. */
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { fallbackUnit, startRequestedTarget } from '../../../system/muster-units.ts';
+import {
+  fallbackUnit,
+  musterBootTarget,
+  musterServiceUnit,
+  startRequestedTarget,
+} from '../../../system/muster-units.ts';
+import type { Ports } from '../../../system/ports.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
+import { isInThisBoot } from '../parking/parked-list.ts';
 import { readStopNote, writeStopNote } from './stop-notes.ts';
+
+type StartPorts = Pick<Ports, 'files' | 'systemd'>;
 
 /** Returns when somebody last started muster or a daemon. */
 export async function findLastStart(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
@@ -13,13 +22,44 @@ export async function findLastStart(context: RunContext, firstRunAt: Millisecond
 
 export async function findLastStartOfMuster(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
   if (!isBootRun(context)) return firstRunAt;
-  const typedAt = (await readStopNote('typed', context.ports.files)) ?? 0;
-  return Math.max(typedAt / 1000, await findStartOfService(context, firstRunAt));
+  return Math.max(await readStartByHand(context.ports), await findStartOfService(context, firstRunAt));
+}
+
+/** False if only the boot has started muster. */
+export async function wasStartedByHand(context: RunContext): Promise<boolean> {
+  if (!isBootRun(context)) return true;
+  return isInThisBoot(await readStartByHand(context.ports), context.ports.systemd);
+}
+
+async function readStartByHand({ files }: StartPorts): Promise<Milliseconds> {
+  return ((await readStopNote('by-hand', files)) ?? 0) / 1000;
 }
 
 /** A typed run may end before the wait does, and muster.service then needs its time. */
 export async function recordStartIfTyped(context: RunContext, firstRunAt: Milliseconds): Promise<void> {
-  if (!isBootRun(context)) await writeStopNote('typed', Math.floor(firstRunAt * 1000), context.ports.files);
+  if (!isBootRun(context)) await recordStartByHand(firstRunAt, context.ports);
+}
+
+/**
+ * Call this if the previous run has asked for no automatic restart. After `systemctl restart muster` the fallback keeps
+ * running, so its time does not show that start.
+ */
+export async function recordStartOfServiceAfter(previousRunEndedAt: Milliseconds, ports: StartPorts): Promise<void> {
+  const { systemd } = ports;
+  if (!(await isInThisBoot(previousRunEndedAt, systemd))) return;
+  const [service, boot, restarts] = await Promise.all([
+    systemd.unit(musterServiceUnit),
+    systemd.unit(musterBootTarget),
+    systemd.restarts(musterServiceUnit),
+  ]);
+  const hasWaitedForLock = service.inactiveExitAt < previousRunEndedAt;
+  const isBootRepeated = boot.inactiveExitAt > previousRunEndedAt;
+  if (restarts > 0 || hasWaitedForLock || isBootRepeated) return;
+  await recordStartByHand(service.inactiveExitAt, ports);
+}
+
+async function recordStartByHand(time: Milliseconds, { files }: StartPorts): Promise<void> {
+  await writeStopNote('by-hand', Math.floor(time * 1000), files);
 }
 
 async function findStartOfService({ ports }: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {

@@ -7,10 +7,10 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
-import { isBootRun, listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
+import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import { readParkedDaemons } from '../parking/parked-list.ts';
 import { findUnitsOfOwnStart, judgeConflicts } from './conflicting-unit.ts';
-import { findLastStart, findLastStartOfMuster } from './last-start.ts';
+import { findLastStart, findLastStartOfMuster, wasStartedByHand } from './last-start.ts';
 import { listStopPropagatingDependencies } from './stop-markers.ts';
 
 /**
@@ -27,9 +27,9 @@ export async function settleOverruledUnits(context: RunContext, firstRunAt: Mill
 }
 
 async function findOverruledUnits(context: RunContext, firstRunAt: Milliseconds): Promise<UnitFacts[]> {
-  const { config, progress, unitStates } = context;
+  const { config, ports, progress, unitStates } = context;
   // systemd itself has decided the conflicts of a boot, unless the daemon is parked.
-  const daemons = isBootRun(context) ? await readParkedDaemons(context.ports) : listConfiguredDaemons(config);
+  const daemons = (await wasStartedByHand(context)) ? listConfiguredDaemons(config) : await readParkedDaemons(ports);
   const down = daemons.filter(daemon => !isUp(unitStates.get(daemon)));
   // The run's own request for corosync overrules nothing.
   const hasRequestedDaemon = daemons.some(daemon => progress.attempts.has(daemon));

@@ -5,11 +5,12 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import { startRequestedTarget } from '../../../system/muster-units.ts';
 import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
-import { findLastStart } from './last-start.ts';
+import { findLastStartOfMuster } from './last-start.ts';
 import {
   findRequirementsOfDaemons,
   findUnitsWithStoppedMarker,
@@ -29,6 +30,18 @@ export async function findHoldByStoppedRequirement(
   daemons: readonly string[],
   firstRunAt: Milliseconds,
 ): Promise<RunEnding | undefined> {
+  const unit = await findStoppedRequirement(context, daemons, firstRunAt);
+  if (unit === undefined) return undefined;
+  const reason = `${unit} was stopped while muster waited. The cluster depends on it, so muster starts neither`;
+  return { outcome: 'held', reason, advice: 'to start the cluster: muster up' };
+}
+
+/** units/muster-fallback/stopped-requirements.sh has these rules too. */
+export async function findStoppedRequirement(
+  context: RunContext,
+  daemons: readonly string[],
+  firstRunAt: Milliseconds,
+): Promise<string | undefined> {
   if (daemons.length === 0 || !hasSiteRequirements(context)) return undefined;
   const { config, ports } = context;
   const watched = await readUnitsWithStopMarker([], ports);
@@ -41,17 +54,11 @@ export async function findHoldByStoppedRequirement(
   if (stopped.length === 0) return undefined;
 
   const requirements = await findRequirementsOfDaemons(daemons, ports.systemd);
-  // muster-requested.target ends with a failed attempt, but a daemon keeps the time of its start.
-  const configured = await Promise.all(listConfiguredDaemons(config).map(daemon => ports.systemd.unit(daemon)));
-  const lastStartAt = Math.max(
-    await findLastStart(context, firstRunAt),
-    ...configured.map(({ inactiveExitAt }) => inactiveExitAt),
-  );
-  for (const unit of stopped.filter(name => requirements.includes(name))) {
-    if (!(await isStoppedByRequestSince(unit, lastStartAt, watched, ports.systemd))) continue;
-    const reason = `${unit} was stopped while muster waited. The cluster depends on it, so muster starts neither`;
-    return { outcome: 'held', reason, advice: 'to start the cluster: muster up' };
-  }
+  // A request overrules the stop even if a failed attempt has ended the target since.
+  const request = await ports.systemd.unit(startRequestedTarget);
+  const lastStartAt = Math.max(await findLastStartOfMuster(context, firstRunAt), request.activeEnterAt);
+  for (const unit of stopped.filter(name => requirements.includes(name)))
+    if (await isStoppedByRequestSince(unit, lastStartAt, watched, ports.systemd)) return unit;
   return undefined;
 }
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { writeStopNote } from '../../../../src/start/gate/stops/stop-notes.ts';
-import { fallbackUnit } from '../../../../src/system/muster-units.ts';
-import { lateBy } from '../support/boot.ts';
+import { fallbackUnit, musterBootTarget, musterServiceUnit } from '../../../../src/system/muster-units.ts';
+import { lateBy, waitsForData, type Boot } from '../support/boot.ts';
 
 const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
 
@@ -42,4 +42,57 @@ test.each([
     node.trigger = trigger;
     expect((await node.run('up')).code).toBe(3);
   }
+});
+
+async function restartMuster(node: Boot): Promise<void> {
+  for (const verb of ['stop', 'start'] as const) {
+    node.world.systemd.administrator[verb](musterServiceUnit);
+    await node.pass(1000);
+  }
+}
+
+test.each([
+  { what: '`systemctl restart muster` overrules', restarts: 0, code: 0, active: pacemaker },
+  { what: 'an automatic restart does not overrule', restarts: 1, code: 3, active: rival.name },
+])('$what a conflict during the wait', async ({ restarts, code, active }) => {
+  const node = await lateBy(200_000, { units: [rival] });
+  node.world.systemd.restarts = unit => Promise.resolve(unit === musterServiceUnit ? restarts : 0);
+  node.systemctl(100_000, 'start', rival.name);
+  node.at(110_000, () => node.world.signal('SIGTERM'));
+  await node.run('up');
+  await restartMuster(node);
+  expect([(await node.run('up')).code, node.world.systemd.activeUnits([pacemaker, rival.name])]).toEqual([
+    code,
+    [active],
+  ]);
+});
+
+test('a restart after the deadline overrules nothing, even if the count of restarts is cleared', async () => {
+  const node = await lateBy(200_000, { file: waitsForData('deadline: 150s'), units: [rival] });
+  node.systemctl(100_000, 'start', rival.name);
+  expect((await node.run('up')).code).toBe(124);
+  await restartMuster(node);
+  expect((await node.run('up')).code).toBe(3);
+});
+
+test('`systemctl restart muster` stops a unit that has stopped the running cluster', async () => {
+  const node = await lateBy(0, { units: [rival, { name: fallbackUnit }] });
+  await node.run('up');
+  node.systemctl(10_000, 'start', rival.name);
+  await node.pass(20_000);
+  await restartMuster(node);
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.world.systemd.activeUnits([pacemaker, rival.name])).toEqual([pacemaker]);
+});
+
+test('a repeated boot, as after `systemctl rescue`, is no start by hand', async () => {
+  const node = await lateBy(0, { units: [rival, { name: fallbackUnit }] });
+  await node.run('up');
+  node.systemctl(10_000, 'start', rival.name);
+  node.systemctl(11_000, 'stop', musterBootTarget);
+  node.systemctl(12_000, 'start', musterBootTarget, fallbackUnit);
+  await node.pass(20_000);
+  await restartMuster(node);
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.world.systemd.activeUnits([rival.name])).toEqual([rival.name]);
 });

@@ -1,7 +1,7 @@
 /** A conflict with pacemaker counts whichever of the two units declares it, and whatever job brings it. */
 import { bootHasEnded, phases, type Phase } from '../../boot-phases.ts';
 import { endsHeld, hasState, neverStarts } from '../checks.ts';
-import { sanReturns, withMuster, type Life } from '../life.ts';
+import { debian11To13, sanReturns, withMuster, type Life } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor, typeMusterUp } from '../phase-steps.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
@@ -12,11 +12,13 @@ export const conflictsOfPacemaker = {
   'backup.target': '[Unit]\nWants=backup.service\n',
   'scan.service': oneshot({ start: until('systemctl -q is-active pacemaker') }),
   'mnt.mount': '[Unit]\nWants=scan.service\n[Mount]\nWhat=tmpfs\nWhere=/mnt\nType=tmpfs\n',
-  'pacemaker.service.d/conflicts.conf': '[Unit]\nConflicts=backup.service scan.service\n',
+  'pacemaker.service.d/conflicts.conf': '[Unit]\nConflicts=backup.service scan.service job.service\n',
 };
 
 /** systemd pulls in the units of a mount that appears, as it does those of a device. */
 export const mountStartsScan = `mount -t tmpfs tmpfs /mnt; ${until('systemctl show -P InactiveExitTimestampMonotonic scan | grep -qvx 0')}`;
+
+export const runsTransientJob = 'systemd-run --unit=job sleep infinity';
 
 function declaredByPacemaker(phase: Phase): Life {
   return {
@@ -40,6 +42,11 @@ function declaredByPacemaker(phase: Phase): Life {
       {
         title: 'a unit that a new mount starts holds nothing',
         steps: [...bootInto(phase), mountStartsScan, sanReturns],
+        wanted: 'up',
+      },
+      {
+        title: 'nor does a unit of systemd-run',
+        steps: [...bootInto(phase), runsTransientJob, sanReturns],
         wanted: 'up',
       },
       {
@@ -96,4 +103,32 @@ const overruledUnits: Life = {
   ],
 };
 
-export const conflictLives: readonly Life[] = [...phases.map(declaredByPacemaker), overruledUnits];
+const restartMuster = [withMuster('systemctl restart --no-block muster'), withEnable('start', 'pacemaker')];
+
+const restartOfMuster: Life = {
+  title: 'a conflicting unit and then systemctl restart muster',
+  suites: debian11To13,
+  lab: { daemons: 'dummy' },
+  config: configFor(bootHasEnded),
+  files: unitFiles({ 'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }) }),
+  events: [
+    {
+      title: 'during the wait',
+      steps: [...bootInto(bootHasEnded), 'systemctl start maintenance', ...restartMuster, sanReturns],
+      wanted: 'up',
+      checks: [hasState('maintenance.service', 'inactive')],
+    },
+    {
+      title: 'after the unit has stopped the running cluster',
+      steps: [
+        'systemctl start maintenance',
+        until('systemctl is-active pacemaker | grep -qx inactive'),
+        ...restartMuster,
+      ],
+      wanted: 'up',
+      checks: [hasState('maintenance.service', 'inactive')],
+    },
+  ],
+};
+
+export const conflictLives: readonly Life[] = [...phases.map(declaredByPacemaker), overruledUnits, restartOfMuster];

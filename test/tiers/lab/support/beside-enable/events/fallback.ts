@@ -1,7 +1,7 @@
 /** What keeps muster from running, or only looks as if it would. */
 import { executable } from '../../../../../harnesses/lab/lab-node.ts';
 import { poll } from '../../../../../harnesses/lab/poll.ts';
-import { faultMark, laterByAtMost, neverStarts, startInOrder, stepsInAfter } from '../checks.ts';
+import { faultMark, laterByAtMost, startInOrder, stepsInAfter } from '../checks.ts';
 import {
   boot,
   bootAndPark,
@@ -16,13 +16,10 @@ import {
   type Life,
   type Step,
 } from '../life.ts';
-import { onlyPacemakerStops } from '../node-state.ts';
-import { oneshot, unitFiles } from '../unit-texts.ts';
-import { until, withEnable } from '../waiting-unit-steps.ts';
-import { conflictsOfPacemaker, mountStartsScan } from './conflict.ts';
+import { oneshot } from '../unit-texts.ts';
 
-const program = '/usr/local/sbin/muster';
-const cutShort = `rm -f ${program}; head -c 50m ${executable} >${program}; chmod +x ${program}`;
+export const program = '/usr/local/sbin/muster';
+export const cutShort = `rm -f ${program}; head -c 50m ${executable} >${program}; chmod +x ${program}`;
 const signal = (name: string) => `systemctl kill --kill-who=main --signal=${name} muster`;
 
 const site = {
@@ -30,19 +27,6 @@ const site = {
   'requires.service': oneshot({ unit: ['Requires=pacemaker.service', 'After=pacemaker.service'] }),
 };
 const inTheirOrder = ['after', 'requires'].map(unit => startInOrder('corosync', 'pacemaker', unit));
-
-/** The script resets the failures once it has chosen the units. */
-const stopsClusterBeforeRequest = `#!/bin/sh
-case $* in reset-failed*corosync*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl stop corosync ;; esac
-exec /bin/systemctl "$@"
-`;
-
-const untilFallbackEnds = `[Unit]
-Before=maintenance.service
-[Service]
-Type=oneshot
-ExecStart=/bin/sh -c 'while systemctl -q is-active muster-fallback; do sleep 0.1; done'
-`;
 
 function cannotRun(title: string, ...steps: readonly Step[]): Event {
   return { title, steps, wanted: 'up', fallsBack: true, checks: [stepsInAfter(15), ...inTheirOrder] };
@@ -61,88 +45,6 @@ const secondAttemptGivesSigns: Step = async node =>
   );
 
 export const damageLives: readonly Life[] = [
-  {
-    title: 'an instruction while the program is damaged',
-    config: parksSoon,
-    suites: debian11To13,
-    lab: { daemons: 'dummy' },
-    site: { 'requires.service': site['requires.service'] },
-    files: unitFiles({
-      'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }),
-      'until-fallback-ends.service': untilFallbackEnds,
-      ...conflictsOfPacemaker,
-    }),
-    install: `${executable} install`,
-    events: [
-      {
-        title: 'a conflict keeps the cluster down',
-        steps: [
-          ...bootAndPark,
-          'systemctl start maintenance',
-          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
-        ],
-        ...onlyPacemakerStops,
-        fallsBack: true,
-        fallbackMessage: 'maintenance.service, which conflicts with it',
-        checks: [neverStarts('pacemaker.service')],
-      },
-      {
-        title: 'so does one whose job is still queued',
-        steps: [
-          withMuster(`install ${executable} ${program}`),
-          ...bootAndPark,
-          'systemctl start --no-block until-fallback-ends maintenance',
-          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
-        ],
-        ...onlyPacemakerStops,
-        fallsBack: true,
-        fallbackMessage: 'maintenance.service, which conflicts with it',
-        checks: [neverStarts('pacemaker.service')],
-      },
-      {
-        title: 'so does one that pacemaker declares',
-        steps: [
-          withMuster(`install ${executable} ${program}`),
-          ...bootAndPark,
-          'systemctl start backup',
-          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
-        ],
-        ...onlyPacemakerStops,
-        fallsBack: true,
-        fallbackMessage: 'backup.service, which conflicts with it',
-        checks: [neverStarts('pacemaker.service')],
-      },
-      {
-        title: 'one that a new mount starts does not',
-        steps: [
-          withMuster(`install ${executable} ${program}`),
-          ...bootAndPark,
-          mountStartsScan,
-          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
-        ],
-        wanted: 'up',
-        fallsBack: true,
-      },
-      {
-        title: 'a stop right before the request of the fallback wins',
-        steps: [
-          withMuster(`install ${executable} ${program}`),
-          ...bootAndPark,
-          withMuster(node => node.write('/usr/local/sbin/systemctl', stopsClusterBeforeRequest, 0o755)),
-          withMuster(`${cutShort}; ${signal('KILL')}; ${until('systemctl -q is-failed muster-fallback')}`),
-          withEnable('stop', 'corosync'),
-        ],
-        wanted: 'down',
-        fallsBack: true,
-      },
-      {
-        title: 'the next start brings the waiting units',
-        steps: ['systemctl start pacemaker', withEnable('start', 'requires')],
-        wanted: 'up',
-        fallsBack: true,
-      },
-    ],
-  },
   {
     title: 'a damaged program',
     config: parksSoon,

@@ -1,5 +1,5 @@
 /** A stop of a unit that pacemaker depends on keeps the cluster down, until somebody starts that unit again. */
-import { phases, type Phase } from '../../boot-phases.ts';
+import { bootHasEnded, phases, type Phase } from '../../boot-phases.ts';
 import { cluster } from '../../site.ts';
 import { endsHeld, hasState, neverStarts } from '../checks.ts';
 import { debian11To13, sanReturns, withMuster, type Event, type Life, type Step } from '../life.ts';
@@ -8,16 +8,16 @@ import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import { killMuster, until, withEnable } from '../waiting-unit-steps.ts';
 
-const files = unitFiles({
+export const requirementsOfPacemaker = {
   'link.service': '[Service]\nExecStart=/bin/sleep infinity\n',
   'store.service': oneshot({ unit: ['BindsTo=link.service', 'After=link.service'] }),
   'pacemaker.service.d/site.conf': '[Unit]\nRequires=store.service\nAfter=store.service\nPartOf=site.target\n',
   'site.target': '[Unit]\nWants=pacemaker.service\n[Install]\nWantedBy=multi-user.target\n',
-});
+};
 
 /** muster counts no stop that comes before it has waited for 3 s. */
-const untilMarkerIsWanted = withMuster(until('systemctl show -P Wants store | grep -q parked-by-muster'));
-const untilStoreIsDown = until('! systemctl -q is-active store');
+export const untilMarkerIsWanted = withMuster(until('systemctl show -P Wants store | grep -q parked-by-muster'));
+export const untilStoreIsDown = until('! systemctl -q is-active store');
 
 function requirementsIn(phase: Phase): Life {
   const stepsAround = (...steps: Step[]): Step[] => [...bootInto(phase), untilMarkerIsWanted, ...steps, sanReturns];
@@ -38,7 +38,7 @@ function requirementsIn(phase: Phase): Life {
     suites: debian11To13,
     lab: { daemons: 'dummy' },
     config: configFor(phase),
-    files,
+    files: unitFiles(requirementsOfPacemaker),
     units: [...cluster, 'site.target'],
     events: [
       keepsDown('its stop keeps both down', 'store.service', 'systemctl stop store'),
@@ -56,4 +56,31 @@ function requirementsIn(phase: Phase): Life {
   };
 }
 
-export const stoppedRequirementLives: readonly Life[] = phases.map(requirementsIn);
+const corosyncIsDelayed: Life = {
+  title: 'a requirement of pacemaker while corosync has its job',
+  lab: { daemons: 'dummy' },
+  config: `${configFor(bootHasEnded)}services: [corosync, lock, pacemaker]\n`,
+  files: unitFiles({
+    ...requirementsOfPacemaker,
+    'lock.service': oneshot({ unit: ['After=corosync.service', 'Before=pacemaker.service'] }),
+    'delay.service': oneshot({ unit: ['Before=corosync.service'], start: until('[ ! -e /run/delay ]') }),
+    'corosync.service.d/delay.conf': '[Unit]\nWants=delay.service\n',
+  }),
+  events: [
+    {
+      title: 'the start of corosync does not overrule its stop',
+      steps: [
+        ...bootInto(bootHasEnded),
+        untilMarkerIsWanted,
+        withMuster('touch /run/delay; systemctl stop delay'),
+        sanReturns,
+        withMuster(until('systemctl is-active delay | grep -q activating')),
+        'systemctl stop store; rm -f /run/delay',
+      ],
+      ...onlyPacemakerStops,
+      checks: [neverStarts('pacemaker.service'), hasState('store.service', 'inactive'), endsHeld],
+    },
+  ],
+};
+
+export const stoppedRequirementLives: readonly Life[] = [...phases.map(requirementsIn), corosyncIsDelayed];

@@ -1,0 +1,128 @@
+/** The fallback heeds an instruction that was given after parking, before the program was damaged. */
+import { executable } from '../../../../../harnesses/lab/lab-node.ts';
+import { hasState, neverStarts } from '../checks.ts';
+import { bootAndPark, debian11To13, parksSoon, withMuster, type Event, type Life, type Step } from '../life.ts';
+import { onlyPacemakerStops } from '../node-state.ts';
+import { oneshot, unitFiles } from '../unit-texts.ts';
+import { until, withEnable } from '../waiting-unit-steps.ts';
+import { conflictsOfPacemaker, mountStartsScan, runsTransientJob } from './conflict.ts';
+import { cutShort, program } from './fallback.ts';
+import { requirementsOfPacemaker, untilMarkerIsWanted, untilStoreIsDown } from './stopped-requirement.ts';
+
+/** The script resets the failures once it has chosen the units. */
+const stopsClusterBeforeRequest = `#!/bin/sh
+case $* in reset-failed*corosync*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl stop corosync ;; esac
+exec /bin/systemctl "$@"
+`;
+
+const untilFallbackEnds = `[Unit]
+Before=maintenance.service
+[Service]
+Type=oneshot
+ExecStart=/bin/sh -c 'while systemctl -q is-active muster-fallback; do sleep 0.1; done'
+`;
+
+const untilHasFallenBack = until('systemctl -q is-failed muster-fallback');
+const breakMuster = withMuster(
+  `${cutShort}; systemctl kill --kill-who=main --signal=KILL muster; ${untilHasFallenBack}`,
+);
+const repairAndPark = [withMuster(`install ${executable} ${program}`), ...bootAndPark];
+
+function keepsDown(title: string, fallbackMessage: string, ...steps: Step[]): Event {
+  return {
+    title,
+    steps: [...repairAndPark, ...steps, breakMuster],
+    ...onlyPacemakerStops,
+    fallsBack: true,
+    fallbackMessage,
+    checks: [neverStarts('pacemaker.service')],
+  };
+}
+
+function holdsNothing(title: string, ...steps: Step[]): Event {
+  return { title, steps: [...repairAndPark, ...steps, breakMuster], wanted: 'up', fallsBack: true };
+}
+
+const damagedNode = {
+  config: parksSoon,
+  suites: debian11To13,
+  lab: { daemons: 'dummy' },
+  install: `${executable} install`,
+} as const;
+
+const namesMaintenance = 'maintenance.service, which conflicts with it';
+
+const conflicts: Life = {
+  ...damagedNode,
+  title: 'a conflict and then a damaged program',
+  files: unitFiles({
+    'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }),
+    'until-fallback-ends.service': untilFallbackEnds,
+    ...conflictsOfPacemaker,
+  }),
+  events: [
+    keepsDown('it keeps the cluster down', namesMaintenance, 'systemctl start maintenance'),
+    keepsDown(
+      'so does one whose job is still queued',
+      namesMaintenance,
+      'systemctl start --no-block until-fallback-ends maintenance',
+    ),
+    keepsDown(
+      'so does one that pacemaker declares',
+      'backup.service, which conflicts with it',
+      'systemctl start backup.target',
+    ),
+    holdsNothing('one that a new mount starts does not', mountStartsScan),
+    holdsNothing('nor does one of systemd-run', runsTransientJob),
+    {
+      ...holdsNothing(
+        'an overruled one stops',
+        'systemctl start maintenance',
+        withMuster(`systemctl restart --no-block muster; ${until('ls /run/muster/stops | grep -q by-hand')}`),
+        withEnable('start', 'pacemaker'),
+      ),
+      checks: [hasState('maintenance.service', 'inactive')],
+    },
+  ],
+};
+
+const stops: Life = {
+  ...damagedNode,
+  title: 'a stop and then a damaged program',
+  site: { 'requires.service': oneshot({ unit: ['Requires=pacemaker.service', 'After=pacemaker.service'] }) },
+  files: unitFiles(requirementsOfPacemaker),
+  events: [
+    keepsDown(
+      'a stopped requirement keeps the cluster down',
+      'link.service, which it depends on',
+      untilMarkerIsWanted,
+      'systemctl stop link',
+    ),
+    holdsNothing(
+      'a crashed one does not',
+      untilMarkerIsWanted,
+      'systemctl kill -s KILL link',
+      untilStoreIsDown,
+      withEnable('start', 'requires'),
+    ),
+    {
+      title: 'a stop right before the request of the fallback wins',
+      steps: [
+        ...repairAndPark,
+        withMuster(node => node.write('/usr/local/sbin/systemctl', stopsClusterBeforeRequest, 0o755)),
+        breakMuster,
+        withEnable('stop', 'corosync'),
+      ],
+      wanted: 'down',
+      fallsBack: true,
+    },
+    {
+      title: 'the next start brings the waiting units',
+      steps: ['systemctl start pacemaker', withEnable('start', 'requires')],
+      wanted: 'up',
+      fallsBack: true,
+    },
+  ],
+};
+
+export const instructionLives: readonly Life[] = [conflicts, stops];

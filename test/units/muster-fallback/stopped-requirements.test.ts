@@ -1,0 +1,129 @@
+/** muster and its fallback both decide whether a stopped requirement keeps a parked cluster down. Each case runs on both. */
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { RunContext } from '../../../src/start/context/run-context.ts';
+import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
+import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
+import { findHoldByStoppedRequirement } from '../../../src/start/gate/stops/stopped-requirement.ts';
+import { fallbackUnit, startRequestedTarget } from '../../../src/system/muster-units.ts';
+import { config } from '../../advice/support/node.ts';
+import { plainUnit } from '../../support/unit-details.ts';
+import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
+import type { Machine } from './support/machine.ts';
+import { filesOf } from './support/muster-side.ts';
+import { fallBack, parkedNode, sysinitId } from './support/scenes.ts';
+
+const store = 'store.service';
+const disk = 'disk.service';
+const device = 'dev-sdb.device';
+const musterStartedAt = 5000;
+const stoppedAt = 60_000;
+const up: Facts = { activeState: 'active', inactiveExitAt: 1000, activeEnterAt: 1000 };
+const downSince = (time: number): Facts => ({ ...up, activeState: 'inactive', activeExitAt: time });
+const stopped = downSince(stoppedAt);
+const stopOf = (unit: string, facts: Facts = {}): Units => ({
+  [unit]: { ...stopped, ...facts },
+  [stopMarkerName(unit)]: stopped,
+});
+
+type Outcome = 'starts' | 'stays down';
+
+interface Scene {
+  readonly units: Units;
+  readonly listed?: string;
+  readonly startedByHandAt?: number;
+}
+
+function unitsOf({ units }: Scene): Units {
+  return {
+    [fallbackUnit]: { activeState: 'active', activeEnterAt: musterStartedAt },
+    [corosync]: {},
+    [pacemaker]: { requires: [corosync, store] },
+    [store]: up,
+    [stopMarkerName(store)]: up,
+    [stopMarkerName(disk)]: up,
+    ...units,
+  };
+}
+
+function nodeOf(scene: Scene): Machine {
+  const node = parkedNode();
+  node.write(`/run/muster/watched.${sysinitId}`, `${store}\n${disk}\n`);
+  node.write('/run/muster/state.json', JSON.stringify({ unit: scene.listed }));
+  if (scene.startedByHandAt !== undefined) node.write(stopNotePath('by-hand', scene.startedByHandAt * 1000), '');
+  showUnits(node, unitsOf(scene));
+  return node;
+}
+
+async function decideInMuster(scene: Scene): Promise<Outcome> {
+  const units = unitsOf(scene);
+  const context = {
+    identity: { trigger: 'boot' },
+    config: config(`services: [${scene.listed ?? 'pcsd'}, corosync, pacemaker]`),
+    progress: { unitFacts: new Map([[pacemaker, { ...plainUnit(pacemaker), ...units[pacemaker] }]]) },
+    ports: { files: filesOf(nodeOf(scene)), systemd: { ...systemdOf(units), restarts: () => 0 } },
+  } as unknown as RunContext;
+  const hold = await findHoldByStoppedRequirement(context, [corosync, pacemaker], musterStartedAt);
+  return hold ? 'stays down' : 'starts';
+}
+
+async function decideInBoth(scene: Scene): Promise<{ muster: Outcome; fallback: Outcome }> {
+  const fallback = fallBack(nodeOf(scene)).started.includes(pacemaker) ? 'starts' : 'stays down';
+  return { muster: await decideInMuster(scene), fallback };
+}
+
+const onDevice = (facts: Facts): Units => ({ ...stopOf(store, { bindsTo: [device] }), [device]: facts });
+const onDisk = stopOf(store, { requires: [disk] });
+
+test.each<[string, Outcome, Units]>([
+  ['runs', 'starts', {}],
+  ['has crashed', 'starts', { [store]: { ...stopped, activeState: 'failed' } }],
+  ['was stopped', 'stays down', stopOf(store)],
+  ['has failed at its stop', 'stays down', stopOf(store, { activeState: 'failed' })],
+  ['still stops', 'stays down', stopOf(store, { activeState: 'deactivating', job: { id: 20, type: 'stop' } })],
+  ['is about to start again', 'starts', stopOf(store, { job: { id: 20, type: 'start' } })],
+  ['runs again', 'starts', stopOf(store, { activeState: 'active' })],
+  ['has run again and ended', 'starts', stopOf(store, { inactiveExitAt: stoppedAt + 1 })],
+  ['was stopped before muster started', 'starts', { ...stopOf(store), [stopMarkerName(store)]: downSince(4000) }],
+  ['is automounted', 'starts', stopOf(store, { triggeredBy: ['store.automount'] })],
+  ['stops with the cluster', 'starts', stopOf(store, { partOf: [corosync] })],
+  ['was stopped on a device that stays', 'stays down', onDevice(up)],
+  ['was stopped long before its device went', 'stays down', onDevice(downSince(stoppedAt + 30_000))],
+  ['has lost its device', 'starts', onDevice(downSince(stoppedAt - 1))],
+  ['has lost a device that is back', 'starts', onDevice({ ...up, activeEnterAt: stoppedAt + 1 })],
+  ['has never had its device', 'starts', onDevice({})],
+  ['was stopped through another unit', 'stays down', { ...onDisk, ...stopOf(disk) }],
+  ['was stopped through a unit that runs again', 'starts', { ...onDisk, [disk]: { ...up, activeExitAt: stoppedAt } }],
+  ['was stopped long after another unit ended', 'stays down', { ...onDisk, [disk]: downSince(2000) }],
+  ['was stopped, but is only wanted', 'starts', { ...stopOf(store), [pacemaker]: { wants: [store] } }],
+  ['was stopped, and has pacemaker as a part', 'stays down', { ...stopOf(store), [pacemaker]: { partOf: [store] } }],
+])('if a requirement of pacemaker %s, the cluster %s', async (_, outcome, units) => {
+  expect(await decideInBoth({ units })).toEqual({ muster: outcome, fallback: outcome });
+});
+
+test('a stopped unit that muster.yaml names holds nothing', async () => {
+  expect(await decideInBoth({ units: stopOf(store), listed: store })).toEqual({ muster: 'starts', fallback: 'starts' });
+});
+
+test.each<[string, Outcome, number]>([
+  ['before', 'stays down', stoppedAt - 1],
+  ['after', 'starts', stoppedAt + 1],
+])('with a start %s the stop, the cluster %s', async (_, outcome, time) => {
+  const scenes: Record<string, Scene> = {
+    'of muster': { units: stopOf(store), startedByHandAt: time },
+    'that was requested': { units: { ...stopOf(store), [startRequestedTarget]: { ...up, activeEnterAt: time } } },
+    'that has failed': { units: { ...stopOf(store), [startRequestedTarget]: { activeEnterAt: time } } },
+  };
+  for (const [which, scene] of Object.entries(scenes))
+    expect(await decideInBoth(scene), which).toEqual({ muster: outcome, fallback: outcome });
+});
+
+test('corosync overrules nothing if its job was queued before the stop', async () => {
+  const units: Units = { ...stopOf(store), [corosync]: { activeState: 'activating', inactiveExitAt: stoppedAt + 1 } };
+  expect(await decideInBoth({ units })).toEqual({ muster: 'stays down', fallback: 'stays down' });
+});
+
+test('the fallback names the stopped unit', () => {
+  const { said } = fallBack(nodeOf({ units: stopOf(store) }));
+  expect(said).toContain('stays down on this node because somebody has stopped store.service, which it depends on');
+});

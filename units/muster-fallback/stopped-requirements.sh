@@ -1,0 +1,50 @@
+# Finds a stopped unit that a parked daemon requires. src/start/gate/stops/stopped-requirement.ts has the same rules, and
+# explains them.
+
+# In microseconds.
+max_propagation=10000000
+
+# Sets `requirement` to such a unit, unless a later start has overruled its stop.
+find_stopped_requirement() {
+  # Until the gate opens, systemd itself passes the stop on to the jobs of the daemons.
+  ! has_job "$gate" || return 1
+  # Parking, or a stop of the cluster, may have stopped these.
+  dependent="$(listed_with '.*') $(reach "$daemons" "$passes_stop_to")"
+  requirements=$(without "$dependent" "$(reach "$(listed_daemons)" "$gets_stop_from")")
+  suspects=$(those_down "$(with_stopped_marker "$(only "$(watched_units)" "$requirements")")")
+  [ -n "$suspects" ] || return 1
+  find_last_start "$(time_of_request)" || return 1
+  for requirement in $suspects; do
+    if ! may_be_in_file "$requirement" && is_stopped_by_request_since "$requirement" "$last_start"; then return 0; fi
+  done
+  return 1
+}
+
+is_stopped_by_request_since() { # UNIT TIME
+  stopped_at=$(property "$(stop_marker_names "$1")" ActiveExitTimestampMonotonic) || return 1
+  started_at=$(property "$1" InactiveExitTimestampMonotonic) || return 1
+  [ "$stopped_at" -gt "$2" ] && [ "$started_at" -le "$stopped_at" ] || return 1
+  if units_in "$1" TriggeredBy | grep -q '\.automount$'; then return 1; fi
+  [ -z "$(possible_causes_of_stop "$1" "$stopped_at")" ]
+}
+
+possible_causes_of_stop() { # UNIT TIME
+  reached=$(reach "$1" "$gets_stop_from")
+  dependencies=$(without "$1" "$reached")
+  bound=$(units_in "$reached" BindsTo,StopPropagatedFrom)
+  markers=$(stop_marker_names "$(only "$(watched_units)" "$dependencies")")
+  show_each "$fact_names" "$dependencies $markers" | while read -r unit facts; do
+    read_facts "$facts"
+    if has_word "$bound" "$unit"; then
+      was_up_around "$2" || printf '%s\n' "$unit"
+    elif [ "$active_exit" != 0 ] && [ "$active_exit" -gt $(($2 - max_propagation)) ]; then
+      printf '%s\n' "$unit"
+    fi
+  done
+}
+
+# Judges the unit of the last `read_facts`.
+was_up_around() { # TIME
+  [ "$active_enter" -le "$1" ] || return 1
+  [ "$active_state" = active ] || [ "$active_exit" -gt $(($1 + max_propagation)) ]
+}
