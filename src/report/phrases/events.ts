@@ -36,6 +36,7 @@ import {
   describeNextAttempt,
   describeServiceWait,
   describeWaitForJobsAhead,
+  describeWaitForRequirement,
   describeWhenWaitEnded,
   explainWhyUnchecked,
   formatInParentheses,
@@ -377,6 +378,11 @@ function formatRunEvent(event: WholeRunEvent, before: RunState, after: RunState)
       return toLines('info', `${phaseDescriptions.carrier}, at most ${formatDuration(event.limit)}: ${event.reason}`);
     case 'carrier-wait-ended':
       return formatCarrierWaitEnded(event, before);
+    case 'requirement-awaited':
+      return toLines(
+        'info',
+        `${describeWaitForRequirement(event.requirement)}, at most ${formatDuration(event.limit)}`,
+      );
     case 'stack-staggered':
       return toLines('info', `all prerequisites are met; ${phaseDescriptions.stagger}: ${formatDuration(event.delay)}`);
     case 'stack-settling':

@@ -13,6 +13,7 @@ import {
   describeLastCheck,
   describeServiceProgress,
   describeWaitForJobsAhead,
+  describeWaitForRequirement,
   formatWaitTimeAndLimit,
   getElapsedAcrossRuns,
   getTimeoutBeforeDeadline,
@@ -83,7 +84,8 @@ export function formatWaitingHeading(state: RunState, now: Milliseconds, isNarro
   if (run?.trigger === 'boot' && (!isOnlyOptional || run.attempt)) {
     const whole = formatDuration(getElapsedAcrossRuns(state, now));
     if (isNarrow) return `${met}/${prerequisites.size} met, ${whole}`;
-    if (state.carrierWait && unmet.length === 0) return `Waiting ${whole}: ${met} of ${prerequisites.size} met`;
+    const hasShortWait = state.carrierWait !== undefined || state.requirementWait !== undefined;
+    if (hasShortWait && unmet.length === 0) return `Waiting ${whole}: ${met} of ${prerequisites.size} met`;
     const rest = isOnlyOptional ? formatTimeLeft(getDeadlineTime(state), now) : `, ${noTimeLimitText}`;
     return `Waiting ${whole}${rest}: ${met} of ${prerequisites.size} met`;
   }
@@ -106,14 +108,19 @@ export function formatStartingHeading({ services, waitEndedAt, run }: RunState, 
 
 /** Says what delays the start although all prerequisites are met. Returns an empty string if nothing does. */
 export function describeStartDelay(
-  { at, pausedUntil = 0, carrierWait, staggeredUntil, gateBlockedBy }: RunState,
+  { at, pausedUntil = 0, carrierWait, requirementWait, staggeredUntil, gateBlockedBy }: RunState,
   now?: Milliseconds,
 ): string {
   if ((now ?? at) < pausedUntil) return `${phaseDescriptions.pause}${formatTimeLeft(pausedUntil, now)}`;
   if (carrierWait)
     return `${phaseDescriptions.carrier}${formatTimeLeft(carrierWait.at + carrierWait.limit, now)}: ${carrierWait.reason}`;
   if (staggeredUntil !== undefined) return `${phaseDescriptions.stagger}${formatTimeLeft(staggeredUntil, now)}`;
-  return gateBlockedBy.length > 0 ? describeWaitForJobsAhead(gateBlockedBy) : '';
+  if (gateBlockedBy.length > 0) return describeWaitForJobsAhead(gateBlockedBy);
+  if (!requirementWait) return '';
+  return (
+    describeWaitForRequirement(requirementWait.requirement) +
+    formatTimeLeft(requirementWait.at + requirementWait.limit, now)
+  );
 }
 
 function formatTimeLeft(until: Milliseconds, now: Milliseconds | undefined): string {

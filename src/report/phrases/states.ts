@@ -42,6 +42,10 @@ export function describeWaitForJobsAhead(jobs: readonly string[]): string {
   return `${phaseDescriptions.queue}: ${joinNames(jobs, 3)}`;
 }
 
+export function describeWaitForRequirement(unit: string): string {
+  return `waiting for somebody to start ${unit} again, because the cluster depends on it`;
+}
+
 /**
  * Returns the label for a period of waiting: the name of the prerequisite or unit. If there is none, it names the
  * source of the delay, such as `systemd` or `muster`.

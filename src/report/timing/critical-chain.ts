@@ -8,6 +8,7 @@ import type { WholeBootReport } from '../boot/whole-boot.ts';
 import { findCriticalBootWaits } from '../phrases/boot-wait.ts';
 import {
   describeWaitForJobsAhead,
+  describeWaitForRequirement,
   isAwaitedBeforeCorosync,
   phaseDescriptions,
   type RunPhase,
@@ -317,6 +318,7 @@ function findDelayAfter(event: RecordedEvent, allMet: EventPosition): Cause | un
     return { kind: 'queue', caption: describeWaitForJobsAhead(event.jobs) };
   if (type === 'stack-paused' && event.at + event.delay > allMet.at) return { kind: 'pause' };
   if (type === 'carrier-awaited') return { kind: 'carrier', caption: event.reason };
+  if (type === 'requirement-awaited') return { kind: 'gate', caption: describeWaitForRequirement(event.requirement) };
   if (type === 'stack-staggered') return { kind: 'stagger' };
   return ['gate-blocked', 'carrier-wait-ended', 'gate-passed', 'stack-found', 'stack-retry'].includes(type)
     ? { kind: 'gate' }

@@ -50,6 +50,7 @@ const eventSchema = z.discriminatedUnion('type', [
   event('stack-paused', { delay: z.number() }),
   event('carrier-awaited', { reason: text }),
   event('carrier-wait-ended', { isTimeOver: z.boolean() }),
+  event('requirement-awaited', { requirement: text }),
   event('stack-staggered', { delay: z.number() }),
   event('stack-found', { when: text }),
   event('gate-passed', {}),

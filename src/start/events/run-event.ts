@@ -162,6 +162,8 @@ interface Events {
   /** All prerequisites are met, but no ring has a carrier. muster waits for one, at most for `limit`. */
   'carrier-awaited': { reason: string; limit: Milliseconds };
   'carrier-wait-ended': { isTimeOver: boolean };
+  /** All prerequisites are met, but somebody has stopped a unit that a daemon requires. muster waits at most for `limit`. */
+  'requirement-awaited': { requirement: string; limit: Milliseconds };
   /**
    * All prerequisites are met. muster now waits a random time of up to `stack.stagger`, so that nodes do not start
    * together.

@@ -30,6 +30,8 @@ export interface RunState {
   readonly pausedUntil?: Milliseconds;
   /** Set while muster waits for the carrier of a ring. */
   readonly carrierWait?: RunEventOfType<'carrier-awaited'> | undefined;
+  /** Set once muster waits for a stopped unit that a daemon requires. */
+  readonly requirementWait?: RunEventOfType<'requirement-awaited'> | undefined;
   /** The time at which the random delay before the start (`stack.stagger`) ends. */
   readonly staggeredUntil?: Milliseconds | undefined;
   /** The time until which all services have to stay ready. */
@@ -115,9 +117,21 @@ function computeRunChanges(state: RunState, event: RunEvent): Partial<RunState> 
     case 'gate-blocked':
       return { gateBlockedBy: event.jobs };
     case 'gate-passed':
-      return { gatePassedAt: at, gateBlockedBy: [], staggeredUntil: undefined, waitEndedAt };
+      return {
+        gatePassedAt: at,
+        gateBlockedBy: [],
+        requirementWait: undefined,
+        staggeredUntil: undefined,
+        waitEndedAt,
+      };
     case 'stack-found':
-      return { isStackFound: true, gateBlockedBy: [], carrierWait: undefined, staggeredUntil: undefined };
+      return {
+        isStackFound: true,
+        gateBlockedBy: [],
+        carrierWait: undefined,
+        requirementWait: undefined,
+        staggeredUntil: undefined,
+      };
     case 'stack-paused':
       return { pausedUntil: at + event.delay };
     case 'deadline-renewed':
@@ -126,6 +140,8 @@ function computeRunChanges(state: RunState, event: RunEvent): Partial<RunState> 
       return { carrierWait: event };
     case 'carrier-wait-ended':
       return { carrierWait: undefined };
+    case 'requirement-awaited':
+      return { requirementWait: event };
     case 'stack-staggered':
       return { staggeredUntil: at + event.delay };
     case 'stack-settling':

@@ -2,11 +2,9 @@
  * Delays the start briefly while no ring has a carrier, because corosync would start alone. That is no prerequisite,
  * because a direct cable to a dead peer never gets a carrier. So this wait cannot fail a run.
  */
-import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import type { Ports } from '../../system/ports.ts';
 import type { RunContext } from '../context/run-context.ts';
-import { resolvePerBootPath } from '../gate/parking/parked-list.ts';
+import { findEndOfWait } from './once-per-boot.ts';
 import type { PrerequisiteWatchlist } from './watchlist.ts';
 
 const maxWaitMs: Milliseconds = 15_000;
@@ -45,13 +43,7 @@ export class LinkCarrierWait {
   }
 
   async #begin(): Promise<void> {
-    try {
-      this.#endsAt = await readOrRecordEndTime(this.#context.ports);
-    } catch (error) {
-      // Without the record each invocation would wait anew, so none does.
-      logError(error);
-      this.#endsAt = 0;
-    }
+    this.#endsAt = await findEndOfWait('carrier-wait', maxWaitMs, this.#context.ports);
   }
 
   /** The check of corosync.conf follows the interfaces anyway, so this answer costs no further query. */
@@ -61,15 +53,4 @@ export class LinkCarrierWait {
     if (!check || dryRun || progress.skippedPrerequisites.has(check.name)) return undefined;
     return this.#watchlist.getObservation(check.name).missingCarrier;
   }
-}
-
-/** Returns the time at which the wait ends. The first run that waits sets it for the whole boot. */
-async function readOrRecordEndTime(ports: Ports): Promise<Milliseconds> {
-  const latest = ports.clock.now() + maxWaitMs;
-  const path = await resolvePerBootPath('carrier-wait', ports);
-  const recorded = await ports.files.read(path);
-  if (recorded !== undefined) return Math.min(latest, Number(recorded) || 0);
-
-  await ports.files.write(path, `${Math.floor(latest)}\n`);
-  return latest;
 }

@@ -5,7 +5,8 @@
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { findHoldByStoppedRequirement } from '../gate/stops/stopped-requirement.ts';
+import { findStoppedRequirement } from '../gate/stops/stopped-requirement.ts';
+import { findEndOfWait } from './once-per-boot.ts';
 
 const maxWaitMs: Milliseconds = 30_000;
 export const requirementPollMs: Milliseconds = 1000;
@@ -14,19 +15,26 @@ export class StoppedRequirementWait {
   readonly #context: RunContext;
   readonly #queue: BootJobQueue;
   #endsAt: Milliseconds | undefined;
+  #reportedUnit: string | undefined;
 
   constructor(context: RunContext, queue: BootJobQueue) {
     this.#context = context;
     this.#queue = queue;
   }
 
-  /** Call this once all prerequisites are met. The time begins with the first call that finds a stopped unit. */
+  /** Call this once all prerequisites are met. The time begins when a run first finds a stopped unit. */
   async isWorthWaiting(): Promise<boolean> {
+    const { ports, dryRun, emit } = this.#context;
+    if (dryRun) return false;
     const { parkedDaemons, bootWait } = this.#queue;
-    const hold = await findHoldByStoppedRequirement(this.#context, parkedDaemons, bootWait.firstInvocationAt);
-    if (!hold) return false;
-    const now = this.#context.ports.clock.now();
-    this.#endsAt ??= now + maxWaitMs;
-    return now < this.#endsAt;
+    const unit = await findStoppedRequirement(this.#context, parkedDaemons, bootWait.firstInvocationAt);
+    if (unit === undefined) return false;
+
+    this.#endsAt ??= await findEndOfWait('requirement-wait', maxWaitMs, ports);
+    const limit = Math.round(this.#endsAt - ports.clock.now());
+    if (limit <= 0) return false;
+    if (unit !== this.#reportedUnit) emit({ type: 'requirement-awaited', requirement: unit, limit });
+    this.#reportedUnit = unit;
+    return true;
   }
 }

@@ -226,6 +226,7 @@ const atAnyTime: readonly RunEvent['type'][] = [
   'stack-paused',
   'carrier-awaited',
   'carrier-wait-ended',
+  'requirement-awaited',
   'stack-found',
   'stack-staggered',
   'stack-settling',
