@@ -1,9 +1,10 @@
 #!/bin/bash
-# Runs in a node that boots: play.sh MOMENT plain|other [ACTION PAUSE]... Prints a trace, whose lines laws.ts explains.
+# Runs in a node that boots: play.sh MOMENT plain|other STOPPER [ACTION PAUSE]... Prints a trace, whose lines laws.ts explains.
 # After the actions the SAN comes. If the cluster then stays down, the script starts it to see what comes with it.
 set -u
 trace=/run/trace
 commands=$2
+stopper=$3
 units=(corosync pacemaker app db shop web needer)
 # In seconds, and only for what hangs.
 timeout_seconds=60
@@ -70,12 +71,17 @@ act_by_other_command() { # ACTION
   case $1 in
     'stop cluster') timeout $timeout_seconds muster down --force || act 'stop cluster' ;;
     'stop corosync') ask stop muster && act 'stop corosync' ;;
-    'stop pacemaker') ask restart maintenance ;;
+    'stop pacemaker') stop_through_other_unit ;;
     'restart muster') take_over_wait || act 'restart muster' ;;
     'reload systemd') ask reset-failed ;;
     'provide san') timeout $timeout_seconds muster skip san || act 'provide san' ;;
     *) act "$1" ;;
   esac
+}
+
+# The unit may be in the wanted state already, and a command that changes nothing leaves no trace.
+stop_through_other_unit() {
+  if [ "$stopper" = store ]; then ask start store && ask stop store; else ask restart "$stopper"; fi
 }
 
 is_typed_run_over() { ! kill -0 "$typed_run" 2>/dev/null; }
@@ -138,7 +144,7 @@ play_all() { # [ACTION PAUSE]...
 }
 
 if reach "$1"; then
-  play_all "${@:3}" > >(exec systemd-cat --identifier=sequence) 2>&1
+  play_all "${@:4}" > >(exec systemd-cat --identifier=sequence) 2>&1
 else
   note stuck "the boot before $1" >&2
 fi

@@ -26,6 +26,9 @@ export type Action = (typeof groups)[number][number];
 const moments = ['boot-waits', 'before-parking', 'during-parking', 'after-parking'] as const;
 export type Moment = (typeof moments)[number];
 
+/** The first declares a conflict with pacemaker. pacemaker declares one with the second, and requires the third. */
+const stoppers = ['maintenance', 'backup', 'store'] as const;
+
 const pausesMs = [0, 0, 20, 100, 300, 700, 1200, 2500];
 
 export interface Sequence {
@@ -36,6 +39,8 @@ export interface Sequence {
   readonly hasServices: boolean;
   /** With `other`, play.sh reaches the same ends by other commands, such as `muster down` or a conflicting unit. */
   readonly commands: 'plain' | 'other';
+  /** The unit through which the other commands stop pacemaker. */
+  readonly stopper: (typeof stoppers)[number];
   /** Each pause follows its action. */
   readonly steps: readonly { readonly action: Action; readonly pauseMs: number }[];
 }
@@ -50,10 +55,11 @@ export function generateSequence(seed: number): Sequence {
   const hasServices = below(3, random) === 2;
   if (hasServices) steps.unshift({ action: 'provide san', pauseMs: below(3000, random) });
   const commands = choose(['plain', 'plain', 'other'] as const, random);
-  return { seed, moment, hasServices, commands, steps };
+  return { seed, moment, hasServices, commands, stopper: choose(stoppers, random), steps };
 }
 
-export function describeSequence({ seed, moment, hasServices, commands, steps }: Sequence): string {
+export function describeSequence({ seed, moment, hasServices, commands, stopper, steps }: Sequence): string {
   const actions = steps.map(({ action, pauseMs }) => `${action} (${pauseMs}ms)`).join(', ');
-  return `seed ${seed}, ${moment}${hasServices ? ', with services' : ''}, ${commands} commands: ${actions}`;
+  const how = commands === 'other' ? `other commands and ${stopper}` : 'plain commands';
+  return `seed ${seed}, ${moment}${hasServices ? ', with services' : ''}, ${how}: ${actions}`;
 }

@@ -38,9 +38,12 @@ const listedUnits = {
 const withServices =
   'services: [early, corosync, { unit: lock, required: false }, pacemaker, later, last]\nstack: { attempts: 2 }';
 
-/** Its start stops pacemaker, and returns only once that has happened. */
-const maintenance =
-  '[Unit]\nConflicts=pacemaker.service\nAfter=pacemaker.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n';
+/** The lines of [Unit] of the units that can stop pacemaker. With the order, such a command returns only after that stop. */
+const stoppers = {
+  maintenance: 'Conflicts=pacemaker.service\nAfter=pacemaker.service',
+  backup: 'After=pacemaker.service',
+  store: 'Before=pacemaker.service',
+};
 
 /** muster records the wait after 3s, so with 4s it parks a second later. */
 const bootWaits: Record<Moment, string> = {
@@ -66,18 +69,25 @@ export async function installSite(node: LabNode): Promise<void> {
     const service = 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sleep 0.7';
     await node.write(`/etc/systemd/system/${name}.service`, `[Unit]\n${unit}\n[Service]\n${service}\n`);
   }
-  await node.write('/etc/systemd/system/maintenance.service', maintenance);
+  for (const [name, unit] of Object.entries(stoppers)) {
+    const service = 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true';
+    await node.write(`/etc/systemd/system/${name}.service`, `[Unit]\n${unit}\n[Service]\n${service}\n`);
+  }
 
   const notesStart = `[Service]\nPrivateTmp=no\nExecStartPre=/bin/sh -c '${noteStart}'\n`;
   await dropIn(node, 'corosync.service', `[Unit]\nRequires=route.service\n${notesStart}`);
+  const dependencies = '[Unit]\nConflicts=backup.service\nRequires=store.service\n';
   // app looks for this folder, because a question to systemd would fail during a re-exec.
-  await dropIn(node, 'pacemaker.service', `${notesStart}RuntimeDirectory=pacemaker-runs\n`);
+  await dropIn(node, 'pacemaker.service', `${dependencies}${notesStart}RuntimeDirectory=pacemaker-runs\n`);
   if (process.env['MUSTER_DEBUG'] === '1')
     await dropIn(node, 'muster.service', '[Service]\nEnvironment=MUSTER_DEBUG=1\n');
 }
 
 /** Boots the node as if for the first time, and returns the trace. The node stays on, so that its journal can be read. */
-export async function play(node: LabNode, { moment, hasServices, commands, steps }: Sequence): Promise<string> {
+export async function play(
+  node: LabNode,
+  { moment, hasServices, commands, stopper, steps }: Sequence,
+): Promise<string> {
   if (await node.isRunning()) await node.crash();
   const machineId = (await node.read('/etc/machine-id')).trim();
   for (const folder of ['/var/lib/muster', `/var/log/journal/${machineId}`])
@@ -85,5 +95,5 @@ export async function play(node: LabNode, { moment, hasServices, commands, steps
   await node.write('/etc/muster/muster.yaml', configFor(moment, hasServices));
   await node.boot();
   const words = steps.flatMap(({ action, pauseMs }) => [action, String(pauseMs / 1000)]);
-  return await node.execChecked([script, moment, commands, ...words], { timeout: 600_000 });
+  return await node.execChecked([script, moment, commands, stopper, ...words], { timeout: 600_000 });
 }
