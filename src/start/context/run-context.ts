@@ -95,6 +95,8 @@ export class RunProgress {
    * After a crash, `rejoin: pause` delays the start of the cluster until this time. It is 0 if there is no such delay.
    */
   pausedUntil: Milliseconds = 0;
+  /** Set once systemd has refused to start a unit of the file, because of a job that may wait behind the gate. */
+  conflictsWithQueuedJob = false;
   /**
    * Prerequisites that are skipped for the whole run. `by` names the user who skipped one, and is unset if a dry run
    * did so itself.

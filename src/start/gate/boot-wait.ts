@@ -151,10 +151,11 @@ export class BootWaitTracker {
 
   async #readFacts(graph: WaitingJobGraph): Promise<ParkingDecisionFacts> {
     const { config, ports, progress } = this.#context;
+    const awaited = [...listAwaitedUnits(config, { beforeCorosync: true })];
     return {
       isPointless: this.hasConfMistake,
       hasDaemonLostJob: listConfiguredDaemons(config).some(unit => !graph.has(unit)),
-      blocksNeededUnit: [...listAwaitedUnits(config, { beforeCorosync: true })].some(unit => graph.has(unit)),
+      blocksNeededUnit: progress.conflictsWithQueuedJob || awaited.some(unit => graph.has(unit)),
       isPastDeadline: this.#isPastDeadline,
       isPaused: ports.clock.now() < progress.pausedUntil,
       isPastBootWait: this.#isPastBootWait,

@@ -30,7 +30,10 @@ export interface ParkingDecisionFacts {
   /** corosync.conf has a mistake, which no wait fixes. */
   readonly isPointless: boolean;
   readonly hasDaemonLostJob: boolean;
-  /** The gate holds back the unit of a prerequisite, or a pcsd that muster still has to start before it exits. */
+  /**
+   * The gate holds back the unit of a prerequisite, a job that conflicts with a unit of the file, or a pcsd that muster
+   * still has to start before it exits.
+   */
   readonly blocksNeededUnit: boolean;
   /** Parking would stop a service that the cluster waits for, so that its port would never open. */
   readonly wouldStopPrerequisite: boolean;

@@ -14,6 +14,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { listServiceUnits, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
+import { parkIfQueuedJobConflicts } from '../gate/refused-start.ts';
 import { createUnitFailureEnding, type FailedService, type RunEnding } from '../run/ending.ts';
 import { throwIfShuttingDown } from '../run/shutdown.ts';
 import { appendExitReasonFromLog, isDownWithoutRestart } from '../verify/service-failure.ts';
@@ -264,7 +265,7 @@ export class ServiceStarter {
     return { is: isUp(end.unit) ? 'active' : 'finished' };
   }
 
-  /** Requests the start, and repeats that for as long as systemd refuses because some unit is still stopping. */
+  /** Requests the start, and repeats that for as long as systemd refuses because of a job that is about to go. */
   async #request(joint: CorosyncPacemakerJointStart | undefined): Promise<SystemdJob> {
     const { emit, progress } = this.#context;
     const { unit } = this.service;
@@ -321,7 +322,7 @@ export class ServiceStarter {
     const { ports, emit, progress, stop } = this.#context;
     const { unit } = this.service;
     const stoppingUnit = await findStoppingUnitBlockingStart(this.#context, refusal);
-    if (stoppingUnit === undefined) return classifyRefusedStart(unit, refusal);
+    if (stoppingUnit === undefined) return this.#parkOrFail(refusal);
     if (progress.started.has(stoppingUnit))
       return createUnretryableFailure(
         `somebody stops ${stoppingUnit}, which this run has started, and muster does not override that`,
@@ -345,6 +346,17 @@ export class ServiceStarter {
     return createUnretryableFailure(
       `systemd refused the start until ${stoppingUnit} had stopped, and meanwhile: ${objection}`,
     );
+  }
+
+  async #parkOrFail(refusal: SystemdRefusal): Promise<StartFailure | undefined> {
+    const { ports, stop } = this.#context;
+    const isParked = await parkIfQueuedJobConflicts(
+      this.#context,
+      refusal,
+      ports.clock.now() + this.queueTime,
+      stop.signal,
+    );
+    return isParked ? undefined : classifyRefusedStart(this.service.unit, refusal);
   }
 
   /**

@@ -20,6 +20,7 @@ import {
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
+import { parkIfQueuedJobConflicts } from '../gate/refused-start.ts';
 import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from '../gate/start-prerequisite-unit.ts';
 import {
   classifyRefusedStart,
@@ -207,12 +208,13 @@ async function startUnit(
   let request = await requestUnitStartWithoutCluster(context, facts, signal);
   while ('refused' in request) {
     const stoppingUnit = await findStoppingUnitBlockingStart(context, request.refused);
-    if (stoppingUnit === undefined) {
+    if (stoppingUnit !== undefined) {
+      note(`muster starts ${unit} as soon as ${stoppingUnit} has stopped`);
+      await waitUntilUnitHasNoJob(context, stoppingUnit, Infinity, signal);
+    } else if (!(await parkIfQueuedJobConflicts(context, request.refused, Infinity, signal))) {
       note(`muster could not start ${unit}, because ${classifyRefusedStart(unit, request.refused).detail}`);
       return undefined;
     }
-    note(`muster starts ${unit} as soon as ${stoppingUnit} has stopped`);
-    await waitUntilUnitHasNoJob(context, stoppingUnit, Infinity, signal);
     request = await requestUnitStartWithoutCluster(context, facts, signal);
   }
 

@@ -77,6 +77,7 @@ export function hasState(unit: string, state: string): Check {
 }
 
 export const endsHeld: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'held' });
+export const endsReady: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'ready' });
 
 async function outOfOrder(node: LabNode, names: readonly string[]): Promise<string[]> {
   const units = await node.units(...names);

@@ -3,8 +3,8 @@ import { expect } from 'vitest';
 import { musterWaitingTarget } from '../../../../../../src/system/muster-units.ts';
 import { bootHasEnded } from '../../boot-phases.ts';
 import { countStarts } from '../../journal.ts';
-import { cluster, readReport } from '../../site.ts';
-import { endsHeld, neverStarts, startInOrder, startsOnce } from '../checks.ts';
+import { cluster } from '../../site.ts';
+import { endsHeld, endsReady, neverStarts, startInOrder, startsOnce } from '../checks.ts';
 import {
   boot,
   bootWithoutSan,
@@ -13,7 +13,6 @@ import {
   sanReturns,
   waitFor,
   withMuster,
-  type Check,
   type Life,
   type Step,
 } from '../life.ts';
@@ -33,8 +32,6 @@ const killMusterAtStopOfCorosync = [
   'systemctl daemon-reload',
 ].join('\n');
 const stopCluster = 'systemctl stop pacemaker corosync';
-const endsReady: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome: 'ready' });
-
 /** Runs `command` on both nodes. On muster's node, `trigger` has just made muster start `unit`. */
 function duringStartOf(unit: string, trigger: string, command: Step): Step[] {
   return [
