@@ -100,7 +100,8 @@ function renderSection(section: string, key: string, values: readonly string[]):
 
 /**
  * Returns the entries of `services:` that need a drop-in to wait behind muster-gate.service, which holds the cluster
- * daemons back at boot. It skips early-boot units, because that order would be a dependency cycle.
+ * daemons back at boot. It skips early-boot units, because that order would be a dependency cycle. It also skips the
+ * units that provide the network or the time, because the prerequisites may need those.
  */
 async function findServicesToGate(node: NodeFacts): Promise<string[]> {
   const others = node.config.services.filter(
@@ -108,8 +109,9 @@ async function findServicesToGate(node: NodeFacts): Promise<string[]> {
   );
   return flatMapAsync(others, async ({ unit }) => {
     const isAfterBasic = (await node.unit(unit)).after.includes('basic.target');
-    const comesBeforeMuster = (await findUnitsOrderedAfter([unit], [musterServiceUnit], node)).size > 0;
-    return isAfterBasic && !comesBeforeMuster ? [unit] : [];
+    const mustNotWait = [musterServiceUnit, 'network.target', 'network-online.target', 'time-sync.target'];
+    const isNeededEarly = (await findUnitsOrderedAfter([unit], mustNotWait, node)).size > 0;
+    return isAfterBasic && !isNeededEarly ? [unit] : [];
   });
 }
 

@@ -43,6 +43,17 @@ test('the gate stands before no unit of the early boot, and before none that mus
   expect(await written(file, units)).toEqual({ 'muster-gate.service': 'Before=dlm' });
 });
 
+test('nor does it stand before a unit that provides the network or the time', async () => {
+  const units = {
+    'firewalld.service': { ...usual, before: ['network-pre.target'] },
+    'network-pre.target': { before: ['network.target'] },
+    'chrony.service': { ...usual, before: ['time-sync.target'] },
+    'tunnel.service': { after: ['basic.target', 'network-online.target'] },
+  };
+  const file = 'services: [firewalld, chrony, tunnel, corosync, pacemaker]';
+  expect(await written(file, units)).toEqual({ 'muster-gate.service': 'Before=tunnel' });
+});
+
 describe('later services', () => {
   const file = 'services: [corosync, pacemaker, a, b, c]';
   const plain = { 'a.service': usual, 'b.service': usual, 'c.service': usual };
