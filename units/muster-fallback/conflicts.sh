@@ -35,7 +35,7 @@ is_started_after() { # UNIT TIME
 }
 
 belongs_to_start() { # UNIT
-  may_be_in_file "$(reach "$1" "$pulled_in_by,UpheldBy")"
+  is_any_in_file "$(reach "$1" "$pulled_in_by,UpheldBy")"
 }
 
 may_spare_daemons() { # UNIT
@@ -57,11 +57,11 @@ stop_overruled_units() { # DAEMONS
   candidates=$(conflicting_units "$1")
   stopped_anyway=$(units_in "$1" Conflicts)
   for overruled_unit in $(without "$(those_down "$candidates")" "$candidates"); do
-    if ! has_word "$stopped_anyway" "$overruled_unit" && may_stop_harm_file "$overruled_unit"; then continue; fi
+    if ! has_word "$stopped_anyway" "$overruled_unit" && would_stop_harm_file "$overruled_unit"; then continue; fi
     find_conflicting_unit "$(time_of_request)" || systemctl stop --no-block -- "$overruled_unit"
   done
 }
 
-may_stop_harm_file() { # UNIT
-  belongs_to_start "$1" || may_be_in_file "$(reach "$1" "$passes_stop_to")"
+would_stop_harm_file() { # UNIT
+  belongs_to_start "$1" || is_any_in_file "$(reach "$1" "$passes_stop_to")"
 }

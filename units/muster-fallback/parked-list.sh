@@ -11,12 +11,9 @@ listed_daemons() {
   grep -sE "$daemon_line" "$parked" | sed 's/ .*//'
 }
 
-# True if muster.yaml may name one of the units. The script cannot read that file, but the state of the run repeats it.
-may_be_in_file() { # UNITS
-  for sought in $1; do
-    if grep -qsF -e "$sought" "$folder/state.json"; then return 0; fi
-  done
-  return 1
+# True if muster.yaml names one of the units. src/start/gate/unit-ids.ts writes the file.
+is_any_in_file() { # UNITS
+  [ -n "$(only "$(cat "$folder/in-file.$boot" 2>/dev/null)" "$1")" ]
 }
 
 # A unit keeps its times through a soft-reboot.

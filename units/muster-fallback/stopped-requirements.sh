@@ -15,7 +15,7 @@ find_stopped_requirement() {
   [ -n "$suspects" ] || return 1
   find_last_start "$(time_of_request)" || return 1
   for requirement in $suspects; do
-    if ! may_be_in_file "$requirement" && is_stopped_by_request_since "$requirement" "$last_start"; then return 0; fi
+    if ! is_any_in_file "$requirement" && is_stopped_by_request_since "$requirement" "$last_start"; then return 0; fi
   done
   return 1
 }

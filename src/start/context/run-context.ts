@@ -91,12 +91,16 @@ export interface RunContext extends RunSettings {
 export class RunProgress {
   /** The units of the services, as systemd described them before the wait. */
   readonly unitFacts = new Map<string, UnitFacts>();
+  /** The ids of the prerequisites' units, as far as the gate has asked for them. */
+  readonly awaitedUnitIds = new Map<string, string>();
   /**
    * After a crash, `rejoin: pause` delays the start of the cluster until this time. It is 0 if there is no such delay.
    */
   pausedUntil: Milliseconds = 0;
   /** Set once systemd has refused to start a unit of the file, because of a job that may wait behind the gate. */
   conflictsWithQueuedJob = false;
+  /** Set once muster has begun to start the services before the daemons although the ring address is missing. */
+  hasStartedRingProviders = false;
   /**
    * Prerequisites that are skipped for the whole run. `by` names the user who skipped one, and is unset if a dry run
    * did so itself.

@@ -3,7 +3,9 @@
  * the prerequisites are met. If the boot must not wait any longer, muster parks them: it takes the jobs off the queue,
  * and those units start with the cluster. decide-gate.ts decides, gated-jobs.ts parks, and this file runs the loop.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { clusterDaemonUnits, type ServiceUnitList } from '../../cluster/unit-names.ts';
+import type { Config } from '../../config/config.ts';
 import { ignoreAbort, untilAborted } from '../../lib/async.ts';
 import { logDebug, logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -32,6 +34,7 @@ import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failur
 import { cancelGateJob, openGate } from './parking/park-jobs.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
+import { getServiceId, recordUnitIdsOfFile } from './unit-ids.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
@@ -63,6 +66,8 @@ export class BootJobQueue {
   #lastOperation: Promise<unknown> = Promise.resolve();
   #phase: RunPhase = { is: 'waiting' };
   #isLateStartPrepared = false;
+  /** The file whose units the fallback knows. A reload replaces the one of the run. */
+  #recordedConfig: Config | undefined;
   #hasStoppedStack = false;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
   #checkParkedAt: Milliseconds = 0;
@@ -144,8 +149,7 @@ export class BootJobQueue {
 
   /** Set this while corosync would fail even without muster. */
   set expectedFailure(failure: ExpectedCorosyncFailure | undefined) {
-    const before = this.#parkedStarter.expectedFailure;
-    if (failure?.isRejected === before?.isRejected && failure?.mayBeLate === before?.mayBeLate) return;
+    if (isDeepStrictEqual(failure, this.#parkedStarter.expectedFailure)) return;
     this.#parkedStarter.expectedFailure = failure;
     this.bootWait.hasConfMistake = failure?.mayBeLate === false;
     this.#requestParkedCheck();
@@ -247,7 +251,7 @@ export class BootJobQueue {
   }
 
   get #passingUnit(): string | undefined {
-    return this.#phase.is === 'passing' ? this.#phase.unit : undefined;
+    return this.#phase.is === 'passing' ? getServiceId(this.#context, this.#phase.unit) : undefined;
   }
 
   /** Aborts when the run is told to stop or is over. */
@@ -434,9 +438,8 @@ export class BootJobQueue {
     const parked = await this.#gatedJobs.parkAll(this.#passingUnit);
     if (parked === undefined) return;
     this.#requestParkedCheck();
-    const delayed = parked.filter(
-      entry => entry.role !== 'own' && !this.#parkedStarter.shouldStartWithoutCluster(entry),
-    );
+    const startsWithoutCluster = await this.#parkedStarter.readWhichStartWithoutCluster();
+    const delayed = parked.filter(entry => entry.role !== 'own' && !startsWithoutCluster(entry));
     reportParkedUnits(this.#context, delayed);
   }
 
@@ -451,6 +454,9 @@ export class BootJobQueue {
 
   /** Keeps the dependencies of the waiting units as the boot has left them: finished, or running. */
   async #prepareLateStart(): Promise<void> {
+    const { config } = this.#context;
+    if (config !== this.#recordedConfig) await recordUnitIdsOfFile(this.#context);
+    this.#recordedConfig = config;
     if (this.#isLateStartPrepared) return;
     this.#isLateStartPrepared = await this.#waitingUnits.prepareLateStart({ isStarting: this.#isStarting });
   }

@@ -1,6 +1,5 @@
 /** Keeps the times of a boot that waits behind the shut gate, and reads the facts for decide-gate.ts. */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
-import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import {
   gateUnit,
@@ -16,6 +15,7 @@ import type { GateState, ParkingDecisionFacts } from './decide-gate.ts';
 import { isClusterRequestedByPrerequisite } from './early-start-requests.ts';
 import { waitsForJobOutsideGate, type WaitingJobGraph } from './job-graph.ts';
 import { findPrerequisitesBoundToDaemon } from './parking/stop-when-unneeded.ts';
+import { readAwaitedUnitIds } from './unit-ids.ts';
 
 /**
  * For this long, muster neither parks nor accepts a start request for the cluster. Most prerequisites are met sooner,
@@ -151,7 +151,7 @@ export class BootWaitTracker {
 
   async #readFacts(graph: WaitingJobGraph): Promise<ParkingDecisionFacts> {
     const { config, ports, progress } = this.#context;
-    const awaited = [...listAwaitedUnits(config, { beforeCorosync: true })];
+    const awaited = await this.#readAwaitedBeforeCorosync();
     return {
       isPointless: this.hasConfMistake,
       hasDaemonLostJob: listConfiguredDaemons(config).some(unit => !graph.has(unit)),
@@ -193,14 +193,18 @@ export class BootWaitTracker {
   }
 
   async #isRequestedByPrerequisite(): Promise<boolean> {
-    const { config, ports } = this.#context;
+    const { ports } = this.#context;
     if (!(await ports.systemd.list([startRequestedTarget])).some(isUp)) return false;
-    return isClusterRequestedByPrerequisite(listAwaitedUnits(config), ports);
+    return isClusterRequestedByPrerequisite(await readAwaitedUnitIds(this.#context), ports);
+  }
+
+  async #readAwaitedBeforeCorosync(): Promise<string[]> {
+    return [...(await readAwaitedUnitIds(this.#context, { beforeCorosync: true }))];
   }
 
   async #isDelayedByPrerequisite(graph: WaitingJobGraph): Promise<boolean> {
-    const { config, ports } = this.#context;
-    const awaited = [...listAwaitedUnits(config, { beforeCorosync: true })];
+    const { ports } = this.#context;
+    const awaited = await this.#readAwaitedBeforeCorosync();
     // Parking is of use if it lets people log in.
     if (awaited.length === 0 || graph.has('systemd-user-sessions.service')) return false;
     const [target, ...units] = await ports.systemd.list(['multi-user.target', ...awaited]);
@@ -211,7 +215,7 @@ export class BootWaitTracker {
 
   async #wouldStopPrerequisite(graph: WaitingJobGraph): Promise<boolean> {
     const { config, ports, progress } = this.#context;
-    const awaited = listAwaitedUnits(config, { beforeCorosync: true });
+    const awaited = await readAwaitedUnitIds(this.#context, { beforeCorosync: true });
     const daemons = listConfiguredDaemons(config).flatMap(unit => progress.unitFacts.get(unit) ?? []);
     const bound = daemons
       .flatMap(daemon => findPrerequisitesBoundToDaemon(daemon, awaited))

@@ -1,9 +1,9 @@
 /** Reads the jobs behind the gate, and parks them. boot-job-queue.ts says when, and lets no two changes overlap. */
-import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
-import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
+import { clusterDaemonUnits, sbdUnits } from '../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { gateUnit, isMusterUnit, musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
-import { isUp } from '../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from '../context/run-context.ts';
 import {
   doesSystemdKeepStackOrder,
@@ -21,6 +21,7 @@ import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
+import { listServicesById, readAwaitedUnitIds } from './unit-ids.ts';
 
 export class JobsBehindGate {
   readonly #context: RunContext;
@@ -76,14 +77,14 @@ export class JobsBehindGate {
 
   /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
   async update(): Promise<WaitingJobGraph> {
-    const { config, wakeup } = this.#context;
+    const { wakeup } = this.#context;
     const graph = await this.#readGraph();
     await this.#waitingUnits.recordRestartedBoundUnits();
     await this.#waitingUnits.recordStoppedBoundUnits();
     const isUnchanged = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
     if (graph.size > 0 && !isUnchanged) {
       await this.#waitingUnits.recordStops();
-      const queued = await this.#readQueued(graph, config.services, isMusterUnit);
+      const queued = await this.#readQueued(graph, listServicesById(this.#context), isMusterUnit);
       await this.#waitingUnits.add(queued, graph);
       wakeup.notify();
     }
@@ -101,7 +102,7 @@ export class JobsBehindGate {
 
   /** Parks the jobs that systemd would run before their turn in muster.yaml. */
   async parkOutOfTurn(graph: WaitingJobGraph): Promise<void> {
-    const { config, ports, progress } = this.#context;
+    const { ports, progress } = this.#context;
     const isClusterStarting = this.#bootWait.isRequested || clusterDaemonUnits.some(unit => progress.handled.has(unit));
     if (!isClusterStarting) {
       const mustParkAll =
@@ -114,19 +115,21 @@ export class JobsBehindGate {
 
     const later = findLaterServicesToPark(this.#context, graph);
     if (later.length === 0) return;
-    const services = config.services.filter(({ unit }) => clusterDaemonUnits.includes(unit) || later.includes(unit));
+    const services = listServicesById(this.#context).filter(
+      ({ unit }) => clusterDaemonUnits.includes(unit) || later.includes(unit),
+    );
     const queued = await this.#readQueued(graph, services);
     const toPark = queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit)));
     await parkQueuedUnits(toPark, ports);
   }
 
   /**
-   * Parks all jobs but that of the `passing` service, opens the gate and returns the parked units. A request for the
+   * Parks all jobs but those of the `passing` service, opens the gate and returns the parked units. A request for the
    * cluster is not lost: if it has come already, this only opens the gate and returns undefined.
    */
   async parkAll(passing: string | undefined): Promise<ParkedUnit[] | undefined> {
     const { ports } = this.#context;
-    const queued = (await this.#readQueued(this.#graph)).filter(({ unit }) => unit !== passing);
+    const queued = await this.#omitPassing(await this.#readQueued(this.#graph), passing);
     const [requested, waiting] = await ports.systemd.list([startRequestedTarget, musterWaitingTarget]);
     const acceptsRequests = this.#bootWait.isListening || !isUp(waiting);
     if (isUp(requested) && acceptsRequests) {
@@ -155,13 +158,35 @@ export class JobsBehindGate {
 
   async #readQueued(
     graph: WaitingJobGraph,
-    services = this.#context.config.services,
+    services = listServicesById(this.#context),
     isIgnored?: (unit: string) => boolean,
   ): Promise<UnitQueuedBehindGate[]> {
-    const awaited = listAwaitedUnits(this.#context.config);
     const found = await readUnitsBehindGate(graph, services, this.#context.ports.systemd, isIgnored);
-    // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
-    // for that unit, so neither would start.
-    return found.map(entry => (awaited.has(entry.unit) ? { ...entry, isLate: false } : entry));
+    // An ordinary boot must not wait for the question about the prerequisites.
+    if (!found.some(({ unit, role }) => role !== 'own' && !isMusterUnit(unit))) return found;
+    const awaited = await readAwaitedUnitIds(this.#context);
+    const beforeCorosync = await readAwaitedUnitIds(this.#context, { beforeCorosync: true });
+    // A prerequisite's unit must not wait for a service or a daemon that waits for it, or neither would start.
+    return found.map(entry => ({
+      ...entry,
+      isLate: entry.isLate && !awaited.has(entry.unit),
+      comesWithDaemon: entry.comesWithDaemon && !beforeCorosync.has(entry.unit),
+    }));
+  }
+
+  /** The service would run without a unit that it requires if parking took the job of that unit. */
+  async #omitPassing(queued: UnitQueuedBehindGate[], passing: string | undefined): Promise<UnitQueuedBehindGate[]> {
+    if (passing === undefined) return queued;
+    const mayRunAlone = ({ unit, role }: UnitQueuedBehindGate): boolean =>
+      role !== 'needs' && !isMusterUnit(unit) && ![...clusterDaemonUnits, ...sbdUnits].includes(unit);
+    const candidates = queued.filter(mayRunAlone).map(({ unit }) => unit);
+    const listAwaited = (facts: UnitFacts): string[] =>
+      listPulledInUnits(facts).filter(unit => facts.after.includes(unit) && candidates.includes(unit));
+    const spared = await findReachableUnits(
+      [passing],
+      createCachedUnitReader(this.#context.ports.systemd),
+      listAwaited,
+    );
+    return queued.filter(({ unit }) => !spared.has(unit));
   }
 }

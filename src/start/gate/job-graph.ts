@@ -36,7 +36,7 @@ export interface UnitQueuedBehindGate extends ParkedUnit {
  * them, because the boot must continue through them.
  */
 const bootTargetPattern =
-  /^(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|getty(-pre)?|network(-pre|-online)?|(local|remote)-fs(-pre)?|(remote-)?cryptsetup|swap|nss-(user-)?lookup|time-(set|sync)|rpcbind|machines|boot-complete|cloud-(init|config)|resource-agents-deps)\.target$/;
+  /^(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|getty(-pre)?|network(-pre|-online)?|(local|remote)-fs(-pre)?|(remote-)?cryptsetup|swap|nss-(user-)?lookup|time-(set|sync)|rpcbind|machines|boot-complete|cloud-(init|config))\.target$/;
 /**
  * The units needed for a login, whose jobs muster never cancels. One line of fstab can order them after the cluster,
  * but an administrator must still get in.
@@ -55,12 +55,16 @@ export function isSiteUnit(unit: string): boolean {
  * Returns all systemd jobs that wait for muster-gate.service, directly or through other jobs. The graph is empty if
  * that unit has no start job, or is ending.
  */
-export async function readJobsBehindGate(systemd: Systemd): Promise<WaitingJobGraph> {
-  const graph = new Map<string, readonly ListedJob[]>();
-  const [gate] = await systemd.list([gateUnit]);
-  if (gate?.job?.type !== 'start' || gate.activeState === 'deactivating') return graph;
+export function readJobsBehindGate(systemd: Systemd): Promise<WaitingJobGraph> {
+  return readJobsBehind(gateUnit, systemd);
+}
 
-  const jobIds = new Map([[gateUnit, gate.job.id]]);
+export async function readJobsBehind(root: string, systemd: Systemd): Promise<WaitingJobGraph> {
+  const graph = new Map<string, readonly ListedJob[]>();
+  const [state] = await systemd.list([root]);
+  if (state?.job?.type !== 'start' || state.activeState === 'deactivating') return graph;
+
+  const jobIds = new Map([[root, state.job.id]]);
   const addWaitingJobs = async (unit: string): Promise<string[]> => {
     const jobs = await systemd.jobsAfter(jobIds.get(unit) ?? 0);
     graph.set(unit, jobs);
@@ -68,7 +72,7 @@ export async function readJobsBehindGate(systemd: Systemd): Promise<WaitingJobGr
     return jobs.map(job => job.unit);
   };
 
-  await walkBreadthFirst([gateUnit], level => Promise.all(level.map(addWaitingJobs)));
+  await walkBreadthFirst([root], level => Promise.all(level.map(addWaitingJobs)));
   return graph;
 }
 

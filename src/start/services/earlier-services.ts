@@ -1,4 +1,4 @@
-/** Decides about the services before pacemaker that are down, if a run finds that the cluster has been started. */
+/** Decides about the services before pacemaker that are down, if they may have run before their turn. */
 import { clusterDaemonUnits, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
@@ -18,7 +18,7 @@ type ServiceHistory = 'not-started' | 'finished' | 'maybe-finished' | 'went-down
 export async function reviewEarlierServices(context: RunContext): Promise<RunEnding | undefined> {
   const { ports, progress, emit } = context;
   const stack = getClusterStackState(context);
-  if (context.recover || stack === 'down') return undefined;
+  if (context.recover || (stack === 'down' && !progress.hasStartedRingProviders)) return undefined;
 
   const isRunning = stack === 'running';
   for (const { unit, required } of listDownBeforeLastDaemon(context)) {
@@ -27,7 +27,8 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
     if (history === 'finished' || (history === 'maybe-finished' && isRunning)) {
       progress.finished.add(unit);
       progress.handled.add(unit);
-      emit({ type: 'service-ready', unit, detail: 'not run again, because the cluster has already started' });
+      const detail = stack === 'down' ? 'finished' : 'not run again, because the cluster has already started';
+      emit({ type: 'service-ready', unit, detail });
     }
   }
   return undefined;

@@ -17,6 +17,7 @@ import {
   waitsForJobOutsideGate,
   type WaitingJobGraph,
 } from '../gate/job-graph.ts';
+import { getServiceId } from '../gate/unit-ids.ts';
 
 export function comesBeforeDaemons(unit: string, config: Config): boolean {
   const units = listServiceUnits(config);
@@ -51,9 +52,12 @@ export function startsOnlyClusterDaemons(context: RunContext): boolean {
 }
 
 /** False if the file lists a service between corosync and pacemaker that systemd does not order there. */
-export function doesSystemdKeepStackOrder({ config, unitStates }: RunContext, graph: WaitingJobGraph): boolean {
+export function doesSystemdKeepStackOrder(context: RunContext, graph: WaitingJobGraph): boolean {
+  const { config, unitStates } = context;
   if (listConfiguredDaemons(config).length === 0) return false;
-  const down = listStackUnits(config).filter(unit => !isUp(unitStates.get(unit)));
+  const down = listStackUnits(config)
+    .filter(unit => !isUp(unitStates.get(unit)))
+    .map(unit => getServiceId(context, unit));
   if (down.every(unit => clusterDaemonUnits.includes(unit))) return true;
   return down.slice(1).every((unit, index) => jobWaitsForAnyUnit(graph, unit, down.slice(index, index + 1)));
 }
@@ -81,22 +85,20 @@ export function listCorosyncUnitConditions({ progress, unitStates }: RunContext)
 }
 
 /**
- * Returns the services after pacemaker that muster has to park. The first of them has something of its own to wait for,
+ * Returns the ids of the services after pacemaker that muster has to park. The first of them has something of its own to wait for,
  * or systemd does not order it after the service before it.
  */
-export function findLaterServicesToPark(
-  { config, unitStates, progress }: RunContext,
-  graph: WaitingJobGraph,
-): string[] {
+export function findLaterServicesToPark(context: RunContext, graph: WaitingJobGraph): string[] {
+  const { config, unitStates, progress } = context;
   const isDue = (unit: string) => !isUp(unitStates.get(unit)) && !progress.requested.has(unit);
-  const later = listServicesAfterDaemons(config.services).filter(
-    service => isStartedByMusterAtBoot(service) && isDue(service.unit),
-  );
-  const first = later.findIndex(({ unit, requires }, index) => {
-    const before = later[index - 1]?.unit ?? listConfiguredDaemons(config).at(-1) ?? '';
-    return requires.length > 0 || !jobWaitsForAnyUnit(graph, unit, [before]);
+  const later = listServicesAfterDaemons(config.services)
+    .filter(service => isStartedByMusterAtBoot(service) && isDue(service.unit))
+    .map(({ unit, requires }) => ({ id: getServiceId(context, unit), requires }));
+  const first = later.findIndex(({ id, requires }, index) => {
+    const before = later[index - 1]?.id ?? listConfiguredDaemons(config).at(-1) ?? '';
+    return requires.length > 0 || !jobWaitsForAnyUnit(graph, id, [before]);
   });
-  return first === -1 ? [] : later.slice(first).map(({ unit }) => unit);
+  return first === -1 ? [] : later.slice(first).map(({ id }) => id);
 }
 
 /** Returns the services from the first daemon to the last. pacemaker does not wait for an optional corosync-qdevice. */

@@ -1,5 +1,5 @@
 /** Requests one start job, waits for it, and decides on its result. */
-import { corosync, pacemaker } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
 import { createAbortScope, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
@@ -13,6 +13,7 @@ import {
   parseConflictingJob,
   type UnitDownCode,
 } from '../../system/systemd/down-reasons.ts';
+import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactive,
   isUp,
@@ -23,7 +24,9 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
-import type { RunContext } from '../context/run-context.ts';
+import { isBootRun, type RunContext } from '../context/run-context.ts';
+import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
+import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
 
 /**
@@ -157,9 +160,18 @@ export async function waitForStartJob(context: RunContext, start: StartAttempt, 
     if ('result' in meanwhile) return meanwhile;
   }
 
-  const limitName = startTimeout === undefined ? "beyond the unit's own TimeoutStartSec=" : 'startTimeout';
-  const timeout = createUnretryableFailure(`it did not become active within ${formatDuration(limit)} (${limitName})`);
+  const timeout = describeStartTimeout(context, start.service, configuredLimit);
   return { result: 'start-timeout', unit: await systemd.details(unit), timeout };
+}
+
+/** A unit without a time limit may wait for a peer, as drbd.service does. At boot, the next run then goes on waiting. */
+function describeStartTimeout(context: RunContext, { unit, startTimeout }: Service, limit: Milliseconds): StartFailure {
+  if (Number.isFinite(limit)) {
+    const limitName = startTimeout === undefined ? "beyond the unit's own TimeoutStartSec=" : 'startTimeout';
+    return createUnretryableFailure(`it did not become active within ${formatDuration(limit)} (${limitName})`);
+  }
+  const detail = `it is still starting after ${formatDuration(fallbackStartTimeoutMs)}, and has no time limit of its own`;
+  return createUnretryableFailure(detail, isBootRun(context) && !clusterDaemonUnits.includes(unit) ? 'late' : 'failed');
 }
 
 type QueueExit = 'running' | 'ended' | typeof timedOut;
@@ -184,6 +196,8 @@ async function waitWhileQueued(
 
     const reason = `its start job is queued${await describeQueue(context, job)}`;
     emit({ type: 'service-observed', unit, status: 'unmet', reason });
+    if (isBootRun(context))
+      cancelMusterStartJobIfAheadOf([getServiceId(context, unit)], ports).catch(ignoreSystemdError);
     const inTime = await withTimeout(leftQueue, Math.max(0, limit - queueNoticeMs), ports.clock, stop.signal);
     const inFront = sbdUnitByDaemon.get(unit);
     if (inTime !== timedOut || inFront === undefined) return inTime;

@@ -14,7 +14,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { listServiceUnits, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
-import { parkIfQueuedJobConflicts } from '../gate/refused-start.ts';
+import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
 import { createUnitFailureEnding, type FailedService, type RunEnding } from '../run/ending.ts';
 import { throwIfShuttingDown } from '../run/shutdown.ts';
 import { appendExitReasonFromLog, isDownWithoutRestart } from '../verify/service-failure.ts';
@@ -322,7 +322,7 @@ export class ServiceStarter {
     const { ports, emit, progress, stop } = this.#context;
     const { unit } = this.service;
     const stoppingUnit = await findStoppingUnitBlockingStart(this.#context, refusal);
-    if (stoppingUnit === undefined) return this.#parkOrFail(refusal);
+    if (stoppingUnit === undefined) return this.#waitForJobsOfBoot(refusal);
     if (progress.started.has(stoppingUnit))
       return createUnretryableFailure(
         `somebody stops ${stoppingUnit}, which this run has started, and muster does not override that`,
@@ -348,15 +348,22 @@ export class ServiceStarter {
     );
   }
 
-  async #parkOrFail(refusal: SystemdRefusal): Promise<StartFailure | undefined> {
-    const { ports, stop } = this.#context;
-    const isParked = await parkIfQueuedJobConflicts(
-      this.#context,
-      refusal,
-      ports.clock.now() + this.queueTime,
-      stop.signal,
-    );
-    return isParked ? undefined : classifyRefusedStart(this.service.unit, refusal);
+  /** A daemon gets no new request, because it must not overrule a conflicting unit that is about to start. */
+  async #waitForJobsOfBoot(refusal: SystemdRefusal): Promise<StartFailure | undefined> {
+    const { ports, emit, stop } = this.#context;
+    const { unit } = this.service;
+    const failure = classifyRefusedStart(unit, refusal);
+    if (clusterDaemonUnits.includes(unit)) return failure;
+    const blocker = await findBootJobBlockingStart(this.#context, refusal);
+    if (blocker === undefined) return failure;
+
+    const reason = `systemd refuses the start until the job of ${blocker} has ended`;
+    emit({ type: 'service-observed', unit, status: 'unmet', reason });
+    const deadlineAt = ports.clock.now() + this.queueTime;
+    const isDue = await waitForBootJob(this.#context, blocker, deadlineAt, stop.signal);
+    if (!isDue) return ports.clock.now() < deadlineAt ? failure : createUnretryableFailure(reason, 'late');
+    this.#retryBlocker = await this.#waiter?.stopRequests.checkBeforeStart();
+    return this.#retryBlocker && failure;
   }
 
   /**

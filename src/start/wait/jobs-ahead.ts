@@ -11,8 +11,10 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
-import { emitWarning, isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { emitWarning, isBootRun, isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
+import { readUnitsThatWaited } from '../gate/parking/parked-list.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from '../services/start-job.ts';
 
@@ -109,10 +111,12 @@ function createJobRechecker(
   let dueAt = clock.now() + recheckIntervalMs;
 
   async function recheck(): Promise<void> {
-    await unitStates.refresh(units.filter(unit => starting.has(unit) || unitStates.get(unit)?.job));
+    const busy = units.filter(unit => starting.has(unit) || unitStates.get(unit)?.job);
+    await unitStates.refresh(busy);
     const ended = [...starting].filter(target => !unitStates.get(target)?.job);
     for (const target of ended) starting.delete(target);
     if (ended.length > 0) wakeup.notify();
+    if (isBootRun(context)) await cancelMusterStartJobIfAheadOf(busy, context.ports);
   }
 
   async function keepRechecking(signal: AbortSignal): Promise<never> {
@@ -182,9 +186,11 @@ function isBeingStopped(state: UnitState | undefined): boolean {
 }
 
 async function startTarget(context: RunContext, target: string, starting: Set<string>): Promise<void> {
-  const { unitStates, stop, dryRun, wakeup } = context;
+  const { unitStates, ports, stop, dryRun, wakeup } = context;
   const state = unitStates.get(target);
   if (dryRun || isUp(state) || state?.job || state?.loadState !== 'loaded' || stop.signal.aborted) return;
+  // A parked target has waited for a service of the file, so it has to start in one transaction with the daemon.
+  if ((await readUnitsThatWaited(ports)).some(({ unit }) => unit === target)) return;
 
   const request = await requestUnitStart(context, target);
   if ('job' in request) {

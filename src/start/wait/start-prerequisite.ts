@@ -14,13 +14,14 @@ import {
   SystemdError,
   type FinishedJob,
   type SystemdJob,
+  type SystemdRefusal,
   type UnitFacts,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
-import { parkIfQueuedJobConflicts } from '../gate/refused-start.ts';
+import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
 import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from '../gate/start-prerequisite-unit.ts';
 import {
   classifyRefusedStart,
@@ -211,7 +212,7 @@ async function startUnit(
     if (stoppingUnit !== undefined) {
       note(`muster starts ${unit} as soon as ${stoppingUnit} has stopped`);
       await waitUntilUnitHasNoJob(context, stoppingUnit, Infinity, signal);
-    } else if (!(await parkIfQueuedJobConflicts(context, request.refused, Infinity, signal))) {
+    } else if (!(await waitIfBootHasRefused(context, request.refused, signal))) {
       note(`muster could not start ${unit}, because ${classifyRefusedStart(unit, request.refused).detail}`);
       return undefined;
     }
@@ -227,4 +228,13 @@ async function startUnit(
   };
   request.job.ended.then(noteEnd, logError);
   return request.job;
+}
+
+async function waitIfBootHasRefused(
+  context: RunContext,
+  refusal: SystemdRefusal,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const blocker = await findBootJobBlockingStart(context, refusal);
+  return blocker !== undefined && (await waitForBootJob(context, blocker, Infinity, signal));
 }

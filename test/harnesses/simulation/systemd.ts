@@ -181,7 +181,10 @@ class FullManager extends VirtualJobManager {
     transaction: VirtualJobTransaction & { readonly anchor: FullUnit },
   ): SystemdRefusal | undefined {
     const refused = refusalByHand(transaction.type, transaction.anchor) ?? super.plan(transaction);
-    return refused ?? (isCyclic([...transaction.jobs.keys()]) ? cyclic : undefined);
+    // systemd also follows the order through start jobs that are already queued.
+    const queued =
+      transaction.type === 'start' ? [...this.units.values()].filter(({ job }) => job?.type === 'start') : [];
+    return refused ?? (isCyclic([...new Set([...transaction.jobs.keys(), ...queued])]) ? cyclic : undefined);
   }
 
   protected override addStart(unit: FullUnit, transaction: VirtualJobTransaction): SystemdRefusal | undefined {

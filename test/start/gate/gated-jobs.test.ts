@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
-import { lateBy, needs, startsOfAll, waitsForData } from '../gate/support/boot.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { boot, follows, lateBy, needs, startsOfAll, waitsForData } from '../gate/support/boot.ts';
 
 test('with nothing to wait for, muster reads the jobs behind the gate once', async () => {
   const node = await lateBy(0);
@@ -20,4 +20,36 @@ test('a request that parking has cancelled still starts the cluster', async () =
   };
   await node.run('up');
   expect(startsOfAll(node, [pacemaker, needs.name])).toEqual([[3300], [3300]]);
+});
+
+test('a prerequisite behind the gate starts although pacemaker pulls it in', async () => {
+  const app = { name: 'app.service' };
+  const store = { name: 'store.service', after: [app.name], before: [pacemaker] };
+  const file = 'version: 1\nprerequisites: [store.service]\nservices: [app, corosync, pacemaker]';
+  const daemons = { pacemaker: { wants: [store.name] } };
+  const node = await boot({ file, enabled: [app, store], gated: [app.name], daemons });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(5000);
+});
+
+test('parking leaves a service before the daemons the jobs that it requires', async () => {
+  const db = { name: 'db.service', after: [corosync] };
+  const app = { name: 'app.service', requires: [db.name], after: [db.name] };
+  const file = 'version: 1\nservices: [app, corosync, pacemaker]';
+  const node = await boot({ file, enabled: [app], units: [db], gated: [app.name] });
+  expect((await node.run('up')).code).toBe(0);
+  const units = [db.name, app.name, corosync];
+  expect(node.started().filter(unit => units.includes(unit))).toEqual(units);
+});
+
+test('parking takes a job that such a service only wants, without waiting for it', async () => {
+  const app = { name: 'app.service', wants: [follows.name], after: [corosync] };
+  const node = await boot({
+    file: 'version: 1\nservices: [app, corosync, pacemaker]',
+    enabled: [follows],
+    units: [app],
+    gated: [app.name],
+  });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.requests()).toContain('stop follows');
 });

@@ -1,7 +1,7 @@
 /** muster and its fallback both decide whether a conflicting unit keeps a parked cluster down. Each case runs on both. */
 import { expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import type { RunContext } from '../../../src/start/context/run-context.ts';
+import { corosync, pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
+import { RunProgress, type RunContext } from '../../../src/start/context/run-context.ts';
 import { findHoldByConflictingUnit } from '../../../src/start/gate/stops/conflicting-unit.ts';
 import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
 import type { HeartbeatStatus } from '../../../src/system/heartbeat-file.ts';
@@ -10,7 +10,7 @@ import { config } from '../../advice/support/node.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
 import type { Machine, Run } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
-import { fallBack, musterExits, musterRuns, parkedNode, writeHeartbeat } from './support/scenes.ts';
+import { fallBack, musterExits, musterRuns, parkedNode, sysinitId, writeHeartbeat } from './support/scenes.ts';
 
 const rival = 'maintenance.service';
 const musterStartedAt = 5;
@@ -47,14 +47,15 @@ function nodeOf(scene: Scene): Machine {
   if (scene.typedRunAt !== undefined) node.write(stopNotePath('by-hand', scene.typedRunAt * 1000), '');
   showUnits(node, unitsOf(scene));
   if (scene.facts.activeState?.endsWith('ing')) node.set(rival, { JobState: 'running' });
-  node.write('/run/muster/state.json', JSON.stringify({ unit: scene.listed }));
+  node.write(`/run/muster/in-file.${sysinitId}`, `${corosync}\n${pacemaker}\n${scene.listed ?? pcsd}\n`);
   return node;
 }
 
 async function decideInMuster(scene: Scene): Promise<Outcome> {
   const context = {
     identity: { trigger: 'boot' },
-    config: config(`services: [${scene.listed ?? 'pcsd'}, corosync, pacemaker]`),
+    progress: new RunProgress(),
+    config: config(`services: [${scene.listed ?? pcsd}, corosync, pacemaker]`),
     ports: { files: filesOf(nodeOf(scene)), systemd: { ...systemdOf(unitsOf(scene)), restarts: () => 0 } },
   } as unknown as RunContext;
   const hold = await findHoldByConflictingUnit(context, [corosync, pacemaker], musterStartedAt);

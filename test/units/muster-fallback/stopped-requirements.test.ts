@@ -1,7 +1,7 @@
 /** muster and its fallback both decide whether a stopped requirement keeps a parked cluster down. Each case runs on both. */
 import { expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import type { RunContext } from '../../../src/start/context/run-context.ts';
+import { corosync, pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
+import { RunProgress, type RunContext } from '../../../src/start/context/run-context.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
 import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
 import { findHoldByStoppedRequirement } from '../../../src/start/gate/stops/stopped-requirement.ts';
@@ -49,7 +49,7 @@ function unitsOf({ units }: Scene): Units {
 function nodeOf(scene: Scene): Machine {
   const node = parkedNode();
   node.write(`/run/muster/watched.${sysinitId}`, `${store}\n${disk}\n`);
-  node.write('/run/muster/state.json', JSON.stringify({ unit: scene.listed }));
+  node.write(`/run/muster/in-file.${sysinitId}`, `${corosync}\n${pacemaker}\n${scene.listed ?? pcsd}\n`);
   if (scene.startedByHandAt !== undefined) node.write(stopNotePath('by-hand', scene.startedByHandAt * 1000), '');
   showUnits(node, unitsOf(scene));
   return node;
@@ -57,10 +57,12 @@ function nodeOf(scene: Scene): Machine {
 
 async function decideInMuster(scene: Scene): Promise<Outcome> {
   const units = unitsOf(scene);
+  const progress = new RunProgress();
+  progress.unitFacts.set(pacemaker, { ...plainUnit(pacemaker), ...units[pacemaker] });
   const context = {
     identity: { trigger: 'boot' },
-    config: config(`services: [${scene.listed ?? 'pcsd'}, corosync, pacemaker]`),
-    progress: { unitFacts: new Map([[pacemaker, { ...plainUnit(pacemaker), ...units[pacemaker] }]]) },
+    config: config(`services: [${scene.listed ?? pcsd}, corosync, pacemaker]`),
+    progress,
     ports: { files: filesOf(nodeOf(scene)), systemd: { ...systemdOf(units), restarts: () => 0 } },
   } as unknown as RunContext;
   const hold = await findHoldByStoppedRequirement(context, [corosync, pacemaker], musterStartedAt);

@@ -1,12 +1,15 @@
 /** Once the jobs are parked, starts those units that must not wait for the cluster. */
-import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
+import { ignoreAbort } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
+import { readAwaitedUnitIds } from '../unit-ids.ts';
 import { startCorosyncToExposeFailure, type ExpectedCorosyncFailure } from './expected-corosync-failure.ts';
 import { cancelMusterStartJob } from './park-jobs.ts';
 import type { ParkedUnit } from './parked-list.ts';
 import { startParkedUnitsWithoutCluster } from './pending-starts.ts';
+import { startServicesBeforeDaemons } from './ring-providers.ts';
 
 export class ParkedUnitStarter {
   /** Why corosync would fail even without muster. The units that do not need it then start, such as a web interface. */
@@ -34,17 +37,29 @@ export class ParkedUnitStarter {
     const isPaused = ports.clock.now() < progress.pausedUntil;
     const isSureToFail = this.#isFailureExpected && this.expectedFailure?.isRejected;
     if (isSureToFail && !isPaused) await startCorosyncToExposeFailure(this.#context);
-    await startParkedUnitsWithoutCluster(
-      parked => this.shouldStartWithoutCluster(parked),
-      ports,
-      this.#context.stop.signal,
-    );
+    if (!isPaused) this.#startRingProvidersOnce();
+    await startParkedUnitsWithoutCluster(await this.readWhichStartWithoutCluster(), ports, this.#context.stop.signal);
   }
 
-  /** True if the unit starts without the cluster, because corosync cannot start or a prerequisite waits for the unit. */
-  shouldStartWithoutCluster({ unit, role, isLate }: ParkedUnit): boolean {
-    if (role === 'own' || role === 'needs' || isLate) return false;
-    return this.#isFailureExpected || listAwaitedUnits(this.#context.config, { beforeCorosync: true }).has(unit);
+  /** A unit starts without the cluster if corosync cannot start, or if a prerequisite waits for the unit. */
+  async readWhichStartWithoutCluster(): Promise<(parked: ParkedUnit) => boolean> {
+    const awaited = await readAwaitedUnitIds(this.#context, { beforeCorosync: true });
+    return ({ unit, role, isLate }) => {
+      if (role === 'own' || role === 'needs' || isLate) return false;
+      return this.#isFailureExpected || awaited.has(unit);
+    };
+  }
+
+  /** This runs in the background, because a service may take long and the gate's loop must go on. */
+  #startRingProvidersOnce(): void {
+    const { progress, stop, finished } = this.#context;
+    const isNeeded = (): boolean =>
+      this.#isFailureExpected && this.expectedFailure?.lacksOnlyRingAddress === true && progress.hasRequestedNothing;
+    if (progress.hasStartedRingProviders || !isNeeded()) return;
+    progress.hasStartedRingProviders = true;
+    startServicesBeforeDaemons(this.#context, isNeeded)
+      .catch(ignoreSystemdError)
+      .catch(ignoreAbort(AbortSignal.any([stop.signal, finished])));
   }
 
   get #isFailureExpected(): boolean {

@@ -19,6 +19,8 @@ export interface ExpectedCorosyncFailure {
    * passed.
    */
   readonly mayBeLate: boolean;
+  /** True if the ring address is all that the cluster waits for. */
+  readonly lacksOnlyRingAddress?: boolean;
 }
 
 /**
@@ -40,9 +42,10 @@ export function predictCorosyncFailure(
   const { status, reasonCode } = watchlist.getObservation(confCheck.name);
   if (status !== 'unmet' && status !== 'broken') return undefined;
   if (reasonCode === 'conf-mistake') return { isRejected: true, mayBeLate: false };
-  if (reasonCode === 'no-ring-address') return { isRejected: false, mayBeLate: true };
 
   const isAnotherMissing = awaited.some(other => other !== confCheck && isMissing(other));
+  if (reasonCode === 'no-ring-address')
+    return { isRejected: false, mayBeLate: true, lacksOnlyRingAddress: !isAnotherMissing };
   if (isAnotherMissing) return undefined;
   if (reasonCode === 'conf-lacks-name') return { isRejected: true, mayBeLate: true };
   return { isRejected: reasonCode === 'conf-lacks-file', mayBeLate: false };

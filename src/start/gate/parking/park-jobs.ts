@@ -10,8 +10,10 @@ import {
   isInactive,
   isUp,
   isUpWithoutJob,
+  type Systemd,
 } from '../../../system/systemd/systemd.ts';
 import {
+  readJobsBehind,
   readJobsBehindGate,
   readUnitsBehindGate,
   type ConfiguredServiceUnits,
@@ -172,7 +174,10 @@ export async function keepClusterDown(
  * only when no job is left. With `unlessAwaited`, the job stays if a unit with After=muster.service waits for it.
  */
 export async function cancelMusterStartJob({ systemd }: ParkingPorts, { unlessAwaited = false } = {}): Promise<void> {
-  if ((await systemd.systemState()) !== 'starting') return;
+  if ((await systemd.systemState()) === 'starting') await cancelJobOfMuster(systemd, unlessAwaited);
+}
+
+async function cancelJobOfMuster(systemd: Systemd, unlessAwaited = false): Promise<void> {
   const [muster] = await systemd.list([musterServiceUnit]);
   if (muster?.job?.type !== 'start') return;
   if (unlessAwaited && (await systemd.jobsAfter(muster.job.id)).length > 0) return;
@@ -182,4 +187,10 @@ export async function cancelMusterStartJob({ systemd }: ParkingPorts, { unlessAw
   const [isCancelled, [state]] = await Promise.all([systemd.cancel(muster.job.id), systemd.list([musterServiceUnit])]);
   const wasRestart = isCancelled && state?.activeState === 'deactivating' && state.job === undefined;
   if (wasRestart) await systemd.start(musterServiceUnit);
+}
+
+/** Call this for the units that muster waits for. One with After=muster.service would wait for muster in turn. */
+export async function cancelMusterStartJobIfAheadOf(units: readonly string[], ports: ParkingPorts): Promise<void> {
+  const graph = await readJobsBehind(musterServiceUnit, ports.systemd);
+  if (units.some(unit => graph.has(unit))) await cancelJobOfMuster(ports.systemd);
 }

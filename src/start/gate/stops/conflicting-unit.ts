@@ -2,14 +2,14 @@
  * Judges Conflicts= between another unit and a daemon, so that the later start wins. systemd passes no conflict on to
  * a daemon without a job.
  */
-import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import { isInactive, isInactiveWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
-import { leavesClusterAlone, listServiceUnits, type RunContext } from '../../context/run-context.ts';
+import { leavesClusterAlone, type RunContext } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
 import { readParkedDaemons } from '../parking/parked-list.ts';
+import { readUnitIdsOfFile } from '../unit-ids.ts';
 import { findLastStart } from './last-start.ts';
 
 /** `about-to-start` and `started` keep the daemon down. An `overruled` unit has to stop when the daemon starts. */
@@ -139,8 +139,7 @@ async function mayHaveStartedInFailMode(unit: UnitFacts, systemd: Systemd): Prom
 }
 
 /** Returns the services and prerequisites of the file, and all that they pull in. */
-export function findUnitsOfOwnStart({ config, ports }: RunContext): Promise<ReadonlySet<string>> {
-  const listed = [...listServiceUnits(config), ...listAwaitedUnits(config)];
-  const readUnit = createCachedUnitReader(ports.systemd);
-  return findReachableUnits(listed, readUnit, listPulledInUnits);
+export async function findUnitsOfOwnStart(context: RunContext): Promise<ReadonlySet<string>> {
+  const readUnit = createCachedUnitReader(context.ports.systemd);
+  return findReachableUnits(await readUnitIdsOfFile(context), readUnit, listPulledInUnits);
 }

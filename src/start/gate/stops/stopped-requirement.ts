@@ -3,13 +3,13 @@
  * cluster stays down if such a unit is still stopped when the wait ends, as on an enabled node.
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
-import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { startRequestedTarget } from '../../../system/muster-units.ts';
 import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
-import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../../context/run-context.ts';
+import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
+import { readUnitIdsOfFile } from '../unit-ids.ts';
 import { findLastStartOfMuster } from './last-start.ts';
 import {
   findRequirementsOfDaemons,
@@ -43,10 +43,10 @@ export async function findStoppedRequirement(
   firstRunAt: Milliseconds,
 ): Promise<string | undefined> {
   if (daemons.length === 0 || !hasSiteRequirements(context)) return undefined;
-  const { config, ports } = context;
+  const { ports } = context;
   const watched = await readUnitsWithStopMarker([], ports);
   // The file asks muster to start or to await these units, whoever has stopped them.
-  const listed = [...listServiceUnits(config), ...listAwaitedUnits(config)];
+  const listed = await readUnitIdsOfFile(context);
   const stopped = await findUnitsWithStoppedMarker(
     watched.filter(unit => !listed.includes(unit)),
     ports.systemd,

@@ -177,3 +177,13 @@ describe('the job of muster.service', () => {
     expect(node.requests().filter(request => request.startsWith('start'))).toEqual(requests);
   });
 });
+
+test.each(['app, corosync, pacemaker', 'corosync, pacemaker, app'])(
+  'a service with After=muster.service does not wait for muster in [%s]',
+  async services => {
+    const app = { name: 'app.service', after: [musterServiceUnit] };
+    const node = await boot({ file: `version: 1\nservices: [${services}]`, enabled: [app], gated: [app.name] });
+    expect((await node.run('up')).code).toBe(0);
+    expect(node.startsOf(app.name)[0]).toBeLessThan(5000);
+  },
+);

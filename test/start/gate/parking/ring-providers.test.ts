@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import { defaultCorosyncConfPath } from '../../../../src/cluster/corosync-conf.ts';
+import { corosync } from '../../../../src/cluster/unit-names.ts';
+import { corosyncConf } from '../../../harnesses/lab/cluster-files.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { boot, failsAtFirst, waitsForData, type Boot } from '../support/boot.ts';
+
+const keys: VirtualUnit = { name: 'keys.service', type: 'oneshot' };
+const tunnel: VirtualUnit = { name: 'tunnel.service' };
+const services = 'services: [keys, tunnel, corosync, pacemaker]';
+
+function setRingAddress({ world }: Boot, addresses: string[]): void {
+  world.host.links.set('eth0', { up: true, carrier: true, addresses });
+}
+
+async function bootWithoutRing(file: string, enabled = [keys, tunnel]): Promise<Boot> {
+  const node = await boot({ file, enabled, gated: [keys.name, tunnel.name] });
+  node.world.host.files.put(defaultCorosyncConfPath, { text: corosyncConf(2) });
+  setRingAddress(node, []);
+  return node;
+}
+
+const requestsOf = (node: Boot, { name }: VirtualUnit): number[] =>
+  node.world.systemd.requests
+    .filter(({ method, subject }) => method === 'start' && subject === name)
+    .map(({ at }) => at);
+
+test('after bootWait, the services before the daemons start once and in their order', async () => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, [{ ...keys, starts: [{ takes: 1000 }] }, tunnel]);
+  node.at(92_000, () => setRingAddress(node, ['10.77.0.11']));
+  expect((await node.run('up')).code).toBe(0);
+  expect([requestsOf(node, keys), requestsOf(node, tunnel)]).toEqual([[90_000], [91_000]]);
+});
+
+test('they still wait for any other prerequisite', async () => {
+  const node = await bootWithoutRing(waitsForData(services));
+  expect([(await node.run('up')).code, requestsOf(node, keys)]).toEqual([124, []]);
+});
+
+test('one that fails without the address costs the cluster nothing', async () => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, [{ ...keys, ...failsAtFirst }, tunnel]);
+  node.at(200_000, () => setRingAddress(node, ['10.77.0.11']));
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(tunnel.name)[0]).toBeGreaterThanOrEqual(200_000);
+  expect(node.startsOf(corosync)).toHaveLength(1);
+});
