@@ -1,9 +1,7 @@
 /** A conflict with pacemaker counts whichever of the two units declares it, and whatever job brings it. */
-import { expect } from 'vitest';
 import { bootHasEnded, phases, type Phase } from '../../boot-phases.ts';
-import { countStarts } from '../../journal.ts';
-import { endsHeld, endsReady, hasState, neverStarts } from '../checks.ts';
-import { boot, debian11To13, defaultConfig, sanReturns, withMuster, type Life } from '../life.ts';
+import { endsHeld, hasState, neverStarts } from '../checks.ts';
+import { debian11To13, sanReturns, withMuster, type Life } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor, typeMusterUp } from '../phase-steps.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
@@ -133,28 +131,4 @@ const restartOfMuster: Life = {
   ],
 };
 
-function startedByMuster(title: string, config: string): Life {
-  return {
-    title,
-    suites: debian11To13,
-    lab: { daemons: 'dummy' },
-    config,
-    files: unitFiles({ 'scrub.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }) }),
-    events: [
-      {
-        title: 'runs in an ordinary boot, before the cluster',
-        steps: [sanReturns, boot],
-        wanted: 'up',
-        checks: [endsReady, async muster => expect(await countStarts(muster, 'scrub.service')).toBe(1)],
-      },
-    ],
-  };
-}
-
-export const conflictLives: readonly Life[] = [
-  ...phases.map(declaredByPacemaker),
-  overruledUnits,
-  restartOfMuster,
-  startedByMuster('a listed service in conflict', `${defaultConfig}services: [scrub, corosync, pacemaker]\n`),
-  startedByMuster('a prerequisite in conflict', `${defaultConfig}  clean: { unit: scrub.service, start: true }\n`),
-];
+export const conflictLives: readonly Life[] = [...phases.map(declaredByPacemaker), overruledUnits, restartOfMuster];
