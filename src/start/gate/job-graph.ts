@@ -106,8 +106,10 @@ export async function readUnitsBehindGate(
 
   // Some services of muster.yaml start only after pacemaker. Set `isLate` on each unit that pulls in such a service or
   // waits for one that does. muster then delays that unit too.
-  const lateRoots = [...wantingLaterService].filter(unit => inQueue.has(unit) && !clusterDaemonUnits.includes(unit));
-  const late = new Set([...lateRoots, ...listWaitingJobsInOrder(graph, lateRoots).map(({ unit }) => unit)]);
+  const startsWithDaemons = (unit: string): boolean => clusterDaemonUnits.includes(unit) || pulledInByDaemons.has(unit);
+  const lateRoots = [...wantingLaterService].filter(unit => inQueue.has(unit) && !startsWithDaemons(unit));
+  const lateJobs = listWaitingJobsInOrder(graph, lateRoots, unit => isNeverParked(unit) || startsWithDaemons(unit));
+  const late = new Set([...lateRoots, ...lateJobs.map(({ unit }) => unit)]);
 
   const classifyRole = ({ name, requisite }: UnitFacts): ParkedUnitRole => {
     if (own.has(name)) return 'own';

@@ -1,6 +1,7 @@
 /** Watches the jobs that systemd has queued ahead of the cluster, which delay it even if all prerequisites are met. */
 import { corosync, getResourceManagerUnit, resourceAgentsDepsTarget, sbdUnits } from '../../cluster/unit-names.ts';
 import {
+  listAwaitedUnits,
   listPrerequisiteUnits,
   listUnitsToStopAfterPacemaker,
   type PrerequisiteUnit,
@@ -14,7 +15,7 @@ import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
 import { emitWarning, isBootRun, isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
-import { readUnitsThatWaited } from '../gate/parking/parked-list.ts';
+import { readParkedDaemons, readUnitsThatWaited } from '../gate/parking/parked-list.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from '../services/start-job.ts';
 
@@ -66,7 +67,16 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
   // Remember the targets that muster has asked systemd to start, such as network-online.target. systemd announces their
   // jobs only after it has answered, so they would briefly seem finished.
   const starting = new Set<string>();
-  const targets = pulledInTargets.filter(target => ahead.has(target));
+  const isDepsTargetWaiting = ahead.has(resourceAgentsDepsTarget) && (await waitsWithDaemons(context, heldBack));
+  if (isDepsTargetWaiting) {
+    // The job of the target shows nothing then, but muster must be able to give up a prerequisite's unit ahead of it.
+    const awaited = listAwaitedUnits(config, { beforeCorosync: true });
+    const earlier = await ports.systemd.order(resourceAgentsDepsTarget, 'after');
+    for (const unit of earlier.filter(name => awaited.has(name))) ahead.add(unit);
+    await unitStates.follow([...ahead]);
+  }
+  const isLeftToDaemons = (target: string): boolean => isDepsTargetWaiting && target === resourceAgentsDepsTarget;
+  const targets = pulledInTargets.filter(target => ahead.has(target) && !isLeftToDaemons(target));
   await Promise.all(targets.map(target => startTarget(context, target, starting)));
 
   const describeJob = (unit: string): string[] => {
@@ -95,6 +105,18 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
       return true;
     },
   };
+}
+
+/**
+ * True if resource-agents-deps.target waits behind the gate or is parked, as when it comes after a service of the file.
+ * It then has to start in one transaction with the daemon.
+ */
+async function waitsWithDaemons(context: RunContext, heldBack: Pick<ReadonlySet<string>, 'has'>): Promise<boolean> {
+  const { ports, unitStates } = context;
+  if (heldBack.has(resourceAgentsDepsTarget)) return true;
+  if (isGateShut(context) || isUp(unitStates.get(resourceAgentsDepsTarget))) return false;
+  const [parked, waited] = await Promise.all([readParkedDaemons(ports), readUnitsThatWaited(ports)]);
+  return parked.length > 0 && waited.some(({ unit }) => unit === resourceAgentsDepsTarget);
 }
 
 const recheckIntervalMs: Milliseconds = 3000;
@@ -186,11 +208,9 @@ function isBeingStopped(state: UnitState | undefined): boolean {
 }
 
 async function startTarget(context: RunContext, target: string, starting: Set<string>): Promise<void> {
-  const { unitStates, ports, stop, dryRun, wakeup } = context;
+  const { unitStates, stop, dryRun, wakeup } = context;
   const state = unitStates.get(target);
   if (dryRun || isUp(state) || state?.job || state?.loadState !== 'loaded' || stop.signal.aborted) return;
-  // A parked target has waited for a service of the file, so it has to start in one transaction with the daemon.
-  if ((await readUnitsThatWaited(ports)).some(({ unit }) => unit === target)) return;
 
   const request = await requestUnitStart(context, target);
   if ('job' in request) {

@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
-import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import { boot, follows, lateBy, needs, startsOfAll, waitsForData } from '../gate/support/boot.ts';
+import { corosync, pacemaker, resourceAgentsDepsTarget } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { boot, follows, lateBy, needs, startsOfAll, stops, waitsForData } from '../gate/support/boot.ts';
 
 test('with nothing to wait for, muster reads the jobs behind the gate once', async () => {
   const node = await lateBy(0);
@@ -52,4 +53,34 @@ test('parking takes a job that such a service only wants, without waiting for it
   });
   expect((await node.run('up')).code).toBe(0);
   expect(node.requests()).toContain('stop follows');
+});
+
+const depsTarget = (...units: string[]): VirtualUnit => ({
+  name: resourceAgentsDepsTarget,
+  wants: units,
+  after: units,
+});
+
+test('a later service that pacemaker needs parks no unit after pacemaker', async () => {
+  const db = { name: 'db.service' };
+  const file = 'version: 1\nservices: [corosync, pacemaker, db]';
+  const node = await boot({ file, enabled: [db, follows], units: [depsTarget(db.name)], gated: [db.name] });
+  expect((await node.run('up')).code).toBe(0);
+  expect(stops(node)).toEqual(['stop muster-gate']);
+});
+
+test('corosync waits for an optional unit ahead of a parked resource-agents-deps.target', async () => {
+  const replica = { name: 'replica.service' };
+  const slow: VirtualUnit = {
+    name: 'slow.service',
+    type: 'notify',
+    timeoutStart: Infinity,
+    starts: [{ takes: 200_000 }],
+  };
+  const prerequisites = '{ data: { path: /srv/data }, slow: { unit: slow.service, required: false, timeout: 10s } }';
+  const file = `version: 1\nprerequisites: ${prerequisites}\nservices: [replica, corosync, pacemaker]`;
+  const units = [depsTarget(replica.name, slow.name), slow];
+  const node = await lateBy(100_000, { file, enabled: [replica], units, gated: [replica.name] });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(corosync)[0]).toBeGreaterThan(200_000);
 });
