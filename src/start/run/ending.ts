@@ -51,6 +51,8 @@ export interface RunEnding {
    * restarts it even for a broken prerequisite.
    */
   readonly retriesAtBoot?: boolean;
+  /** True if the culprit has not kept the other services from starting, so that a restart of them would not help. */
+  readonly isDeferred?: boolean;
   /** The unmet prerequisites, for which muster may suggest `muster skip` if systemd will restart it. */
   readonly blockers?: readonly BlockingPrerequisite[];
   /**
@@ -127,6 +129,8 @@ export interface FailedService {
   readonly unit: string;
   readonly detail: string;
   readonly ending: RunEnding;
+  /** True if systemd would start the units that require this one all the same. */
+  readonly satisfiesSystemd?: boolean | undefined;
 }
 
 /**

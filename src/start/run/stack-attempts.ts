@@ -116,10 +116,10 @@ async function runAttempt(waiter: PrerequisiteWaiter, steps: AttemptSteps): Prom
 function hasOwnStackFailed(
   context: RunContext,
   stack: readonly string[],
-  { outcome, culprit = '' }: RunEnding,
+  { outcome, culprit = '', isDeferred }: RunEnding,
 ): boolean {
   const { dryRun, progress, unitStates } = context;
-  if (dryRun || outcome !== 'failed' || !stack.includes(culprit)) return false;
+  if (dryRun || isDeferred || outcome !== 'failed' || !stack.includes(culprit)) return false;
   return stack.every(unit => progress.attempts.has(unit) || !isUp(unitStates.get(unit)));
 }
 
@@ -165,8 +165,11 @@ async function preflight(context: RunContext): Promise<RunEnding | undefined> {
   const unusable = findUnloadableServiceEnding(config, progress.unitFacts);
   if (unusable) return unusable;
 
-  const laterUnits = listServicesAfterDaemons(config.services).map(({ unit }) => unit);
-  for (const { name, conditions } of allFacts.filter(({ name }) => !laterUnits.includes(name))) {
+  const later = listServicesAfterDaemons(config.services);
+  const needed = config.services
+    .filter(service => service.required && !later.includes(service))
+    .map(({ unit }) => unit);
+  for (const { name, conditions } of allFacts.filter(({ name }) => needed.includes(name))) {
     // Ignore an unreadable kernel command line, because systemd still checks ConditionKernelCommandLine= when it starts
     // the unit.
     const condition = await findUnmetKernelCondition({ conditions }, ports.files).catch(logError);

@@ -5,6 +5,8 @@ import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
+import { hasUnitFailed } from '../gate/parking/pending-starts.ts';
+import { wasStartedByHand } from '../gate/stops/last-start.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { ServiceStarter } from './start-service.ts';
 
@@ -16,22 +18,46 @@ type ServiceHistory = 'not-started' | 'finished' | 'maybe-finished' | 'went-down
  * under a running pacemaker. muster starts nothing in such a cluster.
  */
 export async function reviewEarlierServices(context: RunContext): Promise<RunEnding | undefined> {
-  const { ports, progress, emit } = context;
+  const { ports } = context;
   const stack = getClusterStackState(context);
-  if (context.recover || (stack === 'down' && !progress.hasStartedRingProviders)) return undefined;
+  if (context.recover) return undefined;
+  if (stack === 'down') return markThoseFinishedBeforeTurn(context);
 
   const isRunning = stack === 'running';
   for (const { unit, required } of listDownBeforeLastDaemon(context)) {
     const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
     if (history === 'went-down' && isRunning && required) return failBelowPacemaker(context, unit);
-    if (history === 'finished' || (history === 'maybe-finished' && isRunning)) {
-      progress.finished.add(unit);
-      progress.handled.add(unit);
-      const detail = stack === 'down' ? 'finished' : 'not run again, because the cluster has already started';
-      emit({ type: 'service-ready', unit, detail });
-    }
+    if (history === 'finished' || (history === 'maybe-finished' && isRunning))
+      markFinished(context, unit, 'not run again, because the cluster has already started');
   }
   return undefined;
+}
+
+/** systemd runs a service that the gate does not hold back, and an earlier run of the same boot may have run any. */
+async function markThoseFinishedBeforeTurn(context: RunContext): Promise<undefined> {
+  const { progress, unitStates } = context;
+  const isIdle = ({ unit }: Service): boolean => !clusterDaemonUnits.includes(unit) && !unitStates.get(unit)?.job;
+  const idle = listDownBeforeLastDaemon(context).filter(isIdle);
+  if (idle.length === 0 || !progress.hasRequestedNothing) return;
+  if (!progress.hasStartedRingProviders && (await wasStartedByHand(context))) return;
+  for (const { unit } of idle)
+    if (await hasFinishedForThisStart(context, unit)) markFinished(context, unit, 'finished earlier in this boot');
+}
+
+/** True for a oneshot that has succeeded since the cluster last ran. */
+export async function hasFinishedForThisStart({ ports, progress }: RunContext, unit: string): Promise<boolean> {
+  const details = await ports.systemd.details(unit);
+  const { activeState, job, service, inactiveExitAt } = details;
+  if (service?.type !== 'oneshot' || service.remainAfterExit || service.result !== 'success') return false;
+  if (activeState !== 'inactive' || job !== undefined || hasUnitFailed(details)) return false;
+  const daemonStops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
+  return inactiveExitAt > Math.max(...daemonStops) && (await isInThisBoot(inactiveExitAt, ports.systemd));
+}
+
+function markFinished({ progress, emit }: RunContext, unit: string, detail: string): void {
+  progress.finished.add(unit);
+  progress.handled.add(unit);
+  emit({ type: 'service-ready', unit, detail });
 }
 
 function listDownBeforeLastDaemon({ config, unitStates, progress }: RunContext): Service[] {

@@ -156,8 +156,8 @@ class StartResults {
   readonly #waiter: PrerequisiteWaiter;
   /** The optional services that did not start. */
   readonly #failedOptional: FailedService[] = [];
-  /** The failure to report for the first required service after pacemaker that is masked or missing. */
-  #unusable: RunEnding | undefined;
+  /** The failure of the first required service that has not kept the others from starting. */
+  #deferredFailure: RunEnding | undefined;
 
   constructor(context: RunContext, waiter: PrerequisiteWaiter) {
     this.#context = context;
@@ -191,12 +191,13 @@ class StartResults {
       return undefined;
     }
 
-    // A masked or removed pcsd is no reason to leave the services after it down.
-    if (notLoaded && listServicesAfterDaemons(this.#context.config.services).includes(service)) {
-      this.#unusable ??= notLoaded;
-      return undefined;
-    }
-    return failure.ending;
+    // These fail the run too, but they are no reason to leave the services after them down.
+    const isAfterDaemons = listServicesAfterDaemons(this.#context.config.services).includes(service);
+    const isDispensable = isAfterDaemons && (notLoaded !== undefined || service.evenIfHeld);
+    const isSkipped = failure.satisfiesSystemd === true && !clusterDaemonUnits.includes(service.unit);
+    if (!isDispensable && !isSkipped) return failure.ending;
+    this.#deferredFailure ??= { ...(notLoaded ?? failure.ending), isDeferred: true };
+    return undefined;
   }
 
   /** Returns the run's result, based on which services have started and which have passed their readiness checks. */
@@ -206,7 +207,7 @@ class StartResults {
 
     // If one service has failed its readiness check and another did not start, report the first. It may be the reason
     // why the later one did not start.
-    const failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? startFailure ?? this.#unusable;
+    const failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? startFailure ?? this.#deferredFailure;
     if (failure) return adaptAdviceToRunningCluster(context, failure);
     return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
   }
@@ -305,7 +306,8 @@ function adaptAdviceToRunningCluster({ config, unitStates, progress }: RunContex
   const managerAt = listServiceUnits(config).indexOf(manager);
   if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
   const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
-  if (culpritAt > managerAt && progress.ready.has(manager)) return { ...ending, clusterNote };
+  const sparesCluster = culpritAt > managerAt || ending.isDeferred === true;
+  if (sparesCluster && progress.ready.has(manager)) return { ...ending, clusterNote };
   // Do not advise stopping the cluster for a service that is only late, because it may still start.
   return culpritAt < managerAt && ending.outcome !== 'late'
     ? { ...ending, rerunCommand: restartClusterCommand }

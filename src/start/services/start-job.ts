@@ -1,5 +1,5 @@
 /** Requests one start job, waits for it, and decides on its result. */
-import { clusterDaemonUnits, corosync, pacemaker } from '../../cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
 import { createAbortScope, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
@@ -28,6 +28,7 @@ import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
+import { readStartLimit, startGraceMs } from './start-limit.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `RunStoppedError` synchronously. Await
@@ -48,6 +49,8 @@ export interface StartFailure {
    */
   readonly outcome?: 'failed' | 'held' | 'broken' | 'late';
   readonly reasonCode?: ReasonCode;
+  /** True if systemd counts the start as a success, because it has skipped the unit or the unit has ended cleanly. */
+  readonly satisfiesSystemd?: boolean;
 }
 
 export function createUnretryableFailure(detail: string, outcome: StartFailure['outcome'] = 'failed'): StartFailure {
@@ -73,9 +76,11 @@ export function classifyStartJobResult(end: FinishedJob): { readonly is: 'active
   const hasRun = conditionResult && service?.type === 'oneshot' && service.result === 'success';
   if (isUp(end.unit) || (end.result === 'done' && activeState === 'inactive' && hasRun)) return { is: 'active' };
   const { code, fact } = explainFailedStartJob(end);
-  if (!unretryableCodes.includes(code)) return { is: 'failed', detail: `it ${fact}` };
+  const satisfiesSystemd = end.result === 'done' && activeState === 'inactive';
+  if (!unretryableCodes.includes(code)) return { is: 'failed', detail: `it ${fact}`, satisfiesSystemd };
   const failure = createUnretryableFailure(`it ${fact}`, code === 'nocluster' ? 'held' : 'failed');
-  return code === 'ended-for-good' || code === 'start-cancelled' ? { ...failure, reasonCode: code } : failure;
+  if (code === 'ended-for-good' || code === 'start-cancelled') return { ...failure, reasonCode: code };
+  return code === 'nocluster' ? failure : { ...failure, satisfiesSystemd };
 }
 
 /**
@@ -109,9 +114,6 @@ const cancelTimeoutMs: Milliseconds = 2000;
  * start.
  */
 const pingIntervalMs: Milliseconds = 10_000;
-/** muster waits this much longer than a unit's TimeoutStartSec=, so that systemd reports the timeout first. */
-const startGraceMs: Milliseconds = 10_000;
-const fallbackStartTimeoutMs: Milliseconds = 300_000;
 
 interface StartAttempt {
   readonly service: Service;
@@ -135,7 +137,7 @@ type JobOutcome = FinishedJob & { readonly timeout?: StartFailure };
  */
 export async function waitForStartJob(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {
   const { clock, systemd } = context.ports;
-  const { unit, startTimeout } = start.service;
+  const { unit } = start.service;
   const began = clock.now();
   const queued = await waitWhileQueued(context, unit, job, Math.max(0, start.queueTime));
   const waited = clock.now() - began;
@@ -148,30 +150,25 @@ export async function waitForStartJob(context: RunContext, start: StartAttempt, 
     return { result: 'queue-timeout', unit: current, timeout: createUnretryableFailure(detail, 'late') };
   }
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
+  return waitWhileRunning(context, start.service, job);
+}
 
-  const configuredLimit = startTimeout ?? ((await systemd.settings(unit))?.timeoutStartMs ?? Infinity) + startGraceMs;
-  const limit = Number.isFinite(configuredLimit) ? configuredLimit : fallbackStartTimeoutMs;
+async function waitWhileRunning(context: RunContext, service: Service, job: SystemdJob): Promise<JobOutcome> {
+  const { clock, systemd } = context.ports;
+  const { unit } = service;
+  const { limit, detail, outcome } = await readStartLimit(context, service);
+  let isJobGone = false;
   for (let remainingMs = limit; remainingMs > 0; remainingMs -= pingIntervalMs) {
     const result = await withTimeout(job.ended, Math.min(remainingMs, pingIntervalMs), clock, context.stop.signal);
     if (result !== timedOut) return result;
-    // Query systemd only to fail if it is unreachable. Otherwise muster would wait for a signal about the job that
-    // never comes.
+    if (isJobGone) return { result: 'lost', unit: await systemd.details(unit) };
+    // Without this query, muster would wait for a signal that never comes if systemd is unreachable or has lost it.
     const meanwhile = await untilAborted(Promise.race([job.ended, systemd.list([unit])]), context.stop.signal);
     if ('result' in meanwhile) return meanwhile;
+    isJobGone = meanwhile.every(state => state.job === undefined);
   }
-
-  const timeout = describeStartTimeout(context, start.service, configuredLimit);
+  const timeout = createUnretryableFailure(detail, outcome);
   return { result: 'start-timeout', unit: await systemd.details(unit), timeout };
-}
-
-/** A unit without a time limit may wait for a peer, as drbd.service does. At boot, the next run then goes on waiting. */
-function describeStartTimeout(context: RunContext, { unit, startTimeout }: Service, limit: Milliseconds): StartFailure {
-  if (Number.isFinite(limit)) {
-    const limitName = startTimeout === undefined ? "beyond the unit's own TimeoutStartSec=" : 'startTimeout';
-    return createUnretryableFailure(`it did not become active within ${formatDuration(limit)} (${limitName})`);
-  }
-  const detail = `it is still starting after ${formatDuration(fallbackStartTimeoutMs)}, and has no time limit of its own`;
-  return createUnretryableFailure(detail, isBootRun(context) && !clusterDaemonUnits.includes(unit) ? 'late' : 'failed');
 }
 
 type QueueExit = 'running' | 'ended' | typeof timedOut;

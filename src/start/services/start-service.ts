@@ -154,7 +154,8 @@ export class ServiceStarter {
       if (!(error instanceof AttemptFailed)) throw error;
       emit({ type: 'service-failed', unit, detail: error.message, log: [] });
       const ending = describeFailedStart(unit, error.failure, this.#retryBlocker);
-      return { is: 'failed', failure: { unit, detail: error.message, ending } };
+      const { satisfiesSystemd } = error.failure;
+      return { is: 'failed', failure: { unit, detail: error.message, ending, satisfiesSystemd } };
     }
   }
 

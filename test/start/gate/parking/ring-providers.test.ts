@@ -44,3 +44,23 @@ test('one that fails without the address costs the cluster nothing', async () =>
   expect(node.startsOf(tunnel.name)[0]).toBeGreaterThanOrEqual(200_000);
   expect(node.startsOf(corosync)).toHaveLength(1);
 });
+
+test.each([
+  { where: 'behind an optional one that fails', list: '{ unit: keys, required: false }, tunnel, corosync, pacemaker' },
+  { where: 'after pacemaker', list: 'corosync, pacemaker, tunnel' },
+])('a service starts for the address even if it is listed $where', async ({ list }) => {
+  const enabled = [
+    { ...keys, ...failsAtFirst },
+    { ...tunnel, before: [corosync] },
+  ];
+  const node = await bootWithoutRing(`version: 1\nservices: [${list}]`, enabled);
+  await node.run('up');
+  expect(node.startsOf(tunnel.name)).toHaveLength(1);
+});
+
+test('the next run does not repeat a oneshot', async () => {
+  const node = await bootWithoutRing(`version: 1\n${services}`);
+  node.at(700_000, () => setRingAddress(node, ['10.77.0.11']));
+  expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
+  expect(requestsOf(node, keys)).toHaveLength(1);
+});

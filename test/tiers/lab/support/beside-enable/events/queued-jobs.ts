@@ -1,6 +1,7 @@
 /** These files work by hand on an idle node. They must also work in a boot, whose jobs wait behind the gate. */
-import { cluster } from '../../site.ts';
-import { activeBefore, endsReady, hasState, laterByAtMost, startInOrder, startsOnce } from '../checks.ts';
+import { expect } from 'vitest';
+import { cluster, readReport } from '../../site.ts';
+import { activeBefore, hasState, laterByAtMost, startInOrder, startsOnce } from '../checks.ts';
 import {
   boot,
   bootAndPark,
@@ -11,19 +12,21 @@ import {
   type Check,
   type Life,
 } from '../life.ts';
-import { oneshot, unitFiles } from '../unit-texts.ts';
+import { oneshot, runsOnlyOnce, unitFiles } from '../unit-texts.ts';
 import { killMuster, until } from '../waiting-unit-steps.ts';
 
 interface Site extends Pick<Life, 'site' | 'files' | 'units' | 'lab'> {
   /** The lines that follow the prerequisite for the SAN. */
   readonly fields: string;
+  readonly outcome?: 'ready' | 'degraded' | 'failed';
   readonly checks: readonly Check[];
 }
 
 /** muster may park the jobs, which it does only after this time. */
 const secondsUntilParking = 3;
 
-function ordinaryBoot(title: string, { fields, checks, ...units }: Site): Life {
+function ordinaryBoot(title: string, { fields, outcome = 'ready', checks, ...units }: Site): Life {
+  const hasOutcome: Check = async muster => expect(await readReport(muster)).toMatchObject({ outcome });
   return {
     title,
     suites: debian11To13,
@@ -35,7 +38,7 @@ function ordinaryBoot(title: string, { fields, checks, ...units }: Site): Life {
         title: 'starts in an ordinary boot',
         steps: [boot],
         wanted: 'up',
-        checks: [endsReady, laterByAtMost(secondsUntilParking), ...checks],
+        checks: [hasOutcome, laterByAtMost(secondsUntilParking), ...checks],
       },
     ],
   };
@@ -149,6 +152,32 @@ export const queuedJobLives: readonly Life[] = [
       'tunnel.service': oneshot({ unit: ['Before=corosync.service'], start: 'ip address add 10.77.0.11/24 dev host0' }),
     },
     checks: [startsOnce('tunnel.service'), ...precedesCluster('tunnel')],
+  }),
+  ordinaryBoot('a oneshot that systemd has run', {
+    fields: listsFirst('vlan'),
+    site: {
+      'vlan.service': runsOnlyOnce.replace('Before=corosync.service', 'Wants=network.target\nBefore=network.target'),
+    },
+    checks: [startsOnce('vlan.service')],
+  }),
+  ordinaryBoot('a corosync with two slow commands', {
+    fields: '',
+    files: unitFiles({
+      'corosync.service.d/slow.conf': `[Service]\nTimeoutStartSec=10s\n${'ExecStartPre=/bin/sleep 7.5\n'.repeat(3)}`,
+    }),
+    checks: [startsOnce('corosync.service')],
+  }),
+  ordinaryBoot('a service that systemd skips', {
+    fields: listsFirst('login'),
+    site: { 'login.service': oneshot({ unit: ['ConditionPathExists=/etc/no-targets'] }) },
+    outcome: 'failed',
+    checks: [],
+  }),
+  ordinaryBoot('an optional one for another kernel', {
+    fields: listsFirst('{ unit: paths, required: false }'),
+    site: { 'paths.service': oneshot({ unit: ['ConditionKernelCommandLine=multipath=on'] }) },
+    outcome: 'degraded',
+    checks: [],
   }),
   ordinaryBoot('a first service after muster.service', {
     fields: listsFirst('app'),

@@ -1,0 +1,48 @@
+/**
+ * Decides how long muster follows a running start job. systemd applies TimeoutStartSec= to each command, lets a service
+ * extend it, and has no limit for a oneshot such as drbd.service, which waits for its peer.
+ */
+import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { isBootRun, type RunContext } from '../context/run-context.ts';
+import { getServiceId } from '../gate/unit-ids.ts';
+import { comesBeforeDaemons } from './queued-job-order.ts';
+
+/** muster waits this much longer than a unit's TimeoutStartSec=, so that systemd reports the timeout first. */
+export const startGraceMs: Milliseconds = 10_000;
+const fallbackLimitMs: Milliseconds = 300_000;
+
+interface StartLimit {
+  readonly limit: Milliseconds;
+  /** What to say once the time is over. */
+  readonly detail: string;
+  readonly outcome: 'failed' | 'late';
+}
+
+export async function readStartLimit(context: RunContext, service: Service): Promise<StartLimit> {
+  const { unit, required, startTimeout } = service;
+  if (startTimeout !== undefined) return describeLimit(startTimeout, 'startTimeout', 'failed');
+  // A boot gives up no start that systemd still runs.
+  const isKeptUp = isBootRun(context) && required;
+  if (isKeptUp && isAwaitedByCluster(context, unit)) return { limit: Infinity, detail: '', outcome: 'failed' };
+
+  // The run reports a service after the daemons as late, and the next run goes on waiting for it.
+  const isAfterDaemons = listServicesAfterDaemons(context.config.services).some(later => later.unit === unit);
+  const outcome = isKeptUp && isAfterDaemons ? 'late' : 'failed';
+  const ownLimit = (await context.ports.systemd.settings(unit))?.timeoutStartMs ?? Infinity;
+  if (!Number.isFinite(ownLimit)) return describeLimit(fallbackLimitMs, 'it has no time limit of its own', outcome);
+  return describeLimit(ownLimit + startGraceMs, "beyond the unit's own TimeoutStartSec=", outcome);
+}
+
+/** corosync must not vote alone for ever because of a service that pacemaker would not wait for on an enabled node. */
+function isAwaitedByCluster(context: RunContext, unit: string): boolean {
+  const { config, progress } = context;
+  if (clusterDaemonUnits.includes(unit) || comesBeforeDaemons(unit, config)) return true;
+  const manager = progress.unitFacts.get(getResourceManagerUnit(config));
+  return manager?.after.includes(getServiceId(context, unit)) === true;
+}
+
+function describeLimit(limit: Milliseconds, reason: string, outcome: StartLimit['outcome']): StartLimit {
+  return { limit, detail: `it did not become active within ${formatDuration(limit)} (${reason})`, outcome };
+}

@@ -1,0 +1,44 @@
+/** These services fail the run, but the services after them start, as they would with `systemctl enable`. */
+import { expect, test } from 'vitest';
+import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { lateBy, waitsForData } from '../../gate/support/boot.ts';
+
+const app: VirtualUnit = { name: 'app.service' };
+const skipped: VirtualUnit = { name: 'login.service', starts: [{ ends: 'condition-unmet' }] };
+const failing: VirtualUnit = { name: 'login.service', starts: [{ takes: 10, ends: { exitStatus: 1 } }] };
+
+async function runWith(services: string, unit: VirtualUnit): Promise<[number, readonly string[]]> {
+  const node = await lateBy(200_000, { file: waitsForData(`services: [${services}]`), units: [unit, app] });
+  const { code } = await node.run('up');
+  return [code, node.world.systemd.activeUnits([pacemaker, app.name])];
+}
+
+test.each(['login, corosync, pacemaker, app', 'corosync, login, pacemaker, app', 'corosync, pacemaker, login, app'])(
+  'a service that systemd skips keeps nothing down in [%s]',
+  async services => {
+    expect(await runWith(services, skipped)).toEqual([1, [pacemaker, app.name]]);
+  },
+);
+
+test('nor does a failing service with evenIfHeld, such as pcsd', async () => {
+  const services = 'corosync, pacemaker, { unit: login, evenIfHeld: true }, app';
+  expect(await runWith(services, failing)).toEqual([1, [pacemaker, app.name]]);
+});
+
+test('any other failure of a required service ends the sequence', async () => {
+  expect(await runWith('login, corosync, pacemaker, app', failing)).toEqual([1, []]);
+});
+
+test('muster does not stop the cluster for a skipped service, and does not advise that', async () => {
+  const file = waitsForData('services: [login, corosync, pacemaker]\nstack: { attempts: 2, onFailure: stop }');
+  const node = await lateBy(0, { file, units: [skipped] });
+  const { code, out, err } = await node.run('up');
+  expect([code, node.world.systemd.activeUnits([pacemaker]), node.startsOf(pacemaker).length]).toEqual([
+    1,
+    [pacemaker],
+    1,
+  ]);
+  expect(out + err).toContain('corosync and pacemaker work');
+  expect(out + err).not.toContain('systemctl stop');
+});
