@@ -5,9 +5,9 @@ import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
-import { hasUnitFailed } from '../gate/parking/pending-starts.ts';
 import { wasStartedByHand } from '../gate/stops/last-start.ts';
 import type { RunEnding } from '../run/ending.ts';
+import { hasFinishedForThisStart } from './finished-service.ts';
 import { ServiceStarter } from './start-service.ts';
 
 /** systemd forgets that a oneshot has run if no other unit pulls it in. */
@@ -42,16 +42,6 @@ async function markThoseFinishedBeforeTurn(context: RunContext): Promise<undefin
   if (!progress.hasStartedRingProviders && (await wasStartedByHand(context))) return;
   for (const { unit } of idle)
     if (await hasFinishedForThisStart(context, unit)) markFinished(context, unit, 'finished earlier in this boot');
-}
-
-/** True for a oneshot that has succeeded since the cluster last ran. */
-export async function hasFinishedForThisStart({ ports, progress }: RunContext, unit: string): Promise<boolean> {
-  const details = await ports.systemd.details(unit);
-  const { activeState, job, service, inactiveExitAt } = details;
-  if (service?.type !== 'oneshot' || service.remainAfterExit || service.result !== 'success') return false;
-  if (activeState !== 'inactive' || job !== undefined || hasUnitFailed(details)) return false;
-  const daemonStops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
-  return inactiveExitAt > Math.max(...daemonStops) && (await isInThisBoot(inactiveExitAt, ports.systemd));
 }
 
 function markFinished({ progress, emit }: RunContext, unit: string, detail: string): void {

@@ -1,3 +1,15 @@
+src/start/services/start-limit.ts:
+  test: test/start/services/start-service/starting.test.ts
+  no-start-grace:
+    means: muster gives up at the moment at which systemd's own verdict, which knows why, is due
+    code: ownLimit + startGraceMs
+    becomes: ownLimit
+  boot-gives-up-running-start:
+    test: test/start/services/start-limit.test.ts
+    means: a drbd.service that waits for its peer keeps the cluster down for good
+    code: isBootRun(context) && required
+    becomes: 'false'
+
 src/start/services/start-job.ts:
   test: test/start/run/run/stopping.test.ts
   queued-pacemaker-cancelled:
@@ -17,11 +29,6 @@ src/start/services/start-job.ts:
     means: each attempt may be queued for the whole deadline, so the run outlasts it by as many times
     code: start.queueTime -= waited;
     becomes: ''
-  no-start-grace:
-    test: test/start/services/start-service/starting.test.ts
-    means: muster gives up at the moment at which systemd's own verdict, which knows why, is due
-    code: ?? Infinity) + startGraceMs
-    becomes: ?? Infinity)
   cancelled-job-counts-as-requested:
     means: the report of a stopped run names a service as started whose job was taken back
     code: progress.requested.delete(unit);

@@ -7,7 +7,7 @@ import type { Service } from '../../../config/config.ts';
 import { untilAborted } from '../../../lib/async.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import type { RunContext } from '../../context/run-context.ts';
-import { hasFinishedForThisStart } from '../../services/earlier-services.ts';
+import { hasFinishedForThisStart } from '../../services/finished-service.ts';
 import { comesBeforeDaemons } from '../../services/queued-job-order.ts';
 import { requestUnitStart } from '../../services/start-job.ts';
 
