@@ -154,6 +154,8 @@ export function describeGate(open: () => Promise<World>): void {
       using start = await prepare();
       await world.administratorStops(unit);
       expect(await world.wait(start.send())).toBeUndefined();
+      // A busy systemd answers requests before it runs the stop jobs.
+      for (const stopped of [app, daemon]) await until(stopped, 'inactive');
       expect([await stateOf(app), await stateOf(daemon)]).toEqual(['inactive', 'inactive']);
     });
 
