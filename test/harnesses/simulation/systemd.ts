@@ -23,6 +23,8 @@ export interface VirtualSystemd extends plain.VirtualSystemd {
   erase(unit: string): void;
   daemonReload(): void;
   kill(unit: string, death: VirtualProcessExit): void;
+  /** Ends the `heldWhile` of a unit. */
+  release(unit: string): void;
   /** `systemctl try-restart`, which leaves a unit that is down alone, and all that is part of it. */
   tryRestart(unit: string): void;
   /** The bus starts the owner of an activatable name for whoever calls it. */
@@ -105,6 +107,7 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
       systemd.appear(name);
     },
     kill: (name, death) => manager.known(name).die(death),
+    release: name => manager.units.get(name)?.release(),
     tryRestart(name) {
       if (!manager.known(name).isDown) throw new Error('the virtual systemd cannot restart a running unit');
     },

@@ -27,6 +27,8 @@ export interface VirtualUnit extends Omit<plain.VirtualUnitDefinition, 'initiall
   /** The first start, the second, …; the last one is that of all further ones. */
   readonly starts?: readonly StartScript[];
   readonly stopTakes?: Milliseconds;
+  /** It stays in this state until the test releases it. `activating` is not for Type=simple. */
+  readonly heldWhile?: 'activating' | 'deactivating';
   /** Its stop ends `failed`, with this Result= (`timeout`, `exit-code`). */
   readonly stopFails?: string;
   readonly before?: readonly string[];
@@ -74,6 +76,8 @@ export class FullUnit extends plain.VirtualUnitInstance {
   unitFileState: string;
   /** For the start limit. */
   #recentStarts: Milliseconds[] = [];
+  #isReleased = false;
+  #heldPlan: (() => void) | undefined;
 
   constructor(world: VirtualJobManager, file: VirtualUnit) {
     super(world, plainScript(file));
@@ -94,6 +98,12 @@ export class FullUnit extends plain.VirtualUnitInstance {
   load(file: VirtualUnit): void {
     this.file = file;
     this.script = plainScript(file);
+  }
+
+  release(): void {
+    this.#isReleased = true;
+    this.#heldPlan?.();
+    this.#heldPlan = undefined;
   }
 
   override needs(other: FullUnit): boolean {
@@ -200,6 +210,16 @@ export class FullUnit extends plain.VirtualUnitInstance {
 
   protected override started(start: plain.VirtualStartBehaviour): void {
     super.started(start, this.file.type !== 'oneshot' || this.file.remainAfterExit === true);
+  }
+
+  protected override plan(delay: Milliseconds, action: () => void): void {
+    if (this.file.heldWhile === this.activeState && !this.#isReleased) this.#heldPlan = () => super.plan(delay, action);
+    else super.plan(delay, action);
+  }
+
+  protected override forgetPlans(): void {
+    this.#heldPlan = undefined;
+    super.forgetPlans();
   }
 
   protected override terminate(settle: plain.FinishJobCallback): void {

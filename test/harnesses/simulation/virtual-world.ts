@@ -41,6 +41,11 @@ export function openVirtualWorld({ isOf239 = false } = {}): Promise<World> {
       systemd.kill(unit, { signal: 9 });
       return Promise.resolve();
     },
+    release: unit => {
+      systemd.release(unit);
+      return clock.advance(0);
+    },
+    untilActive: async unit => void (await clock.advanceUntil(() => systemd.activeUnits([unit]).length > 0)),
     mount: name => {
       systemd.appear(`mnt-${name}.mount`);
       return Promise.resolve();

@@ -201,7 +201,7 @@ describe('a start during the shutdown of a real system', () => {
       units: {
         // Its OnFailure= keeps the other in memory: the shutdown unmounts what the unit files are on.
         'slow.service':
-          '[Unit]\nAfter=dbus.service\nOnFailure=late.service\n[Service]\nExecStart=/bin/sleep 1000\nExecStop=/bin/sleep 3\n',
+          '[Unit]\nAfter=dbus.service\nOnFailure=late.service\n[Service]\nExecStart=/bin/sleep 1000\nExecStop=/bin/sleep 1000\n',
         'late.service': '[Service]\nExecStart=/bin/sleep 1000\n',
       },
     });

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ConditionalStart } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { jobOf, watch } from '../support/steps.ts';
+import { jobOf, untilState } from '../support/steps.ts';
 import type { World } from '../support/world.ts';
 
 const [gate, daemon, app] = ['gate.service', 'daemon.service', 'app.service'];
@@ -28,11 +28,8 @@ export function describeGate(open: () => Promise<World>): void {
       const [state] = await world.wait(world.systemd.list([unit]));
       return [state?.activeState, state?.job?.type].filter(word => word !== undefined).join(' ');
     }
-    async function until(unit: string, activeState: string): Promise<void> {
-      const told = watch(world, unit);
-      await told.until(state => state.activeState === activeState && state.job === undefined);
-      told.stop();
-    }
+    const until = (unit: string, activeState: string): Promise<void> =>
+      untilState(world, unit, state => state.activeState === activeState && state.job === undefined);
 
     it('lists the jobs that wait for a job itself, and none once it is gone', async () => {
       await load();

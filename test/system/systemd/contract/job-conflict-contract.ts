@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseConflictingJob, type ConflictingJob } from '../../../../src/system/systemd/down-reasons.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { ended, watch } from '../support/steps.ts';
+import { ended, jobOf, watch } from '../support/steps.ts';
 import type { World } from '../support/world.ts';
 
 /** A job of somebody else's which systemd does not override in mode `fail`. */
@@ -20,7 +20,7 @@ const simple = (name: string, more: Partial<VirtualUnit> = {}): VirtualUnit => (
 const standingAgainst: readonly StandingAgainst[] = [
   {
     title: 'an administrator stops the unit itself',
-    units: [simple('stopping.service', { stopTakes: 500 })],
+    units: [simple('stopping.service', { heldWhile: 'deactivating' })],
     running: ['stopping.service'],
     stops: ['stopping.service'],
     asked: 'stopping.service',
@@ -29,7 +29,7 @@ const standingAgainst: readonly StandingAgainst[] = [
   {
     title: 'a unit that it requires still stops',
     units: [
-      simple('required.service', { stopTakes: 500 }),
+      simple('required.service', { heldWhile: 'deactivating' }),
       simple('requiring.service', { requires: ['required.service'], after: ['required.service'] }),
     ],
     running: ['required.service'],
@@ -41,7 +41,7 @@ const standingAgainst: readonly StandingAgainst[] = [
     title: 'the stop of a unit that it requires is queued behind another',
     units: [
       simple('below.service'),
-      simple('above.service', { stopTakes: 500, after: ['below.service'] }),
+      simple('above.service', { heldWhile: 'deactivating', after: ['below.service'] }),
       simple('needing.service', { requires: ['below.service'], after: ['below.service'] }),
     ],
     running: ['below.service', 'above.service'],
@@ -52,7 +52,7 @@ const standingAgainst: readonly StandingAgainst[] = [
   {
     title: 'a unit that it conflicts with is being started',
     units: [
-      { name: 'rival.service', type: 'oneshot', starts: [{ takes: 500 }] },
+      { name: 'rival.service', type: 'oneshot', heldWhile: 'activating' },
       simple('conflicting.service', { conflicts: ['rival.service'] }),
     ],
     running: [],
@@ -82,23 +82,26 @@ export function describeStandingAgainst(open: () => Promise<World>): void {
       if ('job' in request) throw new Error(`${asked} is being started`);
       expect(request.refused.error).toBe('TransactionIsDestructive');
       expect(parseConflictingJob(request.refused)).toEqual(inTheWay);
+      for (const { name } of units) await world.release(name);
     });
 
     it('goes without what it only wants while that still stops', async () => {
       await world.write(
-        simple('wanted.service', { stopTakes: 300 }),
+        simple('wanted.service', { heldWhile: 'deactivating' }),
         simple('wanting.service', { wants: ['wanted.service'], after: ['wanted.service'] }),
       );
       await world.daemonReload();
       await ended(world, 'wanted.service');
       await world.administratorStops('wanted.service');
-      expect((await ended(world, 'wanting.service')).unit.activeState).toBe('active');
+      const job = await jobOf(world, 'wanting.service');
+      await world.release('wanted.service');
+      expect((await world.wait(job.ended)).unit.activeState).toBe('active');
       expect(await world.wait(world.systemd.list(['wanted.service']))).toMatchObject([{ activeState: 'inactive' }]);
     });
 
     it('is accepted once the conflicting job has ended', async () => {
       await world.write(
-        simple('helper.service', { stopTakes: 200 }),
+        simple('helper.service', { heldWhile: 'deactivating' }),
         simple('helped.service', { requires: ['helper.service'], after: ['helper.service'] }),
       );
       await world.daemonReload();
@@ -109,6 +112,7 @@ export function describeStandingAgainst(open: () => Promise<World>): void {
       expect(await world.wait(world.systemd.start('helped.service'))).toMatchObject({
         refused: { error: 'TransactionIsDestructive' },
       });
+      await world.release('helper.service');
       await told.until(({ activeState, job }) => activeState === 'inactive' && job === undefined);
       told.stop();
       expect((await ended(world, 'helped.service')).unit.activeState).toBe('active');

@@ -24,7 +24,8 @@ export function describeRestarts(open: () => Promise<World>): void {
       const told = watch(world, 'killed.service');
       await told.until(({ activeState }) => activeState === 'active');
       await world.kill('killed.service');
-      expect(await told.until(isWaiting)).toMatchObject({ activeState: 'activating' });
+      await told.until(() => told.states.some(isWaiting));
+      expect(told.states.find(isWaiting)).toMatchObject({ activeState: 'activating' });
       await told.until(({ activeState, job }) => activeState === 'active' && !job);
       const again = await world.wait(world.systemd.details('killed.service'));
       expect(again).toMatchObject({ subState: 'running', service: { restarts: 1, result: 'success' } });
@@ -32,21 +33,22 @@ export function describeRestarts(open: () => Promise<World>): void {
       told.stop();
     });
 
+    // No test can hold RestartSec=, so the requests of the next two tests get a wide margin.
     it('that is pending merges with a start, after its delay (systemd 252) or at once (257)', async () => {
       const starts = [{ ends: { exitStatus: 1 } }, {}] as const;
-      await write({ name: 'due.service', type: 'notify', restartAfter: 600, starts });
+      await write({ name: 'due.service', type: 'notify', restartAfter: 3000, starts });
       expect((await ended(world, 'due.service')).result).toBe('failed');
       const told = watch(world, 'due.service');
       await told.until(isWaiting);
       expect(await ended(world, 'due.service')).toMatchObject({ result: 'done', unit: { activeState: 'active' } });
-      await world.pass(800);
+      await world.pass(3200);
       expect(told.last()).toMatchObject({ activeState: 'active', job: undefined });
       expect(told.active().slice(-2)).toEqual(['activating', 'active']);
       told.stop();
     });
 
     it('is taken back by a stop', async () => {
-      await write({ name: 'taken-back.service', restartAfter: 400 });
+      await write({ name: 'taken-back.service', restartAfter: 3000 });
       await ended(world, 'taken-back.service');
       const told = watch(world, 'taken-back.service');
       await told.until(({ activeState }) => activeState === 'active');
@@ -55,7 +57,7 @@ export function describeRestarts(open: () => Promise<World>): void {
       const request = await world.wait(world.systemd.stop('taken-back.service'));
       if ('refused' in request) throw new Error(request.refused.message);
       expect((await world.wait(request.job.ended)).result).toBe('done');
-      await world.pass(800);
+      await world.pass(3200);
       expect(['inactive', 'failed']).toContain(told.last()?.activeState);
       expect(told.last()?.job).toBeUndefined();
       told.stop();
@@ -84,8 +86,7 @@ export function describeRestarts(open: () => Promise<World>): void {
       const told = watch(world, 'orderly.service');
       await told.until(() => true);
       await ended(world, 'orderly.service');
-      await told.until(({ activeState, job }) => activeState === 'active' && !job);
-      await told.until(({ activeState }) => activeState === 'inactive');
+      await told.until(({ activeState }) => activeState === 'inactive' && told.active().includes('active'));
       await world.pass(400);
       expect(told.active()).toEqual(['inactive', 'active', 'inactive']);
       told.stop();

@@ -9,9 +9,14 @@ export function describeShutdown(open: () => Promise<World>): void {
     beforeAll(async () => {
       world = await open();
       await world.write(
-        // Holds the shutdown up, and with it the end of the bus, for long enough to look at it.
-        { name: 'lingering.service', type: 'simple', stopTakes: 1500, after: ['dbus.service', 'dbus.socket'] },
-        { name: 'lengthy.service', type: 'oneshot', starts: [{ takes: 10_000 }] },
+        // This unit holds the shutdown up, and with it the end of the bus.
+        {
+          name: 'lingering.service',
+          type: 'simple',
+          heldWhile: 'deactivating',
+          after: ['dbus.service', 'dbus.socket'],
+        },
+        { name: 'lengthy.service', type: 'oneshot', starts: [{ ends: 'never' }] },
         { name: 'queued.service', type: 'simple', after: ['lengthy.service'] },
         { name: 'idle.service', type: 'simple' },
       );

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SystemdRefusal } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { ends, expectEnd, oneshot } from '../support/start-ends.ts';
-import { ended, jobOf } from '../support/steps.ts';
+import { ended, jobOf, untilState } from '../support/steps.ts';
 import type { World } from '../support/world.ts';
 
 interface RefusalCase {
@@ -98,7 +98,7 @@ export function describeStarts(open: () => Promise<World>): void {
       });
       await world.daemonReload();
       expect((await ended(world, 'no-program.service')).result).toBe('done');
-      await world.pass(200);
+      await untilState(world, 'no-program.service', state => state.activeState !== 'active');
       const { activeState, service } = await world.wait(world.systemd.details('no-program.service'));
       expect(activeState).toBe('failed');
       expect(service).toMatchObject({ result: 'exit-code', mainExitStatus: 203 });
@@ -119,20 +119,21 @@ export function describeStarts(open: () => Promise<World>): void {
     });
 
     it('that is requested twice is one job', async () => {
-      await world.write(oneshot('merged.service', { starts: [{ takes: 200 }], remainAfterExit: true }));
+      await world.write(oneshot('merged.service', { heldWhile: 'activating', remainAfterExit: true }));
       await world.daemonReload();
       const first = await jobOf(world, 'merged.service');
       const second = await jobOf(world, 'merged.service');
       expect(second.id).toBe(first.id);
+      await world.release('merged.service');
       expect((await world.wait(first.ended)).result).toBe('done');
       expect((await world.wait(second.ended)).result).toBe('done');
     });
 
     it('that is cancelled ends so, and the unit goes on activating', async () => {
-      await world.write(oneshot('cancelled.service', { starts: [{ takes: 3000 }] }));
+      await world.write(oneshot('cancelled.service', { starts: [{ ends: 'never' }] }));
       await world.daemonReload();
       const job = await jobOf(world, 'cancelled.service');
-      await world.pass(100);
+      await untilState(world, 'cancelled.service', ({ activeState }) => activeState === 'activating');
       expect(await world.wait(world.systemd.cancel(job.id))).toBe(true);
       const end = await world.wait(job.ended);
       expect(end).toMatchObject({ result: 'canceled', unit: { activeState: 'activating' } });
@@ -140,27 +141,27 @@ export function describeStarts(open: () => Promise<World>): void {
     });
 
     it('that the administrator stops is canceled', async () => {
-      await world.write(oneshot('overruled.service', { starts: [{ takes: 3000 }] }));
+      await world.write(oneshot('overruled.service', { starts: [{ ends: 'never' }] }));
       await world.daemonReload();
       const job = await jobOf(world, 'overruled.service');
-      await world.pass(100);
+      await untilState(world, 'overruled.service', ({ activeState }) => activeState === 'activating');
       await world.administratorStops('overruled.service');
       expect((await world.wait(job.ended)).result).toBe('canceled');
     });
 
     it('waits in the queue behind a unit that it is ordered after, which is reported', async () => {
       await world.write(
-        oneshot('ahead.service', { starts: [{ takes: 400 }] }),
+        oneshot('ahead.service', { heldWhile: 'activating' }),
         oneshot('behind.service', { after: ['ahead.service'], remainAfterExit: true }),
       );
       await world.daemonReload();
       const ahead = await jobOf(world, 'ahead.service');
       const behind = await jobOf(world, 'behind.service');
-      await world.pass(50);
       expect(await world.wait(world.systemd.jobsBefore(behind.id))).toEqual(['ahead.service/start']);
       expect(await world.wait(world.systemd.list(['behind.service']))).toMatchObject([
         { activeState: 'inactive', job: { id: behind.id, type: 'start' } },
       ]);
+      await world.release('ahead.service');
       expect((await world.wait(behind.ended)).unit.activeState).toBe('active');
       expect((await world.wait(ahead.ended)).result).toBe('done');
       expect(await world.wait(world.systemd.jobsBefore(behind.id))).toEqual([]);

@@ -2,11 +2,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { SystemdJob } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { jobOf, watch } from '../support/steps.ts';
+import { jobOf, untilState } from '../support/steps.ts';
 import type { World } from '../support/world.ts';
 
 const [below, above] = ['below.service', 'above.service'];
-const slow: VirtualUnit = { name: 'slow.service', type: 'oneshot', remainAfterExit: true, starts: [{ takes: 600 }] };
+const slow: VirtualUnit = { name: 'slow.service', type: 'oneshot', remainAfterExit: true, heldWhile: 'activating' };
 const upper: VirtualUnit = { name: above, type: 'simple', requires: [below], after: [below] };
 
 export function describeStartsTogether(open: () => Promise<World>): void {
@@ -30,11 +30,8 @@ export function describeStartsTogether(open: () => Promise<World>): void {
       const all = await world.wait(world.systemd.list([below, above]));
       return all.map(({ activeState }) => activeState);
     };
-    const until = async (unit: string, activeState: string) => {
-      const told = watch(world, unit);
-      await told.until(state => state.activeState === activeState && state.job === undefined);
-      told.stop();
-    };
+    const until = (unit: string, activeState: string): Promise<void> =>
+      untilState(world, unit, state => state.activeState === activeState && state.job === undefined);
 
     it('ends both jobs when both are up', async () => {
       const jobs = await begin({ starts: [{ takes: 100 }] });
@@ -43,7 +40,8 @@ export function describeStartsTogether(open: () => Promise<World>): void {
     });
 
     it('never starts the upper one when the lower one fails', async () => {
-      const jobs = await begin({ starts: [{ takes: 100, ends: { exitStatus: 8 } }] });
+      const jobs = await begin({ heldWhile: 'activating', starts: [{ ends: { exitStatus: 8 } }] });
+      await world.release(below);
       expect((await world.wait(jobs.lower.ended)).result).toBe('failed');
       expect(await world.wait(jobs.upper.ended)).toMatchObject({ result: 'dependency', unit: { inactiveExitAt: 0 } });
     });
@@ -70,6 +68,7 @@ export function describeStartsTogether(open: () => Promise<World>): void {
       expect(await world.wait(world.systemd.cancel(jobs.lower.id))).toBe(true);
       expect((await world.wait(jobs.lower.ended)).result).toBe('canceled');
       expect((await world.wait(jobs.upper.ended)).result).toBe('dependency');
+      await world.release(slow.name);
       await until(slow.name, 'active');
       expect(await states()).toEqual(['inactive', 'inactive']);
     });
@@ -85,9 +84,10 @@ export function describeStartsTogether(open: () => Promise<World>): void {
     });
 
     it('is joined by a second one', async () => {
-      const jobs = await begin({ starts: [{ takes: 400 }] });
+      const jobs = await begin({ heldWhile: 'activating' });
       expect((await jobOf(world, above)).id).toBe(jobs.upper.id);
       expect((await world.wait(world.systemd.follow(below))).id).toBe(jobs.lower.id);
+      await world.release(below);
       expect((await world.wait(jobs.upper.ended)).result).toBe('done');
     });
 

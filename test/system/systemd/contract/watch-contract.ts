@@ -34,7 +34,7 @@ export function describeWatches(open: () => Promise<World>): void {
 
     it('reports the job that waits for its unit', async () => {
       await write(
-        { name: 'gate.service', type: 'oneshot', starts: [{ takes: 300 }] },
+        { name: 'gate.service', type: 'oneshot', heldWhile: 'activating' },
         simple('queued.service', { after: ['gate.service'] }),
       );
       const told = watch(world, 'queued.service');
@@ -43,6 +43,7 @@ export function describeWatches(open: () => Promise<World>): void {
       const { id } = await jobOf(world, 'queued.service');
       await told.until(({ job }) => job?.id === id);
       expect(told.last()).toMatchObject({ activeState: 'inactive', job: { id } });
+      await world.release('gate.service');
       await told.until(({ activeState, job }) => activeState === 'active' && !job);
       told.stop();
     });
@@ -202,11 +203,12 @@ export function describeWatches(open: () => Promise<World>): void {
     afterAll(() => world.close());
 
     it('whose end was missed while the bus was away is settled by the state of its unit', async () => {
-      await world.write({ name: 'missed.service', type: 'notify', starts: [{ takes: 200 }] });
+      await world.write({ name: 'missed.service', type: 'notify', heldWhile: 'activating' });
       await world.daemonReload();
       const job = await jobOf(world, 'missed.service');
       await world.loseBus();
-      await world.pass(800);
+      await world.release('missed.service');
+      await world.untilActive('missed.service');
       await world.restoreBus();
       expect(await world.wait(job.ended)).toMatchObject({
         result: 'lost',
@@ -215,12 +217,16 @@ export function describeWatches(open: () => Promise<World>): void {
     });
 
     it('that outlasts a loss of the bus is awaited on', async () => {
-      await world.write({ name: 'outlasting.service', type: 'notify', starts: [{ takes: 1500 }] });
+      await world.write({ name: 'outlasting.service', type: 'notify', heldWhile: 'activating' });
       await world.daemonReload();
       const job = await jobOf(world, 'outlasting.service');
       await world.loseBus();
       await world.pass(50);
       await world.restoreBus();
+      // The first answer shows that the client is back, so the second call follows its new subscription.
+      await world.wait(world.systemd.version());
+      expect(await world.wait(world.systemd.list(['outlasting.service']))).toMatchObject([{ job: { id: job.id } }]);
+      await world.release('outlasting.service');
       expect(await world.wait(job.ended)).toMatchObject({ result: 'done', unit: { activeState: 'active' } });
     });
 

@@ -7,10 +7,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sessionBus } from 'dbus-next';
 import { connectSystemd } from '../../../../src/system/systemd/dbus/client.ts';
 import { defaultSuite, type Suite } from '../../../harnesses/lab/debian-tree.ts';
+import { poll } from '../../../harnesses/lab/poll.ts';
 import { PrivateManager } from '../../../tiers/systemd/support/private-manager.ts';
 import { serveAs239 } from './bus-of-239.ts';
 import { openSlowBus } from './slow-bus.ts';
-import { unitFile } from './unit-file.ts';
+import { releaseFile, unitFile } from './unit-file.ts';
 import type { World } from './world.ts';
 
 export interface RealWorld extends World {
@@ -81,6 +82,10 @@ export async function openRealWorld(
     },
     async kill(unit) {
       await manager.systemctlChecked('kill', '--kill-who=main', '--signal=KILL', unit);
+    },
+    release: async unit => writeFile(await manager.path(releaseFile(unit)), ''),
+    async untilActive(unit) {
+      await poll(`${unit} is active`, 10_000, async () => (await manager.unit(unit)).activeState === 'active');
     },
     async mount(name) {
       await manager.exec(['mkdir', '-p', `/mnt/${name}`]);

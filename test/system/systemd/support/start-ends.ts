@@ -127,7 +127,7 @@ export const ends: readonly EndCase[] = [
   },
   {
     title: 'a job that takes longer than JobTimeoutSec= ends, and the unit goes on activating',
-    units: [oneshot('job-timeout.service', { jobTimeout: 200, starts: [{ takes: 2000 }] })],
+    units: [oneshot('job-timeout.service', { jobTimeout: 200, starts: [{ ends: 'never' }] })],
     result: 'timeout',
     unit: { activeState: 'activating', job: undefined, service: { timeoutStartMs: Infinity } },
   },
@@ -135,7 +135,7 @@ export const ends: readonly EndCase[] = [
     title: 'the job of a unit that is started again by itself ends with the first failure',
     units: [
       oneshot('retrying.service', {
-        restartAfter: 100,
+        restartAfter: 3_600_000,
         starts: [{ ends: { exitStatus: 3 } }, {}],
         remainAfterExit: true,
       }),

@@ -13,6 +13,13 @@ export async function ended(world: World, unit: string): Promise<FinishedJob> {
   return world.wait(job.ended);
 }
 
+/** Waits until the unit has a state that lasts. */
+export async function untilState(world: World, unit: string, is: (state: UnitState) => boolean): Promise<void> {
+  const told = watch(world, unit);
+  await told.until(is);
+  told.stop();
+}
+
 /** Everything that a watch tells. */
 export interface Told {
   readonly states: readonly UnitState[];

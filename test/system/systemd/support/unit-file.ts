@@ -15,6 +15,9 @@ export function unitFile(unit: VirtualUnit): string {
     .concat('\n');
 }
 
+export const releaseFile = (unit: string): string => `/run/user/0/released-${unit}`;
+const untilReleased = (unit: string): string => `until [ -e ${releaseFile(unit)} ]; do sleep 0.05; done`;
+
 function unitSection(unit: VirtualUnit): string[] {
   const ends = unit.starts?.map(start => start.ends) ?? [];
   return [
@@ -46,7 +49,9 @@ function serviceSection(unit: VirtualUnit): string[] {
     'NotifyAccess=all',
     ...(starts.some(({ ends }) => ends === 'exec-condition') ? ['ExecCondition=/bin/false'] : []),
     ...(type === 'simple' && starts[0]?.takes ? [`ExecStartPre=/bin/sleep ${seconds(starts[0].takes)}`] : []),
+    ...(unit.heldWhile === 'activating' ? [`ExecStartPre=/bin/sh -c "${untilReleased(unit.name)}"`] : []),
     `ExecStart=${program(unit.name, type, starts)}`,
+    ...(unit.heldWhile === 'deactivating' ? [`ExecStop=/bin/sh -c "${untilReleased(unit.name)}"`] : []),
     ...(unit.stopTakes ? [`ExecStop=/bin/sleep ${seconds(unit.stopTakes)}`] : []),
     ...(unit.remainAfterExit ? ['RemainAfterExit=yes'] : []),
     ...(unit.timeoutStart ? [`TimeoutStartSec=${seconds(unit.timeoutStart)}`] : []),

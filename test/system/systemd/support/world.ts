@@ -20,6 +20,9 @@ export interface World {
   shutDown(): Promise<void>;
   /** Kills the main process with SIGKILL. */
   kill(unit: string): Promise<void>;
+  /** Ends the `heldWhile` of a unit. Like `untilActive`, it works without the bus. */
+  release(unit: string): Promise<void>;
+  untilActive(unit: string): Promise<void>;
   /** Mounts something at `/mnt/NAME`, whose unit is `mnt-NAME.mount`. */
   mount(name: string): Promise<void>;
   unmount(name: string): Promise<void>;
