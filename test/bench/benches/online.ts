@@ -58,8 +58,8 @@ async function share(scale: Scale): Promise<number> {
   const node = await prepare(lab);
   const run = await runOn(node, ...program.onNode, 'up', '-v');
   await run.told('service-active', 'pacemaker.service');
-  // Until pacemaker answers.
-  await sleep(4_000);
+  // By then pacemaker answers, and the one check of the set-up, which begins 5 s into the start, is over.
+  await sleep(7_000);
   const milliseconds = scale.quick ? 4_000 : 10_000;
   const { cpu } = await costDuring(await findChildPid(run.pid), () => sleep(milliseconds));
   await run.end('SIGKILL');
