@@ -14,6 +14,7 @@ import {
   listServicesAfterDaemons,
   pacemaker,
   qdevice,
+  timeSyncDaemonUnits,
 } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
@@ -101,15 +102,18 @@ function renderSection(section: string, key: string, values: readonly string[]):
 /**
  * Returns the entries of `services:` that need a drop-in to wait behind muster-gate.service, which holds the cluster
  * daemons back at boot. It skips early-boot units, because that order would be a dependency cycle. It also skips the
- * units that provide the network or the time, because the prerequisites may need those.
+ * units that provide the network, names or the time, because the prerequisites may need those.
  */
 async function findServicesToGate(node: NodeFacts): Promise<string[]> {
   const others = node.config.services.filter(
-    service => !service.evenIfHeld && ![...clusterDaemonUnits, qdevice].includes(service.unit),
+    service => !service.evenIfHeld && ![...clusterDaemonUnits, qdevice, ...timeSyncDaemonUnits].includes(service.unit),
   );
+  const later = listServicesAfterDaemons(node.config.services).map(({ unit }) => unit);
   return flatMapAsync(others, async ({ unit }) => {
     const isAfterBasic = (await node.unit(unit)).after.includes('basic.target');
     const mustNotWait = [musterServiceUnit, 'network.target', 'network-online.target', 'time-sync.target'];
+    // A name server after the daemons may serve an address of the cluster, so it keeps its place.
+    if (!later.includes(unit)) mustNotWait.push('nss-lookup.target');
     const isNeededEarly = (await findUnitsOrderedAfter([unit], mustNotWait, node)).size > 0;
     return isAfterBasic && !isNeededEarly ? [unit] : [];
   });

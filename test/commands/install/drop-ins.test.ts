@@ -54,6 +54,14 @@ test('nor does it stand before a unit that provides the network or the time', as
   expect(await written(file, units)).toEqual({ 'muster-gate.service': 'Before=tunnel' });
 });
 
+test.each([
+  { services: 'chronyd, named, corosync, pacemaker', gated: undefined },
+  { services: 'chronyd, corosync, pacemaker, named', gated: 'Before=named' },
+])('a time daemon never waits, and a name server only after the daemons: [$services]', async ({ services, gated }) => {
+  const units = { 'chronyd.service': usual, 'named.service': { ...usual, before: ['nss-lookup.target'] } };
+  expect((await written(`services: [${services}]`, units))['muster-gate.service']).toBe(gated);
+});
+
 describe('later services', () => {
   const file = 'services: [corosync, pacemaker, a, b, c]';
   const plain = { 'a.service': usual, 'b.service': usual, 'c.service': usual };
