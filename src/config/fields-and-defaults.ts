@@ -259,7 +259,7 @@ export const serviceSchema = z.strictObject({
   ),
   backoff: field(serviceBackoff.check(initialNotAboveMax))('the pauses between attempts'),
   startTimeout: time(
-    'how long the unit may take to become active; without it, its own `TimeoutStartSec=`, for corosync-qdevice `10s`',
+    'how long the unit may take to become active; without it, its own `TimeoutStartSec=`, or at boot as long as systemd lets it start; for corosync-qdevice `10s`',
   ),
   // `ready` holds a condition such as `{ tcp: … }`. The schema accepts any value, because `parseServices` validates it.
   ready: annotateSchema(z.optional(z.unknown()), {

@@ -24,12 +24,12 @@ export async function readStartLimit(context: RunContext, service: Service): Pro
   const { unit, required, startTimeout } = service;
   if (startTimeout !== undefined) return describeLimit(startTimeout, 'startTimeout', 'failed');
   // A boot gives up no start that systemd still runs.
-  const isKeptUp = isBootRun(context) && required;
-  if (isKeptUp && isAwaitedByCluster(context, unit)) return { limit: Infinity, detail: '', outcome: 'failed' };
+  const isRequiredAtBoot = isBootRun(context) && required;
+  if (isRequiredAtBoot && isAwaitedByCluster(context, unit)) return { limit: Infinity, detail: '', outcome: 'failed' };
 
   // The run reports a service after the daemons as late, and the next run goes on waiting for it.
   const isAfterDaemons = listServicesAfterDaemons(context.config.services).some(later => later.unit === unit);
-  const outcome = isKeptUp && isAfterDaemons ? 'late' : 'failed';
+  const outcome = isRequiredAtBoot && isAfterDaemons ? 'late' : 'failed';
   const ownLimit = (await context.ports.systemd.settings(unit))?.timeoutStartMs ?? Infinity;
   if (!Number.isFinite(ownLimit)) return describeLimit(fallbackLimitMs, 'it has no time limit of its own', outcome);
   return describeLimit(ownLimit + startGraceMs, "beyond the unit's own TimeoutStartSec=", outcome);

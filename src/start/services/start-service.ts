@@ -19,6 +19,7 @@ import { createUnitFailureEnding, type FailedService, type RunEnding } from '../
 import { throwIfShuttingDown } from '../run/shutdown.ts';
 import { appendExitReasonFromLog, isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
+import { describeEndlessRestarts, waitForAutoRestarts } from './auto-restart.ts';
 import type { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { requestServiceStart, type ServiceRequestResult } from './request-service.ts';
 import { explainPermanentSbdFailure } from './sbd-failure.ts';
@@ -152,11 +153,30 @@ export class ServiceStarter {
       if (error instanceof StartHeld)
         return { is: 'failed', failure: { unit, detail: error.message, ending: error.ending } };
       if (!(error instanceof AttemptFailed)) throw error;
-      emit({ type: 'service-failed', unit, detail: error.message, log: [] });
-      const ending = describeFailedStart(unit, error.failure, this.#retryBlocker);
-      const { satisfiesSystemd } = error.failure;
-      return { is: 'failed', failure: { unit, detail: error.message, ending, satisfiesSystemd } };
+      return this.#endAttempts(error.failure);
     }
+  }
+
+  /** muster has made its last attempt, but systemd may still start the service again. */
+  async #endAttempts(failure: StartFailure): Promise<ServiceStartResult> {
+    const { emit, progress } = this.#context;
+    const { unit, readyTimeout } = this.service;
+    const { detail, satisfiesSystemd } = failure;
+    const stopRequests = failure.is === 'failed' ? this.#waiter?.stopRequests : undefined;
+    const result = stopRequests ? await waitForAutoRestarts(this.#context, this.service, stopRequests) : 'given-up';
+    if (result === 'active' || result === 'finished') {
+      emit({ type: 'service-active', unit, limit: readyTimeout });
+      progress.started.add(unit);
+      return { is: result };
+    }
+
+    if (result === 'held') this.#retryBlocker = stopRequests?.hold;
+    emit({ type: 'service-failed', unit, detail, log: [] });
+    const ending =
+      result === 'late'
+        ? describeEndlessRestarts(unit, detail)
+        : describeFailedStart(unit, failure, this.#retryBlocker);
+    return { is: 'failed', failure: { unit, detail, ending, satisfiesSystemd } };
   }
 
   /** Returns true if a retry can help after this error. It then announces p-retry's pause, and adds the jitter to it. */

@@ -258,7 +258,7 @@ function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): 
  * a shutdown.
  */
 export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome): Promise<void> {
-  const { config, progress, ports, emit, stop } = context;
+  const { config, progress, emit, stop } = context;
   const listsPacemaker = listServiceUnits(config).includes(pacemaker);
   if (!listsPacemaker || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown)
     return;
@@ -268,12 +268,24 @@ export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome)
   const [corosyncState, pacemakerState] = await querySettledStates(context);
   if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
 
-  const leftAlone = config.stack.stopLoneCorosync
-    ? pacemakerState && (await describeLeftoverProcesses(pacemakerState, ports))
-    : 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
+  const leftAlone = await findReasonToLeaveCorosync(context, pacemakerState, outcome);
   const reason = leftAlone ?? (await stopCorosync(context, corosyncState, outcome));
   if (reason === undefined) progress.stopped.add(corosync);
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
+}
+
+async function findReasonToLeaveCorosync(
+  context: RunContext,
+  pacemakerState: UnitState | undefined,
+  outcome: RunOutcome,
+): Promise<string | undefined> {
+  if (!context.config.stack.stopLoneCorosync)
+    return 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
+  if (pacemakerState === undefined) return undefined;
+  // A stop of corosync would cancel the restart that may bring an enabled node up.
+  const mayRecover = isBootRun(context) && outcome === 'failed' && isAutoRestartPending(pacemakerState);
+  if (mayRecover) return 'systemd will start pacemaker again (Restart=)';
+  return describeLeftoverProcesses(pacemakerState, context.ports);
 }
 
 /** Stops a corosync that runs without pacemaker, and resolves with the reason if it did not stop. */
@@ -341,7 +353,7 @@ function mayVote(state: UnitState): boolean {
 
 /**
  * True if pacemaker may be running or about to run. A pacemaker that only waits for its automatic restart (Restart=)
- * counts as down, because stopping corosync cancels that restart.
+ * counts as down.
  */
 const mayRun = (state: UnitState): boolean =>
   state.job !== undefined || !(isInactive(state) || isAutoRestartPending(state));

@@ -1,0 +1,64 @@
+/**
+ * A service before the daemons may fail all of muster's attempts and still come up by its Restart=, as it would on an
+ * enabled node. So a boot gives it up only once systemd has.
+ */
+import type { Service } from '../../config/config.ts';
+import { createAbortScope } from '../../lib/async.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { isUp, type UnitDetails } from '../../system/systemd/systemd.ts';
+import { ChangeNotifier } from '../context/change-notifier.ts';
+import { getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
+import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
+import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
+import { isDownWithoutRestart } from '../verify/service-failure.ts';
+import { comesBeforeDaemons } from './queued-job-order.ts';
+
+/** systemd was still trying at the deadline (`late`), or when somebody stopped the cluster (`held`). */
+export type AutoRestartResult = 'active' | 'finished' | 'late' | 'held' | 'given-up';
+
+const pollIntervalMs: Milliseconds = 2000;
+
+/** Call this once muster's own attempts have failed. */
+export async function waitForAutoRestarts(
+  context: RunContext,
+  { unit, required }: Service,
+  stopRequests: StopRequestWatcher,
+): Promise<AutoRestartResult> {
+  const { config, ports, unitStates, stop, emit } = context;
+  if (!isBootRun(context) || !required || !comesBeforeDaemons(unit, config)) return 'given-up';
+
+  using listening = createAbortScope();
+  const changes = new ChangeNotifier();
+  unitStates.onChange(unit, () => changes.notify(), listening.signal);
+  const deadlineAt = ports.clock.now() + config.deadline;
+  let details = await ports.systemd.details(unit);
+  if (details.service?.restart === 'no') return 'given-up';
+  if (!classify(details))
+    emit({ type: 'service-observed', unit, status: 'unmet', reason: 'waits for systemd to start it again (Restart=)' });
+
+  for (;;) {
+    const result = classify(details);
+    if (result) return result;
+    if (getClusterStackState(context) === 'running') return 'given-up';
+    if (await stopRequests.checkForHold()) return 'held';
+    if (ports.clock.now() >= deadlineAt) return 'late';
+    await changes.waitForChange(ports.clock, Math.min(deadlineAt, ports.clock.now() + pollIntervalMs), stop.signal);
+    details = await ports.systemd.details(unit);
+  }
+}
+
+/** systemd restarts muster after this result, and the next run goes on waiting. */
+export function describeEndlessRestarts(unit: string, detail: string): RunEnding {
+  const reason = `${unit} has not started yet, because ${detail}; systemd keeps starting it again (Restart=)`;
+  return { ...createUnitFailureEnding(unit, reason), outcome: 'late' };
+}
+
+/** Returns undefined while systemd is still at work. */
+function classify(details: UnitDetails): AutoRestartResult | undefined {
+  if (isUp(details)) return 'active';
+  if (!isDownWithoutRestart(details)) return undefined;
+  const { service } = details;
+  if (service?.type !== 'oneshot' || service.remainAfterExit || service.restarts === 0) return 'given-up';
+  // A stop between two restarts leaves the exit status of the failed one.
+  return service.result === 'success' && service.mainExitStatus === 0 ? 'finished' : 'given-up';
+}

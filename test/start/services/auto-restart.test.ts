@@ -1,0 +1,78 @@
+/** Boots in which systemd's Restart= outlasts the attempts of muster. */
+import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { boot, type Boot } from '../gate/support/boot.ts';
+
+const fails: StartScript = { takes: 10, ends: { exitStatus: 1 } };
+const failsTimes = (count: number): StartScript[] => [...Array.from({ length: count }, () => fails), {}];
+const login: VirtualUnit = { name: 'login.service', restartAfter: 20_000, starts: failsTimes(6) };
+const daemons = [corosync, pacemaker];
+
+function bootWith(unit: VirtualUnit, entry = 'login'): Promise<Boot> {
+  return boot({ file: `version: 1\nservices: [${entry}, corosync, pacemaker]`, enabled: [unit], gated: [unit.name] });
+}
+
+async function readCodeAndDaemons(node: Boot): Promise<[number, readonly string[]]> {
+  const { code } = await node.run('up');
+  return [code, node.world.systemd.activeUnits(daemons)];
+}
+
+describe('a service before the daemons', () => {
+  test.each(['notify', 'oneshot'] as const)('of Type=%s brings the cluster up at its seventh start', async type => {
+    const node = await bootWith({ ...login, type });
+    expect(await readCodeAndDaemons(node)).toEqual([0, daemons]);
+    expect(node.startsOf(corosync)[0]).toBeGreaterThan(4 * 20_000);
+  });
+
+  test('ends the run with 124 at the deadline, and the next run goes on', async () => {
+    const node = await bootWith({ ...login, starts: failsTimes(40) });
+    const { code, err } = await node.run('up');
+    expect([code, err]).toEqual([124, expect.stringContaining('systemd keeps starting it again (Restart=)')]);
+    expect(await readCodeAndDaemons(node)).toEqual([0, daemons]);
+  });
+
+  test('is given up once it has reached its start limit', async () => {
+    const node = await bootWith({ ...login, startLimit: { burst: 2, interval: 600_000 } });
+    expect(await readCodeAndDaemons(node)).toEqual([1, []]);
+  });
+
+  test.each(['notify', 'oneshot'] as const)('of Type=%s is given up when somebody stops it', async type => {
+    const node = await bootWith({ ...login, type, starts: [fails] });
+    node.systemctl(200_000, 'stop', login.name);
+    expect(await readCodeAndDaemons(node)).toEqual([1, []]);
+  });
+
+  test('does not delay the end of a run whose cluster somebody has stopped', async () => {
+    const node = await bootWith({ ...login, starts: [fails] });
+    node.systemctl(200_000, 'stop', pacemaker);
+    expect(await readCodeAndDaemons(node)).toEqual([3, []]);
+    expect(node.ports.clock.now()).toBeLessThan(210_000);
+  });
+
+  test('does not keep the lock once somebody has started the cluster', async () => {
+    const node = await bootWith({ ...login, starts: [fails] });
+    node.systemctl(200_000, 'start', pacemaker);
+    expect(await readCodeAndDaemons(node)).toEqual([1, daemons]);
+    expect(node.ports.clock.now()).toBeLessThan(210_000);
+  });
+
+  test('is not waited for if it is optional', async () => {
+    const node = await bootWith({ ...login, starts: [fails] }, '{ unit: login, required: false }');
+    expect(await readCodeAndDaemons(node)).toEqual([0, daemons]);
+    expect(node.startsOf(corosync)[0]).toBeLessThan(60_000);
+  });
+
+  test('fails a typed run after its attempts', async () => {
+    const node = await bootWith(login);
+    node.trigger = 'manual';
+    expect(await readCodeAndDaemons(node)).toEqual([1, []]);
+  });
+});
+
+test('a boot reports a failed pacemaker, but leaves corosync for the restart that brings it up', async () => {
+  const node = await boot({ daemons: { pacemaker: { type: 'notify', restartAfter: 20_000, starts: failsTimes(6) } } });
+  expect(await readCodeAndDaemons(node)).toEqual([1, [corosync]]);
+  await node.pass(120_000);
+  expect(node.world.systemd.activeUnits(daemons)).toEqual(daemons);
+});
