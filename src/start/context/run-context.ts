@@ -99,8 +99,8 @@ export class RunProgress {
   pausedUntil: Milliseconds = 0;
   /** Set once systemd has refused to start a unit of the file, because of a job that may wait behind the gate. */
   conflictsWithQueuedJob = false;
-  /** Set once muster has begun to start the services before the daemons although the ring address is missing. */
-  hasStartedRingProviders = false;
+  /** The services that this run has started before their turn, because another unit or a check needs them. */
+  readonly startedAhead = new Set<string>();
   /**
    * Prerequisites that are skipped for the whole run. `by` names the user who skipped one, and is unset if a dry run
    * did so itself.

@@ -33,6 +33,7 @@ import { repeatRequestOfKilledParking } from './parking/cancelled-request.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
 import { cancelGateJob, openGate } from './parking/park-jobs.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
+import { startParkedUnitsAheadOf } from './parking/units-ahead.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
 import { getServiceId, recordUnitIdsOfFile } from './unit-ids.ts';
 
@@ -75,7 +76,7 @@ export class BootJobQueue {
   constructor(context: RunContext) {
     this.#context = context;
     this.bootWait = new BootWaitTracker(context);
-    this.#parkedStarter = new ParkedUnitStarter(context, this.bootWait);
+    this.#parkedStarter = new ParkedUnitStarter(context, this.bootWait, () => this.#requestParkedCheck());
     this.#waitingUnits = new WaitingUnitTracker(context.ports);
     this.#gatedJobs = new JobsBehindGate(context, this.bootWait, this.#waitingUnits);
   }
@@ -176,6 +177,15 @@ export class BootJobQueue {
 
     this.#phase = { is: 'starting' };
     await this.#serialize(() => this.#openForCluster());
+  }
+
+  /** Requests the parked units that these services are ordered after. Call this after `letThrough`. */
+  async startUnitsAheadOf(services: readonly string[]): Promise<void> {
+    if (!this.#isInUse || this.#waitingUnits.all.length === 0) return;
+    const ownServices = this.#context.config.services.filter(isStartedByMusterAtBoot);
+    // With the daemons alone, muster-unpark.service keeps every order.
+    if (ownServices.every(({ unit }) => clusterDaemonUnits.includes(unit))) return;
+    await this.#serialize(() => startParkedUnitsAheadOf(services, this.#context));
   }
 
   /** True if the service starts by a job that muster has let through, so that it does not count as found running. */

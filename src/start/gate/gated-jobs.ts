@@ -12,6 +12,7 @@ import {
 } from '../services/queued-job-order.ts';
 import type { BootWaitTracker } from './boot-wait.ts';
 import {
+  jobWaitsForAnyUnit,
   readJobsBehindGate,
   readUnitsBehindGate,
   type UnitQueuedBehindGate,
@@ -174,14 +175,19 @@ export class JobsBehindGate {
     }));
   }
 
-  /** The service would run without a unit that it requires if parking took the job of that unit. */
+  /** The service would run without a unit that it is ordered after if parking took the job of that unit. */
   async #omitPassing(queued: UnitQueuedBehindGate[], passing: string | undefined): Promise<UnitQueuedBehindGate[]> {
     if (passing === undefined) return queued;
     const mayRunAlone = ({ unit, role }: UnitQueuedBehindGate): boolean =>
       role !== 'needs' && !isMusterUnit(unit) && ![...clusterDaemonUnits, ...sbdUnits].includes(unit);
     const candidates = queued.filter(mayRunAlone).map(({ unit }) => unit);
+    const withRequires = listServicesById(this.#context).filter(({ requires }) => requires.length > 0);
+    const waitsForMore = (unit: string): boolean =>
+      jobWaitsForAnyUnit(this.#graph, unit, clusterDaemonUnits) || withRequires.some(service => service.unit === unit);
     const listAwaited = (facts: UnitFacts): string[] =>
-      listPulledInUnits(facts).filter(unit => facts.after.includes(unit) && candidates.includes(unit));
+      facts.after
+        .filter(unit => candidates.includes(unit))
+        .filter(unit => listPulledInUnits(facts).includes(unit) || !waitsForMore(unit));
     const spared = await findReachableUnits(
       [passing],
       createCachedUnitReader(this.#context.ports.systemd),

@@ -1,13 +1,11 @@
-/** Decides about the services before pacemaker that are down, if they may have run before their turn. */
+/** Decides about the services before pacemaker that are down, if the cluster has started without this run. */
 import { clusterDaemonUnits, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
-import { wasStartedByHand } from '../gate/stops/last-start.ts';
 import type { RunEnding } from '../run/ending.ts';
-import { hasFinishedForThisStart } from './finished-service.ts';
 import { ServiceStarter } from './start-service.ts';
 
 /** systemd forgets that a oneshot has run if no other unit pulls it in. */
@@ -20,34 +18,21 @@ type ServiceHistory = 'not-started' | 'finished' | 'maybe-finished' | 'went-down
 export async function reviewEarlierServices(context: RunContext): Promise<RunEnding | undefined> {
   const { ports } = context;
   const stack = getClusterStackState(context);
-  if (context.recover) return undefined;
-  if (stack === 'down') return markThoseFinishedBeforeTurn(context);
+  if (context.recover || stack === 'down') return undefined;
 
   const isRunning = stack === 'running';
   for (const { unit, required } of listDownBeforeLastDaemon(context)) {
     const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
     if (history === 'went-down' && isRunning && required) return failBelowPacemaker(context, unit);
-    if (history === 'finished' || (history === 'maybe-finished' && isRunning))
-      markFinished(context, unit, 'not run again, because the cluster has already started');
+    if (history === 'finished' || (history === 'maybe-finished' && isRunning)) markFinished(context, unit);
   }
   return undefined;
 }
 
-/** systemd runs a service that the gate does not hold back, and an earlier run of the same boot may have run any. */
-async function markThoseFinishedBeforeTurn(context: RunContext): Promise<undefined> {
-  const { progress, unitStates } = context;
-  const isIdle = ({ unit }: Service): boolean => !clusterDaemonUnits.includes(unit) && !unitStates.get(unit)?.job;
-  const idle = listDownBeforeLastDaemon(context).filter(isIdle);
-  if (idle.length === 0 || !progress.hasRequestedNothing) return;
-  if (!progress.hasStartedRingProviders && (await wasStartedByHand(context))) return;
-  for (const { unit } of idle)
-    if (await hasFinishedForThisStart(context, unit)) markFinished(context, unit, 'finished earlier in this boot');
-}
-
-function markFinished({ progress, emit }: RunContext, unit: string, detail: string): void {
+function markFinished({ progress, emit }: RunContext, unit: string): void {
   progress.finished.add(unit);
   progress.handled.add(unit);
-  emit({ type: 'service-ready', unit, detail });
+  emit({ type: 'service-ready', unit, detail: 'not run again, because the cluster has already started' });
 }
 
 function listDownBeforeLastDaemon({ config, unitStates, progress }: RunContext): Service[] {

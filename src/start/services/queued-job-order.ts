@@ -98,7 +98,15 @@ export function findLaterServicesToPark(context: RunContext, graph: WaitingJobGr
     const before = later[index - 1]?.id ?? listConfiguredDaemons(config).at(-1) ?? '';
     return requires.length > 0 || !jobWaitsForAnyUnit(graph, id, [before]);
   });
-  return first === -1 ? [] : later.slice(first).map(({ id }) => id);
+  if (first === -1) return [];
+
+  // If the unit files order a service before a daemon or an earlier service, that order wins over the list.
+  const staying = [...listConfiguredDaemons(config), ...later.slice(0, first).map(({ id }) => id)];
+  const isAwaited = (id: string): boolean => staying.some(unit => jobWaitsForAnyUnit(graph, unit, [id]));
+  return later
+    .slice(first)
+    .filter(({ id, requires }) => requires.length > 0 || !isAwaited(id))
+    .map(({ id }) => id);
 }
 
 /** Returns the services from the first daemon to the last. pacemaker does not wait for an optional corosync-qdevice. */

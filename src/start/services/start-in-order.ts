@@ -16,10 +16,12 @@ import { isUp } from '../../system/systemd/systemd.ts';
 import { findUnmetRequiredPrerequisites } from '../context/probes.ts';
 import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { restartClusterCommand, suggestCheckCommand, type FailedService, type RunEnding } from '../run/ending.ts';
+import { failsAlone } from '../verify/service-failure.ts';
 import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
+import { findEarlierResult, type EarlierResult } from './service-history.ts';
 import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
 import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
 
@@ -94,18 +96,27 @@ export class ServiceStartSequence implements Disposable {
     const context = this.#context;
     const waiter = this.#waiter;
     for (const service of services.filter(({ unit }) => !context.progress.finished.has(unit))) {
-      const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
-      if (waiter.mustWaitBefore(service)) this.#verifyPrevious();
-      const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification);
-      if (blocked) return blocked;
-
-      const start = new ServiceStarter(context, service, waiter, this.#joint);
-      const starting = start.run();
-      this.#verifyPrevious(starting);
-      const failure = this.#results.add(start, await starting, notLoaded);
+      const earlier = waiter.queue.hasJobFor(service.unit) ? undefined : await findEarlierResult(context, service);
+      const failure = earlier ? this.#results.addEarlier(service, earlier) : await this.#startService(service);
       if (failure) return failure;
     }
     return undefined;
+  }
+
+  /** Returns the run's result if no later service may start. */
+  async #startService(service: Service): Promise<RunEnding | undefined> {
+    const context = this.#context;
+    const waiter = this.#waiter;
+    const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
+    if (waiter.mustWaitBefore(service)) this.#verifyPrevious();
+    const alongside = this.#joint && service.unit === corosync ? [pacemaker] : [];
+    const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);
+    if (blocked) return blocked;
+
+    const start = new ServiceStarter(context, service, waiter, this.#joint);
+    const starting = start.run();
+    this.#verifyPrevious(starting);
+    return this.#results.add(start, await starting, notLoaded);
   }
 
   #verifyPrevious(nextStart?: Promise<unknown>): void {
@@ -176,13 +187,25 @@ class StartResults {
         this.unverified.push(start);
         return undefined;
       case 'finished':
-        this.#context.progress.finished.add(service.unit);
-        this.#waiter.dropUnneededWatches(service);
-        this.#context.emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
+        this.#addFinished(service, 'finished');
         return undefined;
       case 'failed':
         return this.#addFailure(service, result.failure, notLoaded);
     }
+  }
+
+  /** Like `add`, for a service that this run does not start again. */
+  addEarlier(service: Service, result: EarlierResult): RunEnding | undefined {
+    this.#context.progress.handled.add(service.unit);
+    if (result.is === 'failed') return this.#addFailure(service, result.failure, undefined);
+    this.#addFinished(service, 'finished earlier in this boot');
+    return undefined;
+  }
+
+  #addFinished(service: Service, detail: string): void {
+    this.#context.progress.finished.add(service.unit);
+    this.#waiter.dropUnneededWatches(service);
+    this.#context.emit({ type: 'service-ready', unit: service.unit, detail });
   }
 
   #addFailure(service: Service, failure: FailedService, notLoaded: RunEnding | undefined): RunEnding | undefined {
@@ -191,11 +214,7 @@ class StartResults {
       return undefined;
     }
 
-    // These fail the run too, but they are no reason to leave the services after them down.
-    const isAfterDaemons = listServicesAfterDaemons(this.#context.config.services).includes(service);
-    const isDispensable = isAfterDaemons && (notLoaded !== undefined || service.evenIfHeld);
-    const isSkipped = failure.satisfiesSystemd === true && !clusterDaemonUnits.includes(service.unit);
-    if (!isDispensable && !isSkipped) return failure.ending;
+    if (!sparesNextServices(this.#context, service, failure, notLoaded !== undefined)) return failure.ending;
     this.#deferredFailure ??= { ...(notLoaded ?? failure.ending), isDeferred: true };
     return undefined;
   }
@@ -206,11 +225,28 @@ class StartResults {
     const required = context.config.services.filter(service => service.required).map(({ unit }) => unit);
 
     // If one service has failed its readiness check and another did not start, report the first. It may be the reason
-    // why the later one did not start.
-    const failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? startFailure ?? this.#deferredFailure;
+    // why the later one did not start. But a boot has to go on waiting for a service that is only late.
+    const isDecisive = ({ unit }: FailedService): boolean =>
+      required.includes(unit) && (startFailure?.outcome !== 'late' || !failsAlone(context, unit));
+    const failure = failed.find(isDecisive)?.ending ?? startFailure ?? this.#deferredFailure;
     if (failure) return adaptAdviceToRunningCluster(context, failure);
     return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
   }
+}
+
+/** True for a failure of a required service that fails the run, but is no reason to leave the next services down. */
+function sparesNextServices(
+  context: RunContext,
+  service: Service,
+  { satisfiesSystemd, ending }: FailedService,
+  isNotLoaded: boolean,
+): boolean {
+  if (clusterDaemonUnits.includes(service.unit)) return false;
+  const isAfterDaemons = listServicesAfterDaemons(context.config.services).includes(service);
+  if (satisfiesSystemd === true || (isAfterDaemons && (isNotLoaded || service.evenIfHeld))) return true;
+  // The next run continues a start that is only late, and a request for the next service could overrule a stop.
+  if (ending.outcome !== 'failed' || ending.reasonCode === 'start-cancelled') return false;
+  return service.evenIfHeld || failsAlone(context, service.unit);
 }
 
 /**

@@ -1,10 +1,11 @@
 /** Recognises and describes a service that has gone down. */
 import { extractExitReason } from '../../cluster/logs/unit-log.ts';
+import { listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { emptyUnitHistory, updateUnitHistory } from '../../prerequisites/shared/unit/unit-history.ts';
 import { explainServiceDown } from '../../system/systemd/down-reasons.ts';
-import { isAutoRestartPending, type UnitDetails, type UnitState } from '../../system/systemd/systemd.ts';
-import type { RunContext } from '../context/run-context.ts';
+import { isAutoRestartPending, isUp, type UnitDetails, type UnitState } from '../../system/systemd/systemd.ts';
+import { isBootRun, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import type { RunEnding } from '../run/ending.ts';
 
 /** The reason why a service does not work. */
@@ -22,6 +23,17 @@ export function appendExitReasonFromLog(detail: string, unit: string, log: reado
 export function isDownWithoutRestart(state: UnitState | undefined): boolean {
   if (state === undefined || isAutoRestartPending(state)) return false;
   return state.activeState === 'failed' || (state.activeState === 'inactive' && state.job === undefined);
+}
+
+/**
+ * True if a failure of this service concerns no other one. An ordinary boot starts the services after the daemons
+ * although one of them fails, so a late start must do so too.
+ */
+export function failsAlone(context: RunContext, unit: string): boolean {
+  const { config, unitStates } = context;
+  const isAfterDaemons = listServicesAfterDaemons(config.services).some(service => service.unit === unit);
+  const areDaemonsUp = listConfiguredDaemons(config).every(daemon => isUp(unitStates.get(daemon)));
+  return isBootRun(context) && isAfterDaemons && areDaemonsUp;
 }
 
 /**

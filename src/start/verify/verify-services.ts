@@ -31,6 +31,7 @@ import { leaveStandbyIfConfigured } from './leave-standby.ts';
 import {
   appendExitReasonFromLog,
   describeServiceExit,
+  failsAlone,
   isDownWithoutRestart,
   watchForManualStop,
   type ServiceFailureReason,
@@ -132,12 +133,13 @@ export class ServiceVerifier {
     this.#verifications.push(verification);
   }
 
-  /** True if a required service does not work, or is down again. */
+  /** True if a required service that the next ones rely on does not work, or is down again. */
   async hasFailed(): Promise<boolean> {
     // A service without a result may get another attempt. Its check wakes the run if it fails.
-    const decided = this.#checks.filter(({ required, result }) => required && result !== undefined);
+    const reliedOn = this.#checks.filter(({ unit, required }) => required && !failsAlone(this.#context, unit));
+    const decided = reliedOn.filter(({ result }) => result !== undefined);
     const exits = await Promise.all(decided.map(check => this.#confirmDown(check)));
-    return this.#checks.some(failsTheRun) || exits.some(Boolean);
+    return reliedOn.some(failsTheRun) || exits.some(Boolean);
   }
 
   /**

@@ -316,15 +316,29 @@ export class PrerequisiteWaiter {
     return isBehind && service.requires.length > 0 && !isUp(unitStates.get(service.unit));
   }
 
-  /** Clears the way for a service. Returns the run's result if it must not start. */
-  async waitBeforeService(service: Service, verifier: ServiceVerifier): Promise<RunEnding | undefined> {
+  /**
+   * Clears the way for a service, and for the units that its request starts `alongside`. Returns the run's result if it
+   * must not start.
+   */
+  async waitBeforeService(
+    service: Service,
+    verifier: ServiceVerifier,
+    alongside: readonly string[],
+  ): Promise<RunEnding | undefined> {
     const held = await this.stopRequests.checkBeforeStart();
     if (held) return held;
     await this.queue.letThrough(service.unit);
-    // That may have waited for parking to end, and a new request would overrule a stop of that time.
-    const heldSince = this.queue.hasJobFor(service.unit) ? undefined : await this.stopRequests.checkBeforeStart();
+    const heldSince = this.queue.hasJobFor(service.unit)
+      ? undefined
+      : await this.#prepareRequest([service.unit, ...alongside]);
     if (heldSince) return heldSince;
     return this.mustWaitBefore(service) ? this.#waitForRequires(service, verifier) : undefined;
+  }
+
+  async #prepareRequest(units: readonly string[]): Promise<RunEnding | undefined> {
+    await this.queue.startUnitsAheadOf(units);
+    // muster may have waited for parking to end, and a new request would overrule a stop of that time.
+    return this.stopRequests.checkBeforeStart();
   }
 
   /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */

@@ -5,19 +5,24 @@ import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { readAwaitedUnitIds } from '../unit-ids.ts';
-import { startCorosyncToExposeFailure, type ExpectedCorosyncFailure } from './expected-corosync-failure.ts';
+import { listServicesBeforeCorosync, startServicesBeforeCorosync } from './corosync-providers.ts';
+import { tryCorosyncOnce, type ExpectedCorosyncFailure } from './expected-corosync-failure.ts';
 import { cancelMusterStartJob } from './park-jobs.ts';
 import type { ParkedUnit } from './parked-list.ts';
 import { startParkedUnitsWithoutCluster } from './pending-starts.ts';
-import { startServicesBeforeDaemons } from './ring-providers.ts';
 
 export class ParkedUnitStarter {
   /** Why corosync would fail even without muster. The units that do not need it then start, such as a web interface. */
   expectedFailure: ExpectedCorosyncFailure | undefined;
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
+  readonly #onDue: () => void;
+  /** The services before corosync, which may provide what it lacks. */
+  #providers: 'not-started' | 'starting' | 'done' = 'not-started';
 
-  constructor(context: RunContext, bootWait: BootWaitTracker) {
+  /** `onDue` is called when `startDueUnits` has more to do. */
+  constructor(context: RunContext, bootWait: BootWaitTracker, onDue: () => void) {
+    this.#onDue = onDue;
     this.#context = context;
     this.#bootWait = bootWait;
   }
@@ -35,9 +40,10 @@ export class ParkedUnitStarter {
     if (isBootRun(this.#context) && progress.hasRequestedNothing)
       await cancelMusterStartJob(ports, { unlessAwaited: true });
     const isPaused = ports.clock.now() < progress.pausedUntil;
-    const isSureToFail = this.#isFailureExpected && this.expectedFailure?.isRejected;
-    if (isSureToFail && !isPaused) await startCorosyncToExposeFailure(this.#context);
-    if (!isPaused) this.#startRingProvidersOnce();
+    if (this.expectedFailure && this.#isFailureExpected && !isPaused) {
+      this.#startProvidersOnce();
+      if (this.#providers !== 'starting') await tryCorosyncOnce(this.#context, this.expectedFailure);
+    }
     await startParkedUnitsWithoutCluster(await this.readWhichStartWithoutCluster(), ports, this.#context.stop.signal);
   }
 
@@ -51,14 +57,21 @@ export class ParkedUnitStarter {
   }
 
   /** This runs in the background, because a service may take long and the gate's loop must go on. */
-  #startRingProvidersOnce(): void {
+  #startProvidersOnce(): void {
     const { progress, stop, finished } = this.#context;
     const isNeeded = (): boolean =>
-      this.#isFailureExpected && this.expectedFailure?.lacksOnlyRingAddress === true && progress.hasRequestedNothing;
-    if (progress.hasStartedRingProviders || !isNeeded()) return;
-    progress.hasStartedRingProviders = true;
-    startServicesBeforeDaemons(this.#context, isNeeded)
+      this.#isFailureExpected && this.expectedFailure?.isOnlyCause === true && progress.hasRequestedNothing;
+    if (this.#providers !== 'not-started' || !isNeeded()) return;
+    if (listServicesBeforeCorosync(this.#context).length === 0) return;
+
+    this.#providers = 'starting';
+    const finish = (): void => {
+      this.#providers = 'done';
+      this.#onDue();
+    };
+    startServicesBeforeCorosync(this.#context, isNeeded)
       .catch(ignoreSystemdError)
+      .then(finish)
       .catch(ignoreAbort(AbortSignal.any([stop.signal, finished])));
   }
 

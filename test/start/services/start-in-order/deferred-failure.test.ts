@@ -21,13 +21,23 @@ test.each(['login, corosync, pacemaker, app', 'corosync, login, pacemaker, app',
   },
 );
 
-test('nor does a failing service with evenIfHeld, such as pcsd', async () => {
-  const services = 'corosync, pacemaker, { unit: login, evenIfHeld: true }, app';
+test.each([
+  'corosync, pacemaker, { unit: login, evenIfHeld: true }, app',
+  '{ unit: login, evenIfHeld: true }, corosync, pacemaker, app',
+  'corosync, pacemaker, login, app',
+])('nor does one that fails in [%s]', async services => {
   expect(await runWith(services, failing)).toEqual([1, [pacemaker, app.name]]);
 });
 
 test('any other failure of a required service ends the sequence', async () => {
   expect(await runWith('login, corosync, pacemaker, app', failing)).toEqual([1, []]);
+});
+
+test('in a typed run, so does the failure of a service after the daemons', async () => {
+  const file = waitsForData('services: [corosync, pacemaker, login, app]');
+  const node = await lateBy(0, { file, units: [failing, app] });
+  node.trigger = 'manual';
+  expect([(await node.run('up')).code, node.startsOf(app.name)]).toEqual([1, []]);
 });
 
 test('muster does not stop the cluster for a skipped service, and does not advise that', async () => {

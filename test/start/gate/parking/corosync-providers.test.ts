@@ -64,3 +64,16 @@ test('the next run does not repeat a oneshot', async () => {
   expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
   expect(requestsOf(node, keys)).toHaveLength(1);
 });
+
+test.each([
+  { lacks: 'a name', stderr: "parse error in config: failed to parse node address 'n2'\n", time: 90_000 },
+  { lacks: 'its file', stderr: "parser error: Can't read file: No such file or directory\n", time: 3000 },
+])('if corosync lacks $lacks, they start before corosync is tried', async ({ stderr, time }) => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, [{ ...keys, starts: [{ takes: 1000 }] }, tunnel]);
+  const { commands } = node.world.host;
+  setRingAddress(node, ['10.77.0.11']);
+  commands.answer(['corosync', '-t'], { exitCode: 8, stderr });
+  node.at(time + 999, () => commands.answer(['corosync', '-t'], { exitCode: 0 }));
+  expect((await node.run('up')).code).toBe(0);
+  expect([requestsOf(node, keys), requestsOf(node, { name: corosync })]).toEqual([[time], []]);
+});

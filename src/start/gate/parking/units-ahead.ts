@@ -1,0 +1,53 @@
+/**
+ * systemd orders only jobs, and muster requests its services one by one. So before a service, it requests the parked
+ * units that systemd would have started first in an ordinary boot.
+ */
+import { clusterDaemonUnits, resourceAgentsDepsTarget } from '../../../cluster/unit-names.ts';
+import type { Service } from '../../../config/config.ts';
+import { isUp } from '../../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
+import { requestAheadOfTurn } from '../../services/service-history.ts';
+import { getServiceId } from '../unit-ids.ts';
+import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
+import { startParkedUnitsWithoutCluster } from './pending-starts.ts';
+
+/** `next` are the services that muster is about to request. */
+export async function startParkedUnitsAheadOf(next: readonly string[], context: RunContext): Promise<void> {
+  const { ports, stop } = context;
+  for (const { unit } of await findUnitsAhead(next, context)) {
+    const service = findService(unit, context);
+    if (service) await requestAheadOfTurn(context, service.unit);
+    else await startParkedUnitsWithoutCluster(entry => entry.unit === unit, ports, stop.signal);
+  }
+}
+
+/** Returns them in start order, without those that come after a unit that cannot start yet. */
+async function findUnitsAhead(next: readonly string[], context: RunContext): Promise<ParkedUnit[]> {
+  const { ports, progress } = context;
+  const hasHadTurn = ({ unit }: ParkedUnit): boolean => progress.handled.has(findService(unit, context)?.unit ?? '');
+  const parked = (await readParkedUnits(ports)).filter(entry => !entry.wasQueued && !hasHadTurn(entry));
+  if (parked.length === 0) return [];
+
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const roots = next.map(unit => getServiceId(context, unit));
+  const passable = new Set([resourceAgentsDepsTarget, ...parked.map(({ unit }) => unit)]);
+  const ahead = await findReachableUnits(roots, readUnit, ({ after }) => after.filter(unit => passable.has(unit)));
+  const candidates = parked.filter(({ unit }) => ahead.has(unit));
+
+  const notYet = [...roots, ...candidates.filter(entry => mustWait(entry, context)).map(({ unit }) => unit)];
+  const blocked = await findReachableUnits(notYet, readUnit, ({ before }) => before.filter(unit => ahead.has(unit)));
+  return candidates.filter(({ unit }) => !blocked.has(unit));
+}
+
+/** True for a daemon, for a unit that would pull in a cluster that is down, and for a service with `requires`. */
+function mustWait({ unit, role }: ParkedUnit, context: RunContext): boolean {
+  const { config, unitStates } = context;
+  if (clusterDaemonUnits.includes(unit)) return true;
+  if (role === 'needs') return !listConfiguredDaemons(config).some(daemon => isUp(unitStates.get(daemon)));
+  return (findService(unit, context)?.requires.length ?? 0) > 0;
+}
+
+function findService(id: string, context: RunContext): Service | undefined {
+  return context.config.services.find(({ unit }) => getServiceId(context, unit) === id);
+}

@@ -1,0 +1,111 @@
+/** The order of the unit files holds for the services of muster.yaml, in an ordinary boot and after parking. */
+import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { lateBy, waitsForData, type Boot } from '../support/boot.ts';
+
+const service = (name: string, more: Partial<VirtualUnit> = {}): VirtualUnit => ({
+  name: `${name}.service`,
+  starts: [{ takes: 1000 }],
+  ...more,
+});
+const after = (...names: string[]): Partial<VirtualUnit> => ({ after: names.map(name => `${name}.service`) });
+
+function bootWith(time: number, services: string, enabled: readonly VirtualUnit[]): Promise<Boot> {
+  const listed = enabled.filter(({ name }) => services.includes(name.replace('.service', '')));
+  return lateBy(time, {
+    file: waitsForData(`services: [${services}]`),
+    enabled,
+    gated: listed.map(({ name }) => name),
+  });
+}
+
+async function runAndReadOrder(node: Boot, order: string): Promise<[number, string]> {
+  const { code } = await node.run('up');
+  await node.pass(10_000);
+  const names = node.started().map(unit => unit.replace('.service', ''));
+  return [code, names.filter(name => order.split(' ').includes(name)).join(' ')];
+}
+
+describe.each([
+  { boot: 'an ordinary boot', time: 0 },
+  { boot: 'a boot after parking', time: 200_000 },
+])('$boot', ({ time }) => {
+  test.each([
+    {
+      services: 'corosync, pacemaker, docker',
+      units: [service('docker', { before: [pacemaker] })],
+      order: 'docker pacemaker',
+    },
+    {
+      services: 'corosync, pacemaker, web, db',
+      units: [service('web', after('pacemaker', 'db')), service('db', after('pacemaker'))],
+      order: 'pacemaker db web',
+    },
+    {
+      services: 'web, db, corosync, pacemaker',
+      units: [service('web', after('db')), service('db')],
+      order: 'db web corosync',
+    },
+    {
+      services: 'corosync, locks, pacemaker',
+      units: [service('locks', after('dlm')), service('dlm', { ...after('corosync'), requires: [corosync] })],
+      order: 'corosync dlm locks pacemaker',
+    },
+    {
+      services: 'first, last, corosync, pacemaker',
+      units: [service('first'), service('middle', after('first')), service('last', after('middle'))],
+      order: 'first middle last corosync',
+    },
+    {
+      services: 'corosync, pacemaker, first, last',
+      units: [
+        service('first', after('pacemaker')),
+        service('middle', after('first')),
+        service('last', after('middle')),
+      ],
+      order: 'pacemaker first middle last',
+    },
+    {
+      services: 'early, corosync, pacemaker',
+      units: [service('early', after('db')), service('db', after('pacemaker'))],
+      order: 'early pacemaker db',
+    },
+  ])('starts [$services] in the order $order', async ({ services, units, order }) => {
+    expect(await runAndReadOrder(await bootWith(time, services, units), order)).toEqual([0, order]);
+  });
+});
+
+test('a unit that somebody has stopped stays down', async () => {
+  const units = [service('first'), service('middle', after('first')), service('last', after('middle'))];
+  const node = await bootWith(200_000, 'first, last, corosync, pacemaker', units);
+  node.systemctl(150_000, 'stop', 'middle.service');
+  expect(await runAndReadOrder(node, 'first middle last')).toEqual([0, 'first last']);
+});
+
+test('a service does not start before its own prerequisites', async () => {
+  const units = [service('docker', { before: [pacemaker] })];
+  const file = 'services: [corosync, pacemaker, { unit: docker, requires: [spool] }]';
+  const prerequisites = 'prerequisites: { data: { path: /srv/data }, spool: { path: /srv/spool } }';
+  const node = await lateBy(200_000, {
+    file: `version: 1\n${prerequisites}\n${file}`,
+    enabled: units,
+    gated: ['docker.service'],
+  });
+  node.at(300_000, () => node.world.host.files.put('/srv/spool'));
+  expect(await runAndReadOrder(node, 'docker pacemaker')).toEqual([0, 'pacemaker docker']);
+});
+
+test('a oneshot that has run ahead of its turn does not run again, even in a typed run', async () => {
+  const units = [service('web', after('db')), service('db', { type: 'oneshot' })];
+  const node = await bootWith(700_000, 'web, db, corosync, pacemaker', units);
+  expect((await node.run('up')).code).toBe(124);
+  node.trigger = 'manual';
+  expect((await node.run('up')).code).toBe(0);
+  expect(
+    node
+      .requests()
+      .filter(request => /^start (web|db)/.test(request))
+      .slice(-2),
+  ).toEqual(['start db', 'start web']);
+});

@@ -1,0 +1,63 @@
+import { describe, expect, test } from 'vitest';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { failsAtFirst, lateBy, waitsForData, type Boot } from '../gate/support/boot.ts';
+
+const vlan: VirtualUnit = { name: 'vlan.service', type: 'oneshot' };
+
+/** The gate does not hold the unit back, so systemd runs it at once. */
+function bootWith(unit: VirtualUnit): Promise<Boot> {
+  return lateBy(20_000, { file: waitsForData('services: [vlan, corosync, pacemaker]'), enabled: [unit] });
+}
+
+const countRequests = (node: Boot): number => node.requests().filter(request => request === 'start vlan').length;
+
+test('a boot does not repeat a oneshot that systemd has run', async () => {
+  const node = await bootWith(vlan);
+  node.systemctl(1000, 'start', vlan.name);
+  expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, 0]);
+});
+
+test('it repeats one that has failed, even after `systemctl reset-failed`', async () => {
+  const node = await bootWith({ ...vlan, ...failsAtFirst });
+  node.at(10_000, () => void node.world.systemd.resetFailed(vlan.name));
+  expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, 1]);
+});
+
+test('a typed run repeats it', async () => {
+  const node = await bootWith(vlan);
+  node.systemctl(1000, 'start', vlan.name);
+  node.trigger = 'manual';
+  expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, 1]);
+});
+
+describe('while a later service waits through several runs', () => {
+  const file = waitsForData('services: [corosync, pacemaker, setup, { unit: agent, requires: [data] }]');
+  const agent: VirtualUnit = { name: 'agent.service', after: [pacemaker] };
+  const setup: VirtualUnit = { name: 'setup.service', after: [pacemaker] };
+  const bootWithSetup = (more: Partial<VirtualUnit>): Promise<Boot> =>
+    lateBy(700_000, { file, enabled: [{ ...setup, ...more }, agent], gated: [setup.name, agent.name] });
+
+  async function runTwice(node: Boot): Promise<[number[], number, number]> {
+    const codes = [(await node.run('up')).code];
+    const requestsBefore = node.requests().length;
+    codes.push((await node.run('up')).code);
+    const repeats = node.requests().slice(requestsBefore);
+    return [codes, repeats.filter(request => request === 'start setup').length, node.startsOf(agent.name).length];
+  }
+
+  test('a finished oneshot does not run again', async () => {
+    expect(await runTwice(await bootWithSetup({ type: 'oneshot' }))).toEqual([[124, 0], 0, 1]);
+  });
+
+  test('a service that somebody has stopped stays down', async () => {
+    const node = await bootWithSetup({});
+    node.systemctl(100_000, 'stop', setup.name);
+    expect(await runTwice(node)).toEqual([[124, 1], 0, 1]);
+  });
+
+  test('a service that has ended by itself does not end the wait', async () => {
+    const node = await bootWithSetup({ type: 'simple', starts: [{ dies: { after: 500, exitStatus: 0 } }] });
+    expect(await runTwice(node)).toEqual([[124, 1], 0, 1]);
+  });
+});
