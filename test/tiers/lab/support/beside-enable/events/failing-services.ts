@@ -1,0 +1,106 @@
+/** A service that fails, or that corosync cannot do without, costs no more than on an enabled node. */
+import { hasState, startsOnce } from '../checks.ts';
+import {
+  boot,
+  bootAndPark,
+  debian11To13,
+  defaultConfig,
+  parksSoon,
+  sanReturns,
+  waitFor,
+  withMuster,
+  type Event,
+  type Life,
+} from '../life.ts';
+import { oneshot, unitFiles } from '../unit-texts.ts';
+import { until } from '../waiting-unit-steps.ts';
+
+type Site = Pick<Life, 'site' | 'files' | 'lab' | 'config'>;
+
+function comesUp(title: string, site: Site, event: Pick<Event, 'steps' | 'checks'>): Life {
+  const events: Event[] = [{ title: 'comes up', wanted: 'up', ...event }];
+  return { title, suites: debian11To13, lab: { daemons: 'dummy' }, ...site, events };
+}
+
+const twoQuickAttempts = 'attempts: 2, backoff: { initial: 100ms }';
+const failsFiveTimes = `[Unit]
+StartLimitIntervalSec=0
+[Service]
+ExecStartPre=/bin/sh -c 'echo >>/run/tries; [ $$(wc -l </run/tries) -gt 5 ]'
+Restart=on-failure
+RestartSec=7s
+`;
+const installed = '[Install]\nWantedBy=multi-user.target\n';
+const conf = '/etc/corosync/corosync.conf';
+
+/** The file that the last service requires comes only in muster's second run. */
+const waitsForSpool = `${defaultConfig}  spool: { path: /run/spool }
+deadline: 5s
+services: [corosync, pacemaker, setup, { unit: agent, requires: [spool] }]
+`;
+const secondRunWaits = withMuster(until('[ "$(systemctl show -P NRestarts muster)" -gt 0 ]'));
+
+export const failingServiceLives: readonly Life[] = [
+  comesUp(
+    'a first service that Restart= brings up',
+    {
+      config: `${defaultConfig}services: [{ unit: login, ${twoQuickAttempts} }, corosync, pacemaker]\n`,
+      site: { 'login.service': `${failsFiveTimes}ExecStart=/bin/sleep infinity\n${installed}` },
+    },
+    { steps: [boot, waitFor('login.service')] },
+  ),
+  comesUp(
+    'a pacemaker that Restart= brings up',
+    {
+      config: `${defaultConfig}services: [corosync, { unit: pacemaker, ${twoQuickAttempts} }]\n`,
+      files: unitFiles({ 'pacemaker.service.d/wait.conf': failsFiveTimes }),
+    },
+    { steps: [boot, waitFor('pacemaker.service')], checks: [startsOnce('corosync.service')] },
+  ),
+  comesUp(
+    'a service behind one that fails',
+    {
+      config: `${parksSoon}services: [corosync, pacemaker, { unit: exporter, ${twoQuickAttempts} }, app]\n`,
+      site: { 'exporter.service': oneshot({ start: 'false' }), 'app.service': oneshot({}) },
+    },
+    { steps: [...bootAndPark, sanReturns], checks: [hasState('app.service', 'active')] },
+  ),
+  comesUp(
+    'a oneshot before a service that waits',
+    {
+      config: waitsForSpool,
+      site: {
+        'setup.service': `[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/setup\n${installed}`,
+        'agent.service': oneshot({}),
+      },
+    },
+    { steps: [boot, secondRunWaits, 'touch /run/spool'], checks: [startsOnce('setup.service')] },
+  ),
+  comesUp(
+    'a service that is stopped meanwhile',
+    { config: waitsForSpool, site: { 'setup.service': oneshot({}), 'agent.service': oneshot({}) } },
+    {
+      steps: [boot, waitFor('setup.service'), 'systemctl stop setup', secondRunWaits, 'touch /run/spool'],
+      checks: [hasState('setup.service', 'inactive'), hasState('agent.service', 'active')],
+    },
+  ),
+  comesUp(
+    'a service that writes corosync.conf',
+    {
+      config: `${defaultConfig}services: [render, corosync, pacemaker]\n`,
+      site: { 'render.service': oneshot({ unit: ['Before=corosync.service'], start: `cp ${conf}.in ${conf}` }) },
+    },
+    { steps: [`mv ${conf} ${conf}.in`, boot], checks: [startsOnce('corosync.service')] },
+  ),
+  comesUp(
+    'a corosync that brings its ring address',
+    {
+      config: parksSoon,
+      lab: { daemons: 'dummy', ring: 'late' },
+      files: unitFiles({
+        'corosync.service.d/ring.conf': '[Service]\nExecStartPre=/bin/ip address add 10.77.0.11/24 dev host0\n',
+      }),
+    },
+    { steps: [boot], checks: [startsOnce('corosync.service')] },
+  ),
+];

@@ -1,0 +1,70 @@
+/** The order of the unit files holds for the services of muster.yaml, in an ordinary boot and after parking. */
+import { startInOrder, startsOnce } from '../checks.ts';
+import { boot, bootAndPark, debian11To13, parksSoon, sanReturns, type Life } from '../life.ts';
+import { oneshot } from '../unit-texts.ts';
+
+interface Site extends Required<Pick<Life, 'site'>> {
+  readonly services: string;
+  readonly order: readonly string[];
+}
+
+function keepsOrder(title: string, { services, site, order }: Site): Life {
+  const checks = [startInOrder(...order), ...Object.keys(site).map(startsOnce)];
+  return {
+    title,
+    suites: debian11To13,
+    lab: { daemons: 'dummy' },
+    config: `${parksSoon}services: [${services}]\n`,
+    site,
+    events: [
+      { title: 'keeps its order in an ordinary boot', steps: [boot], wanted: 'up', checks },
+      { title: 'keeps its order after parking', steps: [...bootAndPark, sanReturns], wanted: 'up', checks },
+    ],
+  };
+}
+
+const slow = (...unit: string[]): string => oneshot({ unit, start: 'sleep 1' });
+
+export const serviceOrderLives: readonly Life[] = [
+  keepsOrder('a last service before pacemaker', {
+    services: 'corosync, pacemaker, docker',
+    site: { 'docker.service': slow('Before=pacemaker.service') },
+    order: ['docker', 'pacemaker'],
+  }),
+  keepsOrder('two last services reversed', {
+    services: 'corosync, pacemaker, web, db',
+    site: { 'web.service': slow('After=db.service'), 'db.service': slow() },
+    order: ['db', 'web'],
+  }),
+  keepsOrder('two first services reversed', {
+    services: 'web, db, corosync, pacemaker',
+    site: { 'web.service': slow('After=db.service'), 'db.service': slow() },
+    order: ['db', 'web'],
+  }),
+  keepsOrder('a lock manager that is not listed', {
+    services: 'corosync, locks, pacemaker',
+    site: {
+      'locks.service': slow('After=manager.service'),
+      'manager.service': slow('Requires=corosync.service', 'After=corosync.service'),
+    },
+    order: ['corosync', 'manager', 'locks'],
+  }),
+  keepsOrder('a unit between two first services', {
+    services: 'first, last, corosync, pacemaker',
+    site: {
+      'first.service': slow(),
+      'middle.service': slow('After=first.service'),
+      'last.service': slow('After=middle.service'),
+    },
+    order: ['first', 'middle', 'last'],
+  }),
+  keepsOrder('a unit between two last services', {
+    services: 'corosync, pacemaker, first, last',
+    site: {
+      'first.service': slow(),
+      'middle.service': slow('After=first.service'),
+      'last.service': slow('After=middle.service'),
+    },
+    order: ['first', 'middle', 'last'],
+  }),
+];
