@@ -8,7 +8,9 @@ import { formatShortList } from '../../lib/text/phrasing.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import type { CibResource } from '../pacemaker/cib.ts';
 
-const lockspaceFolder = '/sys/kernel/dlm';
+async function listDlmLockspaces(files: FileSystemPort): Promise<readonly string[]> {
+  return (await files.list('/sys/kernel/dlm')) ?? [];
+}
 
 /**
  * Reports lockspaces that remain in the kernel after dlm_controld has ended, for example with corosync. Only a reboot
@@ -17,7 +19,7 @@ const lockspaceFolder = '/sys/kernel/dlm';
  */
 export async function findAbandonedDlmLockspace(files: FileSystemPort): Promise<ClusterObstacle | undefined> {
   try {
-    const lockspaces = (await files.list(lockspaceFolder)) ?? [];
+    const lockspaces = await listDlmLockspaces(files);
     if (lockspaces.length === 0 || (await mayControldRun(files))) return undefined;
 
     return {
@@ -33,6 +35,13 @@ export async function findAbandonedDlmLockspace(files: FileSystemPort): Promise<
     logError(error);
     return undefined;
   }
+}
+
+/** Returns an objection to a stop of corosync, because the peers fence a node that leaves with a lockspace. */
+export async function describeDlmLockspacesInUse(files: FileSystemPort): Promise<string | undefined> {
+  const lockspaces = await listDlmLockspaces(files).catch(logErrorAndUse<readonly string[]>([]));
+  if (lockspaces.length === 0 || (await findAbandonedDlmLockspace(files))) return undefined;
+  return `dlm has lockspaces (${formatShortList(lockspaces.toSorted())})`;
 }
 
 async function mayControldRun(files: FileSystemPort): Promise<boolean> {
@@ -65,7 +74,7 @@ export async function findDlmLockUsersOutsideResources(
   resources: readonly CibResource[],
   files: FileSystemPort,
 ): Promise<string[]> {
-  const lockspaces = (await files.list(lockspaceFolder)) ?? [];
+  const lockspaces = await listDlmLockspaces(files);
   if (lockspaces.length === 0) return [];
 
   const ofAgent = (type: string) => resources.filter(({ agent }) => agent.endsWith(`:${type}`));

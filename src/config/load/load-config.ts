@@ -1,6 +1,6 @@
 /** Loads the Config of this machine: it finds the files, checks who can write them, and reads them. */
 import { parseQuorumOptions, readCorosyncConf } from '../../cluster/corosync-conf.ts';
-import { logError } from '../../lib/debug-log.ts';
+import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import type { ConfigDiagnostic, ConfigProblem } from '../errors/diagnostic.ts';
@@ -135,9 +135,17 @@ export async function detectOptionalServices(files: LoadConfigOptions['files']):
 
   // A masked unit is a link to /dev/null.
   const isPcsdMasked = pcsdTypeInEtc === 'character';
-  // If even pacemaker.service is missing, the units may be in another folder, so pcsd counts as installed.
-  const isPcsdInstalled = hasPcsdUnit || !hasPacemakerUnit;
-  return { quorumDevice: parseQuorumOptions(corosyncConf ?? '').hasDevice, pcsd: isPcsdInstalled && !isPcsdMasked };
+  const isCorosyncAlone =
+    !hasPacemakerUnit && (await isInstalled('corosync.service')) && !(await hasHadPacemaker(files));
+  // If no unit of a daemon is found, the units may be in another folder, so pcsd counts as installed.
+  const isPcsdInstalled = hasPcsdUnit || !(hasPacemakerUnit || isCorosyncAlone);
+  const quorumDevice = parseQuorumOptions(corosyncConf ?? '').hasDevice;
+  return { quorumDevice, pcsd: isPcsdInstalled && !isPcsdMasked, isCorosyncAlone };
+}
+
+/** If somebody has removed pacemaker from a node of a cluster, a run has to fail. In doubt that is the case. */
+async function hasHadPacemaker(files: LoadConfigOptions['files']): Promise<boolean> {
+  return (await files.type('/var/lib/pacemaker').catch(logErrorAndUse('directory'))) !== undefined;
 }
 
 type ReadFileResult =

@@ -4,10 +4,11 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { gateUnit, isMusterUnit, musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
 import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
-import { isGateShut, type RunContext } from '../context/run-context.ts';
+import { isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import {
   doesSystemdKeepStackOrder,
   findLaterServicesToPark,
+  listServicesWithOwnWait,
   maySystemdSkipCorosync,
 } from '../services/queued-job-order.ts';
 import type { BootWaitTracker } from './boot-wait.ts';
@@ -22,7 +23,7 @@ import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { listServicesById, readAwaitedUnitIds } from './unit-ids.ts';
+import { getServiceId, listServicesById, readAwaitedUnitIds } from './unit-ids.ts';
 
 export class JobsBehindGate {
   readonly #context: RunContext;
@@ -178,12 +179,13 @@ export class JobsBehindGate {
   /** The service would run without a unit that it is ordered after if parking took the job of that unit. */
   async #omitPassing(queued: UnitQueuedBehindGate[], passing: string | undefined): Promise<UnitQueuedBehindGate[]> {
     if (passing === undefined) return queued;
+    const { config, progress } = this.#context;
     const mayRunAlone = ({ unit, role }: UnitQueuedBehindGate): boolean =>
       role !== 'needs' && !isMusterUnit(unit) && ![...clusterDaemonUnits, ...sbdUnits].includes(unit);
     const candidates = queued.filter(mayRunAlone).map(({ unit }) => unit);
-    const withRequires = listServicesById(this.#context).filter(({ requires }) => requires.length > 0);
+    const withRequires = listServicesWithOwnWait(this.#context);
     const waitsForMore = (unit: string): boolean =>
-      jobWaitsForAnyUnit(this.#graph, unit, clusterDaemonUnits) || withRequires.some(service => service.unit === unit);
+      jobWaitsForAnyUnit(this.#graph, unit, clusterDaemonUnits) || withRequires.includes(unit);
     const listAwaited = (facts: UnitFacts): string[] =>
       facts.after
         .filter(unit => candidates.includes(unit))
@@ -193,6 +195,10 @@ export class JobsBehindGate {
       createCachedUnitReader(this.#context.ports.systemd),
       listAwaited,
     );
+    for (const unit of listServiceUnits(config)) {
+      const id = getServiceId(this.#context, unit);
+      if (id !== passing && spared.has(id)) progress.startedAhead.add(unit);
+    }
     return queued.filter(({ unit }) => !spared.has(unit));
   }
 }

@@ -8,7 +8,7 @@ import { RunStoppedError } from '../context/stop-controller.ts';
 import { findRemedyForUnmeetablePrerequisite, type ServiceSkipCause } from '../events/run-event.ts';
 import { clearGuardWaitingRecord, ensureRejoinGuardIsRunning } from '../rejoin/rejoin-guard.ts';
 import { startClusterIndependentServices } from '../services/start-in-order.ts';
-import { stopLoneCorosync } from '../stop/stop-in-order.ts';
+import { stopLoneCorosync } from '../stop/lone-corosync.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { reportCrashesAndFailedUnits } from './diagnostics.ts';
 import {

@@ -44,7 +44,7 @@ export class CorosyncPacemakerJointStart {
 
   /**
    * True if a request for pacemaker is enough to start corosync too. pacemaker must require and follow corosync, with
-   * no other service between them in muster.yaml. corosync must also have no Condition…= that could make systemd skip
+   * no other service between them. corosync must also have no Condition…= that could make systemd skip
    * it.
    */
   static isPossible(context: RunContext): boolean {
@@ -62,6 +62,11 @@ export class CorosyncPacemakerJointStart {
     const isTied =
       [...pacemakerFacts.requires, ...pacemakerFacts.bindsTo].includes(corosync) &&
       pacemakerFacts.after.includes(corosync);
+    const isOrderedBetween = ({ unit }: Service): boolean => {
+      const facts = progress.unitFacts.get(unit);
+      return facts?.after.includes(corosync) === true && facts.before.includes(pacemaker);
+    };
+    if (config.services.slice(pacemakerIndex + 1).some(isOrderedBetween)) return false;
     return areAdjacent && isTied && listCorosyncUnitConditions(context).length === 0;
   }
 

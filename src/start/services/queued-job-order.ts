@@ -7,6 +7,7 @@ import {
   qdevice,
 } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
+import { listServicesAfterPacemaker } from '../../config/deferred-prerequisites.ts';
 import { gateUnit } from '../../system/muster-units.ts';
 import { isUp, type Systemd, type UnitCondition } from '../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
@@ -107,6 +108,12 @@ export function findLaterServicesToPark(context: RunContext, graph: WaitingJobGr
     .slice(first)
     .filter(({ id, requires }) => requires.length > 0 || !isAwaited(id))
     .map(({ id }) => id);
+}
+
+/** Returns the ids of the services that wait for their `requires` only when their turn comes. */
+export function listServicesWithOwnWait(context: RunContext): string[] {
+  const waiting = listServicesAfterPacemaker(context.config).filter(({ requires }) => requires.length > 0);
+  return waiting.map(({ unit }) => getServiceId(context, unit));
 }
 
 /** Returns the services from the first daemon to the last. pacemaker does not wait for an optional corosync-qdevice. */

@@ -2,41 +2,47 @@
  * A service of muster.yaml may have run before its turn: by systemd, as a unit that another one needs, or in an earlier
  * run of the same boot. A second run may fail, as `ip link add` does, or may overrule somebody's stop.
  */
-import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { isUp, type JobRequestResult } from '../../system/systemd/systemd.ts';
-import { wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
+import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/pending-starts.ts';
 import { wasStartedByHand } from '../gate/stops/last-start.ts';
-import { createUnitFailureEnding, type FailedService } from '../run/ending.ts';
+import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
+import { findUnitsLostUnderCluster } from '../gate/stops/stopped-units.ts';
+import { getServiceId } from '../gate/unit-ids.ts';
 import { isDownWithoutRestart } from '../verify/service-failure.ts';
 import { requestUnitStart } from './start-job.ts';
 
-export type EarlierResult = { readonly is: 'finished' } | { readonly is: 'failed'; readonly failure: FailedService };
+/** Why a service gets no start at its turn. */
+export type ReasonNotToStart = { readonly is: 'finished' } | { readonly is: 'stays-down'; readonly detail: string };
 
-/** Returns the result of a service that must not be started again. Call this when its turn comes. */
-export async function findEarlierResult(context: RunContext, service: Service): Promise<EarlierResult | undefined> {
+/** Call this when the turn of a service comes, and again after it has waited for its prerequisites. */
+export async function findReasonNotToStart(
+  context: RunContext,
+  { unit, evenIfHeld }: Service,
+): Promise<ReasonNotToStart | undefined> {
   const { progress, unitStates } = context;
-  const { unit } = service;
   // Another attempt of the whole stack runs the oneshots again.
-  const isNew = !clusterDaemonUnits.includes(unit) && !service.evenIfHeld && !progress.attempts.has(unit);
+  const isNew = !clusterDaemonUnits.includes(unit) && !evenIfHeld && !progress.attempts.has(unit);
   if (!isNew || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
 
   const mayCount = progress.startedAhead.has(unit) || !(await wasStartedByHand(context));
   if (mayCount && (await hasFinishedForThisStart(context, unit))) return { is: 'finished' };
-  if (!hasGoneDownSinceEarlierRun(context, service)) return undefined;
 
-  const detail = 'it has gone down since an earlier run of this boot started it';
-  context.emit({ type: 'service-failed', unit, detail, log: [] });
-  const ending = createUnitFailureEnding(unit, `${unit} does not work, because ${detail}`);
-  return { is: 'failed', failure: { unit, detail, ending } };
+  const lost = await findLostServiceStartedWith(context, unit);
+  if (lost === undefined) return undefined;
+  const subject = lost === getServiceId(context, unit) ? 'it' : `it would start ${lost} too, which`;
+  return { is: 'stays-down', detail: `${subject} has gone down since the cluster started` };
 }
 
-/** Requests a service before its turn. Returns undefined if it runs or has done its work. */
+/** Requests a service before its turn. Returns undefined if it runs, has done its work, or has to stay down. */
 export async function requestAheadOfTurn(context: RunContext, unit: string): Promise<JobRequestResult | undefined> {
   context.progress.startedAhead.add(unit);
   if (isUp(context.unitStates.get(unit)) || (await hasFinishedForThisStart(context, unit))) return undefined;
+  if ((await findLostServiceStartedWith(context, unit)) !== undefined) return undefined;
   return requestUnitStart(context, unit);
 }
 
@@ -50,11 +56,21 @@ async function hasFinishedForThisStart({ ports, progress }: RunContext, unit: st
   return inactiveExitAt > Math.max(...daemonStops) && (await isInThisBoot(inactiveExitAt, ports.systemd));
 }
 
-/** Somebody may have stopped such a service while muster waited for a later one, and in doubt it stays down. */
-function hasGoneDownSinceEarlierRun(context: RunContext, service: Service): boolean {
-  const { config, progress } = context;
-  if (!wasRestartedBySystemd(context) || !listServicesAfterDaemons(config.services).includes(service)) return false;
-  const manager = progress.unitFacts.get(getResourceManagerUnit(config));
-  const wentDownAt = progress.unitFacts.get(service.unit)?.activeExitAt ?? 0;
-  return manager !== undefined && isUp(manager) && wentDownAt > manager.activeEnterAt;
+/**
+ * Returns a service after the daemons that has had its turn, is down again, and would start with `unit`. Somebody may
+ * have stopped it while muster waited for a later one, and in doubt it stays down.
+ */
+async function findLostServiceStartedWith(context: RunContext, unit: string): Promise<string | undefined> {
+  const { config, progress, unitStates, ports } = context;
+  if (!isBootRun(context)) return undefined;
+  const down = listServicesAfterDaemons(config.services)
+    .filter(service => wasRestartedBySystemd(context) || progress.handled.has(service.unit))
+    .filter(service => !isUp(unitStates.get(service.unit)))
+    .map(service => getServiceId(context, service.unit));
+  const lost = await findUnitsLostUnderCluster(down, ports.systemd);
+  if (lost.length === 0) return undefined;
+
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const started = await findReachableUnits([getServiceId(context, unit)], readUnit, listUnitsStartedWith);
+  return [...started].find(other => lost.includes(other));
 }

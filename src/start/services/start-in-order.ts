@@ -15,13 +15,19 @@ import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { findUnmetRequiredPrerequisites } from '../context/probes.ts';
 import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
-import { restartClusterCommand, suggestCheckCommand, type FailedService, type RunEnding } from '../run/ending.ts';
-import { failsAlone } from '../verify/service-failure.ts';
+import {
+  createUnitFailureEnding,
+  restartClusterCommand,
+  suggestCheckCommand,
+  type FailedService,
+  type RunEnding,
+} from '../run/ending.ts';
+import { failsAlone, isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
-import { findEarlierResult, type EarlierResult } from './service-history.ts';
+import { findReasonNotToStart, type ReasonNotToStart } from './service-history.ts';
 import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
 import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
 
@@ -93,11 +99,8 @@ export class ServiceStartSequence implements Disposable {
   }
 
   async #startUntilFailure(services: readonly Service[]): Promise<RunEnding | undefined> {
-    const context = this.#context;
-    const waiter = this.#waiter;
-    for (const service of services.filter(({ unit }) => !context.progress.finished.has(unit))) {
-      const earlier = waiter.queue.hasJobFor(service.unit) ? undefined : await findEarlierResult(context, service);
-      const failure = earlier ? this.#results.addEarlier(service, earlier) : await this.#startService(service);
+    for (const service of services.filter(({ unit }) => !this.#context.progress.finished.has(unit))) {
+      const failure = await this.#startService(service);
       if (failure) return failure;
     }
     return undefined;
@@ -107,11 +110,17 @@ export class ServiceStartSequence implements Disposable {
   async #startService(service: Service): Promise<RunEnding | undefined> {
     const context = this.#context;
     const waiter = this.#waiter;
+    const reason = waiter.queue.hasJobFor(service.unit) ? undefined : await findReasonNotToStart(context, service);
+    if (reason) return this.#results.addUnstarted(service, reason);
+
     const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
-    if (waiter.mustWaitBefore(service)) this.#verifyPrevious();
+    const mustWait = waiter.mustWaitBefore(service);
+    if (mustWait) this.#verifyPrevious();
     const alongside = this.#joint && service.unit === corosync ? [pacemaker] : [];
     const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);
     if (blocked) return blocked;
+    const newReason = mustWait ? await findReasonNotToStart(context, service) : undefined;
+    if (newReason) return this.#results.addUnstarted(service, newReason);
 
     const start = new ServiceStarter(context, service, waiter, this.#joint);
     const starting = start.run();
@@ -194,12 +203,19 @@ class StartResults {
     }
   }
 
-  /** Like `add`, for a service that this run does not start again. */
-  addEarlier(service: Service, result: EarlierResult): RunEnding | undefined {
-    this.#context.progress.handled.add(service.unit);
-    if (result.is === 'failed') return this.#addFailure(service, result.failure, undefined);
-    this.#addFinished(service, 'finished earlier in this boot');
-    return undefined;
+  /** Like `add`, for a service that gets no start. */
+  addUnstarted(service: Service, reason: ReasonNotToStart): RunEnding | undefined {
+    const { unit } = service;
+    this.#context.progress.handled.add(unit);
+    if (reason.is === 'finished') {
+      this.#addFinished(service, 'finished earlier in this boot');
+      return undefined;
+    }
+
+    const { detail } = reason;
+    this.#context.emit({ type: 'service-failed', unit, detail, log: [] });
+    const ending = createUnitFailureEnding(unit, `${unit} was not started, because ${detail}`);
+    return this.#addFailure(service, { unit, detail, ending }, undefined);
   }
 
   #addFinished(service: Service, detail: string): void {
@@ -246,7 +262,7 @@ function sparesNextServices(
   if (satisfiesSystemd === true || (isAfterDaemons && (isNotLoaded || service.evenIfHeld))) return true;
   // The next run continues a start that is only late, and a request for the next service could overrule a stop.
   if (ending.outcome !== 'failed' || ending.reasonCode === 'start-cancelled') return false;
-  return service.evenIfHeld || failsAlone(context, service.unit);
+  return service.evenIfHeld || isBootWithRunningDaemons(context);
 }
 
 /**

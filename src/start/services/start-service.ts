@@ -1,7 +1,7 @@
 /** Starts one service, and tries again after a failed attempt. */
 import pRetry, { AbortError, type Options as RetryOptions, type RetryContext } from 'p-retry';
 import { getUnitInvocation, readFinalUnitLog } from '../../cluster/logs/unit-log.ts';
-import { clusterDaemonUnits, corosync, getResourceManagerUnit, pacemaker } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, getResourceManagerUnit, pacemaker, qdevice } from '../../cluster/unit-names.ts';
 import type { BackoffSettings, Service } from '../../config/config.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
@@ -85,7 +85,9 @@ export class ServiceStarter {
   constructor(context: RunContext, service: Service, waiter?: PrerequisiteWaiter, joint?: CorosyncPacemakerJointStart) {
     this.service = service;
     this.attempt = context.progress.attempts.get(service.unit) ?? 0;
-    this.queueTime = Math.max(context.config.deadline, minQueueTimeMs);
+    // The services after an optional corosync-qdevice must not wait long for a tunnel to its server.
+    const isDispensable = service.unit === qdevice && !service.required;
+    this.queueTime = isDispensable ? minQueueTimeMs : Math.max(context.config.deadline, minQueueTimeMs);
     this.#context = context;
     this.#waiter = waiter;
     this.#joint = joint;

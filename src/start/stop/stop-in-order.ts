@@ -2,6 +2,7 @@
  * Stops services in reverse order of their start. `muster down` uses this, and so does `muster up` to undo a failed
  * start.
  */
+import { describeDlmLockspacesInUse } from '../../cluster/storage/dlm.ts';
 import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
@@ -19,9 +20,8 @@ import {
   type Systemd,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
-import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { listUnitProcessIds } from '../daemons/unit-processes.ts';
-import type { RunOutcome } from '../events/run-event.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { isRejoinGuardConfigured } from '../rejoin/crash-records.ts';
 import { queryLocalResources } from './stop-objections.ts';
@@ -48,7 +48,7 @@ export type StopProgressEvent =
 type ReportStep = (step: StopProgressEvent) => void;
 
 /** muster waits this much longer than a unit's TimeoutStopSec=, so that systemd reports the timeout first. */
-const stopGraceMs: Milliseconds = 5000;
+export const stopGraceMs: Milliseconds = 5000;
 const pollIntervalMs: Milliseconds = 2000;
 /** muster waits at most this long for start jobs that make systemd refuse a stop. */
 const blockingStartTimeoutMs: Milliseconds = 10_000;
@@ -127,7 +127,7 @@ async function stopUnit(
  * systemd refuses a stop while the unit, or one that requires it, has a start job. A unit that fails and restarts, as
  * corosync-qdevice does, has one half of the time. So muster lets such a job end, and asks again.
  */
-async function requestStop(unit: string, ports: Ports, signal: AbortSignal): Promise<JobRequestResult> {
+export async function requestStop(unit: string, ports: Ports, signal: AbortSignal): Promise<JobRequestResult> {
   const { systemd, clock } = ports;
   const giveUpAt = clock.now() + blockingStartTimeoutMs;
 
@@ -218,9 +218,9 @@ export async function rollBackStartedStack(
   const { config, ports, probes, stop } = context;
   if ((await ports.systemd.list(stack)).every(isInactiveWithoutJob)) return {};
 
-  // If pacemaker is down, skip the safety checks, because corosync must not keep voting without pacemaker.
+  // If pacemaker is down, skip the checks of the cluster, because corosync must not keep voting without pacemaker.
   const isAlone = (await ports.systemd.list([getResourceManagerUnit(config)])).every(isInactiveWithoutJob);
-  const objection = isAlone ? undefined : await probes.objectionToStop(stop.signal);
+  const objection = isAlone ? await describeDlmLockspacesInUse(ports.files) : await probes.objectionToStop(stop.signal);
   if (objection !== undefined) return { stuck: objection };
 
   const report: ReportStep = step => emitStopStep(context, step);
@@ -253,64 +253,10 @@ function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): 
 }
 
 /**
- * Stops the corosync that this run has started if pacemaker is down, because such a node must not vote. Does nothing if
- * pacemaker has worked before, because resources may still run and peers might fence the node. Also does nothing during
- * a shutdown.
- */
-export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome): Promise<void> {
-  const { config, progress, emit, stop } = context;
-  const listsPacemaker = listServiceUnits(config).includes(pacemaker);
-  if (!listsPacemaker || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown)
-    return;
-
-  // Query systemd instead of the cached states, because the D-Bus signal about a new start of pacemaker may not have
-  // arrived yet.
-  const [corosyncState, pacemakerState] = await querySettledStates(context);
-  if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
-
-  const leftAlone = await findReasonToLeaveCorosync(context, pacemakerState, outcome);
-  const reason = leftAlone ?? (await stopCorosync(context, corosyncState, outcome));
-  if (reason === undefined) progress.stopped.add(corosync);
-  emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
-}
-
-async function findReasonToLeaveCorosync(
-  context: RunContext,
-  pacemakerState: UnitState | undefined,
-  outcome: RunOutcome,
-): Promise<string | undefined> {
-  if (!context.config.stack.stopLoneCorosync)
-    return 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
-  if (pacemakerState === undefined) return undefined;
-  // A stop of corosync would cancel the restart that may bring an enabled node up.
-  const mayRecover = isBootRun(context) && outcome === 'failed' && isAutoRestartPending(pacemakerState);
-  if (mayRecover) return 'systemd will start pacemaker again (Restart=)';
-  return describeLeftoverProcesses(pacemakerState, context.ports);
-}
-
-/** Stops a corosync that runs without pacemaker, and resolves with the reason if it did not stop. */
-async function stopCorosync(context: RunContext, { job }: UnitState, outcome: RunOutcome): Promise<string | undefined> {
-  const { ports, emit, finished } = context;
-  emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
-  // After a kill, the note would make the next run ignore the stop that holds this node too.
-  if (outcome !== 'held') await recordStopByThisInvocation(context);
-  await recordOwnStopForGuard(context);
-
-  // Cancel corosync's unfinished start job first, because it would conflict with the stop.
-  if (job?.type === 'start') await ports.systemd.cancel(job.id);
-  const request = await requestStop(corosync, ports, finished);
-  if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
-
-  const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + stopGraceMs;
-  const ended = await withTimeout(request.job.ended, limit, ports.clock, finished);
-  return ended === timedOut || isUp(ended.unit) ? `it did not stop within ${formatDuration(limit)}` : undefined;
-}
-
-/**
  * Writes a note in /run that muster itself stops the cluster, so that muster-guard.service keeps its record of an
  * earlier crash. A write error is ignored, because corosync must stop regardless.
  */
-async function recordOwnStopForGuard({ guard, config, ports }: RunContext): Promise<void> {
+export async function recordOwnStopForGuard({ guard, config, ports }: RunContext): Promise<void> {
   if (guard && isRejoinGuardConfigured(config.rejoin)) await ports.files.write(ownStopFlagPath, '').catch(logError);
 }
 
@@ -319,41 +265,3 @@ export async function recordStopByThisInvocation(context: RunContext): Promise<v
   const { ports, identity } = context;
   if (isBootRun(context)) await writeStopNote('stopping', identity.pid, ports.files);
 }
-
-/** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */
-const restartTimeoutMs: Milliseconds = 5000;
-
-/**
- * Returns the states of corosync and pacemaker, after waiting up to 5 s for systemd to restart a failed pacemaker. Does
- * not wait if muster was told to stop, or if the start is only queued.
- */
-async function querySettledStates({
-  ports,
-  wakeup,
-  stop,
-  finished,
-}: RunContext): Promise<readonly (UnitState | undefined)[]> {
-  const giveUpAt = ports.clock.now() + restartTimeoutMs;
-  for (;;) {
-    const [corosyncState, pacemakerState] = await ports.systemd.list([corosync, pacemaker]);
-    const isRestarting =
-      pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
-    if (!isRestarting || stop.signal.aborted || ports.clock.now() >= giveUpAt) return [corosyncState, pacemakerState];
-    await wakeup.waitForChange(ports.clock, giveUpAt, finished);
-  }
-}
-
-/**
- * True if corosync is up or starting, and so may vote for quorum. It is false if corosync is already stopping, because
- * muster need not stop it then.
- */
-function mayVote(state: UnitState): boolean {
-  return state.job ? state.job.type !== 'stop' : isUp(state) || state.activeState === 'activating';
-}
-
-/**
- * True if pacemaker may be running or about to run. A pacemaker that only waits for its automatic restart (Restart=)
- * counts as down.
- */
-const mayRun = (state: UnitState): boolean =>
-  state.job !== undefined || !(isInactive(state) || isAutoRestartPending(state));

@@ -25,15 +25,16 @@ export function isDownWithoutRestart(state: UnitState | undefined): boolean {
   return state.activeState === 'failed' || (state.activeState === 'inactive' && state.job === undefined);
 }
 
-/**
- * True if a failure of this service concerns no other one. An ordinary boot starts the services after the daemons
- * although one of them fails, so a late start must do so too.
- */
+/** An ordinary boot then starts the next services although one fails, so a late start must do so too. */
+export function isBootWithRunningDaemons(context: RunContext): boolean {
+  const daemons = listConfiguredDaemons(context.config);
+  return isBootRun(context) && daemons.length > 0 && daemons.every(daemon => isUp(context.unitStates.get(daemon)));
+}
+
+/** True if a failure of this service is no reason to end the wait of a later one. */
 export function failsAlone(context: RunContext, unit: string): boolean {
-  const { config, unitStates } = context;
-  const isAfterDaemons = listServicesAfterDaemons(config.services).some(service => service.unit === unit);
-  const areDaemonsUp = listConfiguredDaemons(config).every(daemon => isUp(unitStates.get(daemon)));
-  return isBootRun(context) && isAfterDaemons && areDaemonsUp;
+  const isAfterDaemons = listServicesAfterDaemons(context.config.services).some(service => service.unit === unit);
+  return isAfterDaemons && isBootWithRunningDaemons(context);
 }
 
 /**

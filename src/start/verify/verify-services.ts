@@ -136,8 +136,8 @@ export class ServiceVerifier {
   /** True if a required service that the next ones rely on does not work, or is down again. */
   async hasFailed(): Promise<boolean> {
     // A service without a result may get another attempt. Its check wakes the run if it fails.
-    const reliedOn = this.#checks.filter(({ unit, required }) => required && !failsAlone(this.#context, unit));
-    const decided = reliedOn.filter(({ result }) => result !== undefined);
+    const reliedOn = this.#checks.filter(({ unit }) => !failsAlone(this.#context, unit));
+    const decided = reliedOn.filter(({ required, result }) => required && result !== undefined);
     const exits = await Promise.all(decided.map(check => this.#confirmDown(check)));
     return reliedOn.some(failsTheRun) || exits.some(Boolean);
   }

@@ -1,5 +1,12 @@
 /** Watches the jobs that systemd has queued ahead of the cluster, which delay it even if all prerequisites are met. */
-import { corosync, getResourceManagerUnit, resourceAgentsDepsTarget, sbdUnits } from '../../cluster/unit-names.ts';
+import {
+  corosync,
+  getResourceManagerUnit,
+  qdevice,
+  resourceAgentsDepsTarget,
+  sbdUnits,
+} from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
 import {
   listAwaitedUnits,
   listPrerequisiteUnits,
@@ -12,7 +19,14 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
-import { emitWarning, isBootRun, isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import {
+  emitWarning,
+  isBootRun,
+  isGateShut,
+  listServiceUnits,
+  wasRestartedBySystemd,
+  type RunContext,
+} from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { readParkedDaemons, readUnitsThatWaited } from '../gate/parking/parked-list.ts';
@@ -35,8 +49,9 @@ export interface JobsAheadWatcher {
   /** Asks systemd about those jobs every few seconds until `sleep` ends, so that no cached job keeps the node down. */
   recheckDuring<Result>(sleep: Promise<Result>): Promise<Result>;
   /**
-   * Stops waiting for the jobs of skipped prerequisites, and at the deadline for those of optional ones too. Returns
-   * true if the cluster no longer waits for them.
+   * Stops waiting for the jobs of skipped prerequisites, and at the deadline for those of optional ones too. A boot
+   * that has timed out before also stops waiting for the jobs that delay only pacemaker. Returns true if corosync no
+   * longer waits for them.
    */
   giveUp(isDeadline: boolean): Promise<boolean>;
 }
@@ -49,7 +64,11 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
   const { unitStates, config, progress, ports } = context;
   const services = listServiceUnits(config);
   const last = services.includes(getResourceManagerUnit(config)) ? getResourceManagerUnit(config) : corosync;
-  const upToLast = services.slice(0, services.indexOf(last) + 1);
+  const isAwaited = ({ unit, required }: Service): boolean => required || unit !== qdevice;
+  const upToLast = config.services
+    .slice(0, services.indexOf(last) + 1)
+    .filter(isAwaited)
+    .map(({ unit }) => unit);
   const facts = upToLast.flatMap(unit => progress.unitFacts.get(unit) ?? []);
 
   const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
@@ -97,14 +116,25 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
       // After=. systemd would delay that service anyway.
       for (const unit of after) dispensable.delete(unit);
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
-      if (dispensable.size === 0) return false;
-
-      const hasStarted = await startDepsTargetWithout(busy, dispensable, context);
-      if (!hasStarted) return false;
+      const hasStarted = dispensable.size > 0 && (await startDepsTargetWithout(busy, dispensable, context));
+      if (!hasStarted && !(isDeadline && mayWaitForCorosync(context, busy))) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
   };
+}
+
+/**
+ * A job that delays only pacemaker may itself wait for corosync, as a script that waits for quorum does. So after two
+ * deadlines corosync starts beside such jobs, as it does on an enabled node.
+ */
+function mayWaitForCorosync(context: RunContext, busy: readonly string[]): boolean {
+  const { config, progress } = context;
+  if (busy.length === 0 || !wasRestartedBySystemd(context)) return false;
+  const services = listServiceUnits(config);
+  const upToCorosync = services.slice(0, services.indexOf(corosync) + 1);
+  const aheadOfCorosync = upToCorosync.flatMap(unit => progress.unitFacts.get(unit)?.after ?? []);
+  return upToCorosync.length > 0 && !busy.some(unit => aheadOfCorosync.includes(unit));
 }
 
 /**

@@ -336,7 +336,7 @@ export class PrerequisiteWaiter {
   }
 
   async #prepareRequest(units: readonly string[]): Promise<RunEnding | undefined> {
-    await this.queue.startUnitsAheadOf(units);
+    await this.queue.startUnitsAheadOf(units.filter(unit => !isUp(this.#context.unitStates.get(unit))));
     // muster may have waited for parking to end, and a new request would overrule a stop of that time.
     return this.stopRequests.checkBeforeStart();
   }

@@ -74,6 +74,19 @@ describe('the default services', () => {
     expect(config?.services.map(({ unit }) => unit)).toEqual(['corosync.service', 'pacemaker.service']);
   });
 
+  it.each([
+    { when: 'has never had it', state: {}, expected: ['corosync'] },
+    {
+      when: 'has lost it',
+      state: { '/var/lib/pacemaker': { type: 'directory' } },
+      expected: ['corosync', 'pacemaker', 'pcsd'],
+    },
+  ] as const)('are $expected on a node with corosync that lacks pacemaker and $when', async ({ state, expected }) => {
+    const installed = { '/lib/systemd/system/corosync.service': { text: '' } };
+    const { config } = await load({ [main]: { text: valid }, ...installed, ...state });
+    expect(config?.services.map(({ unit }) => unit.replace('.service', ''))).toEqual(expected);
+  });
+
   it('omit a masked pcsd', async () => {
     const masked = { '/etc/systemd/system/pcsd.service': { type: 'character' } } as const;
     const installed = { '/usr/lib/systemd/system/pcsd.service': { text: '' } };

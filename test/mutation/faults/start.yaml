@@ -241,8 +241,8 @@ src/start/wait/jobs-ahead.ts:
     becomes: starting.delete(target);
   only-first-service-followed:
     means: what only pacemaker is ordered after is not waited for
-    code: services.slice(0, services.indexOf(last) + 1)
-    becomes: services.slice(0, 1)
+    code: .slice(0, services.indexOf(last) + 1)
+    becomes: .slice(0, 1)
   dry-run-starts-targets:
     means: a dry run changes the system
     code: if (dryRun || isUp(state)
@@ -308,18 +308,20 @@ src/start/wait/decide-wait.ts:
     becomes: snapshots
 
 src/start/stop/stop-in-order.ts:
-  test: test/start/stop/stop-in-order/lone-corosync.test.ts
-  processes-ignored:
-    means: corosync is stopped below what a failed pacemaker has left running
-    code: '? pacemakerState && (await describeLeftoverProcesses(pacemakerState, ports))'
-    becomes: '? undefined'
+  test: test/start/stop/stop-in-order/under-pacemaker.test.ts
   corosync-stopped-under-pacemaker:
-    test: test/start/stop/stop-in-order/under-pacemaker.test.ts
     means: corosync is stopped under a running pacemaker, whose resources then run on a node that its peers fence
     code: if (objection !== undefined) return createFailedStop(unit, objection);
     becomes: ''
+
+src/start/stop/lone-corosync.ts:
+  test: test/start/stop/lone-corosync/lone-corosync.test.ts
+  processes-ignored:
+    means: corosync is stopped below what a failed pacemaker has left running
+    code: const leftovers = pacemakerState && (await describeLeftoverProcesses(pacemakerState, context.ports));
+    becomes: const leftovers = undefined;
   working-stack-stopped:
-    test: test/start/stop/stop-in-order/corosync-that-stays.test.ts
+    test: test/start/stop/lone-corosync/corosync-that-stays.test.ts
     means: corosync is stopped below a pacemaker that had worked and systemd will start again
     code: '|| progress.ready.has(pacemaker) ||'
     becomes: '||'
@@ -333,10 +335,10 @@ src/start/stop/stop-in-order.ts:
     code: progress.ready.has(pacemaker) || stop.shuttingDown
     becomes: progress.ready.has(pacemaker)
   restart-not-awaited:
-    test: test/start/stop/stop-in-order/corosync-that-stays.test.ts
+    test: test/start/stop/lone-corosync/corosync-that-stays.test.ts
     means: corosync is stopped at the moment at which systemd starts pacemaker once more
-    code: const isRestarting = pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
-    becomes: const isRestarting = false;
+    code: const isUnsettled = isRestartPending || isStarting;
+    becomes: const isUnsettled = isRestartPending;
   own-start-not-cancelled:
     test: test/start/run/run/stopping.test.ts
     means: the stop of a corosync that is still starting waits for its start
@@ -345,8 +347,8 @@ src/start/stop/stop-in-order.ts:
   setting-ignored:
     test: test/start/verify/verify-services/verifying.test.ts
     means: '`stopLoneCorosync: false` is not heard'
-    code: const leftAlone = config.stack.stopLoneCorosync
-    becomes: const leftAlone = true
+    code: if (!context.config.stack.stopLoneCorosync)
+    becomes: if (false)
 
 src/start/run/stack-attempts.ts:
   test: test/start/wait/waiter/waiting.test.ts
@@ -379,7 +381,7 @@ src/start/verify/verify-services.ts:
     code: status === 'met' && isUp(unitStates.get(unit))
     becomes: status === 'met'
   looks-on-after-fall:
-    test: test/start/stop/stop-in-order/lone-corosync.test.ts
+    test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: a daemon that went down is looked at until its time is up
     code: if (isDownWithoutRestart(details)) return describeServiceExit(details);
     becomes: ''
@@ -406,12 +408,12 @@ src/start/verify/verify-services.ts:
     code: check.required && check.result !== undefined
     becomes: check.result !== undefined
   fall-after-ready-ignored:
-    test: test/start/stop/stop-in-order/lone-corosync.test.ts
+    test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: the run ends ready with a daemon that died a second before
     code: 'const exit = isReady(check) ? await this.#confirmDown(check) : undefined;'
     becomes: const exit = undefined;
   lost-corosync-unheard:
-    test: test/start/stop/stop-in-order/lone-corosync.test.ts
+    test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: pacemaker is looked at for minutes although corosync is gone
     code: 'unit === pacemaker ? [lost.signal] : []'
     becomes: '[]'
@@ -428,7 +430,7 @@ src/start/run/end-run.ts:
     code: await startClusterIndependentServices(context).catch(ignoreStopOrLostBus);
     becomes: ''
   lone-corosync-forgotten:
-    test: test/start/stop/stop-in-order/lone-corosync.test.ts
+    test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: a node without pacemaker goes on voting after a failed run
     code: await stopLoneCorosync(context, outcome).catch(ignoreStopOrLostBus);
     becomes: ''
@@ -439,11 +441,11 @@ src/start/run/end-run.ts:
     becomes: Promise.all([[],
 
 src/start/services/start-in-order.ts:
-  test: test/start/stop/stop-in-order/lone-corosync.test.ts
+  test: test/start/stop/lone-corosync/lone-corosync.test.ts
   goes-on-after-failure:
     means: pacemaker is requested after corosync failed
-    code: await starting, notLoaded); if (failure) return failure;
-    becomes: await starting, notLoaded);
+    code: await this.#startService(service); if (failure) return failure;
+    becomes: await this.#startService(service);
   retry-without-gate:
     test: test/start/services/start-service/starting.test.ts
     means: corosync is tried again while what it needs is gone

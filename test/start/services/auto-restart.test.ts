@@ -50,11 +50,13 @@ describe('a service before the daemons', () => {
     expect(node.ports.clock.now()).toBeLessThan(210_000);
   });
 
-  test('does not keep the lock once somebody has started the cluster', async () => {
-    const node = await bootWith({ ...login, starts: [fails] });
+  test('keeps neither the lock nor a later service once somebody has started the cluster', async () => {
+    const app = { name: 'app.service', after: [pacemaker] };
+    const file = 'version: 1\nservices: [login, corosync, pacemaker, app]';
+    const node = await boot({ file, enabled: [{ ...login, starts: [fails] }, app], gated: [login.name, app.name] });
     node.systemctl(200_000, 'start', pacemaker);
     expect(await readCodeAndDaemons(node)).toEqual([1, daemons]);
-    expect(node.ports.clock.now()).toBeLessThan(210_000);
+    expect(node.startsOf(app.name)[0]).toBeLessThan(210_000);
   });
 
   test('is not waited for if it is optional', async () => {
@@ -71,7 +73,7 @@ describe('a service before the daemons', () => {
 });
 
 test('a boot reports a failed pacemaker, but leaves corosync for the restart that brings it up', async () => {
-  const node = await boot({ daemons: { pacemaker: { type: 'notify', restartAfter: 20_000, starts: failsTimes(6) } } });
+  const node = await boot({ daemons: { pacemaker: { type: 'notify', restartAfter: 20_000, starts: failsTimes(8) } } });
   expect(await readCodeAndDaemons(node)).toEqual([1, [corosync]]);
   await node.pass(120_000);
   expect(node.world.systemd.activeUnits(daemons)).toEqual(daemons);

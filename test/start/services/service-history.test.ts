@@ -56,6 +56,20 @@ describe('while a later service waits through several runs', () => {
     expect(await runTwice(node)).toEqual([[124, 1], 0, 1]);
   });
 
+  test.each([300_000, 700_000])('nor does a unit that requires it start it at %d ms', async time => {
+    const needy = [agent, { name: 'unlisted.service', after: [agent.name] }].map(unit => ({
+      ...unit,
+      requires: [setup.name],
+    }));
+    const node = await lateBy(time, { file, enabled: [setup, ...needy], gated: [setup.name, agent.name] });
+    node.systemctl(100_000, 'stop', setup.name);
+    let result = await node.run('up');
+    if (result.code === 124) result = await node.run('up');
+    await node.pass(5000);
+    expect([result.code, node.startsOf(setup.name).length, node.startsOf(agent.name)]).toEqual([1, 1, []]);
+    expect(result.err).toContain('it would start setup.service too');
+  });
+
   test('a service that has ended by itself does not end the wait', async () => {
     const node = await bootWithSetup({ type: 'simple', starts: [{ dies: { after: 500, exitStatus: 0 } }] });
     expect(await runTwice(node)).toEqual([[124, 1], 0, 1]);

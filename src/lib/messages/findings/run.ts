@@ -59,12 +59,8 @@ export const runFindings = {
     'A prerequisite is not met, but the cluster was already running, or something else started it during the wait. muster stops nothing for it.',
     'Fix what the message names before a resource needs it. `muster plan` looks for start scripts.',
   ),
-  'ring-from-unit': defineWarningFinding(
-    'The ring address was still missing after `bootWait`, and corosync.service has an `ExecStartPre=` that may bring it. muster started corosync once. If that fails, muster keeps waiting for the address.',
-    'If that command brings the address, write `implicit: false` in muster.yaml, so that no boot waits for it. Otherwise repair the network.',
-  ),
   unproved: defineWarningFinding(
-    'A prerequisite counts as met although its check gave no answer. corosync may start even if muster cannot test corosync.conf, for example because a name server is down.',
+    'A prerequisite counts as met although its check has not passed. corosync may start even if muster cannot test corosync.conf, for example because a name server is down. It may also start if somebody has changed corosync.service, so that the check does not see what corosync will see.',
     'Fix what the message names. Until then, each start of this node takes longer.',
   ),
 };

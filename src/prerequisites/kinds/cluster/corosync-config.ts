@@ -15,17 +15,18 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { joinClauses } from '../../../lib/text/phrasing.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp } from '../../../system/systemd/systemd.ts';
+import { isAutoRestartPending, isUp, type UnitState } from '../../../system/systemd/systemd.ts';
 import { met, unmet, type Observation } from '../../condition.ts';
+import { createChangedUnitAllowance } from '../../shared/corosync/changed-unit.ts';
 import {
   buildMissingRingAddressHint,
   checkRingAddresses,
   describeMissingCarrier,
   resolveLocalRingAddresses,
 } from '../../shared/corosync/ring-addresses.ts';
-import { runCorosyncConfigTest } from '../../shared/corosync/validate-config.ts';
+import { runCorosyncConfigTest, type CorosyncConfFile } from '../../shared/corosync/validate-config.ts';
 import { createChangeDetector, watchCorosyncConf } from '../../shared/corosync/watch-config.ts';
-import { networkLinkSource, readNetworkLinks } from '../../shared/ip-command.ts';
+import { networkLinkSource, readNetworkLinks, type NetworkLink } from '../../shared/ip-command.ts';
 import { definePolledKind } from '../../shared/polling.ts';
 
 interface Settings {
@@ -74,6 +75,11 @@ export const corosyncConfigKind = definePolledKind<Settings>({
     subscribe(recheck, signal) {
       watchCorosyncConf(ports, recheck, signal);
       networkLinkSource.watch(ports, createChangeDetector(recheck), signal);
+      // A check that has passed without proof no longer counts once corosync has failed.
+      const recheckIfFailed = (state: UnitState): void => {
+        if (state.activeState === 'failed' || isAutoRestartPending(state)) recheck();
+      };
+      if (settings.mayStayUnproved) ports.systemd.watch(corosync, recheckIfFailed, signal);
     },
   }),
 });
@@ -81,13 +87,14 @@ export const corosyncConfigKind = definePolledKind<Settings>({
 function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: AbortSignal) => Promise<Observation> {
   /** The time since which every `corosync -t` has hung or ended without saying whether corosync.conf is valid. */
   let unprovedSince: Milliseconds | undefined;
+  const allowForChangedUnit = createChangedUnitAllowance(ports);
 
   return async signal => {
     const startedAt = ports.clock.now();
     // This comes first, so that it shares its `ip` with the watcher of the interfaces.
     const readingLinks = readNetworkLinks(ports, signal);
     readingLinks.catch(logError);
-    const [{ limit, hasFailed }, { path, text }] = await Promise.all([readCorosyncStart(ports), readConf(ports)]);
+    const [{ limit, hasFailed, isRunning }, conf] = await Promise.all([readCorosyncStart(ports), readConf(ports)]);
     // If corosync has already failed in this boot, muster does not start it while `corosync -t` hangs, probably on a
     // dead name server. Waiting brings the node up once that server is back.
     const mayPassUnproved = mayStayUnproved === true && !hasFailed;
@@ -98,7 +105,7 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
       mayPassUnproved && unprovedSince !== undefined && ports.clock.now() - unprovedSince > limit - 500;
 
     const [{ isUnproved, missingFolder, mayLackRing, ...tested }, reading] = await Promise.all([
-      runCorosyncConfigTest({ path, text }, ports, hasWaitedEnough() ? shortCorosyncTestTimeoutMs : limit, signal),
+      runCorosyncConfigTest(conf, ports, hasWaitedEnough() ? shortCorosyncTestTimeoutMs : limit, signal),
       readingLinks,
     ]);
     unprovedSince = isUnproved ? (unprovedSince ?? startedAt) : undefined;
@@ -113,20 +120,41 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
         `corosync.conf could not be checked, but corosync starts anyway: ${tested.reason}`,
         tested.hint,
       );
-    if (!('links' in reading) || (observation.status !== 'met' && !mayLackRing)) return observation;
-
-    const rings = await resolveLocalRingAddresses(text, ports, signal);
-    const missingCarrier = describeMissingCarrier(reading.links, rings);
-    const missingRing = await checkRingAddresses(reading.links, rings, ports, signal);
-    if (missingRing === undefined) return withMissingCarrier(observation, missingCarrier);
-
-    // An IPv6 address stays unusable until its interface has a carrier.
-    const reason = joinClauses(missingRing.reason, missingCarrier);
-    return { ...missingRing, reason: tested.status === 'met' ? `${path} is valid, but ${reason}` : reason };
+    const mayCheckRing = 'links' in reading && (observation.status === 'met' || mayLackRing);
+    if (mayCheckRing)
+      observation = await checkRing(
+        { observation, isValid: tested.status === 'met', conf, links: reading.links },
+        ports,
+        signal,
+      );
+    return mayPassUnproved && !isRunning ? allowForChangedUnit(observation, signal) : observation;
   };
 }
 
-async function readConf({ files }: Ports): Promise<{ readonly path: string; readonly text: string }> {
+interface TestedConf {
+  readonly observation: Observation;
+  /** True if `corosync -t` itself has passed. */
+  readonly isValid: boolean;
+  readonly conf: CorosyncConfFile;
+  readonly links: readonly NetworkLink[];
+}
+
+async function checkRing(
+  { observation, isValid, conf, links }: TestedConf,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Observation> {
+  const rings = await resolveLocalRingAddresses(conf.text, ports, signal);
+  const missingCarrier = describeMissingCarrier(links, rings);
+  const missingRing = await checkRingAddresses(links, rings, ports, signal);
+  if (missingRing === undefined) return withMissingCarrier(observation, missingCarrier);
+
+  // An IPv6 address stays unusable until its interface has a carrier.
+  const reason = joinClauses(missingRing.reason, missingCarrier);
+  return { ...missingRing, reason: isValid ? `${conf.path} is valid, but ${reason}` : reason };
+}
+
+async function readConf({ files }: Ports): Promise<CorosyncConfFile> {
   const path = await findCorosyncConfPath(files);
   return { path, text: (await files.read(path).catch(logError)) ?? '' };
 }
@@ -142,12 +170,12 @@ function withMissingCarrier(observation: Observation, missingCarrier: string | u
  */
 async function readCorosyncStart({
   systemd,
-}: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean }> {
+}: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean; readonly isRunning?: true }> {
   const known = await Promise.all([systemd.unit(corosync), systemd.settings(corosync)]).catch(logError);
   if (known === undefined) return { limit: defaultTimeoutMs, hasFailed: false };
 
   const [unit, settings] = known;
-  if (isUp(unit)) return { limit: shortCorosyncTestTimeoutMs, hasFailed: false };
+  if (isUp(unit)) return { limit: shortCorosyncTestTimeoutMs, hasFailed: false, isRunning: true };
 
   const timeoutStartMs = settings?.timeoutStartMs ?? defaultTimeoutMs;
   const limit = Number.isFinite(timeoutStartMs) ? Math.min(timeoutStartMs, maxTimeoutMs) : fallbackTimeoutMs;

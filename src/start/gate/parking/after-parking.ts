@@ -6,10 +6,10 @@ import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { readAwaitedUnitIds } from '../unit-ids.ts';
 import { listServicesBeforeCorosync, startServicesBeforeCorosync } from './corosync-providers.ts';
-import { tryCorosyncOnce, type ExpectedCorosyncFailure } from './expected-corosync-failure.ts';
+import { startCorosyncToExposeFailure, type ExpectedCorosyncFailure } from './expected-corosync-failure.ts';
 import { cancelMusterStartJob } from './park-jobs.ts';
 import type { ParkedUnit } from './parked-list.ts';
-import { startParkedUnitsWithoutCluster } from './pending-starts.ts';
+import { startParkedUnits } from './pending-starts.ts';
 
 export class ParkedUnitStarter {
   /** Why corosync would fail even without muster. The units that do not need it then start, such as a web interface. */
@@ -40,11 +40,12 @@ export class ParkedUnitStarter {
     if (isBootRun(this.#context) && progress.hasRequestedNothing)
       await cancelMusterStartJob(ports, { unlessAwaited: true });
     const isPaused = ports.clock.now() < progress.pausedUntil;
-    if (this.expectedFailure && this.#isFailureExpected && !isPaused) {
+    if (this.#isFailureExpected && !isPaused) {
       this.#startProvidersOnce();
-      if (this.#providers !== 'starting') await tryCorosyncOnce(this.#context, this.expectedFailure);
+      const isSureToFail = this.expectedFailure?.isRejected === true && this.#providers !== 'starting';
+      if (isSureToFail) await startCorosyncToExposeFailure(this.#context);
     }
-    await startParkedUnitsWithoutCluster(await this.readWhichStartWithoutCluster(), ports, this.#context.stop.signal);
+    await startParkedUnits({ isDue: await this.readWhichStartWithoutCluster() }, ports, this.#context.stop.signal);
   }
 
   /** A unit starts without the cluster if corosync cannot start, or if a prerequisite waits for the unit. */

@@ -2,13 +2,11 @@
  * Detects that corosync would fail even without muster. The node then behaves as with `systemctl enable`, while muster
  * goes on waiting.
  */
-import { basename } from 'node:path';
 import { corosync } from '../../../cluster/unit-names.ts';
 import type { Prerequisite } from '../../../config/config.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import type { ReasonCode } from '../../../lib/reason-code.ts';
-import { emitWarning, getClusterStackState, isBootRun, type RunContext } from '../../context/run-context.ts';
+import { getClusterStackState, isBootRun, type RunContext } from '../../context/run-context.ts';
 import { isRejoinGuardConfigured } from '../../rejoin/crash-records.ts';
 import { isStillAwaited, type WaitStatusByPrerequisite } from '../../wait/decide-wait.ts';
 import type { PrerequisiteWatchlist } from '../../wait/watchlist.ts';
@@ -52,51 +50,30 @@ export function predictCorosyncFailure(
 }
 
 /**
- * Starts corosync.service once in a boot, as on an enabled node. Its failure makes OnFailure= and the site's monitoring
- * react. Call this only after parking. The start pulls in nothing, because the rejoin guard would take the failure for
- * a crash.
+ * Lets corosync.service fail once in a boot, so that OnFailure= and the site's monitoring react. Call this only after
+ * parking. The start pulls in nothing, because the rejoin guard would take the failure for a crash.
  */
-export async function tryCorosyncOnce(context: RunContext, expected: ExpectedCorosyncFailure): Promise<void> {
+export async function startCorosyncToExposeFailure(context: RunContext): Promise<void> {
   const { config, ports, stop } = context;
-  if (!isBootRun(context) || !(expected.isRejected || expected.isOnlyCause)) return;
+  if (!isBootRun(context)) return;
   const { conditionAt, job, service } = await ports.systemd.details(corosync);
   if (conditionAt > 0 || job !== undefined || getClusterStackState(context) !== 'down') return;
   // systemd's own restart would pull the guard in after all.
   if (service?.restart !== 'no' && isRejoinGuardConfigured(config.rejoin)) return;
 
-  const isDue = expected.isRejected
-    ? await isStillRejected(context)
-    : await mayBringOwnAddress(context, service?.execStartPre ?? []);
-  if (!isDue) return;
+  if (!(await isStillRejected(context))) return;
   stop.signal.throwIfAborted();
-  if (!expected.isRejected) {
-    const message = `the ring address is missing, so muster starts ${corosync} once: its ExecStartPre= may bring that address`;
-    emitWarning(context, 'ring-from-unit', message, 'if it does, write implicit: false in muster.yaml');
-  }
   await ports.systemd.startAtOnce(corosync);
-}
-
-async function isStillRejected(context: RunContext): Promise<boolean> {
-  return (await checkConfAgain(context))?.startsWith('conf-') === true;
-}
-
-/** A line such as `ExecStartPre=ifup ring0` brings the address. Only a check that a person has written may prevent it. */
-async function mayBringOwnAddress(context: RunContext, commands: readonly (readonly string[])[]): Promise<boolean> {
-  const isImplicit = context.config.prerequisites.some(
-    ({ spec, implicit }) => spec.kind === 'corosync-config' && implicit,
-  );
-  if (!isImplicit || commands.every(([program = '']) => basename(program) === 'sleep')) return false;
-  return (await checkConfAgain(context)) === 'no-ring-address';
 }
 
 const checkTimeoutMs: Milliseconds = 10_000;
 
 /** A unit that has waited until the jobs were parked may just have fixed the file. corosync would then really start. */
-async function checkConfAgain({ config, probes, ports, stop }: RunContext): Promise<ReasonCode | undefined> {
+async function isStillRejected({ config, probes, ports, stop }: RunContext): Promise<boolean> {
   const confCheck = config.prerequisites.find(({ spec }) => spec.kind === 'corosync-config');
-  if (!confCheck) return undefined;
+  if (!confCheck) return false;
   using checking = createAbortScope(stop.signal);
   const pendingCheck = probes.condition(confCheck.spec, confCheck.polling).check(checking.signal);
   const observation = await withTimeout(pendingCheck, checkTimeoutMs, ports.clock, stop.signal);
-  return observation === timedOut ? undefined : observation.reasonCode;
+  return observation !== timedOut && observation.reasonCode?.startsWith('conf-') === true;
 }

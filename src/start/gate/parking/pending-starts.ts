@@ -12,9 +12,13 @@ import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type Parke
 
 type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
+interface EarlyStarts extends Pick<PendingStarts, 'daemons'> {
+  readonly isDue: (parked: ParkedUnit) => boolean;
+}
+
 /** Starts the parked units that `isDue` selects. They stay on the list, because they may fail without the cluster. */
-export async function startParkedUnitsWithoutCluster(
-  isDue: (parked: ParkedUnit) => boolean,
+export async function startParkedUnits(
+  { isDue, daemons = [] }: EarlyStarts,
   ports: PendingStartPorts,
   signal: AbortSignal,
 ): Promise<void> {
@@ -24,9 +28,10 @@ export async function startParkedUnitsWithoutCluster(
 
   const { stopped } = await findDeliberatelyStoppedUnits(listed, ports);
   const due = selected.filter(({ unit }) => !stopped.has(unit));
-  await requestPendingStarts({ due, listed }, ports, signal);
+  const { withoutCluster } = await requestPendingStarts({ due, listed, daemons }, ports, signal);
+  const requested = due.filter(entry => !withoutCluster.includes(entry));
   const markQueued = (entry: ParkedUnit): ParkedUnit =>
-    due.some(({ unit }) => unit === entry.unit) ? { ...entry, wasQueued: true } : entry;
+    requested.some(({ unit }) => unit === entry.unit) ? { ...entry, wasQueued: true } : entry;
   await writeParkedListAndUnparkFlag((await readParkedUnits(ports)).map(markQueued), ports);
 }
 

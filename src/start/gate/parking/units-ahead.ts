@@ -7,18 +7,20 @@ import type { Service } from '../../../config/config.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
+import { listServicesWithOwnWait } from '../../services/queued-job-order.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
 import { getServiceId } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
-import { startParkedUnitsWithoutCluster } from './pending-starts.ts';
+import { startParkedUnits } from './pending-starts.ts';
 
 /** `next` are the services that muster is about to request. */
 export async function startParkedUnitsAheadOf(next: readonly string[], context: RunContext): Promise<void> {
   const { ports, stop } = context;
+  const daemons = listRunningDaemons(context);
   for (const { unit } of await findUnitsAhead(next, context)) {
     const service = findService(unit, context);
     if (service) await requestAheadOfTurn(context, service.unit);
-    else await startParkedUnitsWithoutCluster(entry => entry.unit === unit, ports, stop.signal);
+    else await startParkedUnits({ isDue: entry => entry.unit === unit, daemons }, ports, stop.signal);
   }
 }
 
@@ -42,10 +44,13 @@ async function findUnitsAhead(next: readonly string[], context: RunContext): Pro
 
 /** True for a daemon, for a unit that would pull in a cluster that is down, and for a service with `requires`. */
 function mustWait({ unit, role }: ParkedUnit, context: RunContext): boolean {
-  const { config, unitStates } = context;
   if (clusterDaemonUnits.includes(unit)) return true;
-  if (role === 'needs') return !listConfiguredDaemons(config).some(daemon => isUp(unitStates.get(daemon)));
-  return (findService(unit, context)?.requires.length ?? 0) > 0;
+  if (role === 'needs') return listRunningDaemons(context).length === 0;
+  return listServicesWithOwnWait(context).includes(unit);
+}
+
+function listRunningDaemons({ config, unitStates }: RunContext): string[] {
+  return listConfiguredDaemons(config).filter(daemon => isUp(unitStates.get(daemon)));
 }
 
 function findService(id: string, context: RunContext): Service | undefined {

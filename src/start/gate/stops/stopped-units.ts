@@ -2,6 +2,7 @@
  * Finds the waiting units that somebody has stopped, directly or through another unit. units/muster-fallback/stops.sh
  * has the same rules.
  */
+import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterWaitingTarget } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
@@ -121,7 +122,25 @@ async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts):
   const running = (await systemd.list(conflicting)).filter(isUpOrStarting);
   const inConflict = facts.filter(unit => running.some(({ name }) => listConflicts(unit).includes(name)));
   const stopped = await findUnitsWithStoppedMarker(down, systemd);
-  return [...stopped, ...inConflict.map(({ name }) => name)];
+  const ownServices = own.filter(unit => !clusterDaemonUnits.includes(unit));
+  return [
+    ...stopped,
+    ...inConflict.map(({ name }) => name),
+    ...(await findUnitsLostUnderCluster(ownServices, systemd)),
+  ];
+}
+
+/**
+ * Returns those that were active under the running cluster and are down now. The services of muster.yaml have no stop
+ * marker, so only this shows a stop of theirs.
+ */
+export async function findUnitsLostUnderCluster(units: readonly string[], systemd: Systemd): Promise<string[]> {
+  if (units.length === 0) return [];
+  const daemon = (await systemd.list(clusterDaemonUnits)).findLast(isUp);
+  if (daemon === undefined) return [];
+  const { activeEnterAt } = await systemd.unit(daemon.name);
+  const facts = await Promise.all(units.map(unit => systemd.unit(unit)));
+  return facts.filter(unit => !isUpOrStarting(unit) && unit.activeExitAt > activeEnterAt).map(({ name }) => name);
 }
 
 /**

@@ -113,22 +113,3 @@ test('`muster up` by hand does not start corosync to fail', async () => {
   await node.run('up');
   expect(startRequests(node)).toEqual([]);
 });
-
-describe('without the ring address, corosync gets one start', () => {
-  const ifup = ['/sbin/ifup', 'ring0'];
-  const written = `${plain}prerequisites: { conf: { corosync-config: valid } }\n`;
-
-  test.each([
-    { when: 'if a command of its own may bring it', command: ifup, file: plain, starts: [90_000] },
-    { when: 'but not for a sleep', command: ['/bin/sleep', '10'], file: plain, starts: [] },
-    { when: 'but not while another prerequisite is missing', command: ifup, file: waitsForData(), starts: [] },
-    { when: 'but not if the file itself asks for the check', command: ifup, file: written, starts: [] },
-  ])('$when', async ({ command, file, starts }) => {
-    const failing = [{ takes: 10, ends: { exitStatus: 8 } }];
-    const node = await boot({ file, daemons: { corosync: { execStartPre: [command], starts: failing } } });
-    node.world.host.files.put(conf, { text: confWith('10.99.0.11') });
-    const { code, err } = await node.run('up');
-    expect([code, (await node.run('up')).code, startRequests(node)]).toEqual([124, 124, starts]);
-    expect(err.includes('its ExecStartPre= may bring that address')).toBe(starts.length > 0);
-  });
-});

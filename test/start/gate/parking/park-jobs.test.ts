@@ -8,7 +8,7 @@ import {
   parkQueuedUnits,
 } from '../../../../src/start/gate/parking/park-jobs.ts';
 import { writeParkedListAndUnparkFlag } from '../../../../src/start/gate/parking/parked-list.ts';
-import { startParkedUnitsWithoutCluster } from '../../../../src/start/gate/parking/pending-starts.ts';
+import { startParkedUnits } from '../../../../src/start/gate/parking/pending-starts.ts';
 import { startStopMarker } from '../../../../src/start/gate/stops/stop-markers.ts';
 import { gateUnit, musterServiceUnit } from '../../../../src/system/muster-units.ts';
 import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type Boot } from '../support/boot.ts';
@@ -140,8 +140,8 @@ test('a parked unit that only wants the cluster comes back without it, and the o
   await parkAll(node);
   await openGate(node.ports);
   await node.pass(5000);
-  await startParkedUnitsWithoutCluster(
-    ({ role }) => role === 'wants' || role === 'follows',
+  await startParkedUnits(
+    { isDue: ({ role }) => role === 'wants' || role === 'follows' },
     node.ports,
     new AbortController().signal,
   );

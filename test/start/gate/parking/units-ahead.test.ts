@@ -67,6 +67,11 @@ describe.each([
       order: 'pacemaker first middle last',
     },
     {
+      services: 'corosync, pacemaker, locks',
+      units: [service('locks', { ...after('corosync'), before: [pacemaker] })],
+      order: 'corosync locks pacemaker',
+    },
+    {
       services: 'early, corosync, pacemaker',
       units: [service('early', after('db')), service('db', after('pacemaker'))],
       order: 'early pacemaker db',
@@ -96,7 +101,14 @@ test('a service does not start before its own prerequisites', async () => {
   expect(await runAndReadOrder(node, 'docker pacemaker')).toEqual([0, 'pacemaker docker']);
 });
 
-test('a oneshot that has run ahead of its turn does not run again, even in a typed run', async () => {
+test('a queued oneshot that an earlier service waits for runs once in a typed run', async () => {
+  const units = [service('web', after('db')), service('db', { type: 'oneshot' })];
+  const node = await bootWith(0, 'web, db, corosync, pacemaker', units);
+  node.trigger = 'manual';
+  expect([(await node.run('up')).code, node.requests().includes('start db')]).toEqual([0, false]);
+});
+
+test('so does a parked one', async () => {
   const units = [service('web', after('db')), service('db', { type: 'oneshot' })];
   const node = await bootWith(700_000, 'web, db, corosync, pacemaker', units);
   expect((await node.run('up')).code).toBe(124);

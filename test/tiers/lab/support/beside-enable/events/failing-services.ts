@@ -1,5 +1,5 @@
 /** A service that fails, or that corosync cannot do without, costs no more than on an enabled node. */
-import { hasState, startsOnce } from '../checks.ts';
+import { hasState, laterByAtMost, startInOrder, startsOnce } from '../checks.ts';
 import {
   boot,
   bootAndPark,
@@ -13,7 +13,7 @@ import {
   type Life,
 } from '../life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { until } from '../waiting-unit-steps.ts';
+import { afterCluster, until } from '../waiting-unit-steps.ts';
 
 type Site = Pick<Life, 'site' | 'files' | 'lab' | 'config'>;
 
@@ -31,6 +31,8 @@ Restart=on-failure
 RestartSec=7s
 `;
 const installed = '[Install]\nWantedBy=multi-user.target\n';
+/** A running unit requires corosync, so it stays alone on both nodes. */
+const corosyncIsNeeded = { wanted: 'up', plain: 'alone', corosyncMayRun: true } as const;
 const conf = '/etc/corosync/corosync.conf';
 
 /** The file that the last service requires comes only in muster's second run. */
@@ -95,12 +97,38 @@ export const failingServiceLives: readonly Life[] = [
   comesUp(
     'a corosync that brings its ring address',
     {
-      config: parksSoon,
       lab: { daemons: 'dummy', ring: 'late' },
+      site: { 'app.service': afterCluster() },
       files: unitFiles({
         'corosync.service.d/ring.conf': '[Service]\nExecStartPre=/bin/ip address add 10.77.0.11/24 dev host0\n',
       }),
     },
-    { steps: [boot], checks: [startsOnce('corosync.service')] },
+    { steps: [boot], checks: [startsOnce('corosync.service'), startInOrder('pacemaker', 'app')] },
   ),
+  comesUp(
+    'a corosync that writes its own file',
+    {
+      site: { 'app.service': afterCluster() },
+      files: unitFiles({
+        'corosync.service.d/render.conf': `[Unit]\nConditionPathExists=\n[Service]\nExecStartPre=/bin/cp ${conf}.in ${conf}\n`,
+      }),
+    },
+    { steps: [`mv ${conf} ${conf}.in`, boot], checks: [laterByAtMost(0), startInOrder('pacemaker', 'app')] },
+  ),
+  {
+    title: 'a unit that needs corosync alone',
+    suites: debian11To13,
+    lab: { daemons: 'dummy' },
+    config: `${defaultConfig}services: [corosync, { unit: pacemaker, ${twoQuickAttempts} }]\n`,
+    site: { 'locks.service': oneshot({ unit: ['Requires=corosync.service', 'After=corosync.service'] }) },
+    files: unitFiles({ 'pacemaker.service.d/fails.conf': '[Service]\nExecStartPre=/bin/false\nRestart=no\n' }),
+    events: [
+      {
+        title: 'outlasts a failed pacemaker',
+        steps: [boot],
+        ...corosyncIsNeeded,
+        checks: [hasState('locks.service', 'active')],
+      },
+    ],
+  },
 ];

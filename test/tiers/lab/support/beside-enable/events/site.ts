@@ -142,6 +142,16 @@ export const siteLives: readonly Life[] = [
     },
   },
   {
+    title: 'the default services without pacemaker',
+    suites: debian12And13,
+    lab: { daemons: 'dummy' },
+    units: ['corosync.service'],
+    site: platform,
+    arrange: `dpkg --force-depends --purge pacemaker pcs
+      rm -rf /var/lib/pacemaker /etc/systemd/system/pacemaker.service* /etc/systemd/system/pcsd.service*`,
+    events: [{ title: 'a boot', steps: [boot], wanted: 'up', checks: [platformInOrder, laterByAtMost(0)] }],
+  },
+  {
     title: 'a platform with corosync and no pacemaker',
     suites: debian12And13,
     lab: { daemons: 'dummy' },

@@ -1,6 +1,6 @@
 /** Whether a corosync is stopped that this run has started, by what became of its pacemaker. */
 import { expect, test } from 'vitest';
-import { stopLoneCorosync } from '../../../../src/start/stop/stop-in-order.ts';
+import { stopLoneCorosync } from '../../../../src/start/stop/lone-corosync.ts';
 import type { Systemd, UnitState } from '../../../../src/system/systemd/systemd.ts';
 import { createVirtualClock } from '../../../harnesses/simulation/clock.ts';
 import { plainUnit } from '../../../support/unit-details.ts';
@@ -16,7 +16,8 @@ async function stoppedWith(pacemaker: readonly Partial<UnitState>[], ready: read
   const states = [...pacemaker];
   const stopped: string[] = [];
   const systemd: Partial<Systemd> = {
-    list: () => Promise.resolve([corosync, { ...plainUnit('pacemaker.service'), ...states.shift() }]),
+    list: units =>
+      Promise.resolve(units.length === 0 ? [] : [corosync, { ...plainUnit('pacemaker.service'), ...states.shift() }]),
     settings: () => Promise.resolve(undefined),
     stop: (unit: string) => {
       stopped.push(unit);

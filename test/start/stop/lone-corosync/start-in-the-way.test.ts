@@ -1,13 +1,13 @@
 import { describe } from 'vitest';
 import { schedules, type Schedule } from '../../support/schedule.ts';
 
-/** pacemaker fails at 0.4 s, while a unit that requires corosync is starting for `takes`. */
+/** pacemaker fails at 0.4 s, while corosync-qdevice is starting for `takes`. */
 function startingBeside(takes: number): Pick<Schedule, 'service' | 'daemons' | 'units' | 'happens'> {
   return {
     service: { attempts: 1 },
     daemons: { pacemaker: { type: 'notify', starts: [{ takes: 100, ends: { exitStatus: 1 } }, { takes: 100 }] } },
-    units: [{ name: 'dlm.service', type: 'notify', requires: ['corosync.service'], starts: [{ takes }] }],
-    happens: { '0.35s': ({ systemd }) => systemd.administrator.start('dlm.service') },
+    units: [{ name: 'corosync-qdevice.service', type: 'notify', requires: ['corosync.service'], starts: [{ takes }] }],
+    happens: { '0.35s': ({ systemd }) => systemd.administrator.start('corosync-qdevice.service') },
   };
 }
 

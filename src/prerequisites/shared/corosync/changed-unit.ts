@@ -1,0 +1,52 @@
+/**
+ * muster checks corosync.conf on the host, and before the start. An administrator may have changed corosync.service so
+ * that corosync finds what that check lacks, and the implicit check must not keep such a node down.
+ */
+import { basename } from 'node:path';
+import { corosync } from '../../../cluster/unit-names.ts';
+import { logError } from '../../../lib/debug-log.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import type { Ports } from '../../../system/ports.ts';
+import { met, type Observation } from '../../condition.ts';
+
+/** An address or a name is often only late. This is less than the default `bootWait`, so the boot keeps its order. */
+const graceMs: Milliseconds = 60_000;
+const showTimeoutMs: Milliseconds = 10_000;
+
+export type ChangedUnitAllowance = (observation: Observation, signal: AbortSignal) => Promise<Observation>;
+
+/** Returns a function that lets an unmet check pass if the unit may make up for it. Only corosync can prove that. */
+export function createChangedUnitAllowance(ports: Ports): ChangedUnitAllowance {
+  let change: Promise<string | undefined> | undefined;
+  let lackingSince: Milliseconds | undefined;
+
+  return async (observation, signal) => {
+    const { status, reason, reasonCode } = observation;
+    const mayBeLate = status === 'unmet' && (reasonCode === 'no-ring-address' || reasonCode === 'conf-lacks-name');
+    lackingSince = mayBeLate ? (lackingSince ?? ports.clock.now()) : undefined;
+    const hasWaitedEnough = lackingSince !== undefined && ports.clock.now() >= lackingSince + graceMs;
+    if (!hasWaitedEnough && reasonCode !== 'conf-lacks-file') return observation;
+
+    change ??= describeChange(ports, signal).catch(logError);
+    const found = await change;
+    if (found === undefined) return observation;
+    return met(
+      `corosync starts anyway, because ${corosync} ${found}: ${reason}`,
+      'if corosync works without this check, write implicit: false in muster.yaml',
+    );
+  };
+}
+
+async function describeChange({ systemd, commands }: Ports, signal: AbortSignal): Promise<string | undefined> {
+  const preStart = (await systemd.settings(corosync))?.execStartPre ?? [];
+  if (preStart.some(([program = '']) => basename(program) !== 'sleep')) return 'has an ExecStartPre= of its own';
+
+  const properties = '--property=ExecStart,Environment,NetworkNamespacePath,PrivateNetwork';
+  const { stdout } = await commands.run(['systemctl', 'show', properties, corosync], {
+    timeout: showTimeoutMs,
+    signal,
+  });
+  if (/^NetworkNamespacePath=.|^PrivateNetwork=yes|\bnetns\b|\bnsenter\b/m.test(stdout))
+    return 'runs in another network namespace';
+  return /[\s=]-c\s*\//.test(stdout) ? 'may name another file with -c' : undefined;
+}

@@ -1,0 +1,134 @@
+/** A corosync without pacemaker votes for a node that can run nothing, so a failed run stops it unless that does harm. */
+import { describeDlmLockspacesInUse } from '../../cluster/storage/dlm.ts';
+import { clusterDaemonUnits, corosync, pacemaker, qdevice, sbdUnits } from '../../cluster/unit-names.ts';
+import { timedOut, withTimeout } from '../../lib/async.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { formatShortList } from '../../lib/text/phrasing.ts';
+import { isAutoRestartPending, isInactive, isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import type { RunOutcome } from '../events/run-event.ts';
+import { isSiteUnit } from '../gate/job-graph.ts';
+import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
+import {
+  describeLeftoverProcesses,
+  recordOwnStopForGuard,
+  recordStopByThisInvocation,
+  requestStop,
+  stopGraceMs,
+} from './stop-in-order.ts';
+
+/**
+ * Stops the corosync that this run has started if pacemaker is down, because such a node must not vote. Does nothing if
+ * pacemaker has worked before, because resources may still run and peers might fence the node. Also does nothing during
+ * a shutdown.
+ */
+export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome): Promise<void> {
+  const { config, progress, emit, stop } = context;
+  const listsPacemaker = listServiceUnits(config).includes(pacemaker);
+  if (!listsPacemaker || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown)
+    return;
+
+  // Query systemd instead of the cached states, because the D-Bus signal about a new start of pacemaker may not have
+  // arrived yet.
+  const [corosyncState, pacemakerState] = await querySettledStates(context, outcome);
+  if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
+
+  const leftAlone = await findReasonToLeaveCorosync(context, pacemakerState, outcome);
+  const reason = leftAlone ?? (await stopCorosync(context, corosyncState, outcome));
+  if (reason === undefined) progress.stopped.add(corosync);
+  emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
+}
+
+async function findReasonToLeaveCorosync(
+  context: RunContext,
+  pacemakerState: UnitState | undefined,
+  outcome: RunOutcome,
+): Promise<string | undefined> {
+  if (!context.config.stack.stopLoneCorosync)
+    return 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
+  if (mayRecover(context, pacemakerState, outcome)) return 'systemd will start pacemaker again (Restart=)';
+  const leftovers = pacemakerState && (await describeLeftoverProcesses(pacemakerState, context.ports));
+  const danger = leftovers ?? (await describeDlmLockspacesInUse(context.ports.files));
+  const isStopWanted = outcome === 'held' || outcome === 'interrupted';
+  if (danger !== undefined || isStopWanted) return danger;
+  return describeUsersOfCorosync(context);
+}
+
+/** A stop of corosync would cancel the restart that may bring an enabled node up. */
+function mayRecover(context: RunContext, pacemakerState: UnitState | undefined, outcome: RunOutcome): boolean {
+  return (
+    isBootRun(context) && outcome === 'failed' && pacemakerState !== undefined && isAutoRestartPending(pacemakerState)
+  );
+}
+
+/** Such units run on an enabled node, and would stop with corosync. */
+async function describeUsersOfCorosync({ config, ports }: RunContext): Promise<string | undefined> {
+  const { requiredBy, boundBy } = await ports.systemd.unit(corosync);
+  const ofCluster = [...listServiceUnits(config), ...clusterDaemonUnits, ...sbdUnits, qdevice];
+  const others = [...new Set([...requiredBy, ...boundBy])].filter(
+    unit => isSiteUnit(unit) && !ofCluster.includes(unit),
+  );
+  const users = (await ports.systemd.list(others)).filter(isUpOrStarting).map(({ name }) => name);
+  return users.length > 0 ? `it is required by ${formatShortList(users)}` : undefined;
+}
+
+/** Stops a corosync that runs without pacemaker, and resolves with the reason if it did not stop. */
+async function stopCorosync(context: RunContext, { job }: UnitState, outcome: RunOutcome): Promise<string | undefined> {
+  const { ports, emit, finished } = context;
+  emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
+  // After a kill, the note would make the next run ignore the stop that holds this node too.
+  if (outcome !== 'held') await recordStopByThisInvocation(context);
+  await recordOwnStopForGuard(context);
+
+  // Cancel corosync's unfinished start job first, because it would conflict with the stop.
+  if (job?.type === 'start') await ports.systemd.cancel(job.id);
+  const request = await requestStop(corosync, ports, finished);
+  if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
+
+  const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + stopGraceMs;
+  const ended = await withTimeout(request.job.ended, limit, ports.clock, finished);
+  return ended === timedOut || isUp(ended.unit) ? `it did not stop within ${formatDuration(limit)}` : undefined;
+}
+
+/** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */
+const restartTimeoutMs: Milliseconds = 5000;
+/** With the unit of its package, a pacemaker that cannot start reaches its start limit within this time. */
+const startLimitTimeoutMs: Milliseconds = 30_000;
+
+/**
+ * Returns the states of corosync and pacemaker, after waiting a while for systemd to restart a failed pacemaker. Does
+ * not wait if muster was told to stop, or if the start is only queued.
+ */
+async function querySettledStates(
+  context: RunContext,
+  outcome: RunOutcome,
+): Promise<readonly (UnitState | undefined)[]> {
+  const { ports, wakeup, stop, finished } = context;
+  const began = ports.clock.now();
+  let giveUpAt = began + restartTimeoutMs;
+  for (;;) {
+    const [corosyncState, pacemakerState] = await ports.systemd.list([corosync, pacemaker]);
+    const isRestartPending = mayRecover(context, pacemakerState, outcome);
+    if (isRestartPending) giveUpAt = began + startLimitTimeoutMs;
+    const isStarting =
+      pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
+    const isUnsettled = isRestartPending || isStarting;
+    if (!isUnsettled || stop.signal.aborted || ports.clock.now() >= giveUpAt) return [corosyncState, pacemakerState];
+    await wakeup.waitForChange(ports.clock, giveUpAt, finished);
+  }
+}
+
+/**
+ * True if corosync is up or starting, and so may vote for quorum. It is false if corosync is already stopping, because
+ * muster need not stop it then.
+ */
+function mayVote(state: UnitState): boolean {
+  return state.job ? state.job.type !== 'stop' : isUp(state) || state.activeState === 'activating';
+}
+
+/**
+ * True if pacemaker may be running or about to run. A pacemaker that only waits for its automatic restart (Restart=)
+ * counts as down.
+ */
+const mayRun = (state: UnitState): boolean =>
+  state.job !== undefined || !(isInactive(state) || isAutoRestartPending(state));

@@ -1,0 +1,72 @@
+/** Boots in which corosync.service is changed so that corosync finds what muster's check of corosync.conf lacks. */
+import { describe, expect, test } from 'vitest';
+import { defaultCorosyncConfPath } from '../../../../src/cluster/corosync-conf.ts';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { corosyncConf } from '../../../harnesses/lab/cluster-files.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { boot, failsAtFirst, follows, type Boot } from '../../../start/gate/support/boot.ts';
+
+const ifup = { execStartPre: [['/sbin/ifup', 'ring0']] };
+const plain = 'version: 1\n';
+
+async function bootWithoutRing(unit: Partial<VirtualUnit>, shown = '', file = plain): Promise<Boot> {
+  const node = await boot({ file, enabled: [follows], daemons: { corosync: unit } });
+  const { files, links, commands } = node.world.host;
+  files.put(defaultCorosyncConfPath, { text: corosyncConf(2) });
+  links.set('eth0', { up: true, carrier: true, addresses: [] });
+  const properties = '--property=ExecStart,Environment,NetworkNamespacePath,PrivateNetwork';
+  commands.answer(['systemctl', 'show', properties, corosync], { stdout: shown });
+  return node;
+}
+
+const execStart = (argv: string): string => `ExecStart={ path=${argv.split(' ')[0]} ; argv[]=${argv} ; pid=0 }\n`;
+
+describe('without the ring address', () => {
+  test.each([
+    { change: 'a command of its own', unit: ifup, shown: '' },
+    { change: 'a network namespace', unit: {}, shown: 'NetworkNamespacePath=/run/netns/ring\n' },
+    { change: 'a wrapper for one', unit: {}, shown: execStart('/sbin/ip netns exec ring /usr/sbin/corosync -f') },
+    { change: 'another file', unit: {}, shown: 'Environment="COROSYNC_OPTIONS=-c /etc/site/corosync.conf"\n' },
+  ])('a corosync with $change starts after a minute, and the boot keeps its order', async ({ unit, shown }) => {
+    const node = await bootWithoutRing(unit, shown);
+    const { code, err } = await node.run('up');
+    expect([code, err]).toEqual([0, expect.stringContaining('finding unproved')]);
+    expect(node.startsOf(corosync)[0]).toBeGreaterThanOrEqual(60_000);
+    expect(node.startsOf(corosync)[0]).toBeLessThan(75_000);
+    expect(node.started().filter(name => name === pacemaker || name === follows.name)).toEqual([
+      pacemaker,
+      follows.name,
+    ]);
+  });
+
+  test.each([
+    { unit: {}, file: plain, why: 'its unit is that of the package' },
+    { unit: { execStartPre: [['/bin/sleep', '10']] }, file: plain, why: 'it only sleeps first' },
+    {
+      unit: ifup,
+      file: `${plain}prerequisites: { conf: { corosync-config: valid } }`,
+      why: 'the file asks for the check',
+    },
+  ])('corosync keeps waiting if $why', async ({ unit, file }) => {
+    const shown = `${execStart('/usr/sbin/corosync -f $COROSYNC_OPTIONS')}Environment=\nNetworkNamespacePath=\nPrivateNetwork=no\n`;
+    const node = await bootWithoutRing(unit, shown, file);
+    expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([124, []]);
+  });
+
+  test('after a failed start, muster waits for the address and tries again', async () => {
+    const node = await bootWithoutRing({ ...ifup, ...failsAtFirst });
+    node.at(300_000, () => node.world.host.links.set('eth0', { up: true, carrier: true, addresses: ['10.77.0.11'] }));
+    expect((await node.run('up')).code).toBe(0);
+    expect(node.startsOf(corosync)[0]).toBeGreaterThanOrEqual(300_000);
+  });
+});
+
+test.each([
+  { stderr: "parser error: Can't read file: No such file or directory\n", code: 0, starts: [300] },
+  { stderr: 'parser error: corosync.conf:3: Missing closing brace\n', code: 124, starts: [] },
+])('a command of its own makes up for $stderr with exit status $code', async ({ stderr, code, starts }) => {
+  const ends = code === 0 ? 'active' : { exitStatus: 8 };
+  const node = await bootWithoutRing({ ...ifup, starts: [{ takes: 300, ends }] });
+  node.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr });
+  expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([code, starts]);
+});

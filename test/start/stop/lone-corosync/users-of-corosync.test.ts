@@ -1,0 +1,33 @@
+/** pacemaker does not start, but a stop of corosync would leave the node worse off than an enabled one. */
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { boot, type Boot, type BootOptions } from '../../gate/support/boot.ts';
+
+const failing: Partial<VirtualUnit> = { type: 'notify', starts: [{ takes: 10, ends: { exitStatus: 1 } }] };
+const bootWithFailingPacemaker = (options: BootOptions = {}): Promise<Boot> =>
+  boot({ daemons: { pacemaker: failing }, ...options });
+
+async function runAndReadActive(node: Boot): Promise<[number, readonly string[], string]> {
+  const { code, err } = await node.run('up');
+  return [code, node.world.systemd.activeUnits([corosync, pacemaker]), err];
+}
+
+test('corosync stays for a running unit that requires it', async () => {
+  const node = await bootWithFailingPacemaker({
+    enabled: [{ name: 'dlm.service', requires: [corosync], after: [corosync] }],
+  });
+  expect(await runAndReadActive(node)).toEqual([1, [corosync], expect.stringContaining('required by dlm.service')]);
+});
+
+test.each(['', 'stack: { onFailure: stop }'])('corosync stays while dlm has a lockspace, with `%s`', async stack => {
+  const node = await bootWithFailingPacemaker({ file: `version: 1\n${stack}` });
+  node.world.host.files.put('/sys/kernel/dlm/shared/id');
+  expect(await runAndReadActive(node)).toEqual([1, [corosync], expect.stringContaining('dlm has lockspaces (shared)')]);
+});
+
+test('corosync is stopped once systemd has given pacemaker up too', async () => {
+  const stock = { ...failing, restartAfter: 1000, startLimit: { burst: 5, interval: 25_000 } };
+  const node = await bootWithFailingPacemaker({ daemons: { pacemaker: stock } });
+  expect((await runAndReadActive(node)).slice(0, 2)).toEqual([1, []]);
+});
