@@ -135,12 +135,12 @@ export async function detectOptionalServices(files: LoadConfigOptions['files']):
 
   // A masked unit is a link to /dev/null.
   const isPcsdMasked = pcsdTypeInEtc === 'character';
-  const isCorosyncAlone =
+  const lacksPacemaker =
     !hasPacemakerUnit && (await isInstalled('corosync.service')) && !(await hasHadPacemaker(files));
   // If no unit of a daemon is found, the units may be in another folder, so pcsd counts as installed.
-  const isPcsdInstalled = hasPcsdUnit || !(hasPacemakerUnit || isCorosyncAlone);
+  const isPcsdInstalled = hasPcsdUnit || !(hasPacemakerUnit || lacksPacemaker);
   const quorumDevice = parseQuorumOptions(corosyncConf ?? '').hasDevice;
-  return { quorumDevice, pcsd: isPcsdInstalled && !isPcsdMasked, isCorosyncAlone };
+  return { quorumDevice, pcsd: isPcsdInstalled && !isPcsdMasked, lacksPacemaker };
 }
 
 /** If somebody has removed pacemaker from a node of a cluster, a run has to fail. In doubt that is the case. */

@@ -35,7 +35,7 @@ export interface DetectedOptionalServices {
   /** True if corosync.conf has a quorum device. */
   readonly quorumDevice: boolean;
   /** True on a node that has corosync but has never had pacemaker, such as one of Proxmox VE. */
-  readonly isCorosyncAlone?: boolean;
+  readonly lacksPacemaker?: boolean;
   /**
    * True if pcsd belongs to the default services. It is false if pcsd is masked or not installed, as on clusters that
    * are managed with crmsh.
@@ -213,10 +213,10 @@ function mergeTopLevel(settingsPerFile: readonly TopLevelSettings[]): TopLevelSe
  * Returns the services to start if muster.yaml lists none. With a quorum device, corosync-qdevice is added to cast its
  * vote. It starts between corosync and pacemaker, as with `pcs cluster start`.
  */
-function listDefaultUnits({ quorumDevice, pcsd, isCorosyncAlone }: DetectedOptionalServices): readonly string[] {
+function listDefaultUnits({ quorumDevice, pcsd, lacksPacemaker }: DetectedOptionalServices): readonly string[] {
   const installed = configDefaults.services.filter(unit => pcsd || unit !== 'pcsd.service');
   const units = installed.flatMap(unit => (unit === pacemaker && quorumDevice ? [qdevice, unit] : unit));
-  return units.filter(unit => unit !== pacemaker || !isCorosyncAlone);
+  return units.filter(unit => unit !== pacemaker || !lacksPacemaker);
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   type ObservationListener,
   type PollingSchedule,
   type PrerequisiteKind,
+  type WaitingRun,
 } from '../condition.ts';
 
 export interface PolledCheck {
@@ -33,14 +34,14 @@ export interface PolledCheck {
 }
 
 interface PolledKind<Settings> extends Omit<PrerequisiteKind<Settings>, 'polled' | 'condition'> {
-  readonly poll: (settings: Settings, ports: Ports) => PolledCheck;
+  readonly poll: (settings: Settings, ports: Ports, run?: WaitingRun) => PolledCheck;
 }
 
 export function definePolledKind<Settings>({ poll, ...kind }: PolledKind<Settings>): PrerequisiteKind<Settings> {
   return {
     ...kind,
     polled: true,
-    condition: (settings, ports, polling) => createPollingCondition(poll(settings, ports), polling, ports),
+    condition: (settings, ports, polling) => createPollingCondition(poll(settings, ports, polling.run), polling, ports),
   };
 }
 

@@ -54,10 +54,20 @@ export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps
     const held = await untilAborted(enforceRejoinGuard(context), context.stop.signal);
     if (held) return held;
 
-    return await retryWhileStackFails(activeRun, steps);
+    return await keepWaitingAfterTrial(context, await retryWhileStackFails(activeRun, steps));
   } catch (error) {
     return convertErrorToEnding(context, error);
   }
+}
+
+/** A boot does not give up a corosync that it has only tried. The next run waits until the check really passes. */
+async function keepWaitingAfterTrial({ progress, ports }: RunContext, ending: RunEnding): Promise<RunEnding> {
+  const { outcome, culprit, reasonCode } = ending;
+  if (!progress.isCorosyncOnTrial || outcome !== 'failed' || culprit !== corosync) return ending;
+  if (reasonCode === 'start-cancelled') return ending;
+  // Only these times keep the next run from another trial.
+  const { conditionAt, activeEnterAt } = await ports.systemd.unit(corosync);
+  return conditionAt > 0 && activeEnterAt === 0 ? { ...ending, retriesAtBoot: true } : ending;
 }
 
 async function retryWhileStackFails(

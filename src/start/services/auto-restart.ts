@@ -1,7 +1,8 @@
 /**
- * A service before the daemons may fail all of muster's attempts and still come up by its Restart=, as it would on an
- * enabled node. So a boot gives it up only once systemd has.
+ * A service may fail all of muster's attempts and still come up by its Restart=, as it would on an enabled node. So a
+ * boot follows those restarts: for a service before the daemons until systemd gives up, and for pacemaker for a while.
  */
+import { getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -17,6 +18,8 @@ import { comesBeforeDaemons } from './queued-job-order.ts';
 export type AutoRestartResult = 'active' | 'finished' | 'late' | 'held' | 'given-up';
 
 const pollIntervalMs: Milliseconds = 2000;
+/** With the unit of its package, a pacemaker that cannot start reaches its start limit within this time. */
+const managerLimitMs: Milliseconds = 30_000;
 
 /** Call this once muster's own attempts have failed. */
 export async function waitForAutoRestarts(
@@ -25,12 +28,13 @@ export async function waitForAutoRestarts(
   stopRequests: StopRequestWatcher,
 ): Promise<AutoRestartResult> {
   const { config, ports, unitStates, stop, emit } = context;
-  if (!isBootRun(context) || !required || !comesBeforeDaemons(unit, config)) return 'given-up';
+  const isManager = unit === getResourceManagerUnit(config);
+  if (!isBootRun(context) || !required || !(isManager || comesBeforeDaemons(unit, config))) return 'given-up';
 
   using listening = createAbortScope();
   const changes = new ChangeNotifier();
   unitStates.onChange(unit, () => changes.notify(), listening.signal);
-  const deadlineAt = ports.clock.now() + config.deadline;
+  const deadlineAt = ports.clock.now() + (isManager ? managerLimitMs : config.deadline);
   let details = await ports.systemd.details(unit);
   if (details.service?.restart === 'no') return 'given-up';
   if (!classify(details))
@@ -41,7 +45,8 @@ export async function waitForAutoRestarts(
     if (result) return result;
     if (getClusterStackState(context) === 'running') return 'given-up';
     if (await stopRequests.checkForHold()) return 'held';
-    if (ports.clock.now() >= deadlineAt) return 'late';
+    // A later restart of pacemaker brings the node up without muster, so the run can report the failure.
+    if (ports.clock.now() >= deadlineAt) return isManager ? 'given-up' : 'late';
     await changes.waitForChange(ports.clock, Math.min(deadlineAt, ports.clock.now() + pollIntervalMs), stop.signal);
     details = await ports.systemd.details(unit);
   }

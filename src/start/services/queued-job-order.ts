@@ -7,7 +7,6 @@ import {
   qdevice,
 } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
-import { listServicesAfterPacemaker } from '../../config/deferred-prerequisites.ts';
 import { gateUnit } from '../../system/muster-units.ts';
 import { isUp, type Systemd, type UnitCondition } from '../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
@@ -112,7 +111,7 @@ export function findLaterServicesToPark(context: RunContext, graph: WaitingJobGr
 
 /** Returns the ids of the services that wait for their `requires` only when their turn comes. */
 export function listServicesWithOwnWait(context: RunContext): string[] {
-  const waiting = listServicesAfterPacemaker(context.config).filter(({ requires }) => requires.length > 0);
+  const waiting = listServicesAfterDaemons(context.config.services).filter(({ requires }) => requires.length > 0);
   return waiting.map(({ unit }) => getServiceId(context, unit));
 }
 

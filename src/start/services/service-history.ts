@@ -11,7 +11,7 @@ import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/pending-starts.ts';
 import { wasStartedByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
-import { findUnitsLostUnderCluster } from '../gate/stops/stopped-units.ts';
+import { findUnitsLostUnderCluster, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isDownWithoutRestart } from '../verify/service-failure.ts';
 import { requestUnitStart } from './start-job.ts';
@@ -57,8 +57,8 @@ async function hasFinishedForThisStart({ ports, progress }: RunContext, unit: st
 }
 
 /**
- * Returns a service after the daemons that has had its turn, is down again, and would start with `unit`. Somebody may
- * have stopped it while muster waited for a later one, and in doubt it stays down.
+ * Returns a service after the daemons that has had its turn and is down again: `unit` itself, or one that somebody may
+ * have stopped and that would start with `unit`.
  */
 async function findLostServiceStartedWith(context: RunContext, unit: string): Promise<string | undefined> {
   const { config, progress, unitStates, ports } = context;
@@ -68,9 +68,12 @@ async function findLostServiceStartedWith(context: RunContext, unit: string): Pr
     .filter(service => !isUp(unitStates.get(service.unit)))
     .map(service => getServiceId(context, service.unit));
   const lost = await findUnitsLostUnderCluster(down, ports.systemd);
-  if (lost.length === 0) return undefined;
+  const id = getServiceId(context, unit);
+  if (lost.some(({ name }) => name === id)) return id;
+  const stopped = lost.filter(mayHaveBeenStopped).map(({ name }) => name);
+  if (stopped.length === 0) return undefined;
 
   const readUnit = createCachedUnitReader(ports.systemd);
-  const started = await findReachableUnits([getServiceId(context, unit)], readUnit, listUnitsStartedWith);
-  return [...started].find(other => lost.includes(other));
+  const started = await findReachableUnits([id], readUnit, listUnitsStartedWith);
+  return [...started].find(other => stopped.includes(other));
 }

@@ -30,7 +30,7 @@ export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome)
 
   // Query systemd instead of the cached states, because the D-Bus signal about a new start of pacemaker may not have
   // arrived yet.
-  const [corosyncState, pacemakerState] = await querySettledStates(context, outcome);
+  const [corosyncState, pacemakerState] = await querySettledStates(context);
   if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
 
   const leftAlone = await findReasonToLeaveCorosync(context, pacemakerState, outcome);
@@ -46,19 +46,15 @@ async function findReasonToLeaveCorosync(
 ): Promise<string | undefined> {
   if (!context.config.stack.stopLoneCorosync)
     return 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
-  if (mayRecover(context, pacemakerState, outcome)) return 'systemd will start pacemaker again (Restart=)';
+  // A stop of corosync would cancel the restart that may bring an enabled node up.
+  const isRestartPending = pacemakerState !== undefined && isAutoRestartPending(pacemakerState);
+  if (isRestartPending && isBootRun(context) && outcome === 'failed')
+    return 'systemd will start pacemaker again (Restart=)';
   const leftovers = pacemakerState && (await describeLeftoverProcesses(pacemakerState, context.ports));
   const danger = leftovers ?? (await describeDlmLockspacesInUse(context.ports.files));
   const isStopWanted = outcome === 'held' || outcome === 'interrupted';
   if (danger !== undefined || isStopWanted) return danger;
   return describeUsersOfCorosync(context);
-}
-
-/** A stop of corosync would cancel the restart that may bring an enabled node up. */
-function mayRecover(context: RunContext, pacemakerState: UnitState | undefined, outcome: RunOutcome): boolean {
-  return (
-    isBootRun(context) && outcome === 'failed' && pacemakerState !== undefined && isAutoRestartPending(pacemakerState)
-  );
 }
 
 /** Such units run on an enabled node, and would stop with corosync. */
@@ -92,28 +88,23 @@ async function stopCorosync(context: RunContext, { job }: UnitState, outcome: Ru
 
 /** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */
 const restartTimeoutMs: Milliseconds = 5000;
-/** With the unit of its package, a pacemaker that cannot start reaches its start limit within this time. */
-const startLimitTimeoutMs: Milliseconds = 30_000;
 
 /**
- * Returns the states of corosync and pacemaker, after waiting a while for systemd to restart a failed pacemaker. Does
+ * Returns the states of corosync and pacemaker, after waiting up to 5 s for systemd to restart a failed pacemaker. Does
  * not wait if muster was told to stop, or if the start is only queued.
  */
-async function querySettledStates(
-  context: RunContext,
-  outcome: RunOutcome,
-): Promise<readonly (UnitState | undefined)[]> {
-  const { ports, wakeup, stop, finished } = context;
-  const began = ports.clock.now();
-  let giveUpAt = began + restartTimeoutMs;
+async function querySettledStates({
+  ports,
+  wakeup,
+  stop,
+  finished,
+}: RunContext): Promise<readonly (UnitState | undefined)[]> {
+  const giveUpAt = ports.clock.now() + restartTimeoutMs;
   for (;;) {
     const [corosyncState, pacemakerState] = await ports.systemd.list([corosync, pacemaker]);
-    const isRestartPending = mayRecover(context, pacemakerState, outcome);
-    if (isRestartPending) giveUpAt = began + startLimitTimeoutMs;
-    const isStarting =
+    const isRestarting =
       pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
-    const isUnsettled = isRestartPending || isStarting;
-    if (!isUnsettled || stop.signal.aborted || ports.clock.now() >= giveUpAt) return [corosyncState, pacemakerState];
+    if (!isRestarting || stop.signal.aborted || ports.clock.now() >= giveUpAt) return [corosyncState, pacemakerState];
     await wakeup.waitForChange(ports.clock, giveUpAt, finished);
   }
 }

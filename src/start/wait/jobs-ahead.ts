@@ -104,6 +104,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
     return job ? [`${unit}/${job.type ?? 'job'}`] : [];
   };
 
+  let blockedAt: Milliseconds | undefined;
   return {
     listBlockingJobs: () => [
       ...[...ahead].flatMap(describeJob),
@@ -117,7 +118,8 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
       for (const unit of after) dispensable.delete(unit);
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
       const hasStarted = dispensable.size > 0 && (await startDepsTargetWithout(busy, dispensable, context));
-      if (!hasStarted && !(isDeadline && mayWaitForCorosync(context, busy))) return false;
+      blockedAt ??= ports.clock.now();
+      if (!hasStarted && !(isDeadline && leaveJobsToPacemaker(context, busy, blockedAt))) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
@@ -125,16 +127,21 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
 }
 
 /**
- * A job that delays only pacemaker may itself wait for corosync, as a script that waits for quorum does. So after two
- * deadlines corosync starts beside such jobs, as it does on an enabled node.
+ * A job that delays only pacemaker may itself wait for corosync, as a script that waits for quorum does. So corosync
+ * starts beside such jobs, as on an enabled node, once they have blocked a further run of the boot for long.
  */
-function mayWaitForCorosync(context: RunContext, busy: readonly string[]): boolean {
-  const { config, progress } = context;
-  if (busy.length === 0 || !wasRestartedBySystemd(context)) return false;
+function leaveJobsToPacemaker(context: RunContext, busy: readonly string[], blockedAt: Milliseconds): boolean {
+  const { config, progress, ports } = context;
+  const hasWaitedLong = wasRestartedBySystemd(context) && ports.clock.now() - blockedAt >= config.deadline / 2;
   const services = listServiceUnits(config);
+  if (busy.length === 0 || !hasWaitedLong || !services.includes(corosync)) return false;
   const upToCorosync = services.slice(0, services.indexOf(corosync) + 1);
   const aheadOfCorosync = upToCorosync.flatMap(unit => progress.unitFacts.get(unit)?.after ?? []);
-  return upToCorosync.length > 0 && !busy.some(unit => aheadOfCorosync.includes(unit));
+  if (busy.some(unit => aheadOfCorosync.includes(unit))) return false;
+
+  const message = `pacemaker still waits for ${formatShortList(busy)}, which may need corosync, so corosync starts alone`;
+  emitWarning(context, 'job-given-up', message, 'see what it waits for: systemctl list-jobs --before');
+  return true;
 }
 
 /**

@@ -65,10 +65,11 @@ async function confirmStart(context: RunContext, waiter: PrerequisiteWaiter): Pr
  * verifiable.
  */
 function warnOfUnverified(context: RunContext, { watchlist }: PrerequisiteWaiter): void {
-  for (const { name } of context.config.prerequisites) {
+  for (const { name, implicit } of context.config.prerequisites) {
     const { status, reason, hint } = watchlist.getObservation(name);
-    if (status === 'met' && hint !== undefined)
-      emitWarning(context, 'unproved', `prerequisite ${name}: ${reason}`, hint);
+    if (status !== 'met' || hint === undefined) continue;
+    emitWarning(context, 'unproved', `prerequisite ${name}: ${reason}`, hint);
+    if (implicit) context.progress.isCorosyncOnTrial = true;
   }
 }
 

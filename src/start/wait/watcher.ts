@@ -9,8 +9,9 @@ import {
   type UnitToStart,
   type WaitingRun,
 } from '../../prerequisites/condition.ts';
-import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
+import { isRejoinGuardConfigured } from '../rejoin/crash-records.ts';
 import type { PrerequisiteSnapshot, PrerequisiteWaitStatus } from './decide-wait.ts';
 import {
   repeatPrerequisiteAction,
@@ -81,6 +82,9 @@ export class PrerequisiteWatcher {
     const run: WaitingRun = {
       startOnce: unit => void this.#startOnDemand(unit).catch(ignoreAbort(this.#end.signal)),
       isParked: async id => (await readParkedUnits(context.ports)).some(({ unit }) => unit === id),
+      // The rejoin guard would count the failure as a crash.
+      mayTryCorosync: () =>
+        !context.dryRun && !isRejoinGuardConfigured(context.config.rejoin) && getClusterStackState(context) === 'down',
     };
     this.#condition = context.probes.condition(spec, { ...polling, startsAgain, run });
   }

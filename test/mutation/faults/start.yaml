@@ -337,8 +337,8 @@ src/start/stop/lone-corosync.ts:
   restart-not-awaited:
     test: test/start/stop/lone-corosync/corosync-that-stays.test.ts
     means: corosync is stopped at the moment at which systemd starts pacemaker once more
-    code: const isUnsettled = isRestartPending || isStarting;
-    becomes: const isUnsettled = isRestartPending;
+    code: const isRestarting = pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
+    becomes: const isRestarting = false;
   own-start-not-cancelled:
     test: test/start/run/run/stopping.test.ts
     means: the stop of a corosync that is still starting waits for its start

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { boot, type Boot } from '../gate/support/boot.ts';
+import { boot, lateBy, waitsForData, type Boot } from '../gate/support/boot.ts';
 
 const fails: StartScript = { takes: 10, ends: { exitStatus: 1 } };
 const failsTimes = (count: number): StartScript[] => [...Array.from({ length: count }, () => fails), {}];
@@ -77,4 +77,15 @@ test('a boot reports a failed pacemaker, but leaves corosync for the restart tha
   expect(await readCodeAndDaemons(node)).toEqual([1, [corosync]]);
   await node.pass(120_000);
   expect(node.world.systemd.activeUnits(daemons)).toEqual(daemons);
+});
+
+test('a restart of pacemaker soon after the last attempt lets a late start go on', async () => {
+  const app = { name: 'app.service', after: [pacemaker] };
+  const node = await lateBy(200_000, {
+    file: waitsForData('services: [corosync, pacemaker, app]'),
+    enabled: [app],
+    gated: [app.name],
+    daemons: { pacemaker: { type: 'notify', restartAfter: 20_000, starts: failsTimes(3) } },
+  });
+  expect([await readCodeAndDaemons(node), node.startsOf(app.name).length]).toEqual([[0, daemons], 1]);
 });

@@ -34,7 +34,7 @@ test('a typed run repeats it', async () => {
 describe('while a later service waits through several runs', () => {
   const file = waitsForData('services: [corosync, pacemaker, setup, { unit: agent, requires: [data] }]');
   const agent: VirtualUnit = { name: 'agent.service', after: [pacemaker] };
-  const setup: VirtualUnit = { name: 'setup.service', after: [pacemaker] };
+  const setup: VirtualUnit = { name: 'setup.service', after: [pacemaker], stopTakes: 10 };
   const bootWithSetup = (more: Partial<VirtualUnit>): Promise<Boot> =>
     lateBy(700_000, { file, enabled: [{ ...setup, ...more }, agent], gated: [setup.name, agent.name] });
 
@@ -68,6 +68,14 @@ describe('while a later service waits through several runs', () => {
     await node.pass(5000);
     expect([result.code, node.startsOf(setup.name).length, node.startsOf(agent.name)]).toEqual([1, 1, []]);
     expect(result.err).toContain('it would start setup.service too');
+  });
+
+  test('one that has crashed keeps no service down that wants it', async () => {
+    const crashing = { ...setup, starts: [{ dies: { after: 50_000, exitStatus: 1 } }] };
+    const enabled = [crashing, { ...agent, wants: [setup.name] }];
+    const node = await lateBy(300_000, { file, enabled, gated: [setup.name, agent.name] });
+    await node.run('up');
+    expect(node.startsOf(agent.name)).toHaveLength(1);
   });
 
   test('a service that has ended by itself does not end the wait', async () => {

@@ -16,7 +16,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { joinClauses } from '../../../lib/text/phrasing.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isAutoRestartPending, isUp, type UnitState } from '../../../system/systemd/systemd.ts';
-import { met, unmet, type Observation } from '../../condition.ts';
+import { met, unmet, type Observation, type WaitingRun } from '../../condition.ts';
 import { createChangedUnitAllowance } from '../../shared/corosync/changed-unit.ts';
 import {
   buildMissingRingAddressHint,
@@ -68,8 +68,8 @@ export const corosyncConfigKind = definePolledKind<Settings>({
       'no-ring-address',
     ),
   ],
-  poll: (settings, ports) => ({
-    check: createCheck(settings, ports),
+  poll: (settings, ports, run) => ({
+    check: createCheck(settings, ports, run),
     tryTimeout: maxTimeoutMs,
     intervalWhenMet,
     subscribe(recheck, signal) {
@@ -84,17 +84,21 @@ export const corosyncConfigKind = definePolledKind<Settings>({
   }),
 });
 
-function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: AbortSignal) => Promise<Observation> {
+function createCheck(
+  { mayStayUnproved }: Settings,
+  ports: Ports,
+  run: WaitingRun | undefined,
+): (signal: AbortSignal) => Promise<Observation> {
   /** The time since which every `corosync -t` has hung or ended without saying whether corosync.conf is valid. */
   let unprovedSince: Milliseconds | undefined;
-  const allowForChangedUnit = createChangedUnitAllowance(ports);
+  const allowForChangedUnit = createChangedUnitAllowance(ports, run);
 
   return async signal => {
     const startedAt = ports.clock.now();
     // This comes first, so that it shares its `ip` with the watcher of the interfaces.
     const readingLinks = readNetworkLinks(ports, signal);
     readingLinks.catch(logError);
-    const [{ limit, hasFailed, isRunning }, conf] = await Promise.all([readCorosyncStart(ports), readConf(ports)]);
+    const [{ limit, hasFailed, wasSkipped }, conf] = await Promise.all([readCorosyncStart(ports), readConf(ports)]);
     // If corosync has already failed in this boot, muster does not start it while `corosync -t` hangs, probably on a
     // dead name server. Waiting brings the node up once that server is back.
     const mayPassUnproved = mayStayUnproved === true && !hasFailed;
@@ -127,7 +131,7 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
         ports,
         signal,
       );
-    return mayPassUnproved && !isRunning ? allowForChangedUnit(observation, signal) : observation;
+    return mayPassUnproved && !wasSkipped ? allowForChangedUnit(observation, signal) : observation;
   };
 }
 
@@ -170,16 +174,17 @@ function withMissingCarrier(observation: Observation, missingCarrier: string | u
  */
 async function readCorosyncStart({
   systemd,
-}: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean; readonly isRunning?: true }> {
+}: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean; readonly wasSkipped?: boolean }> {
   const known = await Promise.all([systemd.unit(corosync), systemd.settings(corosync)]).catch(logError);
   if (known === undefined) return { limit: defaultTimeoutMs, hasFailed: false };
 
   const [unit, settings] = known;
-  if (isUp(unit)) return { limit: shortCorosyncTestTimeoutMs, hasFailed: false, isRunning: true };
+  if (isUp(unit)) return { limit: shortCorosyncTestTimeoutMs, hasFailed: false };
 
   const timeoutStartMs = settings?.timeoutStartMs ?? defaultTimeoutMs;
   const limit = Number.isFinite(timeoutStartMs) ? Math.min(timeoutStartMs, maxTimeoutMs) : fallbackTimeoutMs;
-  return { limit, hasFailed: unit.inactiveExitAt > 0 && unit.activeEnterAt === 0 };
+  const wasSkipped = unit.conditionAt > 0 && !unit.conditionResult;
+  return { limit, hasFailed: unit.inactiveExitAt > 0 && unit.activeEnterAt === 0, wasSkipped };
 }
 
 /**

@@ -7,17 +7,20 @@ import { corosync } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { met, type Observation } from '../../condition.ts';
+import { met, type Observation, type WaitingRun } from '../../condition.ts';
 
 /** An address or a name is often only late. This is less than the default `bootWait`, so the boot keeps its order. */
 const graceMs: Milliseconds = 60_000;
+/** These provide nothing that the check needs. The unit of corosync itself suggests `modprobe softdog`. */
+const unrelatedPrograms = ['sleep', 'modprobe'];
 const showTimeoutMs: Milliseconds = 10_000;
 
 export type ChangedUnitAllowance = (observation: Observation, signal: AbortSignal) => Promise<Observation>;
 
 /** Returns a function that lets an unmet check pass if the unit may make up for it. Only corosync can prove that. */
-export function createChangedUnitAllowance(ports: Ports): ChangedUnitAllowance {
-  let change: Promise<string | undefined> | undefined;
+export function createChangedUnitAllowance(ports: Ports, run: WaitingRun | undefined): ChangedUnitAllowance {
+  /** It is empty for the unit of the package. */
+  let change: string | undefined;
   let lackingSince: Milliseconds | undefined;
 
   return async (observation, signal) => {
@@ -26,27 +29,30 @@ export function createChangedUnitAllowance(ports: Ports): ChangedUnitAllowance {
     lackingSince = mayBeLate ? (lackingSince ?? ports.clock.now()) : undefined;
     const hasWaitedEnough = lackingSince !== undefined && ports.clock.now() >= lackingSince + graceMs;
     if (!hasWaitedEnough && reasonCode !== 'conf-lacks-file') return observation;
+    if (!run?.mayTryCorosync()) return observation;
 
-    change ??= describeChange(ports, signal).catch(logError);
-    const found = await change;
-    if (found === undefined) return observation;
+    change ??= await describeChange(ports, signal).catch(logError);
+    if (!change) return observation;
     return met(
-      `corosync starts anyway, because ${corosync} ${found}: ${reason}`,
+      `corosync starts anyway, because ${corosync} ${change}: ${reason}`,
       'if corosync works without this check, write implicit: false in muster.yaml',
     );
   };
 }
 
+/** Returns undefined if systemd gives no answer. */
 async function describeChange({ systemd, commands }: Ports, signal: AbortSignal): Promise<string | undefined> {
   const preStart = (await systemd.settings(corosync))?.execStartPre ?? [];
-  if (preStart.some(([program = '']) => basename(program) !== 'sleep')) return 'has an ExecStartPre= of its own';
+  if (preStart.some(([program = '']) => !unrelatedPrograms.includes(basename(program))))
+    return 'has an ExecStartPre= of its own';
 
   const properties = '--property=ExecStart,Environment,NetworkNamespacePath,PrivateNetwork';
-  const { stdout } = await commands.run(['systemctl', 'show', properties, corosync], {
+  const { exitCode, stdout } = await commands.run(['systemctl', 'show', properties, corosync], {
     timeout: showTimeoutMs,
     signal,
   });
+  if (exitCode !== 0) return undefined;
   if (/^NetworkNamespacePath=.|^PrivateNetwork=yes|\bnetns\b|\bnsenter\b/m.test(stdout))
     return 'runs in another network namespace';
-  return /[\s=]-c\s*\//.test(stdout) ? 'may name another file with -c' : undefined;
+  return /[\s=]-c\s*\//.test(stdout) ? 'may name another file with -c' : '';
 }

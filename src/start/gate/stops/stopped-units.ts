@@ -1,6 +1,6 @@
 /**
  * Finds the waiting units that somebody has stopped, directly or through another unit. units/muster-fallback/stops.sh
- * has the same rules.
+ * has the same rules, except that it starts the services of muster.yaml like any other unit.
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
@@ -10,6 +10,7 @@ import {
   hasQueuedStartJob,
   isUp,
   type Systemd,
+  type UnitDetails,
   type UnitFacts,
   type UnitState,
 } from '../../../system/systemd/systemd.ts';
@@ -123,24 +124,26 @@ async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts):
   const inConflict = facts.filter(unit => running.some(({ name }) => listConflicts(unit).includes(name)));
   const stopped = await findUnitsWithStoppedMarker(down, systemd);
   const ownServices = own.filter(unit => !clusterDaemonUnits.includes(unit));
-  return [
-    ...stopped,
-    ...inConflict.map(({ name }) => name),
-    ...(await findUnitsLostUnderCluster(ownServices, systemd)),
-  ];
+  const stoppedOwn = (await findUnitsLostUnderCluster(ownServices, systemd)).filter(mayHaveBeenStopped);
+  return [...stopped, ...[...inConflict, ...stoppedOwn].map(({ name }) => name)];
 }
 
-/**
- * Returns those that were active under the running cluster and are down now. The services of muster.yaml have no stop
- * marker, so only this shows a stop of theirs.
- */
-export async function findUnitsLostUnderCluster(units: readonly string[], systemd: Systemd): Promise<string[]> {
+/** Returns those that were active under the running cluster and are down now. */
+export async function findUnitsLostUnderCluster(units: readonly string[], systemd: Systemd): Promise<UnitDetails[]> {
   if (units.length === 0) return [];
   const daemon = (await systemd.list(clusterDaemonUnits)).findLast(isUp);
   if (daemon === undefined) return [];
   const { activeEnterAt } = await systemd.unit(daemon.name);
-  const facts = await Promise.all(units.map(unit => systemd.unit(unit)));
-  return facts.filter(unit => !isUpOrStarting(unit) && unit.activeExitAt > activeEnterAt).map(({ name }) => name);
+  const details = await Promise.all(units.map(unit => systemd.details(unit)));
+  return details.filter(unit => !isUpOrStarting(unit) && unit.activeExitAt > activeEnterAt);
+}
+
+/**
+ * The services of muster.yaml have no stop marker. But a stop takes a running service through `deactivating`, so one
+ * that has gone down in a single step has ended by itself.
+ */
+export function mayHaveBeenStopped({ activeExitAt, inactiveEnterAt, service }: UnitDetails): boolean {
+  return inactiveEnterAt > activeExitAt || service?.remainAfterExit === true;
 }
 
 /**

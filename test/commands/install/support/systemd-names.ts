@@ -22,6 +22,7 @@ export const directives = words(`
 /** Newer ones. An older systemd warns of the line and ignores it. */
 export const newerDirectives: Readonly<Record<string, { readonly since: number; readonly without: string }>> = {
   ProtectHostname: { since: 242, without: 'nothing is missing, because muster.service only says why it is not used' },
+  NetworkNamespacePath: { since: 242, without: 'nothing is missing, because muster only reads it' },
   OOMPolicy: { since: 243, without: 'the unit always continues when the kernel kills a child because memory is short' },
   ProtectKernelLogs: { since: 244, without: 'nothing is missing, because muster only switches it off' },
   ProtectProc: { since: 247, without: 'nothing is missing, because muster only switches it off' },

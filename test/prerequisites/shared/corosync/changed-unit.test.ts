@@ -42,6 +42,8 @@ describe('without the ring address', () => {
   test.each([
     { unit: {}, file: plain, why: 'its unit is that of the package' },
     { unit: { execStartPre: [['/bin/sleep', '10']] }, file: plain, why: 'it only sleeps first' },
+    { unit: { execStartPre: [['/sbin/modprobe', 'softdog']] }, file: plain, why: 'it only loads a module' },
+    { unit: ifup, file: `${plain}rejoin: { afterUncleanShutdown: hold }`, why: 'a failure would hold the node' },
     {
       unit: ifup,
       file: `${plain}prerequisites: { conf: { corosync-config: valid } }`,
@@ -69,4 +71,36 @@ test.each([
   const node = await bootWithoutRing({ ...ifup, starts: [{ takes: 300, ends }] });
   node.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr });
   expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([code, starts]);
+});
+
+describe('without corosync.conf', () => {
+  const noFile = { exitCode: 8, stderr: "parser error: Can't read file: No such file or directory\n" };
+
+  test.each([
+    { trial: 'is skipped', ends: 'condition-unmet', file: plain },
+    {
+      trial: 'was the only attempt',
+      ends: { exitStatus: 8 },
+      file: `${plain}services: [{ unit: corosync, attempts: 1 }, pacemaker]`,
+    },
+  ] as const)('a boot goes on waiting if the trial $trial', async ({ ends, file }) => {
+    const conditions = [{ type: 'ConditionPathExists', parameter: defaultCorosyncConfPath }];
+    const node = await bootWithoutRing({ ...ifup, conditions, starts: [{ takes: 10, ends }, {}] }, '', file);
+    const { commands, links } = node.world.host;
+    links.set('eth0', { up: true, carrier: true, addresses: ['10.77.0.11'] });
+    commands.answer(['corosync', '-t'], noFile);
+    node.at(300_000, () => commands.answer(['corosync', '-t'], { exitCode: 0 }));
+    expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
+    expect(node.startsOf(corosync)[0]).toBeGreaterThanOrEqual(300_000);
+  });
+
+  test.each([
+    { argv: ['check'], code: 1 },
+    { argv: ['up', '--dry-run'], code: 124 },
+  ])('`muster $argv` does not call the check met', async ({ argv, code }) => {
+    const node = await bootWithoutRing(ifup);
+    node.trigger = 'manual';
+    node.world.host.commands.answer(['corosync', '-t'], noFile);
+    expect((await node.run(...argv)).code).toBe(code);
+  });
 });

@@ -33,6 +33,8 @@ RestartSec=7s
 const installed = '[Install]\nWantedBy=multi-user.target\n';
 /** A running unit requires corosync, so it stays alone on both nodes. */
 const corosyncIsNeeded = { wanted: 'up', plain: 'alone', corosyncMayRun: true } as const;
+const runs = `[Service]\nExecStart=/bin/sleep infinity\n${installed}`;
+const setupHasFailed = until('systemctl -q is-failed setup');
 const conf = '/etc/corosync/corosync.conf';
 
 /** The file that the last service requires comes only in muster's second run. */
@@ -84,6 +86,36 @@ export const failingServiceLives: readonly Life[] = [
     {
       steps: [boot, waitFor('setup.service'), 'systemctl stop setup', secondRunWaits, 'touch /run/spool'],
       checks: [hasState('setup.service', 'inactive'), hasState('agent.service', 'active')],
+    },
+  ),
+  comesUp(
+    'a service that wants a crashed one',
+    {
+      config: waitsForSpool,
+      site: { 'agent.service': oneshot({ unit: ['Wants=setup.service'] }) },
+      files: unitFiles({ 'setup.service': runs }),
+    },
+    {
+      steps: [
+        boot,
+        waitFor('setup.service'),
+        secondRunWaits,
+        'systemctl kill -s KILL setup',
+        setupHasFailed,
+        'touch /run/spool',
+      ],
+      checks: [hasState('agent.service', 'active')],
+    },
+  ),
+  comesUp(
+    'a service that requires a stopped one',
+    {
+      config: waitsForSpool,
+      site: { 'agent.service': oneshot({ unit: ['Requires=setup.service'] }), 'setup.service': runs },
+    },
+    {
+      steps: [boot, waitFor('setup.service'), 'systemctl stop setup', 'touch /run/spool'],
+      checks: [hasState('setup.service', 'inactive')],
     },
   ),
   comesUp(
