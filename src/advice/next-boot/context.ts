@@ -1,12 +1,13 @@
 /** Extends the facts of a node by what the checks of its next boot need. */
 import { findLastClusterDaemon } from '../../cluster/unit-names.ts';
 import type { Config, Prerequisite } from '../../config/config.ts';
-import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { listAwaitedUnits, listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isoTimeToEpochMs } from '../../lib/iso-time.ts';
 import { describeConditionSpec, listLeafSpecs } from '../../prerequisites/spec.ts';
 import { buildWholeBootReport } from '../../report/boot/whole-boot.ts';
 import type { Report, ReportedPrerequisite } from '../../report/json-report.ts';
+import { listConfiguredDaemons } from '../../start/context/run-context.ts';
 import type { RejoinGuard } from '../../start/rejoin/crash-records.ts';
 import { musterServiceUnit } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
@@ -52,6 +53,8 @@ export async function createNextBootContext(inputs: NextBootInputs): Promise<Nex
     timeoutMs: getCheckTimeoutMs(inputs),
     isClusterUp: isUp(await facts.unit(lastDaemon)),
     startedByMuster: new Set(started.map(({ unit }) => unit)),
+    awaitedUnits: listAwaitedUnits(config, { beforeCorosync: true }),
+    listedDaemons: listConfiguredDaemons(config),
     iscsiLogins: new Set(
       leaves.flatMap(({ kind, settings }) => (kind === 'iscsi' ? settings.iscsi.toLowerCase() : [])),
     ),

@@ -1,12 +1,18 @@
 /** Predicts whether the program behind a socket of this node starts at boot. */
 import { resolveHostWithoutDns } from '../../../cluster/host-names.ts';
+import { clusterSoftwareUnits } from '../../../cluster/unit-names.ts';
 import { isLoopback } from '../../../lib/ip-address.ts';
+import { isNeverParked } from '../../../start/gate/job-graph.ts';
+import { gateUnit } from '../../../system/muster-units.ts';
 import type { CommandRunner } from '../../../system/ports.ts';
 import { findUnitOfProcess } from '../../../system/systemd/process-unit.ts';
+import type { UnitFacts } from '../../../system/systemd/systemd.ts';
+import { listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { readCachedNetworkLinks } from '../network/current-links.ts';
 import {
   etcSystemdUnitFolder,
   forecastFromLastBoot,
+  forecastLossUnlessConfigProved,
   forecastLossUnlessMetAtLastBoot,
   lostAfterReboot,
   metAfterReboot,
@@ -31,7 +37,7 @@ export async function forecastSocketListener(
       `a container listens on ${name}, and muster cannot tell whether it starts at boot`,
       [etcSystemdUnitFolder],
     );
-  if (!unit.endsWith('.scope')) return forecastUnit(unit, node);
+  if (!unit.endsWith('.scope')) return (await forecastWaitingListener(unit, name, node)) ?? forecastUnit(unit, node);
 
   const reason = `the program that listens on ${name} does not belong to a service (${unit})`;
   // The listening process runs in a systemd scope, so muster cannot see what starts it. Unless the scope is a login
@@ -42,6 +48,28 @@ export async function forecastSocketListener(
     lostAfterReboot('made-by-hand', reason, 'start it in a unit, and enable that'),
     [etcSystemdUnitFolder],
   );
+}
+
+/** A listener that waits with the cluster cannot meet a prerequisite of the cluster. Returns undefined for any other. */
+async function forecastWaitingListener(
+  unit: string,
+  socket: string,
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast | undefined> {
+  // Another check judges a port of a resource, which a peer may serve.
+  if (clusterSoftwareUnits.includes(unit) || isNeverParked(unit)) return undefined;
+  const waiting = [...node.listedDaemons, gateUnit];
+  const earlier = (await node.unit(unit)).after.find(other => waiting.includes(other));
+  if (earlier === undefined) return undefined;
+
+  const startsListener = (facts: UnitFacts): boolean =>
+    listPulledInUnits(facts).includes(unit) && facts.after.some(other => other === unit || waiting.includes(other));
+  const awaited = await Promise.all([...node.awaitedUnits].map(name => node.unit(name)));
+  if (awaited.some(facts => facts.id === unit || startsListener(facts))) return undefined;
+
+  const reason = `${unit} listens on ${socket}, but it comes after ${earlier}, and so waits for this prerequisite`;
+  const remedy = `take ${unit} out of services: if it is there, and make it a prerequisite: { unit: ${unit}, start: true }`;
+  return forecastLossUnlessConfigProved(node, lostAfterReboot('circular', reason, remedy), [etcSystemdUnitFolder]);
 }
 
 async function findListeningUnit(

@@ -83,6 +83,10 @@ export interface PrerequisiteForecastContext {
   readonly isClusterUp: boolean;
   /** The units that the prerequisites file names with `start: true`. */
   readonly startedByMuster: ReadonlySet<string>;
+  /** The units that prerequisites wait for. A boot starts these even if they are ordered after the cluster. */
+  readonly awaitedUnits: ReadonlySet<string>;
+  /** The cluster daemons that muster.yaml lists. */
+  readonly listedDaemons: readonly string[];
   /**
    * The iSCSI targets that `iscsi:` prerequisites in muster.yaml name, in lower case. `any` stands for all targets with
    * automatic login.

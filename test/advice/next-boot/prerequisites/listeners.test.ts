@@ -53,6 +53,23 @@ it.each<[string, string, Setup]>([
   expect(await forecastCode({ ...usual, ...setup })).toBe(answer);
 });
 
+it.each([
+  { earlier: 'muster-gate.service', more: '', answer: 'circular' },
+  { earlier: 'pacemaker.service', more: '', answer: 'circular' },
+  { earlier: 'pacemaker_remote.service', more: '', answer: 'starts' },
+  { earlier: 'pacemaker.service', more: ', db: { unit: db.service }', answer: 'starts' },
+])('a listener after $earlier, in a file with "$more": $answer', async ({ earlier, more, answer }) => {
+  const file = `prerequisites: { it: { tcp: "127.0.0.1:5432" }${more} }`;
+  const db = { enabled: ['db.service'], units: { 'db.service': { ...up, after: [earlier] } } };
+  expect(await forecastCode({ file, ...behindPort('/system.slice/db.service'), ...db })).toBe(answer);
+});
+
+it('gives no such alarm for a server that a resource agent has started', async () => {
+  const units = { 'pacemaker.service': { ...up, after: ['corosync.service'] } };
+  const setup = { ...usual, ...behindPort('/system.slice/pacemaker.service'), enabled: ['pacemaker.service'], units };
+  expect(await forecastCode(setup)).not.toBe('circular');
+});
+
 it.each(['pid=1', '",pid=1,fd=1)', '",pid=1,fd=1),('])('takes no process id from the name %s', async name => {
   expect(await forecastCode({ ...usual, ...behindPort('/user.slice/session-3.scope', name) })).toBe('made-by-hand');
 });

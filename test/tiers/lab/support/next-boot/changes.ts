@@ -139,6 +139,11 @@ export const harmful: readonly HarmfulChange[] = [
     code: 'circular',
   },
   {
+    title: 'the listener of a port comes after the gate',
+    script: dropIn('port.service', '[Unit]\\nAfter=muster-gate.service'),
+    code: 'circular',
+  },
+  {
     title: 'corosync requires a unit that comes after pacemaker',
     script: `${dropIn('extra.service', '[Unit]\\nAfter=pacemaker.service')}; ${needs('extra.service')}`,
     code: 'would-not-start',
