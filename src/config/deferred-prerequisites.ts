@@ -4,15 +4,7 @@
  * runs no pacemaker may be fenced.
  */
 import { listServicesAfterDaemons } from '../cluster/unit-names.ts';
-import type { Config, Service } from './config.ts';
-
-/**
- * Returns the services that are listed after pacemaker, such as pcsd. Only these can wait for prerequisites of their
- * own without delaying corosync.
- */
-export function listServicesAfterPacemaker({ services }: Pick<Config, 'services'>): readonly Service[] {
-  return listServicesAfterDaemons(services);
-}
+import type { Config } from './config.ts';
 
 /**
  * Returns the prerequisites that need not delay corosync, each with the services after pacemaker that require it. A
@@ -21,7 +13,7 @@ export function listServicesAfterPacemaker({ services }: Pick<Config, 'services'
 export function findDeferredPrerequisites(
   config: Pick<Config, 'services' | 'prerequisites'>,
 ): ReadonlyMap<string, readonly string[]> {
-  const laterServices = listServicesAfterPacemaker(config);
+  const laterServices = listServicesAfterDaemons(config.services);
   if (laterServices.every(({ requires }) => requires.length === 0)) return new Map();
 
   const listServicesRequiring = (name: string) =>

@@ -1,12 +1,12 @@
 /**
  * Computes what `muster up` will do, in which order, and how long each step can take at worst. It has no side effects.
  */
-import { pacemaker, pacemakerRemote } from '../cluster/unit-names.ts';
+import { listServicesAfterDaemons, pacemaker, pacemakerRemote } from '../cluster/unit-names.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { computeTopologicalDepths, listNamesOnPath, type LinkedGraphPath } from '../lib/graph.ts';
 import { describeConditionSpec } from '../prerequisites/spec.ts';
 import type { Config, Prerequisite, Service } from './config.ts';
-import { findDeferredPrerequisites, listServicesAfterPacemaker } from './deferred-prerequisites.ts';
+import { findDeferredPrerequisites } from './deferred-prerequisites.ts';
 
 export interface WorstCaseRunPlan extends Pick<Config, 'deadline' | 'stopAfterPacemaker'> {
   /**
@@ -117,7 +117,7 @@ const pacemakerStopTimeoutMs: Milliseconds = 1_800_000;
 export function planRun(config: Config, timeouts: UnitTimeouts = emptyUnitTimeouts): WorstCaseRunPlan {
   const { deadline, rejoin, stopAfterPacemaker } = config;
   const deferred = findDeferredPrerequisites(config);
-  const waiting = listServicesAfterPacemaker(config).filter(({ requires }) => requires.length > 0);
+  const waiting = listServicesAfterDaemons(config.services).filter(({ requires }) => requires.length > 0);
   const services = config.services.map(service =>
     planService(service, timeouts, waiting.includes(service) ? deadline : 0),
   );

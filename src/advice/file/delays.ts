@@ -3,8 +3,8 @@
  * of systemd.
  */
 import { iscsiLoginUnits } from '../../cluster/storage/iscsi.ts';
-import { corosync, pacemaker } from '../../cluster/unit-names.ts';
-import { findDeferredPrerequisites, listServicesAfterPacemaker } from '../../config/deferred-prerequisites.ts';
+import { corosync, listServicesAfterDaemons, pacemaker } from '../../cluster/unit-names.ts';
+import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { planRun, sbdUnitByDaemon, type UnitTimeouts } from '../../config/worst-case-plan.ts';
 import { formatDuration, formatExactDuration, parseDuration, type Milliseconds } from '../../lib/duration.ts';
@@ -90,7 +90,7 @@ export function isSleepCommand([program = '', ...words]: readonly string[]): boo
  * delays those listed after it.
  */
 export function checkServiceRequiresField({ config, services }: NodeFacts): Finding[] {
-  const afterCluster = listServicesAfterPacemaker(config);
+  const afterCluster = listServicesAfterDaemons(config.services);
   const awaitedLater = findDeferredPrerequisites(config);
   return config.services.flatMap((service, index): Finding[] => {
     const { unit, requires } = service;

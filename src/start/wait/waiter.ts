@@ -2,9 +2,9 @@
  * Waits for prerequisites. Each wait is a loop that asks decide-wait.ts and then sleeps until something changes. All
  * prerequisites must be met at the same moment, so a prerequisite that is lost meanwhile is waited for again.
  */
-import { corosync } from '../../cluster/unit-names.ts';
+import { corosync, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Config, Prerequisite, Service } from '../../config/config.ts';
-import { findDeferredPrerequisites, listServicesAfterPacemaker } from '../../config/deferred-prerequisites.ts';
+import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { maxListedNames } from '../../lib/text/phrasing.ts';
 import { shellLine } from '../../lib/text/shell-quote.ts';
@@ -312,7 +312,7 @@ export class PrerequisiteWaiter {
   /** True if the service waits for prerequisites of its own when its turn comes. */
   mustWaitBefore(service: Service): boolean {
     const { config, unitStates } = this.#context;
-    const isBehind = listServicesAfterPacemaker(config).includes(service);
+    const isBehind = listServicesAfterDaemons(config.services).includes(service);
     return isBehind && service.requires.length > 0 && !isUp(unitStates.get(service.unit));
   }
 

@@ -1,10 +1,11 @@
 /** Schedules: what happens to a node in virtual time, and what must come of it. */
 import { expect, test } from 'vitest';
+import { listServicesAfterDaemons } from '../../../src/cluster/unit-names.ts';
 import { diagnoseFailure } from '../../../src/advice/causes/diagnosis.ts';
 import { findClusterObstacles } from '../../../src/advice/checks/run.ts';
 import type { VirtualDaemonName } from '../../../src/commands/rehearse/virtual-node.ts';
 import type { Config, Service } from '../../../src/config/config.ts';
-import { findDeferredPrerequisites, listServicesAfterPacemaker } from '../../../src/config/deferred-prerequisites.ts';
+import { findDeferredPrerequisites } from '../../../src/config/deferred-prerequisites.ts';
 import { configDefaults } from '../../../src/config/fields-and-defaults.ts';
 import { createDefaultService } from '../../../src/config/parse/parse-entries.ts';
 import type { Finding } from '../../../src/lib/messages/findings/findings.ts';
@@ -190,7 +191,7 @@ function whatIsWrong(
     return 'it is asked for without pacemaker';
   if (unit === 'corosync.service' && !foundUp) return whatIsUnmet(at, schedule, state, name => !behind.has(name));
   const required =
-    listServicesAfterPacemaker(configOf(schedule)).find(service => service.unit === unit)?.requires ?? [];
+    listServicesAfterDaemons(configOf(schedule).services).find(service => service.unit === unit)?.requires ?? [];
   // Of this attempt of the stack.
   const before = watchful.requests.findLast(
     request => request.unit === unit && ['start', 'stop'].includes(request.method),
