@@ -2,7 +2,7 @@
  * Describes how a run ends: its outcome and its exit status.
  *
  * A required service that does not start or never becomes ready gives the outcome `failed` and exit status 1. systemd
- * does not restart muster then. `willSystemdRestartMuster` says after which endings it does.
+ * does not restart muster then, unless the start of corosync was only a trial. `willSystemdRestartMuster` has the rule.
  */
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import type { ClusterObstacle } from '../../lib/messages/findings/findings.ts';
@@ -47,8 +47,8 @@ export interface RunEnding {
    */
   readonly step?: string | undefined;
   /**
-   * True if a prerequisite ended the run before any service was started. At boot muster then exits with 124, so systemd
-   * restarts it even for a broken prerequisite.
+   * True if a boot goes on waiting, because a prerequisite has ended the run before any start, or a trial of corosync
+   * has failed. muster then exits with 124.
    */
   readonly retriesAtBoot?: boolean;
   /** True if the culprit has not kept the other services from starting, so that a restart of them would not help. */
@@ -85,8 +85,8 @@ export function getExitCodeForOutcome(outcome: RunOutcome, interruptedBy: string
 }
 
 /**
- * True if systemd will restart muster.service after this result. At boot it does so after a missed deadline, or if a
- * prerequisite failed before any start.
+ * True if systemd will restart muster.service after this result. At boot it does so after a missed deadline, or if
+ * `retriesAtBoot` is set.
  */
 export function willSystemdRestartMuster(context: RunContext, ending: RunEnding): boolean {
   return isBootRun(context) && isRetriedAtBoot(ending);

@@ -8,6 +8,7 @@ import { corosync, listServicesAfterDaemons, pacemaker, pacemakerRemote, qdevice
 import { untilAborted } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { joinClauses } from '../../lib/text/phrasing.ts';
+import { wasTriedInVain } from '../../prerequisites/shared/corosync/changed-unit.ts';
 import { gateUnit } from '../../system/muster-units.ts';
 import { explainKernelCondition, findUnmetKernelCondition } from '../../system/systemd/down-reasons.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
@@ -65,9 +66,8 @@ async function keepWaitingAfterTrial({ progress, ports }: RunContext, ending: Ru
   const { outcome, culprit, reasonCode } = ending;
   if (!progress.isCorosyncOnTrial || outcome !== 'failed' || culprit !== corosync) return ending;
   if (reasonCode === 'start-cancelled') return ending;
-  // Only these times keep the next run from another trial.
-  const { conditionAt, activeEnterAt } = await ports.systemd.unit(corosync);
-  return conditionAt > 0 && activeEnterAt === 0 ? { ...ending, retriesAtBoot: true } : ending;
+  // The next run must see that corosync was tried, or it would repeat the trial without end.
+  return wasTriedInVain(await ports.systemd.unit(corosync)) ? { ...ending, retriesAtBoot: true } : ending;
 }
 
 async function retryWhileStackFails(

@@ -6,7 +6,7 @@ import { getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isUp, type UnitDetails } from '../../system/systemd/systemd.ts';
+import { isAutoRestartPending, isUp, type UnitDetails } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
 import { getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
@@ -24,32 +24,49 @@ const managerLimitMs: Milliseconds = 30_000;
 /** Call this once muster's own attempts have failed. */
 export async function waitForAutoRestarts(
   context: RunContext,
-  { unit, required }: Service,
+  service: Service,
   stopRequests: StopRequestWatcher,
 ): Promise<AutoRestartResult> {
-  const { config, ports, unitStates, stop, emit } = context;
-  const isManager = unit === getResourceManagerUnit(config);
-  if (!isBootRun(context) || !required || !(isManager || comesBeforeDaemons(unit, config))) return 'given-up';
+  const { ports, unitStates, stop, emit } = context;
+  const { unit } = service;
+  if (!isFollowed(context, service)) return 'given-up';
 
   using listening = createAbortScope();
   const changes = new ChangeNotifier();
   unitStates.onChange(unit, () => changes.notify(), listening.signal);
-  const deadlineAt = ports.clock.now() + (isManager ? managerLimitMs : config.deadline);
+  const began = ports.clock.now();
   let details = await ports.systemd.details(unit);
   if (details.service?.restart === 'no') return 'given-up';
   if (!classify(details))
     emit({ type: 'service-observed', unit, status: 'unmet', reason: 'waits for systemd to start it again (Restart=)' });
 
   for (;;) {
-    const result = classify(details);
+    const result = classify(details) ?? findEndOfWait(context, details, ports.clock.now() - began);
     if (result) return result;
-    if (getClusterStackState(context) === 'running') return 'given-up';
     if (await stopRequests.checkForHold()) return 'held';
-    // A later restart of pacemaker brings the node up without muster, so the run can report the failure.
-    if (ports.clock.now() >= deadlineAt) return isManager ? 'given-up' : 'late';
-    await changes.waitForChange(ports.clock, Math.min(deadlineAt, ports.clock.now() + pollIntervalMs), stop.signal);
+    await changes.waitForChange(ports.clock, ports.clock.now() + pollIntervalMs, stop.signal);
     details = await ports.systemd.details(unit);
   }
+}
+
+function isFollowed(context: RunContext, { unit, required }: Service): boolean {
+  if (!isBootRun(context) || !required) return false;
+  return unit === getResourceManagerUnit(context.config) || comesBeforeDaemons(unit, context.config);
+}
+
+/** Returns undefined for as long as muster follows a service that systemd has not given up. */
+function findEndOfWait(
+  context: RunContext,
+  details: UnitDetails,
+  waitedMs: Milliseconds,
+): AutoRestartResult | undefined {
+  const { config } = context;
+  if (details.name === getResourceManagerUnit(config)) {
+    // A restart that begins after the run brings the parked services with it, but one that is under way does not.
+    return waitedMs >= managerLimitMs && isAutoRestartPending(details) ? 'given-up' : undefined;
+  }
+  if (getClusterStackState(context) === 'running') return 'given-up';
+  return waitedMs >= config.deadline ? 'late' : undefined;
 }
 
 /** systemd restarts muster after this result, and the next run goes on waiting. */

@@ -90,8 +90,8 @@ async function stopCorosync(context: RunContext, { job }: UnitState, outcome: Ru
 const restartTimeoutMs: Milliseconds = 5000;
 
 /**
- * Returns the states of corosync and pacemaker, after waiting up to 5 s for systemd to restart a failed pacemaker. Does
- * not wait if muster was told to stop, or if the start is only queued.
+ * Returns the states of corosync and pacemaker. If pacemaker is starting or stopping, it first waits up to 5 s for the
+ * result. It does not wait for a queued start or a pending restart, or if muster was told to stop.
  */
 async function querySettledStates({
   ports,

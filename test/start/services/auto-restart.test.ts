@@ -79,13 +79,13 @@ test('a boot reports a failed pacemaker, but leaves corosync for the restart tha
   expect(node.world.systemd.activeUnits(daemons)).toEqual(daemons);
 });
 
-test('a restart of pacemaker soon after the last attempt lets a late start go on', async () => {
+test.each([10, 25_000])('a restart of pacemaker that takes %d ms lets a late start go on', async takes => {
   const app = { name: 'app.service', after: [pacemaker] };
   const node = await lateBy(200_000, {
     file: waitsForData('services: [corosync, pacemaker, app]'),
     enabled: [app],
     gated: [app.name],
-    daemons: { pacemaker: { type: 'notify', restartAfter: 20_000, starts: failsTimes(3) } },
+    daemons: { pacemaker: { type: 'notify', restartAfter: 20_000, starts: [fails, fails, fails, { takes }] } },
   });
   expect([await readCodeAndDaemons(node), node.startsOf(app.name).length]).toEqual([[0, daemons], 1]);
 });

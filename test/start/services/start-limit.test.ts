@@ -64,3 +64,15 @@ test('a service of a file without daemons delays them by five minutes at most', 
   await node.pass(1000);
   expect(node.startsOf(pacemaker)[0]).toBeLessThan(310_000);
 });
+
+test('a wait without a limit ends even if the signal of the job is lost', async () => {
+  const node = await bootWith('drbd, corosync, pacemaker');
+  const { systemd } = node.world;
+  const follow = systemd.follow.bind(systemd);
+  systemd.follow = async unit => {
+    const job = await follow(unit);
+    return unit === drbd.name ? { ...job, ended: Promise.withResolvers<never>().promise } : job;
+  };
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(corosync)[0]).toBeLessThan(430_000);
+});

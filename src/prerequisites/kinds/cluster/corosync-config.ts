@@ -17,7 +17,7 @@ import { joinClauses } from '../../../lib/text/phrasing.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isAutoRestartPending, isUp, type UnitState } from '../../../system/systemd/systemd.ts';
 import { met, unmet, type Observation, type WaitingRun } from '../../condition.ts';
-import { createChangedUnitAllowance } from '../../shared/corosync/changed-unit.ts';
+import { createChangedUnitAllowance, wasTriedInVain } from '../../shared/corosync/changed-unit.ts';
 import {
   buildMissingRingAddressHint,
   checkRingAddresses,
@@ -98,7 +98,7 @@ function createCheck(
     // This comes first, so that it shares its `ip` with the watcher of the interfaces.
     const readingLinks = readNetworkLinks(ports, signal);
     readingLinks.catch(logError);
-    const [{ limit, hasFailed, wasSkipped }, conf] = await Promise.all([readCorosyncStart(ports), readConf(ports)]);
+    const [{ limit, hasFailed }, conf] = await Promise.all([readCorosyncStart(ports), readConf(ports)]);
     // If corosync has already failed in this boot, muster does not start it while `corosync -t` hangs, probably on a
     // dead name server. Waiting brings the node up once that server is back.
     const mayPassUnproved = mayStayUnproved === true && !hasFailed;
@@ -131,7 +131,7 @@ function createCheck(
         ports,
         signal,
       );
-    return mayPassUnproved && !wasSkipped ? allowForChangedUnit(observation, signal) : observation;
+    return mayPassUnproved ? allowForChangedUnit(observation, signal) : observation;
   };
 }
 
@@ -174,7 +174,7 @@ function withMissingCarrier(observation: Observation, missingCarrier: string | u
  */
 async function readCorosyncStart({
   systemd,
-}: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean; readonly wasSkipped?: boolean }> {
+}: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean }> {
   const known = await Promise.all([systemd.unit(corosync), systemd.settings(corosync)]).catch(logError);
   if (known === undefined) return { limit: defaultTimeoutMs, hasFailed: false };
 
@@ -183,8 +183,7 @@ async function readCorosyncStart({
 
   const timeoutStartMs = settings?.timeoutStartMs ?? defaultTimeoutMs;
   const limit = Number.isFinite(timeoutStartMs) ? Math.min(timeoutStartMs, maxTimeoutMs) : fallbackTimeoutMs;
-  const wasSkipped = unit.conditionAt > 0 && !unit.conditionResult;
-  return { limit, hasFailed: unit.inactiveExitAt > 0 && unit.activeEnterAt === 0, wasSkipped };
+  return { limit, hasFailed: wasTriedInVain(unit) };
 }
 
 /**

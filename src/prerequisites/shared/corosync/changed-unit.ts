@@ -7,6 +7,7 @@ import { corosync } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import type { Ports } from '../../../system/ports.ts';
+import type { UnitFacts } from '../../../system/systemd/systemd.ts';
 import { met, type Observation, type WaitingRun } from '../../condition.ts';
 
 /** An address or a name is often only late. This is less than the default `bootWait`, so the boot keeps its order. */
@@ -14,6 +15,11 @@ const graceMs: Milliseconds = 60_000;
 /** These provide nothing that the check needs. The unit of corosync itself suggests `modprobe softdog`. */
 const unrelatedPrograms = ['sleep', 'modprobe'];
 const showTimeoutMs: Milliseconds = 10_000;
+
+/** True if systemd has tried to start the unit in this boot, but it has failed or was skipped each time. */
+export function wasTriedInVain({ conditionAt, inactiveExitAt, activeEnterAt }: UnitFacts): boolean {
+  return (conditionAt > 0 || inactiveExitAt > 0) && activeEnterAt === 0;
+}
 
 export type ChangedUnitAllowance = (observation: Observation, signal: AbortSignal) => Promise<Observation>;
 

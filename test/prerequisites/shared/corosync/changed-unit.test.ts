@@ -79,6 +79,11 @@ describe('without corosync.conf', () => {
   test.each([
     { trial: 'is skipped', ends: 'condition-unmet', file: plain },
     {
+      trial: 'fails an assertion',
+      ends: 'assert-unmet',
+      file: `${plain}services: [{ unit: corosync, attempts: 1 }, pacemaker]`,
+    },
+    {
       trial: 'was the only attempt',
       ends: { exitStatus: 8 },
       file: `${plain}services: [{ unit: corosync, attempts: 1 }, pacemaker]`,
