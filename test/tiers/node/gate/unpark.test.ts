@@ -104,6 +104,7 @@ describe.concurrent('the fallback', () => {
       killed = mainPid;
     }
     await node.waitForUnit('pacemaker.service');
+    await node.waitForUnit(fallbackUnit, 'failed');
     expect(await node.read('/run/muster/fallback')).toContain('muster has crashed 5 times in a row');
   });
 });
