@@ -8,7 +8,6 @@ import { logErrorAndUse } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { describeConditionSpec, listChildSpecs, type ConditionSpec } from '../../prerequisites/spec.ts';
-import { gateUnit } from '../../system/muster-units.ts';
 import { emptyDaemonEnvironment, readDaemonEnvironmentFile } from '../../system/systemd/environment-file.ts';
 import { listUnitsThatStart } from '../../system/systemd/systemd.ts';
 import { mountUnitName } from '../../system/systemd/unit-name.ts';
@@ -174,8 +173,9 @@ export async function checkCircularWaitsOnDaemons(node: NodeFacts): Promise<Find
     const starters = [...new Set(listUnitsThatStart(facts))];
     if (starters[0] === undefined || !starters.every(starter => daemons.includes(starter))) return [];
 
-    const isHeldBack =
-      [...sbdUnits, qdevice].includes(unit) || [gateUnit, ...daemons].some(earlier => facts.after.includes(earlier));
+    // A boot starts a unit that is only ordered after the cluster, if a prerequisite waits for it.
+    const needsDaemon = [...facts.requires, ...facts.bindsTo].some(other => clusterDaemonUnits.includes(other));
+    const isHeldBack = [...sbdUnits, qdevice].includes(unit) || needsDaemon;
     if (!isHeldBack && started) return [];
     if (!isHeldBack && (await hasJobAtBoot(starters, node))) return [describeStartOnlyAtBoot(name, unit, starters)];
 

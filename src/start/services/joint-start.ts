@@ -44,8 +44,7 @@ export class CorosyncPacemakerJointStart {
 
   /**
    * True if a request for pacemaker is enough to start corosync too. pacemaker must require and follow corosync, with
-   * no other service between them. corosync must also have no Condition…= that could make systemd skip
-   * it.
+   * no other service between them. corosync must also have no Condition…= that could make systemd skip it.
    */
   static isPossible(context: RunContext): boolean {
     const { config, progress, unitStates } = context;

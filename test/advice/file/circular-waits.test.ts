@@ -78,9 +78,14 @@ describe('a wait for a unit that corosync pulls in', () => {
     expect(await severitiesOf('unit: helper', { units })).toEqual(['warning']);
   });
 
-  it.each(['muster-gate.service', 'corosync.service'])('is an error if the unit starts after %s', async first => {
+  it.each(['muster-gate.service', 'corosync.service'])('is only a warning if the unit starts after %s', async first => {
     const units = { ...withCorosync, 'helper.service': { after: [first] } };
-    expect(await severitiesOf('unit: helper', { units })).toEqual(['error']);
+    expect(await severitiesOf('unit: helper', { units })).toEqual(['warning']);
+  });
+
+  it('is an error if the unit requires corosync', async () => {
+    const units = { ...withCorosync, 'helper.service': { requires: ['corosync.service'] } };
+    expect(await severitiesOf('unit: helper', { units })).toContain('error');
   });
 
   it.each<[string, string, Changes]>([

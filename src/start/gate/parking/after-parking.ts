@@ -22,9 +22,9 @@ export class ParkedUnitStarter {
 
   /** `onDue` is called when `startDueUnits` has more to do. */
   constructor(context: RunContext, bootWait: BootWaitTracker, onDue: () => void) {
-    this.#onDue = onDue;
     this.#context = context;
     this.#bootWait = bootWait;
+    this.#onDue = onDue;
   }
 
   /** The next time at which `startDueUnits` has more to do, although nothing else has changed. */

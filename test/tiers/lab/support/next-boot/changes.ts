@@ -71,6 +71,10 @@ export const harmless: readonly Change[] = [
     script: 'systemctl restart port; until nc -z 127.0.0.1 5000; do sleep 0.1; done',
   },
   { title: 'a unit is disabled, but corosync wants it', script: onlyCorosyncWants },
+  ...['muster-gate', 'corosync'].map(earlier => ({
+    title: `that unit comes after ${earlier}`,
+    script: `${onlyCorosyncWants}; ${dropIn('store.service', `[Unit]\\nAfter=${earlier}.service`)}`,
+  })),
   { title: 'pcsd is masked', script: 'systemctl mask pcsd' },
   { title: 'a file in /run is written again', script: 'touch /run/ready-flag' },
   { title: 'a file in /run that must be absent is there', script: 'touch /run/cluster.lock' },
@@ -133,11 +137,6 @@ export const harmful: readonly HarmfulChange[] = [
     isOfDaemons: true,
   },
   { title: 'the unit that makes a file in /run is disabled', script: 'systemctl disable maker', code: undefined },
-  {
-    title: 'a unit that only corosync wants starts behind the gate',
-    script: `${onlyCorosyncWants}; ${dropIn('store.service', '[Unit]\\nAfter=muster-gate.service')}`,
-    code: 'circular',
-  },
   {
     title: 'the listener of a port comes after the gate',
     script: dropIn('port.service', '[Unit]\\nAfter=muster-gate.service'),
