@@ -12,6 +12,7 @@ function restWithout(...down: string[]): string {
 test.each([
   ['a plain start', [...starts, restWithout()]],
   ['a stop through a requirement', [action('stop db'), ...starts, restWithout('db', 'shop')]],
+  ['a failure that is reset', [...starts, action('stop app'), action('start app'), 'reset|app', restWithout('app')]],
   [
     'a lost stop right after a killed watcher',
     [action('kill watcher'), action('stop app', 900), ...starts, restWithout()],
@@ -21,6 +22,7 @@ test.each([
 });
 
 test.each([
+  ['app is inactive', [...starts, action('stop app'), action('start app'), restWithout('app')]],
   ['shop is active', [action('stop db'), ...starts, restWithout('db')]],
   ['app is active', [action('kill watcher'), action('stop app', 1100), ...starts, restWithout()]],
   ['pacemaker is active', [action('kill gate'), action('stop cluster'), ...starts, restWithout()]],

@@ -4,6 +4,7 @@
  *   begin, end  an action
  *   ran         a unit has begun to start
  *   rest        the states of the units, once muster, its watcher and all jobs have ended
+ *   reset       `systemctl reset-failed` has made a failed unit inactive
  *   unheard     a requested cluster has not started without the SAN
  *   stuck       something has not ended
  */
@@ -73,6 +74,7 @@ function lastInstructionWins(line: Line, before: readonly Line[]): string[] {
 function wantedAfter(lines: readonly Line[]): WantedStates {
   const wanted: Record<string, Wanted> = { pacemaker: 'up', app: 'up', db: 'up', shop: 'up', web: 'up', needer: 'up' };
   for (const [index, line] of lines.entries()) {
+    if (line.type === 'reset' && wanted[line.text] === 'tried') wanted[line.text] = 'either';
     if (line.type !== 'begin') continue;
     const end = lines.findIndex(({ type }, other) => type === 'end' && other > index);
     for (const [unit, next] of Object.entries(effectOf(line, wanted, lines.slice(0, end))))

@@ -73,7 +73,10 @@ act_by_other_command() { # ACTION
     'stop corosync') ask stop muster && act 'stop corosync' ;;
     'stop pacemaker') stop_through_other_unit ;;
     'restart muster') take_over_wait || act 'restart muster' ;;
-    'reload systemd') ask reset-failed ;;
+    'reload systemd')
+      if systemctl --quiet is-failed app; then note reset app; fi
+      ask reset-failed
+      ;;
     'provide san') timeout $timeout_seconds muster skip san || act 'provide san' ;;
     *) act "$1" ;;
   esac
