@@ -11,6 +11,7 @@ import { retryUntilAnswered } from '../../../system/systemd/retry.ts';
 import {
   isInactiveWithoutJob,
   isUp,
+  isUpWithoutJob,
   SystemdError,
   type FinishedJob,
   type JobRequestResult,
@@ -140,7 +141,7 @@ export class StopRequestWatcher implements Disposable {
   /** Begins to watch for a stop of the waiting cluster. Resolves once it has also checked for one before this run. */
   async startWatching(): Promise<void> {
     const { unitStates } = this.#context;
-    if (!(await isWaitOfBoot(this.#context))) return;
+    if (!(await isWaitOfBoot(this.#context, this.#bootWait.firstInvocationAt))) return;
     const daemons = await findDaemonsInUse(this.#context);
     if (daemons.length === 0) return;
     await unitStates.follow([musterWaitingTarget]);
@@ -362,12 +363,18 @@ export async function findHoldByOtherUnit(
   return conflict ?? stop;
 }
 
-/** A typed run waits for the boot if it has taken over from muster.service, which then waits for the lock. */
-async function isWaitOfBoot(context: RunContext): Promise<boolean> {
+/**
+ * A typed run waits for the boot if it has taken over from muster.service, which then waits for the lock. Somebody may
+ * have stopped that unit since the run began.
+ */
+async function isWaitOfBoot(context: RunContext, beganAt: Milliseconds): Promise<boolean> {
   if (isBootRun(context)) return true;
   if (context.dryRun || leavesClusterAlone(context)) return false;
-  const [service] = await context.ports.systemd.list([musterServiceUnit]);
-  return service?.activeState === 'activating' || service?.job?.type === 'start';
+  const { systemd } = context.ports;
+  const [service] = await systemd.list([musterServiceUnit]);
+  if (service?.loadState !== 'loaded' || isUpWithoutJob(service)) return false;
+  if (!isInactiveWithoutJob(service)) return true;
+  return (await systemd.unit(musterServiceUnit)).inactiveEnterAt > beganAt;
 }
 
 /** A file of `--config` may list only one of corosync and pacemaker, but a stop of the other must count too. */
