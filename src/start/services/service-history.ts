@@ -9,12 +9,12 @@ import { createCachedUnitReader, findReachableUnits } from '../../system/systemd
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/pending-starts.ts';
+import { requestUnitStartWithoutCluster } from '../gate/start-prerequisite-unit.ts';
 import { wasStartedByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 import { findUnitsLostUnderCluster, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isDownWithoutRestart } from '../verify/service-failure.ts';
-import { requestUnitStart } from './start-job.ts';
 
 /** Why a service gets no start at its turn. */
 export type ReasonNotToStart = { readonly is: 'finished' } | { readonly is: 'stays-down'; readonly detail: string };
@@ -43,7 +43,7 @@ export async function requestAheadOfTurn(context: RunContext, unit: string): Pro
   context.progress.startedAhead.add(unit);
   if (isUp(context.unitStates.get(unit)) || (await hasFinishedForThisStart(context, unit))) return undefined;
   if ((await findLostServiceStartedWith(context, unit)) !== undefined) return undefined;
-  return requestUnitStart(context, unit);
+  return requestUnitStartWithoutCluster(context, await context.ports.systemd.unit(unit), context.stop.signal);
 }
 
 /** True for a oneshot that has succeeded since the cluster last ran. */

@@ -70,7 +70,7 @@ export class ParkedUnitStarter {
       this.#providers = 'done';
       this.#onDue();
     };
-    startServicesBeforeCorosync(this.#context, isNeeded)
+    startServicesBeforeCorosync(this.#context, isNeeded, this.#bootWait.firstInvocationAt)
       .catch(ignoreSystemdError)
       .then(finish)
       .catch(ignoreAbort(AbortSignal.any([stop.signal, finished])));

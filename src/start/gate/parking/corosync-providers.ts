@@ -5,22 +5,41 @@
 import { corosync } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
 import { untilAborted } from '../../../lib/async.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { comesBeforeDaemons } from '../../services/queued-job-order.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
+import { findLastStartOfMuster } from '../stops/last-start.ts';
+import { findHoldByOtherUnit } from '../stops/stop-requests.ts';
+import { isUpOrStarting, mayHaveBeenStopped } from '../stops/stopped-units.ts';
+import { readParkedDaemons } from './parked-list.ts';
 
 export function listServicesBeforeCorosync({ config, progress }: RunContext): Service[] {
-  const isOrderedBefore = (unit: string): boolean => progress.unitFacts.get(unit)?.before.includes(corosync) === true;
-  return config.services.filter(({ unit }) => comesBeforeDaemons(unit, config) || isOrderedBefore(unit));
+  // The cluster's wait does not cover the `requires` of a later service.
+  const mayComeFirst = ({ unit, requires }: Service): boolean =>
+    requires.length === 0 && progress.unitFacts.get(unit)?.before.includes(corosync) === true;
+  return config.services.filter(service => comesBeforeDaemons(service.unit, config) || mayComeFirst(service));
 }
 
 /** Starts them once and in their order, for as long as `isNeeded`. A failed one gets its attempts with the cluster. */
-export async function startServicesBeforeCorosync(context: RunContext, isNeeded: () => boolean): Promise<void> {
+export async function startServicesBeforeCorosync(
+  context: RunContext,
+  isNeeded: () => boolean,
+  firstRunAt: Milliseconds,
+): Promise<void> {
   for (const { unit, required } of listServicesBeforeCorosync(context)) {
-    if (!isNeeded()) return;
+    if ((await mayOverruleStop(context, unit, firstRunAt)) || !isNeeded()) return;
     const hasSucceeded = await startUnlessDone(context, unit);
     if (required && !hasSucceeded) return;
   }
+}
+
+async function mayOverruleStop(context: RunContext, unit: string, firstRunAt: Milliseconds): Promise<boolean> {
+  const { ports } = context;
+  if (await findHoldByOtherUnit(context, await readParkedDaemons(ports), firstRunAt)) return true;
+  const details = await ports.systemd.details(unit);
+  if (isUpOrStarting(details) || !mayHaveBeenStopped(details)) return false;
+  return details.activeExitAt > (await findLastStartOfMuster(context, firstRunAt));
 }
 
 async function startUnlessDone(context: RunContext, unit: string): Promise<boolean> {

@@ -3,7 +3,7 @@ import { defaultCorosyncConfPath } from '../../../../src/cluster/corosync-conf.t
 import { corosync } from '../../../../src/cluster/unit-names.ts';
 import { corosyncConf } from '../../../harnesses/lab/cluster-files.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { boot, failsAtFirst, waitsForData, type Boot } from '../support/boot.ts';
+import { boot, failsAtFirst, waitsForData, type Boot, type BootOptions } from '../support/boot.ts';
 
 const keys: VirtualUnit = { name: 'keys.service', type: 'oneshot' };
 const tunnel: VirtualUnit = { name: 'tunnel.service' };
@@ -13,8 +13,12 @@ function setRingAddress({ world }: Boot, addresses: string[]): void {
   world.host.links.set('eth0', { up: true, carrier: true, addresses });
 }
 
-async function bootWithoutRing(file: string, enabled = [keys, tunnel]): Promise<Boot> {
-  const node = await boot({ file, enabled, gated: [keys.name, tunnel.name] });
+async function bootWithoutRing(
+  file: string,
+  enabled = [keys, tunnel],
+  daemons: BootOptions['daemons'] = {},
+): Promise<Boot> {
+  const node = await boot({ file, enabled, daemons, gated: [keys.name, tunnel.name] });
   node.world.host.files.put(defaultCorosyncConfPath, { text: corosyncConf(2) });
   setRingAddress(node, []);
   return node;
@@ -76,4 +80,37 @@ test.each([
   node.at(time + 999, () => commands.answer(['corosync', '-t'], { exitCode: 0 }));
   expect((await node.run('up')).code).toBe(0);
   expect([requestsOf(node, keys), requestsOf(node, { name: corosync })]).toEqual([[time], []]);
+});
+
+test.each([30_000, 200_000])('they undo no stop of what pacemaker requires at %d ms', async time => {
+  const san = { name: 'san.service' };
+  const daemons = { pacemaker: { requires: [corosync, san.name] } };
+  const node = await bootWithoutRing(
+    `version: 1\n${services}`,
+    [keys, { ...tunnel, requires: [san.name] }, san],
+    daemons,
+  );
+  node.systemctl(time, 'stop', san.name);
+  node.at(900_000, () => setRingAddress(node, ['10.77.0.11']));
+  expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 3]);
+  expect([node.startsOf(san.name).length, node.startsOf(corosync)]).toEqual([1, []]);
+});
+
+test('the next run leaves one down that somebody has stopped', async () => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, [keys, { ...tunnel, stopTakes: 10 }]);
+  node.systemctl(200_000, 'stop', tunnel.name);
+  expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 124]);
+  expect(node.startsOf(tunnel.name)).toHaveLength(1);
+});
+
+test('one that is listed after pacemaker waits for its own prerequisite', async () => {
+  const file = waitsForData('services: [corosync, pacemaker, { unit: tunnel, requires: [data] }]');
+  const node = await bootWithoutRing(file, [{ ...tunnel, before: [corosync] }]);
+  expect([(await node.run('up')).code, node.startsOf(tunnel.name)]).toEqual([124, []]);
+});
+
+test('one that wants corosync starts without it', async () => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, [keys, { ...tunnel, wants: [corosync] }]);
+  await node.run('up');
+  expect([node.startsOf(tunnel.name).length, node.startsOf(corosync)]).toEqual([1, []]);
 });
