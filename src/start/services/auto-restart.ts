@@ -49,8 +49,8 @@ export async function waitForAutoRestarts(
   }
 }
 
-function isFollowed(context: RunContext, { unit, required }: Service): boolean {
-  if (!isBootRun(context) || !required) return false;
+function isFollowed(context: RunContext, { unit, required, evenIfHeld }: Service): boolean {
+  if (!isBootRun(context) || !required || evenIfHeld) return false;
   return unit === getResourceManagerUnit(context.config) || comesBeforeDaemons(unit, context.config);
 }
 

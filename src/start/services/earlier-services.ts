@@ -21,9 +21,10 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
   if (context.recover || stack === 'down') return undefined;
 
   const isRunning = stack === 'running';
-  for (const { unit, required } of listDownBeforeLastDaemon(context)) {
+  for (const { unit, required, evenIfHeld } of listDownBeforeLastDaemon(context)) {
     const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
-    if (history === 'went-down' && isRunning && required) return failBelowPacemaker(context, unit);
+    const isNeeded = required && !evenIfHeld;
+    if (history === 'went-down' && isRunning && isNeeded) return failBelowPacemaker(context, unit);
     if (history === 'finished' || (history === 'maybe-finished' && isRunning)) markFinished(context, unit);
   }
   return undefined;

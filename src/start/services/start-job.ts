@@ -28,7 +28,7 @@ import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
-import { readStartLimit, startGraceMs } from './start-limit.ts';
+import { mayExceedStartLimit, readStartLimit, startGraceMs } from './start-limit.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `RunStoppedError` synchronously. Await
@@ -118,6 +118,8 @@ const pingIntervalMs: Milliseconds = 10_000;
 interface StartAttempt {
   readonly service: Service;
   readonly attempt: number;
+  /** True once somebody has stopped the cluster that waits for this start. */
+  readonly isHeld: boolean;
   /**
    * How much longer muster lets this service's start job wait in systemd's queue. All attempts to start the service
    * share this time.
@@ -150,16 +152,19 @@ export async function waitForStartJob(context: RunContext, start: StartAttempt, 
     return { result: 'queue-timeout', unit: current, timeout: createUnretryableFailure(detail, 'late') };
   }
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
-  return waitWhileRunning(context, start.service, job);
+  return waitWhileRunning(context, start, job);
 }
 
-async function waitWhileRunning(context: RunContext, service: Service, job: SystemdJob): Promise<JobOutcome> {
+async function waitWhileRunning(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {
   const { clock, systemd } = context.ports;
+  const { service } = start;
   const { unit } = service;
   const { limit, detail, outcome } = await readStartLimit(context, service);
   let isJobGone = false;
-  for (let remainingMs = limit; remainingMs > 0; remainingMs -= pingIntervalMs) {
-    const result = await withTimeout(job.ended, Math.min(remainingMs, pingIntervalMs), clock, context.stop.signal);
+  const isUnlimited = (): boolean => !start.isHeld && mayExceedStartLimit(context, service);
+  for (let remainingMs = limit; remainingMs > 0 || isUnlimited(); remainingMs -= pingIntervalMs) {
+    const stepMs = remainingMs > 0 ? Math.min(remainingMs, pingIntervalMs) : pingIntervalMs;
+    const result = await withTimeout(job.ended, stepMs, clock, context.stop.signal);
     if (result !== timedOut) return result;
     if (isJobGone) return { result: 'lost', unit: await systemd.details(unit) };
     // Without this query, muster would wait for a signal that never comes if systemd is unreachable or has lost it.

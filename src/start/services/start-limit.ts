@@ -5,7 +5,7 @@
 import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { isBootRun, type RunContext } from '../context/run-context.ts';
+import { getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { comesBeforeDaemons } from './queued-job-order.ts';
 
@@ -23,22 +23,25 @@ interface StartLimit {
 export async function readStartLimit(context: RunContext, service: Service): Promise<StartLimit> {
   const { unit, required, startTimeout } = service;
   if (startTimeout !== undefined) return describeLimit(startTimeout, 'startTimeout', 'failed');
-  // A boot gives up no start that systemd still runs.
-  const isRequiredAtBoot = isBootRun(context) && required;
-  if (isRequiredAtBoot && isAwaitedByCluster(context, unit)) return { limit: Infinity, detail: '', outcome: 'failed' };
 
   // The run reports a service after the daemons as late, and the next run goes on waiting for it.
   const isAfterDaemons = listServicesAfterDaemons(context.config.services).some(later => later.unit === unit);
+  const isRequiredAtBoot = isBootRun(context) && required;
   const outcome = isRequiredAtBoot && isAfterDaemons ? 'late' : 'failed';
   const ownLimit = (await context.ports.systemd.settings(unit))?.timeoutStartMs ?? Infinity;
   if (!Number.isFinite(ownLimit)) return describeLimit(fallbackLimitMs, 'it has no time limit of its own', outcome);
   return describeLimit(ownLimit + startGraceMs, "beyond the unit's own TimeoutStartSec=", outcome);
 }
 
-/** corosync must not vote alone for ever because of a service that pacemaker would not wait for on an enabled node. */
-function isAwaitedByCluster(context: RunContext, unit: string): boolean {
+/** A boot gives up no start that systemd still runs, for as long as the cluster waits for it. */
+export function mayExceedStartLimit(context: RunContext, service: Service): boolean {
   const { config, progress } = context;
-  if (clusterDaemonUnits.includes(unit) || comesBeforeDaemons(unit, config)) return true;
+  const { unit, required, evenIfHeld, startTimeout } = service;
+  if (!isBootRun(context) || !required || startTimeout !== undefined) return false;
+  if (clusterDaemonUnits.includes(unit)) return true;
+  if (evenIfHeld || getClusterStackState(context) === 'running') return false;
+  if (comesBeforeDaemons(unit, config)) return true;
+  // corosync must not vote alone for ever because of a service that pacemaker would not wait for on an enabled node.
   const manager = progress.unitFacts.get(getResourceManagerUnit(config));
   return manager?.after.includes(getServiceId(context, unit)) === true;
 }

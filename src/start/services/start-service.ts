@@ -12,7 +12,12 @@ import {
   type SystemdJob,
   type SystemdRefusal,
 } from '../../system/systemd/systemd.ts';
-import { listServiceUnits, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import {
+  getClusterStackState,
+  listServiceUnits,
+  wasRestartedBySystemd,
+  type RunContext,
+} from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
 import { createUnitFailureEnding, type FailedService, type RunEnding } from '../run/ending.ts';
@@ -114,6 +119,10 @@ export class ServiceStarter {
     }
 
     return this.#runWithRetries(() => this.#tryOnce(), stop.signal);
+  }
+
+  get isHeld(): boolean {
+    return getClusterStackState(this.#context) === 'down' && this.#waiter?.stopRequests.hold !== undefined;
   }
 
   /** False for a service that was found running. A daemon that dies takes the stack down, which has its own attempts. */
@@ -251,6 +260,7 @@ export class ServiceStarter {
     const verdict = end.timeout ?? classifyStartJobResult(end);
     if (verdict.is === 'active') return this.#succeed(end, joint);
 
+    if (end.timeout && this.isHeld) this.#retryBlocker = this.#waiter?.stopRequests.hold;
     if (isDownWithoutRestart(end.unit)) progress.requested.delete(unit);
     // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
     // corosync, keep pacemaker from running.

@@ -76,3 +76,18 @@ test('a wait without a limit ends even if the signal of the job is lost', async 
   expect((await node.run('up')).code).toBe(0);
   expect(node.startsOf(corosync)[0]).toBeLessThan(430_000);
 });
+
+test.each([
+  { verb: 'start', code: 1, active: [pacemaker, 'app.service'] },
+  { verb: 'stop', code: 3, active: [] },
+] as const)('a $verb of the cluster ends a wait beyond the usual limit', async ({ verb, code, active }) => {
+  const app = { name: 'app.service', after: [pacemaker] };
+  const node = await boot({
+    file: 'version: 1\nservices: [drbd, corosync, pacemaker, app]',
+    enabled: [drbd, app],
+    gated: [drbd.name, app.name],
+  });
+  node.systemctl(350_000, verb, pacemaker);
+  expect([(await node.run('up')).code, node.world.systemd.activeUnits([pacemaker, app.name])]).toEqual([code, active]);
+  expect(node.ports.clock.now()).toBeLessThan(370_000);
+});

@@ -52,3 +52,18 @@ test('muster does not stop the cluster for a skipped service, and does not advis
   expect(out + err).toContain('corosync and pacemaker work');
   expect(out + err).not.toContain('systemctl stop');
 });
+
+test.each<[string, VirtualUnit]>([
+  ['restarts', { ...failing, restartAfter: 20_000 }],
+  ['starts', { ...failing, timeoutStart: Infinity, starts: [{ ends: 'never' }] }],
+])('a first service with evenIfHeld that %s without end keeps nothing down', async (_, unit) => {
+  const services = '{ unit: login, evenIfHeld: true }, corosync, pacemaker, app';
+  expect(await runWith(services, unit)).toEqual([1, [pacemaker, app.name]]);
+});
+
+test('nor does its failure end the wait of a later service in the next run', async () => {
+  const services = '{ unit: login, evenIfHeld: true }, corosync, pacemaker, { unit: app, requires: [data] }';
+  const node = await lateBy(700_000, { file: waitsForData(`services: [${services}]`), units: [failing, app] });
+  expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 1]);
+  expect(node.startsOf(app.name)).toHaveLength(1);
+});
