@@ -33,7 +33,7 @@ import { repeatRequestOfKilledParking } from './parking/cancelled-request.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
 import { cancelGateJob, openGate } from './parking/park-jobs.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
-import { startParkedUnitsAheadOf } from './parking/units-ahead.ts';
+import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
 import { getServiceId, recordUnitIdsOfFile } from './unit-ids.ts';
 
@@ -180,7 +180,7 @@ export class BootJobQueue {
   }
 
   /** Requests the parked units that these services are ordered after. Call this after `letThrough`. */
-  async startUnitsAheadOf(services: readonly string[]): Promise<void> {
+  async startUnitsAheadOf(services: NextServices): Promise<void> {
     if (!this.#isInUse || this.#waitingUnits.all.length === 0) return;
     const ownServices = this.#context.config.services.filter(isStartedByMusterAtBoot);
     // With the daemons alone, muster-unpark.service keeps every order.

@@ -111,10 +111,12 @@ export class ServiceStartSequence implements Disposable {
     const context = this.#context;
     const waiter = this.#waiter;
     const reason = waiter.queue.hasJobFor(service.unit) ? undefined : await findReasonNotToStart(context, service);
-    if (reason) return this.#results.addUnstarted(service, reason);
+    const mustWait = waiter.mustWaitBefore(service);
+    // The `requires` of a finished oneshot still hold for the services after it.
+    const isSettled = reason?.is === 'stays-down' || !mustWait;
+    if (reason && isSettled) return this.#results.addUnstarted(service, reason);
 
     const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
-    const mustWait = waiter.mustWaitBefore(service);
     if (mustWait) this.#verifyPrevious();
     const alongside = this.#joint && service.unit === corosync ? [pacemaker] : [];
     const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);

@@ -328,16 +328,19 @@ export class PrerequisiteWaiter {
     const held = await this.stopRequests.checkBeforeStart();
     if (held) return held;
     await this.queue.letThrough(service.unit);
-    const heldSince = this.queue.hasJobFor(service.unit)
-      ? undefined
-      : await this.#prepareRequest([service.unit, ...alongside]);
-    if (heldSince) return heldSince;
-    return this.mustWaitBefore(service) ? this.#waitForRequires(service, verifier) : undefined;
+    if (this.mustWaitBefore(service)) {
+      // A unit ahead of the service may provide what it waits for.
+      await this.queue.startUnitsAheadOf({ units: [service.unit], isDue: false });
+      const unmet = await this.#waitForRequires(service, verifier);
+      if (unmet) return unmet;
+    }
+    return this.queue.hasJobFor(service.unit) ? undefined : this.#prepareRequest([service.unit, ...alongside]);
   }
 
   async #prepareRequest(units: readonly string[]): Promise<RunEnding | undefined> {
-    await this.queue.startUnitsAheadOf(units.filter(unit => !isUp(this.#context.unitStates.get(unit))));
-    // muster may have waited for parking to end, and a new request would overrule a stop of that time.
+    const down = units.filter(unit => !isUp(this.#context.unitStates.get(unit)));
+    await this.queue.startUnitsAheadOf({ units: down, isDue: true });
+    // muster may have waited for a prerequisite or for parking, and a new request would overrule a stop of that time.
     return this.stopRequests.checkBeforeStart();
   }
 

@@ -83,3 +83,11 @@ describe('while a later service waits through several runs', () => {
     expect(await runTwice(node)).toEqual([[124, 1], 0, 1]);
   });
 });
+
+test('the next service waits for the prerequisite of a oneshot that has run early', async () => {
+  const app = { name: 'app.service', after: [pacemaker] };
+  const file = waitsForData('services: [corosync, pacemaker, { unit: vlan, requires: [data] }, app]');
+  const node = await lateBy(400_000, { file, enabled: [vlan, app], gated: [app.name] });
+  node.systemctl(1, 'start', vlan.name);
+  expect([(await node.run('up')).code, countRequests(node), node.startsOf(app.name)]).toEqual([0, 0, [400_000]]);
+});

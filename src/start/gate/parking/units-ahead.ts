@@ -9,12 +9,18 @@ import { createCachedUnitReader, findReachableUnits } from '../../../system/syst
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import { listServicesWithOwnWait } from '../../services/queued-job-order.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
+import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { startParkedUnits } from './pending-starts.ts';
 
-/** `next` are the services that muster is about to request. */
-export async function startParkedUnitsAheadOf(next: readonly string[], context: RunContext): Promise<void> {
+export interface NextServices {
+  readonly units: readonly string[];
+  /** False while they still have to wait for their `requires`. */
+  readonly isDue: boolean;
+}
+
+export async function startParkedUnitsAheadOf(next: NextServices, context: RunContext): Promise<void> {
   const { ports, stop } = context;
   const daemons = listRunningDaemons(context);
   for (const { unit } of await findUnitsAhead(next, context)) {
@@ -25,28 +31,33 @@ export async function startParkedUnitsAheadOf(next: readonly string[], context: 
 }
 
 /** Returns them in start order, without those that come after a unit that cannot start yet. */
-async function findUnitsAhead(next: readonly string[], context: RunContext): Promise<ParkedUnit[]> {
+async function findUnitsAhead(next: NextServices, context: RunContext): Promise<ParkedUnit[]> {
   const { ports, progress } = context;
   const hasHadTurn = ({ unit }: ParkedUnit): boolean => progress.handled.has(findService(unit, context)?.unit ?? '');
   const parked = (await readParkedUnits(ports)).filter(entry => !entry.wasQueued && !hasHadTurn(entry));
   if (parked.length === 0) return [];
 
   const readUnit = createCachedUnitReader(ports.systemd);
-  const roots = next.map(unit => getServiceId(context, unit));
+  const roots = next.units.map(unit => getServiceId(context, unit));
   const passable = new Set([resourceAgentsDepsTarget, ...parked.map(({ unit }) => unit)]);
   const ahead = await findReachableUnits(roots, readUnit, ({ after }) => after.filter(unit => passable.has(unit)));
   const candidates = parked.filter(({ unit }) => ahead.has(unit));
 
-  const notYet = [...roots, ...candidates.filter(entry => mustWait(entry, context)).map(({ unit }) => unit)];
+  const notYet = [...roots, ...candidates.filter(entry => wouldStartDaemon(entry, context)).map(({ unit }) => unit)];
+  const waiting = listServicesWithOwnWait(context)
+    .filter(id => parked.some(({ unit }) => unit === id))
+    .filter(id => !next.isDue || !roots.includes(id));
+  for (const { unit } of candidates) {
+    const started = await findReachableUnits([unit], readUnit, listUnitsStartedWith);
+    if (waiting.some(id => started.has(id))) notYet.push(unit);
+  }
   const blocked = await findReachableUnits(notYet, readUnit, ({ before }) => before.filter(unit => ahead.has(unit)));
   return candidates.filter(({ unit }) => !blocked.has(unit));
 }
 
-/** True for a daemon, for a unit that would pull in a cluster that is down, and for a service with `requires`. */
-function mustWait({ unit, role }: ParkedUnit, context: RunContext): boolean {
+function wouldStartDaemon({ unit, role }: ParkedUnit, context: RunContext): boolean {
   if (clusterDaemonUnits.includes(unit)) return true;
-  if (role === 'needs') return listRunningDaemons(context).length === 0;
-  return listServicesWithOwnWait(context).includes(unit);
+  return role === 'needs' && listRunningDaemons(context).length === 0;
 }
 
 function listRunningDaemons({ config, unitStates }: RunContext): string[] {

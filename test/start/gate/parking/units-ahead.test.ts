@@ -121,3 +121,22 @@ test('so does a parked one', async () => {
       .slice(-2),
   ).toEqual(['start db', 'start web']);
 });
+
+describe('while a service waits for its prerequisite', () => {
+  const services = 'corosync, pacemaker, { unit: app, requires: [data] }';
+  const app = service('app', after('pacemaker', 'setup'));
+
+  test('a unit ahead of it does not pull it in', async () => {
+    const setup = service('setup', { ...after('pacemaker'), requires: [pacemaker], wants: [app.name] });
+    const node = await bootWith(400_000, services, [app, setup]);
+    expect(await runAndReadOrder(node, 'setup app')).toEqual([0, 'setup app']);
+    expect(node.startsOf(app.name)[0]).toBeGreaterThan(400_000);
+  });
+
+  test('a stop of the cluster holds, although that service requires pacemaker', async () => {
+    const node = await bootWith(400_000, services, [{ ...app, requires: [pacemaker] }]);
+    node.systemctl(399_999, 'stop', pacemaker);
+    await node.run('up');
+    expect(node.startsOf(pacemaker)).toHaveLength(1);
+  });
+});
