@@ -185,7 +185,13 @@ export class BootJobQueue {
     const ownServices = this.#context.config.services.filter(isStartedByMusterAtBoot);
     // With the daemons alone, muster-unpark.service keeps every order.
     if (ownServices.every(({ unit }) => clusterDaemonUnits.includes(unit))) return;
-    await this.#serialize(() => startParkedUnitsAheadOf(services, this.#context));
+    await this.#serialize(() => startParkedUnitsAheadOf(services, this.#context, this.bootWait.firstInvocationAt));
+  }
+
+  /** True if the boot had queued a job for this service, so that a request only makes up for that job. */
+  hasWaitedAtBoot(service: string): boolean {
+    const id = getServiceId(this.#context, service);
+    return this.#waitingUnits.all.some(({ unit }) => unit === id);
   }
 
   /** True if the service starts by a job that muster has let through, so that it does not count as found running. */

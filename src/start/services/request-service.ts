@@ -1,4 +1,5 @@
 /** Gets a start job for a service. A plain request for a daemon would overrule a stop that muster has not heard of yet. */
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   SystemdError,
@@ -6,11 +7,14 @@ import {
   type JobRequestResult,
   type SystemdJob,
 } from '../../system/systemd/systemd.ts';
-import { listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
+import { isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import { runWithFinishedOneshotsSkipped } from '../gate/parking/finished-oneshots.ts';
+import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
 import { settleOverruledUnits } from '../gate/stops/overruled-units.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
+import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from './start-job.ts';
 
@@ -42,6 +46,11 @@ export async function requestServiceStart(
     return { job: await queuedJob };
   }
 
+  const isDaemon = clusterDaemonUnits.includes(request.unit);
+  // The units that skip finished oneshots would themselves wait behind a shut gate.
+  if (!isDaemon && !isGateShut(context) && gate?.queue.hasWaitedAtBoot(request.unit))
+    return requestParkedService(context, request, gate);
+
   if (gate?.stopRequests.watchedDaemons.includes(request.unit)) {
     const result = await requestUnlessStopped(context, request, gate);
     if (result) return result;
@@ -54,6 +63,26 @@ export async function requestServiceStart(
   const answer = requestUnitStart(context, request.unit);
   request.onRequest();
   return answer;
+}
+
+/** The job of the boot would have started neither a finished oneshot nor a stopped unit, so this leaves those out. */
+function requestParkedService(
+  context: RunContext,
+  { unit, onRequest }: ServiceRequest,
+  { queue, stopRequests }: BootGate,
+): Promise<ServiceRequestResult> {
+  const { ports, stop } = context;
+  const request = async (): Promise<ServiceRequestResult> => {
+    const facts = await ports.systemd.unit(unit);
+    const stopped = await findStoppedDependencies(context, unit, queue.bootWait.firstInvocationAt);
+    const omitted = stopped.filter(({ isRequired }) => !isRequired).map(({ dependency }) => dependency);
+    const held = await stopRequests.checkBeforeStart();
+    if (held) return { held };
+    stop.signal.throwIfAborted();
+    onRequest();
+    return requestUnitStartWithout(omitted, context, facts, stop.signal);
+  };
+  return runWithFinishedOneshotsSkipped([unit], request, ports, stop.signal);
 }
 
 /** Tries again after a stop that does not count. Returns undefined if systemd still queues no job. */

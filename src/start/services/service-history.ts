@@ -4,14 +4,16 @@
  */
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import { isUp, type JobRequestResult } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import { runWithFinishedOneshotsSkipped } from '../gate/parking/finished-oneshots.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/pending-starts.ts';
-import { requestUnitStartWithoutCluster } from '../gate/start-prerequisite-unit.ts';
 import { wasStartedByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
+import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { findUnitsLostUnderCluster, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isDownWithoutRestart } from '../verify/service-failure.ts';
@@ -23,6 +25,7 @@ export type ReasonNotToStart = { readonly is: 'finished' } | { readonly is: 'sta
 export async function findReasonNotToStart(
   context: RunContext,
   { unit, evenIfHeld }: Service,
+  firstRunAt: Milliseconds,
 ): Promise<ReasonNotToStart | undefined> {
   const { progress, unitStates } = context;
   // Another attempt of the whole stack runs the oneshots again.
@@ -32,18 +35,40 @@ export async function findReasonNotToStart(
   const mayCount = progress.startedAhead.has(unit) || !(await wasStartedByHand(context));
   if (mayCount && (await hasFinishedForThisStart(context, unit))) return { is: 'finished' };
 
+  const stop = await describeStoppedRequirement(context, unit, firstRunAt);
+  if (stop !== undefined) return { is: 'stays-down', detail: stop };
+
   const lost = await findLostServiceStartedWith(context, unit);
   if (lost === undefined) return undefined;
   const subject = lost === getServiceId(context, unit) ? 'it' : `it would start ${lost} too, which`;
   return { is: 'stays-down', detail: `${subject} has gone down since the cluster started` };
 }
 
+export async function describeStoppedRequirement(
+  context: RunContext,
+  unit: string,
+  firstRunAt: Milliseconds,
+): Promise<string | undefined> {
+  const required = (await findStoppedDependencies(context, unit, firstRunAt)).find(({ isRequired }) => isRequired);
+  return required && `somebody has stopped ${required.stopped}, which would start with it`;
+}
+
+interface EarlyRequest {
+  readonly unit: string;
+  readonly firstRunAt: Milliseconds;
+  readonly send: () => Promise<JobRequestResult>;
+}
+
 /** Requests a service before its turn. Returns undefined if it runs, has done its work, or has to stay down. */
-export async function requestAheadOfTurn(context: RunContext, unit: string): Promise<JobRequestResult | undefined> {
+export async function requestAheadOfTurn(
+  context: RunContext,
+  { unit, firstRunAt, send }: EarlyRequest,
+): Promise<JobRequestResult | undefined> {
   context.progress.startedAhead.add(unit);
   if (isUp(context.unitStates.get(unit)) || (await hasFinishedForThisStart(context, unit))) return undefined;
   if ((await findLostServiceStartedWith(context, unit)) !== undefined) return undefined;
-  return requestUnitStartWithoutCluster(context, await context.ports.systemd.unit(unit), context.stop.signal);
+  if ((await findStoppedDependencies(context, unit, firstRunAt)).length > 0) return undefined;
+  return runWithFinishedOneshotsSkipped([unit], send, context.ports, context.stop.signal);
 }
 
 /** True for a oneshot that has succeeded since the cluster last ran. */

@@ -110,7 +110,8 @@ export class ServiceStartSequence implements Disposable {
   async #startService(service: Service): Promise<RunEnding | undefined> {
     const context = this.#context;
     const waiter = this.#waiter;
-    const reason = waiter.queue.hasJobFor(service.unit) ? undefined : await findReasonNotToStart(context, service);
+    const findReason = () => findReasonNotToStart(context, service, waiter.queue.bootWait.firstInvocationAt);
+    const reason = waiter.queue.hasJobFor(service.unit) ? undefined : await findReason();
     const mustWait = waiter.mustWaitBefore(service);
     // The `requires` of a finished oneshot still hold for the services after it.
     const isSettled = reason?.is === 'stays-down' || !mustWait;
@@ -121,7 +122,7 @@ export class ServiceStartSequence implements Disposable {
     const alongside = this.#joint && service.unit === corosync ? [pacemaker] : [];
     const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);
     if (blocked) return blocked;
-    const newReason = mustWait ? await findReasonNotToStart(context, service) : undefined;
+    const newReason = mustWait ? await findReason() : undefined;
     if (newReason) return this.#results.addUnstarted(service, newReason);
 
     const start = new ServiceStarter(context, service, waiter, this.#joint);

@@ -25,6 +25,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
 import { isBootRun, type RunContext } from '../context/run-context.ts';
+import { wasSkippedAsFinished } from '../gate/parking/finished-oneshots.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
@@ -73,7 +74,8 @@ const unretryableCodes: UnitDownCode[] = [
 export function classifyStartJobResult(end: FinishedJob): { readonly is: 'active' } | StartFailure {
   const { activeState, conditionResult, service } = end.unit;
   // A oneshot without RemainAfterExit= never stays active, although it has done its work.
-  const hasRun = conditionResult && service?.type === 'oneshot' && service.result === 'success';
+  const hasSucceeded = service?.type === 'oneshot' && service.result === 'success';
+  const hasRun = hasSucceeded && (conditionResult || wasSkippedAsFinished(end.unit));
   if (isUp(end.unit) || (end.result === 'done' && activeState === 'inactive' && hasRun)) return { is: 'active' };
   const { code, fact } = explainFailedStartJob(end);
   const satisfiesSystemd = end.result === 'done' && activeState === 'inactive';

@@ -28,6 +28,7 @@ import { describeEndlessRestarts, waitForAutoRestarts } from './auto-restart.ts'
 import type { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { requestServiceStart, type ServiceRequestResult } from './request-service.ts';
 import { explainPermanentSbdFailure } from './sbd-failure.ts';
+import { describeStoppedRequirement } from './service-history.ts';
 import {
   classifyRefusedStart,
   classifyStartJobResult,
@@ -181,7 +182,8 @@ export class ServiceStarter {
       return { is: result };
     }
 
-    if (result === 'held') this.#retryBlocker = stopRequests?.hold;
+    const isLeftStarting = this.#context.unitStates.get(unit)?.activeState === 'activating';
+    if (result === 'held' || (isLeftStarting && this.isHeld)) this.#retryBlocker = this.#waiter?.stopRequests.hold;
     emit({ type: 'service-failed', unit, detail, log: [] });
     const ending =
       result === 'late'
@@ -219,9 +221,12 @@ export class ServiceStarter {
   async #waitUntilRetryAllowed(): Promise<string | undefined> {
     const lost = this.#findLostDaemon();
     if (lost) return `${lost} went down`;
-    if (this.service.unit === corosync) this.#retryBlocker = await this.#waiter?.waitBeforeRetry();
-    else if (clusterDaemonUnits.includes(this.service.unit))
-      this.#retryBlocker = await this.#waiter?.stopRequests.checkForHold();
+    const waiter = this.#waiter;
+    const { unit } = this.service;
+    if (!waiter) return undefined;
+    if (!clusterDaemonUnits.includes(unit))
+      return describeStoppedRequirement(this.#context, unit, waiter.queue.bootWait.firstInvocationAt);
+    this.#retryBlocker = await (unit === corosync ? waiter.waitBeforeRetry() : waiter.stopRequests.checkForHold());
     return this.#retryBlocker?.reason;
   }
 
@@ -260,7 +265,6 @@ export class ServiceStarter {
     const verdict = end.timeout ?? classifyStartJobResult(end);
     if (verdict.is === 'active') return this.#succeed(end, joint);
 
-    if (end.timeout && this.isHeld) this.#retryBlocker = this.#waiter?.stopRequests.hold;
     if (isDownWithoutRestart(end.unit)) progress.requested.delete(unit);
     // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
     // corosync, keep pacemaker from running.

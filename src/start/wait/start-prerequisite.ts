@@ -22,7 +22,7 @@ import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/ru
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
-import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from '../gate/start-prerequisite-unit.ts';
+import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from '../gate/partial-start.ts';
 import {
   classifyRefusedStart,
   classifyStartJobResult,

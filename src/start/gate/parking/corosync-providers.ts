@@ -9,6 +9,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { comesBeforeDaemons } from '../../services/queued-job-order.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
+import { requestUnitStartWithoutCluster } from '../partial-start.ts';
 import { findLastStartOfMuster } from '../stops/last-start.ts';
 import { findHoldByOtherUnit } from '../stops/stop-requests.ts';
 import { isUpOrStarting, mayHaveBeenStopped } from '../stops/stopped-units.ts';
@@ -29,7 +30,7 @@ export async function startServicesBeforeCorosync(
 ): Promise<void> {
   for (const { unit, required } of listServicesBeforeCorosync(context)) {
     if ((await mayOverruleStop(context, unit, firstRunAt)) || !isNeeded()) return;
-    const hasSucceeded = await startUnlessDone(context, unit);
+    const hasSucceeded = await startUnlessDone(context, unit, firstRunAt);
     if (required && !hasSucceeded) return;
   }
 }
@@ -42,8 +43,10 @@ async function mayOverruleStop(context: RunContext, unit: string, firstRunAt: Mi
   return details.activeExitAt > (await findLastStartOfMuster(context, firstRunAt));
 }
 
-async function startUnlessDone(context: RunContext, unit: string): Promise<boolean> {
-  const request = await requestAheadOfTurn(context, unit);
+async function startUnlessDone(context: RunContext, unit: string, firstRunAt: Milliseconds): Promise<boolean> {
+  const facts = await context.ports.systemd.unit(unit);
+  const send = () => requestUnitStartWithoutCluster(context, facts, context.stop.signal);
+  const request = await requestAheadOfTurn(context, { unit, firstRunAt, send });
   if (request === undefined) return true;
   if ('refused' in request) return false;
   const { result } = await untilAborted(request.job.ended, context.finished);

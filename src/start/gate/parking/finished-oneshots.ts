@@ -13,7 +13,7 @@ import { catchUpUnit, isMusterUnit, musterRunFolder, skipOneshotsUnit } from '..
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
-import { readParkedUnits, resolvePerBootPath } from './parked-list.ts';
+import { resolvePerBootPath } from './parked-list.ts';
 
 type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
 
@@ -38,12 +38,12 @@ export async function preventOneshotRerun(waiting: readonly string[], ports: One
  * Creates the flags around muster's own `request`, because only a request for a daemon that is down creates them by
  * itself.
  */
-export async function runWithFinishedOneshotsSkipped(
+export async function runWithFinishedOneshotsSkipped<Result>(
   units: readonly string[],
-  request: () => Promise<void>,
+  request: () => Promise<Result>,
   ports: OneshotPorts & Pick<Ports, 'clock'>,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<Result> {
   const { systemd, clock } = ports;
   const oneshots = await findOneshotsPulledIn(units, ports);
   if (oneshots.length === 0) return request();
@@ -54,10 +54,17 @@ export async function runWithFinishedOneshotsSkipped(
   await addSkipConditions(oneshots, ports);
   await systemd.startAlone(skipOneshotsUnit);
   try {
-    await request();
+    return await request();
   } finally {
     await systemd.startAlone(catchUpUnit);
   }
+}
+
+/** True if systemd has skipped the last start of the unit for its flag. */
+export function wasSkippedAsFinished({ conditions }: UnitFacts): boolean {
+  return conditions.some(
+    ({ parameter, result }) => result === 'unmet' && parameter.startsWith(`${musterRunFolder}/finished.`),
+  );
 }
 
 async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<void> {
@@ -84,9 +91,7 @@ async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPo
   const readUnit = createCachedUnitReader(systemd);
   const reachable = await findReachableUnits(waiting, readUnit, listPulledIn);
   const pulling = await Promise.all([...reachable].map(readUnit));
-  // muster would take a skipped start of one of its own services for a failure.
-  const own = (await readParkedUnits(ports)).filter(({ role }) => role === 'own').map(({ unit }) => unit);
-  const reached = [...new Set(pulling.flatMap(listPulledIn))].filter(unit => !own.includes(unit));
+  const reached = [...new Set(pulling.flatMap(listPulledIn))];
 
   const oneshots: UnitFacts[] = [];
   for (const facts of await Promise.all(reached.map(readUnit))) {

@@ -4,11 +4,13 @@
  */
 import { clusterDaemonUnits, resourceAgentsDepsTarget } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import { listServicesWithOwnWait } from '../../services/queued-job-order.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
+import { requestUnitStart } from '../../services/start-job.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
@@ -20,12 +22,17 @@ export interface NextServices {
   readonly isDue: boolean;
 }
 
-export async function startParkedUnitsAheadOf(next: NextServices, context: RunContext): Promise<void> {
+export async function startParkedUnitsAheadOf(
+  next: NextServices,
+  context: RunContext,
+  firstRunAt: Milliseconds,
+): Promise<void> {
   const { ports, stop } = context;
   const daemons = listRunningDaemons(context);
   for (const { unit } of await findUnitsAhead(next, context)) {
     const service = findService(unit, context);
-    if (service) await requestAheadOfTurn(context, service.unit);
+    const send = () => requestUnitStart(context, unit);
+    if (service) await requestAheadOfTurn(context, { unit: service.unit, firstRunAt, send });
     else await startParkedUnits({ isDue: entry => entry.unit === unit, daemons }, ports, stop.signal);
   }
 }

@@ -14,6 +14,7 @@ import { readUnitsAfterBootTargets, type UnitQueuedBehindGate, type WaitingJobGr
 import { mayBeBoundUnit, parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import {
   addStopMarkers,
+  findDependencies,
   findRequirementsOfDaemons,
   findUnitsLackingMarkerDropIn,
   findUnitsWithStoppedMarker,
@@ -81,13 +82,17 @@ export class WaitingUnitTracker {
     const ports = this.#ports;
     const siteUnits = queued.filter(({ unit }) => !isMusterUnit(unit) && !sbdUnits.includes(unit));
     const daemons = queued.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
-    const [afterTargets, bound, requirements] = await Promise.all([
+    const services = queued
+      .filter(({ unit, role }) => role === 'own' && !daemons.includes(unit))
+      .map(({ unit }) => unit);
+    const [afterTargets, bound, ofDaemons, ofServices] = await Promise.all([
       readUnitsAfterBootTargets(graph, ports.systemd),
       findRunningBoundUnits(queued, ports),
       findRequirementsOfDaemons(daemons, ports.systemd),
+      findDependencies(services, ports.systemd),
     ]);
     const found = [...siteUnits.map(toQueuedEntry), ...afterTargets];
-    const watched = await this.#addMarkers([...found, ...bound].filter(needsStopMarker), requirements);
+    const watched = await this.#addMarkers([...found, ...bound].filter(needsStopMarker), [...ofDaemons, ...ofServices]);
 
     const saved = await readParkedUnits(ports);
     const entries = found.map((entry): ParkedUnit => {

@@ -71,7 +71,7 @@ export async function readUnitsWithStopMarker(listed: readonly ParkedUnit[], por
 
 interface UnitsToWatch {
   readonly waiting: readonly string[];
-  /** The result of `findRequirementsOfDaemons`. */
+  /** The units that the daemons and the other services of muster.yaml depend on. */
   readonly requirements: readonly string[];
 }
 
@@ -200,7 +200,8 @@ export function listUnitsStartedWith(unit: UnitFacts): string[] {
   return listPulledInUnits(unit).filter(isWatchable);
 }
 
-async function findDependencies(waiting: readonly string[], systemd: Systemd): Promise<string[]> {
+/** Returns the units whose stop concerns the waiting ones, as far as a stop marker can show a request. */
+export async function findDependencies(waiting: readonly string[], systemd: Systemd): Promise<string[]> {
   const readUnit = createCachedUnitReader(systemd);
   const reached = await findReachableUnits(waiting, readUnit, unit => [
     ...listStopPropagatingDependencies(unit).filter(isWatchable),

@@ -45,12 +45,7 @@ export async function findStoppedRequirement(
   if (daemons.length === 0 || !hasSiteRequirements(context)) return undefined;
   const { ports } = context;
   const watched = await readUnitsWithStopMarker([], ports);
-  // The file asks muster to start or to await these units, whoever has stopped them.
-  const listed = await readUnitIdsOfFile(context);
-  const stopped = await findUnitsWithStoppedMarker(
-    watched.filter(unit => !listed.includes(unit)),
-    ports.systemd,
-  );
+  const stopped = await findUnlistedWithStoppedMarker(context, watched);
   if (stopped.length === 0) return undefined;
 
   const requirements = await findRequirementsOfDaemons(daemons, ports.systemd);
@@ -60,6 +55,17 @@ export async function findStoppedRequirement(
   for (const unit of stopped.filter(name => requirements.includes(name)))
     if (await isStoppedByRequestSince(unit, lastStartAt, watched, ports.systemd)) return unit;
   return undefined;
+}
+
+/** The file asks muster to start or to await the units that it lists, whoever has stopped them. */
+export async function findUnlistedWithStoppedMarker(
+  context: RunContext,
+  watched: readonly string[],
+): Promise<string[]> {
+  if (watched.length === 0) return [];
+  const listed = await readUnitIdsOfFile(context);
+  const unlisted = watched.filter(unit => !listed.includes(unit));
+  return findUnitsWithStoppedMarker(unlisted, context.ports.systemd);
 }
 
 /** Uses the facts from the beginning of the run, so that an ordinary node asks systemd nothing. */
@@ -75,12 +81,20 @@ async function isStoppedByRequestSince(
   systemd: Systemd,
 ): Promise<boolean> {
   const [facts, marker] = await Promise.all([systemd.unit(unit), systemd.unit(stopMarkerName(unit))]);
-  const stoppedAt = marker.activeExitAt;
-  if (stoppedAt <= since) return false;
+  return marker.activeExitAt > since && isDownByRequest(facts, marker.activeExitAt, watched, systemd);
+}
+
+/** False if the unit has started since its stop, or if systemd itself may have stopped it. */
+export async function isDownByRequest(
+  facts: UnitFacts,
+  stoppedAt: Milliseconds,
+  watched: readonly string[],
+  systemd: Systemd,
+): Promise<boolean> {
   if (isUpOrStarting(facts) || facts.inactiveExitAt > stoppedAt) return false;
   // systemd itself stops an automounted file system that is idle, as it may be while the cluster is down.
   if (facts.triggeredBy.some(trigger => trigger.endsWith('.automount'))) return false;
-  return !(await mayDependencyHaveCausedStop(unit, stoppedAt, watched, systemd));
+  return !(await mayDependencyHaveCausedStop(facts.name, stoppedAt, watched, systemd));
 }
 
 /** Such a stop is no request for this unit. If somebody has stopped the dependency, that counts for the dependency. */

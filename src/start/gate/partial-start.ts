@@ -1,4 +1,4 @@
-/** Starts the unit of a prerequisite, but not the services of the cluster that its unit file pulls in. */
+/** Starts a unit without some of the units that it pulls in, such as the services of the cluster. */
 import type { Config } from '../../config/config.ts';
 import { untilAborted } from '../../lib/async.ts';
 import {
@@ -34,12 +34,20 @@ export async function findClusterServiceNeededBy(context: RunContext, unit: Unit
   return undefined;
 }
 
-export async function requestUnitStartWithoutCluster(
+export function requestUnitStartWithoutCluster(
   context: RunContext,
   unit: UnitFacts,
   signal: AbortSignal,
 ): Promise<JobRequestResult> {
-  const omitted = listOmittableServices(context.config, unit);
+  return requestUnitStartWithout(listOmittableServices(context.config, unit), context, unit, signal);
+}
+
+export async function requestUnitStartWithout(
+  omitted: readonly string[],
+  context: RunContext,
+  unit: UnitFacts,
+  signal: AbortSignal,
+): Promise<JobRequestResult> {
   if (omitted.length === 0) return requestUnitStart(context, unit.name);
 
   // systemd can leave out only all dependencies of a start, so muster requests the others by themselves.
