@@ -3,7 +3,7 @@
  * upstream is unmaintained.
  */
 import { existsSync } from 'node:fs';
-import type { Duplex } from 'node:stream';
+import type { Socket } from 'node:net';
 import { Message, MessageType, sessionBus, Variant } from 'dbus-next';
 import { startDebugTimer } from '../../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../../lib/duration.ts';
@@ -71,7 +71,7 @@ export abstract class BusConnection {
   readonly #sent = new Map<number, PendingCall>();
   #queue: PendingCall[] = [];
   #bus: MessageBus | undefined;
-  #stream: Duplex | undefined;
+  #stream: Socket | undefined;
   #reconnect: NodeJS.Timeout | undefined;
   #delay: Milliseconds = 0;
   /** True once a call on the current connection has been answered. */
@@ -150,7 +150,7 @@ export abstract class BusConnection {
    * report it. It first waits a few microtasks, until dbus-next has created that socket.
    */
   async #watchStream(bus: MessageBus): Promise<void> {
-    const holder = (bus as unknown as { _connection: { stream?: Duplex } })._connection;
+    const holder = (bus as unknown as { _connection: { stream?: Socket } })._connection;
     for (let turn = 0; turn < 10 && !holder.stream; turn++) await Promise.resolve();
     holder.stream?.once('close', () => this.#onConnectionLost(bus, 'the bus closed the connection'));
     if (bus === this.#bus) this.#stream = holder.stream;
@@ -249,7 +249,9 @@ export abstract class BusConnection {
     const socket = this.#socket;
     if (this.#answered) return new SystemdError('systemd-silent', { call, socket, waited });
     if (lacksSystemd(socket)) return new SystemdError('not-booted');
-    const reason = this.#bus ? 'it takes connections but does not answer' : this.#lastFailure;
+    // A new attempt to connect may have begun just now, which says nothing about the bus yet.
+    const isAccepted = this.#stream?.pending === false;
+    const reason = isAccepted ? 'it takes connections but does not answer' : this.#lastFailure;
     return new SystemdError('bus-silent', { call, socket, waited, reason });
   }
 

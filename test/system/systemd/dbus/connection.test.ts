@@ -25,3 +25,13 @@ test('closing ends a waiting call, and leaves no timer', () => {
   expect(settle.mock.calls).toMatchObject([[{ kind: 'closed' }]]);
   expect(vi.getTimerCount()).toBe(0);
 });
+
+test('a call that times out while muster connects does not say that the bus takes connections', () => {
+  const settle = vi.fn();
+  const connection = new OfflineManager();
+  connection.open();
+  connection.submit(buildManagerCall('Reload'), {}, settle);
+  vi.advanceTimersByTime(1000);
+  connection.close();
+  expect(settle.mock.calls).toMatchObject([[{ error: { message: expect.stringContaining('no answer yet') } }]]);
+});
