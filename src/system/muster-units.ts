@@ -79,3 +79,6 @@ export const isMusterUnit = (unit: string): boolean => ownUnits.has(unit) || uni
 
 /** Returns the path of the drop-in that muster writes for a unit from the prerequisites file. */
 export const generatedDropInPath = (unit: string): string => `/etc/systemd/system/${unit}.d/60-muster.conf`;
+
+/** Also true for those of earlier versions, and for those that a wait leaves in /run. */
+export const isDropInOfMuster = (path: string): boolean => /\/[567]0-muster(-once)?\.conf$/.test(path);

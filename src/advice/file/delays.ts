@@ -12,7 +12,7 @@ import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatShortList, joinNames, maxListedNames } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
-import { generatedDropInPath } from '../../system/muster-units.ts';
+import { isDropInOfMuster } from '../../system/muster-units.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
 
 /**
@@ -46,9 +46,7 @@ export function checkExecStartPreSleeps(node: NodeFacts): Promise<Finding[]> {
     const sleeps = ((await node.settings(unit))?.execStartPre ?? []).filter(isSleepCommand);
     if (sleeps.length === 0) return [];
 
-    const dropInPaths = (await node.unit(unit)).dropInPaths.filter(
-      path => path !== generatedDropInPath(unit) && !path.endsWith('/50-muster.conf'),
-    );
+    const dropInPaths = (await node.unit(unit)).dropInPaths.filter(path => !isDropInOfMuster(path));
     return sleeps.map(argv => {
       const message = `${unit} sleeps before it starts (ExecStartPre=${argv.join(' ')}). This delays every start, and a node that waits between corosync and pacemaker may be fenced`;
       const remedy = `${adviseSleepReplacement(unit, argv, node)}; then remove the line${dropInPaths.length === 0 ? '' : ` from ${dropInPaths.join(' or ')}`}`;

@@ -48,6 +48,8 @@ describe('a sleep before a service', () => {
       `${folder}/10-a.conf`,
       `${folder}/50-muster.conf`,
       generatedDropInPath('pcsd.service'),
+      '/run/systemd/system/pcsd.service.d/60-muster-once.conf',
+      '/run/systemd/system/pcsd.service.d/70-muster.conf',
       `${folder}/b.conf`,
     ];
     expect(await remediesOf('pcsd.service', ['/bin/sleep', '5'], '', paths)).toEqual([
