@@ -11,7 +11,7 @@ import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/ru
 import { runWithFinishedOneshotsSkipped } from '../gate/parking/finished-oneshots.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/pending-starts.ts';
-import { wasStartedByHand } from '../gate/stops/last-start.ts';
+import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { findUnitsLostUnderCluster, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
@@ -32,8 +32,9 @@ export async function findReasonNotToStart(
   const isNew = !clusterDaemonUnits.includes(unit) && !evenIfHeld && !progress.attempts.has(unit);
   if (!isNew || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
 
-  const mayCount = progress.startedAhead.has(unit) || !(await wasStartedByHand(context));
-  if (mayCount && (await hasFinishedForThisStart(context, unit))) return { is: 'finished' };
+  // A start of muster by hand repeats the oneshots that have run before it.
+  const since = progress.startedAhead.has(unit) ? 0 : await findLastStartByHand(context, firstRunAt);
+  if (await hasFinishedForThisStart(context, unit, since)) return { is: 'finished' };
 
   const stop = await describeStoppedRequirement(context, unit, firstRunAt);
   if (stop !== undefined) return { is: 'stays-down', detail: stop };
@@ -71,14 +72,18 @@ export async function requestAheadOfTurn(
   return runWithFinishedOneshotsSkipped([unit], send, context.ports, context.stop.signal);
 }
 
-/** True for a oneshot that has succeeded since the cluster last ran. */
-async function hasFinishedForThisStart({ ports, progress }: RunContext, unit: string): Promise<boolean> {
+/** True for a oneshot that has succeeded since that time, and since the cluster last ran. */
+async function hasFinishedForThisStart(
+  { ports, progress }: RunContext,
+  unit: string,
+  since: Milliseconds = 0,
+): Promise<boolean> {
   const details = await ports.systemd.details(unit);
   const { activeState, job, service, inactiveExitAt } = details;
   if (service?.type !== 'oneshot' || service.remainAfterExit || service.result !== 'success') return false;
   if (activeState !== 'inactive' || job !== undefined || hasUnitFailed(details)) return false;
   const daemonStops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
-  return inactiveExitAt > Math.max(...daemonStops) && (await isInThisBoot(inactiveExitAt, ports.systemd));
+  return inactiveExitAt > Math.max(since, ...daemonStops) && (await isInThisBoot(inactiveExitAt, ports.systemd));
 }
 
 /**

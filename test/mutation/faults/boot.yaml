@@ -178,8 +178,8 @@ src/start/gate/stops/stopped-requirement.ts:
   test: test/start/gate/stops/stopped-requirement.test.ts
   old-stop-of-requirement-holds:
     means: a start of muster does not overrule the stop of a unit that pacemaker requires
-    code: if (stoppedAt <= since) return false;
-    becomes: ''
+    code: marker.activeExitAt > since
+    becomes: 'true'
   lost-device-holds:
     means: the loss of a device counts as a stop of its mount
     code: '[...dependencies, ...markers].some(isCause)'

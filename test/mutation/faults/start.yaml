@@ -117,8 +117,8 @@ src/start/wait/waiter.ts:
   own-wait-skipped:
     test: test/start/wait/waiter/requires.test.ts
     means: a service is started without what it requires
-    code: return this.mustWaitBefore(service) ? this.#waitForRequires
-    becomes: return false ? this.#waitForRequires
+    code: if (this.mustWaitBefore(service))
+    becomes: if (false)
   own-wait-without-fresh-look:
     test: test/start/wait/waiter/requires.test.ts
     means: a service is started on the word of an old poll
@@ -490,8 +490,8 @@ src/start/services/start-service.ts:
     becomes: "return { is: 'active' };"
   retry-not-awaited:
     means: another attempt does not wait for the gate
-    code: this.#retryBlocker = await this.#waiter?.waitBeforeRetry();
-    becomes: void this.#waiter?.waitBeforeRetry();
+    code: waiter.waitBeforeRetry()
+    becomes: void waiter.waitBeforeRetry()
   no-reset-failed:
     means: systemd's own start limit ends the attempts early
     code: await ports.systemd.resetFailed(this.service.unit);

@@ -27,7 +27,18 @@ test('it repeats one that has failed, even after `systemctl reset-failed`', asyn
 test('a typed run repeats it', async () => {
   const node = await bootWith(vlan);
   node.systemctl(1000, 'start', vlan.name);
+  await node.pass(2000);
   node.trigger = 'manual';
+  expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, 1]);
+});
+
+test('muster.service does not repeat a oneshot of the typed run that has taken over from it', async () => {
+  const file = waitsForData('services: [corosync, pacemaker, vlan]');
+  const node = await lateBy(200_000, { file, enabled: [{ ...vlan, after: [pacemaker] }], gated: [vlan.name] });
+  await node.pass(1000);
+  node.trigger = 'manual';
+  await node.run('up');
+  node.trigger = 'boot';
   expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, 1]);
 });
 

@@ -25,6 +25,11 @@ export async function findLastStartOfMuster(context: RunContext, firstRunAt: Mil
   return Math.max(await readStartByHand(context.ports), await findStartOfService(context, firstRunAt));
 }
 
+/** Returns 0 if only the boot has started muster. */
+export async function findLastStartByHand(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
+  return isBootRun(context) ? readStartByHand(context.ports) : firstRunAt;
+}
+
 /** False if only the boot has started muster. */
 export async function wasStartedByHand(context: RunContext): Promise<boolean> {
   if (!isBootRun(context)) return true;
