@@ -8,16 +8,48 @@ is_run_in_progress() {
 }
 
 unpark() {
-  find_parked_list && cluster_is is_up_or_queued || return 0
-  if is_run_in_progress; then request_beside_run; else request_all; fi
+  find_parked_list || return 0
+  if ! cluster_is is_up_or_queued; then
+    request_ahead_of_corosync
+  elif is_run_in_progress; then
+    request_beside_run
+  else
+    request_all
+  fi
 }
 
-# A run starts its own services in their turn, and then the late units that come after them. The requested units stay on
+# `pcs cluster start` requests corosync alone at first.
+request_ahead_of_corosync() {
+  ahead=$(find_units_ahead corosync.service)
+  [ -n "$ahead" ] && has_job corosync.service || return 0
+  park_stopped_jobs
+  start_pending_units "$ahead"
+  return 0
+}
+
+# Prints the untried parked units that these are ordered after. After a request by hand, no run can start them in time.
+find_units_ahead() { # UNITS
+  # Only a service of the file can keep a unit waiting that comes before a daemon.
+  grep -sE ' own( |$)' "$parked" | grep -qvE "$daemon_line" || return 0
+  with_own_wait=$(cat "$folder/own-wait.$boot" 2>/dev/null)
+  candidates=$(without "$daemons $with_own_wait" "$(listed_with '(own|follows)( enabled)?( watched)?')")
+  passable="$candidates $(queued_units)"
+  for earlier_unit in $(only "$(without "$1" "$candidates")" "$(reach "$1" After those_passable)"); do
+    if has_not_run "$earlier_unit"; then printf '%s\n' "$earlier_unit"; fi
+  done
+}
+
+those_passable() { # UNITS
+  only "$passable" "$1"
+}
+
+# A run starts its other services in their turn, and then the late units that come after them. The requested units stay on
 # the list until the cluster is up, because that run may end and a stop of the cluster may then take their jobs.
 request_beside_run() {
   [ -e "$parked" ] || return 0
   park_stopped_jobs
-  start_pending '(needs|wants|follows)( enabled)?( watched)?( queued)?'
+  with_daemons=$(listed_with '(needs|wants|follows)( enabled)?( watched)?( queued)?')
+  start_pending_units "$with_daemons $(find_units_ahead "$(listed_daemons) $with_daemons")"
   was_refused=$?
   mark_queued 'needs|wants|follows'
   [ "$was_refused" = 0 ] || return 0

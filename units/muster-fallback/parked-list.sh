@@ -56,6 +56,12 @@ listed_with() { # PATTERN
   grep -sE " $1\$" "$parked" | sed 's/ .*//'
 }
 
+lines_of() { # UNITS
+  grep -s . "$parked" | while read -r unit words; do
+    if has_word "$1" "$unit"; then printf '%s %s\n' "$unit" "$words"; fi
+  done
+}
+
 # Call this after `start_pending`. A stopped unit got no job, so it stays parked.
 mark_queued() { # PATTERN
   [ -e "$parked" ] || return 0

@@ -60,10 +60,15 @@ awaited_daemons() { # UNIT WORDS
   if has_word "$after" corosync.service; then echo corosync.service; else echo "$cluster"; fi
 }
 
-# Requests those units of the list whose words match, in their order. Sets `stopped`.
 start_pending() { # PATTERN
+  start_pending_units "$(listed_with "($1)")"
+}
+
+# Requests these units in the order of the list. Sets `stopped`.
+start_pending_units() { # UNITS
   stopped=
-  due=$(grep -sE " ($1)\$" "$parked") || return 0
+  due=$(lines_of "$1")
+  [ -n "$due" ] || return 0
   find_stops
   # This comes last, so that a silent systemd is not taken for one that knows of no stop.
   units=$(find_pending_starts "$due") || return

@@ -8,7 +8,6 @@ import { isGateShut, listServiceUnits, type RunContext } from '../context/run-co
 import {
   doesSystemdKeepStackOrder,
   findLaterServicesToPark,
-  listServicesWithOwnWait,
   maySystemdSkipCorosync,
 } from '../services/queued-job-order.ts';
 import type { BootWaitTracker } from './boot-wait.ts';
@@ -23,7 +22,7 @@ import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { getServiceId, listServicesById, readAwaitedUnitIds } from './unit-ids.ts';
+import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
 
 export class JobsBehindGate {
   readonly #context: RunContext;

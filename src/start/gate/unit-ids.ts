@@ -2,6 +2,7 @@
  * muster.yaml may name a unit by an alias, such as mysql.service for mariadb.service. systemd shows only the id in its
  * jobs and in the dependencies of other units.
  */
+import { listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
@@ -14,6 +15,12 @@ export function getServiceId({ progress }: RunContext, unit: string): string {
 
 export function listServicesById(context: RunContext): Service[] {
   return context.config.services.map(service => ({ ...service, unit: getServiceId(context, service.unit) }));
+}
+
+/** Returns the ids of the services that wait for their `requires` only when their turn comes. */
+export function listServicesWithOwnWait(context: RunContext): string[] {
+  const waiting = listServicesAfterDaemons(context.config.services).filter(({ requires }) => requires.length > 0);
+  return waiting.map(({ unit }) => getServiceId(context, unit));
 }
 
 /** Like `listAwaitedUnits`. It asks systemd only once for each unit. */
@@ -37,7 +44,12 @@ export async function readUnitIdsOfFile(context: RunContext): Promise<string[]> 
 /** The fallback needs these units, and cannot read muster.yaml. */
 export async function recordUnitIdsOfFile(context: RunContext): Promise<void> {
   if (usesOtherFile(context)) return;
-  const { ports } = context;
-  const text = (await readUnitIdsOfFile(context)).map(unit => `${unit}\n`).join('');
-  await ports.files.write(await resolvePerBootPath('in-file', ports), text).catch(logError);
+  await writeUnits('in-file', await readUnitIdsOfFile(context), context);
+  await writeUnits('own-wait', listServicesWithOwnWait(context), context);
+}
+
+async function writeUnits(name: string, units: readonly string[], { ports }: RunContext): Promise<void> {
+  const path = await resolvePerBootPath(name, ports);
+  if (units.length === 0) await ports.files.remove(path).catch(logError);
+  else await ports.files.write(path, `${units.join('\n')}\n`).catch(logError);
 }

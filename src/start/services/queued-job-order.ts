@@ -109,12 +109,6 @@ export function findLaterServicesToPark(context: RunContext, graph: WaitingJobGr
     .map(({ id }) => id);
 }
 
-/** Returns the ids of the services that wait for their `requires` only when their turn comes. */
-export function listServicesWithOwnWait(context: RunContext): string[] {
-  const waiting = listServicesAfterDaemons(context.config.services).filter(({ requires }) => requires.length > 0);
-  return waiting.map(({ unit }) => getServiceId(context, unit));
-}
-
 /** Returns the services from the first daemon to the last. pacemaker does not wait for an optional corosync-qdevice. */
 function listStackUnits({ services }: Config): string[] {
   const units = services.filter(({ unit, required }) => required || unit !== qdevice).map(({ unit }) => unit);

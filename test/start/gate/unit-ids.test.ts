@@ -55,3 +55,12 @@ test('a run with another file leaves those ids alone', async () => {
   expect((await node.run('up', '--config', '/tmp/other.yaml')).code).toBe(0);
   expect(await node.ports.files.read(await resolvePerBootPath('in-file', node.ports))).toBeUndefined();
 });
+
+test('the fallback learns which services wait for a prerequisite of their own', async () => {
+  const file = waitsForData(
+    'services: [{ unit: corosync, requires: [data] }, pacemaker, { unit: mysql, requires: [data] }]',
+  );
+  const node = await boot({ file, units: [db] });
+  await node.run('up');
+  expect(await node.ports.files.read(await resolvePerBootPath('own-wait', node.ports))).toBe(`${db.name}\n`);
+});

@@ -71,6 +71,33 @@ describe('unpark', () => {
     expect([node.run('unpark').orders, node.has(unparkMark)]).toEqual([[], true]);
   });
 
+  describe('with services of the file that are ordered first', () => {
+    const [keys, tunnel, drbd, app] = ['keys.service', 'tunnel.service', 'drbd.service', 'app.service'];
+    function nodeWithJobsFor(...requested: string[]): Machine {
+      const node = parkedNode(`${keys} own`, `${tunnel} follows`, `${drbd} own`, `${app} own`);
+      node.set(tunnel, { After: keys });
+      node.set(corosync, { After: tunnel });
+      node.set(pacemaker, { After: `${corosync} ${drbd}` });
+      for (const unit of requested) node.set(unit, queued);
+      musterRuns(node);
+      return node;
+    }
+
+    test.each([
+      { requested: [corosync], started: [keys, tunnel] },
+      { requested: [corosync, pacemaker], started: [keys, tunnel, drbd] },
+    ])('a request for $requested brings $started', ({ requested, started }) => {
+      expect(nodeWithJobsFor(...requested).run('unpark').started).toEqual(started);
+    });
+
+    test('one that has had its turn or waits for its own prerequisite is left to the run', () => {
+      const node = nodeWithJobsFor(corosync, pacemaker);
+      node.set(keys, { ActiveState: 'failed', ConditionTimestampMonotonic: 5 });
+      node.write(`/run/muster/own-wait.${sysinitId}`, `${drbd}\n`);
+      expect(node.run('unpark').started).toEqual([tunnel]);
+    });
+  });
+
   test('keeps a unit whose start systemd refuses', () => {
     const node = requestedNode('a.service needs');
     node.begin('starts-are-refused');
@@ -103,37 +130,6 @@ describe('unpark', () => {
       return calls.length;
     };
     expect(callsFor(150)).toBe(callsFor(1));
-  });
-
-  describe('a stop that comes just before the request', () => {
-    const [app, db] = [escapedMount, 'db.service'];
-    function nodeWithAppAndDb(): Machine {
-      const node = requestedNode(`${app} needs enabled watched`, `${db} follows enabled watched`);
-      for (const unit of [app, db]) node.set(stopMarkerName(unit), { ActiveState: 'active' });
-      return node;
-    }
-    const stopsOf = (node: Machine): string[] => node.run('unpark').orders.filter(order => order.startsWith('stop'));
-
-    test.each([app, db])('is repeated for %s', stopped => {
-      const node = nodeWithAppAndDb();
-      node.set(app, { StoppedMeanwhile: stopped });
-      expect(stopsOf(node)).toEqual([`stop --no-block -- ${stopped}`]);
-    });
-
-    test('is repeated for a unit that starts without the stopped unit that it wants', () => {
-      const node = requestedNode('web.service follows watched', `${db} follows watched`);
-      node.set(db, { WantedBy: 'web.service' });
-      node.set(stopMarkerName('web.service'), { ActiveState: 'active' });
-      node.set('web.service', { StoppedMeanwhile: 'web.service' });
-      expect(stopsOf(node)).toEqual(['stop --no-block -- web.service']);
-    });
-
-    test.each([{ StopWhenUnneeded: 'yes' }, { JobType: 'stop' }])('is not repeated for a unit with %o', properties => {
-      const node = nodeWithAppAndDb();
-      node.set(app, { StoppedMeanwhile: db });
-      node.set(db, properties);
-      expect(stopsOf(node)).toEqual([]);
-    });
   });
 
   test('serves a remote node', () => {

@@ -8,11 +8,10 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
-import { listServicesWithOwnWait } from '../../services/queued-job-order.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
 import { requestUnitStart } from '../../services/start-job.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
-import { getServiceId } from '../unit-ids.ts';
+import { getServiceId, listServicesWithOwnWait } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { startParkedUnits } from './pending-starts.ts';
 

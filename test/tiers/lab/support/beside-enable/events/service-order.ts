@@ -8,6 +8,8 @@ interface Site extends Required<Pick<Life, 'site'>> {
   readonly order: readonly string[];
 }
 
+const startLikePcs = 'systemctl start corosync; systemctl start pacemaker';
+
 function keepsOrder(title: string, { services, site, order }: Site): Life {
   const checks = [startInOrder(...order), ...Object.keys(site).map(startsOnce)];
   return {
@@ -19,6 +21,7 @@ function keepsOrder(title: string, { services, site, order }: Site): Life {
     events: [
       { title: 'keeps its order in an ordinary boot', steps: [boot], wanted: 'up', checks },
       { title: 'keeps its order after parking', steps: [...bootAndPark, sanReturns], wanted: 'up', checks },
+      { title: 'keeps its order in a start by hand', steps: [...bootAndPark, startLikePcs], wanted: 'up', checks },
     ],
   };
 }
@@ -30,6 +33,11 @@ export const serviceOrderLives: readonly Life[] = [
     services: 'corosync, pacemaker, docker',
     site: { 'docker.service': slow('Before=pacemaker.service') },
     order: ['docker', 'pacemaker'],
+  }),
+  keepsOrder('a first service before corosync', {
+    services: 'tunnel, corosync, pacemaker',
+    site: { 'tunnel.service': slow('Before=corosync.service') },
+    order: ['tunnel', 'corosync'],
   }),
   keepsOrder('two last services reversed', {
     services: 'corosync, pacemaker, web, db',
