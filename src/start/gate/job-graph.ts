@@ -2,7 +2,15 @@
  * Finds the systemd jobs that wait for muster-gate.service ("the gate"), which holds the cluster back at boot. It also
  * works out how each unit depends on the cluster.
  */
-import { clusterDaemonUnits, listServicesAfterDaemons, qdevice } from '../../cluster/unit-names.ts';
+import {
+  clusterDaemonUnits,
+  pacemaker,
+  pacemakerRemote,
+  listServicesAfterDaemons,
+  qdevice,
+  resourceAgentsDepsTarget,
+  sbdUnits,
+} from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { walkBreadthFirst } from '../../lib/graph.ts';
 import { gateUnit, isMusterUnit } from '../../system/muster-units.ts';
@@ -19,7 +27,7 @@ export interface UnitQueuedBehindGate extends ParkedUnit {
   readonly jobId: number;
   /**
    * True if a cluster daemon pulls the unit in, as corosync does with sbd. If muster cancels the unit's job, starting
-   * the daemon brings it back.
+   * the daemon brings it back. It is false if muster may have to request the unit earlier.
    */
   readonly comesWithDaemon: boolean;
   /** True if the unit's job waits directly for muster-gate.service, and not only through another waiting job. */
@@ -122,6 +130,12 @@ export async function readUnitsBehindGate(
   const canBeRequestedAgain = (facts: UnitFacts) =>
     !facts.refuseManualStart || listUnitsThatStart(facts).some(starter => inQueue.has(starter));
 
+  // The daemon would bring such a unit too late for the units that muster requests before that daemon.
+  const mayBeNeededEarlier = ({ name, refuseManualStart }: UnitFacts): boolean => {
+    if (own.size === ownDaemons.length || own.has(name) || refuseManualStart) return false;
+    return precedesOtherJobs(graph, name, pulledInByDaemons);
+  };
+
   return queued
     .filter(({ facts }) => ['inactive', 'failed'].includes(facts.activeState) && canBeRequestedAgain(facts))
     .map(({ job: { id, unit }, facts }) => ({
@@ -130,10 +144,18 @@ export async function readUnitsBehindGate(
       role: classifyRole(facts),
       isLate: !own.has(unit) && late.has(unit),
       wasEnabled: facts.unitFileState === 'enabled',
-      comesWithDaemon: pulledInByDaemons.has(unit) && !ownDaemons.includes(unit),
+      comesWithDaemon: pulledInByDaemons.has(unit) && !ownDaemons.includes(unit) && !mayBeNeededEarlier(facts),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
       boundBy: facts.boundBy.filter(other => !inQueue.has(other) && !isMusterUnit(other)),
     }));
+}
+
+/** True for a unit of the site before pacemaker that delays a job which no daemon pulls in. */
+function precedesOtherJobs(graph: WaitingJobGraph, unit: string, pulledInByDaemons: ReadonlySet<string>): boolean {
+  if (isMusterUnit(unit) || [...sbdUnits, qdevice, resourceAgentsDepsTarget].includes(unit)) return false;
+  if (jobWaitsForAnyUnit(graph, unit, [pacemaker, pacemakerRemote])) return false;
+  const endsAt = (other: string): boolean => isNeverParked(other) || clusterDaemonUnits.includes(other);
+  return listWaitingJobsInOrder(graph, [unit], endsAt).some(job => !pulledInByDaemons.has(job.unit));
 }
 
 /** Returns the units of the site that wait for the gate only through a boot target or a login service. */

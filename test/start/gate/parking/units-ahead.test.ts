@@ -140,3 +140,13 @@ describe('while a service waits for its prerequisite', () => {
     expect(node.startsOf(pacemaker)).toHaveLength(1);
   });
 });
+
+test('a unit that pacemaker pulls in starts before a service that is ordered after it', async () => {
+  const node = await lateBy(200_000, {
+    file: waitsForData('services: [corosync, locks, pacemaker]'),
+    enabled: [service('locks', after('dlm')), service('dlm', after('corosync'))],
+    gated: ['locks.service'],
+    daemons: { pacemaker: { wants: ['dlm.service'] } },
+  });
+  expect(await runAndReadOrder(node, 'corosync dlm locks')).toEqual([0, 'corosync dlm locks']);
+});
