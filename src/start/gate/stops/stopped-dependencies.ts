@@ -2,11 +2,14 @@
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import type { UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
+import { readParkedUnits } from '../parking/parked-list.ts';
 import { findLastStartOfMuster } from './last-start.ts';
 import { listUnitsStartedWith, readUnitsWithStopMarker, stopMarkerName } from './stop-markers.ts';
 import { findUnlistedWithStoppedMarker, isDownByRequest } from './stopped-requirement.ts';
+import { isUpOrStarting } from './stopped-units.ts';
 
 interface StoppedDependency {
   /** The unit that the service itself wants or requires. */
@@ -56,7 +59,17 @@ async function findUnitsStoppedSinceStart(context: RunContext, firstRunAt: Milli
     // systemd forgets the time of the marker unless the cluster itself has waited.
     const stoppedAt = marker.activeExitAt || facts.activeExitAt;
     if (stoppedAt <= (await findLastStartOfMuster(context, firstRunAt))) continue;
-    if (await isDownByRequest(facts, stoppedAt, watched, systemd)) stopped.push(unit);
+    const isRequest =
+      (await isStillParked(facts, context)) || (await isDownByRequest(facts, stoppedAt, watched, systemd));
+    if (isRequest) stopped.push(unit);
   }
   return stopped;
+}
+
+/** systemd passes no stop on to a unit without a job, so the stop of a parked unit was meant for it. */
+async function isStillParked(facts: UnitFacts, { ports }: RunContext): Promise<boolean> {
+  if (isUpOrStarting(facts)) return false;
+  return (await readParkedUnits(ports)).some(
+    ({ unit, isWatched, wasQueued }) => unit === facts.name && isWatched && !wasQueued,
+  );
 }

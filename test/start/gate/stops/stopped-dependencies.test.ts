@@ -57,3 +57,17 @@ test('a stop between two attempts counts too', async () => {
   node.systemctl(205_000, 'stop', db);
   expect(await readCodeAndActive(node)).toEqual([1, [pacemaker]]);
 });
+
+test('so does the stop of a parked unit that is bound to the cluster', async () => {
+  const enabled = [
+    { name: db, after: [pacemaker], bindsTo: [pacemaker] },
+    { name: shop, after: [db], ...requiresDb },
+  ];
+  const node = await lateBy(200_000, {
+    file: waitsForData('services: [corosync, pacemaker, shop]'),
+    enabled,
+    gated: [shop],
+  });
+  node.systemctl(150_000, 'stop', db);
+  expect(await readCodeAndActive(node)).toEqual([1, [pacemaker]]);
+});
