@@ -25,6 +25,7 @@ const notInQuickSet = [
   'test/tiers/lab/recovery/{crash-record,down,pause,recover-fenced,recover}.test.ts',
   'test/tiers/node/advice/{finding-sites,findings,run-findings}.test.ts',
   'test/tiers/node/boot/{deadline,failed-login,realistic-boot,wait-messages}.test.ts',
+  'test/tiers/node/gate/random-sites.test.ts',
   'test/tiers/node/install/{deploy,executable,init,init-sites,stop-order}.test.ts',
   'test/tiers/node/prerequisites/{events,flapping-link,local-kinds,network-kinds,requires,site-needs}.test.ts',
   'test/tiers/node/run/{bus,reload-and-skip,signals}.test.ts',

@@ -28,11 +28,11 @@ export async function killPcsdSoon(node: LabNode): Promise<void> {
     await node.write(`/etc/systemd/system/${unit}.service.d/40-stop.conf`, '[Service]\nTimeoutStopSec=5s\n');
 }
 
-/** Enables a unit of /etc/systemd/system in multi-user.target by hand, on a node that may be off. */
-export async function enable(node: LabNode, unit: string): Promise<void> {
+/** Enables a unit in multi-user.target by hand, on a node that may be off. */
+export async function enable(node: LabNode, unit: string, folder = '/etc/systemd/system'): Promise<void> {
   const link = await node.path(`/etc/systemd/system/multi-user.target.wants/${unit}`);
   await mkdir(dirname(link), { recursive: true });
-  await symlink(`/etc/systemd/system/${unit}`, link).catch((error: unknown) => {
+  await symlink(`${folder}/${unit}`, link).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   });
 }

@@ -1,0 +1,105 @@
+/** Boots a site twice on one node: with `systemctl enable`, and then with muster. */
+import { dropIn, enable } from '../../tiers/lab/support/site.ts';
+import type { LabNode } from '../lab/lab-node.ts';
+import type { Site, SiteUnit } from './site.ts';
+
+export interface BootResult {
+  /** `begin UNIT` and `end UNIT` for each start, and `provide NAME` for each late prerequisite. */
+  readonly trace: readonly string[];
+  readonly states: Readonly<Record<string, string>>;
+}
+
+const note = (text: string): string => `echo ${text} >>/run/trace`;
+const until = (condition: string): string => `until ${condition}; do sleep 0.2; done`;
+const hasNoJobs = '[ -z "$(systemctl list-jobs --no-legend | grep -v " muster.service ")" ]';
+const hasMusterEnded = '! systemctl is-active muster | grep -q ing && ! systemctl -q is-active muster-fallback';
+const timeoutMs = 90_000;
+
+const serviceLines = {
+  daemon: 'PrivateTmp=no',
+  simple: 'ExecStart=/bin/sleep infinity',
+  remains: 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true',
+  oneshot: 'Type=oneshot\nExecStart=/bin/true',
+};
+
+function renderUnit({ type, dependencies }: SiteUnit): string {
+  const lines = ['[Unit]', ...dependencies.map(({ setting, on }) => `${setting}=${on}`)];
+  if (type !== 'target') {
+    const notes = `ExecStartPre=/bin/sh -c '${note('begin %n')}; sleep 0.3; ${note('end %n')}'`;
+    lines.push('[Service]', serviceLines[type], notes);
+  }
+  return [...lines, '[Install]', 'WantedBy=multi-user.target', ''].join('\n');
+}
+
+function renderConfig({ units, wait, waitingService }: Site): string {
+  const services = units
+    .filter(({ isListed }) => isListed)
+    .map(({ name }) => (name === waitingService ? { unit: name, requires: ['spool'] } : name));
+  const san = { path: wait === 'none' ? '/run' : '/run/san' };
+  const prerequisites = waitingService ? { san, spool: { path: '/run/spool' } } : { san };
+  return JSON.stringify({ version: 1, bootWait: wait === 'parked' ? '1s' : '1h', prerequisites, services });
+}
+
+export async function bootEnabled(node: LabNode, site: Site): Promise<BootResult> {
+  for (const unit of site.units) {
+    if (unit.type === 'daemon') await dropIn(node, unit.name, renderUnit(unit));
+    else await node.write(`/etc/systemd/system/${unit.name}`, renderUnit(unit));
+    if (unit.isEnabled) await enable(node, unit.name, unit.type === 'daemon' ? '/lib/systemd/system' : undefined);
+  }
+  await node.boot();
+  await node.waitForBoot();
+  return runAndRead(node, site, [...stopSteps(site), until(hasNoJobs)]);
+}
+
+export async function bootWithMuster(node: LabNode, site: Site): Promise<BootResult> {
+  await node.write('/etc/muster/muster.yaml', renderConfig(site));
+  const { exitCode, stderr } = await node.installMuster();
+  if (exitCode !== 0) throw new Error(`muster is not installed: ${stderr}`);
+  await node.poweroff();
+  await node.boot();
+  const spoolSteps = [
+    until(`systemctl -q is-active pacemaker && ${hasNoJobs}`),
+    note('provide spool'),
+    ': >/run/spool',
+  ];
+  const steps = [...waitSteps(site), ...(site.waitingService ? spoolSteps : []), 'wait'];
+  return runAndRead(node, site, [...steps, until(`${hasNoJobs} && ${hasMusterEnded} && ${hasNoJobs}`)]);
+}
+
+function stopSteps({ stopped }: Site): string[] {
+  return stopped ? [`systemctl stop ${stopped}`] : [];
+}
+
+function waitSteps(site: Site): string[] {
+  const { wait, endedBy } = site;
+  if (wait === 'none') return [until('systemctl -q is-active multi-user.target')];
+  const phase = wait === 'parked' ? 'systemctl -q is-active multi-user.target' : 'ls /run/muster/boot-waits.*';
+  const takeOver = ['muster up >/run/typed 2>&1 &', until('grep -q ", then" /run/typed')];
+  const kill = 'systemctl kill --kill-who=main --signal=KILL muster';
+  const endings = {
+    san: ': >/run/san',
+    'muster-up': ': >/run/san',
+    'san-and-kill': `: >/run/san; sleep ${(site.seed % 10) / 4}; ${kill}`,
+    fallback: `chmod -x "$(command -v muster)"; ${kill}`,
+    systemctl: 'systemctl start pacemaker',
+    pcs: 'systemctl start corosync && systemctl start pacemaker',
+  };
+  return [
+    until(phase),
+    ...(endedBy === 'muster-up' ? takeOver : []),
+    ...stopSteps(site),
+    note('provide san'),
+    endings[endedBy],
+  ];
+}
+
+/** A script that hangs leaves units in the wrong state, which says more than its timeout. */
+async function runAndRead(node: LabNode, { units }: Site, steps: readonly string[]): Promise<BootResult> {
+  const script = ['exec >/dev/null 2>&1', ...steps, note('rest')].join('\n');
+  await node.exec(['timeout', `${timeoutMs / 1000}`, 'sh', '-c', script], { timeout: 2 * timeoutMs });
+  const facts = await node.units('muster.service', ...units.map(({ name }) => name));
+  return {
+    trace: (await node.exec(['cat', '/run/trace'])).stdout.trim().split('\n'),
+    states: Object.fromEntries(facts.map(({ id, activeState }) => [id, activeState])),
+  };
+}

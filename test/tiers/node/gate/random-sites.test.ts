@@ -1,0 +1,30 @@
+/** Boots sites with random dependencies, with `systemctl enable` and with muster. MUSTER_SITES says how many. */
+import { expect, test } from 'vitest';
+import { Lab } from '../../../harnesses/lab/lab.ts';
+import { bootEnabled, bootWithMuster } from '../../../harnesses/sites/boot.ts';
+import { findBreaches } from '../../../harnesses/sites/laws.ts';
+import { describeSite, generateSite } from '../../../harnesses/sites/site.ts';
+import { chooseSeeds, playInParallel, reportFailedSeed } from '../support/seeds.ts';
+
+/** They have a unit that corosync pulls in, and stops of a parked and of a running requirement. */
+const fixedSeeds = [151, 213, 221];
+const seeds = chooseSeeds('MUSTER_SITES', fixedSeeds);
+
+// Each wait in a boot has a limit of its own.
+test(`${seeds.length} random sites break no law, beginning with seed ${seeds[0]}`, { timeout: 0 }, async () => {
+  const failures: string[] = [];
+  await playInParallel(seeds, async unplayed => {
+    for (const seed of unplayed) {
+      await using lab = await Lab.create({ daemons: 'dummy' });
+      const node = lab.node('n1');
+      const site = generateSite(seed);
+      const enabled = await bootEnabled(node, site);
+      const muster = await bootWithMuster(node, site);
+      const breaches = findBreaches({ site, enabled, muster });
+      if (breaches.length === 0) continue;
+      const [lines, trace] = [[...describeSite(site), ...breaches], muster.trace.join('\n')];
+      failures.push(await reportFailedSeed(node, { testFile: 'random-sites', seed, lines, trace }));
+    }
+  });
+  expect(failures.length, failures.join('\n')).toBe(0);
+});
