@@ -31,7 +31,7 @@ request_ahead_of_corosync() {
 find_units_ahead() { # UNITS
   # Only a service of the file can keep a unit waiting that comes before a daemon.
   grep -sE ' own( |$)' "$parked" | grep -qvE "$daemon_line" || return 0
-  with_own_wait=$(cat "$folder/own-wait.$boot" 2>/dev/null)
+  with_own_wait=$(reach "$(cat "$folder/own-wait.$boot" 2>/dev/null)" WantedBy,RequiredBy,BoundBy those_not_active)
   candidates=$(without "$daemons $with_own_wait" "$(listed_with '(own|follows)( enabled)?( watched)?')")
   passable="$candidates $(queued_units)"
   for earlier_unit in $(only "$(without "$1" "$candidates")" "$(reach "$1" After those_passable)"); do

@@ -39,8 +39,10 @@ find_stops() {
   for unit in $(units_in "$running_conflicting" Conflicts,ConflictedBy); do
     if has_word "$down" "$unit"; then origins="$origins $unit"; fi
   done
-  stopped=$(without "$own" "$(reach "$origins" "$passes_stop_to" those_down)")
-  pulling=$(without "$own $stopped" "$(reach "$stopped" WantedBy,RequiredBy,BoundBy those_not_active)")
+  # src/start/gate/stops/stopped-dependencies.ts has this rule for the services of the file.
+  indispensable=$(without "$(cat "$folder/dispensable.$boot" 2>/dev/null)" "$own")
+  stopped=$(without "$indispensable" "$(reach "$origins" "$passes_stop_to" those_down)")
+  pulling=$(without "$indispensable $stopped" "$(reach "$stopped" WantedBy,RequiredBy,BoundBy those_not_active)")
 }
 
 # Marks the units that have lost their job to a stop as parked. Their stop markers start again, unless the stop was theirs.

@@ -39,23 +39,46 @@ export function requestUnitStartWithoutCluster(
   unit: UnitFacts,
   signal: AbortSignal,
 ): Promise<JobRequestResult> {
-  return requestUnitStartWithout(listOmittableServices(context.config, unit), context, unit, signal);
+  return requestUnitStartWithout(
+    { omitted: listOmittableServices(context.config, unit), partial: [] },
+    context,
+    unit,
+    signal,
+  );
+}
+
+export interface Omissions {
+  /** If the unit itself is among these, its start fails for a dependency. */
+  readonly omitted: readonly string[];
+  /** The dependencies that would pull in an omitted unit too, and can start without it. */
+  readonly partial: readonly string[];
 }
 
 export async function requestUnitStartWithout(
-  omitted: readonly string[],
+  { omitted, partial }: Omissions,
   context: RunContext,
   unit: UnitFacts,
   signal: AbortSignal,
 ): Promise<JobRequestResult> {
   if (omitted.length === 0) return requestUnitStart(context, unit.name);
+  if (omitted.includes(unit.id)) return createDependencyFailure(unit, 0, context);
 
   // systemd can leave out only all dependencies of a start, so muster requests the others by themselves.
   const { systemd } = context.ports;
   const names = listPulledInUnits(unit).filter(name => !omitted.includes(name));
   const others = (await systemd.list(names)).filter(other => !isUp(other));
+  const request = async (name: string): Promise<JobRequestResult> => {
+    if (!partial.includes(name)) return requestUnitStart(context, name);
+    // Two units may pull each other in.
+    return requestUnitStartWithout(
+      { omitted: [...omitted, unit.id], partial },
+      context,
+      await systemd.unit(name),
+      signal,
+    );
+  };
   // They are requested together, because systemd orders only jobs that are queued at the same time.
-  const starts = Promise.all(others.map(other => startDependency(context, other, unit)));
+  const starts = Promise.all(others.map(other => startDependency(context, other, unit, request)));
   const failure = (await untilAborted(starts, signal)).find(Boolean);
   if (failure) return failure;
 
@@ -69,25 +92,28 @@ async function startDependency(
   context: RunContext,
   dependency: UnitState,
   unit: UnitFacts,
+  send: (name: string) => Promise<JobRequestResult>,
 ): Promise<JobRequestResult | undefined> {
   const { systemd } = context.ports;
   const { name } = dependency;
   // A unit with RefuseManualStart= may have a job from the boot.
-  const request = hasQueuedStartJob(dependency)
-    ? { job: await systemd.follow(name) }
-    : await requestUnitStart(context, name);
+  const request = hasQueuedStartJob(dependency) ? { job: await systemd.follow(name) } : await send(name);
   if (![...unit.requires, ...unit.bindsTo].includes(name)) return undefined;
   if ('refused' in request) return request;
   if (!unit.after.includes(name)) return undefined;
 
   const end = await request.job.ended;
   if (end.result === 'done' || classifyStartJobResult(end).is === 'active') return undefined;
-  const failed = { result: 'dependency', unit: await systemd.details(unit.name) };
-  return { job: { id: request.job.id, ended: Promise.resolve(failed) } };
+  return createDependencyFailure(unit, request.job.id, context);
+}
+
+async function createDependencyFailure(unit: UnitFacts, id: number, { ports }: RunContext): Promise<JobRequestResult> {
+  const failed = { result: 'dependency', unit: await ports.systemd.details(unit.name) };
+  return { job: { id, ended: Promise.resolve(failed) } };
 }
 
 /** Returns the services of the cluster that the unit pulls in, although its unit file lets it start without them. */
-function listOmittableServices(config: Config, { wants, requires, before, after }: UnitFacts): string[] {
+export function listOmittableServices(config: Config, { wants, requires, before, after }: UnitFacts): string[] {
   const wanted = wants.filter(name => !after.includes(name) && !requires.includes(name));
   const requiredLater = requires.filter(name => before.includes(name));
   return [...wanted, ...requiredLater].filter(name => listServiceUnits(config).includes(name));

@@ -2,7 +2,7 @@
  * muster.yaml may name a unit by an alias, such as mysql.service for mariadb.service. systemd shows only the id in its
  * jobs and in the dependencies of other units.
  */
-import { listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
@@ -21,6 +21,14 @@ export function listServicesById(context: RunContext): Service[] {
 export function listServicesWithOwnWait(context: RunContext): string[] {
   const waiting = listServicesAfterDaemons(context.config.services).filter(({ requires }) => requires.length > 0);
   return waiting.map(({ unit }) => getServiceId(context, unit));
+}
+
+/** Returns the ids of the services that the cluster can start without. For the others, muster starts all that they pull in. */
+export function listDispensableServices(context: RunContext): string[] {
+  const services = listServicesById(context);
+  const later = listServicesAfterDaemons(services);
+  const dispensable = services.filter(service => !service.required || later.includes(service));
+  return dispensable.map(({ unit }) => unit).filter(unit => !clusterDaemonUnits.includes(unit));
 }
 
 /** Like `listAwaitedUnits`. It asks systemd only once for each unit. */
@@ -46,6 +54,7 @@ export async function recordUnitIdsOfFile(context: RunContext): Promise<void> {
   if (usesOtherFile(context)) return;
   await writeUnits('in-file', await readUnitIdsOfFile(context), context);
   await writeUnits('own-wait', listServicesWithOwnWait(context), context);
+  await writeUnits('dispensable', listDispensableServices(context), context);
 }
 
 async function writeUnits(name: string, units: readonly string[], { ports }: RunContext): Promise<void> {

@@ -12,6 +12,7 @@ import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { runWithFinishedOneshotsSkipped } from '../gate/parking/finished-oneshots.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
+import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { settleOverruledUnits } from '../gate/stops/overruled-units.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
@@ -66,22 +67,26 @@ export async function requestServiceStart(
 }
 
 /** The job of the boot would have started neither a finished oneshot nor a stopped unit, so this leaves those out. */
-function requestParkedService(
+async function requestParkedService(
   context: RunContext,
   { unit, onRequest }: ServiceRequest,
   { queue, stopRequests }: BootGate,
 ): Promise<ServiceRequestResult> {
   const { ports, stop } = context;
+  const firstRunAt = queue.bootWait.firstInvocationAt;
+  const facts = await ports.systemd.unit(unit);
   const request = async (): Promise<ServiceRequestResult> => {
-    const facts = await ports.systemd.unit(unit);
-    const stopped = await findStoppedDependencies(context, unit, queue.bootWait.firstInvocationAt);
-    const omitted = stopped.filter(({ isRequired }) => !isRequired).map(({ dependency }) => dependency);
+    const stopped = await findStoppedDependencies(context, unit, firstRunAt);
     const held = await stopRequests.checkBeforeStart();
     if (held) return { held };
     stop.signal.throwIfAborted();
     onRequest();
-    return requestUnitStartWithout(omitted, context, facts, stop.signal);
+    return requestUnitStartWithout(stopped, context, facts, stop.signal);
   };
+  // After a failed start, somebody may have repaired what such a oneshot prepares.
+  const isRepeatedByHand =
+    facts.conditionAt > 0 && facts.conditionAt < (await findLastStartByHand(context, firstRunAt));
+  if (isRepeatedByHand) return request();
   return runWithFinishedOneshotsSkipped([unit], request, ports, stop.signal);
 }
 

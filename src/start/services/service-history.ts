@@ -11,6 +11,7 @@ import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/ru
 import { runWithFinishedOneshotsSkipped } from '../gate/parking/finished-oneshots.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/pending-starts.ts';
+import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
@@ -50,26 +51,33 @@ export async function describeStoppedRequirement(
   unit: string,
   firstRunAt: Milliseconds,
 ): Promise<string | undefined> {
-  const required = (await findStoppedDependencies(context, unit, firstRunAt)).find(({ isRequired }) => isRequired);
-  return required && `somebody has stopped ${required.stopped}, which would start with it`;
+  const { requirement } = await findStoppedDependencies(context, unit, firstRunAt);
+  return requirement && `somebody has stopped ${requirement}, which it requires`;
 }
 
 interface EarlyRequest {
   readonly unit: string;
   readonly firstRunAt: Milliseconds;
-  readonly send: () => Promise<JobRequestResult>;
+  /** The units that must not start with it. */
+  readonly without?: readonly string[];
 }
 
 /** Requests a service before its turn. Returns undefined if it runs, has done its work, or has to stay down. */
 export async function requestAheadOfTurn(
   context: RunContext,
-  { unit, firstRunAt, send }: EarlyRequest,
+  { unit, firstRunAt, without = [] }: EarlyRequest,
 ): Promise<JobRequestResult | undefined> {
   context.progress.startedAhead.add(unit);
   if (isUp(context.unitStates.get(unit)) || (await hasFinishedForThisStart(context, unit))) return undefined;
   if ((await findLostServiceStartedWith(context, unit)) !== undefined) return undefined;
-  if ((await findStoppedDependencies(context, unit, firstRunAt)).length > 0) return undefined;
-  return runWithFinishedOneshotsSkipped([unit], send, context.ports, context.stop.signal);
+  const { requirement, omitted, partial } = await findStoppedDependencies(context, unit, firstRunAt);
+  if (requirement !== undefined) return undefined;
+
+  const { ports, stop } = context;
+  const facts = await ports.systemd.unit(unit);
+  const send = () =>
+    requestUnitStartWithout({ omitted: [...omitted, ...without], partial }, context, facts, stop.signal);
+  return runWithFinishedOneshotsSkipped([unit], send, ports, stop.signal);
 }
 
 /** True for a oneshot that has succeeded since that time, and since the cluster last ran. */

@@ -90,6 +90,13 @@ describe('unpark', () => {
       expect(nodeWithJobsFor(...requested).run('unpark').started).toEqual(started);
     });
 
+    test('one that would pull in a service that waits is left to the run', () => {
+      const node = nodeWithJobsFor(corosync, pacemaker);
+      node.set(app, { RequiredBy: drbd });
+      node.write(`/run/muster/own-wait.${sysinitId}`, `${app}\n`);
+      expect(node.run('unpark').started).toEqual([keys, tunnel]);
+    });
+
     test('one that has had its turn or waits for its own prerequisite is left to the run', () => {
       const node = nodeWithJobsFor(corosync, pacemaker);
       node.set(keys, { ActiveState: 'failed', ConditionTimestampMonotonic: 5 });

@@ -6,14 +6,16 @@ import { corosync } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
 import { untilAborted } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import type { UnitDetails } from '../../../system/systemd/systemd.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { comesBeforeDaemons } from '../../services/queued-job-order.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
-import { requestUnitStartWithoutCluster } from '../partial-start.ts';
+import { listOmittableServices } from '../partial-start.ts';
 import { findLastStartOfMuster } from '../stops/last-start.ts';
 import { findHoldByOtherUnit } from '../stops/stop-requests.ts';
 import { isUpOrStarting, mayHaveBeenStopped } from '../stops/stopped-units.ts';
 import { readParkedDaemons } from './parked-list.ts';
+import { hasUnitFailed } from './pending-starts.ts';
 
 export function listServicesBeforeCorosync({ config, progress }: RunContext): Service[] {
   // The cluster's wait does not cover the `requires` of a later service.
@@ -29,24 +31,24 @@ export async function startServicesBeforeCorosync(
   firstRunAt: Milliseconds,
 ): Promise<void> {
   for (const { unit, required } of listServicesBeforeCorosync(context)) {
-    if ((await mayOverruleStop(context, unit, firstRunAt)) || !isNeeded()) return;
+    const hold = await findHoldByOtherUnit(context, await readParkedDaemons(context.ports), firstRunAt);
+    if (hold || !isNeeded()) return;
     const hasSucceeded = await startUnlessDone(context, unit, firstRunAt);
     if (required && !hasSucceeded) return;
   }
 }
 
-async function mayOverruleStop(context: RunContext, unit: string, firstRunAt: Milliseconds): Promise<boolean> {
-  const { ports } = context;
-  if (await findHoldByOtherUnit(context, await readParkedDaemons(ports), firstRunAt)) return true;
-  const details = await ports.systemd.details(unit);
-  if (isUpOrStarting(details) || !mayHaveBeenStopped(details)) return false;
+/** A failed service gets a start in each run, because the cluster may depend on it. */
+async function wasStopped(context: RunContext, details: UnitDetails, firstRunAt: Milliseconds): Promise<boolean> {
+  if (isUpOrStarting(details) || hasUnitFailed(details) || !mayHaveBeenStopped(details)) return false;
   return details.activeExitAt > (await findLastStartOfMuster(context, firstRunAt));
 }
 
 async function startUnlessDone(context: RunContext, unit: string, firstRunAt: Milliseconds): Promise<boolean> {
-  const facts = await context.ports.systemd.unit(unit);
-  const send = () => requestUnitStartWithoutCluster(context, facts, context.stop.signal);
-  const request = await requestAheadOfTurn(context, { unit, firstRunAt, send });
+  const details = await context.ports.systemd.details(unit);
+  if (await wasStopped(context, details, firstRunAt)) return false;
+  const without = listOmittableServices(context.config, details);
+  const request = await requestAheadOfTurn(context, { unit, firstRunAt, without });
   if (request === undefined) return true;
   if ('refused' in request) return false;
   const { result } = await untilAborted(request.job.ended, context.finished);

@@ -9,7 +9,6 @@ import { isUp } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
-import { requestUnitStart } from '../../services/start-job.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId, listServicesWithOwnWait } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
@@ -30,8 +29,7 @@ export async function startParkedUnitsAheadOf(
   const daemons = listRunningDaemons(context);
   for (const { unit } of await findUnitsAhead(next, context)) {
     const service = findService(unit, context);
-    const send = () => requestUnitStart(context, unit);
-    if (service) await requestAheadOfTurn(context, { unit: service.unit, firstRunAt, send });
+    if (service) await requestAheadOfTurn(context, { unit: service.unit, firstRunAt });
     else await startParkedUnits({ isDue: entry => entry.unit === unit, daemons }, ports, stop.signal);
   }
 }
@@ -53,7 +51,8 @@ async function findUnitsAhead(next: NextServices, context: RunContext): Promise<
   const waiting = listServicesWithOwnWait(context)
     .filter(id => parked.some(({ unit }) => unit === id))
     .filter(id => !next.isDue || !roots.includes(id));
-  for (const { unit } of candidates) {
+  // muster starts a unit of the role `wants` alone.
+  for (const { unit } of candidates.filter(({ role }) => role !== 'wants')) {
     const started = await findReachableUnits([unit], readUnit, listUnitsStartedWith);
     if (waiting.some(id => started.has(id))) notYet.push(unit);
   }

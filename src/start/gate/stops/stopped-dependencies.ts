@@ -1,53 +1,48 @@
 /** A request for a service of muster.yaml would start the units that it pulls in, even one that somebody has stopped. */
-import { clusterDaemonUnits, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
-import type { Service } from '../../../config/config.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import type { UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { readParkedUnits } from '../parking/parked-list.ts';
+import type { Omissions } from '../partial-start.ts';
+import { getServiceId, listDispensableServices } from '../unit-ids.ts';
 import { findLastStartOfMuster } from './last-start.ts';
 import { listUnitsStartedWith, readUnitsWithStopMarker, stopMarkerName } from './stop-markers.ts';
 import { findUnlistedWithStoppedMarker, isDownByRequest } from './stopped-requirement.ts';
 import { isUpOrStarting } from './stopped-units.ts';
 
-interface StoppedDependency {
-  /** The unit that the service itself wants or requires. */
-  readonly dependency: string;
-  readonly isRequired: boolean;
-  /** That unit again, or one that would start with it. */
-  readonly stopped: string;
+interface StoppedDependencies extends Omissions {
+  /** A stopped unit that the service cannot start without. */
+  readonly requirement?: string | undefined;
 }
 
-/** A start of muster by hand overrules the stops before it. */
+/** A start of muster by hand overrules the stops before it. units/muster-fallback/stops.sh has the other rules too. */
 export async function findStoppedDependencies(
   context: RunContext,
   unit: string,
   firstRunAt: Milliseconds,
-): Promise<StoppedDependency[]> {
-  if (!canClusterDoWithout(unit, context.config.services)) return [];
-  const stoppedUnits = await findUnitsStoppedSinceStart(context, firstRunAt);
-  if (stoppedUnits.length === 0) return [];
+): Promise<StoppedDependencies> {
+  const id = getServiceId(context, unit);
+  const [omitted, partial]: [string[], string[]] = [[], []];
+  const stopped = listDispensableServices(context).includes(id)
+    ? await findUnitsStoppedSinceStart(context, firstRunAt)
+    : [];
+  if (stopped.length === 0) return { omitted, partial };
 
   const readUnit = createCachedUnitReader(context.ports.systemd);
-  const facts = await readUnit(unit);
-  const required = [...facts.requires, ...facts.bindsTo];
-  const found: StoppedDependency[] = [];
-  for (const dependency of listUnitsStartedWith(facts)) {
-    const started = await findReachableUnits([dependency], readUnit, other =>
-      other.id === facts.id ? [] : listUnitsStartedWith(other),
-    );
-    const stopped = stoppedUnits.find(name => started.has(name));
-    if (stopped !== undefined) found.push({ dependency, isRequired: required.includes(dependency), stopped });
+  const findStopped = async (root: string, listNext: (facts: UnitFacts) => string[]): Promise<string | undefined> => {
+    const reached = await findReachableUnits([root], readUnit, listNext);
+    return stopped.find(name => reached.has(name));
+  };
+  for (const other of await findReachableUnits([id], readUnit, listUnitsStartedWith)) {
+    if (await findStopped(other, listRequirementsStartedWith)) omitted.push(other);
+    else if (await findStopped(other, listUnitsStartedWith)) partial.push(other);
   }
-  return found;
+  return { omitted, partial, requirement: await findStopped(id, listRequirementsStartedWith) };
 }
 
-/** The file asks for any other service before the cluster, and so for all that it pulls in. */
-function canClusterDoWithout(unit: string, services: readonly Service[]): boolean {
-  if (clusterDaemonUnits.includes(unit)) return false;
-  const dispensable = [...listServicesAfterDaemons(services), ...services.filter(({ required }) => !required)];
-  return dispensable.some(service => service.unit === unit);
+function listRequirementsStartedWith(facts: UnitFacts): string[] {
+  return listUnitsStartedWith(facts).filter(unit => facts.requires.includes(unit) || facts.bindsTo.includes(unit));
 }
 
 async function findUnitsStoppedSinceStart(context: RunContext, firstRunAt: Milliseconds): Promise<string[]> {

@@ -114,3 +114,19 @@ test('one that wants corosync starts without it', async () => {
   await node.run('up');
   expect([node.startsOf(tunnel.name).length, node.startsOf(corosync)]).toEqual([1, []]);
 });
+
+test('one that has crashed and then failed gets a start in the next run', async () => {
+  const starts = [{ dies: { after: 5000, exitStatus: 1 } }, ...failsAtFirst.starts];
+  const node = await bootWithoutRing(`version: 1\n${services}`, [keys, { ...tunnel, starts }]);
+  for (let run = 0; run < 3; run += 1) await node.run('up');
+  expect(node.world.systemd.activeUnits([tunnel.name])).toEqual([tunnel.name]);
+});
+
+test('an optional one starts without the stopped unit that it wants', async () => {
+  const log = { name: 'log.service' };
+  const file = 'version: 1\nservices: [{ unit: tunnel, required: false }, corosync, pacemaker]';
+  const node = await bootWithoutRing(file, [log, { ...tunnel, wants: [log.name] }]);
+  node.systemctl(30_000, 'stop', log.name);
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([log.name, tunnel.name])).toEqual([tunnel.name]);
+});

@@ -5,7 +5,7 @@ import { resolvePerBootPath } from '../../../../src/start/gate/parking/parked-li
 import { musterRunFolder, unparkUnit } from '../../../../src/system/muster-units.ts';
 import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { boot, failsAtFirst, lateBy, multiUser, startsOfAll, type BootOptions } from '../support/boot.ts';
+import { boot, failsAtFirst, lateBy, multiUser, startsOfAll, waitsForData, type BootOptions } from '../support/boot.ts';
 
 const list = `${musterRunFolder}/once`;
 const route: VirtualUnit = { name: 'route.service', type: 'oneshot', before: [corosync] };
@@ -61,4 +61,15 @@ test('a oneshot that is still queued is listed too, because it may finish before
   const node = await boot({ ...requiring(route), enabled: [slow] });
   await preventOneshotRerun([corosync, pacemaker], node.ports);
   expect([await node.queued(route.name), node.stores.text(list)]).toEqual([[route.name], 'route.service\n']);
+});
+
+test('the request for a parked service skips it, but a `muster up` after a failure runs it again', async () => {
+  const app: VirtualUnit = { name: 'app.service', requires: [route.name], after: [route.name], ...failsAtFirst };
+  const file = waitsForData('services: [{ unit: app, attempts: 1 }, corosync, pacemaker]');
+  const node = await lateBy(200_000, { file, enabled: [app], units: [route], gated: [app.name] });
+  const countSkips = (): number => node.requests().filter(request => request.includes('muster-once')).length;
+  expect([(await node.run('up')).code, countSkips()]).toEqual([1, 1]);
+  await node.pass(1000);
+  node.trigger = 'manual';
+  expect([(await node.run('up')).code, countSkips()]).toEqual([0, 1]);
 });

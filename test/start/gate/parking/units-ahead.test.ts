@@ -133,6 +133,12 @@ describe('while a service waits for its prerequisite', () => {
     expect(node.startsOf(app.name)[0]).toBeGreaterThan(400_000);
   });
 
+  test('one that can start alone does so, because it may provide the prerequisite', async () => {
+    const setup = service('setup', { ...after('pacemaker'), wants: [app.name] });
+    const node = await bootWith(700_000, services, [app, setup]);
+    expect(await runAndReadOrder(node, 'setup app')).toEqual([124, 'setup']);
+  });
+
   test('a stop of the cluster holds, although that service requires pacemaker', async () => {
     const node = await bootWith(400_000, services, [{ ...app, requires: [pacemaker] }]);
     node.systemctl(399_999, 'stop', pacemaker);

@@ -71,3 +71,15 @@ test('so does the stop of a parked unit that is bound to the cluster', async () 
   node.systemctl(150_000, 'stop', db);
   expect(await readCodeAndActive(node)).toEqual([1, [pacemaker]]);
 });
+
+test('a required unit starts without the stopped unit that it only wants', async () => {
+  const log = 'log.service';
+  const enabled = [{ name: log }, { name: db, after: [pacemaker], wants: [log, shop] }, { name: shop, ...requiresDb }];
+  const node = await lateBy(200_000, {
+    file: waitsForData('services: [corosync, pacemaker, shop]'),
+    enabled,
+    gated: [shop],
+  });
+  node.systemctl(150_000, 'stop', log);
+  expect([await readCodeAndActive(node), node.startsOf(log).length]).toEqual([[0, [pacemaker, db, shop]], 1]);
+});

@@ -12,7 +12,7 @@ import {
   type Life,
 } from '../life.ts';
 import { oneshot } from '../unit-texts.ts';
-import { afterCluster, statusSays, until, withEnable } from '../waiting-unit-steps.ts';
+import { afterCluster, musterHasEnded, statusSays, until, withEnable } from '../waiting-unit-steps.ts';
 
 const onDummies = { suites: debian11To13, lab: { daemons: 'dummy' } } as const;
 const spoolComesLate = [waitFor('pacemaker.service'), waitFor('multi-user.target'), 'touch /run/spool'];
@@ -62,6 +62,17 @@ function stopsDb(dependency: 'Requires' | 'Wants', checks: NonNullable<Event['ch
         title: 'keeps a stop during its own wait',
         steps: [boot, waitFor('multi-user.target'), waitsForItsSpool, stopDb, 'touch /run/spool'],
         ...end,
+      },
+      {
+        title: 'keeps a stop in a start without muster',
+        steps: [
+          ...bootAndPark,
+          stopDb,
+          withMuster('systemctl stop muster'),
+          musterHasEnded,
+          'systemctl start pacemaker',
+        ],
+        wanted: 'up',
       },
       {
         title: 'starts once db runs again',

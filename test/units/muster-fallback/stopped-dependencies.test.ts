@@ -1,0 +1,67 @@
+/** muster and its fallback both decide what a stopped unit means for a service of muster.yaml. Each case runs on both. */
+import { expect, test } from 'vitest';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { RunProgress, type RunContext } from '../../../src/start/context/run-context.ts';
+import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
+import { findStoppedDependencies } from '../../../src/start/gate/stops/stopped-dependencies.ts';
+import { recordUnitIdsOfFile } from '../../../src/start/gate/unit-ids.ts';
+import { config } from '../../advice/support/node.ts';
+import { showUnits, systemdOf, type Units } from './support/both-sides.ts';
+import type { Machine } from './support/machine.ts';
+import { filesOf } from './support/muster-side.ts';
+import { parkedNode, sysinitId } from './support/scenes.ts';
+
+type Outcome = 'starts' | 'starts alone' | 'stays down';
+
+const [shop, cache, db] = ['shop.service', 'cache.service', 'db.service'];
+const last = 'corosync, pacemaker, shop';
+const afterStopOfDb: Units = {
+  [pacemaker]: { activeState: 'active' },
+  [db]: {},
+  [stopMarkerName(db)]: { activeExitAt: 60_000 },
+};
+const requiresDb: Units = { [shop]: { requires: [db] } };
+
+async function decideInMuster(context: RunContext): Promise<Outcome> {
+  const { requirement, omitted } = await findStoppedDependencies(context, shop, 0);
+  if (requirement !== undefined) return 'stays down';
+  return omitted.length > 0 ? 'starts alone' : 'starts';
+}
+
+function decideInShell(node: Machine): Outcome {
+  const order = node.run('unpark').orders.find(text => text.startsWith('start') && text.endsWith(shop));
+  if (order === undefined) return 'stays down';
+  return order.includes('ignore-requirements') ? 'starts alone' : 'starts';
+}
+
+test.for<[string, Outcome, string, Units]>([
+  ['a last service that requires db', 'stays down', last, requiresDb],
+  [
+    'one that requires it indirectly',
+    'stays down',
+    last,
+    { [shop]: { bindsTo: [cache] }, [cache]: { requires: [db] } },
+  ],
+  ['one that wants db', 'starts alone', last, { [shop]: { wants: [db] } }],
+  ['one that wants a user of db', 'starts alone', last, { [shop]: { wants: [cache] }, [cache]: { requires: [db] } }],
+  ['one that is only ordered after db', 'starts', last, { [shop]: { after: [db] } }],
+  ['one whose db runs again', 'starts', last, { ...requiresDb, [db]: { activeState: 'active' } }],
+  ['an optional first service', 'stays down', '{ unit: shop, required: false }, corosync, pacemaker', requiresDb],
+  ['a required first service', 'starts', 'shop, corosync, pacemaker', requiresDb],
+])('after a stop of db, %s %s', async ([, outcome, services, given]) => {
+  const units = { ...afterStopOfDb, ...given };
+  const node = parkedNode(`${shop} own`);
+  node.write(`/run/muster/watched.${sysinitId}`, `${db}\n`);
+  showUnits(node, units);
+  const context = {
+    identity: { trigger: 'boot' },
+    config: config(`services: [${services}]`),
+    progress: new RunProgress(),
+    ports: { files: filesOf(node), systemd: { ...systemdOf(units), restarts: () => 0 } },
+  } as unknown as RunContext;
+  await recordUnitIdsOfFile(context);
+  expect({ muster: await decideInMuster(context), fallback: decideInShell(node) }).toEqual({
+    muster: outcome,
+    fallback: outcome,
+  });
+});
