@@ -4,7 +4,9 @@
  */
 import { clusterDaemonUnits, resourceAgentsDepsTarget } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
+import { withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import { unparkUnit } from '../../../system/muster-units.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
@@ -13,6 +15,9 @@ import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId, listServicesWithOwnWait } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { startParkedUnits } from './pending-starts.ts';
+
+/** This is the TimeoutStartSec= of muster-unpark.service. */
+const unparkTimeoutMs: Milliseconds = 60_000;
 
 export interface NextServices {
   readonly units: readonly string[];
@@ -26,12 +31,22 @@ export async function startParkedUnitsAheadOf(
   firstRunAt: Milliseconds,
 ): Promise<void> {
   const { ports, stop } = context;
+  await waitForUnparking(context);
   const daemons = listRunningDaemons(context);
   for (const { unit } of await findUnitsAhead(next, context)) {
     const service = findService(unit, context);
     if (service) await requestAheadOfTurn(context, { unit: service.unit, firstRunAt });
     else await startParkedUnits({ isDue: entry => entry.unit === unit, daemons }, ports, stop.signal);
+    await waitForUnparking(context);
   }
+}
+
+/** After somebody's request for a daemon, muster-unpark.service lists a unit as queued before it has requested it. */
+async function waitForUnparking({ ports: { systemd, clock }, stop }: RunContext): Promise<void> {
+  const [unpark] = await systemd.list([unparkUnit]);
+  if (unpark?.activeState !== 'activating') return;
+  const job = await systemd.follow(unparkUnit);
+  await withTimeout(job.ended, unparkTimeoutMs, clock, stop.signal);
 }
 
 /** Returns them in start order, without those that come after a unit that cannot start yet. */

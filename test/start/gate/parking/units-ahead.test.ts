@@ -1,6 +1,7 @@
 /** The order of the unit files holds for the services of muster.yaml, in an ordinary boot and after parking. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { unparkUnit } from '../../../../src/system/muster-units.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { lateBy, waitsForData, type Boot } from '../support/boot.ts';
 
@@ -155,4 +156,14 @@ test('a unit that pacemaker pulls in starts before a service that is ordered aft
     daemons: { pacemaker: { wants: ['dlm.service'] } },
   });
   expect(await runAndReadOrder(node, 'corosync dlm locks')).toEqual([0, 'corosync dlm locks']);
+});
+
+test('a service waits while muster-unpark.service requests the units that may be ahead of it', async () => {
+  const node = await bootWith(200_000, 'first, last, corosync, pacemaker', [service('first'), service('last')]);
+  node.at(200_500, async () => {
+    node.world.systemd.write({ name: unparkUnit, type: 'oneshot', starts: [{ takes: 5000 }] });
+    await node.world.systemd.reload();
+    node.world.systemd.administrator.start(unparkUnit);
+  });
+  expect([(await node.run('up')).code, node.startsOf('last.service')]).toEqual([0, [206_500]]);
 });
