@@ -19,7 +19,7 @@ import {
   type ServiceState,
 } from '../../start/events/run-state.ts';
 import { describeBypassedPrerequisites, startedExternallyMessage } from '../../start/run/outside-start.ts';
-import { formatWithinDeadline } from '../../start/wait/waiter.ts';
+import { formatWithinDeadline } from '../../start/wait/failed-wait.ts';
 import { describeUnitStatus } from '../../system/systemd/down-reasons.ts';
 import { dropEmpty, prefixDuration, prefixIfPresent, sanitizeLineForCharset } from '../text/layout.ts';
 import { formatAdviceForLog } from '../text/remedy-steps.ts';

@@ -5,14 +5,11 @@
 import { corosync, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Config, Prerequisite, Service } from '../../config/config.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
-import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { maxListedNames } from '../../lib/text/phrasing.ts';
-import { shellLine } from '../../lib/text/shell-quote.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
   getClusterStackState,
-  isBootRun,
   type ClusterStackState,
   type RunContext,
 } from '../context/run-context.ts';
@@ -26,20 +23,15 @@ import {
   mayRenewDeadline,
   relaxTimeoutsAfterRestart,
 } from '../run/apply-config.ts';
-import { createUnitFailureEnding, type BlockingPrerequisite, type RunEnding } from '../run/ending.ts';
+import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import type { ServiceVerifier } from '../verify/verify-services.ts';
 import { LinkCarrierWait } from './carrier-wait.ts';
-import {
-  hasWaitFailed,
-  isStillAwaited,
-  type FailedWaitVerdict,
-  type WaitDecision,
-  type WaitStatusByPrerequisite,
-} from './decide-wait.ts';
+import { hasWaitFailed, isStillAwaited, type WaitDecision, type WaitStatusByPrerequisite } from './decide-wait.ts';
 import { PeerStartWatcher } from './follow-peers.ts';
 import { createBlockedByJobsEnding, type JobsAheadWatcher } from './jobs-ahead.ts';
 import { requirementPollMs, StoppedRequirementWait } from './requirement-wait.ts';
+import { describeBlockedStart, describeUnmet } from './failed-wait.ts';
 import { PrerequisiteWatchlist } from './watchlist.ts';
 
 /** The result of the wait for everything that must come before corosync starts. */
@@ -176,7 +168,8 @@ export class PrerequisiteWaiter {
 
       const deadlineAt = this.#renewDeadlineIfDue(began);
       const { verdict, statuses } = this.#advanceWait(prerequisites, deadlineAt);
-      if (hasWaitFailed(verdict)) return { is: 'ended', ending: this.#describeBlockedStart(verdict, statuses) };
+      if (hasWaitFailed(verdict))
+        return { is: 'ended', ending: describeBlockedStart(context, this.watchlist, { verdict, statuses }) };
       const wakeAt = this.#getWakeTime(verdict);
       if (wakeAt !== undefined) {
         wokenAt = await this.#sleep(wakeAt);
@@ -268,14 +261,6 @@ export class PrerequisiteWaiter {
     return { verdict, statuses };
   }
 
-  #describeBlockedStart(unmet: FailedWaitVerdict, statuses: WaitStatusByPrerequisite): RunEnding {
-    return {
-      ...this.#describeUnmet(unmet, statuses),
-      retriesAtBoot: this.#context.progress.hasRequestedNothing,
-      blockers: this.#listBlockers(unmet.names),
-    };
-  }
-
   /** Returns the time until which a prerequisite or the pause after a crash delays the start, if either does. */
   #getWakeTime(verdict: WaitDecision['verdict']): Milliseconds | undefined {
     const { ports, progress } = this.#context;
@@ -362,7 +347,7 @@ export class PrerequisiteWaiter {
 
         const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited);
         if (hasWaitFailed(verdict)) {
-          const ending = this.#describeUnmet(verdict, statuses);
+          const ending = describeUnmet(this.#context, this.watchlist, { verdict, statuses });
           const reason = `${unit} was not started: ${ending.reason}`;
           progress.handled.add(unit);
           emit({ type: 'service-skipped', unit, cause: 'requires', detail: reason });
@@ -435,49 +420,11 @@ export class PrerequisiteWaiter {
     return undefined;
   }
 
-  #listBlockers(names: readonly string[]): BlockingPrerequisite[] {
-    const unmet = this.#context.config.prerequisites.filter(({ name }) => names.includes(name));
-    return unmet.map(({ name, spec }) => ({ name, kind: spec.kind }));
-  }
-
   #reportWait(unit: string, awaited: ReadonlySet<string>, statuses: WaitStatusByPrerequisite): void {
     const prerequisites = listUnmet(awaited, statuses).filter(name => statuses.get(name)?.is !== 'skipped');
     if (prerequisites.join() !== this.#reportedNames)
       this.#context.emit({ type: 'service-waiting', unit, prerequisites });
     this.#reportedNames = prerequisites.join();
-  }
-
-  /**
-   * Returns the run's result if prerequisites are broken (exit status 4) or late (124). At boot, `retriesAtBoot` can
-   * turn the 4 into 124.
-   */
-  #describeUnmet({ is, names }: FailedWaitVerdict, statuses: WaitStatusByPrerequisite): RunEnding {
-    const [first = ''] = names;
-    const { reason, hint, reasonCode } = this.watchlist.getObservation(first);
-    const isSingle = names.length === 1;
-    const shown = names.slice(0, maxListedNames);
-    const more = names.length > shown.length ? `; and ${names.length - shown.length} more` : '';
-    const reasons = shown.map(name => `${name} (${this.watchlist.getObservation(name).reason})`).join('; ') + more;
-    const describe = (singular: string, plural: string) =>
-      isSingle ? `prerequisite ${first} ${singular}: ${reason}` : `${names.length} prerequisites ${plural}: ${reasons}`;
-
-    const checkNow = `to check it now: muster check ${shellLine(shown)}`;
-    const ending = { outcome: is, culprit: first, reasonCode, rerunCommand: 'muster up' };
-    const others = isSingle ? '' : `; for the other ${names.length === 2 ? 'one' : 'ones'}: muster report`;
-    if (is === 'broken')
-      return { ...ending, reason: describe('is broken', 'are broken'), advice: (hint ?? checkNow) + others };
-
-    const status = statuses.get(first);
-    const ownLimit = isSingle ? 'within its timeout' : 'in time';
-    const limit =
-      status?.is === 'late' && status.limit === 'timeout'
-        ? ownLimit
-        : formatWithinDeadline(this.#context.config.deadline);
-    const advice = isSingle && hint !== undefined ? `${hint}; ${checkNow}` : checkNow;
-    // At boot the deadline ends only this invocation, and not the wait.
-    if (isBootRun(this.#context))
-      return { ...ending, reason: describe('is still not met', 'are still not met'), advice };
-    return { ...ending, reason: describe(`was not met ${limit}`, `were not met ${limit}`), advice };
   }
 }
 
@@ -491,9 +438,6 @@ function selectClusterPrerequisites(config: Config, isFirst: boolean): ClusterPr
   const lastFirst = beforeCorosync.filter(({ name }) => awaited.has(name)).toReversed();
   return { all, awaited, lastFirst, optional: lastFirst.filter(({ required }) => !required) };
 }
-
-export const formatWithinDeadline = (deadline: Milliseconds): string =>
-  `within the deadline of ${formatDuration(deadline)}`;
 
 /**
  * Picks a random delay of up to `stack.stagger`. It begins once the prerequisites are met, because nodes that waited

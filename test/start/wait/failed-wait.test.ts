@@ -1,8 +1,8 @@
 import { describe } from 'vitest';
-import type { StartScript } from '../../../harnesses/simulation/unit.ts';
-import { event, polled, unit } from '../../support/needs.ts';
-import { schedules } from '../../support/schedule.ts';
-import { bringsUp, onlyPcsd } from '../../support/stories.ts';
+import type { StartScript } from '../../harnesses/simulation/unit.ts';
+import { event, polled, unit } from '../support/needs.ts';
+import { schedules } from '../support/schedule.ts';
+import { bringsUp, onlyPcsd } from '../support/stories.ts';
 
 describe('a required prerequisite that is not met in time makes the run late', () => {
   schedules([
