@@ -1,6 +1,7 @@
 /** Starts a unit without some of the units that it pulls in, such as the services of the cluster. */
 import type { Config } from '../../config/config.ts';
-import { untilAborted } from '../../lib/async.ts';
+import { timedOut, withTimeout } from '../../lib/async.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import {
   hasQueuedStartJob,
   isUp,
@@ -14,6 +15,13 @@ import { classifyStartJobResult, requestUnitStart } from '../services/start-job.
 
 /** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
 const maxUnits = 500;
+/** systemd passes the failure of a requirement on only to a job that is queued by then, so muster awaits a quick one. */
+const earlyFailureMs: Milliseconds = 5000;
+
+interface RequestedDependency {
+  readonly name: string;
+  readonly request: JobRequestResult;
+}
 
 /** Returns the first service of the cluster that even `requestUnitStartWithoutCluster` would start with this unit. */
 export async function findClusterServiceNeededBy(context: RunContext, unit: UnitFacts): Promise<string | undefined> {
@@ -67,7 +75,10 @@ export async function requestUnitStartWithout(
   const { systemd } = context.ports;
   const names = listPulledInUnits(unit).filter(name => !omitted.includes(name));
   const others = (await systemd.list(names)).filter(other => !isUp(other));
-  const request = async (name: string): Promise<JobRequestResult> => {
+  const request = async (dependency: UnitState): Promise<JobRequestResult> => {
+    const { name } = dependency;
+    // A unit with RefuseManualStart= may have a job from the boot.
+    if (hasQueuedStartJob(dependency)) return { job: await systemd.follow(name) };
     if (!partial.includes(name)) return requestUnitStart(context, name);
     // Two units may pull each other in.
     return requestUnitStartWithout(
@@ -78,32 +89,29 @@ export async function requestUnitStartWithout(
     );
   };
   // They are requested together, because systemd orders only jobs that are queued at the same time.
-  const starts = Promise.all(others.map(other => startDependency(context, other, unit, request)));
-  const failure = (await untilAborted(starts, signal)).find(Boolean);
+  const requested = await Promise.all(others.map(async other => ({ name: other.name, request: await request(other) })));
+  const failures = await Promise.all(requested.map(other => findFailedRequirement(other, unit, context, signal)));
+  const failure = failures.find(Boolean);
   if (failure) return failure;
 
-  context.stop.signal.throwIfAborted();
+  AbortSignal.any([signal, context.stop.signal]).throwIfAborted();
   const refused = await systemd.startAlone(unit.name);
   return refused ? { refused } : { job: await systemd.follow(unit.name) };
 }
 
-/** Returns undefined once `unit` may start. Otherwise it returns what a plain start of `unit` would have given. */
-async function startDependency(
-  context: RunContext,
-  dependency: UnitState,
+/** Returns what a plain start of `unit` would have given, unless it may get its job. */
+async function findFailedRequirement(
+  { name, request }: RequestedDependency,
   unit: UnitFacts,
-  send: (name: string) => Promise<JobRequestResult>,
+  context: RunContext,
+  signal: AbortSignal,
 ): Promise<JobRequestResult | undefined> {
-  const { systemd } = context.ports;
-  const { name } = dependency;
-  // A unit with RefuseManualStart= may have a job from the boot.
-  const request = hasQueuedStartJob(dependency) ? { job: await systemd.follow(name) } : await send(name);
   if (![...unit.requires, ...unit.bindsTo].includes(name)) return undefined;
   if ('refused' in request) return request;
   if (!unit.after.includes(name)) return undefined;
 
-  const end = await request.job.ended;
-  if (end.result === 'done' || classifyStartJobResult(end).is === 'active') return undefined;
+  const end = await withTimeout(request.job.ended, earlyFailureMs, context.ports.clock, signal);
+  if (end === timedOut || end.result === 'done' || classifyStartJobResult(end).is === 'active') return undefined;
   return createDependencyFailure(unit, request.job.id, context);
 }
 

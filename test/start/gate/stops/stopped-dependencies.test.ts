@@ -83,3 +83,30 @@ test('a required unit starts without the stopped unit that it only wants', async
   node.systemctl(150_000, 'stop', log);
   expect([await readCodeAndActive(node), node.startsOf(log).length]).toEqual([[0, [pacemaker, db, shop]], 1]);
 });
+
+describe('a service that starts without the stopped db', () => {
+  const index = 'index.service';
+  async function bootWithIndex(starts: NonNullable<VirtualUnit['starts']>): Promise<Boot> {
+    const node = await lateBy(200_000, {
+      file: waitsForData('services: [first, { unit: shop, required: false }, corosync, pacemaker]'),
+      enabled: [
+        { name: db },
+        { name: 'first.service' },
+        { name: index, type: 'oneshot', after: ['first.service'], starts },
+        { name: shop, wants: [db], requires: [index], after: [index] },
+      ],
+      gated: ['first.service', shop],
+    });
+    node.systemctl(150_000, 'stop', db);
+    return node;
+  }
+
+  test('does not keep the cluster down if its requirement hangs', async () => {
+    expect(await readCodeAndActive(await bootWithIndex([{ ends: 'never' }]))).toEqual([0, [pacemaker]]);
+  });
+
+  test.each([10, 20_000])('stays down if its requirement fails after %d ms', async takes => {
+    const node = await bootWithIndex([{ takes, ends: { exitStatus: 1 } }]);
+    expect(await readCodeAndActive(node)).toEqual([0, [pacemaker]]);
+  });
+});
