@@ -44,6 +44,7 @@ stop_before_decision=
 . ./stops.sh
 . ./pending-starts.sh
 . ./once.sh
+. ./manual-start.sh
 . ./late-start.sh
 . ./gate.sh
 . ./hand-back.sh

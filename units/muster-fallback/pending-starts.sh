@@ -82,7 +82,7 @@ start_pending_units() { # UNITS
   # A unit that has failed again and again would be refused for its start limit.
   # shellcheck disable=SC2086
   systemctl reset-failed -- $units 2>/dev/null
-  while_oneshots_are_skipped start_units "$units"
+  while_oneshots_are_skipped while_manual_start_is_allowed start_units "$units"
 }
 
 start_units() { # UNITS

@@ -125,10 +125,11 @@ export async function readUnitsBehindGate(
     return wantingCluster.has(name) || wantingLaterService.has(name) ? 'wants' : 'follows';
   };
 
-  // Leave the job of a unit with RefuseManualStart= alone unless another queued unit pulls it in. muster could not
-  // request a cancelled job again.
-  const canBeRequestedAgain = (facts: UnitFacts) =>
-    !facts.refuseManualStart || listUnitsThatStart(facts).some(starter => inQueue.has(starter));
+  // muster lifts RefuseManualStart= for no daemon, so it could not request a cancelled job again.
+  const canBeRequestedAgain = (facts: UnitFacts): boolean => {
+    if (!facts.refuseManualStart || !clusterDaemonUnits.includes(facts.name)) return true;
+    return listUnitsThatStart(facts).some(starter => inQueue.has(starter));
+  };
 
   // The daemon would bring such a unit too late for the units that muster requests before that daemon.
   const mayBeNeededEarlier = ({ name, refuseManualStart }: UnitFacts): boolean => {

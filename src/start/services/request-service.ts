@@ -9,7 +9,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { runWithFinishedOneshotsSkipped } from '../gate/parking/finished-oneshots.ts';
+import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
@@ -87,7 +87,7 @@ async function requestParkedService(
   const isRepeatedByHand =
     facts.conditionAt > 0 && facts.conditionAt < (await findLastStartByHand(context, firstRunAt));
   if (isRepeatedByHand) return request();
-  return runWithFinishedOneshotsSkipped([unit], request, ports, stop.signal);
+  return requestLikeBoot([unit], request, ports, stop.signal);
 }
 
 /** Tries again after a stop that does not count. Returns undefined if systemd still queues no job. */

@@ -8,9 +8,8 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { isUp, type JobRequestResult } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
-import { runWithFinishedOneshotsSkipped } from '../gate/parking/finished-oneshots.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
-import { hasUnitFailed } from '../gate/parking/pending-starts.ts';
+import { hasUnitFailed, requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
@@ -77,7 +76,7 @@ export async function requestAheadOfTurn(
   const facts = await ports.systemd.unit(unit);
   const send = () =>
     requestUnitStartWithout({ omitted: [...omitted, ...without], partial }, context, facts, stop.signal);
-  return runWithFinishedOneshotsSkipped([unit], send, ports, stop.signal);
+  return requestLikeBoot([unit], send, ports, stop.signal);
 }
 
 /** True for a oneshot that has succeeded since that time, and since the cluster last ran. */

@@ -16,9 +16,9 @@ src/start/gate/job-graph.ts:
     means: a queued unit that has failed before is not parked
     code: "['inactive', 'failed'].includes(facts.activeState)"
     becomes: "['inactive'].includes(facts.activeState)"
-  pulled-in-unit-not-parked:
-    means: a helper with RefuseManualStart= runs without the cluster
-    code: '|| listUnitsThatStart(facts).some(starter => inQueue.has(starter))'
+  refusing-unit-not-parked:
+    means: a unit with RefuseManualStart= runs without the cluster
+    code: '|| !clusterDaemonUnits.includes(facts.name)'
     becomes: ''
 
 src/start/gate/parking/park-jobs.ts:

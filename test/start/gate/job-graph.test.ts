@@ -108,16 +108,13 @@ describe('the search for jobs behind the gate', () => {
     expect([...found.keys()]).toEqual([corosync, pacemaker, 'sap.target', other]);
   });
 
-  test('leaves out a unit that nobody could request again', async () => {
-    const found = await look({ enabled: [{ ...follows, refuseManualStart: true }] });
-    expect([...found.keys()]).toEqual([corosync, pacemaker]);
+  test('leaves out a daemon that nobody could request again', async () => {
+    const found = await look({ daemons: { pacemaker: { refuseManualStart: true } } });
+    expect([...found.keys()]).toEqual([corosync]);
   });
 
-  test('takes such a unit if another waiting unit pulls it in', async () => {
-    const found = await look({
-      units: [{ ...follows, refuseManualStart: true }],
-      enabled: [{ name: other, after: [pacemaker], wants: [follows.name] }],
-    });
+  test('takes any other unit with RefuseManualStart=', async () => {
+    const found = await look({ enabled: [{ ...follows, refuseManualStart: true }] });
     expect([...found.keys()]).toContain(follows.name);
   });
 

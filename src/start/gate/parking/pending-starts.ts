@@ -8,6 +8,7 @@ import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../../..
 import { findUnitsWithStoppedMarker } from '../stops/stop-markers.ts';
 import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
+import { runWithManualStartAllowed } from './manual-start.ts';
 import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 
 type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
@@ -87,8 +88,18 @@ export async function requestPendingStarts(
     }
   };
   const units = pending.map(({ unit }) => unit);
-  await runWithFinishedOneshotsSkipped(units, request, ports, signal);
+  await requestLikeBoot(units, request, ports, signal);
   return withheld;
+}
+
+/** Lets a `request` for parked units act like their jobs of the boot: none refuses, and no finished oneshot runs again. */
+export function requestLikeBoot<Result>(
+  units: readonly string[],
+  request: () => Promise<Result>,
+  ports: PendingStartPorts,
+  signal: AbortSignal,
+): Promise<Result> {
+  return runWithFinishedOneshotsSkipped(units, () => runWithManualStartAllowed(units, request, ports), ports, signal);
 }
 
 /** A request overrules a stop whose signal is still on its way. This stops such a `watched` unit again. */

@@ -30,6 +30,7 @@ const defaults = {
   InactiveEnterTimestampMonotonic: 0,
   StateChangeTimestampMonotonic: 0,
   InactiveExitTimestampMonotonic: 0,
+  RefuseManualStart: 'no',
   RefuseManualStop: 'no',
   /** No property of systemd. Somebody starts that unit in the moment in which this one is stopped. */
   StartedMeanwhile: '',

@@ -1,17 +1,19 @@
 /** The order of the unit files holds for the services of muster.yaml, in an ordinary boot and after parking. */
-import { startInOrder, startsOnce } from '../checks.ts';
-import { boot, bootAndPark, debian11To13, parksSoon, sanReturns, type Life } from '../life.ts';
+import { expect } from 'vitest';
+import { onBoth, startInOrder, startsOnce } from '../checks.ts';
+import { boot, bootAndPark, debian11To13, parksSoon, sanReturns, type Check, type Life } from '../life.ts';
 import { oneshot } from '../unit-texts.ts';
 
 interface Site extends Required<Pick<Life, 'site'>> {
   readonly services: string;
   readonly order: readonly string[];
+  readonly more?: readonly Check[];
 }
 
 const startLikePcs = 'systemctl start corosync; systemctl start pacemaker';
 
-function keepsOrder(title: string, { services, site, order }: Site): Life {
-  const checks = [startInOrder(...order), ...Object.keys(site).map(startsOnce)];
+function keepsOrder(title: string, { services, site, order, more = [] }: Site): Life {
+  const checks = [startInOrder(...order), ...Object.keys(site).map(startsOnce), ...more];
   return {
     title,
     suites: debian11To13,
@@ -28,7 +30,24 @@ function keepsOrder(title: string, { services, site, order }: Site): Life {
 
 const slow = (...unit: string[]): string => oneshot({ unit, start: 'sleep 1' });
 
+const guests = slow('After=pacemaker.service', 'RefuseManualStart=yes', 'RefuseManualStop=yes');
+const stillRefuses = onBoth(async node =>
+  expect((await node.exec(['systemctl', 'start', 'guests'])).stderr).toContain('Operation refused'),
+);
+
 export const serviceOrderLives: readonly Life[] = [
+  keepsOrder('a unit that refuses requests', {
+    services: 'corosync, pacemaker',
+    site: { 'guests.service': guests },
+    order: ['pacemaker', 'guests'],
+    more: [stillRefuses],
+  }),
+  keepsOrder('a last service that refuses requests', {
+    services: 'corosync, pacemaker, guests',
+    site: { 'guests.service': guests },
+    order: ['pacemaker', 'guests'],
+    more: [stillRefuses],
+  }),
   keepsOrder('a last service before pacemaker', {
     services: 'corosync, pacemaker, docker',
     site: { 'docker.service': slow('Before=pacemaker.service') },
