@@ -141,7 +141,7 @@ repeat_crossed_stops() { # TRANSACTION
   stopping=$(with_retries systemctl list-jobs --no-legend --full | sed -nE 's/^ *[0-9]+ +([^ ]+) +stop .*/\1/p')
   # systemd itself stops such a unit if it starts before the unit that needs it has a job.
   unneeded=$(show_each StopWhenUnneeded "$suspects" | sed -n 's/ .*=yes$//p')
-  overruled=$(without "$own $stopping $unneeded $(those_down "$suspects")" "$suspects")
+  overruled=$(without "$indispensable $stopping $unneeded $(those_down "$suspects")" "$suspects")
   [ -n "$overruled" ] || return 0
   printf 'repeating a stop that came with the request: %s\n' "$overruled"
   # shellcheck disable=SC2086

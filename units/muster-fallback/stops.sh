@@ -31,16 +31,14 @@ stop_times() {
 # Sets `stopped` to the units that stay down, and `pulling` to those whose ordinary start would start one of them.
 find_stops() {
   known_stops=$(stop_times)
-  own=$(sed -n 's/ own.*//p' "$parked")
-  down=$(those_down "$(without "$own" "$(watched_units)")")
+  indispensable=$(sed -n '/ watched/d; s/ own.*//p' "$parked")
+  down=$(those_down "$(without "$indispensable" "$(watched_units)")")
   conflicting=$(units_in "$down" Conflicts,ConflictedBy)
   running_conflicting=$(without "$(those_down "$conflicting")" "$conflicting")
   origins=$(with_stopped_marker "$down")
   for unit in $(units_in "$running_conflicting" Conflicts,ConflictedBy); do
     if has_word "$down" "$unit"; then origins="$origins $unit"; fi
   done
-  # src/start/gate/stops/stopped-dependencies.ts has this rule for the services of the file.
-  indispensable=$(without "$(cat "$folder/dispensable.$boot" 2>/dev/null)" "$own")
   stopped=$(without "$indispensable" "$(reach "$origins" "$passes_stop_to" those_down)")
   pulling=$(without "$indispensable $stopped" "$(reach "$stopped" WantedBy,RequiredBy,BoundBy those_not_active)")
 }
@@ -64,7 +62,7 @@ park_jobless_units() {
   while read -r unit role words; do
     if has_word "$jobless" "$unit"; then
       words=${words% queued}
-      if [ "$role" != beyond ] && has_word "$with_cluster" "$unit"; then role=needs; fi
+      if ! has_word 'own beyond' "$role" && has_word "$with_cluster" "$unit"; then role=needs; fi
     fi
     printf '%s\n' "$unit $role${words:+ $words}"
   done <"$parked" | save_list

@@ -22,7 +22,13 @@ import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
+import {
+  getServiceId,
+  listDispensableServices,
+  listServicesById,
+  listServicesWithOwnWait,
+  readAwaitedUnitIds,
+} from './unit-ids.ts';
 
 export class JobsBehindGate {
   readonly #context: RunContext;
@@ -86,7 +92,7 @@ export class JobsBehindGate {
     if (graph.size > 0 && !isUnchanged) {
       await this.#waitingUnits.recordStops();
       const queued = await this.#readQueued(graph, listServicesById(this.#context), isMusterUnit);
-      await this.#waitingUnits.add(queued, graph);
+      await this.#waitingUnits.add(queued, graph, listDispensableServices(this.#context));
       wakeup.notify();
     }
     this.#graph = graph;

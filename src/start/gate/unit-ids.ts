@@ -54,7 +54,6 @@ export async function recordUnitIdsOfFile(context: RunContext): Promise<void> {
   if (usesOtherFile(context)) return;
   await writeUnits('in-file', await readUnitIdsOfFile(context), context);
   await writeUnits('own-wait', listServicesWithOwnWait(context), context);
-  await writeUnits('dispensable', listDispensableServices(context), context);
 }
 
 async function writeUnits(name: string, units: readonly string[], { ports }: RunContext): Promise<void> {

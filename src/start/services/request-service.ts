@@ -2,14 +2,15 @@
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
+  isInactiveWithoutJob,
   SystemdError,
   type ConditionalStart,
   type JobRequestResult,
   type SystemdJob,
 } from '../../system/systemd/systemd.ts';
-import { isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
+import { isBootRun, isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
+import { requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
@@ -49,7 +50,7 @@ export async function requestServiceStart(
 
   const isDaemon = clusterDaemonUnits.includes(request.unit);
   // The units that skip finished oneshots would themselves wait behind a shut gate.
-  if (!isDaemon && !isGateShut(context) && gate?.queue.hasWaitedAtBoot(request.unit))
+  if (!isDaemon && !isGateShut(context) && gate && continuesBoot(context, request.unit, gate))
     return requestParkedService(context, request, gate);
 
   if (gate?.stopRequests.watchedDaemons.includes(request.unit)) {
@@ -64,6 +65,13 @@ export async function requestServiceStart(
   const answer = requestUnitStart(context, request.unit);
   request.onRequest();
   return answer;
+}
+
+/** An earlier run of this boot may have tried the service, and has then emptied the list of waiting units. */
+function continuesBoot(context: RunContext, unit: string, { queue }: BootGate): boolean {
+  if (queue.hasWaitedAtBoot(unit)) return true;
+  const facts = context.progress.unitFacts.get(unit);
+  return isBootRun(context) && facts !== undefined && facts.conditionAt > 0 && isInactiveWithoutJob(facts);
 }
 
 /** The job of the boot would have started neither a finished oneshot nor a stopped unit, so this leaves those out. */
@@ -81,7 +89,8 @@ async function requestParkedService(
     if (held) return { held };
     stop.signal.throwIfAborted();
     onRequest();
-    return requestUnitStartWithout(stopped, context, facts, stop.signal);
+    const start = () => requestUnitStartWithout(stopped, context, facts, stop.signal);
+    return startAndRepeatCrossedStops(start, stopped.unstopped, ports.systemd);
   };
   // After a failed start, somebody may have repaired what such a oneshot prepares.
   const isRepeatedByHand =

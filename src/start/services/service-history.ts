@@ -8,8 +8,8 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { isUp, type JobRequestResult } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
-import { isInThisBoot } from '../gate/parking/parked-list.ts';
-import { hasUnitFailed, requestLikeBoot } from '../gate/parking/pending-starts.ts';
+import { isInThisBoot, readParkedUnits } from '../gate/parking/parked-list.ts';
+import { hasUnitFailed, requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
@@ -36,7 +36,7 @@ export async function findReasonNotToStart(
   const since = progress.startedAhead.has(unit) ? 0 : await findLastStartByHand(context, firstRunAt);
   if (await hasFinishedForThisStart(context, unit, since)) return { is: 'finished' };
 
-  const stop = await describeStoppedRequirement(context, unit, firstRunAt);
+  const stop = await describeStopOfService(context, unit, firstRunAt);
   if (stop !== undefined) return { is: 'stays-down', detail: stop };
 
   const lost = await findLostServiceStartedWith(context, unit);
@@ -45,13 +45,18 @@ export async function findReasonNotToStart(
   return { is: 'stays-down', detail: `${subject} has gone down since the cluster started` };
 }
 
-export async function describeStoppedRequirement(
+/** Returns undefined unless somebody's stop or conflict keeps the service down. */
+export async function describeStopOfService(
   context: RunContext,
   unit: string,
   firstRunAt: Milliseconds,
 ): Promise<string | undefined> {
-  const { requirement } = await findStoppedDependencies(context, unit, firstRunAt);
-  return requirement && `somebody has stopped ${requirement}, which it requires`;
+  const { stop } = await findStoppedDependencies(context, unit, firstRunAt);
+  if (stop === undefined) return undefined;
+  const object = stop.unit === getServiceId(context, unit) ? 'it' : `${stop.unit}, which it depends on`;
+  return stop.conflicting
+    ? `the running ${stop.conflicting} conflicts with ${object}`
+    : `somebody has stopped ${object}`;
 }
 
 interface EarlyRequest {
@@ -69,13 +74,16 @@ export async function requestAheadOfTurn(
   context.progress.startedAhead.add(unit);
   if (isUp(context.unitStates.get(unit)) || (await hasFinishedForThisStart(context, unit))) return undefined;
   if ((await findLostServiceStartedWith(context, unit)) !== undefined) return undefined;
-  const { requirement, omitted, partial } = await findStoppedDependencies(context, unit, firstRunAt);
-  if (requirement !== undefined) return undefined;
 
   const { ports, stop } = context;
   const facts = await ports.systemd.unit(unit);
-  const send = () =>
-    requestUnitStartWithout({ omitted: [...omitted, ...without], partial }, context, facts, stop.signal);
+  const send = async (): Promise<JobRequestResult | undefined> => {
+    const stops = await findStoppedDependencies(context, unit, firstRunAt);
+    if (stops.stop !== undefined) return undefined;
+    const omissions = { ...stops, omitted: [...stops.omitted, ...without] };
+    const start = () => requestUnitStartWithout(omissions, context, facts, stop.signal);
+    return startAndRepeatCrossedStops(start, stops.unstopped, ports.systemd);
+  };
   return requestLikeBoot([unit], send, ports, stop.signal);
 }
 
@@ -107,7 +115,11 @@ async function findLostServiceStartedWith(context: RunContext, unit: string): Pr
   const lost = await findUnitsLostUnderCluster(down, ports.systemd);
   const id = getServiceId(context, unit);
   if (lost.some(({ name }) => name === id)) return id;
-  const stopped = lost.filter(mayHaveBeenStopped).map(({ name }) => name);
+  // `findStoppedDependencies` judges the services that have a stop marker.
+  const watched = (await readParkedUnits(ports)).filter(({ isWatched }) => isWatched).map(entry => entry.unit);
+  const stopped = lost
+    .filter(other => mayHaveBeenStopped(other) && !watched.includes(other.name))
+    .map(({ name }) => name);
   if (stopped.length === 0) return undefined;
 
   const readUnit = createCachedUnitReader(ports.systemd);

@@ -233,6 +233,13 @@ class StartResults {
       return undefined;
     }
 
+    // Without a stop marker, a request for the next service could overrule the stop that has cancelled this one.
+    if (
+      failure.ending.reasonCode === 'start-cancelled' &&
+      !service.evenIfHeld &&
+      !this.#waiter.queue.hasWaitedAtBoot(service.unit)
+    )
+      return failure.ending;
     if (!sparesNextServices(this.#context, service, failure, notLoaded !== undefined)) return failure.ending;
     this.#deferredFailure ??= { ...(notLoaded ?? failure.ending), isDeferred: true };
     return undefined;
@@ -263,8 +270,8 @@ function sparesNextServices(
   if (clusterDaemonUnits.includes(service.unit)) return false;
   const isAfterDaemons = listServicesAfterDaemons(context.config.services).includes(service);
   if (satisfiesSystemd === true || (isAfterDaemons && (isNotLoaded || service.evenIfHeld))) return true;
-  // The next run continues a start that is only late, and a request for the next service could overrule a stop.
-  if (ending.outcome !== 'failed' || ending.reasonCode === 'start-cancelled') return false;
+  // The next run continues a start that is only late.
+  if (ending.outcome !== 'failed') return false;
   return service.evenIfHeld || isBootWithRunningDaemons(context);
 }
 

@@ -28,7 +28,7 @@ import { describeEndlessRestarts, waitForAutoRestarts } from './auto-restart.ts'
 import type { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { requestServiceStart, type ServiceRequestResult } from './request-service.ts';
 import { explainPermanentSbdFailure } from './sbd-failure.ts';
-import { describeStoppedRequirement } from './service-history.ts';
+import { describeStopOfService } from './service-history.ts';
 import {
   classifyRefusedStart,
   classifyStartJobResult,
@@ -225,7 +225,7 @@ export class ServiceStarter {
     const { unit } = this.service;
     if (!waiter) return undefined;
     if (!clusterDaemonUnits.includes(unit))
-      return describeStoppedRequirement(this.#context, unit, waiter.queue.bootWait.firstInvocationAt);
+      return describeStopOfService(this.#context, unit, waiter.queue.bootWait.firstInvocationAt);
     this.#retryBlocker = await (unit === corosync ? waiter.waitBeforeRetry() : waiter.stopRequests.checkForHold());
     return this.#retryBlocker?.reason;
   }

@@ -78,7 +78,21 @@ describe('while a later service waits through several runs', () => {
     if (result.code === 124) result = await node.run('up');
     await node.pass(5000);
     expect([result.code, node.startsOf(setup.name).length, node.startsOf(agent.name)]).toEqual([1, 1, []]);
-    expect(result.err).toContain('it would start setup.service too');
+    expect(result.err).toContain('somebody has stopped setup.service');
+  });
+
+  test('that also holds for a service without a stop marker, because it is not enabled', async () => {
+    const node = await lateBy(300_000, { file, units: [setup, { ...agent, requires: [setup.name] }] });
+    node.systemctl(100_000, 'stop', setup.name);
+    expect((await node.run('up')).err).toContain('it would start setup.service too');
+  });
+
+  test('a service that only wants the stopped one starts without it', async () => {
+    const enabled = [setup, { ...agent, wants: [setup.name] }];
+    const node = await lateBy(300_000, { file, enabled, gated: [setup.name, agent.name] });
+    node.systemctl(100_000, 'stop', setup.name);
+    await node.run('up');
+    expect(node.world.systemd.activeUnits([setup.name, agent.name])).toEqual([agent.name]);
   });
 
   test('one that has crashed keeps no service down that wants it', async () => {

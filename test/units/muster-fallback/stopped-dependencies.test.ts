@@ -4,7 +4,6 @@ import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { RunProgress, type RunContext } from '../../../src/start/context/run-context.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../../../src/start/gate/stops/stopped-dependencies.ts';
-import { recordUnitIdsOfFile } from '../../../src/start/gate/unit-ids.ts';
 import { config } from '../../advice/support/node.ts';
 import { showUnits, systemdOf, type Units } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
@@ -14,17 +13,22 @@ import { parkedNode, sysinitId } from './support/scenes.ts';
 type Outcome = 'starts' | 'starts alone' | 'stays down';
 
 const [shop, cache, db] = ['shop.service', 'cache.service', 'db.service'];
+const rival = 'rival.service';
+const first = 'shop, corosync, pacemaker';
 const last = 'corosync, pacemaker, shop';
 const afterStopOfDb: Units = {
   [pacemaker]: { activeState: 'active' },
   [db]: {},
+  [stopMarkerName(shop)]: { activeState: 'active' },
   [stopMarkerName(db)]: { activeExitAt: 60_000 },
 };
 const requiresDb: Units = { [shop]: { requires: [db] } };
+const isStopped: Units = { [shop]: {}, [stopMarkerName(shop)]: { activeExitAt: 60_000 } };
+const isStarted = { activeState: 'active', inactiveExitAt: 60_000 } as const;
 
 async function decideInMuster(context: RunContext): Promise<Outcome> {
-  const { requirement, omitted } = await findStoppedDependencies(context, shop, 0);
-  if (requirement !== undefined) return 'stays down';
+  const { stop, omitted } = await findStoppedDependencies(context, shop, 0);
+  if (stop !== undefined) return 'stays down';
   return omitted.length > 0 ? 'starts alone' : 'starts';
 }
 
@@ -47,11 +51,16 @@ test.for<[string, Outcome, string, Units]>([
   ['one that is only ordered after db', 'starts', last, { [shop]: { after: [db] } }],
   ['one whose db runs again', 'starts', last, { ...requiresDb, [db]: { activeState: 'active' } }],
   ['an optional first service', 'stays down', '{ unit: shop, required: false }, corosync, pacemaker', requiresDb],
-  ['a required first service', 'starts', 'shop, corosync, pacemaker', requiresDb],
+  ['a required first service', 'starts', first, requiresDb],
+  ['one that is stopped too', 'starts', first, isStopped],
+  ['a last service that is stopped too', 'stays down', last, isStopped],
+  ['one that is part of db', 'stays down', last, { [shop]: { partOf: [db] } }],
+  ['one whose rival has started', 'stays down', last, { [shop]: {}, [rival]: { ...isStarted, conflicts: [shop] } }],
+  ['one whose rival has ended', 'starts', last, { [shop]: {}, [rival]: { inactiveExitAt: 60_000, conflicts: [shop] } }],
 ])('after a stop of db, %s %s', async ([, outcome, services, given]) => {
   const units = { ...afterStopOfDb, ...given };
-  const node = parkedNode(`${shop} own`);
-  node.write(`/run/muster/watched.${sysinitId}`, `${db}\n`);
+  const node = parkedNode(services === first ? `${shop} own` : `${shop} own watched`);
+  node.write(`/run/muster/watched.${sysinitId}`, `${db}\n${shop}\n`);
   showUnits(node, units);
   const context = {
     identity: { trigger: 'boot' },
@@ -59,7 +68,6 @@ test.for<[string, Outcome, string, Units]>([
     progress: new RunProgress(),
     ports: { files: filesOf(node), systemd: { ...systemdOf(units), restarts: () => 0 } },
   } as unknown as RunContext;
-  await recordUnitIdsOfFile(context);
   expect({ muster: await decideInMuster(context), fallback: decideInShell(node) }).toEqual({
     muster: outcome,
     fallback: outcome,

@@ -33,6 +33,11 @@ export interface ParkedUnit {
   readonly wasQueued?: boolean;
 }
 
+/** True for the daemons and the services that they need. No stop marker keeps those down. */
+export function isIndispensable({ role, isWatched }: ParkedUnit): boolean {
+  return role === 'own' && !isWatched;
+}
+
 interface ListPorts {
   readonly files: Ports['files'];
   readonly systemd: Pick<Ports['systemd'], 'unit'>;

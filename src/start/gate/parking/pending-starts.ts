@@ -83,7 +83,7 @@ export async function requestPendingStarts(
       if (facts.activeState === 'failed') await systemd.resetFailed(unit);
       // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
       const startsAlone = role === 'wants' || pulling.has(unit);
-      const start = () => (startsAlone ? systemd.startAlone(unit) : systemd.start(unit));
+      const start = (): Promise<unknown> => (startsAlone ? systemd.startAlone(unit) : systemd.start(unit));
       await startAndRepeatCrossedStops(start, unstopped, systemd);
     }
   };
@@ -103,16 +103,17 @@ export function requestLikeBoot<Result>(
 }
 
 /** A request overrules a stop whose signal is still on its way. This stops such a `watched` unit again. */
-async function startAndRepeatCrossedStops(
-  start: () => Promise<unknown>,
+export async function startAndRepeatCrossedStops<Result>(
+  start: () => Promise<Result>,
   watched: readonly string[],
   systemd: Systemd,
-): Promise<void> {
+): Promise<Result> {
   // The request starts the stop markers again. So the query goes out right before it, with no reply in between.
-  const [stopped] = await Promise.all([findUnitsWithStoppedMarker(watched, systemd), start()]);
-  if (stopped.length === 0) return;
+  const [stopped, result] = await Promise.all([findUnitsWithStoppedMarker(watched, systemd), start()]);
+  if (stopped.length === 0) return result;
   const overruled = (await systemd.list(stopped)).filter(isUpOrStarting);
   for (const { name } of overruled) await systemd.stopReplacingJobs(name);
+  return result;
 }
 
 async function couldRestartDaemon(

@@ -77,8 +77,12 @@ export class WaitingUnitTracker {
     await this.#addMissingMarkers(saved);
   }
 
-  /** Lists the units whose jobs wait behind the gate. */
-  async add(queued: readonly UnitQueuedBehindGate[], graph: WaitingJobGraph): Promise<void> {
+  /** Lists the units whose jobs wait behind the gate. A stop also counts for the `dispensable` services of the file. */
+  async add(
+    queued: readonly UnitQueuedBehindGate[],
+    graph: WaitingJobGraph,
+    dispensable: readonly string[] = [],
+  ): Promise<void> {
     const ports = this.#ports;
     const siteUnits = queued.filter(({ unit }) => !isMusterUnit(unit) && !sbdUnits.includes(unit));
     const daemons = queued.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
@@ -92,12 +96,13 @@ export class WaitingUnitTracker {
       findDependencies(services, ports.systemd),
     ]);
     const found = [...siteUnits.map(toQueuedEntry), ...afterTargets];
-    const watched = await this.#addMarkers([...found, ...bound].filter(needsStopMarker), [...ofDaemons, ...ofServices]);
+    const isStoppable = (entry: ParkedUnit): boolean => needsStopMarker(entry) || dispensable.includes(entry.unit);
+    const watched = await this.#addMarkers([...found, ...bound].filter(isStoppable), [...ofDaemons, ...ofServices]);
 
     const saved = await readParkedUnits(ports);
     const entries = found.map((entry): ParkedUnit => {
       const known = saved.find(({ unit }) => unit === entry.unit) ?? entry;
-      const isWatched = needsStopMarker(entry) && watched.includes(entry.unit);
+      const isWatched = isStoppable(entry) && watched.includes(entry.unit);
       return isWatched ? { ...known, isWatched, wasQueued: true } : known;
     });
     const list = mergeParkedLists(mergeParkedLists(entries, bound), saved);
@@ -220,7 +225,8 @@ export class WaitingUnitTracker {
 
   async #recordWait(): Promise<void> {
     this.#hasWaited = true;
-    if (this.#units.some(needsStopMarker)) await recordUnitsThatWaited(this.#units, this.#ports);
+    if (this.#units.some(entry => needsStopMarker(entry) || entry.isWatched))
+      await recordUnitsThatWaited(this.#units, this.#ports);
   }
 
   /** Gives these units and their dependencies a stop marker. Returns all units that have one. */
@@ -271,8 +277,8 @@ export class WaitingUnitTracker {
 }
 
 /**
- * The services of muster.yaml need no marker, because muster always starts them. For the daemons, muster-waiting.target
- * records a stop.
+ * False for the services of muster.yaml, because muster always starts those that the cluster needs. For the daemons,
+ * muster-waiting.target records a stop.
  */
 function needsStopMarker({ unit, role }: ParkedUnit): boolean {
   return role !== 'own' && !clusterDaemonUnits.includes(unit);

@@ -9,7 +9,7 @@ import type { Ports } from '../../../system/ports.ts';
 import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
-import type { ParkedUnit } from '../parking/parked-list.ts';
+import { isIndispensable, type ParkedUnit } from '../parking/parked-list.ts';
 import { bindsToMarkerName, findUpstreamStopMarkers, readUnitsWithStopMarker, stopMarkerName } from './stop-markers.ts';
 import {
   findTargetsDownAt,
@@ -56,7 +56,7 @@ export async function classifyBoundUnitStops(
   if (!listed.some(mayBeBoundUnit)) return stops;
   const { systemd } = ports;
   const watched = await readUnitsWithStopMarker(listed, ports);
-  const isParked = listed.some(({ role, wasQueued }) => role === 'own' && !wasQueued);
+  const isParked = listed.some(entry => isIndispensable(entry) && !entry.wasQueued);
   for (const entry of listed.filter(mayBeBoundUnit).filter(({ unit }) => watched.includes(unit))) {
     const facts = await systemd.unit(entry.unit);
     if (isUpOrStarting(facts)) continue;

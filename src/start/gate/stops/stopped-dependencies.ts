@@ -1,20 +1,51 @@
-/** A request for a service of muster.yaml would start the units that it pulls in, even one that somebody has stopped. */
+/** A request for a service of muster.yaml would overrule a stop of that service, or of a unit that it pulls in. */
 import type { Milliseconds } from '../../../lib/duration.ts';
-import type { UnitFacts } from '../../../system/systemd/systemd.ts';
+import { hasQueuedStartJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
-import { readParkedUnits } from '../parking/parked-list.ts';
+import {
+  isInThisBoot,
+  mergeParkedLists,
+  readParkedUnits,
+  readUnitsThatWaited,
+  type ParkedUnit,
+} from '../parking/parked-list.ts';
 import type { Omissions } from '../partial-start.ts';
-import { getServiceId, listDispensableServices } from '../unit-ids.ts';
-import { findLastStartOfMuster } from './last-start.ts';
-import { listUnitsStartedWith, readUnitsWithStopMarker, stopMarkerName } from './stop-markers.ts';
-import { findUnlistedWithStoppedMarker, isDownByRequest } from './stopped-requirement.ts';
-import { isUpOrStarting } from './stopped-units.ts';
+import { getServiceId, listDispensableServices, readUnitIdsOfFile } from '../unit-ids.ts';
+import { findUnitsOfOwnStart, listConflictingUnits } from './conflicting-unit.ts';
+import { findLastStartOfMuster, wasStartedByHand } from './last-start.ts';
+import {
+  findUnitsWithStoppedMarker,
+  findUpstreamStopMarkers,
+  listStopPropagatingDependencies,
+  listUnitsStartedWith,
+  readUnitsWithStopMarker,
+  stopMarkerName,
+} from './stop-markers.ts';
+import { isDownByRequest } from './stopped-requirement.ts';
+import { isUpOrStarting, wasStopOnlyPropagated } from './stopped-units.ts';
+
+interface Stop {
+  readonly unit: string;
+  /** The unit whose start has the effect of that stop. */
+  readonly conflicting?: string;
+}
 
 interface StoppedDependencies extends Omissions {
-  /** A stopped unit that the service cannot start without. */
-  readonly requirement?: string | undefined;
+  /** The stop that keeps the service down. */
+  readonly stop?: Stop | undefined;
+  /** The watched units that the start concerns, and that nobody has stopped so far. */
+  readonly unstopped: readonly string[];
 }
+
+/** What the boot has recorded about the units that wait. */
+interface WaitRecords {
+  readonly entries: readonly ParkedUnit[];
+  readonly watched: readonly string[];
+  readonly lastStartAt: Milliseconds;
+}
+
+const noStops: StoppedDependencies = { omitted: [], partial: [], unstopped: [] };
 
 /** A start of muster by hand overrules the stops before it. units/muster-fallback/stops.sh has the other rules too. */
 export async function findStoppedDependencies(
@@ -23,48 +54,104 @@ export async function findStoppedDependencies(
   firstRunAt: Milliseconds,
 ): Promise<StoppedDependencies> {
   const id = getServiceId(context, unit);
-  const [omitted, partial]: [string[], string[]] = [[], []];
-  const stopped = listDispensableServices(context).includes(id)
-    ? await findUnitsStoppedSinceStart(context, firstRunAt)
-    : [];
-  if (stopped.length === 0) return { omitted, partial };
+  if (!listDispensableServices(context).includes(id)) return noStops;
+  const records = await readWaitRecords(context, firstRunAt);
+  if (records === undefined) return noStops;
 
-  const readUnit = createCachedUnitReader(context.ports.systemd);
-  const findStopped = async (root: string, listNext: (facts: UnitFacts) => string[]): Promise<string | undefined> => {
-    const reached = await findReachableUnits([root], readUnit, listNext);
-    return stopped.find(name => reached.has(name));
-  };
-  for (const other of await findReachableUnits([id], readUnit, listUnitsStartedWith)) {
-    if (await findStopped(other, listRequirementsStartedWith)) omitted.push(other);
-    else if (await findStopped(other, listUnitsStartedWith)) partial.push(other);
-  }
-  return { omitted, partial, requirement: await findStopped(id, listRequirementsStartedWith) };
-}
-
-function listRequirementsStartedWith(facts: UnitFacts): string[] {
-  return listUnitsStartedWith(facts).filter(unit => facts.requires.includes(unit) || facts.bindsTo.includes(unit));
-}
-
-async function findUnitsStoppedSinceStart(context: RunContext, firstRunAt: Milliseconds): Promise<string[]> {
   const { systemd } = context.ports;
-  const watched = await readUnitsWithStopMarker([], context.ports);
-  const stopped: string[] = [];
-  for (const unit of await findUnlistedWithStoppedMarker(context, watched)) {
-    const [facts, marker] = await Promise.all([systemd.unit(unit), systemd.unit(stopMarkerName(unit))]);
-    // systemd forgets the time of the marker unless the cluster itself has waited.
-    const stoppedAt = marker.activeExitAt || facts.activeExitAt;
-    if (stoppedAt <= (await findLastStartOfMuster(context, firstRunAt))) continue;
-    const isRequest =
-      (await isStillParked(facts, context)) || (await isDownByRequest(facts, stoppedAt, watched, systemd));
-    if (isRequest) stopped.push(unit);
+  const readUnit = createCachedUnitReader(systemd);
+  const related = await findReachableUnits([id], readUnit, listRelatedUnits);
+  const stoppable = (await listStoppableUnits(records, context)).filter(name => related.has(name));
+  const marked = await findUnitsWithStoppedMarker(stoppable, systemd);
+  const stops: Stop[] = [];
+  const unstopped: string[] = [];
+  for (const name of stoppable) {
+    const facts = await systemd.unit(name);
+    // systemd itself stops such a unit if it starts before the unit that needs it has a job.
+    if (!marked.includes(name) && !facts.stopWhenUnneeded) unstopped.push(name);
+    if (isUpOrStarting(facts)) continue;
+    const conflicting = await findStartedConflictingUnit(facts, records, context);
+    if (conflicting !== undefined) stops.push({ unit: name, conflicting });
+    else if (marked.includes(name) && (await isStoppedByRequest(facts, records, context))) stops.push({ unit: name });
   }
-  return stopped;
+  return { ...(await findEffectsOfStops(id, stops, systemd)), unstopped };
 }
 
-/** systemd passes no stop on to a unit without a job, so the stop of a parked unit was meant for it. */
-async function isStillParked(facts: UnitFacts, { ports }: RunContext): Promise<boolean> {
-  if (isUpOrStarting(facts)) return false;
-  return (await readParkedUnits(ports)).some(
-    ({ unit, isWatched, wasQueued }) => unit === facts.name && isWatched && !wasQueued,
-  );
+async function findEffectsOfStops(
+  service: string,
+  stops: readonly Stop[],
+  systemd: Systemd,
+): Promise<Omit<StoppedDependencies, 'unstopped'>> {
+  if (stops.length === 0) return noStops;
+  const readUnit = createCachedUnitReader(systemd);
+  const findStop = async (root: string, listNext: (facts: UnitFacts) => string[]): Promise<Stop | undefined> => {
+    const reached = await findReachableUnits([root], readUnit, listNext);
+    return stops.find(({ unit }) => reached.has(unit));
+  };
+  const [omitted, partial]: [string[], string[]] = [[], []];
+  for (const other of await findReachableUnits([service], readUnit, listUnitsStartedWith)) {
+    if (await findStop(other, listStopSourcesIfDown)) omitted.push(other);
+    else if (await findStop(other, listRelatedUnits)) partial.push(other);
+  }
+  return { omitted, partial, stop: await findStop(service, listStopSourcesIfDown) };
+}
+
+function listStopSourcesIfDown(facts: UnitFacts): string[] {
+  return isUpOrStarting(facts) ? [] : listStopPropagatingDependencies(facts);
+}
+
+function listRelatedUnits(facts: UnitFacts): string[] {
+  return [...listUnitsStartedWith(facts), ...listStopSourcesIfDown(facts)];
+}
+
+/** Returns undefined if no unit has a stop marker. */
+async function readWaitRecords(context: RunContext, firstRunAt: Milliseconds): Promise<WaitRecords | undefined> {
+  const { ports } = context;
+  const watched = await readUnitsWithStopMarker([], ports);
+  if (watched.length === 0) return undefined;
+  const entries = mergeParkedLists(await readParkedUnits(ports), await readUnitsThatWaited(ports));
+  return { entries, watched, lastStartAt: await findLastStartOfMuster(context, firstRunAt) };
+}
+
+/** The file asks muster to await its prerequisites and to start what the cluster needs, whoever has stopped them. */
+async function listStoppableUnits({ entries, watched }: WaitRecords, context: RunContext): Promise<string[]> {
+  const inFile = await readUnitIdsOfFile(context);
+  const services = entries.filter(({ role, isWatched }) => role === 'own' && isWatched).map(({ unit }) => unit);
+  return watched.filter(unit => services.includes(unit) || !inFile.includes(unit));
+}
+
+/** systemd passes no conflict on to a unit without a job, so no stop marker shows it. */
+async function findStartedConflictingUnit(
+  facts: UnitFacts,
+  { lastStartAt }: WaitRecords,
+  context: RunContext,
+): Promise<string | undefined> {
+  const others = await Promise.all(listConflictingUnits(facts).map(name => context.ports.systemd.unit(name)));
+  const started = others
+    .filter(isUpOrStarting)
+    .filter(other => hasQueuedStartJob(other) || other.inactiveExitAt > lastStartAt);
+  if (started.length === 0) return undefined;
+  const ownUnits = await findUnitsOfOwnStart(context);
+  return started.find(({ name }) => !ownUnits.has(name))?.name;
+}
+
+async function isStoppedByRequest(facts: UnitFacts, records: WaitRecords, context: RunContext): Promise<boolean> {
+  const { systemd } = context.ports;
+  const { entries, watched, lastStartAt } = records;
+  const marker = await systemd.unit(stopMarkerName(facts.name));
+  // systemd forgets the time of the marker unless the cluster itself has waited.
+  const stoppedAt = marker.activeExitAt || facts.activeExitAt || facts.stateChangeAt;
+  const isOverruled = stoppedAt === 0 ? await wasStartedByHand(context) : stoppedAt <= lastStartAt;
+  if (isOverruled) return false;
+
+  const entry = entries.find(({ unit, isWatched }) => unit === facts.name && isWatched);
+  if (entry === undefined) return isDownByRequest(facts, stoppedAt, watched, systemd);
+  // A service of the file stays on the list as parked after muster has started it.
+  const mayHaveRun = entry.wasQueued || entry.role === 'own';
+  if (mayHaveRun && (await isInThisBoot(facts.inactiveExitAt, systemd)))
+    return isDownByRequest(facts, stoppedAt, watched, systemd);
+  // systemd passes no stop on to a unit without a job, so the stop of a parked unit was meant for it.
+  if (!entry.wasQueued) return true;
+  const sources = await findUpstreamStopMarkers(facts.name, watched, createCachedUnitReader(systemd));
+  return !(await wasStopOnlyPropagated(facts.name, sources, systemd));
 }

@@ -58,10 +58,7 @@ export async function findStoppedRequirement(
 }
 
 /** The file asks muster to start or to await the units that it lists, whoever has stopped them. */
-export async function findUnlistedWithStoppedMarker(
-  context: RunContext,
-  watched: readonly string[],
-): Promise<string[]> {
+async function findUnlistedWithStoppedMarker(context: RunContext, watched: readonly string[]): Promise<string[]> {
   if (watched.length === 0) return [];
   const listed = await readUnitIdsOfFile(context);
   const unlisted = watched.filter(unit => !listed.includes(unit));

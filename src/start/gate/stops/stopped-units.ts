@@ -16,7 +16,7 @@ import {
 } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
-import { isInThisBoot, type ParkedUnit } from '../parking/parked-list.ts';
+import { isIndispensable, isInThisBoot, type ParkedUnit } from '../parking/parked-list.ts';
 import {
   findUnitsWithStoppedMarker,
   findUpstreamStopMarkers,
@@ -65,7 +65,7 @@ export async function findDeliberatelyStoppedUnits(
     );
     return origins.some(origin => sources.has(origin));
   };
-  for (const { unit } of listed.filter(({ role }) => role !== 'own')) {
+  for (const { unit } of listed.filter(entry => !isIndispensable(entry))) {
     if (await dependsOnStoppedUnit([unit])) {
       stops.stopped.add(unit);
       continue;
@@ -101,19 +101,19 @@ export async function createStopReader(
     const newlyStopped = await findUnitsWithStoppedMarker(candidates, ports.systemd);
     known.push(...newlyStopped);
     if (newlyStopped.length > 0) stops = await findDeliberatelyStoppedUnits(listed, ports, ignored);
-    const exempt = [...known, ...ignored, ...listOwnUnits(listed)];
+    const exempt = [...known, ...ignored, ...listIndispensableUnits(listed)];
     return { ...stops, unstopped: candidates.filter(name => !exempt.includes(name)) };
   };
 }
 
-function listOwnUnits(listed: readonly ParkedUnit[]): string[] {
-  return listed.filter(({ role }) => role === 'own').map(({ unit }) => unit);
+function listIndispensableUnits(listed: readonly ParkedUnit[]): string[] {
+  return listed.filter(isIndispensable).map(({ unit }) => unit);
 }
 
 /** Returns the watched units that are down after a stop, or whose start would stop a unit that conflicts with them. */
 async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
   const { systemd } = ports;
-  const own = listOwnUnits(listed);
+  const own = listIndispensableUnits(listed);
   const watched = (await readUnitsWithStopMarker(listed, ports)).filter(unit => !own.includes(unit));
   const down = (await systemd.list(watched)).filter(unit => !isUpOrStarting(unit)).map(({ name }) => name);
 
@@ -139,7 +139,7 @@ export async function findUnitsLostUnderCluster(units: readonly string[], system
 }
 
 /**
- * The services of muster.yaml have no stop marker. But a stop takes a running service through `deactivating`, so one
+ * A service of muster.yaml may have no stop marker. But a stop takes a running service through `deactivating`, so one
  * that has gone down in a single step has ended by itself.
  */
 export function mayHaveBeenStopped({ activeExitAt, inactiveEnterAt, service }: UnitDetails): boolean {
@@ -174,7 +174,7 @@ export async function parkUnitsThatLostTheirJob(
 
     if (isRolledBack || (await wasStopOnlyPropagated(entry.unit, targets, ports.systemd))) propagated.push(entry.unit);
     // A unit that stops with the cluster must not start without it, although other parked units may.
-    const role = stopsWithCluster && entry.role !== 'beyond' ? 'needs' : entry.role;
+    const role = stopsWithCluster && !['own', 'beyond'].includes(entry.role) ? 'needs' : entry.role;
     entries.push({ ...entry, role, wasQueued: false });
   }
   await Promise.all(propagated.map(unit => restoreStopMarker(unit, ports.systemd)));

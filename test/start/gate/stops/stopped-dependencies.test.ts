@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { failsAtFirst, lateBy, waitsForData, type Boot } from '../support/boot.ts';
 
@@ -108,5 +108,54 @@ describe('a service that starts without the stopped db', () => {
   test.each([10, 20_000])('stays down if its requirement fails after %d ms', async takes => {
     const node = await bootWithIndex([{ takes, ends: { exitStatus: 1 } }]);
     expect(await readCodeAndActive(node)).toEqual([0, [pacemaker]]);
+  });
+});
+
+describe.each([1000, 30_000, 150_000])('after its own stop at %d ms', time => {
+  test.each([
+    { services: 'corosync, pacemaker, shop', end: [1, [pacemaker, db]] },
+    { services: '{ unit: shop, required: false }, corosync, pacemaker', end: [0, [pacemaker, db]] },
+    { services: 'shop, corosync, pacemaker', end: [0, [pacemaker, db, shop]] },
+  ])('a service of [$services] starts only if the cluster needs it', async ({ services, end }) => {
+    const node = await bootWith({}, services);
+    node.systemctl(time, 'stop', shop);
+    expect(await readCodeAndActive(node)).toEqual(end);
+  });
+
+  test('the run says why the service is down, and `muster up` starts it', async () => {
+    const node = await bootWith({ requires: [pacemaker], after: [pacemaker] });
+    node.systemctl(time, 'stop', shop);
+    expect((await node.run('up')).err).toContain('shop.service was not started, because somebody has stopped it');
+    node.trigger = 'manual';
+    expect(await readCodeAndActive(node)).toEqual([0, [pacemaker, db, shop]]);
+  });
+});
+
+describe.each([0, 30_000, 200_000])('after a wait of %d ms', time => {
+  test.each([
+    { services: 'corosync, pacemaker, shop', more: { requires: [pacemaker], after: [pacemaker] } },
+    { services: 'corosync, pacemaker, shop', more: { partOf: [corosync], after: [corosync] } },
+    { services: '{ unit: shop, required: false }, corosync, pacemaker', more: {} },
+  ])("muster's own stop of [$services] costs no service its start", async ({ services, more }) => {
+    const file = waitsForData(
+      `stack: { attempts: 2 }\nservices: [${services.replace('pacemaker', '{ unit: pacemaker, attempts: 1 }')}]`,
+    );
+    const enabled = [{ name: db }, { name: shop, ...more }];
+    const node = await lateBy(time, { file, enabled, gated: [shop], daemons: { pacemaker: failsAtFirst } });
+    expect([await readCodeAndActive(node), node.startsOf(corosync).length]).toEqual([[0, [pacemaker, db, shop]], 2]);
+  });
+
+  test('the stop of a starting service costs the next one nothing', async () => {
+    const enabled = [
+      { name: db, after: [pacemaker], starts: [{ takes: 20_000 }] },
+      { name: shop, wants: [db] },
+    ];
+    const node = await lateBy(time, {
+      file: waitsForData('services: [corosync, pacemaker, db, shop]'),
+      enabled,
+      gated: [db, shop],
+    });
+    node.systemctl(time + 10_000, 'stop', db);
+    expect(await readCodeAndActive(node)).toEqual([1, [pacemaker, shop]]);
   });
 });

@@ -11,8 +11,8 @@ import {
   type Event,
   type Life,
 } from '../life.ts';
-import { oneshot } from '../unit-texts.ts';
-import { afterCluster, musterHasEnded, statusSays, until, withEnable } from '../waiting-unit-steps.ts';
+import { oneshot, unitFiles } from '../unit-texts.ts';
+import { afterCluster, killMuster, musterHasEnded, statusSays, until, withEnable } from '../waiting-unit-steps.ts';
 
 const onDummies = { suites: debian11To13, lab: { daemons: 'dummy' } } as const;
 const spoolComesLate = [waitFor('pacemaker.service'), waitFor('multi-user.target'), 'touch /run/spool'];
@@ -65,13 +65,7 @@ function stopsDb(dependency: 'Requires' | 'Wants', checks: NonNullable<Event['ch
       },
       {
         title: 'keeps a stop in a start without muster',
-        steps: [
-          ...bootAndPark,
-          stopDb,
-          withMuster('systemctl stop muster'),
-          musterHasEnded,
-          'systemctl start pacemaker',
-        ],
+        steps: [...bootAndPark, stopDb, ...startWithoutMuster],
         wanted: 'up',
       },
       {
@@ -91,6 +85,54 @@ function stopsDb(dependency: 'Requires' | 'Wants', checks: NonNullable<Event['ch
   };
 }
 
+const shopStaysDown = {
+  wanted: 'up',
+  checks: [hasState('shop.service', 'inactive'), hasState('mail.service', 'active')],
+} as const;
+const stopShop = 'systemctl stop shop';
+const startWithoutMuster = [withMuster('systemctl stop muster'), musterHasEnded, 'systemctl start pacemaker'];
+
+const stopsListedService: Life = {
+  title: 'a last service that the next one wants',
+  ...onDummies,
+  config: listing('corosync, pacemaker, shop, mail'),
+  site: {
+    'shop.service': oneshot({ unit: ['Requires=pacemaker.service', 'After=pacemaker.service'], start: 'sleep 2' }),
+    'mail.service': afterCluster('Wants=shop.service', 'After=shop.service'),
+  },
+  files: unitFiles({ 'repair.service': oneshot({ unit: ['Conflicts=shop.service'] }) }),
+  events: [
+    {
+      title: 'keeps its stop, and the status says so',
+      steps: [...bootAndPark, stopShop, sanReturns],
+      wanted: 'up',
+      checks: [...shopStaysDown.checks, statusSays('somebody has stopped it')],
+    },
+    {
+      title: 'keeps its stop in a start without muster',
+      steps: [...bootAndPark, stopShop, ...startWithoutMuster],
+      ...shopStaysDown,
+    },
+    {
+      title: 'keeps its stop while muster restarts',
+      steps: [...bootAndPark, killMuster, stopShop, sanReturns],
+      ...shopStaysDown,
+    },
+    { title: 'keeps a conflict', steps: [...bootAndPark, 'systemctl start repair', sanReturns], ...shopStaysDown },
+    {
+      title: 'keeps a stop during its start',
+      steps: [
+        ...bootAndPark,
+        sanReturns,
+        until('systemctl is-active shop | grep -q ^activ'),
+        stopShop,
+        'systemctl reset-failed shop',
+      ],
+      ...shopStaysDown,
+    },
+  ],
+};
+
 export const serviceDependencyLives: readonly Life[] = [
   runsRouteOnce('a oneshot of a first service', listing('app, corosync, pacemaker')),
   runsRouteOnce('a oneshot between the daemons', listing('corosync, app, pacemaker')),
@@ -99,4 +141,5 @@ export const serviceDependencyLives: readonly Life[] = [
   runsRouteOnce('a listed oneshot of corosync', listing('route, corosync, pacemaker'), 'corosync.service'),
   stopsDb('Requires', [hasState('shop.service', 'inactive'), statusSays('somebody has stopped db.service')]),
   stopsDb('Wants', [endsReady]),
+  stopsListedService,
 ];
