@@ -11,11 +11,8 @@ import {
   readUnitsThatWaited,
   type ParkedUnit,
 } from '../../../start/gate/parking/parked-list.ts';
-import {
-  findUnitsNeedingStart,
-  hasUnitFailed,
-  isMaskedOrNewlyDisabled,
-} from '../../../start/gate/parking/pending-starts.ts';
+import { findUnitsNeedingStart, isMaskedOrNewlyDisabled } from '../../../start/gate/parking/pending-starts.ts';
+import { hasUnitFailed } from '../../../start/gate/parking/unit-results.ts';
 import { classifyBoundUnitStops } from '../../../start/gate/stops/bound-units.ts';
 import { findDeliberatelyStoppedUnits } from '../../../start/gate/stops/stopped-units.ts';
 import { catchUpUnit, musterRunFolder } from '../../../system/muster-units.ts';

@@ -15,7 +15,7 @@ import { findLastStartOfMuster } from '../stops/last-start.ts';
 import { findHoldByOtherUnit } from '../stops/stop-requests.ts';
 import { isUpOrStarting, mayHaveBeenStopped } from '../stops/stopped-units.ts';
 import { readParkedDaemons } from './parked-list.ts';
-import { hasUnitFailed } from './pending-starts.ts';
+import { hasUnitFailed } from './unit-results.ts';
 
 export function listServicesBeforeCorosync({ config, progress }: RunContext): Service[] {
   // The cluster's wait does not cover the `requires` of a later service.

@@ -9,6 +9,8 @@ import { findUnitsWithStoppedMarker } from '../stops/stop-markers.ts';
 import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
 import { runWithManualStartAllowed } from './manual-start.ts';
+import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';
+import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 
 type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
@@ -83,13 +85,24 @@ export async function requestPendingStarts(
       if (facts.activeState === 'failed') await systemd.resetFailed(unit);
       // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
       const startsAlone = role === 'wants' || pulling.has(unit);
-      const start = (): Promise<unknown> => (startsAlone ? systemd.startAlone(unit) : systemd.start(unit));
+      const start = await prepareRequest(facts, { startsAlone }, systemd);
       await startAndRepeatCrossedStops(start, unstopped, systemd);
     }
   };
   const units = pending.map(({ unit }) => unit);
   await requestLikeBoot(units, request, ports, signal);
   return withheld;
+}
+
+async function prepareRequest(
+  facts: UnitFacts,
+  { startsAlone }: { readonly startsAlone: boolean },
+  systemd: Systemd,
+): Promise<() => Promise<unknown>> {
+  if (!startsAlone) return () => systemd.start(facts.name);
+  const units = await listWithMissingRequirements(facts, systemd);
+  // The requests go out together, because systemd passes the failure of a requirement on only to a queued job.
+  return () => Promise.all(units.map(unit => systemd.startAlone(unit)));
 }
 
 /** Lets a `request` for parked units act like their jobs of the boot: none refuses, and no finished oneshot runs again. */
@@ -149,19 +162,6 @@ export function isMaskedOrNewlyDisabled({ wasEnabled }: ParkedUnit, { loadState,
   return loadState === 'masked' || (wasEnabled === true && unitFileState === 'disabled');
 }
 
-/** Also true after `systemctl reset-failed`, which shows as a change of state after the unit went down. */
-export function hasUnitFailed({ activeState, inactiveEnterAt, stateChangeAt }: UnitFacts): boolean {
-  if (activeState !== 'inactive') return activeState === 'failed';
-  return inactiveEnterAt > 0 && stateChangeAt > inactiveEnterAt;
-}
-
-/** A oneshot with RemainAfterExit= has been active, so it is inactive only if a stop has undone its work. */
-async function isFinishedOneshot(facts: UnitFacts, systemd: Systemd): Promise<boolean> {
-  if (facts.activeState !== 'inactive' || hasUnitFailed(facts)) return false;
-  if (facts.activeEnterAt > 0 || !(await isInThisBoot(facts.inactiveEnterAt, systemd))) return false;
-  return (await systemd.settings(facts.name))?.type === 'oneshot';
-}
-
 /**
  * True if systemd has tried to start the unit since the cluster came up. It compares with the last running daemon that
  * the unit is ordered after, or else with the last running daemon of all.
@@ -171,13 +171,4 @@ async function wasTriedSinceClusterStart({ after, conditionAt }: UnitFacts, syst
   const awaited = daemons.findLast(({ name }) => after.includes(name)) ?? daemons.at(-1);
   if (awaited === undefined || !isUp(awaited)) return false;
   return conditionAt >= (await systemd.unit(awaited.name)).activeEnterAt;
-}
-
-/** True if the unit can start although its request pulls nothing in. systemd starts a slice by itself. */
-async function areRequirementsMet({ requires, bindsTo, requisite }: UnitFacts, systemd: Systemd): Promise<boolean> {
-  for (const unit of [...requires, ...bindsTo, ...requisite].filter(name => !name.endsWith('.slice'))) {
-    const facts = await systemd.unit(unit);
-    if (!isUpOrStarting(facts) && !(await isFinishedOneshot(facts, systemd))) return false;
-  }
-  return true;
 }

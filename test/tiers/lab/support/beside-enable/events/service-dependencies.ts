@@ -1,5 +1,5 @@
 /** muster's request for a service of muster.yaml neither repeats a finished oneshot nor starts a stopped unit. */
-import { endsReady, hasState, startsOnce } from '../checks.ts';
+import { endsReady, hasState, neverStarts, startsOnce } from '../checks.ts';
 import {
   boot,
   bootAndPark,
@@ -133,6 +133,24 @@ const stopsListedService: Life = {
   ],
 };
 
+const lacksRequirement: Life = {
+  title: 'a unit with Wants=pacemaker that requires a login to the SAN',
+  ...onDummies,
+  config: parksSoon,
+  site: {
+    'login.service': oneshot({ unit: ['After=pacemaker.service'], start: 'false' }),
+    'app.service': afterCluster('Wants=pacemaker.service', 'Requires=login.service', 'After=login.service'),
+  },
+  events: [
+    {
+      title: 'stays down if the login fails',
+      steps: [...bootAndPark, sanReturns],
+      wanted: 'up',
+      checks: [neverStarts('app.service')],
+    },
+  ],
+};
+
 export const serviceDependencyLives: readonly Life[] = [
   runsRouteOnce('a oneshot of a first service', listing('app, corosync, pacemaker')),
   runsRouteOnce('a oneshot between the daemons', listing('corosync, app, pacemaker')),
@@ -142,4 +160,5 @@ export const serviceDependencyLives: readonly Life[] = [
   stopsDb('Requires', [hasState('shop.service', 'inactive'), statusSays('somebody has stopped db.service')]),
   stopsDb('Wants', [endsReady]),
   stopsListedService,
+  lacksRequirement,
 ];

@@ -1,0 +1,49 @@
+/** A request that pulls nothing in starts a unit even without the units that it requires. So muster looks for those itself. */
+import type { Systemd, UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUpOrStarting } from '../stops/stopped-units.ts';
+import { isFinishedOneshot } from './unit-results.ts';
+
+export async function areRequirementsMet(
+  { requires, bindsTo, requisite }: UnitFacts,
+  systemd: Systemd,
+): Promise<boolean> {
+  const missing = await findMissing([...requires, ...bindsTo, ...requisite], systemd);
+  return missing.length === 0;
+}
+
+/**
+ * Returns the missing requirements that the unit has to wait for, in start order, and then the unit itself. Returns
+ * nothing if a request cannot bring one of them.
+ */
+export async function listWithMissingRequirements(root: UnitFacts, systemd: Systemd): Promise<string[]> {
+  const seen = new Set<string>();
+  const inOrder: string[] = [];
+  const add = async ({
+    name,
+    requires,
+    bindsTo,
+    requisite,
+    after,
+    loadState,
+    refuseManualStart,
+  }: UnitFacts): Promise<boolean> => {
+    if (seen.has(name)) return true;
+    seen.add(name);
+    if (loadState !== 'loaded' || refuseManualStart || (await findMissing(requisite, systemd)).length > 0) return false;
+    const awaited = [...requires, ...bindsTo].filter(unit => after.includes(unit));
+    for (const requirement of await findMissing(awaited, systemd)) if (!(await add(requirement))) return false;
+    inOrder.push(name);
+    return true;
+  };
+  return (await add(root)) ? inOrder : [];
+}
+
+/** systemd starts a slice by itself. */
+async function findMissing(units: readonly string[], systemd: Systemd): Promise<UnitFacts[]> {
+  const missing: UnitFacts[] = [];
+  for (const unit of units.filter(name => !name.endsWith('.slice'))) {
+    const facts = await systemd.unit(unit);
+    if (!isUpOrStarting(facts) && !(await isFinishedOneshot(facts, systemd))) missing.push(facts);
+  }
+  return missing;
+}
