@@ -20,21 +20,24 @@ unpark() {
 
 # `pcs cluster start` requests corosync alone at first.
 request_ahead_of_corosync() {
-  ahead=$(find_units_ahead corosync.service)
+  ahead=$(find_units_ahead corosync.service "$cluster")
   [ -n "$ahead" ] && has_job corosync.service || return 0
   park_stopped_jobs
   start_pending_units "$ahead"
   return 0
 }
 
-# Prints the untried parked units that these are ordered after. After a request by hand, no run can start them in time.
-find_units_ahead() { # UNITS
+# Prints the untried parked units that these, or the units that they pull in, are ordered after. After a request by hand, no
+# run can start them in time.
+find_units_ahead() { # UNITS [UNREQUESTED_DAEMONS]
   # Only a service of the file can keep a unit waiting that comes before a daemon.
   grep -sE ' own( |$)' "$parked" | grep -qvE "$daemon_line" || return 0
-  with_own_wait=$(reach "$(cat "$folder/own-wait.$boot" 2>/dev/null)" WantedBy,RequiredBy,BoundBy those_not_active)
-  candidates=$(without "$daemons $with_own_wait" "$(listed_with '(own|follows)( enabled)?( watched)?')")
+  not_yet=$(reach "${2:-} $(cat "$folder/own-wait.$boot" 2>/dev/null)" WantedBy,RequiredBy,BoundBy those_not_active)
+  candidates=$(without "$daemons $not_yet" "$(listed_with '(own|needs|wants|follows)( late)?( enabled)?( watched)?')")
   passable="$candidates $(queued_units)"
-  for earlier_unit in $(only "$(without "$1" "$candidates")" "$(reach "$1" After those_passable)"); do
+  starting=$(reach "$1" Wants,Requires,BindsTo those_passable)
+  right_before=$(without "$daemons" "$(those_passable "$(units_in "$starting" After)")")
+  for earlier_unit in $(only "$(without "$1" "$candidates")" "$(reach "$right_before" After those_passable)"); do
     if has_not_run "$earlier_unit"; then printf '%s\n' "$earlier_unit"; fi
   done
 }

@@ -120,7 +120,7 @@ export class JobsBehindGate {
       }
     }
 
-    const later = findLaterServicesToPark(this.#context, graph);
+    const later = await findLaterServicesToPark(this.#context, graph);
     if (later.length === 0) return;
     const services = listServicesById(this.#context).filter(
       ({ unit }) => clusterDaemonUnits.includes(unit) || later.includes(unit),

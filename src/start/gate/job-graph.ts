@@ -4,6 +4,7 @@
  */
 import {
   clusterDaemonUnits,
+  corosync,
   pacemaker,
   pacemakerRemote,
   listServicesAfterDaemons,
@@ -151,10 +152,12 @@ export async function readUnitsBehindGate(
     }));
 }
 
-/** True for a unit of the site before pacemaker that delays a job which no daemon pulls in. */
+/** True for a unit of the site before pacemaker that delays corosync, or a job which no daemon pulls in. */
 function precedesOtherJobs(graph: WaitingJobGraph, unit: string, pulledInByDaemons: ReadonlySet<string>): boolean {
   if (isMusterUnit(unit) || [...sbdUnits, qdevice, resourceAgentsDepsTarget].includes(unit)) return false;
   if (jobWaitsForAnyUnit(graph, unit, [pacemaker, pacemakerRemote])) return false;
+  // `pcs cluster start` requests corosync alone at first.
+  if (jobWaitsForAnyUnit(graph, corosync, [unit])) return true;
   const endsAt = (other: string): boolean => isNeverParked(other) || clusterDaemonUnits.includes(other);
   return listWaitingJobsInOrder(graph, [unit], endsAt).some(job => !pulledInByDaemons.has(job.unit));
 }

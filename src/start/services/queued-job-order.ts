@@ -7,10 +7,12 @@ import {
   qdevice,
 } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
-import { gateUnit } from '../../system/muster-units.ts';
-import { isUp, type Systemd, type UnitCondition } from '../../system/systemd/systemd.ts';
+import { gateUnit, isMusterUnit } from '../../system/muster-units.ts';
+import { isUp, type Systemd, type UnitCondition, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import {
+  isNeverParked,
   isSiteUnit,
   isStartedByMusterAtBoot,
   jobWaitsForAnyUnit,
@@ -88,7 +90,7 @@ export function listCorosyncUnitConditions({ progress, unitStates }: RunContext)
  * Returns the ids of the services after pacemaker that muster has to park. The first of them has something of its own to wait for,
  * or systemd does not order it after the service before it.
  */
-export function findLaterServicesToPark(context: RunContext, graph: WaitingJobGraph): string[] {
+export async function findLaterServicesToPark(context: RunContext, graph: WaitingJobGraph): Promise<string[]> {
   const { config, unitStates, progress } = context;
   const isDue = (unit: string) => !isUp(unitStates.get(unit)) && !progress.requested.has(unit);
   const later = listServicesAfterDaemons(config.services)
@@ -100,8 +102,11 @@ export function findLaterServicesToPark(context: RunContext, graph: WaitingJobGr
   });
   if (first === -1) return [];
 
-  // If the unit files order a service before a daemon or an earlier service, that order wins over the list.
-  const staying = [...listConfiguredDaemons(config), ...later.slice(0, first).map(({ id }) => id)];
+  // If the unit files order a service before a job that stays queued, that order wins over the list.
+  const earlier = [...listConfiguredDaemons(config), ...later.slice(0, first).map(({ id }) => id)];
+  const listQueued = (facts: UnitFacts): string[] =>
+    listPulledInUnits(facts).filter(unit => graph.has(unit) && !isMusterUnit(unit) && !isNeverParked(unit));
+  const staying = [...(await findReachableUnits(earlier, createCachedUnitReader(context.ports.systemd), listQueued))];
   const isAwaited = (id: string): boolean => staying.some(unit => jobWaitsForAnyUnit(graph, unit, [id]));
   return later
     .slice(first)

@@ -1,5 +1,5 @@
 /** Gets a start job for a service. A plain request for a daemon would overrule a stop that muster has not heard of yet. */
-import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactiveWithoutJob,
@@ -7,10 +7,13 @@ import {
   type ConditionalStart,
   type JobRequestResult,
   type SystemdJob,
+  type UnitFacts,
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
+import { readParkedUnits } from '../gate/parking/parked-list.ts';
+import { findPrematureUnits } from '../gate/parking/premature-units.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
@@ -84,12 +87,14 @@ async function requestParkedService(
   const firstRunAt = queue.bootWait.firstInvocationAt;
   const facts = await ports.systemd.unit(unit);
   const request = async (): Promise<ServiceRequestResult> => {
+    const premature = await findPrematureOfService(context, facts);
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
+    const omissions = { ...stopped, omitted: [...stopped.omitted, ...premature] };
     const held = await stopRequests.checkBeforeStart();
     if (held) return { held };
     stop.signal.throwIfAborted();
     onRequest();
-    const start = () => requestUnitStartWithout(stopped, context, facts, stop.signal);
+    const start = () => requestUnitStartWithout(omissions, context, facts, stop.signal);
     return startAndRepeatCrossedStops(start, stopped.unstopped, ports.systemd);
   };
   // After a failed start, somebody may have repaired what such a oneshot prepares.
@@ -97,6 +102,12 @@ async function requestParkedService(
     facts.conditionAt > 0 && facts.conditionAt < (await findLastStartByHand(context, firstRunAt));
   if (isRepeatedByHand) return request();
   return requestLikeBoot([unit], request, ports, stop.signal);
+}
+
+/** A service before pacemaker gets all that it pulls in, because the cluster may depend on that. */
+async function findPrematureOfService({ config, ports }: RunContext, facts: UnitFacts): Promise<string[]> {
+  const isAfterDaemons = listServicesAfterDaemons(config.services).some(({ unit }) => unit === facts.name);
+  return isAfterDaemons ? findPrematureUnits(facts, await readParkedUnits(ports), ports.systemd) : [];
 }
 
 /** Tries again after a stop that does not count. Returns undefined if systemd still queues no job. */

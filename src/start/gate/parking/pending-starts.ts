@@ -10,6 +10,7 @@ import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
 import { runWithManualStartAllowed } from './manual-start.ts';
 import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';
+import { findPrematureUnits } from './premature-units.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 
@@ -83,8 +84,9 @@ export async function requestPendingStarts(
       }
       // A unit that has failed again and again would be refused for its start limit.
       if (facts.activeState === 'failed') await systemd.resetFailed(unit);
+      const premature = await findPrematureUnits(facts, pending, systemd);
       // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
-      const startsAlone = role === 'wants' || pulling.has(unit);
+      const startsAlone = role === 'wants' || pulling.has(unit) || premature.length > 0;
       const start = await prepareRequest(facts, { startsAlone }, systemd);
       await startAndRepeatCrossedStops(start, unstopped, systemd);
     }

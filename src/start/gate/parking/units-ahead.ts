@@ -7,7 +7,7 @@ import type { Service } from '../../../config/config.ts';
 import { withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
-import { isUp } from '../../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
@@ -59,7 +59,11 @@ async function findUnitsAhead(next: NextServices, context: RunContext): Promise<
   const readUnit = createCachedUnitReader(ports.systemd);
   const roots = next.units.map(unit => getServiceId(context, unit));
   const passable = new Set([resourceAgentsDepsTarget, ...parked.map(({ unit }) => unit)]);
-  const ahead = await findReachableUnits(roots, readUnit, ({ after }) => after.filter(unit => passable.has(unit)));
+  const listEarlier = ({ after }: UnitFacts): string[] => after.filter(unit => passable.has(unit));
+  // muster-unpark.service looks after the units that a daemon pulls in.
+  const requested = await findReachableUnits(next.isDue ? roots : [], readUnit, listUnitsStartedWith);
+  const down = (await Promise.all([...requested].map(readUnit))).filter(facts => !isUp(facts));
+  const ahead = await findReachableUnits([...roots, ...down.flatMap(listEarlier)], readUnit, listEarlier);
   const candidates = parked.filter(({ unit }) => ahead.has(unit));
 
   const notYet = [...roots, ...candidates.filter(entry => wouldStartDaemon(entry, context)).map(({ unit }) => unit)];

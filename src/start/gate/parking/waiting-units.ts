@@ -39,6 +39,7 @@ import {
 } from './parked-list.ts';
 import { findUnitsNeedingStart, requestPendingStarts } from './pending-starts.ts';
 import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
+import { orderUnparkingFirst } from './unpark-order.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
@@ -168,11 +169,12 @@ export class WaitingUnitTracker {
     const watched = await readUnitsWithStopMarker(this.#units, ports);
     const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
     await writeStopMarkerDropIns(watched, bound, ports);
+    const hasNewOrder = await orderUnparkingFirst(this.#units, ports);
     await preventOneshotRerun(names, ports);
     await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
     // One of the two steps above may have reloaded systemd already.
     const awaitingReload = await findUnitsLackingMarkerDropIn(watched, createCachedUnitReader(ports.systemd));
-    if (awaitingReload.length > 0) await ports.systemd.reload().catch(logError);
+    if (hasNewOrder || awaitingReload.length > 0) await ports.systemd.reload().catch(logError);
     // After parking, a reload stops the bound units.
     await this.recordStoppedBoundUnits();
     return true;

@@ -44,6 +44,11 @@ describe.each([
       order: 'pacemaker db web',
     },
     {
+      services: 'corosync, pacemaker, web, db',
+      units: [service('web', { wants: ['exporter.service'] }), service('exporter', after('db')), service('db')],
+      order: 'pacemaker db exporter',
+    },
+    {
       services: 'web, db, corosync, pacemaker',
       units: [service('web', after('db')), service('db')],
       order: 'db web corosync',

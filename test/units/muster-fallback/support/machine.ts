@@ -45,6 +45,7 @@ const defaults = {
   ConflictedBy: '',
   Conflicts: '',
   PartOf: '',
+  Wants: '',
   Requires: '',
   Requisite: '',
   RequisiteOf: '',

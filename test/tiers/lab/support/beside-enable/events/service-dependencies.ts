@@ -134,7 +134,7 @@ const stopsListedService: Life = {
 };
 
 const lacksRequirement: Life = {
-  title: 'a unit with Wants=pacemaker that requires a login to the SAN',
+  title: 'a unit that wants the cluster',
   ...onDummies,
   config: parksSoon,
   site: {

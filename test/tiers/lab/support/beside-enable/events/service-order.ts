@@ -30,6 +30,8 @@ function keepsOrder(title: string, { services, site, order, more = [] }: Site): 
 
 const slow = (...unit: string[]): string => oneshot({ unit, start: 'sleep 1' });
 
+const wantedBy = (service: string, ...unit: string[]): string =>
+  oneshot({ unit, install: `WantedBy=${service}.service` });
 const guests = slow('After=pacemaker.service', 'RefuseManualStart=yes', 'RefuseManualStop=yes');
 const stillRefuses = onBoth(async node =>
   expect((await node.exec(['systemctl', 'start', 'guests'])).stderr).toContain('Operation refused'),
@@ -57,6 +59,29 @@ export const serviceOrderLives: readonly Life[] = [
     services: 'tunnel, corosync, pacemaker',
     site: { 'tunnel.service': slow('Before=corosync.service') },
     order: ['tunnel', 'corosync'],
+  }),
+  keepsOrder('a helper of corosync', {
+    services: 'tunnel, corosync, pacemaker',
+    site: { 'tunnel.service': slow(), 'routes.service': wantedBy('corosync', 'After=tunnel.service') },
+    order: ['tunnel', 'routes'],
+  }),
+  keepsOrder('an early helper of pacemaker', {
+    services: 'tunnel, corosync, pacemaker',
+    site: {
+      'tunnel.service': slow(),
+      'routes.service': wantedBy('pacemaker', 'After=tunnel.service', 'Before=corosync.service'),
+    },
+    order: ['tunnel', 'routes', 'corosync'],
+  }),
+  keepsOrder('a late helper of pacemaker', {
+    services: 'corosync, pacemaker, db',
+    site: { 'db.service': slow(), 'exporter.service': wantedBy('pacemaker', 'After=db.service') },
+    order: ['db', 'exporter'],
+  }),
+  keepsOrder('a late helper of a service', {
+    services: 'corosync, pacemaker, web, db',
+    site: { 'web.service': slow(), 'db.service': slow(), 'exporter.service': wantedBy('web', 'After=db.service') },
+    order: ['db', 'exporter'],
   }),
   keepsOrder('two last services reversed', {
     services: 'corosync, pacemaker, web, db',
