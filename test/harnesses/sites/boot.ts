@@ -1,7 +1,8 @@
 /** Boots a site twice on one node: with `systemctl enable`, and then with muster. */
 import { dropIn, enable } from '../../tiers/lab/support/site.ts';
 import type { LabNode } from '../lab/lab-node.ts';
-import type { Site, SiteUnit } from './site.ts';
+import type { Site } from './site.ts';
+import type { SiteUnit, Trait } from './units.ts';
 
 export interface BootResult {
   /** `begin UNIT` and `end UNIT` for each start, and `provide NAME` for each late prerequisite. */
@@ -22,19 +23,35 @@ const serviceLines = {
   oneshot: 'Type=oneshot\nExecStart=/bin/true',
 };
 
-function renderUnit({ type, dependencies }: SiteUnit): string {
+const traitLines: Record<Trait, string> = {
+  fails: '[Service]\nExecStartPre=/bin/false',
+  skipped: '[Unit]\nConditionPathExists=/nonexistent',
+  optional: '',
+  StopWhenUnneeded: '[Unit]\nStopWhenUnneeded=yes',
+  RefuseManualStart: '[Unit]\nRefuseManualStart=yes',
+  RefuseManualStop: '[Unit]\nRefuseManualStop=yes',
+};
+
+function renderUnit({ type, traits, dependencies }: SiteUnit): string {
   const lines = ['[Unit]', ...dependencies.map(({ setting, on }) => `${setting}=${on}`)];
   if (type !== 'target') {
     const notes = `ExecStartPre=/bin/sh -c '${note('begin %n')}; sleep 0.3; ${note('end %n')}'`;
     lines.push('[Service]', serviceLines[type], notes);
   }
-  return [...lines, '[Install]', 'WantedBy=multi-user.target', ''].join('\n');
+  return [...lines, ...traits.map(trait => traitLines[trait]), '[Install]', 'WantedBy=multi-user.target', ''].join(
+    '\n',
+  );
 }
 
 function renderConfig({ units, wait, waitingService }: Site): string {
   const services = units
     .filter(({ isListed }) => isListed)
-    .map(({ name }) => (name === waitingService ? { unit: name, requires: ['spool'] } : name));
+    .map(({ name, traits }) => ({
+      unit: name,
+      backoff: { initial: '200ms' },
+      required: !traits.includes('optional'),
+      requires: name === waitingService ? ['spool'] : [],
+    }));
   const san = { path: wait === 'none' ? '/run' : '/run/san' };
   const prerequisites = waitingService ? { san, spool: { path: '/run/spool' } } : { san };
   return JSON.stringify({ version: 1, bootWait: wait === 'parked' ? '1s' : '1h', prerequisites, services });
@@ -46,6 +63,7 @@ export async function bootEnabled(node: LabNode, site: Site): Promise<BootResult
     else await node.write(`/etc/systemd/system/${unit.name}`, renderUnit(unit));
     if (unit.isEnabled) await enable(node, unit.name, unit.type === 'daemon' ? '/lib/systemd/system' : undefined);
   }
+  await node.write('/etc/systemd/system/rival.target', `[Unit]\nConflicts=${site.stopped ?? ''}\n`);
   await node.boot();
   await node.waitForBoot();
   return runAndRead(node, site, [...stopSteps(site), until(hasNoJobs)]);
@@ -55,6 +73,8 @@ export async function bootWithMuster(node: LabNode, site: Site): Promise<BootRes
   await node.write('/etc/muster/muster.yaml', renderConfig(site));
   const { exitCode, stderr } = await node.installMuster();
   if (exitCode !== 0) throw new Error(`muster is not installed: ${stderr}`);
+  const failsOnce = "[Service]\nRestart=no\nExecStartPre=/bin/sh -c '! mkdir /run/tried'\n";
+  if (site.flakyDaemon) await node.write(`/etc/systemd/system/${site.flakyDaemon}.d/10-flaky.conf`, failsOnce);
   await node.poweroff();
   await node.boot();
   const spoolSteps = [
@@ -66,8 +86,9 @@ export async function bootWithMuster(node: LabNode, site: Site): Promise<BootRes
   return runAndRead(node, site, [...steps, until(`${hasNoJobs} && ${hasMusterEnded} && ${hasNoJobs}`)]);
 }
 
-function stopSteps({ stopped }: Site): string[] {
-  return stopped ? [`systemctl stop ${stopped}`] : [];
+function stopSteps({ stopped, stoppedBy }: Site): string[] {
+  if (stopped === undefined) return [];
+  return [stoppedBy === 'conflict' ? 'systemctl start rival.target' : `systemctl stop ${stopped}`];
 }
 
 function waitSteps(site: Site): string[] {
@@ -84,12 +105,21 @@ function waitSteps(site: Site): string[] {
     systemctl: 'systemctl start pacemaker',
     pcs: 'systemctl start corosync && systemctl start pacemaker',
   };
+  const incidents = {
+    none: 'true',
+    kill: `${kill}; ${until('[ "$(journalctl -b -u muster | grep -c ", then")" -gt 1 ]')}`,
+    'kill-gate': 'systemctl kill --signal=KILL muster-gate',
+    reexec: 'systemctl daemon-reexec',
+  };
+  const begin = [until(phase), incidents[site.incident], ...(endedBy === 'muster-up' ? takeOver : [])];
+  const end = [note('provide san'), endings[endedBy]];
+  if (site.stoppedBy !== 'late-stop') return [...begin, ...stopSteps(site), ...end];
   return [
-    until(phase),
-    ...(endedBy === 'muster-up' ? takeOver : []),
+    ...begin,
+    ...end,
+    until('systemctl -q is-active pacemaker'),
+    `sleep ${(site.seed % 7) / 5}`,
     ...stopSteps(site),
-    note('provide san'),
-    endings[endedBy],
   ];
 }
 

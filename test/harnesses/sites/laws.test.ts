@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import type { BootResult } from './boot.ts';
 import { findBreaches } from './laws.ts';
-import type { Site, SiteUnit } from './site.ts';
+import type { Site } from './site.ts';
+import type { SiteUnit } from './units.ts';
 
-const db: SiteUnit = { name: 'db', type: 'simple', isEnabled: true, isListed: true, dependencies: [] };
+const db: SiteUnit = { name: 'db', type: 'simple', isEnabled: true, isListed: true, traits: [], dependencies: [] };
 const shop: SiteUnit = { ...db, name: 'shop', dependencies: [{ setting: 'After', on: 'db' }] };
 const site: Site = {
   seed: 1,
@@ -12,6 +13,9 @@ const site: Site = {
   endedBy: 'san',
   waitingService: undefined,
   stopped: undefined,
+  stoppedBy: 'stop',
+  flakyDaemon: undefined,
+  incident: 'none',
 };
 const states = { db: 'active', shop: 'active', 'muster.service': 'active' };
 const enabled: BootResult = { trace: ['provide san', 'begin db', 'end db', 'begin shop', 'rest'], states };

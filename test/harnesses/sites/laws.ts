@@ -1,6 +1,7 @@
 /** Compares the boot of a site under muster with its boot under `systemctl enable`. */
 import type { BootResult } from './boot.ts';
-import type { Site, SiteUnit } from './site.ts';
+import type { Site } from './site.ts';
+import { listPulledInUnits, type SiteUnit } from './units.ts';
 
 interface Boots {
   readonly site: Site;
@@ -11,45 +12,67 @@ interface Boots {
 const countStarts = (unit: string, { trace }: BootResult): number =>
   trace.filter(line => line === `begin ${unit}`).length;
 
+/** If a required service up to pacemaker does not start, muster.yaml asks for another result than `systemctl enable`. */
+export function hasWorkingStack({ units }: Site, enabled: BootResult): boolean {
+  const stack = units.slice(0, units.findLastIndex(({ type }) => type === 'daemon') + 1);
+  return stack.every(unit => !unit.isListed || unit.traits.includes('optional') || hasStarted(unit, enabled));
+}
+
 /** Returns a sentence for each breach of a law. */
 export function findBreaches(boots: Boots): string[] {
   const laws = [endsInSameState, startsAsOften, keepsOrder, waitsForPrerequisites];
   return [...comesToRest(boots), ...boots.site.units.flatMap(unit => laws.flatMap(law => law(unit, boots)))];
 }
 
-function comesToRest({ site, muster }: Boots): string[] {
+function comesToRest({ site, enabled, muster }: Boots): string[] {
   if (muster.trace.at(-1) !== 'rest') return ['the node has not come to rest'];
-  const mayFail = site.stopped !== undefined || site.endedBy === 'fallback';
+  const hasDeadService = site.units.some(unit => unit.isListed && !hasStarted(unit, enabled));
+  const mayFail = site.stopped !== undefined || site.endedBy === 'fallback' || hasDeadService;
   return mayFail || muster.states['muster.service'] === 'active' ? [] : ['muster has failed'];
+}
+
+function hasStarted({ name, type, traits }: SiteUnit, boot: BootResult): boolean {
+  if (type !== 'oneshot') return boot.states[name] === 'active';
+  return countStarts(name, boot) > 0 && !traits.includes('fails');
 }
 
 function endsInSameState({ name }: SiteUnit, { site, enabled, muster }: Boots): string[] {
   const [wanted, state] = [enabled.states[name], muster.states[name]];
-  const isPrevented = state === 'inactive' && dependsOnStoppedUnit(name, site);
+  // A unit fails if the stop comes during its start.
+  const isPrevented = (state === 'inactive' || state === 'failed') && dependsOnStoppedUnit(name, site);
   return state === wanted || isPrevented ? [] : [`${name} is ${state}, and not ${wanted}`];
 }
 
 /** On the enabled node the stop comes after all starts, and a finished oneshot passes it on to no other unit. */
 function dependsOnStoppedUnit(unit: string, site: Site): boolean {
-  const { dependencies = [] } = site.units.find(({ name }) => name === unit) ?? {};
-  const sources = dependencies.filter(({ setting }) => setting !== 'After' && setting !== 'Wants');
-  return unit === site.stopped || sources.some(({ on }) => dependsOnStoppedUnit(on, site));
+  const sources = new Set([unit]);
+  for (const source of sources) {
+    const { dependencies = [] } = site.units.find(({ name }) => name === source) ?? {};
+    for (const { setting, on } of dependencies) if (setting !== 'After' && setting !== 'Wants') sources.add(on);
+  }
+  return sources.has(site.stopped ?? '');
 }
 
-function startsAsOften({ name }: SiteUnit, { site, enabled, muster }: Boots): string[] {
+function startsAsOften({ name, traits }: SiteUnit, { site, enabled, muster }: Boots): string[] {
+  // muster tries again after a failure.
+  if (traits.includes('fails')) return [];
   const [wanted, count] = [countStarts(name, enabled), countStarts(name, muster)];
   const isPrevented = count === 0 && dependsOnStoppedUnit(name, site);
   return count === wanted || isPrevented ? [] : [`${name} has started ${count} times, and not ${wanted}`];
 }
 
 function keepsOrder(unit: SiteUnit, boots: Boots): string[] {
+  // systemd runs the queued jobs after a daemon when that fails.
+  if (boots.site.flakyDaemon !== undefined) return [];
   const early = listEarlierServices(unit, boots).filter(other => beginsBefore(unit, `end ${other}`, boots));
   return early.map(other => `${unit.name} has started before ${other}`);
 }
 
 /** An order also holds through a target that has started. */
 function listEarlierServices({ dependencies }: SiteUnit, boots: Boots): string[] {
-  const earlier = boots.site.units.filter(({ name }) => dependencies.some(({ on }) => on === name));
+  const earlier = boots.site.units.filter(({ name }) =>
+    dependencies.some(({ setting, on }) => setting === 'After' && on === name),
+  );
   return earlier.flatMap(other => {
     if (other.type !== 'target') return [other.name];
     return boots.muster.states[other.name] === 'active' ? listEarlierServices(other, boots) : [];
@@ -58,7 +81,10 @@ function listEarlierServices({ dependencies }: SiteUnit, boots: Boots): string[]
 
 function waitsForPrerequisites(unit: SiteUnit, boots: Boots): string[] {
   if (!unit.isListed) return [];
-  const prerequisites = unit.name === boots.site.waitingService ? ['san', 'spool'] : ['san'];
+  // systemd starts a service at once if an earlier unit pulls it in.
+  const earlier = boots.site.units.slice(0, boots.site.units.indexOf(unit));
+  const isPulledIn = listPulledInUnits(earlier, boots.site.units).has(unit.name);
+  const prerequisites = unit.name === boots.site.waitingService && !isPulledIn ? ['san', 'spool'] : ['san'];
   const missed = prerequisites.filter(name => beginsBefore(unit, `provide ${name}`, boots));
   return missed.map(name => `${unit.name} has started without ${name}`);
 }

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { Lab } from '../../../harnesses/lab/lab.ts';
 import { bootEnabled, bootWithMuster } from '../../../harnesses/sites/boot.ts';
-import { findBreaches } from '../../../harnesses/sites/laws.ts';
+import { findBreaches, hasWorkingStack } from '../../../harnesses/sites/laws.ts';
 import { describeSite, generateSite } from '../../../harnesses/sites/site.ts';
 import { chooseSeeds, playInParallel, reportFailedSeed } from '../support/seeds.ts';
 
@@ -19,6 +19,7 @@ test(`${seeds.length} random sites break no law, beginning with seed ${seeds[0]}
       const node = lab.node('n1');
       const site = generateSite(seed);
       const enabled = await bootEnabled(node, site);
+      if (!hasWorkingStack(site, enabled)) continue;
       const muster = await bootWithMuster(node, site);
       const breaches = findBreaches({ site, enabled, muster });
       if (breaches.length === 0) continue;

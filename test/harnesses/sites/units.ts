@@ -1,0 +1,102 @@
+/** Makes the units of a site, with random dependencies. */
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { below, choose, type Random } from '../../config/fuzz/random.ts';
+
+/** `remains` is a oneshot with RemainAfterExit=. */
+type UnitType = 'daemon' | 'simple' | 'remains' | 'oneshot' | 'target';
+type Setting = 'After' | 'Wants' | 'Requires' | 'Requisite' | 'BindsTo' | 'PartOf';
+/** `skipped` has an unmet condition, and `optional` has `required: false` in muster.yaml. */
+export type Trait = 'fails' | 'skipped' | 'optional' | 'StopWhenUnneeded' | 'RefuseManualStart' | 'RefuseManualStop';
+
+export interface SiteUnit {
+  readonly name: string;
+  readonly type: UnitType;
+  readonly isEnabled: boolean;
+  readonly isListed: boolean;
+  readonly traits: readonly Trait[];
+  readonly dependencies: readonly { readonly setting: Setting; readonly on: string }[];
+}
+
+export function generateUnits(random: Random): SiteUnit[] {
+  return varyUnits(generateOrderedUnits(random), random);
+}
+
+function generateOrderedUnits(random: Random): SiteUnit[] {
+  const plain = ['a', 'b', 'c', 'd', 'e', 'f'].map((letter): SiteUnit => {
+    const type = choose(['simple', 'simple', 'remains', 'oneshot', 'oneshot', 'target'] as const, random);
+    const isListed = type !== 'target' && below(3, random) === 0;
+    const name = `${letter}.${type === 'target' ? 'target' : 'service'}`;
+    return { name, type, isListed, isEnabled: isListed || below(3, random) > 0, traits: [], dependencies: [] };
+  });
+  const daemon = { type: 'daemon', isEnabled: true, isListed: true, traits: [], dependencies: [] } as const;
+  const corosyncAt = below(4, random);
+  plain.splice(corosyncAt, 0, { ...daemon, name: corosync });
+  plain.splice(corosyncAt + choose([1, 1, 2], random), 0, { ...daemon, name: pacemaker });
+
+  return plain.map((unit, index) => {
+    const earlier = plain.slice(0, index).filter(() => below(3, random) === 0);
+    return { ...unit, dependencies: earlier.flatMap(other => generateDependencies(unit, other, random)) };
+  });
+}
+
+function generateDependencies(unit: SiteUnit, earlier: SiteUnit, random: Random): SiteUnit['dependencies'] {
+  const settings: Setting[] = ['After', 'After', 'Wants', 'Requires', 'Requires'];
+  if (earlier.type !== 'oneshot' && unit.type !== 'daemon')
+    settings.push(choose(['BindsTo', 'PartOf'] as const, random));
+  return [...new Set<Setting>(['After', choose(settings, random)])].map(setting => ({ setting, on: earlier.name }));
+}
+
+type Variation = (unit: SiteUnit, units: readonly SiteUnit[], random: Random) => SiteUnit;
+
+/** Gives a few units what is less usual: a failure, a refusal, or a dependency without an order. */
+function varyUnits(units: readonly SiteUnit[], random: Random): SiteUnit[] {
+  const variations = [addTrait, addTrait, pullInWithoutOrder, pullInWithoutOrder, addRequisite];
+  return units.map(unit => (below(3, random) === 0 ? choose(variations, random)(unit, units, random) : unit));
+}
+
+const addTrait: Variation = (unit, _, random) => {
+  if (unit.type === 'daemon' || unit.type === 'target') return unit;
+  const ofListed: Trait[][] = [
+    ['optional'],
+    ['optional', 'fails'],
+    ['fails'],
+    ['optional', 'skipped'],
+    ['RefuseManualStop'],
+  ];
+  const ofOthers: Trait[][] = [
+    ['fails'],
+    ['fails'],
+    ['skipped'],
+    ['StopWhenUnneeded'],
+    ['RefuseManualStart'],
+    ['RefuseManualStop'],
+  ];
+  return { ...unit, traits: choose(unit.isListed ? ofListed : ofOthers, random) };
+};
+
+/** The other unit may come later, as with `WantedBy=pacemaker.service`. A target would get an order by default. */
+const pullInWithoutOrder: Variation = (unit, units, random) => {
+  if (unit.type === 'target') return unit;
+  const others = units.filter(other => other !== unit);
+  return addDependency(unit, [choose(['Wants', 'Wants', 'Requires'] as const, random)], choose(others, random));
+};
+
+const addRequisite: Variation = (unit, units, random) => {
+  const earlier = units.slice(0, units.indexOf(unit)).filter(({ type, isEnabled }) => isEnabled && type !== 'oneshot');
+  if (earlier.length === 0) return unit;
+  return addDependency(unit, ['After', 'Requisite'], choose(earlier, random));
+};
+
+function addDependency(unit: SiteUnit, settings: readonly Setting[], { name }: SiteUnit): SiteUnit {
+  return { ...unit, dependencies: [...unit.dependencies, ...settings.map(setting => ({ setting, on: name }))] };
+}
+
+/** Returns the `roots`, and all that they depend on by more than an order. */
+export function listPulledInUnits(roots: readonly SiteUnit[], units: readonly SiteUnit[]): Set<string> {
+  const reached = new Set(roots.map(({ name }) => name));
+  for (const unit of reached) {
+    const { dependencies = [] } = units.find(({ name }) => name === unit) ?? {};
+    for (const { setting, on } of dependencies) if (setting !== 'After') reached.add(on);
+  }
+  return reached;
+}
