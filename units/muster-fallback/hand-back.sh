@@ -46,7 +46,7 @@ remove_stop_markers() {
   if is_run_in_progress; then return 0; fi
   rm -f "$folder/watched.$boot"
   # That file lacks the units that an earlier version has parked, and those from before a soft-reboot.
-  find "$runtime_units" -name 70-muster.conf -delete 2>/dev/null
+  find "$runtime_units" \( -name '7[01]-muster.conf' -o -name zz-muster.conf \) -delete 2>/dev/null
   # The end of a stop marker starts its second one.
   for _ in first second; do systemctl stop --job-mode=ignore-dependencies "$(stop_marker_names '*')"; done
 }

@@ -1,7 +1,7 @@
 # Lifts RefuseManualStart= for one request. src/start/gate/parking/manual-start.ts has the same rules, and explains them.
 
 while_manual_start_is_allowed() { # COMMAND UNITS
-  refusing=$(those_refusing_wanted_start "$2")
+  refusing=$(show_each RefuseManualStart "$(without 'sbd.service sbd_remote.service' "$2")" | sed -n 's/ .*=yes$//p')
   for refusing_unit in $refusing; do
     mkdir -p "$runtime_units/$refusing_unit.d"
     printf '# Written by muster for one request.\n[Unit]\nRefuseManualStart=no\n' >"$runtime_units/$refusing_unit.d/zz-muster.conf"
@@ -12,11 +12,4 @@ while_manual_start_is_allowed() { # COMMAND UNITS
   for refusing_unit in $refusing; do rm -f "$runtime_units/$refusing_unit.d/zz-muster.conf"; done
   [ -z "$refusing" ] || systemctl daemon-reload
   return "$command_status"
-}
-
-those_refusing_wanted_start() { # UNITS
-  for unit in $(show_each RefuseManualStart "$(without 'sbd.service sbd_remote.service' "$1")" | sed -n 's/ .*=yes$//p'); do
-    starters=$(units_in "$unit" WantedBy,RequiredBy)
-    [ -z "$(without "$(those_down "$starters")" "$starters")" ] || printf '%s\n' "$unit"
-  done
 }

@@ -4,7 +4,7 @@
  * and those units start with the cluster. decide-gate.ts decides, gated-jobs.ts parks, and this file runs the loop.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { clusterDaemonUnits, type ServiceUnitList } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons, type ServiceUnitList } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import { ignoreAbort, untilAborted } from '../../lib/async.ts';
 import { logDebug, logError } from '../../lib/debug-log.ts';
@@ -177,6 +177,9 @@ export class BootJobQueue {
 
     this.#phase = { is: 'starting' };
     await this.#serialize(() => this.#openForCluster());
+    this.#context.progress.finishesBoot = listServicesAfterDaemons(config.services).some(later =>
+      this.hasWaitedAtBoot(later.unit),
+    );
   }
 
   /** Requests the parked units that these services are ordered after. Call this after `letThrough`. */

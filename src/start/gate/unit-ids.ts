@@ -8,6 +8,8 @@ import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { listServiceUnits, usesOtherFile, type RunContext } from '../context/run-context.ts';
 import { resolvePerBootPath } from './parking/parked-list.ts';
+import { ignoreStopsOfServices } from './parking/watched-services.ts';
+import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 
 export function getServiceId({ progress }: RunContext, unit: string): string {
   return progress.unitFacts.get(unit)?.id ?? unit;
@@ -27,7 +29,10 @@ export function listServicesWithOwnWait(context: RunContext): string[] {
 export function listDispensableServices(context: RunContext): string[] {
   const services = listServicesById(context);
   const later = listServicesAfterDaemons(services);
-  const dispensable = services.filter(service => !service.required || later.includes(service));
+  const daemons = clusterDaemonUnits.flatMap(daemon => context.progress.unitFacts.get(daemon) ?? []);
+  const pulledIn = daemons.flatMap(listPulledInUnits);
+  const isOptional = ({ unit, required }: Service): boolean => !required && !pulledIn.includes(unit);
+  const dispensable = services.filter(service => isOptional(service) || later.includes(service));
   return dispensable.map(({ unit }) => unit).filter(unit => !clusterDaemonUnits.includes(unit));
 }
 
@@ -54,6 +59,11 @@ export async function recordUnitIdsOfFile(context: RunContext): Promise<void> {
   if (usesOtherFile(context)) return;
   await writeUnits('in-file', await readUnitIdsOfFile(context), context);
   await writeUnits('own-wait', listServicesWithOwnWait(context), context);
+  const dispensable = listDispensableServices(context);
+  const needed = listServicesById(context)
+    .map(({ unit }) => unit)
+    .filter(unit => !dispensable.includes(unit));
+  await ignoreStopsOfServices(needed, context.ports);
 }
 
 async function writeUnits(name: string, units: readonly string[], { ports }: RunContext): Promise<void> {

@@ -24,6 +24,7 @@ import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { rollBackStartedStack } from '../stop/stop-in-order.ts';
+import { parkServicesStoppedBy } from '../gate/parking/watched-services.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { convertErrorToEnding } from './end-run.ts';
@@ -96,7 +97,8 @@ async function retryWhileStackFails(
       if (onFailure === 'leave') return giveUp();
     }
 
-    const { stuck, stopped } = await rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
+    const rollBack = () => rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
+    const { stuck, stopped } = await parkServicesStoppedBy(rollBack, context.ports);
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
     // If DLM (the kernel's cluster lock manager) still has a lockspace after the stop, starting the cluster again would
     // reboot the node. So muster retries in that case only at boot.

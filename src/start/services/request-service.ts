@@ -14,6 +14,7 @@ import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { findPrematureUnits } from '../gate/parking/premature-units.ts';
+import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
@@ -70,11 +71,12 @@ export async function requestServiceStart(
   return answer;
 }
 
-/** An earlier run of this boot may have tried the service, and has then emptied the list of waiting units. */
+/** A service is not listed if it has lost its job early, or if an earlier run has tried it and emptied the list. */
 function continuesBoot(context: RunContext, unit: string, { queue }: BootGate): boolean {
   if (queue.hasWaitedAtBoot(unit)) return true;
   const facts = context.progress.unitFacts.get(unit);
-  return isBootRun(context) && facts !== undefined && facts.conditionAt > 0 && isInactiveWithoutJob(facts);
+  if (!isBootRun(context) || facts === undefined || !isInactiveWithoutJob(facts)) return false;
+  return facts.conditionAt > 0 || queue.parkedDaemons.length > 0;
 }
 
 /** The job of the boot would have started neither a finished oneshot nor a stopped unit, so this leaves those out. */
@@ -89,6 +91,7 @@ async function requestParkedService(
   const request = async (): Promise<ServiceRequestResult> => {
     const premature = await findPrematureOfService(context, facts);
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
+    if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);
     const omissions = { ...stopped, omitted: [...stopped.omitted, ...premature] };
     const held = await stopRequests.checkBeforeStart();
     if (held) return { held };

@@ -11,6 +11,7 @@ import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/ru
 import { isInThisBoot, readParkedUnits } from '../gate/parking/parked-list.ts';
 import { requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
 import { hasUnitFailed } from '../gate/parking/unit-results.ts';
+import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
@@ -81,6 +82,7 @@ export async function requestAheadOfTurn(
   const send = async (): Promise<JobRequestResult | undefined> => {
     const stops = await findStoppedDependencies(context, unit, firstRunAt);
     if (stops.stop !== undefined) return undefined;
+    await recordServiceAsQueued(facts.id, ports);
     const omissions = { ...stops, omitted: [...stops.omitted, ...without] };
     const start = () => requestUnitStartWithout(omissions, context, facts, stop.signal);
     return startAndRepeatCrossedStops(start, stops.unstopped, ports.systemd);

@@ -103,7 +103,8 @@ export class ServiceStartSequence implements Disposable {
       const failure = await this.#startService(service);
       if (failure) return failure;
     }
-    return undefined;
+    // The waiting units must stay on their list if a stop of the cluster has cancelled the last start.
+    return this.#results.hasFailures ? this.#waiter.stopRequests.checkBeforeStart() : undefined;
   }
 
   /** Returns the run's result if no later service may start. */
@@ -185,6 +186,10 @@ class StartResults {
   constructor(context: RunContext, waiter: PrerequisiteWaiter) {
     this.#context = context;
     this.#waiter = waiter;
+  }
+
+  get hasFailures(): boolean {
+    return this.#deferredFailure !== undefined || this.#failedOptional.length > 0;
   }
 
   /**

@@ -22,11 +22,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { listUnitProcessIds } from '../daemons/unit-processes.ts';
-import { readParkedUnits } from '../gate/parking/parked-list.ts';
-import { startStopMarker } from '../gate/stops/stop-markers.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
-import { getServiceId } from '../gate/unit-ids.ts';
-import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import { isRejoinGuardConfigured } from '../rejoin/crash-records.ts';
 import { queryLocalResources } from './stop-objections.ts';
 
@@ -233,17 +229,8 @@ export async function rollBackStartedStack(
   // Only a shutdown may interrupt these stops, because it stops both daemons anyway. After SIGINT or SIGTERM, corosync
   // would be left without pacemaker.
   const results = await stopUnitsInReverseOrder(stack, { ...ports, systemd }, report, stop.shutdown);
-  await restoreStopMarkers(context, results).catch(ignoreSystemdError);
   const failed = results.find(({ result }) => result === 'failed');
   return failed ? { stuck: `${failed.unit} did not stop: ${failed.detail}` } : { stopped: true };
-}
-
-/** muster's own stop must not keep an optional service down at the next start of the cluster. */
-async function restoreStopMarkers(context: RunContext, results: readonly ServiceStopResult[]): Promise<void> {
-  const { ports } = context;
-  const stopped = results.filter(({ result }) => result === 'stopped').map(({ unit }) => getServiceId(context, unit));
-  const watched = (await readParkedUnits(ports)).filter(({ unit, isWatched }) => isWatched && stopped.includes(unit));
-  for (const { unit } of watched) await startStopMarker(unit, ports.systemd);
 }
 
 function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): void {

@@ -28,7 +28,8 @@ export function isDownWithoutRestart(state: UnitState | undefined): boolean {
 /** An ordinary boot then starts the next services although one fails, so a late start must do so too. */
 export function isBootWithRunningDaemons(context: RunContext): boolean {
   const daemons = listConfiguredDaemons(context.config);
-  return isBootRun(context) && daemons.length > 0 && daemons.every(daemon => isUp(context.unitStates.get(daemon)));
+  if (!isBootRun(context) && !context.progress.finishesBoot) return false;
+  return daemons.length > 0 && daemons.every(daemon => isUp(context.unitStates.get(daemon)));
 }
 
 /** True if a failure of this service is no reason to end the wait of a later one. */

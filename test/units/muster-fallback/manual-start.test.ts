@@ -3,27 +3,19 @@ import { expect, test, vi } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { runWithManualStartAllowed } from '../../../src/start/gate/parking/manual-start.ts';
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
-import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
+import { showUnits, systemdOf, type Units } from './support/both-sides.ts';
 import { filesOf } from './support/muster-side.ts';
 import { parkedNode } from './support/scenes.ts';
 
-const [guests, sbd] = ['guests.service', 'sbd.service'];
-
-test.for<[string, boolean, string, Facts]>([
-  ['a unit that an active target wants', true, guests, { activeState: 'active', wants: [guests] }],
-  ['one that a queued target requires', true, guests, { job: { id: 7, type: 'start' }, requires: [guests] }],
-  ['one that only a parked target wants', false, guests, { wants: [guests] }],
-  ['one that nothing pulls in', false, guests, { activeState: 'active' }],
-  ['sbd', false, sbd, { activeState: 'active', requires: [sbd] }],
-])('%s gets the drop-in for its request: %s', async ([, isLifted, unit, target]) => {
-  const units: Units = {
-    [pacemaker]: { activeState: 'active' },
-    [unit]: { refuseManualStart: true },
-    'site.target': target,
-  };
+test.for([
+  { unit: 'guests.service', refuseManualStart: true, isLifted: true },
+  { unit: 'shop.service', refuseManualStart: false, isLifted: false },
+  { unit: 'sbd.service', refuseManualStart: true, isLifted: false },
+])('$unit gets the drop-in for its request: $isLifted', async ({ unit, refuseManualStart, isLifted }) => {
+  const units: Units = { [pacemaker]: { activeState: 'active' }, [unit]: { refuseManualStart } };
   const node = parkedNode(`${unit} follows`);
   showUnits(node, units);
-  node.set(unit, { RefuseManualStart: 'yes' });
+  node.set(unit, { RefuseManualStart: refuseManualStart ? 'yes' : 'no' });
   const [files, reload] = [filesOf(node), vi.fn(() => Promise.resolve())];
   const hasDropIn = async (): Promise<boolean> =>
     (await files.type(`/run/systemd/system/${unit}.d/zz-muster.conf`)) !== undefined;

@@ -6,8 +6,6 @@ import { sbdUnits } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Ports } from '../../../system/ports.ts';
-import type { Systemd } from '../../../system/systemd/systemd.ts';
-import { isUpOrStarting } from '../stops/stopped-units.ts';
 
 const dropIn = '# Written by muster for one request.\n[Unit]\nRefuseManualStart=no\n';
 
@@ -16,8 +14,9 @@ export async function runWithManualStartAllowed<Result>(
   request: () => Promise<Result>,
   { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
 ): Promise<Result> {
-  const areRefusing = await Promise.all(units.map(unit => refusesWantedStart(unit, systemd)));
-  const refusing = units.filter((_, index) => areRefusing[index]);
+  // sbd must never start without its daemon.
+  const facts = await Promise.all(units.filter(unit => !sbdUnits.includes(unit)).map(unit => systemd.unit(unit)));
+  const refusing = facts.filter(({ refuseManualStart }) => refuseManualStart).map(({ id }) => id);
   if (refusing.length === 0) return request();
 
   // The name comes after override.conf, because the last drop-in wins.
@@ -30,11 +29,4 @@ export async function runWithManualStartAllowed<Result>(
     await settleAllLoggingErrors(paths.map(path => files.remove(path)));
     await systemd.reload().catch(logError);
   }
-}
-
-/** A unit that only parked units pull in comes back with those. */
-async function refusesWantedStart(unit: string, systemd: Systemd): Promise<boolean> {
-  const { refuseManualStart, wantedBy, requiredBy } = await systemd.unit(unit);
-  if (!refuseManualStart || sbdUnits.includes(unit)) return false;
-  return (await systemd.list([...wantedBy, ...requiredBy])).some(isUpOrStarting);
 }

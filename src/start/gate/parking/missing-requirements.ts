@@ -1,7 +1,7 @@
 /** A request that pulls nothing in starts a unit even without the units that it requires. So muster looks for those itself. */
 import type { Systemd, UnitFacts } from '../../../system/systemd/systemd.ts';
 import { isUpOrStarting } from '../stops/stopped-units.ts';
-import { isFinishedOneshot } from './unit-results.ts';
+import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
 export async function areRequirementsMet(
   { requires, bindsTo, requisite }: UnitFacts,
@@ -18,18 +18,13 @@ export async function areRequirementsMet(
 export async function listWithMissingRequirements(root: UnitFacts, systemd: Systemd): Promise<string[]> {
   const seen = new Set<string>();
   const inOrder: string[] = [];
-  const add = async ({
-    name,
-    requires,
-    bindsTo,
-    requisite,
-    after,
-    loadState,
-    refuseManualStart,
-  }: UnitFacts): Promise<boolean> => {
+  const add = async (facts: UnitFacts): Promise<boolean> => {
+    const { name, requires, bindsTo, requisite, after } = facts;
     if (seen.has(name)) return true;
     seen.add(name);
-    if (loadState !== 'loaded' || refuseManualStart || (await findMissing(requisite, systemd)).length > 0) return false;
+    // systemd counts a start that a condition has skipped as a success.
+    if (facts.refuseManualStart) return facts.conditionAt > 0 && !hasUnitFailed(facts);
+    if (facts.loadState !== 'loaded' || (await findMissing(requisite, systemd)).length > 0) return false;
     const awaited = [...requires, ...bindsTo].filter(unit => after.includes(unit));
     for (const requirement of await findMissing(awaited, systemd)) if (!(await add(requirement))) return false;
     inOrder.push(name);

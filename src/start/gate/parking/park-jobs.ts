@@ -52,7 +52,7 @@ export async function parkQueuedUnits(
     const entry = known.find(({ unit }) => unit === queued.unit);
     if (entry?.isWatched && hasLostJob(entry.unit)) return entry;
     if (entry?.isWatched && hasActiveMarker(entry.unit)) return { ...queued, isWatched: true };
-    if (queued.role === 'own') return { ...queued, isWatched: false };
+    if (queued.role === 'own' && !entry?.isWatched) return { ...queued, isWatched: false };
     return { ...queued, isWatched: await startStopMarker(queued.unit, systemd) };
   };
   const marked = await Promise.all(units.filter(({ comesWithDaemon }) => !comesWithDaemon).map(withMarker));

@@ -11,8 +11,8 @@ export async function findPrematureUnits(
   systemd: Systemd,
 ): Promise<string[]> {
   const parked = listed.filter(({ wasQueued }) => !wasQueued).map(entry => entry.unit);
-  const isAwaited = (name: string): boolean => unit.after.includes(name) || unit.bindsTo.includes(name);
-  const candidates = listUnitsStartedWith(unit).filter(name => parked.includes(name) && !isAwaited(name));
+  const needed = [...unit.after, ...unit.requires, ...unit.bindsTo];
+  const candidates = unit.wants.filter(name => parked.includes(name) && !needed.includes(name));
   if (candidates.length === 0) return [];
 
   const readUnit = createCachedUnitReader(systemd);

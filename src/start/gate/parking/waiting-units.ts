@@ -82,7 +82,7 @@ export class WaitingUnitTracker {
   async add(
     queued: readonly UnitQueuedBehindGate[],
     graph: WaitingJobGraph,
-    dispensable: readonly string[] = [],
+    dispensable: readonly string[],
   ): Promise<void> {
     const ports = this.#ports;
     const siteUnits = queued.filter(({ unit }) => !isMusterUnit(unit) && !sbdUnits.includes(unit));

@@ -146,7 +146,7 @@ async function isStoppedByRequest(facts: UnitFacts, records: WaitRecords, contex
 
   const entry = entries.find(({ unit, isWatched }) => unit === facts.name && isWatched);
   if (entry === undefined) return isDownByRequest(facts, stoppedAt, watched, systemd);
-  // A service of the file stays on the list as parked after muster has started it.
+  // A service of the file stays on the list as parked if another unit pulls it in.
   const mayHaveRun = entry.wasQueued || entry.role === 'own';
   if (mayHaveRun && (await isInThisBoot(facts.inactiveExitAt, systemd)))
     return isDownByRequest(facts, stoppedAt, watched, systemd);

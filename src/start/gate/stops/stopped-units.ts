@@ -14,14 +14,20 @@ import {
   type UnitFacts,
   type UnitState,
 } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import {
+  createCachedUnitReader,
+  findReachableUnits,
+  type UnitFactsReader,
+} from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
 import { isIndispensable, isInThisBoot, type ParkedUnit } from '../parking/parked-list.ts';
+import { sameStopWindowMs } from './dead-requirement.ts';
 import {
   findUnitsWithStoppedMarker,
   findUpstreamStopMarkers,
   firstClusterStopMarker,
   listStopPropagatingDependencies,
+  listStopSources,
   listUnitsStartedWith,
   readUnitsWithStopMarker,
   secondStopMarkerName,
@@ -172,13 +178,31 @@ export async function parkUnitsThatLostTheirJob(
     const hasRun = await isInThisBoot(facts.inactiveExitAt, ports.systemd);
     if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
 
-    if (isRolledBack || (await wasStopOnlyPropagated(entry.unit, targets, ports.systemd))) propagated.push(entry.unit);
+    const isUnrequested = isRolledBack || (await hasServiceLostUnwatchedUnit(entry, watched, readUnit));
+    if (isUnrequested || (await wasStopOnlyPropagated(entry.unit, targets, ports.systemd))) propagated.push(entry.unit);
     // A unit that stops with the cluster must not start without it, although other parked units may.
     const role = stopsWithCluster && !['own', 'beyond'].includes(entry.role) ? 'needs' : entry.role;
     entries.push({ ...entry, role, wasQueued: false });
   }
   await Promise.all(propagated.map(unit => restoreStopMarker(unit, ports.systemd)));
   return entries;
+}
+
+/** muster waits so that the services of the file outlast a device or a network that comes and goes. */
+async function hasServiceLostUnwatchedUnit(
+  { unit, role }: ParkedUnit,
+  watched: readonly string[],
+  readUnit: UnitFactsReader,
+): Promise<boolean> {
+  if (role !== 'own') return false;
+  const { activeExitAt: stoppedAt } = await readUnit(stopMarkerName(unit));
+  const sources = [...(await findReachableUnits([unit], readUnit, listStopSources))];
+  const unwatched = await Promise.all(
+    sources.filter(name => ![...watched, ...clusterDaemonUnits].includes(name)).map(readUnit),
+  );
+  return unwatched.some(
+    ({ job, activeExitAt }) => job?.type === 'stop' || activeExitAt > Math.max(0, stoppedAt - sameStopWindowMs),
+  );
 }
 
 /**

@@ -159,3 +159,28 @@ describe.each([0, 30_000, 200_000])('after a wait of %d ms', time => {
     expect(await readCodeAndActive(node)).toEqual([1, [pacemaker, shop]]);
   });
 });
+
+test('a queued service outlasts the stop of a unit that has no stop marker', async () => {
+  const networkd = 'systemd-networkd.service';
+  const enabled = [{ name: networkd }, { name: shop, requires: [networkd] }];
+  const node = await lateBy(60_000, {
+    file: waitsForData('services: [corosync, pacemaker, shop]'),
+    enabled,
+    gated: [shop],
+  });
+  node.systemctl(30_000, 'stop', networkd);
+  node.systemctl(35_000, 'start', networkd);
+  expect([(await node.run('up')).code, node.startsOf(shop).length]).toEqual([0, 1]);
+});
+
+test('a typed run that finishes the boot starts the services after one that fails', async () => {
+  const enabled = [{ name: db, starts: [{ ends: { exitStatus: 1 } }] }, { name: shop }];
+  const node = await lateBy(700_000, {
+    file: waitsForData('services: [corosync, pacemaker, db, shop]'),
+    enabled,
+    gated: [db, shop],
+  });
+  await node.run('up');
+  node.trigger = 'manual';
+  expect(await readCodeAndActive(node)).toEqual([1, [pacemaker, shop]]);
+});

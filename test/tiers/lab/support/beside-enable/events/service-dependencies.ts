@@ -133,6 +133,34 @@ const stopsListedService: Life = {
   ],
 };
 
+const queuedService: Life = {
+  title: 'a last service behind a slow unit',
+  ...onDummies,
+  config: listing('corosync, pacemaker, shop'),
+  site: {
+    'slow.service': oneshot({
+      unit: ['After=pacemaker.service'],
+      start: until('test -e /run/go || ! test -e /run/muster'),
+    }),
+    'shop.service': afterCluster('Requires=pacemaker.service', 'After=slow.service'),
+  },
+  events: [
+    {
+      title: 'starts after a stop and a start of the cluster',
+      steps: [
+        ...bootAndPark,
+        sanReturns,
+        withMuster(until('systemctl list-jobs | grep -q " shop.service"')),
+        'systemctl stop pacemaker corosync; touch /run/go',
+        musterHasEnded,
+        'systemctl start pacemaker',
+        withEnable('start', 'shop'),
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 const lacksRequirement: Life = {
   title: 'a unit that wants the cluster',
   ...onDummies,
@@ -160,5 +188,6 @@ export const serviceDependencyLives: readonly Life[] = [
   stopsDb('Requires', [hasState('shop.service', 'inactive'), statusSays('somebody has stopped db.service')]),
   stopsDb('Wants', [endsReady]),
   stopsListedService,
+  queuedService,
   lacksRequirement,
 ];
