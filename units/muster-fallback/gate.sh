@@ -40,8 +40,24 @@ park_listed() {
   only "$(printf %s "$lines" | sed -n 's/ .* watched$//p')" "$last_first" >>"$folder/parking.$boot"
   printf %s "$lines" | save_list
   [ -n "$last_first" ] || return 0
-  stop_alone "$last_first" || cancel_refusing "$(without "$gated" "$last_first")"
+  remove_jobs "$last_first"
   settle_stops_during_parking
+}
+
+# A unit that refuses its stop would start if the same command went on to take the jobs before it.
+remove_jobs() { # UNITS_LAST_FIRST
+  refusing_stop=$(show_each RefuseManualStop "$(without "$gated" "$1")" | sed -n 's/ .*=yes$//p')
+  batch=
+  for queued_unit in $1; do
+    if has_word "$refusing_stop" "$queued_unit"; then
+      stop_alone "$batch"
+      batch=
+      cancel_refusing "$queued_unit"
+    else
+      batch="$batch $queued_unit"
+    fi
+  done
+  stop_alone "$batch"
 }
 
 # The services of the file go after the daemons. muster takes no stop for a request that follows that of a required unit.
@@ -118,15 +134,16 @@ let_remaining_jobs_through() {
   open_gate
 }
 
-# The cluster stays down. Units that are only ordered after it start, as they do on a disabled node. They stay on the list,
+# The cluster stays down. The units with these roles start, as they do on a disabled node. They stay on the list,
 # because they may fail without the cluster.
-leave_down() {
+leave_down() { # ROLES
   park_gated_jobs
   open_gate
   [ -e "$parked" ] || return 0
   park_stopped_jobs
-  start_pending 'follows( late)?( enabled)?( watched)?'
-  mark_queued 'follows( late)?'
+  wanting_cluster=$(listed_with 'wants( .*)?')
+  start_pending "($1)( late)?( enabled)?( watched)?"
+  mark_queued "($1)( late)?"
 }
 
 # `systemctl stop 'muster*'` stops the target too, but it also leaves a job for the fallback, which stops after the gate.

@@ -37,6 +37,8 @@ unanswered_limit=15
 crash_limit=5
 query_retries=3
 stop_before_decision=
+# The units that start without their dependencies, because they would pull in a cluster that has to stay down.
+wanting_cluster=
 
 . ./word-sets.sh
 . ./systemd.sh

@@ -94,13 +94,14 @@ start_units() { # UNITS
   set -- "$(without "$stopped" "$1")"
   [ -n "$1" ] || return 0
   stop_overruled_units "$(only "$1" "$daemons")"
-  if [ "$(without "$pulling" "$1")" = "$1" ]; then
+  alone="$pulling $wanting_cluster"
+  if [ "$(without "$alone" "$1")" = "$1" ]; then
     request_start fail "$1"
     return
   fi
   refused=0
   for unit in $1; do
-    if ! has_word "$pulling" "$unit"; then
+    if ! has_word "$alone" "$unit"; then
       request_start fail "$unit" || refused=1
     elif has_requirements "$unit"; then
       request_start ignore-requirements "$unit" || refused=1

@@ -9,7 +9,7 @@ fall_back() { # REASON
   [ "$(property muster.service ActiveState)" != activating ] || systemctl stop --no-block muster.service
   if [ -n "$left_down" ]; then
     message="$1, and the cluster stays down on this node because $left_down"
-    leave_down
+    leave_down follows
     { mkdir -p "${login_message%/*}" && printf '%s.\n' "$message" >"$login_message"; } 2>/dev/null
   elif [ -n "$only_corosync" ] || may_only_corosync_start; then
     rm -f "$login_message"
@@ -165,13 +165,18 @@ is_starting_or_up() { # UNIT
   esac
 }
 
+has_muster_given_up() {
+  case $(property muster.service ExecMainStatus) in 1 | 4) ;; *) return 1 ;; esac
+}
+
 end_watch() {
   # A gate that is ending either parks the jobs or lets them run. A later poll shows which.
   [ "$(property "$gate" ActiveState)" != deactivating ] || return 0
   # Between two invocations, no process of muster learns of a request to stop.
   if was_stop_requested && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi
   if ! cluster_is is_starting_or_up; then
-    leave_down
+    # The Restart= of a unit that wants the cluster could overrule a stop or a hold.
+    if has_muster_given_up; then leave_down 'follows|wants'; else leave_down follows; fi
     exit 0
   fi
   # That unit requests the same units, and a second request could run a oneshot twice.

@@ -46,6 +46,23 @@ test('it leaves the parked units to a running muster-unpark.service', () => {
   expect(node.run('watch')).toMatchObject({ status: 0, at: 5, started: [] });
 });
 
+test.each([
+  { exitStatus: 1, starts: 1 },
+  { exitStatus: 4, starts: 1 },
+  { exitStatus: 3, starts: 0 },
+])(
+  'after the exit status $exitStatus, a unit that wants the cluster gets $starts starts without it',
+  ({ exitStatus, starts }) => {
+    const node = parkedNode('api.service wants');
+    musterEnds(node);
+    node.set('muster.service', { ExecMainStatus: exitStatus });
+    const requests = node
+      .run('watch')
+      .orders.filter(order => order.endsWith(' api.service') && order.startsWith('start'));
+    expect(requests).toEqual(Array(starts).fill(expect.stringContaining('ignore-requirements')));
+  },
+);
+
 describe('while the gate takes long to end', () => {
   /** The jobs of the daemons are still queued until second 6. */
   function endingGate(daemonsThen: Properties): Machine {

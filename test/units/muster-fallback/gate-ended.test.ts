@@ -168,6 +168,16 @@ test('a service of the file goes after the daemons, and then the job of a unit t
   expect(changes).toEqual([stopAlone(corosync, pacemaker, 'early.service', 'sbd.service'), 'cancel 33']);
 });
 
+test('a unit that refuses a stop loses its job before the units ahead of it do', () => {
+  const node = waitingNode('api.service wants', 'guests.service wants', 'backup.service follows');
+  node.set('guests.service', { Job: '77', RefuseManualStop: 'yes' });
+  const changes = node
+    .run('gate-ended')
+    .calls.map(({ command }) => command.replace('systemctl ', ''))
+    .filter(text => /^(stop|cancel)/.test(text));
+  expect(changes.slice(0, 3)).toEqual([stopAlone('backup.service'), 'cancel 77', stopAlone('api.service')]);
+});
+
 test('a request for the cluster in the moment of parking is made again', () => {
   const node = waitingNode();
   node.set(corosync, { StartedMeanwhile: startRequestedTarget });

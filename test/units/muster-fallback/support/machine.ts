@@ -20,6 +20,7 @@ const defaults = {
   Result: 'success',
   InvocationID: '',
   MainPID: 0,
+  ExecMainStatus: 0,
   NRestarts: 0,
   Job: '',
   JobType: 'start',
