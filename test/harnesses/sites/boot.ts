@@ -108,7 +108,7 @@ function waitSteps(site: Site): string[] {
   const incidents = {
     none: 'true',
     kill: `${kill}; ${until('[ "$(journalctl -b -u muster | grep -c ", then")" -gt 1 ]')}`,
-    'kill-gate': 'systemctl kill --signal=KILL muster-gate',
+    'kill-gate': `systemctl kill --signal=KILL muster-gate; ${until('systemctl -q is-active multi-user.target')}`,
     reexec: 'systemctl daemon-reexec',
   };
   const begin = [until(phase), incidents[site.incident], ...(endedBy === 'muster-up' ? takeOver : [])];

@@ -54,8 +54,8 @@ function dependsOnStoppedUnit(unit: string, site: Site): boolean {
 }
 
 function startsAsOften({ name, traits }: SiteUnit, { site, enabled, muster }: Boots): string[] {
-  // muster tries again after a failure.
-  if (traits.includes('fails')) return [];
+  // Another attempt after a failure pulls the finished oneshots in again, as Restart= does.
+  if (traits.includes('fails') || site.flakyDaemon !== undefined) return [];
   const [wanted, count] = [countStarts(name, enabled), countStarts(name, muster)];
   const isPrevented = count === 0 && dependsOnStoppedUnit(name, site);
   return count === wanted || isPrevented ? [] : [`${name} has started ${count} times, and not ${wanted}`];

@@ -77,8 +77,17 @@ const addTrait: Variation = (unit, _, random) => {
 /** The other unit may come later, as with `WantedBy=pacemaker.service`. A target would get an order by default. */
 const pullInWithoutOrder: Variation = (unit, units, random) => {
   if (unit.type === 'target') return unit;
-  const others = units.filter(other => other !== unit);
-  return addDependency(unit, [choose(['Wants', 'Wants', 'Requires'] as const, random)], choose(others, random));
+  const other = choose(
+    units.filter(({ name }) => name !== unit.name),
+    random,
+  );
+  const setting = choose(['Wants', 'Wants', 'Requires'] as const, random);
+  if (units.indexOf(other) < units.indexOf(unit)) return addDependency(unit, [setting], other);
+  // The manual says which later units lose their order, and that oneshots may run again if they pull each other in.
+  const isBeforePacemaker = units.indexOf(unit) < units.findIndex(({ name }) => name === pacemaker);
+  const isCycle = listPulledInUnits([other], units).has(unit.name);
+  if (isBeforePacemaker || (isCycle && unit.type === 'oneshot')) return unit;
+  return addDependency(unit, ['Wants'], other);
 };
 
 const addRequisite: Variation = (unit, units, random) => {
