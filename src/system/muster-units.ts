@@ -81,4 +81,4 @@ export const isMusterUnit = (unit: string): boolean => ownUnits.has(unit) || uni
 export const generatedDropInPath = (unit: string): string => `/etc/systemd/system/${unit}.d/60-muster.conf`;
 
 /** Also true for those of earlier versions, and for those that a wait leaves in /run. */
-export const isDropInOfMuster = (path: string): boolean => /\/[567]0-muster(-once)?\.conf$/.test(path);
+export const isDropInOfMuster = (path: string): boolean => /\/([567]0|71)-muster(-once)?\.conf$/.test(path);

@@ -92,8 +92,9 @@ export async function readUnitsBehindGate(
   systemd: Systemd,
   isIgnored: (unit: string) => boolean = () => false,
 ): Promise<UnitQueuedBehindGate[]> {
-  const jobs = listWaitingJobsInOrder(graph, [gateUnit]).filter(
-    ({ unit, type }) => type === 'start' && !isIgnored(unit),
+  const parkable = findParkableUnits(graph);
+  const jobs = listWaitingJobsInOrder(graph, [gateUnit], () => false).filter(
+    ({ unit, type }) => type === 'start' && parkable.has(unit) && !isIgnored(unit),
   );
   const own = new Set(services.filter(isStartedByMusterAtBoot).map(({ unit }) => unit));
   // The search for units that depend on the daemons delays the boot. It is needless if only services of muster.yaml wait.
@@ -152,6 +153,10 @@ export async function readUnitsBehindGate(
     }));
 }
 
+function findParkableUnits(graph: WaitingJobGraph): Set<string> {
+  return new Set(listWaitingJobsInOrder(graph, [gateUnit]).map(({ unit }) => unit));
+}
+
 /** True for a unit of the site before pacemaker that delays corosync, or a job which no daemon pulls in. */
 function precedesOtherJobs(graph: WaitingJobGraph, unit: string, pulledInByDaemons: ReadonlySet<string>): boolean {
   if (isMusterUnit(unit) || [...sbdUnits, qdevice, resourceAgentsDepsTarget].includes(unit)) return false;
@@ -164,13 +169,15 @@ function precedesOtherJobs(graph: WaitingJobGraph, unit: string, pulledInByDaemo
 
 /** Returns the units of the site that wait for the gate only through a boot target or a login service. */
 export async function readUnitsAfterBootTargets(graph: WaitingJobGraph, systemd: Systemd): Promise<ParkedUnit[]> {
-  const parkable = new Set(listWaitingJobsInOrder(graph, [gateUnit]).map(({ unit }) => unit));
+  const parkable = findParkableUnits(graph);
   const allJobs = listWaitingJobsInOrder(graph, [gateUnit], () => false);
   const jobs = allJobs.filter(({ unit }) => !parkable.has(unit) && isSiteUnit(unit));
   const found = await Promise.all(jobs.filter(({ type }) => type === 'start').map(({ unit }) => systemd.unit(unit)));
-  return found.map(({ name, unitFileState }) => {
-    return { unit: name, role: 'beyond', isLate: false, wasEnabled: unitFileState === 'enabled', wasQueued: true };
-  });
+  return found.map(toUnparkedEntry);
+}
+
+export function toUnparkedEntry({ name, unitFileState }: UnitFacts): ParkedUnit {
+  return { unit: name, role: 'beyond', isLate: false, wasEnabled: unitFileState === 'enabled', wasQueued: true };
 }
 
 /** True if the job of `unit` waits for that of one of the units in `roots`, directly or through other jobs. */

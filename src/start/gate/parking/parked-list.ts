@@ -13,7 +13,7 @@ const roles = ['own', 'needs', 'wants', 'follows', 'beyond'] as const;
 /**
  * How a unit relates to the cluster. `own` is a service that muster itself starts, and `needs` cannot run without a
  * cluster daemon. `wants` would pull in a daemon or a later service, and `follows` is only ordered after them. `beyond`
- * comes after a boot target, such as multi-user.target, so muster never takes its job.
+ * comes after a boot target, such as multi-user.target, or waits for a shared volume. muster never takes its job.
  */
 export type ParkedUnitRole = (typeof roles)[number];
 

@@ -39,7 +39,8 @@ import {
 } from './parked-list.ts';
 import { findUnitsNeedingStart, requestPendingStarts } from './pending-starts.ts';
 import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
-import { orderUnparkingFirst } from './unpark-order.ts';
+import { writeOrderDropIns } from './order-drop-ins.ts';
+import { readUnitsOfSharedMounts } from './shared-mounts.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
@@ -53,12 +54,20 @@ interface StartedCluster {
   readonly hasStoppedStack: boolean;
 }
 
+interface LateStart {
+  readonly isStarting: boolean;
+  /** True if a service after the daemons has `requires`. */
+  readonly hasOwnWaits: boolean;
+}
+
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;
   /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
   #units: ParkedUnit[] = [];
   /** The listed units that can run only while a waiting unit has its job. */
   #bound: string[] = [];
+  /** The jobs behind the gate when muster last listed them. */
+  #graph: WaitingJobGraph = new Map();
   /** True once the wait has lasted beyond its first seconds. */
   #hasWaited = false;
 
@@ -85,18 +94,24 @@ export class WaitingUnitTracker {
     dispensable: readonly string[],
   ): Promise<void> {
     const ports = this.#ports;
+    this.#graph = graph;
     const siteUnits = queued.filter(({ unit }) => !isMusterUnit(unit) && !sbdUnits.includes(unit));
     const daemons = queued.map(({ unit }) => unit).filter(unit => clusterDaemonUnits.includes(unit));
     const services = queued
       .filter(({ unit, role }) => role === 'own' && !daemons.includes(unit))
       .map(({ unit }) => unit);
-    const [afterTargets, bound, ofDaemons, ofServices] = await Promise.all([
+    const [afterTargets, ofMounts, bound, ofDaemons, ofServices] = await Promise.all([
       readUnitsAfterBootTargets(graph, ports.systemd),
+      readUnitsOfSharedMounts(ports),
       findRunningBoundUnits(queued, ports),
       findRequirementsOfDaemons(daemons, ports.systemd),
       findDependencies(services, ports.systemd),
     ]);
-    const found = [...siteUnits.map(toQueuedEntry), ...afterTargets];
+    const found = [
+      ...siteUnits.map(toQueuedEntry),
+      ...ofMounts.filter(({ unit }) => !graph.has(unit)),
+      ...afterTargets,
+    ];
     const isStoppable = (entry: ParkedUnit): boolean => needsStopMarker(entry) || dispensable.includes(entry.unit);
     const watched = await this.#addMarkers([...found, ...bound].filter(isStoppable), [...ofDaemons, ...ofServices]);
 
@@ -154,7 +169,7 @@ export class WaitingUnitTracker {
    * Keeps the dependencies of the waiting units as they are: finished, running or stopped. It may reload systemd. Returns
    * false if no unit waits yet.
    */
-  async prepareLateStart({ isStarting }: { readonly isStarting: boolean }): Promise<boolean> {
+  async prepareLateStart({ isStarting, hasOwnWaits }: LateStart): Promise<boolean> {
     const ports = this.#ports;
     const names = this.#units.map(({ unit }) => unit);
     const parkable = this.#units.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
@@ -169,7 +184,7 @@ export class WaitingUnitTracker {
     const watched = await readUnitsWithStopMarker(this.#units, ports);
     const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
     await writeStopMarkerDropIns(watched, bound, ports);
-    const hasNewOrder = await orderUnparkingFirst(this.#units, ports);
+    const hasNewOrder = await writeOrderDropIns({ listed: this.#units, graph: this.#graph, hasOwnWaits }, ports);
     await preventOneshotRerun(names, ports);
     await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
     // One of the two steps above may have reloaded systemd already.

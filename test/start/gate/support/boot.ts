@@ -142,7 +142,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   const reload = systemd.reload.bind(systemd);
   systemd.reload = () => {
     for (const path of tree.content.keys()) {
-      const unit = /([^/]+)\.d\/70-muster\.conf$/.exec(path)?.[1];
+      const unit = /([^/]+)\.d\/7[01]-muster\.conf$/.exec(path)?.[1];
       if (unit !== undefined) systemd.addDropIn(unit, tree.text(path) ?? '');
     }
     return reload();

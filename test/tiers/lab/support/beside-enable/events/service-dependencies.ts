@@ -161,6 +161,51 @@ const queuedService: Life = {
   ],
 };
 
+const givesUp: Life = {
+  title: 'a web interface that wants corosync',
+  ...onDummies,
+  config: listing('{ unit: keys, attempts: 1 }, corosync, pacemaker'),
+  site: {
+    'keys.service': oneshot({
+      unit: ['Before=corosync.service'],
+      start: 'false',
+      install: 'RequiredBy=corosync.service',
+    }),
+    'web.service': oneshot({ unit: ['Wants=corosync.service', 'After=corosync.service'] }),
+  },
+  events: [
+    {
+      title: 'starts when muster gives up',
+      steps: [...bootAndPark, sanReturns, musterHasEnded],
+      wanted: 'down',
+      checks: [hasState('web.service', 'active')],
+    },
+  ],
+};
+
+/** A node without GFS2 cannot mount one, so a drop-in makes it a tmpfs. The service stands in for the device. */
+const sharedMount: Life = {
+  title: 'a shared mount whose volume times out',
+  ...onDummies,
+  config: parksSoon,
+  site: { 'app.service': oneshot({ unit: ['RequiresMountsFor=/shared'] }) },
+  files: {
+    '/etc/fstab': 'shared /shared gfs2 nofail,x-systemd.requires=volume.service 0 0\n',
+    ...unitFiles({
+      'shared.mount.d/type.conf': '[Mount]\nType=tmpfs\n',
+      'volume.service': oneshot({ start: `timeout 10 sh -c "${until('systemctl -q is-active corosync')}"` }),
+    }),
+  },
+  events: [
+    {
+      title: 'starts with the cluster',
+      steps: [...bootAndPark, withMuster(until('systemctl -q is-failed volume')), sanReturns],
+      wanted: 'up',
+      checks: [hasState('app.service', 'active')],
+    },
+  ],
+};
+
 const lacksRequirement: Life = {
   title: 'a unit that wants the cluster',
   ...onDummies,
@@ -189,5 +234,7 @@ export const serviceDependencyLives: readonly Life[] = [
   stopsDb('Wants', [endsReady]),
   stopsListedService,
   queuedService,
+  givesUp,
+  sharedMount,
   lacksRequirement,
 ];

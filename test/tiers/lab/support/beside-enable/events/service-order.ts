@@ -83,6 +83,14 @@ export const serviceOrderLives: readonly Life[] = [
     site: { 'web.service': slow(), 'db.service': slow(), 'exporter.service': wantedBy('web', 'After=db.service') },
     order: ['db', 'exporter'],
   }),
+  keepsOrder('a unit behind multi-user.target', {
+    services: 'corosync, pacemaker',
+    site: {
+      'db.service': slow('After=pacemaker.service'),
+      'app.service': slow('After=corosync.service multi-user.target'),
+    },
+    order: ['pacemaker', 'db', 'app'],
+  }),
   keepsOrder('two last services reversed', {
     services: 'corosync, pacemaker, web, db',
     site: { 'web.service': slow('After=db.service'), 'db.service': slow() },

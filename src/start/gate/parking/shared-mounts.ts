@@ -1,0 +1,22 @@
+/**
+ * The volume of a GFS2 or OCFS2 file system may appear only with the cluster. Its mount then waits for the cluster
+ * without any order, and systemd gives it up after 90 s.
+ */
+import { fstabPath, parseFstab } from '../../../cluster/storage/fstab.ts';
+import { logError } from '../../../lib/debug-log.ts';
+import type { Ports } from '../../../system/ports.ts';
+import { isSiteUnit, readJobsBehind, toUnparkedEntry } from '../job-graph.ts';
+import type { ParkedUnit } from './parked-list.ts';
+
+/** Returns such mounts and the units whose jobs wait for them. Those that fail get another start with the cluster. */
+export async function readUnitsOfSharedMounts({
+  files,
+  systemd,
+}: Pick<Ports, 'files' | 'systemd'>): Promise<ParkedUnit[]> {
+  const lines = parseFstab((await files.read(fstabPath).catch(logError)) ?? '');
+  const mounts = lines.filter(({ type }) => type === 'gfs2' || type === 'ocfs2').flatMap(({ unit }) => unit ?? []);
+  const graphs = await Promise.all(mounts.map(mount => readJobsBehind(mount, systemd)));
+  const queued = graphs.flatMap(graph => [...graph.keys()]).filter(isSiteUnit);
+  const inOrder = new Set([...mounts.filter(mount => queued.includes(mount)), ...queued]);
+  return (await Promise.all([...inOrder].map(unit => systemd.unit(unit)))).map(toUnparkedEntry);
+}

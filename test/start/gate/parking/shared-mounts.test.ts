@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { fstabPath } from '../../../../src/cluster/storage/fstab.ts';
+import { lateBy } from '../support/boot.ts';
+
+const [volume, mount, app] = ['dev-vg-shared.device', 'srv.mount', 'app.service'];
+
+test.each([
+  { type: 'gfs2', active: [mount, app] },
+  { type: 'ocfs2', active: [mount, app] },
+  { type: 'xfs', active: [] },
+])('if the volume of a $type mount has timed out, the cluster brings $active', async ({ type, active }) => {
+  const node = await lateBy(200_000, {
+    units: [{ name: volume, starts: [{ takes: 85_000, ends: { exitStatus: 1 } }, { takes: 3000 }] }],
+    enabled: [
+      { name: mount, requires: [volume], after: [volume] },
+      { name: app, requires: [mount], after: [mount] },
+    ],
+  });
+  await node.ports.files.write(fstabPath, `/dev/vg/shared /srv ${type} _netdev 0 0\n`);
+  await node.run('up');
+  await node.pass(10_000);
+  expect(node.world.systemd.activeUnits([mount, app])).toEqual(active);
+});
