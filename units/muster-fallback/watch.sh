@@ -166,6 +166,7 @@ is_starting_or_up() { # UNIT
 }
 
 has_muster_given_up() {
+  [ "$word" = ended ] || return 1
   case $(property muster.service ExecMainStatus) in 1 | 4) ;; *) return 1 ;; esac
 }
 

@@ -35,7 +35,7 @@ import { cancelGateJob, openGate } from './parking/park-jobs.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { getServiceId, listServicesWithOwnWait, recordUnitIdsOfFile } from './unit-ids.ts';
+import { getServiceId, recordUnitIdsOfFile } from './unit-ids.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
@@ -477,10 +477,6 @@ export class BootJobQueue {
     if (config !== this.#recordedConfig) await recordUnitIdsOfFile(this.#context);
     this.#recordedConfig = config;
     if (this.#isLateStartPrepared) return;
-    const hasOwnWaits = listServicesWithOwnWait(this.#context).length > 0;
-    this.#isLateStartPrepared = await this.#waitingUnits.prepareLateStart({
-      isStarting: this.#isStarting,
-      hasOwnWaits,
-    });
+    this.#isLateStartPrepared = await this.#waitingUnits.prepareLateStart({ isStarting: this.#isStarting });
   }
 }

@@ -127,7 +127,7 @@ export async function readUnitsBehindGate(
     return wantingCluster.has(name) || wantingLaterService.has(name) ? 'wants' : 'follows';
   };
 
-  // muster lifts RefuseManualStart= for no daemon, so it could not request a cancelled job again.
+  // A run does not lift the RefuseManualStart= of a daemon, so it could not request a cancelled job again.
   const canBeRequestedAgain = (facts: UnitFacts): boolean => {
     if (!facts.refuseManualStart || !clusterDaemonUnits.includes(facts.name)) return true;
     return listUnitsThatStart(facts).some(starter => inQueue.has(starter));
@@ -208,7 +208,11 @@ export function isStartedByMusterAtBoot({ unit, evenIfHeld }: ConfiguredServiceU
  * Returns the systemd jobs that wait, directly or not, for the units in `roots`, sorted in start order. systemd allows
  * no cycle among jobs, so that order exists. The search does not enter a unit for which `endsAt` is true.
  */
-function listWaitingJobsInOrder(graph: WaitingJobGraph, roots: readonly string[], endsAt = isNeverParked): ListedJob[] {
+export function listWaitingJobsInOrder(
+  graph: WaitingJobGraph,
+  roots: readonly string[],
+  endsAt = isNeverParked,
+): ListedJob[] {
   const seen = new Set<string>();
   const lastFirst: ListedJob[] = [];
 

@@ -12,6 +12,7 @@ import {
 import { isBootRun, isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
+import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { findPrematureUnits } from '../gate/parking/premature-units.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
@@ -103,7 +104,7 @@ async function requestParkedService(
   // After a failed start, somebody may have repaired what such a oneshot prepares.
   const isRepeatedByHand =
     facts.conditionAt > 0 && facts.conditionAt < (await findLastStartByHand(context, firstRunAt));
-  if (isRepeatedByHand) return request();
+  if (isRepeatedByHand) return runWithManualStartAllowed([unit], request, ports);
   return requestLikeBoot([unit], request, ports, stop.signal);
 }
 

@@ -9,32 +9,23 @@ import {
   listPulledInUnits,
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
-import { isNeverParked, type WaitingJobGraph } from '../job-graph.ts';
+import { isNeverParked, jobWaitsForAnyUnit, type WaitingJobGraph } from '../job-graph.ts';
 import type { ParkedUnit } from './parked-list.ts';
 
 const isDaemon = (unit: string): boolean => clusterDaemonUnits.includes(unit);
-
-interface WaitingBoot {
-  readonly listed: readonly ParkedUnit[];
-  readonly graph: WaitingJobGraph;
-  /** True if a service waits for its `requires`. A unit after a boot target may provide those, so it must not wait. */
-  readonly hasOwnWaits: boolean;
-}
+const isOtherService = ({ unit, role }: ParkedUnit): boolean => role === 'own' && !isDaemon(unit);
 
 /** Returns true if a drop-in awaits a reload. */
 export async function writeOrderDropIns(
-  { listed, graph, hasOwnWaits }: WaitingBoot,
+  listed: readonly ParkedUnit[],
+  graph: WaitingJobGraph,
   { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
 ): Promise<boolean> {
   const readUnit = createCachedUnitReader(systemd);
   const parkable = listed.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
-  const mayWaitLong = ({ unit, role, isLate }: ParkedUnit): boolean =>
-    hasOwnWaits && !isDaemon(unit) && (role === 'own' || isLate);
-  const sources = listed.filter(entry => entry.role !== 'beyond' && !mayWaitLong(entry));
-  const orders = new Map(sources.map(({ unit }) => [unit, listParkableBehindBootTargets(unit, parkable, graph)]));
+  const orders = listOrdersThroughBootTargets(listed, parkable, graph);
   // Only a service of the file can keep a unit waiting that does not come after a daemon.
-  if (listed.some(({ unit, role }) => role === 'own' && !isDaemon(unit)))
-    orders.set(unparkUnit, await findUnitsAwaitingUnpark(parkable, readUnit));
+  if (listed.some(isOtherService)) orders.set(unparkUnit, await findUnitsAwaitingUnpark(parkable, readUnit));
 
   let hasWritten = false;
   for (const [unit, later] of orders) {
@@ -48,7 +39,25 @@ export async function writeOrderDropIns(
   return hasWritten;
 }
 
-/** A target that the boot has reached passes no order on. Other units get none, because muster would then park them too. */
+/**
+ * A target that the boot has reached passes no order on. This leaves out the other services of the file, because their
+ * turn or their `requires` could make two units wait for each other.
+ */
+function listOrdersThroughBootTargets(
+  listed: readonly ParkedUnit[],
+  parkable: readonly string[],
+  graph: WaitingJobGraph,
+): Map<string, string[]> {
+  const services = listed.filter(isOtherService).map(({ unit }) => unit);
+  const delaysService = (unit: string): boolean =>
+    services.some(service => service === unit || jobWaitsForAnyUnit(graph, service, [unit]));
+  const listLater = (unit: string): string[] =>
+    listParkableBehindBootTargets(unit, parkable, graph).filter(later => isDaemon(later) || !delaysService(later));
+  const sources = listed.filter(entry => entry.role !== 'beyond' && !entry.isLate && !isOtherService(entry));
+  return new Map(sources.map(({ unit }) => [unit, listLater(unit)]));
+}
+
+/** Other units must get no order, because muster would then park them too. */
 function listParkableBehindBootTargets(unit: string, parkable: readonly string[], graph: WaitingJobGraph): string[] {
   const listNext = (name: string): string[] => (graph.get(name) ?? []).map(job => job.unit);
   const reached = new Set(listNext(unit).filter(isNeverParked));

@@ -5,7 +5,7 @@
 import { fstabPath, parseFstab } from '../../../cluster/storage/fstab.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isSiteUnit, readJobsBehind, toUnparkedEntry } from '../job-graph.ts';
+import { isSiteUnit, listWaitingJobsInOrder, readJobsBehind, toUnparkedEntry } from '../job-graph.ts';
 import type { ParkedUnit } from './parked-list.ts';
 
 /** Returns such mounts and the units whose jobs wait for them. Those that fail get another start with the cluster. */
@@ -15,8 +15,11 @@ export async function readUnitsOfSharedMounts({
 }: Pick<Ports, 'files' | 'systemd'>): Promise<ParkedUnit[]> {
   const lines = parseFstab((await files.read(fstabPath).catch(logError)) ?? '');
   const mounts = lines.filter(({ type }) => type === 'gfs2' || type === 'ocfs2').flatMap(({ unit }) => unit ?? []);
-  const graphs = await Promise.all(mounts.map(mount => readJobsBehind(mount, systemd)));
-  const queued = graphs.flatMap(graph => [...graph.keys()]).filter(isSiteUnit);
-  const inOrder = new Set([...mounts.filter(mount => queued.includes(mount)), ...queued]);
-  return (await Promise.all([...inOrder].map(unit => systemd.unit(unit)))).map(toUnparkedEntry);
+  const queued: string[] = [];
+  for (const mount of mounts) {
+    const graph = await readJobsBehind(mount, systemd);
+    if (graph.size > 0) queued.push(mount, ...listWaitingJobsInOrder(graph, [mount]).map(({ unit }) => unit));
+  }
+  const units = [...new Set(queued)].filter(isSiteUnit);
+  return (await Promise.all(units.map(unit => systemd.unit(unit)))).map(toUnparkedEntry);
 }

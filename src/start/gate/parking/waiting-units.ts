@@ -54,12 +54,6 @@ interface StartedCluster {
   readonly hasStoppedStack: boolean;
 }
 
-interface LateStart {
-  readonly isStarting: boolean;
-  /** True if a service after the daemons has `requires`. */
-  readonly hasOwnWaits: boolean;
-}
-
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;
   /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
@@ -100,16 +94,15 @@ export class WaitingUnitTracker {
     const services = queued
       .filter(({ unit, role }) => role === 'own' && !daemons.includes(unit))
       .map(({ unit }) => unit);
-    const [afterTargets, ofMounts, bound, ofDaemons, ofServices] = await Promise.all([
+    const [afterTargets, bound, ofDaemons, ofServices] = await Promise.all([
       readUnitsAfterBootTargets(graph, ports.systemd),
-      readUnitsOfSharedMounts(ports),
       findRunningBoundUnits(queued, ports),
       findRequirementsOfDaemons(daemons, ports.systemd),
       findDependencies(services, ports.systemd),
     ]);
     const found = [
       ...siteUnits.map(toQueuedEntry),
-      ...ofMounts.filter(({ unit }) => !graph.has(unit)),
+
       ...afterTargets,
     ];
     const isStoppable = (entry: ParkedUnit): boolean => needsStopMarker(entry) || dispensable.includes(entry.unit);
@@ -169,7 +162,7 @@ export class WaitingUnitTracker {
    * Keeps the dependencies of the waiting units as they are: finished, running or stopped. It may reload systemd. Returns
    * false if no unit waits yet.
    */
-  async prepareLateStart({ isStarting, hasOwnWaits }: LateStart): Promise<boolean> {
+  async prepareLateStart({ isStarting }: { readonly isStarting: boolean }): Promise<boolean> {
     const ports = this.#ports;
     const names = this.#units.map(({ unit }) => unit);
     const parkable = this.#units.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
@@ -180,11 +173,12 @@ export class WaitingUnitTracker {
       return true;
     }
 
+    await this.#addUnitsOfSharedMounts();
     await this.#recordWait();
     const watched = await readUnitsWithStopMarker(this.#units, ports);
     const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
     await writeStopMarkerDropIns(watched, bound, ports);
-    const hasNewOrder = await writeOrderDropIns({ listed: this.#units, graph: this.#graph, hasOwnWaits }, ports);
+    const hasNewOrder = await writeOrderDropIns(this.#units, this.#graph, ports);
     await preventOneshotRerun(names, ports);
     await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
     // One of the two steps above may have reloaded systemd already.
@@ -238,6 +232,16 @@ export class WaitingUnitTracker {
     if (entries.length === 0) return;
     this.#units = replaceParkedEntries(this.#units, entries.map(markQueued));
     await writeParkedList(replaceParkedEntries(await this.#readAll(), entries), this.#ports);
+  }
+
+  async #addUnitsOfSharedMounts(): Promise<void> {
+    if (this.#graph.size === 0) return;
+    const found = (await readUnitsOfSharedMounts(this.#ports)).filter(({ unit }) => !this.#graph.has(unit));
+    if (found.length === 0) return;
+    const watched = await this.#addMarkers(found);
+    const entries = found.map(entry => ({ ...entry, isWatched: watched.includes(entry.unit) }));
+    this.#units = mergeParkedLists(this.#units, entries);
+    await writeParkedList(await this.#readAll(), this.#ports);
   }
 
   async #recordWait(): Promise<void> {

@@ -4,7 +4,7 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { musterWaitingTarget } from '../../../system/muster-units.ts';
+import { gateUnit, musterWaitingTarget } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import {
   hasQueuedStartJob,
@@ -195,14 +195,14 @@ async function hasServiceLostUnwatchedUnit(
   readUnit: UnitFactsReader,
 ): Promise<boolean> {
   if (role !== 'own') return false;
-  const { activeExitAt: stoppedAt } = await readUnit(stopMarkerName(unit));
+  const [marker, gate] = await Promise.all([readUnit(stopMarkerName(unit)), readUnit(gateUnit)]);
+  // systemd may have forgotten the time of the marker, and keeps the stops of the initrd.
+  const since = Math.max(gate.inactiveExitAt, marker.activeExitAt - sameStopWindowMs);
   const sources = [...(await findReachableUnits([unit], readUnit, listStopSources))];
   const unwatched = await Promise.all(
     sources.filter(name => ![...watched, ...clusterDaemonUnits].includes(name)).map(readUnit),
   );
-  return unwatched.some(
-    ({ job, activeExitAt }) => job?.type === 'stop' || activeExitAt > Math.max(0, stoppedAt - sameStopWindowMs),
-  );
+  return unwatched.some(({ job, activeExitAt }) => job?.type === 'stop' || activeExitAt > since);
 }
 
 /**

@@ -60,3 +60,15 @@ test('no unit waits for a service whose prerequisite it may provide', async () =
   });
   expect([(await node.run('up')).code, node.startsOf(app).length]).toEqual([124, 1]);
 });
+
+test('a service between the daemons does not wait for a unit that may need pacemaker', async () => {
+  const node = await lateBy(200_000, {
+    file: waitsForData('services: [corosync, tunnel, pacemaker]'),
+    enabled: [
+      { name: tunnel, after: [multiUser] },
+      { name: app, type: 'oneshot', after: [corosync], starts: [{ ends: 'never' }] },
+    ],
+    gated: [tunnel],
+  });
+  expect((await node.run('up')).code).toBe(0);
+});

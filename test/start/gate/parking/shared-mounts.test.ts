@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fstabPath } from '../../../../src/cluster/storage/fstab.ts';
-import { lateBy } from '../support/boot.ts';
+import { failsAtFirst, lateBy } from '../support/boot.ts';
 
 const [volume, mount, app] = ['dev-vg-shared.device', 'srv.mount', 'app.service'];
 
@@ -20,4 +20,11 @@ test.each([
   await node.run('up');
   await node.pass(10_000);
   expect(node.world.systemd.activeUnits([mount, app])).toEqual(active);
+});
+
+test('a boot without a wait repeats no mount', async () => {
+  const node = await lateBy(0, { enabled: [{ name: mount, ...failsAtFirst }] });
+  await node.ports.files.write(fstabPath, '/dev/vg/shared /srv gfs2 _netdev 0 0\n');
+  await node.run('up');
+  expect(node.requests()).not.toContain(`start ${mount}`);
 });
