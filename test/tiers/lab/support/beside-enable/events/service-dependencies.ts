@@ -1,5 +1,5 @@
-/** muster's request for a service of muster.yaml neither repeats a finished oneshot nor starts a stopped unit. */
-import { endsReady, hasState, neverStarts, startsOnce } from '../checks.ts';
+/** muster's request for a service of muster.yaml neither repeats a finished oneshot nor overrules a stop. */
+import { endsReady, hasState, startsOnce } from '../checks.ts';
 import {
   boot,
   bootAndPark,
@@ -89,6 +89,9 @@ const shopStaysDown = {
   wanted: 'up',
   checks: [hasState('shop.service', 'inactive'), hasState('mail.service', 'active')],
 } as const;
+const takesOver = withMuster(
+  `muster up >/run/typed 2>&1 & ${until('grep -q ", then" /run/typed')}; ${sanReturns}; wait`,
+);
 const stopShop = 'systemctl stop shop';
 const startWithoutMuster = [withMuster('systemctl stop muster'), musterHasEnded, 'systemctl start pacemaker'];
 
@@ -161,67 +164,43 @@ const queuedService: Life = {
   ],
 };
 
-const givesUp: Life = {
-  title: 'a web interface that wants corosync',
+const typedRun: Life = {
+  title: 'a typed run that takes over the wait',
   ...onDummies,
-  config: listing('{ unit: keys, attempts: 1 }, corosync, pacemaker'),
+  config: listing('corosync, pacemaker, route, { unit: shop, attempts: 1 }, mail'),
   site: {
-    'keys.service': oneshot({
-      unit: ['Before=corosync.service'],
-      start: 'false',
-      install: 'RequiredBy=corosync.service',
-    }),
-    'web.service': oneshot({ unit: ['Wants=corosync.service', 'After=corosync.service'] }),
+    'route.service':
+      '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/route\n[Install]\nWantedBy=multi-user.target\n',
+    'shop.service': oneshot({ start: 'test ! -e /etc/shop-fails' }),
+    'mail.service': oneshot({}),
   },
   events: [
     {
-      title: 'starts when muster gives up',
-      steps: [...bootAndPark, sanReturns, musterHasEnded],
-      wanted: 'down',
-      checks: [hasState('web.service', 'active')],
+      title: 'runs a listed oneshot once',
+      steps: [...bootAndPark, takesOver],
+      wanted: 'up',
+      checks: [startsOnce('route.service')],
+    },
+    {
+      title: 'goes on after a failed service',
+      steps: ['touch /etc/shop-fails', ...bootAndPark, takesOver],
+      wanted: 'up',
+      checks: [hasState('mail.service', 'active')],
     },
   ],
 };
 
-/** A node without GFS2 cannot mount one, so a drop-in makes it a tmpfs. The service stands in for the device. */
-const sharedMount: Life = {
-  title: 'a shared mount whose volume times out',
+const hangingRequirement: Life = {
+  title: 'an optional first service without db',
   ...onDummies,
-  config: parksSoon,
-  site: { 'app.service': oneshot({ unit: ['RequiresMountsFor=/shared'] }) },
-  files: {
-    '/etc/fstab': 'shared /shared gfs2 nofail,x-systemd.requires=volume.service 0 0\n',
-    ...unitFiles({
-      'shared.mount.d/type.conf': '[Mount]\nType=tmpfs\n',
-      'volume.service': oneshot({ start: `timeout 10 sh -c "${until('systemctl -q is-active corosync')}"` }),
-    }),
-  },
-  events: [
-    {
-      title: 'starts with the cluster',
-      steps: [...bootAndPark, withMuster(until('systemctl -q is-failed volume')), sanReturns],
-      wanted: 'up',
-      checks: [hasState('app.service', 'active')],
-    },
-  ],
-};
-
-const lacksRequirement: Life = {
-  title: 'a unit that wants the cluster',
-  ...onDummies,
-  config: parksSoon,
+  config: `${listing('first, { unit: shop, required: false }, corosync, pacemaker')}deadline: 30s\n`,
   site: {
-    'login.service': oneshot({ unit: ['After=pacemaker.service'], start: 'false' }),
-    'app.service': afterCluster('Wants=pacemaker.service', 'Requires=login.service', 'After=login.service'),
+    'db.service': oneshot({}),
+    'first.service': oneshot({}),
+    'index.service': oneshot({ unit: ['After=first.service'], start: until('systemctl -q is-active pacemaker') }),
+    'shop.service': oneshot({ unit: ['Wants=db.service', 'Requires=index.service', 'After=index.service'] }),
   },
-  events: [
-    {
-      title: 'stays down if the login fails',
-      steps: [...bootAndPark, sanReturns],
-      wanted: 'up',
-      checks: [neverStarts('app.service')],
-    },
-  ],
+  events: [{ title: 'does not keep the cluster down', steps: [...bootAndPark, stopDb, sanReturns], wanted: 'up' }],
 };
 
 export const serviceDependencyLives: readonly Life[] = [
@@ -234,7 +213,6 @@ export const serviceDependencyLives: readonly Life[] = [
   stopsDb('Wants', [endsReady]),
   stopsListedService,
   queuedService,
-  givesUp,
-  sharedMount,
-  lacksRequirement,
+  typedRun,
+  hangingRequirement,
 ];
