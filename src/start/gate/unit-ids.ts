@@ -6,10 +6,10 @@ import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit
 import type { Service } from '../../config/config.ts';
 import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
+import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { listServiceUnits, usesOtherFile, type RunContext } from '../context/run-context.ts';
 import { resolvePerBootPath } from './parking/parked-list.ts';
 import { ignoreStopsOfServices } from './parking/watched-services.ts';
-import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 
 export function getServiceId({ progress }: RunContext, unit: string): string {
   return progress.unitFacts.get(unit)?.id ?? unit;

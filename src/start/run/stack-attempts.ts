@@ -20,11 +20,11 @@ import {
   type RunContext,
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import { parkServicesStoppedBy } from '../gate/parking/watched-services.ts';
 import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { rollBackStartedStack } from '../stop/stop-in-order.ts';
-import { parkServicesStoppedBy } from '../gate/parking/watched-services.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { convertErrorToEnding } from './end-run.ts';

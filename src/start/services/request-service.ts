@@ -11,9 +11,9 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
 import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
+import { requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
 import { findPrematureUnits } from '../gate/parking/premature-units.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';

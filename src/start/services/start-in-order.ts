@@ -239,12 +239,8 @@ class StartResults {
     }
 
     // Without a stop marker, a request for the next service could overrule the stop that has cancelled this one.
-    if (
-      failure.ending.reasonCode === 'start-cancelled' &&
-      !service.evenIfHeld &&
-      !this.#waiter.queue.hasWaitedAtBoot(service.unit)
-    )
-      return failure.ending;
+    const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
+    if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit)) return failure.ending;
     if (!sparesNextServices(this.#context, service, failure, notLoaded !== undefined)) return failure.ending;
     this.#deferredFailure ??= { ...(notLoaded ?? failure.ending), isDeferred: true };
     return undefined;

@@ -28,10 +28,10 @@ import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import type { ServiceVerifier } from '../verify/verify-services.ts';
 import { LinkCarrierWait } from './carrier-wait.ts';
 import { hasWaitFailed, isStillAwaited, type WaitDecision, type WaitStatusByPrerequisite } from './decide-wait.ts';
+import { describeBlockedStart, describeUnmet } from './failed-wait.ts';
 import { PeerStartWatcher } from './follow-peers.ts';
 import { createBlockedByJobsEnding, type JobsAheadWatcher } from './jobs-ahead.ts';
 import { requirementPollMs, StoppedRequirementWait } from './requirement-wait.ts';
-import { describeBlockedStart, describeUnmet } from './failed-wait.ts';
 import { PrerequisiteWatchlist } from './watchlist.ts';
 
 /** The result of the wait for everything that must come before corosync starts. */

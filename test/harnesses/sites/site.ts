@@ -1,7 +1,7 @@
 /** Turns a seed into the units of a site, its list of services, and the course of its boot. */
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { below, choose, generator, type Random } from '../../config/fuzz/random.ts';
 import { generateUnits, listPulledInUnits, type SiteUnit } from './units.ts';
-import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 
 export interface Site {
   readonly seed: number;

@@ -10,9 +10,9 @@ import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
 import { runWithManualStartAllowed } from './manual-start.ts';
 import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';
+import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 import { findPrematureUnits } from './premature-units.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
-import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 
 type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
@@ -124,7 +124,9 @@ export async function startAndRepeatCrossedStops<Result>(
   systemd: Systemd,
 ): Promise<Result> {
   // The request starts the stop markers again. So the query goes out right before it, with no reply in between.
-  const [stopped, result] = await Promise.all([findUnitsWithStoppedMarker(watched, systemd), start()]);
+  const [before, result] = await Promise.all([findUnitsWithStoppedMarker(watched, systemd), start()]);
+  // A partial start may wait for seconds before its last request, which starts no marker.
+  const stopped = [...new Set([...before, ...(await findUnitsWithStoppedMarker(watched, systemd))])];
   if (stopped.length === 0) return result;
   const overruled = (await systemd.list(stopped)).filter(isUpOrStarting);
   for (const { name } of overruled) await systemd.stopReplacingJobs(name);

@@ -26,6 +26,7 @@ import {
 import { isUpOrStarting, parkUnitsThatLostTheirJob } from '../stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
 import { preventOneshotRerun } from './finished-oneshots.ts';
+import { writeOrderDropIns } from './order-drop-ins.ts';
 import { findRunningBoundUnits } from './park-jobs.ts';
 import {
   mergeParkedLists,
@@ -38,9 +39,8 @@ import {
   type ParkedUnit,
 } from './parked-list.ts';
 import { findUnitsNeedingStart, requestPendingStarts } from './pending-starts.ts';
-import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
-import { writeOrderDropIns } from './order-drop-ins.ts';
 import { readUnitsOfSharedMounts } from './shared-mounts.ts';
+import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 

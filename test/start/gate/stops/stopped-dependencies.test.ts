@@ -105,6 +105,12 @@ describe('a service that starts without the stopped db', () => {
     expect(await readCodeAndActive(await bootWithIndex([{ ends: 'never' }]))).toEqual([0, [pacemaker]]);
   });
 
+  test('keeps its own stop while muster waits for that requirement', async () => {
+    const node = await bootWithIndex([{ takes: 20_000 }]);
+    node.systemctl(202_000, 'stop', shop);
+    expect(await readCodeAndActive(node)).toEqual([0, [pacemaker]]);
+  });
+
   test.each([10, 20_000])('stays down if its requirement fails after %d ms', async takes => {
     const node = await bootWithIndex([{ takes, ends: { exitStatus: 1 } }]);
     expect(await readCodeAndActive(node)).toEqual([0, [pacemaker]]);
