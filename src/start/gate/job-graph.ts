@@ -135,7 +135,7 @@ export async function readUnitsBehindGate(
 
   // The daemon would bring such a unit too late for the units that muster requests before that daemon.
   const mayBeNeededEarlier = ({ name, refuseManualStart }: UnitFacts): boolean => {
-    if (own.size === ownDaemons.length || own.has(name) || refuseManualStart) return false;
+    if (own.size === ownDaemons.length || laterUnits.includes(name) || refuseManualStart) return false;
     return precedesOtherJobs(graph, name, pulledInByDaemons);
   };
 

@@ -172,3 +172,17 @@ test('a service waits while muster-unpark.service requests the units that may be
   });
   expect([(await node.run('up')).code, node.startsOf('last.service')]).toEqual([0, [206_500]]);
 });
+
+test('a first service that a daemon pulls in stays on the list if another unit is ordered after it', async () => {
+  const node = await lateBy(700_000, {
+    file: waitsForData('services: [first, corosync, pacemaker]'),
+    enabled: [service('first'), service('next', after('first'))],
+    gated: ['first.service'],
+    daemons: { pacemaker: { wants: ['first.service'] } },
+  });
+  await node.run('up');
+  expect((await node.parked()).filter(line => /^(first|next)/.test(line))).toEqual([
+    'first.service own',
+    'next.service follows',
+  ]);
+});
