@@ -84,6 +84,17 @@ describe('stops count only after those that muster may have made', () => {
     expect(findTimeAfterWhichStopsCount(state as unknown as StateFileContent, note, caller)).toBe(time);
   });
 
+  test.each([
+    ['ready', 1, 4000],
+    ['degraded', 1, 4000],
+    ['ready', 2, 9000],
+    ['failed', 1, 9000],
+  ])('a typed run that ended %s after %i attempts gives %i', (outcome, length, time) => {
+    const services = [{ unit: 'corosync.service', attempts: Array.from({ length }) }];
+    const state = { report: { trigger: 'manual', outcome, durationMs: 5000, services }, writtenAtMs: 9000 };
+    expect(findTimeAfterWhichStopsCount(state as unknown as StateFileContent, undefined, caller)).toBe(time);
+  });
+
   test('a note counts without a state file too', () => {
     expect(findTimeAfterWhichStopsCount(undefined, 401, caller)).toBe(20_000);
   });
