@@ -39,6 +39,8 @@ query_retries=3
 stop_before_decision=
 # The units that start without their dependencies, because they would pull in a cluster that has to stay down.
 wanting_cluster=
+# Set if the requests only follow somebody's start of the cluster, so that they must not undo a later stop.
+follows_start=
 
 . ./word-sets.sh
 . ./systemd.sh

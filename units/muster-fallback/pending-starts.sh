@@ -93,6 +93,7 @@ start_units() { # UNITS
   done
   set -- "$(without "$stopped" "$1")"
   [ -n "$1" ] || return 0
+  if [ -n "$follows_start" ] && ! cluster_is is_starting_or_up; then return 1; fi
   stop_overruled_units "$(only "$1" "$daemons")"
   alone="$pulling $wanting_cluster"
   if [ "$(without "$alone" "$1")" = "$1" ]; then

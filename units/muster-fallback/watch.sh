@@ -182,6 +182,7 @@ end_watch() {
   fi
   # That unit requests the same units, and a second request could run a oneshot twice.
   if has_job muster-unpark.service && ! has_job "$gate"; then return 0; fi
+  follows_start=yes
   # After a stop and a start, no run is left that would start the services of the file in their turn.
   if is_stopped muster-waiting.target; then request_all; else request '(needs|wants|follows)( late)?'; fi
   if cluster_is is_active; then request beyond; fi

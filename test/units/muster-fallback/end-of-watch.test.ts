@@ -148,6 +148,14 @@ describe('with the cluster', () => {
     expect(endedNode().run('watch')).toMatchObject({ status: 0, started: ['app.service', 'web.service'] });
   });
 
+  test('a stop of pacemaker holds although it comes while the script looks for parked units', () => {
+    const node = endedNode();
+    node.set(musterWaitingTarget, inactive);
+    node.beforeQueryOf('agent.service', () => node.set(pacemaker, inactive));
+    expect(node.run('watch').started).toEqual([]);
+    expect(node.read(listPath)).toContain('app.service');
+  });
+
   test('after a stop and a start, the services of the file start too, and units beyond the boot wait for pacemaker', () => {
     const node = endedNode();
     node.set(musterWaitingTarget, inactive);
