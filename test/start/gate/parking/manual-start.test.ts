@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { runWithManualStartAllowed } from '../../../../src/start/gate/parking/manual-start.ts';
+import { boot, follows } from '../support/boot.ts';
+
+test('the drop-in lasts only for the request, even if that fails', async () => {
+  const node = await boot({ units: [{ ...follows, refuseManualStart: true }] });
+  const readDropIn = () => node.ports.files.read(`/run/systemd/system/${follows.name}.d/zz-muster.conf`);
+  const failWithDropIn = async (): Promise<never> => {
+    throw new Error(await readDropIn());
+  };
+  const failure = runWithManualStartAllowed([follows.name], failWithDropIn, node.ports).catch(String);
+  await node.pass(1000);
+  expect(await failure).toContain('RefuseManualStart=no');
+  expect(await readDropIn()).toBeUndefined();
+});
