@@ -165,6 +165,7 @@ is_starting_or_up() { # UNIT
   esac
 }
 
+# The exit statuses are those of the outcomes `failed` and `broken`.
 has_muster_given_up() {
   [ "$word" = ended ] || return 1
   case $(property muster.service ExecMainStatus) in 1 | 4) ;; *) return 1 ;; esac

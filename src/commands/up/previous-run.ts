@@ -140,6 +140,7 @@ function mayHaveLeftStopInForce({ report }: StateFileContent, { system }: Pick<C
 function mayHaveStoppedWithoutNote({ report }: StateFileContent, { system }: Pick<CommandContext, 'system'>): boolean {
   const daemons = report.services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
   if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
+  // A successful run has stopped a daemon only if it needed another attempt.
   const hasSucceeded = report.outcome === 'ready' || report.outcome === 'degraded';
   if (hasSucceeded && daemons.every(({ attempts }) => attempts.length <= 1)) return false;
   // A typed run leaves no note. If it is held after a start, somebody else has stopped the cluster.

@@ -173,10 +173,10 @@ export async function readUnitsAfterBootTargets(graph: WaitingJobGraph, systemd:
   const allJobs = listWaitingJobsInOrder(graph, [gateUnit], () => false);
   const jobs = allJobs.filter(({ unit }) => !parkable.has(unit) && isSiteUnit(unit));
   const found = await Promise.all(jobs.filter(({ type }) => type === 'start').map(({ unit }) => systemd.unit(unit)));
-  return found.map(toUnparkedEntry);
+  return found.map(toBeyondEntry);
 }
 
-export function toUnparkedEntry({ name, unitFileState }: UnitFacts): ParkedUnit {
+export function toBeyondEntry({ name, unitFileState }: UnitFacts): ParkedUnit {
   return { unit: name, role: 'beyond', isLate: false, wasEnabled: unitFileState === 'enabled', wasQueued: true };
 }
 

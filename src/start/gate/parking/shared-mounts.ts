@@ -5,7 +5,7 @@
 import { fstabPath, parseFstab } from '../../../cluster/storage/fstab.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isSiteUnit, listWaitingJobsInOrder, readJobsBehind, toUnparkedEntry } from '../job-graph.ts';
+import { isSiteUnit, listWaitingJobsInOrder, readJobsBehind, toBeyondEntry } from '../job-graph.ts';
 import type { ParkedUnit } from './parked-list.ts';
 
 /** Returns such mounts and the units whose jobs wait for them. Those that fail get another start with the cluster. */
@@ -21,5 +21,5 @@ export async function readUnitsOfSharedMounts({
     if (graph.size > 0) queued.push(mount, ...listWaitingJobsInOrder(graph, [mount]).map(({ unit }) => unit));
   }
   const units = [...new Set(queued)].filter(isSiteUnit);
-  return (await Promise.all(units.map(unit => systemd.unit(unit)))).map(toUnparkedEntry);
+  return (await Promise.all(units.map(unit => systemd.unit(unit)))).map(toBeyondEntry);
 }

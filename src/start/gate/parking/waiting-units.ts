@@ -100,11 +100,7 @@ export class WaitingUnitTracker {
       findRequirementsOfDaemons(daemons, ports.systemd),
       findDependencies(services, ports.systemd),
     ]);
-    const found = [
-      ...siteUnits.map(toQueuedEntry),
-
-      ...afterTargets,
-    ];
+    const found = [...siteUnits.map(toQueuedEntry), ...afterTargets];
     const isStoppable = (entry: ParkedUnit): boolean => needsStopMarker(entry) || dispensable.includes(entry.unit);
     const watched = await this.#addMarkers([...found, ...bound].filter(isStoppable), [...ofDaemons, ...ofServices]);
 
