@@ -120,6 +120,8 @@ export function findTimeAfterWhichStopsCount(
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
+  const retriedMs = findLastRetryOfSuccessfulRun(state);
+  if (!hasNote && retriedMs !== undefined) return writtenAtMs - report.durationMs + retriedMs;
   if (!hasNote && !mayHaveStoppedWithoutNote(state, context))
     return mayHaveLeftStopInForce(state, context) ? 0 : writtenAtMs - report.durationMs;
 
@@ -127,6 +129,21 @@ export function findTimeAfterWhichStopsCount(
   // delays the stop of muster-waiting.target until muster has exited.
   const mayHaveStoppedLater = report.outcome === null || (hasNote && report.outcome === 'interrupted');
   return mayHaveStoppedLater ? context.host.clock.now() : writtenAtMs;
+}
+
+/** Returns when such a run last repeated the request for a daemon. It has stopped none since. */
+function findLastRetryOfSuccessfulRun(state: StateFileContent): Milliseconds | undefined {
+  const retries = listDaemons(state).flatMap(({ attempts }) => attempts.slice(1));
+  if (!hasSucceeded(state) || retries.length === 0) return undefined;
+  return Math.max(...retries.map(({ requestedMs }) => requestedMs));
+}
+
+function listDaemons({ report }: StateFileContent): StateFileContent['report']['services'] {
+  return report.services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
+}
+
+function hasSucceeded({ report }: StateFileContent): boolean {
+  return report.outcome === 'ready' || report.outcome === 'degraded';
 }
 
 /** A typed run overrules earlier stops, and an earlier version of muster does not record all that it dismisses. */
@@ -137,12 +154,9 @@ function mayHaveLeftStopInForce({ report }: StateFileContent, { system }: Pick<C
   return !hasWaitedInVain;
 }
 
-function mayHaveStoppedWithoutNote({ report }: StateFileContent, { system }: Pick<CommandContext, 'system'>): boolean {
-  const daemons = report.services.filter(({ unit }) => clusterDaemonUnits.includes(unit));
-  if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
-  // A successful run has stopped a daemon only if it needed another attempt.
-  const hasSucceeded = report.outcome === 'ready' || report.outcome === 'degraded';
-  if (hasSucceeded && daemons.every(({ attempts }) => attempts.length <= 1)) return false;
+function mayHaveStoppedWithoutNote(state: StateFileContent, { system }: Pick<CommandContext, 'system'>): boolean {
+  const { report } = state;
+  if (hasSucceeded(state) || listDaemons(state).every(({ attempts }) => attempts.length === 0)) return false;
   // A typed run leaves no note. If it is held after a start, somebody else has stopped the cluster.
   if (report.trigger !== 'boot') return report.outcome !== 'held';
   // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.

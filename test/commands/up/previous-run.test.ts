@@ -87,10 +87,13 @@ describe('stops count only after those that muster may have made', () => {
   test.each([
     ['ready', 1, 4000],
     ['degraded', 1, 4000],
-    ['ready', 2, 9000],
+    ['ready', 2, 5000],
+    ['ready', 3, 6000],
+    ['failed', 2, 9000],
     ['failed', 1, 9000],
   ])('a typed run that ended %s after %i attempts gives %i', (outcome, length, time) => {
-    const services = [{ unit: 'corosync.service', attempts: Array.from({ length }) }];
+    const attempts = Array.from({ length }, (_, index) => ({ requestedMs: index * 1000 }));
+    const services = [{ unit: 'corosync.service', attempts }];
     const state = { report: { trigger: 'manual', outcome, durationMs: 5000, services }, writtenAtMs: 9000 };
     expect(findTimeAfterWhichStopsCount(state as unknown as StateFileContent, undefined, caller)).toBe(time);
   });
