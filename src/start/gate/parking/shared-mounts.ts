@@ -5,6 +5,7 @@
 import { fstabPath, parseFstab } from '../../../cluster/storage/fstab.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Ports } from '../../../system/ports.ts';
+import { isUp, type Systemd } from '../../../system/systemd/systemd.ts';
 import { isSiteUnit, listWaitingJobsInOrder, readJobsBehind, toBeyondEntry } from '../job-graph.ts';
 import type { ParkedUnit } from './parked-list.ts';
 
@@ -17,9 +18,17 @@ export async function readUnitsOfSharedMounts({
   const mounts = lines.filter(({ type }) => type === 'gfs2' || type === 'ocfs2').flatMap(({ unit }) => unit ?? []);
   const queued: string[] = [];
   for (const mount of mounts) {
+    if (!(await lacksVolume(mount, systemd))) continue;
     const graph = await readJobsBehind(mount, systemd);
     if (graph.size > 0) queued.push(mount, ...listWaitingJobsInOrder(graph, [mount]).map(({ unit }) => unit));
   }
   const units = [...new Set(queued)].filter(isSiteUnit);
   return (await Promise.all(units.map(unit => systemd.unit(unit)))).map(toBeyondEntry);
+}
+
+/** A mount that has its volume fails without muster too. If it then came up unordered, it could block the stop of dlm. */
+async function lacksVolume(mount: string, systemd: Systemd): Promise<boolean> {
+  const { requires, bindsTo } = await systemd.unit(mount);
+  const requirements = await systemd.list([...requires, ...bindsTo]);
+  return !requirements.every(isUp);
 }

@@ -28,3 +28,13 @@ test('a boot without a wait repeats no mount', async () => {
   await node.run('up');
   expect(node.requests()).not.toContain(`start ${mount}`);
 });
+
+test('nor does a wait repeat a mount that has failed although its volume was there', async () => {
+  const node = await lateBy(200_000, {
+    units: [{ name: volume, initially: 'active' }],
+    enabled: [{ name: mount, requires: [volume], starts: [{ takes: 20_000, ends: { exitStatus: 1 } }, {}] }],
+  });
+  await node.ports.files.write(fstabPath, '/dev/vg/shared /srv gfs2 _netdev 0 0\n');
+  await node.run('up');
+  expect(node.requests()).not.toContain(`start ${mount}`);
+});
