@@ -28,6 +28,8 @@ export function plainUnit(name: string): UnitDetails {
     bindsTo: [],
     partOf: [],
     consistsOf: [],
+    requisiteOf: [],
+    propagatesStopTo: [],
     wantedBy: [],
     requiredBy: [],
     boundBy: [],

@@ -85,6 +85,8 @@ const unitFields = {
   wantedBy: list('WantedBy'),
   requiredBy: list('RequiredBy'),
   boundBy: list('BoundBy'),
+  requisiteOf: list('RequisiteOf'),
+  propagatesStopTo: list('PropagatesStopTo'),
   stopPropagatedFrom: list('StopPropagatedFrom'),
   conflicts: list('Conflicts'),
   /** The loaded units that name this one in `Conflicts=`. */

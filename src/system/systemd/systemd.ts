@@ -53,8 +53,10 @@ export type JobRequestResult = { readonly job: SystemdJob } | { readonly refused
 export interface StartLinks {
   /** A stop of one of these units drops the start. */
   readonly watched: readonly string[];
-  /** The start stops these units in the same transaction. */
+  /** The start stops these units in the same transaction. It does not pull them in, even if the unit wants them. */
   readonly conflicts: readonly string[];
+  /** The start pulls these units in too, unless they stop with one of the `conflicts`. */
+  readonly wants?: readonly string[];
 }
 
 /** A start request that is not sent yet. Dispose of it in any case, because systemd keeps a unit for it. */

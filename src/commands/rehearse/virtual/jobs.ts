@@ -78,12 +78,13 @@ export class VirtualJobManager extends EventEmitter<{
     type: VirtualJobType,
     anchor: VirtualUnitInstance,
     mode: VirtualJobTransaction['mode'] = 'replace',
-    stopping: readonly VirtualUnitInstance[] = [],
+    { stopping = [], wants = [] }: { stopping?: readonly VirtualUnitInstance[]; wants?: readonly string[] } = {},
   ): SystemdRefusal | undefined {
     const transaction: VirtualJobTransaction = { type, anchor, mode, jobs: new Map() };
     for (const unit of stopping) this.#addStop(unit, transaction);
     const refused = this.plan(transaction) ?? this.#refuseIfDestructive(transaction);
     if (refused) return refused;
+    this.#pullInWanted(wants, transaction);
 
     for (const [unit, wanted] of transaction.jobs) {
       const queued = this.queue.get(unit);
@@ -171,11 +172,7 @@ export class VirtualJobManager extends EventEmitter<{
       if (refused) return refused;
     }
 
-    for (const name of unit.script.wants ?? []) {
-      const trial = { ...transaction, jobs: new Map(transaction.jobs) };
-      // As in systemd, a Wants= dependency that cannot be started is left out, and the start request still succeeds.
-      if (!this.#pullIn(name, trial) && !this.#refuseIfDestructive(trial)) transaction.jobs = trial.jobs;
-    }
+    this.#pullInWanted(unit.script.wants ?? [], transaction);
     return undefined;
   }
 
@@ -191,6 +188,14 @@ export class VirtualJobManager extends EventEmitter<{
     else job.unit[job.type](result => this.finish(job, result));
   }
 
+  /** As in systemd, a Wants= dependency that cannot be started is left out, and the start request still succeeds. */
+  #pullInWanted(names: readonly string[], transaction: VirtualJobTransaction): void {
+    for (const name of names) {
+      const trial = { ...transaction, jobs: new Map(transaction.jobs) };
+      if (!this.#pullIn(name, trial) && !this.#refuseIfDestructive(trial)) transaction.jobs = trial.jobs;
+    }
+  }
+
   #addStop(unit: VirtualUnitInstance, transaction: VirtualJobTransaction): void {
     const { jobs } = transaction;
     jobs.set(unit, 'stop');
@@ -201,6 +206,8 @@ export class VirtualJobManager extends EventEmitter<{
   #pullIn(name: string, transaction: VirtualJobTransaction): SystemdRefusal | undefined {
     const unit = this.find(name);
     if (!unit) return createNoSuchUnitRefusal(name);
+    if (transaction.jobs.get(unit) === 'stop')
+      return { error: 'TransactionJobsConflicting', message: `Transaction contains conflicting jobs for ${name}.` };
     // A dependency that is already active gets no start job, because that job would end at once. The exception is a
     // dependency that already has a queued job, such as a stop.
     const isLeftOut = unit.activeState === 'active' && unit.job === undefined;

@@ -113,7 +113,7 @@ export function exposeAsVirtualSystemd(
     type: VirtualJobType,
     name: string,
     signal?: AbortSignal,
-    conflicts: readonly string[] = [],
+    { conflicts = [], wants = [] }: Partial<StartLinks> = {},
   ): Promise<JobRequestResult> {
     if (!bus.isUp) await bus.ready(type);
     signal?.throwIfAborted();
@@ -123,7 +123,7 @@ export function exposeAsVirtualSystemd(
     const unit = manager.find(name);
     if (!unit) return { refused: createNoSuchUnitRefusal(name) };
     const stopping = conflicts.flatMap(other => manager.find(other) ?? []);
-    const refused = manager.request(type, unit, 'fail', stopping);
+    const refused = manager.request(type, unit, 'fail', { stopping, wants });
     return await bus.answer(refused ? { refused } : { job: follow(name) });
   }
 
@@ -140,7 +140,7 @@ export function exposeAsVirtualSystemd(
 
   async function prepareStart(
     name: string,
-    { watched, conflicts }: StartLinks,
+    { watched, ...links }: StartLinks,
     signal: AbortSignal,
   ): Promise<ConditionalStart> {
     await bus.ready('prepareStart');
@@ -153,7 +153,7 @@ export function exposeAsVirtualSystemd(
       async send() {
         if (!bus.isUp) await bus.ready('start');
         if (isStopped || isUp(stateOf(name))) return undefined;
-        const answer = await request('start', name, signal, conflicts);
+        const answer = await request('start', name, signal, links);
         return 'job' in answer ? answer.job : undefined;
       },
       [Symbol.dispose]: () => void manager.off('changed', noteStop),

@@ -42,12 +42,13 @@ export async function prepareConditionalStart(
 async function startSlice(
   slice: string,
   unit: string,
-  { watched, conflicts }: StartLinks,
+  { watched, conflicts, wants = [] }: StartLinks,
   { manager, jobs }: Bus,
 ): Promise<void> {
   const properties = [
     ['Description', toVariant('s', `Request for ${unit} (muster)`)],
     ['Requires', toVariant('as', [unit])],
+    ['Wants', toVariant('as', wants)],
     ['PartOf', toVariant('as', watched)],
     ['Conflicts', toVariant('as', conflicts)],
   ];

@@ -146,6 +146,25 @@ export function describeGate(open: () => Promise<World>): void {
       expect((await world.wait(job!.ended)).result).toBe('done');
     });
 
+    it('leaves a wanted unit and its user out of a conditional start that conflicts with it', async () => {
+      const [store, user, log] = ['store.service', 'user.service', 'log.service'];
+      await load(
+        { ...onTop, wants: [user], after: [store, user, log] },
+        { name: user, type: 'simple', requires: [store] },
+        { name: store, type: 'simple', wants: [log] },
+        { name: log, type: 'simple' },
+      );
+      const links = { watched: [], conflicts: [store], wants: [user, log] };
+      using start = await world.wait(world.systemd.prepareStart(app, links, new AbortController().signal));
+      const job = await world.wait(start.send());
+      await world.wait(job!.ended);
+      expect([await stateOf(store), await stateOf(user), await stateOf(log)]).toEqual([
+        'inactive',
+        'inactive',
+        'active',
+      ]);
+    });
+
     it.each([app, daemon])('drops a conditional start after a stop of %s', async unit => {
       await load();
       using start = await prepare();
