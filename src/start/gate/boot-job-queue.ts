@@ -22,6 +22,7 @@ import {
   listServiceUnits,
   type RunContext,
 } from '../context/run-context.ts';
+import { willSystemdRestartMuster, type RunEnding } from '../run/ending.ts';
 import { comesBeforeDaemons, letServicePassGate, startsOnlyClusterDaemons } from '../services/queued-job-order.ts';
 import { BootWaitTracker } from './boot-wait.ts';
 import { decideGateAction, type GateAction, type GateState } from './decide-gate.ts';
@@ -32,6 +33,8 @@ import { ParkedUnitStarter } from './parking/after-parking.ts';
 import { repeatRequestOfKilledParking } from './parking/cancelled-request.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
 import { cancelGateJob, openGate } from './parking/park-jobs.ts';
+import { readParkedUnits } from './parking/parked-list.ts';
+import { keepRestartingUnitsParked } from './parking/restarting-units.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
@@ -191,6 +194,21 @@ export class BootJobQueue {
     await this.#serialize(() => startParkedUnitsAheadOf(services, this.#context, this.bootWait.firstInvocationAt));
   }
 
+  /**
+   * Call this if a service has lost a job that it had while the gate was shut. Returns true if somebody has ended the gate,
+   * which has then parked that job. The service is ready for a new request in that case.
+   */
+  async resumeIfParked(service: string): Promise<boolean> {
+    if (this.#passingUnit !== getServiceId(this.#context, service)) return false;
+    await this.#waitWhileGateIsEnding();
+    if (isGateShut(this.#context)) return false;
+    const listed = await readParkedUnits(this.#context.ports);
+    if (!listed.some(({ unit, wasQueued }) => unit === this.#passingUnit && !wasQueued)) return false;
+    await this.#serialize(() => this.#waitingUnits.load());
+    await this.startUnitsAheadOf({ units: [service], isDue: true });
+    return true;
+  }
+
   /** True if the boot had queued a job for this service, so that a request only makes up for that job. */
   hasWaitedAtBoot(service: string): boolean {
     const id = getServiceId(this.#context, service);
@@ -215,8 +233,9 @@ export class BootJobQueue {
    * Call this when a run ends without the cluster. It parks the jobs, unless the next invocation continues the same
    * wait.
    */
-  async finishWithoutCluster({ willRestart }: { readonly willRestart: boolean }): Promise<void> {
+  async finishWithoutCluster(ending: RunEnding): Promise<void> {
     if (!this.#isInUse) return;
+    const willRestart = willSystemdRestartMuster(this.#context, ending);
     if (!willRestart) this.#parkedStarter.expectedFailure = undefined;
     if (this.#phase.is === 'passing') this.#phase = { is: 'waiting' };
     await this.#serialize(async () => {
@@ -229,7 +248,9 @@ export class BootJobQueue {
         if (this.#gatedJobs.areQueued) return this.#prepareLateStart();
       }
       if (stack !== 'running') await this.#waitingUnits.leaveToNextStart();
-      if (stack === 'down') await this.#startDueParkedUnits();
+      if (stack !== 'down') return;
+      await this.#startDueParkedUnits();
+      if (!willRestart) await keepRestartingUnitsParked(this.#context, ending.culprit);
     });
   }
 
@@ -414,7 +435,10 @@ export class BootJobQueue {
     const areDaemonsQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
     if (!areDaemonsQueued) await this.#prepareLateStart();
     stop.signal.throwIfAborted();
-    if (this.#isGateEnding) return this.#openAfterGateHasEnded();
+    if (this.#isGateEnding) {
+      await this.#waitWhileGateIsEnding();
+      return this.#openForCluster();
+    }
     const gate = unitStates.get(gateUnit);
     if (gate?.job) {
       this.#phase = { is: 'starting', openedFor: this.bootWait.isRequested ? 'request' : 'prerequisites' };
@@ -426,9 +450,8 @@ export class BootJobQueue {
   }
 
   /** A gate that somebody has killed parks the jobs as it ends, so muster must not rely on them before that. */
-  async #openAfterGateHasEnded(): Promise<void> {
+  async #waitWhileGateIsEnding(): Promise<void> {
     while (this.#isGateEnding) await this.#context.ports.clock.sleep(endingGatePollMs, this.#runSignal);
-    await this.#openForCluster();
   }
 
   #followStartJobs(states: readonly UnitState[]): void {

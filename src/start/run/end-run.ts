@@ -56,10 +56,7 @@ async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEn
 
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without
   // muster.
-  if (!ending.lostSystemd)
-    await queue
-      .finishWithoutCluster({ willRestart: willSystemdRestartMuster(context, ending) })
-      .catch(ignoreStopOrLostBus);
+  if (!ending.lostSystemd) await queue.finishWithoutCluster(ending).catch(ignoreStopOrLostBus);
   await startClusterIndependentServices(context).catch(ignoreStopOrLostBus);
 
   const diagnosed = { ...ending, ...(await diagnosing) };

@@ -5,6 +5,7 @@ import { clusterDaemonUnits, corosync, getResourceManagerUnit, pacemaker, qdevic
 import type { BackoffSettings, Service } from '../../config/config.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
+import { gateUnit } from '../../system/muster-units.ts';
 import {
   isUp,
   SystemdError,
@@ -14,6 +15,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import {
   getClusterStackState,
+  isGateShut,
   listServiceUnits,
   wasRestartedBySystemd,
   type RunContext,
@@ -259,6 +261,7 @@ export class ServiceStarter {
     this.attempt += 1;
     this.#attemptsMade += 1;
 
+    const wasGateShut = isGateShut(context);
     const job = await this.#request(joint);
     const end = await waitForStartJob(context, this, job);
     if (end.result === 'canceled') await throwIfShuttingDown(context);
@@ -266,6 +269,9 @@ export class ServiceStarter {
     if (verdict.is === 'active') return this.#succeed(end, joint);
 
     if (isDownWithoutRestart(end.unit)) progress.requested.delete(unit);
+    const mayBeParked = wasGateShut && ['canceled', 'dependency'].includes(end.result);
+    if (mayBeParked && (await this.#waiter?.queue.resumeIfParked(unit))) return this.#tryAfterParking(end.result);
+
     // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
     // corosync, keep pacemaker from running.
     const pacemakerNote = end.result === 'queue-timeout' ? undefined : await joint?.keepPacemakerDown(job, end);
@@ -284,6 +290,16 @@ export class ServiceStarter {
     const reason = sbdReason ? `${summary}, because ${sbdReason}` : summary;
     const detail = appendExitReasonFromLog(joinClauses(reason, pacemakerNote), source.id, log);
     return this.#fail(end.result, sbdReason ? createUnretryableFailure(detail) : { ...verdict, detail }, log);
+  }
+
+  /** The service is not at fault, so the lost job does not count against its `attempts`. */
+  #tryAfterParking(jobResult: string): Promise<Started> {
+    const detail = `it lost its job when somebody ended ${gateUnit}`;
+    const ended = { unit: this.service.unit, attempt: this.attempt, jobResult, log: [] };
+    this.#context.emit({ type: 'service-attempt-ended', ...ended, active: false, detail });
+    this.#lastFailure = new AttemptFailed(createUnretryableFailure(detail));
+    this.#attemptsMade -= 1;
+    return this.#tryOnce();
   }
 
   /** Reports that the unit has become active, and records whether muster or somebody else has started it. */
