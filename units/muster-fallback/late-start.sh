@@ -80,6 +80,7 @@ catch_up() {
     mark_finished
     while cluster_is has_job; do sleep 1; done
   done
+  follows_start=yes
   # A stop of a daemon that this node does not use may have ended muster-unpark.service.
   if grep -qsE ' (needs|wants|follows)' "$parked" && ! is_anybody_requesting; then request 'needs|wants|follows'; fi
   if ! is_run_in_progress && grep -qs ' beyond' "$parked"; then

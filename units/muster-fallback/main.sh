@@ -47,6 +47,7 @@ follows_start=
 . ./parked-list.sh
 . ./stops.sh
 . ./pending-starts.sh
+. ./crossed-stops.sh
 . ./once.sh
 . ./manual-start.sh
 . ./late-start.sh

@@ -93,8 +93,7 @@ start_units() { # UNITS
   done
   set -- "$(without "$stopped" "$1")"
   [ -n "$1" ] || return 0
-  if [ -n "$follows_start" ] && ! cluster_is is_starting_or_up; then return 1; fi
-  stop_overruled_units "$(only "$1" "$daemons")"
+  [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
   alone="$pulling $wanting_cluster"
   if [ "$(without "$alone" "$1")" = "$1" ]; then
     request_start fail "$1"
@@ -112,6 +111,7 @@ start_units() { # UNITS
 }
 
 request_start() { # JOB_MODE UNITS
+  is_followed_start_in_force || return 1
   transaction=
   trap repeat_crossed_stops_and_end TERM
   # shellcheck disable=SC2086
@@ -121,33 +121,8 @@ request_start() { # JOB_MODE UNITS
   repeat_crossed_stops "$transaction"
   trap - TERM
   # The failure keeps the units on the list for the next start of the cluster.
-  if repeat_stop_of_cluster "$transaction"; then return 1; fi
+  if repeat_stop_of_followed_start "$transaction" || repeat_stop_of_cluster "$transaction"; then return 1; fi
   return "$request_status"
-}
-
-# A stop of the cluster ends this script, which must not lose the stop of a unit that its last request has overruled.
-repeat_crossed_stops_and_end() {
-  trap '' TERM
-  repeat_crossed_stops "$transaction"
-  trap - TERM
-  kill -TERM $$
-}
-
-# A request has no condition, so it overrules a stop that has come since `find_stops`. That unit is then on its way up,
-# and its stop marker is down, or was started by this very request.
-repeat_crossed_stops() { # TRANSACTION
-  newly_stopped=$(stop_times | grep -vxF -e "$known_stops" | sed -n 's/^parked-by-muster@\([^ ]*\)\.target .*/\1/p')
-  [ -n "$newly_stopped" ] || return 0
-  erased=$(printf '%s\n' "$1" | sed -n 's|^Enqueued .* parked-by-muster@\(.*\)\.target/start\.$|\1|p')
-  suspects="$(only "$erased" "$newly_stopped") $(with_stopped_marker "$newly_stopped")"
-  stopping=$(with_retries systemctl list-jobs --no-legend --full | sed -nE 's/^ *[0-9]+ +([^ ]+) +stop .*/\1/p')
-  # systemd itself stops such a unit if it starts before the unit that needs it has a job.
-  unneeded=$(show_each StopWhenUnneeded "$suspects" | sed -n 's/ .*=yes$//p')
-  overruled=$(without "$indispensable $stopping $unneeded $(those_down "$suspects")" "$suspects")
-  [ -n "$overruled" ] || return 0
-  printf 'repeating a stop that came with the request: %s\n' "$overruled"
-  # shellcheck disable=SC2086
-  systemctl stop --no-block -- $overruled
 }
 
 has_requirements() { # UNIT

@@ -40,7 +40,16 @@ find_stops() {
     if has_word "$down" "$unit"; then origins="$origins $unit"; fi
   done
   stopped=$(without "$indispensable" "$(reach "$origins" "$passes_stop_to" those_down)")
-  pulling=$(without "$indispensable $stopped" "$(reach "$stopped" WantedBy,RequiredBy,BoundBy those_not_active)")
+  pulling=$(reach "$stopped" "$pulled_in_by" those_not_active)
+  pulling="$pulling $(reach "$(queued_daemons_wanting "$pulling")" "$pulled_in_by" those_not_active)"
+  pulling=$(without "$indispensable $daemons $stopped" "$pulling")
+}
+
+# muster requests a daemon without the stopped units that it wants. A request that pulls that daemon in would start them.
+queued_daemons_wanting() { # UNITS
+  wanting=$(only "$daemons" "$(units_in "$1" WantedBy)")
+  if has_word "$wanting" corosync.service && has_job corosync.service; then wanting="$wanting pacemaker.service"; fi
+  [ -z "$wanting" ] || only "$(queued_units)" "$wanting"
 }
 
 # Marks the units that have lost their job to a stop as parked. Their stop markers start again, unless the stop was theirs.

@@ -172,6 +172,8 @@ has_muster_given_up() {
 }
 
 end_watch() {
+  # No later poll corrects the last requests, so they wait for systemd's answers.
+  query_retries=3
   # A gate that is ending either parks the jobs or lets them run. A later poll shows which.
   [ "$(property "$gate" ActiveState)" != deactivating ] || return 0
   # Between two invocations, no process of muster learns of a request to stop.
@@ -195,12 +197,12 @@ watch() {
   state='' heartbeat='' last_heartbeat='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
   listens='' is_request_old='' unanswered=0 pause=1 quiet_polls=0
   restarts=0 overruled_until='' overruling_invocation=''
-  # The next poll repeats a query, and the time limits count on short polls.
-  query_retries=0
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
   rm -f "$folder/fallback"
   measure_step
   while true; do
+    # The next poll repeats a query, and the time limits count on short polls.
+    query_retries=0
     # Each pause costs a process. A young invocation gets short ones, so that no crash goes uncounted.
     if [ "$quiet_polls" -ge 20 ]; then pause=5; else pause=1; fi
     sleep "$pause"

@@ -211,3 +211,7 @@ export function getClusterStackState(context: RunContext): ClusterStackState {
 export function isGateShut({ unitStates }: RunContext): boolean {
   return unitStates.get(gateUnit)?.job !== undefined;
 }
+
+export function listRunningDaemons({ config, unitStates }: RunContext): string[] {
+  return listConfiguredDaemons(config).filter(daemon => isUp(unitStates.get(daemon)));
+}

@@ -9,19 +9,27 @@ import {
   type SystemdJob,
   type UnitFacts,
 } from '../../system/systemd/systemd.ts';
-import { isBootRun, isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
+import {
+  isBootRun,
+  isGateShut,
+  listConfiguredDaemons,
+  listRunningDaemons,
+  type RunContext,
+} from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
-import { requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
+import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { findPrematureUnits } from '../gate/parking/premature-units.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
+import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { settleOverruledUnits } from '../gate/stops/overruled-units.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
+import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from './start-job.ts';
 
@@ -94,12 +102,13 @@ async function requestParkedService(
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
     if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);
     const omissions = { ...stopped, omitted: [...stopped.omitted, ...premature] };
+    const daemons = listRunningDaemons(context);
     const held = await stopRequests.checkBeforeStart();
     if (held) return { held };
     stop.signal.throwIfAborted();
     onRequest();
     const start = () => requestUnitStartWithout(omissions, context, facts, stop.signal);
-    return startAndRepeatCrossedStops(start, stopped.unstopped, ports.systemd);
+    return startAndRepeatCrossedStops(start, { ...stopped, daemons }, ports.systemd);
   };
   // After a failed start, somebody may have repaired what such a oneshot prepares.
   const isRepeatedByHand =
@@ -122,9 +131,12 @@ async function requestUnlessStopped(
 ): Promise<ServiceRequestResult | undefined> {
   const { ports, stop } = context;
   const checkedAt = ports.clock.now();
+  const firstRunAt = queue.bootWait.firstInvocationAt;
   for (let count = 0; count < maxConditionalRequests; count += 1) {
-    const conflicts = await settleOverruledUnits(context, queue.bootWait.firstInvocationAt);
-    const links = { watched: stopRequests.watchedDaemons, conflicts };
+    const overruled = await settleOverruledUnits(context, firstRunAt);
+    const omission = await omitStoppedWants(context, request.unit, firstRunAt);
+    const conflicts = [...overruled, ...omission.conflicts];
+    const links = { ...omission, watched: stopRequests.watchedDaemons, conflicts };
     using start = await ports.systemd.prepareStart(request.unit, links, stop.signal);
     const held = await stopRequests.checkForLatestStop();
     if (held) return { held };

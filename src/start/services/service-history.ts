@@ -7,12 +7,13 @@ import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isUp, type JobRequestResult } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
-import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import { isBootRun, listRunningDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot, readParkedUnits } from '../gate/parking/parked-list.ts';
-import { requestLikeBoot, startAndRepeatCrossedStops } from '../gate/parking/pending-starts.ts';
+import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { hasUnitFailed } from '../gate/parking/unit-results.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
+import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
@@ -85,7 +86,7 @@ export async function requestAheadOfTurn(
     await recordServiceAsQueued(facts.id, ports);
     const omissions = { ...stops, omitted: [...stops.omitted, ...without] };
     const start = () => requestUnitStartWithout(omissions, context, facts, stop.signal);
-    return startAndRepeatCrossedStops(start, stops.unstopped, ports.systemd);
+    return startAndRepeatCrossedStops(start, { ...stops, daemons: listRunningDaemons(context) }, ports.systemd);
   };
   return requestLikeBoot([unit], send, ports, stop.signal);
 }

@@ -32,7 +32,8 @@ export function generateSite(seed: number): Site {
       : choose(['san', 'san', 'san-and-kill', 'systemctl', 'pcs', 'muster-up', 'fallback'] as const, random);
   const later = units.slice(units.findIndex(({ name }) => name === pacemaker) + 1).filter(({ isListed }) => isListed);
   const waitingService = endedBy === 'fallback' ? undefined : chooseSometimes(later, random);
-  const stopped = wait === 'none' ? undefined : choose([undefined, ...listStoppable(units, later)], random)?.name;
+  const stopped =
+    wait === 'none' ? undefined : choose([undefined, ...listStoppable(units, later, endedBy)], random)?.name;
   const stoppedBy = choose(['stop', 'conflict', 'late-stop'] as const, random);
   const flakyDaemon = endedBy === 'san' ? choose([undefined, corosync, pacemaker], random) : undefined;
   const incident = choose(['none', 'kill', 'kill-gate', 'reexec'] as const, random);
@@ -43,13 +44,21 @@ function chooseSometimes(units: readonly SiteUnit[], random: Random): string | u
   return units[below(2 * units.length, random)]?.name;
 }
 
-/** The manual says that muster starts the required services up to pacemaker, and what they pull in, even after a stop. */
-function listStoppable(units: readonly SiteUnit[], later: readonly SiteUnit[]): SiteUnit[] {
+/**
+ * The manual says that muster starts the required services up to pacemaker, and what they pull in, even after a stop.
+ * Only its own request for a daemon leaves out a stopped unit that the daemon wants.
+ */
+function listStoppable(units: readonly SiteUnit[], later: readonly SiteUnit[], endedBy: Site['endedBy']): SiteUnit[] {
   const required = units.filter(({ isListed, traits }) => isListed && !traits.includes('optional'));
   const stack = required.filter(unit => !later.includes(unit));
-  const ofStack = listPulledInUnits(stack, units);
+  const ofStack = listPulledInUnits(stack, endedBy === 'san' ? units.map(withoutWantsOfDaemon) : units);
   const lasting = units.filter(({ type, traits }) => type !== 'oneshot' && traits.every(trait => trait === 'optional'));
   return lasting.filter(({ name }) => !ofStack.has(name));
+}
+
+function withoutWantsOfDaemon(unit: SiteUnit): SiteUnit {
+  if (unit.type !== 'daemon') return unit;
+  return { ...unit, dependencies: unit.dependencies.filter(({ setting }) => setting !== 'Wants') };
 }
 
 export function describeSite(site: Site): string[] {

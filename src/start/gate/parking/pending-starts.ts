@@ -5,7 +5,7 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { findUnitsWithStoppedMarker } from '../stops/stop-markers.ts';
+import { startAndRepeatCrossedStops } from '../stops/crossed-stops.ts';
 import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
 import { runWithManualStartAllowed } from './manual-start.ts';
@@ -78,7 +78,8 @@ export async function requestPendingStarts(
         continue;
       }
       if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) continue;
-      if (await couldRestartDaemon(entry, daemons, systemd)) {
+      const daemonsAtRisk = role === 'follows' || role === 'wants' ? [] : daemons;
+      if (await isAnyDown(daemonsAtRisk, systemd)) {
         withheld.withoutCluster.push(entry);
         continue;
       }
@@ -88,7 +89,7 @@ export async function requestPendingStarts(
       // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
       const startsAlone = role === 'wants' || pulling.has(unit) || premature.length > 0;
       const start = await prepareRequest(facts, { startsAlone }, systemd);
-      await startAndRepeatCrossedStops(start, unstopped, systemd);
+      await startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
     }
   };
   const units = pending.map(({ unit }) => unit);
@@ -117,28 +118,8 @@ export function requestLikeBoot<Result>(
   return runWithFinishedOneshotsSkipped(units, () => runWithManualStartAllowed(units, request, ports), ports, signal);
 }
 
-/** A request overrules a stop whose signal is still on its way. This stops such a `watched` unit again. */
-export async function startAndRepeatCrossedStops<Result>(
-  start: () => Promise<Result>,
-  watched: readonly string[],
-  systemd: Systemd,
-): Promise<Result> {
-  // The request starts the stop markers again. So the query goes out right before it, with no reply in between.
-  const [before, result] = await Promise.all([findUnitsWithStoppedMarker(watched, systemd), start()]);
-  // A partial start may wait for seconds before its last request, which starts no marker.
-  const stopped = [...new Set([...before, ...(await findUnitsWithStoppedMarker(watched, systemd))])];
-  if (stopped.length === 0) return result;
-  const overruled = (await systemd.list(stopped)).filter(isUpOrStarting);
-  for (const { name } of overruled) await systemd.stopReplacingJobs(name);
-  return result;
-}
-
-async function couldRestartDaemon(
-  { role }: ParkedUnit,
-  daemons: readonly string[],
-  systemd: Systemd,
-): Promise<boolean> {
-  if (role === 'follows' || role === 'wants') return false;
+async function isAnyDown(daemons: readonly string[], systemd: Systemd): Promise<boolean> {
+  if (daemons.length === 0) return false;
   const states = await systemd.list(daemons);
   return !states.every(isUpOrStarting);
 }

@@ -9,7 +9,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
 import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
-import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
+import { listRunningDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId, listServicesWithOwnWait } from '../unit-ids.ts';
@@ -82,10 +82,6 @@ async function findUnitsAhead(next: NextServices, context: RunContext): Promise<
 function wouldStartDaemon({ unit, role }: ParkedUnit, context: RunContext): boolean {
   if (clusterDaemonUnits.includes(unit)) return true;
   return role === 'needs' && listRunningDaemons(context).length === 0;
-}
-
-function listRunningDaemons({ config, unitStates }: RunContext): string[] {
-  return listConfiguredDaemons(config).filter(daemon => isUp(unitStates.get(daemon)));
 }
 
 function findService(id: string, context: RunContext): Service | undefined {

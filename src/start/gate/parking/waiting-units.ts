@@ -17,6 +17,7 @@ import {
   findDependencies,
   findRequirementsOfDaemons,
   findUnitsLackingMarkerDropIn,
+  findUnitsPulledInByDaemons,
   findUnitsWithStoppedMarker,
   readUnitsWithStopMarker,
   removeStopMarkers,
@@ -170,6 +171,7 @@ export class WaitingUnitTracker {
     }
 
     await this.#addUnitsOfSharedMounts();
+    await this.#watchUnitsPulledInByDaemons();
     await this.#recordWait();
     const watched = await readUnitsWithStopMarker(this.#units, ports);
     const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
@@ -238,6 +240,15 @@ export class WaitingUnitTracker {
     const entries = found.map(entry => ({ ...entry, isWatched: watched.includes(entry.unit) }));
     this.#units = mergeParkedLists(this.#units, entries);
     await writeParkedList(await this.#readAll(), this.#ports);
+  }
+
+  /** These units get their stop markers only now, so that a boot without a wait does not search for them. */
+  async #watchUnitsPulledInByDaemons(): Promise<void> {
+    const waiting = this.#units.map(({ unit }) => unit);
+    const daemons = waiting.filter(unit => clusterDaemonUnits.includes(unit));
+    const pulledIn = await findUnitsPulledInByDaemons(daemons, this.#ports.systemd);
+    const others = pulledIn.filter(unit => !waiting.includes(unit));
+    await this.#addMarkers([], others);
   }
 
   async #recordWait(): Promise<void> {

@@ -195,9 +195,13 @@ export function listStopSources({ requires, bindsTo, requisite, partOf, stopProp
 }
 
 /** Returns the units that a request for this one starts too. */
+export function listUnitsRequestedWith(unit: UnitFacts): string[] {
+  return isUp(unit) ? [] : listPulledInUnits(unit).filter(isWatchable);
+}
+
+/** Like `listUnitsRequestedWith`, but it returns none for a daemon, which gets a request of its own. */
 export function listUnitsStartedWith(unit: UnitFacts): string[] {
-  if (isDaemon(unit.name) || isUp(unit)) return [];
-  return listPulledInUnits(unit).filter(isWatchable);
+  return isDaemon(unit.name) ? [] : listUnitsRequestedWith(unit);
 }
 
 /** Returns the units whose stop concerns the waiting ones, as far as a stop marker can show a request. */
@@ -214,9 +218,26 @@ export async function findDependencies(waiting: readonly string[], systemd: Syst
 }
 
 /** Returns the units whose stop would reach one of these daemons, as far as a stop marker can show a request. */
-export async function findRequirementsOfDaemons(daemons: readonly string[], systemd: Systemd): Promise<string[]> {
+export function findRequirementsOfDaemons(daemons: readonly string[], systemd: Systemd): Promise<string[]> {
+  return findStoppableUnits(daemons, unit => listStopSources(unit).filter(isWatchable), systemd);
+}
+
+/** Returns the units that a request for these daemons could start, as far as a stop marker can show a request. */
+export function findUnitsPulledInByDaemons(daemons: readonly string[], systemd: Systemd): Promise<string[]> {
+  const listNext = (unit: UnitFacts): string[] => [
+    ...listUnitsRequestedWith(unit),
+    ...listStopSources(unit).filter(isWatchable),
+  ];
+  return findStoppableUnits(daemons, listNext, systemd);
+}
+
+async function findStoppableUnits(
+  daemons: readonly string[],
+  listNext: (unit: UnitFacts) => string[],
+  systemd: Systemd,
+): Promise<string[]> {
   const readUnit = createCachedUnitReader(systemd);
-  const reached = await findReachableUnits(daemons, readUnit, unit => listStopSources(unit).filter(isWatchable));
+  const reached = await findReachableUnits(daemons, readUnit, listNext);
   // Nobody unmounts these on a running node, and their markers would cost a reload of systemd.
   const stoppable = [...reached].filter(unit => !/^(usr|tmp|var(-lib|-log|-tmp)?)\.mount$/.test(unit));
   return keepThoseIndependentOfCluster(stoppable, readUnit);

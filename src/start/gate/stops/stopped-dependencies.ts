@@ -59,8 +59,17 @@ export async function findStoppedDependencies(
   if (records === undefined) return noStops;
 
   const { systemd } = context.ports;
-  const readUnit = createCachedUnitReader(systemd);
-  const related = await findReachableUnits([id], readUnit, listRelatedUnits);
+  const related = await findReachableUnits([id], createCachedUnitReader(systemd), listRelatedUnits);
+  const { stops, unstopped } = await findStopsAmong(related, records, context);
+  return { ...(await findEffectsOfStops(id, stops, systemd)), unstopped };
+}
+
+export async function findStopsAmong(
+  related: ReadonlySet<string>,
+  records: WaitRecords,
+  context: RunContext,
+): Promise<{ readonly stops: Stop[]; readonly unstopped: string[] }> {
+  const { systemd } = context.ports;
   const stoppable = (await listStoppableUnits(records, context)).filter(name => related.has(name));
   const marked = await findUnitsWithStoppedMarker(stoppable, systemd);
   const stops: Stop[] = [];
@@ -74,7 +83,7 @@ export async function findStoppedDependencies(
     if (conflicting !== undefined) stops.push({ unit: name, conflicting });
     else if (marked.includes(name) && (await isStoppedByRequest(facts, records, context))) stops.push({ unit: name });
   }
-  return { ...(await findEffectsOfStops(id, stops, systemd)), unstopped };
+  return { stops, unstopped };
 }
 
 async function findEffectsOfStops(
@@ -105,7 +114,7 @@ function listRelatedUnits(facts: UnitFacts): string[] {
 }
 
 /** Returns undefined if no unit has a stop marker. */
-async function readWaitRecords(context: RunContext, firstRunAt: Milliseconds): Promise<WaitRecords | undefined> {
+export async function readWaitRecords(context: RunContext, firstRunAt: Milliseconds): Promise<WaitRecords | undefined> {
   const { ports } = context;
   const watched = await readUnitsWithStopMarker([], ports);
   if (watched.length === 0) return undefined;

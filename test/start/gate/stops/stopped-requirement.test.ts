@@ -136,10 +136,13 @@ test('a short wait leaves no stop marker', async () => {
 });
 
 test('a stop counts if it comes between the request for corosync and its start', async () => {
-  const slow: VirtualUnit = { name: 'slow.service', starts: [{ takes: 5000 }], before: [corosync] };
+  const slow: VirtualUnit = {
+    name: 'slow.service',
+    starts: [failsAtFirst.starts[0], { takes: 5000 }],
+    before: [corosync],
+  };
   const daemons = { corosync: { wants: [slow.name] }, pacemaker: { requires: [corosync, store.name] } };
   const node = await lateBy(200_000, { units: [store, slow], daemons });
-  node.systemctl(150_000, 'stop', slow.name);
   node.systemctl(202_000, 'stop', store.name);
   expect([(await node.run('up')).code, node.startsOf(corosync).length]).toEqual([3, 1]);
   expect(node.world.systemd.activeUnits([store.name, corosync, pacemaker])).toEqual([]);

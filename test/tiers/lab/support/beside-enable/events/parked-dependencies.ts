@@ -1,17 +1,21 @@
 /** A waiting unit starts if all that it requires is there, and not before. */
-import { hasState, neverStarts, startInOrder } from '../checks.ts';
+import { expect } from 'vitest';
+import { endsReady, hasState, neverStarts, startInOrder, startsOnce } from '../checks.ts';
 import {
   bootAndPark,
   bootWithoutSan,
   debian11To13,
+  defaultConfig,
   parksSoon,
   sanReturns,
   waitFor,
   withMuster,
+  type Check,
+  type Event,
   type Life,
 } from '../life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { afterCluster, musterHasEnded, until } from '../waiting-unit-steps.ts';
+import { afterCluster, musterHasEnded, until, warnsOfNoUnit } from '../waiting-unit-steps.ts';
 
 const onDummies = { suites: debian11To13, lab: { daemons: 'dummy' } } as const;
 
@@ -100,4 +104,109 @@ const refusesStop: Life = {
   ],
 };
 
-export const parkedDependencyLives: readonly Life[] = [givesUp, sharedMount, lacksRequirement, refusesStop];
+const restartsItself: Life = {
+  ...givesUp,
+  title: 'a restarting unit that wants corosync',
+  site: {},
+  arrange: 'systemctl enable exporter',
+  files: unitFiles({
+    'keys.service': oneshot({ start: 'false' }),
+    'exporter.service': `[Unit]
+Wants=corosync.service
+After=corosync.service
+[Service]
+ExecStart=/bin/sh -ec 'systemctl is-active corosync; exec sleep infinity'
+Restart=always
+[Install]
+WantedBy=multi-user.target
+`,
+  }),
+  events: [
+    {
+      title: 'starts no lone corosync',
+      steps: [...bootAndPark, sanReturns, musterHasEnded],
+      wanted: 'down',
+      plain: 'up',
+      checks: [neverStarts('exporter.service'), neverStarts('corosync.service')],
+    },
+    {
+      title: 'comes with the cluster',
+      steps: ['systemctl start pacemaker'],
+      wanted: 'up',
+      checks: [hasState('exporter.service', 'active')],
+    },
+  ],
+};
+
+function staysStopped(unit: string, check: Check): Event {
+  return {
+    title: `${unit} stays stopped`,
+    steps: [...bootAndPark, `systemctl stop ${unit}`, sanReturns],
+    wanted: 'up',
+    checks: [check, startInOrder('corosync', 'locks', 'pacemaker', 'app'), endsReady, warnsOfNoUnit],
+  };
+}
+
+const wantedByDaemon: Life = {
+  title: 'a unit that a daemon wants',
+  ...onDummies,
+  config: parksSoon,
+  site: {
+    'log.service': oneshot({ unit: ['Before=corosync.service'], install: 'WantedBy=corosync.service' }),
+    'agent.service': oneshot({ unit: ['After=pacemaker.service'], install: 'WantedBy=pacemaker.service' }),
+    'locks.service': oneshot({
+      unit: ['After=corosync.service', 'Before=pacemaker.service'],
+      install: 'WantedBy=agent.service',
+    }),
+    'app.service': afterCluster('Requires=pacemaker.service'),
+  },
+  events: [staysStopped('agent', neverStarts('agent.service')), staysStopped('log', startsOnce('log.service'))],
+};
+
+/** The gate parks the jobs only when muster already waits for that of the service. */
+const parksLate = `#!/bin/sh
+[ "$1" != is-system-running ] || ${until('journalctl -b -u muster | grep -q "keys.service: its start job is queued"')}
+exec /bin/systemctl "$@"
+`;
+
+const hasLostJob: Check = async muster => expect(await muster.journal()).toContain('it lost its job when');
+
+function outlastsGate(title: string, command: string): Event {
+  return {
+    title,
+    steps: [
+      'rm -f /usr/local/sbin/systemctl',
+      ...bootWithoutSan,
+      withMuster(until('ls /run/muster/boot-waits.*')),
+      withMuster(node => node.write('/usr/local/sbin/systemctl', parksLate, 0o755)),
+      withMuster(`touch /run/pause; ${sanReturns}; ${until('systemctl is-active link | grep -q activating')}`),
+      withMuster(`${command}; ${until('systemctl is-active muster-gate | grep -q deactivating')}; rm /run/pause`),
+    ],
+    wanted: 'up',
+    checks: [startInOrder('keys', 'corosync', 'pacemaker'), startsOnce('keys.service'), hasLostJob, endsReady],
+  };
+}
+
+const firstService: Life = {
+  title: 'a first service whose turn has come',
+  ...onDummies,
+  config: `${defaultConfig}services: [link, { unit: keys, attempts: 1 }, corosync, pacemaker]\n`,
+  site: {
+    'link.service': oneshot({ start: until('! test -e /run/pause') }),
+    'keys.service': oneshot({ unit: ['Before=corosync.service'] }),
+  },
+  events: [
+    outlastsGate('outlasts a kill of the gate', 'systemctl kill -s KILL muster-gate'),
+    outlastsGate('outlasts a kill of the fallback', 'systemctl kill -s KILL muster-fallback'),
+  ],
+};
+
+export const parkedDependencyLives: readonly Life[] = [
+  firstService,
+  givesUp,
+  restartsItself,
+  wantedByDaemon,
+  sharedMount,
+  lacksRequirement,
+  refusesStop,
+];

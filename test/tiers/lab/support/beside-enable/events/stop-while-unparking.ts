@@ -5,7 +5,7 @@ import { neverStarts } from '../checks.ts';
 import { debian11To13, sanReturns, waitFor, withMuster, type Life, type Step } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
-import { oneshot } from '../unit-texts.ts';
+import { oneshot, unitFiles } from '../unit-texts.ts';
 import { afterCluster, musterHasEnded, until, warnsOfNoUnit, withEnable } from '../waiting-unit-steps.ts';
 
 const needsCluster = afterCluster('Requires=pacemaker.service');
@@ -119,4 +119,52 @@ const stopsBeforeRequest: Life = {
   ],
 };
 
-export const stopWhileUnparkingLives: readonly Life[] = [stopsWhileUnparking, stopsBeforeRequest];
+/** Without its flag, muster-unpark.service leaves the parked units to the fallback, whose watch is about to end. */
+function asWatchEnds(order: string, start = 'start pacemaker'): Step[] {
+  return [
+    'rm -f /usr/local/sbin/systemctl',
+    withMuster('ln -s /bin/systemctl /usr/local/sbin/systemctl'),
+    ...bootInto(bootHasEnded),
+    withMuster('systemctl kill -s STOP muster-fallback; systemctl stop muster'),
+    withMuster(`rm /run/muster/unpark /usr/local/sbin/systemctl; /bin/systemctl ${start}`),
+    whileUnparking(order, '--job-mode=fail*app.service'),
+    withMuster('systemctl kill -s CONT muster-fallback'),
+    musterHasEnded,
+    withMuster('test -L /usr/local/sbin/systemctl'),
+  ];
+}
+
+const stopsAsWatchEnds: Life = {
+  ...stopsWhileUnparking,
+  title: 'a stop just as the watch ends',
+  files: unitFiles({
+    'delay.service': oneshot({
+      unit: ['Before=corosync.service'],
+      start: until('! /bin/systemctl -q is-active muster-fallback'),
+    }),
+  }),
+  events: [
+    {
+      title: 'that of pacemaker wins',
+      steps: [...asWatchEnds('stop pacemaker'), withEnable('stop', 'pacemaker')],
+      ...onlyPacemakerStops,
+    },
+    {
+      title: 'that of corosync wins',
+      steps: [...asWatchEnds('stop corosync'), withEnable('stop', 'corosync')],
+      wanted: 'down',
+    },
+    {
+      title: 'a start after it wins',
+      steps: asWatchEnds('stop pacemaker; /bin/systemctl start --no-block pacemaker'),
+      wanted: 'up',
+    },
+    {
+      title: 'that of an unused daemon changes nothing',
+      steps: asWatchEnds('stop pacemaker_remote', 'start --no-block delay pacemaker'),
+      wanted: 'up',
+    },
+  ],
+};
+
+export const stopWhileUnparkingLives: readonly Life[] = [stopsWhileUnparking, stopsBeforeRequest, stopsAsWatchEnds];

@@ -1,0 +1,52 @@
+/**
+ * A request for a daemon would start a stopped unit that the daemon only wants. systemd leaves that unit out if the
+ * request conflicts with it.
+ */
+import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { isMusterUnit } from '../../../system/muster-units.ts';
+import type { StartLinks, UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  createCachedUnitReader,
+  findReachableUnits,
+  type UnitFactsReader,
+} from '../../../system/systemd/unit-graph.ts';
+import type { RunContext } from '../../context/run-context.ts';
+import { listUnitsRequestedWith } from './stop-markers.ts';
+import { findStopsAmong, readWaitRecords } from './stopped-dependencies.ts';
+import { isUpOrStarting } from './stopped-units.ts';
+
+type Omission = Pick<StartLinks, 'conflicts' | 'wants'>;
+
+/** Returns what the request for this daemon needs to leave the stopped units down. */
+export async function omitStoppedWants(
+  context: RunContext,
+  daemon: string,
+  firstRunAt: Milliseconds,
+): Promise<Omission> {
+  const records = await readWaitRecords(context, firstRunAt);
+  if (records === undefined) return { conflicts: [] };
+
+  const readUnit = createCachedUnitReader(context.ports.systemd);
+  const requested = await findReachableUnits([daemon], readUnit, listUnitsRequestedWith);
+  const { stops } = await findStopsAmong(requested, records, context);
+  const conflicts: string[] = [];
+  for (const { unit } of stops) if (await isStopHarmless(unit, readUnit)) conflicts.push(unit);
+  if (conflicts.length === 0) return { conflicts };
+
+  // The daemon may pull in a waiting unit only through a stopped one.
+  const waiting = records.entries.map(({ unit }) => unit);
+  return { conflicts, wants: waiting.filter(unit => requested.has(unit) && !conflicts.includes(unit)) };
+}
+
+/** The conflict repeats the stop, which must reach no daemon, and no unit that somebody has started since. */
+async function isStopHarmless(unit: string, readUnit: UnitFactsReader): Promise<boolean> {
+  const reached = await findReachableUnits([unit], readUnit, listUnitsStoppedWith);
+  const facts = await Promise.all([...reached].map(readUnit));
+  return !facts.some(other => clusterDaemonUnits.includes(other.name) || isUpOrStarting(other));
+}
+
+function listUnitsStoppedWith({ requiredBy, boundBy, requisiteOf, consistsOf, propagatesStopTo }: UnitFacts): string[] {
+  const dependents = [...requiredBy, ...boundBy, ...requisiteOf, ...consistsOf, ...propagatesStopTo];
+  return dependents.filter(unit => !isMusterUnit(unit));
+}

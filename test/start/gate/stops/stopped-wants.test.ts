@@ -1,0 +1,49 @@
+import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { unparkUnit } from '../../../../src/system/muster-units.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { failsAtFirst, lateBy, type Boot } from '../support/boot.ts';
+
+const [agent, other] = ['agent.service', 'other.service'];
+
+function bootWith(units: readonly VirtualUnit[], ofPacemaker: Partial<VirtualUnit> = {}): Promise<Boot> {
+  return lateBy(200_000, { units, daemons: { pacemaker: { wants: [unparkUnit, agent], ...ofPacemaker } } });
+}
+
+async function runAndListActive(node: Boot): Promise<readonly string[]> {
+  expect((await node.run('up')).code).toBe(0);
+  return node.world.systemd.activeUnits([pacemaker, agent, other]);
+}
+
+describe.each([
+  { what: 'a running unit', unit: { name: agent } },
+  { what: 'a waiting unit', unit: { name: agent, after: [pacemaker] } },
+  { what: 'a part of the cluster', unit: { name: agent, after: [corosync], requires: [corosync] } },
+])('$what that pacemaker wants', ({ unit }) => {
+  test.each([30_000, 150_000])('stays down after a stop at %d ms', async time => {
+    const node = await bootWith([unit]);
+    node.systemctl(time, 'stop', agent);
+    expect(await runAndListActive(node)).toEqual([pacemaker]);
+  });
+
+  test('starts if nobody has stopped it, even at a second attempt', async () => {
+    expect(await runAndListActive(await bootWith([unit], failsAtFirst))).toEqual([pacemaker, agent]);
+  });
+});
+
+test('a waiting unit keeps its order although only the stopped unit pulls it in', async () => {
+  const node = await bootWith([
+    { name: agent, after: [pacemaker], wants: [other] },
+    { name: other, after: [corosync], before: [pacemaker] },
+  ]);
+  node.systemctl(150_000, 'stop', agent);
+  expect(await runAndListActive(node)).toEqual([pacemaker, other]);
+  expect(node.started().slice(-2)).toEqual([other, pacemaker]);
+});
+
+test('the request stops no part of the stopped unit that somebody has started again', async () => {
+  const node = await bootWith([{ name: agent }, { name: other, partOf: [agent] }]);
+  node.systemctl(150_000, 'stop', agent);
+  node.systemctl(160_000, 'start', other);
+  expect(await runAndListActive(node)).toContain(other);
+});
