@@ -32,7 +32,7 @@ request_ahead_of_corosync() {
 find_units_ahead() { # UNITS [UNREQUESTED_DAEMONS]
   # Only a service of the file can keep a unit waiting that comes before a daemon.
   grep -sE ' own( |$)' "$parked" | grep -qvE "$daemon_line" || return 0
-  not_yet=$(reach "${2:-} $(cat "$folder/own-wait.$boot" 2>/dev/null)" WantedBy,RequiredBy,BoundBy those_not_active)
+  not_yet=$(reach "${2:-} $(cat "$folder/own-wait.$boot" 2>/dev/null)" "$pulled_in_by" those_not_active)
   candidates=$(without "$daemons $not_yet" "$(listed_with '(own|needs|wants|follows)( late)?( enabled)?( watched)?')")
   passable="$candidates $(queued_units)"
   starting=$(reach "$1" Wants,Requires,BindsTo those_passable)

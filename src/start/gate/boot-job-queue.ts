@@ -11,7 +11,7 @@ import { logDebug, logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { gateUnit, startRequestedTarget } from '../../system/muster-units.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
-import { isUp, type SystemdJob, type UnitState } from '../../system/systemd/systemd.ts';
+import { isUp, type FinishedJob, type SystemdJob, type UnitState } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
 import {
   configOmitsGatedDaemons,
@@ -198,8 +198,11 @@ export class BootJobQueue {
    * Call this if a service has lost a job that it had while the gate was shut. Returns true if somebody has ended the gate,
    * which has then parked that job. The service is ready for a new request in that case.
    */
-  async resumeIfParked(service: string): Promise<boolean> {
+  async resumeIfParked(service: string, { result }: FinishedJob): Promise<boolean> {
+    if (result !== 'canceled' && result !== 'dependency') return false;
     if (this.#passingUnit !== getServiceId(this.#context, service)) return false;
+    // The signal about the gate may still be on its way.
+    await this.#context.unitStates.refresh([gateUnit]);
     await this.#waitWhileGateIsEnding();
     if (isGateShut(this.#context)) return false;
     const listed = await readParkedUnits(this.#context.ports);

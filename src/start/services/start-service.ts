@@ -53,6 +53,12 @@ type Started = { readonly is: 'active' | 'finished' };
 
 export type ServiceStartResult = Started | { readonly is: 'failed'; readonly failure: FailedService };
 
+interface AttemptNotes {
+  /** When the attempt began, by the wall clock. */
+  readonly since: Date;
+  readonly pacemakerNote: string | undefined;
+}
+
 class AttemptFailed extends Error {
   readonly failure: StartFailure;
 
@@ -269,12 +275,22 @@ export class ServiceStarter {
     if (verdict.is === 'active') return this.#succeed(end, joint);
 
     if (isDownWithoutRestart(end.unit)) progress.requested.delete(unit);
-    const mayBeParked = wasGateShut && ['canceled', 'dependency'].includes(end.result);
-    if (mayBeParked && (await this.#waiter?.queue.resumeIfParked(unit))) return this.#tryAfterParking(end.result);
+    if (wasGateShut && (await this.#waiter?.queue.resumeIfParked(unit, end))) return this.#tryAfterParking(end.result);
 
     // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
     // corosync, keep pacemaker from running.
     const pacemakerNote = end.result === 'queue-timeout' ? undefined : await joint?.keepPacemakerDown(job, end);
+    return this.#explainAndFail(end, verdict, { since, pacemakerNote });
+  }
+
+  /** Adds the failed dependencies and the log to the verdict, and throws. */
+  async #explainAndFail(
+    end: FinishedJob,
+    verdict: StartFailure,
+    { since, pacemakerNote }: AttemptNotes,
+  ): Promise<never> {
+    const context = this.#context;
+    const { ports } = context;
     const down = end.result === 'dependency' ? await findInactiveDependencies(context, end) : [];
 
     const failed = down.find(({ activeState }) => activeState === 'failed');

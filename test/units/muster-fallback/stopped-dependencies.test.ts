@@ -73,3 +73,13 @@ test.for<[string, Outcome, string, Units]>([
     fallback: outcome,
   });
 });
+
+test.for<[string, Outcome, Units[string]]>([
+  ['is queued', 'starts alone', { job: { id: 20, type: 'start' } }],
+  ['runs', 'starts', { activeState: 'active' }],
+])('if a pacemaker that wants the stopped db %s, a unit that requires pacemaker %s', ([, outcome, state]) => {
+  const node = parkedNode(`${shop} needs watched`);
+  node.write(`/run/muster/watched.${sysinitId}`, `${db}\n${shop}\n`);
+  showUnits(node, { ...afterStopOfDb, [pacemaker]: { ...state, wants: [db] }, [shop]: { requires: [pacemaker] } });
+  expect(decideInShell(node)).toBe(outcome);
+});

@@ -119,6 +119,6 @@ function wasUpAround(unit: UnitFacts, time: Milliseconds): boolean {
   return isUp(unit) || unit.activeExitAt > time + maxPropagationMs;
 }
 
-function hasStoppedAroundOrAfter({ activeExitAt }: UnitFacts, time: Milliseconds): boolean {
+export function hasStoppedAroundOrAfter({ activeExitAt }: UnitFacts, time: Milliseconds): boolean {
   return activeExitAt > Math.max(0, time - maxPropagationMs);
 }

@@ -12,8 +12,9 @@ import {
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
-import { listUnitsRequestedWith } from './stop-markers.ts';
+import { listStopSources, listUnitsRequestedWith, stopMarkerName } from './stop-markers.ts';
 import { findStopsAmong, readWaitRecords } from './stopped-dependencies.ts';
+import { hasStoppedAroundOrAfter } from './stopped-requirement.ts';
 import { isUpOrStarting } from './stopped-units.ts';
 
 type Omission = Pick<StartLinks, 'conflicts' | 'wants'>;
@@ -31,12 +32,23 @@ export async function omitStoppedWants(
   const requested = await findReachableUnits([daemon], readUnit, listUnitsRequestedWith);
   const { stops } = await findStopsAmong(requested, records, context);
   const conflicts: string[] = [];
-  for (const { unit } of stops) if (await isStopHarmless(unit, readUnit)) conflicts.push(unit);
+  for (const { unit } of stops) {
+    if (await mayHaveStoppedWithDependency(unit, readUnit)) continue;
+    if (await isStopHarmless(unit, readUnit)) conflicts.push(unit);
+  }
   if (conflicts.length === 0) return { conflicts };
 
   // The daemon may pull in a waiting unit only through a stopped one.
   const waiting = records.entries.map(({ unit }) => unit);
   return { conflicts, wants: waiting.filter(unit => requested.has(unit) && !conflicts.includes(unit)) };
+}
+
+/** The cluster must not lack a unit such as dlm because a device or the network has been away during the wait. */
+async function mayHaveStoppedWithDependency(unit: string, readUnit: UnitFactsReader): Promise<boolean> {
+  const { activeExitAt: stoppedAt } = await readUnit(stopMarkerName(unit));
+  const reached = await findReachableUnits([unit], readUnit, listStopSources);
+  const dependencies = await Promise.all([...reached].filter(name => name !== unit).map(readUnit));
+  return dependencies.some(dependency => hasStoppedAroundOrAfter(dependency, stoppedAt));
 }
 
 /** The conflict repeats the stop, which must reach no daemon, and no unit that somebody has started since. */

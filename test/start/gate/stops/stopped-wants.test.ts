@@ -2,12 +2,16 @@ import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { unparkUnit } from '../../../../src/system/muster-units.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { failsAtFirst, lateBy, type Boot } from '../support/boot.ts';
+import { failsAtFirst, lateBy, waitsForData, type Boot } from '../support/boot.ts';
 
 const [agent, other] = ['agent.service', 'other.service'];
 
 function bootWith(units: readonly VirtualUnit[], ofPacemaker: Partial<VirtualUnit> = {}): Promise<Boot> {
-  return lateBy(200_000, { units, daemons: { pacemaker: { wants: [unparkUnit, agent], ...ofPacemaker } } });
+  return lateBy(200_000, {
+    file: waitsForData('stack: { attempts: 2 }'),
+    units,
+    daemons: { pacemaker: { wants: [unparkUnit, agent], ...ofPacemaker } },
+  });
 }
 
 async function runAndListActive(node: Boot): Promise<readonly string[]> {
@@ -18,12 +22,28 @@ async function runAndListActive(node: Boot): Promise<readonly string[]> {
 describe.each([
   { what: 'a running unit', unit: { name: agent } },
   { what: 'a waiting unit', unit: { name: agent, after: [pacemaker] } },
-  { what: 'a part of the cluster', unit: { name: agent, after: [corosync], requires: [corosync] } },
+  { what: 'a part of the cluster', unit: { name: agent, after: [corosync], partOf: [pacemaker] } },
+  { what: 'a bound unit', unit: { name: agent, after: [corosync], bindsTo: [corosync] } },
 ])('$what that pacemaker wants', ({ unit }) => {
   test.each([30_000, 150_000])('stays down after a stop at %d ms', async time => {
     const node = await bootWith([unit]);
     node.systemctl(time, 'stop', agent);
     expect(await runAndListActive(node)).toEqual([pacemaker]);
+  });
+
+  test.each([1000, 30_000, 150_000])('starts although a package has stopped pacemaker at %d ms', async time => {
+    const node = await bootWith([unit]);
+    node.world.host.commands.answer(['dpkg-query', '--status', 'pacemaker'], {
+      stdout: 'Status: install ok unpacked\n',
+    });
+    node.systemctl(time, 'stop', pacemaker);
+    expect(await runAndListActive(node)).toEqual([pacemaker, agent]);
+  });
+
+  test('starts after muster has stopped the stack for another attempt', async () => {
+    const [failure] = failsAtFirst.starts;
+    const node = await bootWith([unit], { starts: [failure, failure, failure, {}] });
+    expect(await runAndListActive(node)).toEqual([pacemaker, agent]);
   });
 
   test('starts if nobody has stopped it, even at a second attempt', async () => {
@@ -46,4 +66,19 @@ test('the request stops no part of the stopped unit that somebody has started ag
   node.systemctl(150_000, 'stop', agent);
   node.systemctl(160_000, 'start', other);
   expect(await runAndListActive(node)).toContain(other);
+});
+
+test.each([
+  { name: 'dev-sdb.device', time: 30_000 },
+  { name: 'systemd-networkd.service', time: 30_000 },
+  { name: 'link.service', time: 1000 },
+  { name: 'link.service', time: 30_000 },
+])('a waiting unit starts although $name has been away at $time ms', async ({ name, time }) => {
+  const node = await bootWith([
+    { name, initially: 'active' },
+    { name: agent, after: [corosync], requires: [corosync, name] },
+  ]);
+  node.systemctl(time, 'stop', name);
+  node.systemctl(time + 1000, 'start', name);
+  expect(await runAndListActive(node)).toEqual([pacemaker, agent]);
 });

@@ -57,6 +57,7 @@ _overrule_stop_of() { # UNIT
   _change "$_marker" ActiveState=active
   _change "$1" Job=901
   case $_options in *--show-transaction*) printf 'Enqueued auxiliary job 902 %s/start.\n' "$_marker" >&2 ;; esac
+  case $1 in pacemaker.service) printf 'Enqueued auxiliary job %s/start.\n' "901 $1" '903 muster-requested.target' >&2 ;; esac
 }
 
 _stop() { # UNIT
