@@ -127,7 +127,10 @@ export class JobsBehindGate {
     );
     const queued = await this.#readQueued(graph, services);
     const toPark = queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit)));
-    await parkQueuedUnits(toPark, ports);
+    await parkQueuedUnits(
+      toPark.map(entry => this.#restoreRoleOfService(entry)),
+      ports,
+    );
   }
 
   /**
@@ -157,6 +160,12 @@ export class JobsBehindGate {
     await this.#bootWait.recordEnd();
     this.#graph = new Map();
     return parked;
+  }
+
+  /** A service of the file may be parked only because it follows another one. Its stop counts only in its own role. */
+  #restoreRoleOfService(entry: UnitQueuedBehindGate): UnitQueuedBehindGate {
+    const isOwn = this.#waitingUnits.all.some(({ unit, role }) => unit === entry.unit && role === 'own');
+    return isOwn ? { ...entry, role: 'own', isLate: false } : entry;
   }
 
   #readGraph(): Promise<WaitingJobGraph> {

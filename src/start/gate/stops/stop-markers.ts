@@ -3,7 +3,7 @@
  * which is an active target with PartOf= on the unit. systemd stops the marker along with the unit, even while muster
  * does not run. A unit with a marker is called watched.
  */
-import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
+import { clusterDaemonUnits, resourceAgentsDepsTarget } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import { isMusterUnit, musterWaitingTarget, stopMarkerPrefix } from '../../../system/muster-units.ts';
@@ -223,12 +223,14 @@ export function findRequirementsOfDaemons(daemons: readonly string[], systemd: S
 }
 
 /** Returns the units that a request for these daemons could start, as far as a stop marker can show a request. */
-export function findUnitsPulledInByDaemons(daemons: readonly string[], systemd: Systemd): Promise<string[]> {
+export async function findUnitsPulledInByDaemons(daemons: readonly string[], systemd: Systemd): Promise<string[]> {
   const listNext = (unit: UnitFacts): string[] => [
     ...listUnitsRequestedWith(unit),
     ...listStopSources(unit).filter(isWatchable),
   ];
-  return findStoppableUnits(daemons, listNext, systemd);
+  const units = await findStoppableUnits(daemons, listNext, systemd);
+  // Every pacemaker wants this target, so its marker would cost each waiting node a reload of systemd.
+  return units.filter(unit => unit !== resourceAgentsDepsTarget);
 }
 
 async function findStoppableUnits(

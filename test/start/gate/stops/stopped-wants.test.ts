@@ -1,5 +1,6 @@
-import { describe, expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { describe, expect, test, vi } from 'vitest';
+import { corosync, pacemaker, resourceAgentsDepsTarget } from '../../../../src/cluster/unit-names.ts';
+import { stopMarkerName } from '../../../../src/start/gate/stops/stop-markers.ts';
 import { unparkUnit } from '../../../../src/system/muster-units.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { failsAtFirst, lateBy, waitsForData, type Boot } from '../support/boot.ts';
@@ -81,4 +82,11 @@ test.each([
   node.systemctl(time, 'stop', name);
   node.systemctl(time + 1000, 'start', name);
   expect(await runAndListActive(node)).toEqual([pacemaker, agent]);
+});
+
+test('a node without units of its own waits without a reload of systemd', async () => {
+  const node = await lateBy(200_000, { units: [{ name: stopMarkerName(resourceAgentsDepsTarget) }] });
+  const reload = vi.spyOn(node.world.systemd, 'reload');
+  expect(await runAndListActive(node)).toEqual([pacemaker]);
+  expect(reload).not.toHaveBeenCalled();
 });

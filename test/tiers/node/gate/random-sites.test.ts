@@ -6,8 +6,11 @@ import { findBreaches, hasWorkingStack } from '../../../harnesses/sites/laws.ts'
 import { describeSite, generateSite } from '../../../harnesses/sites/site.ts';
 import { chooseSeeds, playInParallel, reportFailedSeed } from '../support/seeds.ts';
 
-/** They have a unit that refuses requests, a conflict, a failed requirement, and a first service that pacemaker pulls in. */
-const fixedSeeds = [1084, 3042, 3109, 592107829];
+/**
+ * They have a unit that refuses requests, a conflict, a failed requirement, a first service that pacemaker pulls in, and
+ * a stop of a service that has started ahead of its turn.
+ */
+const fixedSeeds = [1084, 3042, 3109, 592107829, 901682];
 const seeds = chooseSeeds('MUSTER_SITES', fixedSeeds);
 
 // Each wait in a boot has a limit of its own.
