@@ -63,7 +63,11 @@ const corosyncIsDelayed: Life = {
   files: unitFiles({
     ...requirementsOfPacemaker,
     'lock.service': oneshot({ unit: ['After=corosync.service', 'Before=pacemaker.service'] }),
-    'delay.service': oneshot({ unit: ['Before=corosync.service'], start: until('[ ! -e /run/delay ]') }),
+    // It fails in the boot, so the late request for corosync starts it again.
+    'delay.service': oneshot({
+      unit: ['Before=corosync.service'],
+      start: `test -e /run/delay; ${until('[ ! -e /run/delay ]')}`,
+    }),
     'corosync.service.d/delay.conf': '[Unit]\nWants=delay.service\n',
   }),
   events: [
@@ -72,7 +76,7 @@ const corosyncIsDelayed: Life = {
       steps: [
         ...bootInto(bootHasEnded),
         untilMarkerIsWanted,
-        withMuster('touch /run/delay; systemctl stop delay'),
+        withMuster('touch /run/delay'),
         sanReturns,
         withMuster(until('systemctl is-active delay | grep -q activating')),
         'systemctl stop store; rm -f /run/delay',
