@@ -20,7 +20,7 @@ const needTheMachine = ['test/tiers/full/packages/contents.test.ts', 'test/tiers
 const notInQuickSet = [
   'test/tiers/lab/advice/{diagnosis,late-journal,obstacles,stopped-resources,takeover}.test.ts',
   'test/tiers/lab/beside-enable/{fallback,site}.test.ts',
-  'test/tiers/lab/boot/{faults,resource-unit,same-at-boot,sandbox}.test.ts',
+  'test/tiers/lab/boot/{faults,install,resource-unit,same-at-boot,sandbox}.test.ts',
   'test/tiers/lab/daemons/{cluster-view,more-services,qdevice}.test.ts',
   'test/tiers/lab/recovery/{crash-record,down,pause,recover-fenced,recover}.test.ts',
   'test/tiers/node/advice/{finding-sites,findings,run-findings}.test.ts',
