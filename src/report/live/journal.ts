@@ -16,12 +16,9 @@ import {
 import { exitCodeForSystemdRestart } from '../../start/run/ending.ts';
 import type { Clock } from '../../system/ports.ts';
 import type { Report } from '../json-report.ts';
-import {
-  describeUnmetObservation,
-  formatEventLines,
-  getFirstInvocationTime,
-  type EventLogLine,
-} from '../phrases/events.ts';
+import { formatEventLines } from '../phrases/events.ts';
+import { getFirstInvocationTime, type EventLogLine } from '../phrases/log-line.ts';
+import { describeUnmetObservation } from '../phrases/prerequisite-events.ts';
 import { describeLastCheck, noTimeLimitText } from '../phrases/states.ts';
 import { sanitizeLine } from '../text/layout.ts';
 import { formatAdviceStepForLog } from '../text/remedy-steps.ts';

@@ -3,26 +3,20 @@ import { unknownCauseMessage } from '../../cluster/remedies.ts';
 import { corosync } from '../../cluster/unit-names.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { remedyHasCommand } from '../../lib/messages/remedy-steps.ts';
-import { formatCount, formatTimes, joinNames, maxListedNames } from '../../lib/text/phrasing.ts';
-import type { Observation } from '../../prerequisites/condition.ts';
-import type { RunEvent, RunPlanPrerequisite, ServiceSkipCause } from '../../start/events/run-event.ts';
+import { formatCount, joinNames, maxListedNames } from '../../lib/text/phrasing.ts';
+import type { RunEvent, RunPlanPrerequisite } from '../../start/events/run-event.ts';
 import {
   applyRunEvent,
-  getWaitStartTime,
   initialRunState,
-  isReportedByStatusEvent,
-  maxUnthrottledReports,
   type PrerequisiteEvent,
-  type PrerequisiteState,
   type RunState,
   type ServiceEvent,
-  type ServiceState,
 } from '../../start/events/run-state.ts';
 import { describeBypassedPrerequisites, startedExternallyMessage } from '../../start/run/outside-start.ts';
-import { formatWithinDeadline } from '../../start/wait/failed-wait.ts';
 import { describeUnitStatus } from '../../system/systemd/down-reasons.ts';
 import { dropEmpty, prefixDuration, prefixIfPresent, sanitizeLineForCharset } from '../text/layout.ts';
 import { formatAdviceForLog } from '../text/remedy-steps.ts';
+import { getFirstInvocationTime, toLines, toLineWithAdvice, type EventLogLine, type EventOf } from './log-line.ts';
 import {
   appendCodeToMessage,
   describeClusterState,
@@ -31,31 +25,19 @@ import {
   outcomeDescriptions,
   stopCauseDescriptions,
 } from './outcome.ts';
+import { formatPrerequisiteEvent } from './prerequisite-events.ts';
 import { describeWaitResults, forCorosyncSuffix, isCorosyncPrerequisite, listUnmetPrerequisites } from './progress.ts';
+import { formatServiceEvent } from './service-events.ts';
 import {
-  describeNextAttempt,
-  describeServiceWait,
   describeWaitForJobsAhead,
   describeWaitForRequirement,
-  describeWhenWaitEnded,
-  explainWhyUnchecked,
   formatInParentheses,
-  getTotalWaitTime,
   isAwaitedBeforeCorosync,
   listPrerequisiteRemarks,
-  minReportedWaitMs,
   noTimeLimitText,
   phaseDescriptions,
   prependDescription,
 } from './states.ts';
-
-export interface EventLogLine {
-  readonly level: 'info' | 'warning' | 'error';
-  /** The text may still hold control characters, so pass it through `sanitizeLine` before printing it. */
-  readonly text: string;
-  /** What to do about the fact in `text`. */
-  readonly advice?: string;
-}
 
 /** Returns a function that turns the events of one run into lines. It must get every event, in order. */
 export function createEventFormatter(): (event: RunEvent) => EventLogLine[] {
@@ -94,18 +76,6 @@ export function formatEventLines(event: RunEvent, before: RunState, after: RunSt
 }
 
 /**
- * Turns each text into a log line of the given level. Empty and false texts are dropped, so that callers can write
- * `condition && text`.
- */
-function toLines(level: EventLogLine['level'], ...texts: (string | false)[]): EventLogLine[] {
-  return dropEmpty(...texts).map(text => ({ level, text }));
-}
-
-function toLineWithAdvice(level: EventLogLine['level'], text: string, advice = ''): EventLogLine[] {
-  return [{ level, text, advice }];
-}
-
-/**
  * Spells out the advice of an event's lines. A prerequisite's hint without a command is appended to its fact, and other
  * advice gets lines of its own.
  */
@@ -115,223 +85,6 @@ export function expandAdviceLines(event: RunEvent, lines: readonly EventLogLine[
     if (subject !== '' && !remedyHasCommand(advice)) return toLines(level, text + prefixIfPresent('; ', advice));
     return toLines(level, text, ...formatAdviceForLog(advice, subject));
   });
-}
-
-/** Returns the time of the boot's first invocation, on the clock of this run's events. */
-export function getFirstInvocationTime({ run }: RunState): Milliseconds {
-  return (run?.at ?? 0) - (run?.attempt?.triedMs ?? 0);
-}
-
-type EventOf<Type extends RunEvent['type']> = Extract<RunEvent, { type: Type }>;
-
-function formatPrerequisiteEvent(event: PrerequisiteEvent, before: RunState, after: RunState): EventLogLine[] {
-  const { name } = event;
-  const { prerequisites, run } = after;
-  const [previous, row] = [before.prerequisites.get(name), prerequisites.get(name)];
-  if (!previous || !row) return [];
-
-  switch (event.type) {
-    case 'prerequisite-watched':
-      return [];
-    case 'prerequisite-observed':
-      return formatObserved(event, previous, row);
-    case 'prerequisite-met':
-      return formatMet(event, row, after);
-    case 'prerequisite-lost':
-      return formatLost(event, row);
-    case 'prerequisite-broken':
-      return toLineWithAdvice(
-        getFailureLevel(row),
-        `${name}: broken${optionalMark(row)}: ${event.reason}`,
-        row.observation?.hint,
-      );
-    case 'prerequisite-late':
-      return formatLate(event, row, run?.deadline ?? 0);
-    case 'prerequisite-skipped':
-      return formatSkipped(event, previous, after);
-  }
-}
-
-function formatSkipped(
-  { name, at, reason, by }: EventOf<'prerequisite-skipped'>,
-  previous: PrerequisiteState,
-  state: RunState,
-): EventLogLine[] {
-  const waited = previous.status === 'watched' ? getTotalWaitTime(previous, state, at) : 0;
-  const length = waited < minReportedWaitMs ? '' : `; muster had waited ${formatDuration(waited)} for it`;
-  return toLines(by === undefined ? 'info' : 'warning', `${name}: skipped: ${reason}${length}`);
-}
-
-/**
- * Returns the log lines for one check of a prerequisite. A check is logged only if it finds the prerequisite unmet for
- * a new reason. Reasons that change constantly are logged only now and then.
- */
-function formatObserved(
-  { name, status, reason }: EventOf<'prerequisite-observed'>,
-  previous: PrerequisiteState,
-  row: PrerequisiteState,
-): EventLogLine[] {
-  const isSame = previous.observation?.status === status && previous.observation.reason === reason;
-  if (isSame || isReportedByStatusEvent(previous, status) || row.reports.suppressed > 0) return [];
-
-  const suppressed = previous.reports.suppressed;
-  const changes = suppressed > 0 ? ` (and ${formatCount(suppressed, 'change')} since the last such line)` : '';
-  return toLineWithAdvice('info', describeUnmetObservation(name, { status, reason }) + changes, row.observation?.hint);
-}
-
-export function describeUnmetObservation(name: string, { status, reason }: Observation): string {
-  return `${name}: ${status === 'unknown' ? status : phaseDescriptions.prerequisite}: ${reason}`;
-}
-
-function formatMet({ name, at }: EventOf<'prerequisite-met'>, row: PrerequisiteState, state: RunState): EventLogLine[] {
-  if (row.losses.suppressed > 0) return [];
-  const elapsed = at - getFirstInvocationTime(state);
-  // The wait of a later invocation has begun with the boot.
-  const waited = state.run?.attempt ? elapsed : at - (getWaitStartTime(row) ?? at);
-  const when = describeWhenWaitEnded('met', elapsed, waited);
-  return toLines('info', `${name}: ${when.join(', ')}${prefixIfPresent(': ', row.observation?.reason)}`);
-}
-
-function formatLost({ name }: EventOf<'prerequisite-lost'>, row: PrerequisiteState): EventLogLine[] {
-  const { observation, losses, lost } = row;
-  if (losses.suppressed > 0) return [];
-
-  const often =
-    losses.count < maxUnthrottledReports
-      ? ''
-      : prefixDuration(` ${formatTimes(lost)} in `, losses.lastAt - losses.firstAt);
-  const rarely = losses.count === maxUnthrottledReports ? ' (from now on reported only now and then)' : '';
-  const advice = lost > 1 ? hintToRepeat(row) : observation?.hint;
-  return toLineWithAdvice(
-    'warning',
-    `${name}: lost${often}${prefixIfPresent(': ', observation?.reason)}${rarely}`,
-    advice,
-  );
-}
-
-function formatLate(
-  event: EventOf<'prerequisite-late'>,
-  row: PrerequisiteState,
-  deadline: Milliseconds,
-): EventLogLine[] {
-  const { planned, observation, lost } = row;
-  const often = lost > 1 ? `; lost ${formatTimes(lost)}` : '';
-  const last = observation ? `last seen: ${observation.reason}${often}` : explainWhyUnchecked(row);
-
-  const limits = {
-    timeout: prefixDuration('within its timeout of ', planned.timeout),
-    deadline: formatWithinDeadline(deadline),
-    peers: 'before this node had to follow its peers, which may fence a late node',
-  };
-  const limit = limits[event.limit] || limits.deadline;
-
-  const fact = `${event.name}: not met ${limit}${optionalMark(row)}; ${last}`;
-  return toLineWithAdvice(getFailureLevel(row), fact, hintToRepeat(row));
-}
-
-/**
- * Returns the advice to log again when a prerequisite is late or repeatedly lost. Advice with commands is not repeated,
- * because an earlier log line has listed them.
- */
-function hintToRepeat({ observation }: PrerequisiteState): string {
-  const hint = observation?.hint ?? '';
-  return remedyHasCommand(hint) ? '' : hint;
-}
-
-function getFailureLevel({ planned }: PrerequisiteState): EventLogLine['level'] {
-  return planned.required ? 'error' : 'warning';
-}
-
-function optionalMark({ planned }: PrerequisiteState): string {
-  return planned.required ? '' : ' (optional)';
-}
-
-const skipDescriptions: Readonly<Record<ServiceSkipCause, string>> = {
-  'earlier-service': 'a service before it did not start',
-  requires: 'something that it requires is missing',
-  outcome: 'the cluster cannot start now',
-  stopped: 'muster was told to stop',
-  'dry-run': 'dry run',
-};
-
-function formatServiceEvent(event: ServiceEvent, before: RunState, after: RunState): EventLogLine[] {
-  const { unit } = event;
-  const [previous, row] = [before.services.get(unit), after.services.get(unit)];
-  if (!previous || !row) return [];
-
-  const at = formatDuration(event.at - getFirstInvocationTime(after));
-  const last = row.attempts.at(-1);
-  const took = last ? formatDuration(event.at - last.requestedAt) : '0';
-
-  switch (event.type) {
-    case 'service-found-active':
-      return toLines('info', `${unit}: already running`);
-    case 'service-requested':
-      return toLines(
-        'info',
-        `${unit}: start requested at ${at}${event.attempt > 1 ? `, attempt ${event.attempt}` : ''}`,
-      );
-    case 'service-starting':
-      return [];
-    case 'service-attempt-ended':
-      return formatAttemptEnded(event, took);
-    case 'service-retry':
-      return toLines('info', `${unit}: ${describeNextAttempt(event.delay)}`);
-    case 'service-waiting':
-      return toLines(
-        'info',
-        event.prerequisites.length > 0 && `${unit}: ${describeServiceWait(previous, event.prerequisites)}`,
-      );
-    case 'service-active':
-      return toLines('info', `${unit}: active at ${at}, started in ${took}`);
-    case 'service-observed':
-      return formatReadiness(event, previous, row);
-    case 'service-ready':
-      return toLines('info', `${unit}: ready at ${at}${prefixIfPresent(': ', event.detail)}`);
-    case 'service-failed':
-      return formatFailed(event, row);
-    case 'service-stopping':
-      return toLines(
-        'warning',
-        `${unit}: ${phaseDescriptions.stop}${prefixDuration(', which may take ', event.limit)}`,
-      );
-    case 'service-stopped':
-      return toLines('info', `${unit}: stopped at ${at}`);
-    case 'service-skipped':
-      return toLines(
-        event.cause === 'dry-run' ? 'info' : 'warning',
-        `${unit}: not started: ${skipDescriptions[event.cause]}`,
-      );
-  }
-}
-
-function formatAttemptEnded(event: EventOf<'service-attempt-ended'>, took: string): EventLogLine[] {
-  if (event.active) return [];
-  const text = `${event.unit}: attempt ${event.attempt} ended after ${took}: ${event.detail || event.jobResult}`;
-  return toLines('warning', text, ...quoteLog(event.log));
-}
-
-function formatReadiness(
-  event: EventOf<'service-observed'>,
-  previous: ServiceState,
-  row: ServiceState,
-): EventLogLine[] {
-  const { unit, status, reason } = event;
-  if (status === 'met' || (previous.observed === status && previous.detail === reason)) return [];
-  if (previous.status === 'ready') return toLines('warning', `${unit}: ${phaseDescriptions.lost}: ${reason}`);
-  return toLines('info', `${unit}: ${row.status === 'active' ? `${phaseDescriptions.readiness}: ` : ''}${reason}`);
-}
-
-/** Reports a failed service without repeating the detail or the log of its last attempt. */
-function formatFailed({ unit, detail, log }: EventOf<'service-failed'>, { attempts }: ServiceState): EventLogLine[] {
-  const last = attempts.at(-1);
-  const what = last?.detail === detail ? ` after ${formatCount(last.number, 'attempt')}` : `: ${detail}`;
-  const isSameLog = last?.log.join('\n') === log.join('\n');
-  return toLines('error', `${unit}: failed${what}`, ...(isSameLog ? [] : quoteLog(log)));
-}
-
-function quoteLog(log: readonly string[]): string[] {
-  return log.map(line => `  | ${line}`);
 }
 
 type WholeRunEvent = Exclude<RunEvent, PrerequisiteEvent | ServiceEvent>;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { formatDuration } from '../../../../src/lib/duration.ts';
-import { buildReport } from '../../../../src/report/build-report.ts';
-import { createPlainProgressFormatter } from '../../../../src/report/phrases/events.ts';
-import { applyRunEvent, initialRunState } from '../../../../src/start/events/run-state.ts';
-import { narrated } from '../../support/narrated.ts';
-import { prerequisite, stream } from '../../support/stream.ts';
+import { formatDuration } from '../../../src/lib/duration.ts';
+import { buildReport } from '../../../src/report/build-report.ts';
+import { createPlainProgressFormatter } from '../../../src/report/phrases/events.ts';
+import { applyRunEvent, initialRunState } from '../../../src/start/events/run-state.ts';
+import { narrated } from '../support/narrated.ts';
+import { prerequisite, stream } from '../support/stream.ts';
 
 const startRun = () =>
   stream([prerequisite('a', 'tcp', 'tcp 10.9.0.1:3260')]).emit({ type: 'prerequisite-watched', name: 'a' });
