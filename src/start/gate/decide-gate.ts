@@ -56,7 +56,7 @@ export interface InitialGateFacts {
   readonly hasJobsAhead: boolean;
 }
 
-/** boot-job-queue.ts carries these out. */
+/** gate-monitor.ts carries these out. */
 export type GateAction =
   | 'none'
   | 'keep-queued'

@@ -1,4 +1,4 @@
-/** Reads the jobs behind the gate, and parks them. boot-job-queue.ts says when, and lets no two changes overlap. */
+/** Reads the jobs behind the gate, and parks them. gate-monitor.ts says when, and lets no two changes overlap. */
 import { clusterDaemonUnits, sbdUnits } from '../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { gateUnit, isMusterUnit, musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';

@@ -137,7 +137,7 @@ src/start/gate/boot-job-queue.ts:
   test: test/start/gate/boot-job-queue.test.ts
   retry-parked:
     means: muster parks the jobs that it has just requested itself
-    code: "this.#phase = { is: 'starting' }; this.#jobs.clear();"
+    code: "this.#monitor.phase = { is: 'starting' }; this.#jobs.clear();"
     becomes: this.#jobs.clear();
   dry-run-moves-jobs:
     means: a dry run changes the jobs of the boot
