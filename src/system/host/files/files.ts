@@ -20,6 +20,7 @@ import {
   statfs,
   type FileStatus,
 } from './file-calls.ts';
+import { belongsInOverflow, writeToOverflow } from './overflow.ts';
 import { createMountWatcher, createPathWatcher } from './watchers.ts';
 
 const defaultLimit = 1024 * 1024;
@@ -53,7 +54,11 @@ export const hostFiles: FileSystemPort = {
   watch: (path, changed, signal, options) =>
     (options?.mounts === false ? watchWithoutMounts : watchWithMounts)(path, changed, signal),
   watchMounts: (changed, signal) => mounts.listen(changed, signal),
-  write: (path, text, mode = 0o644) => replaceAtomically(path, mode, () => text),
+  write: (path, text, mode = 0o644) =>
+    replaceAtomically(path, mode, () => text).catch((error: unknown) => {
+      if (!belongsInOverflow(path, error)) throw error;
+      writeToOverflow(path, text);
+    }),
   copy: (from, to, mode) => replaceAtomically(to, mode, () => createReadStream(from)),
   remove: path => fs.rm(path, { force: true }),
   removeFolder: path =>
