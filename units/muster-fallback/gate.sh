@@ -37,7 +37,7 @@ park_listed() {
     lines="$lines$unit $words
 "
   done <"$parked"
-  only "$(printf %s "$lines" | sed -n 's/ .* watched$//p')" "$last_first" >>"$folder/parking.$boot"
+  append_to_record "$folder/parking.$boot" "$(only "$(printf %s "$lines" | sed -n 's/ .* watched$//p')" "$last_first")"
   printf %s "$lines" | save_list
   [ -n "$last_first" ] || return 0
   remove_jobs "$last_first"
@@ -109,7 +109,7 @@ cancel_refusing() { # UNITS
 
 add_to_list() { # UNIT ROLE
   if [ "$(property "$1" UnitFileState)" = enabled ]; then set -- "$@" enabled; fi
-  printf '%s\n' "$*" >>"$parked"
+  append_to_record "$parked" "$*"
 }
 
 # A job may also have left the queue because it has run meanwhile.

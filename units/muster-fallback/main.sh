@@ -44,6 +44,7 @@ follows_start=
 
 . ./word-sets.sh
 . ./systemd.sh
+. ./records.sh
 . ./parked-list.sh
 . ./stops.sh
 . ./pending-starts.sh
@@ -58,6 +59,7 @@ follows_start=
 . ./last-start.sh
 . ./conflicts.sh
 . ./stopped-requirements.sh
+. ./stopped-wants.sh
 . ./holds.sh
 . ./watch.sh
 

@@ -25,8 +25,7 @@ is_in_this_boot() { # TIME
 
 # Replaces the list with the lines of the input. muster-unpark.service runs only if it has more than the daemons.
 save_list() {
-  cat >"$parked.$$" || return
-  if [ -s "$parked.$$" ]; then mv -f "$parked.$$" "$parked"; else rm -f "$parked.$$" "$parked"; fi
+  new_list=$(cat) && write_record "$parked" "$new_list" || return
   if grep -qsvE "$daemon_line" "$parked"; then
     true >"$folder/unpark"
   else

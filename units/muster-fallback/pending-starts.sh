@@ -94,6 +94,11 @@ start_units() { # UNITS
   set -- "$(without "$stopped" "$1")"
   [ -n "$1" ] || return 0
   [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
+  if find_stopped_wants "$1"; then
+    if request_without_omitted "$1"; then return 0; fi
+    # If systemd has refused that request, the cluster matters more than the stop.
+    [ "$request_status" != 0 ] || return 1
+  fi
   alone="$pulling $wanting_cluster"
   if [ "$(without "$alone" "$1")" = "$1" ]; then
     request_start fail "$1"

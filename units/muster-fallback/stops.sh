@@ -20,7 +20,7 @@ with_stopped_marker() { # UNITS
 
 watched_units() {
   cat "$folder/watched.$boot" 2>/dev/null
-  sed -n 's/ .* watched.*//p' "$parked"
+  listed_with '.* watched.*'
 }
 
 stop_times() {
@@ -90,7 +90,7 @@ settle_stops_during_parking() (
     with_cluster=$(reach "$daemons" "$passes_stop_to")
     restore_stop_markers "$(passed_on_to "$reached" "$with_cluster")" || return
   fi
-  if [ -n "$still_queued" ]; then printf '%s\n' "$still_queued" >"$folder/parking.$boot"; else rm -f "$folder/parking.$boot"; fi
+  write_record "$folder/parking.$boot" "$still_queued"
 )
 
 # Marks the units with BindsTo= that have gone down as watched. src/start/gate/stops/bound-units.ts explains the rules.

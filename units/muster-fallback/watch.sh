@@ -23,7 +23,7 @@ fall_back() { # REASON
   fi
   # <2>: critical in the journal.
   echo "<2>$message; see: journalctl -b -u muster"
-  { mkdir -p "$folder" && echo "$message" >"$folder/fallback"; } 2>/dev/null
+  { mkdir -p "$folder" && write_record "$folder/fallback" "$message"; } 2>/dev/null
   # A serial line without a reader would hold the write.
   # shellcheck disable=SC2016
   timeout 2 sh -c 'printf "muster: %s; see: journalctl -b -u muster\r\n" "$1" >"$2"' sh "$message" "$root/dev/console" 2>/dev/null

@@ -154,6 +154,13 @@ describe('with the cluster', () => {
     expect(endedNode().run('watch')).toMatchObject({ status: 0, started: ['app.service', 'web.service'] });
   });
 
+  test('the units start although systemd gives no answer for a moment, as in a re-exec', () => {
+    const node = endedNode();
+    node.beforeQueryOf(pacemaker, () => node.begin('systemd-is-deaf'));
+    node.at(4, () => node.end('systemd-is-deaf'));
+    expect(node.run('watch').started).toEqual(['app.service', 'web.service']);
+  });
+
   test('a stop of pacemaker holds although it comes while the script looks for parked units', () => {
     const node = endedNode();
     node.set(musterWaitingTarget, inactive);

@@ -1,10 +1,12 @@
-/** muster and its fallback both decide whether a stopped requirement keeps a parked cluster down. Each case runs on both. */
-import { expect, test } from 'vitest';
+/** muster and its fallback both decide what a stopped dependency means for a parked cluster. Each case runs on both. */
+import { mkdirSync, readdirSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
 import { RunProgress, type RunContext } from '../../../src/start/context/run-context.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
 import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
 import { findHoldByStoppedRequirement } from '../../../src/start/gate/stops/stopped-requirement.ts';
+import { omitStoppedWants } from '../../../src/start/gate/stops/stopped-wants.ts';
 import { fallbackUnit, startRequestedTarget } from '../../../src/system/muster-units.ts';
 import { config } from '../../advice/support/node.ts';
 import { plainUnit } from '../../support/unit-details.ts';
@@ -48,6 +50,7 @@ function unitsOf({ units }: Scene): Units {
 
 function nodeOf(scene: Scene): Machine {
   const node = parkedNode();
+  mkdirSync(`${node.root}/run/systemd/system`, { recursive: true });
   node.write(`/run/muster/watched.${sysinitId}`, `${store}\n${disk}\n`);
   node.write(`/run/muster/in-file.${sysinitId}`, `${corosync}\n${pacemaker}\n${scene.listed ?? pcsd}\n`);
   if (scene.startedByHandAt !== undefined) node.write(stopNotePath('by-hand', scene.startedByHandAt * 1000), '');
@@ -55,22 +58,27 @@ function nodeOf(scene: Scene): Machine {
   return node;
 }
 
-async function decideInMuster(scene: Scene): Promise<Outcome> {
+function contextOf(scene: Scene): RunContext {
   const units = unitsOf(scene);
   const progress = new RunProgress();
   progress.unitFacts.set(pacemaker, { ...plainUnit(pacemaker), ...units[pacemaker] });
-  const context = {
+  return {
     identity: { trigger: 'boot' },
     config: config(`services: [${scene.listed ?? pcsd}, corosync, pacemaker]`),
     progress,
     ports: { files: filesOf(nodeOf(scene)), systemd: { ...systemdOf(units), restarts: () => 0 } },
   } as unknown as RunContext;
-  const hold = await findHoldByStoppedRequirement(context, [corosync, pacemaker], musterStartedAt);
+}
+
+async function decideInMuster(scene: Scene): Promise<Outcome> {
+  const hold = await findHoldByStoppedRequirement(contextOf(scene), [corosync, pacemaker], musterStartedAt);
   return hold ? 'stays down' : 'starts';
 }
 
 async function decideInBoth(scene: Scene): Promise<{ muster: Outcome; fallback: Outcome }> {
-  const fallback = fallBack(nodeOf(scene)).started.includes(pacemaker) ? 'starts' : 'stays down';
+  const node = nodeOf(scene);
+  const requested = [...fallBack(node).started, ...node.readWrittenSetting('Requires')];
+  const fallback = requested.includes(pacemaker) ? 'starts' : 'stays down';
   return { muster: await decideInMuster(scene), fallback };
 }
 
@@ -128,4 +136,34 @@ test('corosync overrules nothing if its job was queued before the stop', async (
 test('the fallback names the stopped unit', () => {
   const { said } = fallBack(nodeOf({ units: stopOf(store) }));
   expect(said).toContain('stays down on this node because somebody has stopped store.service, which it depends on');
+});
+
+describe('a unit that pacemaker only wants', () => {
+  const wanted = (units: Units): Units => ({ [pacemaker]: { requires: [corosync], wants: [store] }, ...units });
+
+  test.each<[string, string[], Scene]>([
+    ['was stopped', [store], { units: stopOf(store) }],
+    ['has crashed', [], { units: { [store]: { ...stopped, activeState: 'failed' } } }],
+    ['runs again', [], { units: stopOf(store, { activeState: 'active' }) }],
+    ['has lost its device', [], { units: onDevice(downSince(stoppedAt - 1)) }],
+    ['is automounted', [], { units: stopOf(store, { triggeredBy: ['store.automount'] }) }],
+    ['was stopped through another unit', [disk], { units: { ...onDisk, ...stopOf(disk) } }],
+    ['has a part that runs again', [], { units: { ...stopOf(store), [disk]: { ...up, partOf: [store] } } }],
+    ['is named in muster.yaml', [], { units: stopOf(store), listed: store }],
+    ['was stopped before a start of muster', [], { units: stopOf(store), startedByHandAt: stoppedAt + 1 }],
+  ])('%s, so the request leaves out %j', async (_, omitted, given) => {
+    const scene = { ...given, units: wanted(given.units) };
+    const node = nodeOf(scene);
+    fallBack(node);
+    expect(node.readWrittenSetting('Conflicts'), 'the fallback').toEqual(omitted);
+    const { conflicts } = await omitStoppedWants(contextOf(scene), pacemaker, musterStartedAt);
+    expect(conflicts, 'muster').toEqual(omitted);
+  });
+
+  test('does not keep the cluster down if systemd refuses that request, which leaves no file behind', () => {
+    const node = nodeOf({ units: wanted(stopOf(store)) });
+    node.begin('starts-are-refused');
+    expect(fallBack(node).started).toEqual([corosync, pacemaker]);
+    expect(readdirSync(`${node.root}/run/systemd/system`)).toEqual([]);
+  });
 });

@@ -155,6 +155,12 @@ export class Machine {
     return (this.read(name) ?? '').split('\n').slice(0, -1);
   }
 
+  /** Returns a setting of the last unit that the script has written and started. */
+  readWrittenSetting(name: string): string[] {
+    const line = this.lines('/stand-ins/last-loaded-unit').find(text => text.startsWith(`${name}=`));
+    return line?.slice(name.length + 1).match(/\S+/g) ?? [];
+  }
+
   /** Throws if the shell complains, as it does about an unset variable or a missing program. */
   run(verb: string, { seconds = 30, slowness = 1, program = `${this.root}/muster-fallback` }: RunOptions = {}): Run {
     this.write('/stand-ins/names', [...this.#units].map(unit => `${unit}\n`).join(''));
