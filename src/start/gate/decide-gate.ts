@@ -37,6 +37,8 @@ export interface ParkingDecisionFacts {
   readonly blocksNeededUnit: boolean;
   /** Parking would stop a service that the cluster waits for, so that its port would never open. */
   readonly wouldStopPrerequisite: boolean;
+  /** /run is too full for a reload. Parking would then lose orders and stops, and make finished oneshots run again. */
+  readonly lacksDropIns: boolean;
   readonly isPastDeadline: boolean;
   /** The node pauses after a crash. */
   readonly isPaused: boolean;
@@ -95,7 +97,7 @@ export function decideGateAction(state: GateState): GateAction {
 
 function mustPark(facts: ParkingDecisionFacts): boolean {
   if (facts.isPointless || facts.hasDaemonLostJob || facts.blocksNeededUnit) return true;
-  if (facts.wouldStopPrerequisite) return false;
+  if (facts.wouldStopPrerequisite || facts.lacksDropIns) return false;
   if (facts.isPastDeadline || facts.isPaused) return true;
   return facts.isPastBootWait && !facts.isDelayedByPrerequisite;
 }

@@ -32,6 +32,8 @@ import { getServiceId, recordUnitIdsOfFile } from './unit-ids.ts';
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
 const endingGatePollMs: Milliseconds = 20;
+/** No signal says that /run has space again. */
+const reloadRetryMs: Milliseconds = 10_000;
 
 export type OpenedFor = 'prerequisites' | 'request';
 
@@ -52,7 +54,8 @@ export class GateMonitor {
   readonly #parkedStarter: ParkedUnitStarter;
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #lastOperation: Promise<unknown> = Promise.resolve();
-  #isLateStartPrepared = false;
+  /** The time at which the late start has to be prepared again. */
+  #prepareAt: Milliseconds = 0;
   /** The file whose units the fallback knows. A reload replaces the one of the run. */
   #recordedConfig: Config | undefined;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
@@ -118,7 +121,8 @@ export class GateMonitor {
       const graph = stack === 'down' ? await this.#gatedJobs.update() : new Map();
       if (graph.size > 0) {
         await this.#bootWait.loadRecord();
-        const action = willRestart ? decideGateAction(await this.#bootWait.readStateAtExit(graph)) : 'park';
+        const readState = (): Promise<GateState> => this.#bootWait.readStateAtExit(graph);
+        const action = willRestart ? decideGateAction(await this.#confirmParking(readState)) : 'park';
         await this.#perform(action);
         if (this.#gatedJobs.areQueued) return this.prepareLateStart();
       }
@@ -131,16 +135,19 @@ export class GateMonitor {
 
   /** Keeps the dependencies of the waiting units as the boot has left them: finished, or running. */
   async prepareLateStart(): Promise<void> {
-    const { config } = this.#context;
+    const { config, ports } = this.#context;
     if (config !== this.#recordedConfig) await recordUnitIdsOfFile(this.#context);
     this.#recordedConfig = config;
-    if (this.#isLateStartPrepared) return;
-    this.#isLateStartPrepared = await this.#waitingUnits.prepareLateStart({ isStarting: this.isStarting });
+    if (ports.clock.now() < this.#prepareAt) return;
+    const result = await this.#waitingUnits.prepareLateStart({ isStarting: this.isStarting });
+    this.#bootWait.lacksDropIns = result === 'no-space';
+    if (result === 'no-space') this.#prepareAt = ports.clock.now() + reloadRetryMs;
+    if (result === 'done') this.#prepareAt = Infinity;
   }
 
   /** Makes the next `prepareLateStart` do its work again. */
   expireLateStart(): void {
-    this.#isLateStartPrepared = false;
+    this.#prepareAt = 0;
   }
 
   /** A gate that somebody has killed parks the jobs as it ends, so muster must not rely on them before that. */
@@ -225,11 +232,21 @@ export class GateMonitor {
       isBlocked = !hasPassed;
     }
     await this.#bootWait.update(graph);
-    const state: GateState = isBlocked ? { is: 'blocked' } : await this.#bootWait.readState(graph);
+    const state: GateState = isBlocked
+      ? { is: 'blocked' }
+      : await this.#confirmParking(() => this.#bootWait.readState(graph));
 
     // The prerequisites or a request may have come while muster asked systemd. `letThrough` then opens the gate.
     if (this.isStarting) return { is: 'starting', hasHandledService: false };
     return this.#bootWait.isRequested ? { is: 'requested' } : state;
+  }
+
+  /** Only the attempt shows whether systemd loads the drop-ins, so it has to come before the decision to park. */
+  async #confirmParking(readState: () => Promise<GateState>): Promise<GateState> {
+    const state = await readState();
+    if (decideGateAction(state) !== 'park') return state;
+    await this.prepareLateStart();
+    return this.#bootWait.lacksDropIns ? readState() : state;
   }
 
   async #perform(action: GateAction): Promise<void> {

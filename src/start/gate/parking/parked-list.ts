@@ -114,8 +114,8 @@ function formatEntry({ unit, role, isLate, wasEnabled, isWatched, wasQueued }: P
 }
 
 /**
- * Saves the list while systemd still has the jobs. It ignores write errors such as a full /run, because the run also
- * has the list in memory.
+ * Saves the list while systemd still has the jobs. It ignores write errors, because the run also has the list in
+ * memory.
  */
 export async function writeParkedList(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
   const path = await resolvePerBootPath('parked', ports);

@@ -1,14 +1,30 @@
-/** A full /run must not turn a stop that muster has dismissed into a stop of the cluster. */
+/** A full /run must not make muster or its fallback forget anything about the wait. */
 import { manualInstallPaths } from '../../../../src/commands/install/layout.ts';
+import { executable } from '../../../harnesses/lab/lab-node.ts';
+import { hasState, startInOrder } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { nothingHasStarted, sanReturns, withMuster, type Step } from '../../lab/support/beside-enable/life.ts';
+import { breakMuster, fillRun, freeRun } from '../../lab/support/beside-enable/fault-steps.ts';
+import {
+  boot,
+  bootWithoutSan,
+  debian11To13,
+  nothingHasStarted,
+  parksSoon,
+  sanReturns,
+  waitFor,
+  withMuster,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
 import { bootInto, configFor } from '../../lab/support/beside-enable/phase-steps.ts';
-import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
-import { killMuster, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { oneshot, runsOnlyOnce } from '../../lab/support/beside-enable/unit-texts.ts';
+import {
+  afterCluster,
+  killMuster,
+  musterHasEnded,
+  until,
+  withEnable,
+} from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { bootWaits, untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
-
-const fillRun =
-  'mount -o remount,size=$(($(df --output=used -k /run | tail -1) + 64))k /run; ! head -c 1m /dev/zero >/run/fill';
 
 const stopInFullRun: readonly Step[] = [
   ...bootInto(bootWaits),
@@ -16,17 +32,110 @@ const stopInFullRun: readonly Step[] = [
   'systemctl stop store',
   withMuster(until('systemctl -q is-active muster-waiting.target && systemctl -q is-active multi-user.target')),
 ];
-const repair: readonly Step[] = [
-  'rm /run/fill; mount -o remount,size=64m /run',
-  'systemctl start store',
-  withEnable('start', 'pacemaker'),
-];
+const repair: readonly Step[] = [freeRun, 'systemctl start store', withEnable('start', 'pacemaker')];
 const secondRunWaits = withMuster(
   until('[ "$(systemctl show -P NRestarts muster)" = 1 ] && systemctl show -P StatusText muster | grep -q san'),
 );
 const musterGoesOn = withMuster(untilTwoMoreHeartbeats);
 
+const keepsOrder = startInOrder('pacemaker', 'app');
+const bootAndKillGate: readonly Step[] = [
+  ...bootInto(bootWaits),
+  withMuster('systemctl kill -s KILL muster-gate'),
+  waitFor('multi-user.target'),
+];
+const waitingUnits = { 'app.service': afterCluster('Requires=pacemaker.service'), 'web.service': afterCluster() };
+
+/** The service takes any space that becomes free, as a runaway log does. */
+const fillsRunAtBoot = {
+  suites: debian11To13,
+  lab: { daemons: 'dummy' },
+  install: `${executable} install`,
+  arrange: 'systemctl enable fill',
+  files: {
+    '/usr/local/sbin/fill-run': fillRun,
+    '/etc/systemd/system/fill.service': `[Unit]
+Before=muster.service corosync.service
+[Service]
+ExecStartPre=/bin/sh /usr/local/sbin/fill-run
+ExecStart=/bin/sh -c 'while sleep 0.2; do head -c 1m /dev/zero >>/run/fill 2>/dev/null; done'
+ExecStopPost=/bin/sh -c '${freeRun}'
+[Install]
+WantedBy=multi-user.target
+`,
+  },
+} as const;
+
 compareBesideEnable([
+  {
+    ...fillsRunAtBoot,
+    title: 'parking with a full /run',
+    site: waitingUnits,
+    events: [
+      {
+        title: 'loses no unit when muster restarts',
+        steps: [...bootAndKillGate, killMuster, secondRunWaits, 'systemctl stop fill', sanReturns],
+        wanted: 'up',
+        checks: [keepsOrder],
+      },
+      {
+        title: 'loses no unit at a stop of the cluster',
+        steps: [...bootAndKillGate, 'systemctl stop corosync', musterHasEnded],
+        wanted: 'down',
+        checks: [hasState('web.service', 'active')],
+      },
+      {
+        title: 'brings the others with the next start',
+        steps: ['systemctl start pacemaker', withEnable('start', 'app')],
+        wanted: 'up',
+      },
+      {
+        title: 'keeps the fallback watching',
+        steps: [...bootAndKillGate, breakMuster],
+        wanted: 'up',
+        fallsBack: true,
+        checks: [keepsOrder],
+      },
+    ],
+  },
+  {
+    ...fillsRunAtBoot,
+    title: 'a command that a full /run prevents',
+    config: 'version: 1\nbootWait: 3s\nprerequisites: { san: { command: [test, -e, /srv/san] } }\n',
+    site: { ...waitingUnits, 'route.service': runsOnlyOnce },
+    events: [
+      {
+        title: 'leaves the start to the fallback',
+        steps: ['rm /srv/san', boot, withMuster(bootWaits.reach), sanReturns, waitFor('pacemaker.service', 200_000)],
+        wanted: 'up',
+        fallsBack: true,
+        checks: [keepsOrder],
+      },
+    ],
+  },
+  {
+    title: 'a /run that is too small for a reload',
+    suites: debian11To13,
+    lab: { daemons: 'dummy' },
+    config: parksSoon,
+    site: {
+      'shrink.service': oneshot({ unit: ['Before=muster.service'], start: 'mount -o remount,size=15m /run' }),
+      'route.service': runsOnlyOnce,
+      'guests.service': afterCluster('RefuseManualStart=yes'),
+    },
+    events: [
+      {
+        title: 'keeps the jobs queued',
+        steps: [...bootWithoutSan, musterGoesOn, nothingHasStarted, sanReturns],
+        wanted: 'up',
+      },
+      {
+        title: 'ends the boot once it has space',
+        steps: [...bootInto(bootWaits), 'mount -o remount,size=64m /run', waitFor('multi-user.target'), sanReturns],
+        wanted: 'up',
+      },
+    ],
+  },
   {
     title: 'a stop of a unit that pacemaker requires, while /run is full',
     lab: { daemons: 'dummy' },

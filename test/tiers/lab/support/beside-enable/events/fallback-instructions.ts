@@ -1,12 +1,13 @@
 /** The fallback heeds an instruction that was given after parking, before the program was damaged. */
 import { executable } from '../../../../../harnesses/lab/lab-node.ts';
-import { hasState, neverStarts } from '../checks.ts';
+import { hasState, neverStarts, startInOrder, startsOnce } from '../checks.ts';
+import { breakMuster, repairMuster } from '../fault-steps.ts';
 import { bootAndPark, debian11To13, parksSoon, withMuster, type Event, type Life, type Step } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import { until, withEnable } from '../waiting-unit-steps.ts';
 import { conflictsOfPacemaker, mountStartsScan, runsTransientJob } from './conflict.ts';
-import { cutShort, program } from './fallback.ts';
+import { unitsWantedByDaemons } from './parked-dependencies.ts';
 import { requirementsOfPacemaker, untilMarkerIsWanted, untilStoreIsDown } from './stopped-requirement.ts';
 
 /** The script resets the failures once it has chosen the units. */
@@ -22,11 +23,7 @@ Type=oneshot
 ExecStart=/bin/sh -c 'while systemctl -q is-active muster-fallback; do sleep 0.1; done'
 `;
 
-const untilHasFallenBack = until('systemctl -q is-failed muster-fallback');
-const breakMuster = withMuster(
-  `${cutShort}; systemctl kill --kill-who=main --signal=KILL muster; ${untilHasFallenBack}`,
-);
-const repairAndPark = [withMuster(`install ${executable} ${program}`), ...bootAndPark];
+const repairAndPark = [repairMuster, ...bootAndPark];
 
 function keepsDown(title: string, fallbackMessage: string, ...steps: Step[]): Event {
   return {
@@ -125,4 +122,29 @@ const stops: Life = {
   ],
 };
 
-export const instructionLives: readonly Life[] = [conflicts, stops];
+const keepsOrder = startInOrder('corosync', 'locks', 'pacemaker', 'app');
+
+const stoppedWants: Life = {
+  ...damagedNode,
+  title: 'a wanted unit and a damaged program',
+  site: unitsWantedByDaemons,
+  events: [
+    {
+      ...holdsNothing('a waiting one stays stopped', 'systemctl stop agent'),
+      checks: [neverStarts('agent.service'), keepsOrder],
+    },
+    {
+      ...holdsNothing('one that has run stays stopped', 'systemctl stop log'),
+      checks: [startsOnce('log.service'), keepsOrder],
+    },
+    {
+      title: 'it can be started later',
+      steps: ['systemctl start log'],
+      wanted: 'up',
+      fallsBack: true,
+      checks: [hasState('log.service', 'active'), startsOnce('pacemaker.service')],
+    },
+  ],
+};
+
+export const instructionLives: readonly Life[] = [conflicts, stops, stoppedWants];

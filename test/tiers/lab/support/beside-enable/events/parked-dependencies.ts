@@ -1,6 +1,7 @@
 /** A waiting unit starts if all that it requires is there, and not before. */
 import { expect } from 'vitest';
 import { endsReady, hasState, neverStarts, startInOrder, startsOnce } from '../checks.ts';
+import { fillRun, freeRun } from '../fault-steps.ts';
 import {
   bootAndPark,
   bootWithoutSan,
@@ -13,6 +14,7 @@ import {
   type Check,
   type Event,
   type Life,
+  type Step,
 } from '../life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import { afterCluster, musterHasEnded, until, warnsOfNoUnit } from '../waiting-unit-steps.ts';
@@ -147,19 +149,21 @@ function staysStopped(unit: string, check: Check): Event {
   };
 }
 
+export const unitsWantedByDaemons: Readonly<Record<string, string>> = {
+  'log.service': oneshot({ unit: ['Before=corosync.service'], install: 'WantedBy=corosync.service' }),
+  'agent.service': oneshot({ unit: ['After=pacemaker.service'], install: 'WantedBy=pacemaker.service' }),
+  'locks.service': oneshot({
+    unit: ['After=corosync.service', 'Before=pacemaker.service'],
+    install: 'WantedBy=agent.service',
+  }),
+  'app.service': afterCluster('Requires=pacemaker.service'),
+};
+
 const wantedByDaemon: Life = {
   title: 'a unit that a daemon wants',
   ...onDummies,
   config: parksSoon,
-  site: {
-    'log.service': oneshot({ unit: ['Before=corosync.service'], install: 'WantedBy=corosync.service' }),
-    'agent.service': oneshot({ unit: ['After=pacemaker.service'], install: 'WantedBy=pacemaker.service' }),
-    'locks.service': oneshot({
-      unit: ['After=corosync.service', 'Before=pacemaker.service'],
-      install: 'WantedBy=agent.service',
-    }),
-    'app.service': afterCluster('Requires=pacemaker.service'),
-  },
+  site: unitsWantedByDaemons,
   events: [staysStopped('agent', neverStarts('agent.service')), staysStopped('log', startsOnce('log.service'))],
 };
 
@@ -171,7 +175,9 @@ exec /bin/systemctl "$@"
 
 const hasLostJob: Check = async muster => expect(await muster.journal()).toContain('it lost its job when');
 
-function outlastsGate(title: string, command: string): Event {
+const freeRunOnceParked = withMuster(`${until('systemctl -q is-active multi-user.target')}; ${freeRun}`);
+
+function outlastsGate(title: string, command: string, ...lastSteps: Step[]): Event {
   return {
     title,
     steps: [
@@ -181,6 +187,7 @@ function outlastsGate(title: string, command: string): Event {
       withMuster(node => node.write('/usr/local/sbin/systemctl', parksLate, 0o755)),
       withMuster(`touch /run/pause; ${sanReturns}; ${until('systemctl is-active link | grep -q activating')}`),
       withMuster(`${command}; ${until('systemctl is-active muster-gate | grep -q deactivating')}; rm /run/pause`),
+      ...lastSteps,
     ],
     wanted: 'up',
     checks: [startInOrder('keys', 'corosync', 'pacemaker'), startsOnce('keys.service'), hasLostJob, endsReady],
@@ -198,6 +205,7 @@ const firstService: Life = {
   events: [
     outlastsGate('outlasts a kill of the gate', 'systemctl kill -s KILL muster-gate'),
     outlastsGate('outlasts a kill of the fallback', 'systemctl kill -s KILL muster-fallback'),
+    outlastsGate('does so with a full /run', `${fillRun}; systemctl kill -s KILL muster-gate`, freeRunOnceParked),
   ],
 };
 
