@@ -1,6 +1,8 @@
 /** Whole runs of muster.service in a boot whose gate is shut. Nothing plays muster-unpark.service or the fallback here. */
 import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
+import { isGateShut, type RunContext } from '../../../src/start/context/run-context.ts';
+import { GateMonitor } from '../../../src/start/gate/gate-monitor.ts';
 import { gateUnit, musterRunFolder, musterServiceUnit } from '../../../src/system/muster-units.ts';
 import { SystemdError } from '../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
@@ -168,4 +170,19 @@ describe('if systemd refuses to load the drop-ins', () => {
     const node = await bootWithRefusal('DiskFull', { file: waitsForData('deadline: 1s\n') });
     expect([(await node.run('up')).code, await node.queued(needs.name)]).toEqual([124, [needs.name]]);
   });
+});
+
+test('a gate that has ended is open, although its last signal so far shows the job', async () => {
+  const job = { id: 7, type: 'start' };
+  let gate: object = { activeState: 'deactivating', job };
+  const { signal } = new AbortController();
+  const context = {
+    unitStates: { get: () => gate, refresh: () => (gate = { activeState: 'failed' }) },
+    ports: { clock: { sleep: () => (gate = { activeState: 'failed', job }) } },
+    stop: { signal },
+    finished: signal,
+  } as unknown as RunContext;
+  const unused = undefined as never;
+  await new GateMonitor(context, unused, unused, unused).waitWhileGateIsEnding();
+  expect(isGateShut(context)).toBe(false);
 });
