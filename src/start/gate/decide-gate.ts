@@ -97,7 +97,10 @@ export function decideGateAction(state: GateState): GateAction {
 
 function mustPark(facts: ParkingDecisionFacts): boolean {
   if (facts.isPointless || facts.hasDaemonLostJob || facts.blocksNeededUnit) return true;
-  if (facts.wouldStopPrerequisite || facts.lacksDropIns) return false;
-  if (facts.isPastDeadline || facts.isPaused) return true;
+  if (facts.wouldStopPrerequisite) return false;
+  // A unit after multi-user.target may provide a prerequisite, so the other reasons to wait end at the deadline.
+  if (facts.isPastDeadline) return true;
+  if (facts.lacksDropIns) return false;
+  if (facts.isPaused) return true;
   return facts.isPastBootWait && !facts.isDelayedByPrerequisite;
 }

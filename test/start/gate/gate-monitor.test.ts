@@ -166,9 +166,9 @@ describe('if systemd refuses to load the drop-ins', () => {
     expect(startsOfAll(node, [multiUser, needs.name])).toEqual([[time], [60_300]]);
   });
 
-  test('a run that times out leaves the jobs queued', async () => {
-    const node = await bootWithRefusal('DiskFull', { file: waitsForData('deadline: 1s\n') });
-    expect([(await node.run('up')).code, await node.queued(needs.name)]).toEqual([124, [needs.name]]);
+  test('the deadline ends the wait of the boot, because a later unit may provide a prerequisite', async () => {
+    const node = await bootWithRefusal('DiskFull', { file: waitsForData('bootWait: 3s\ndeadline: 20s\n') });
+    expect([(await node.run('up')).code, await node.queued(needs.name)]).toEqual([124, []]);
   });
 });
 
