@@ -93,12 +93,24 @@ start_units() { # UNITS
   done
   set -- "$(without "$stopped" "$1")"
   [ -n "$1" ] || return 0
-  [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
-  if find_stopped_wants "$1"; then
-    if request_without_omitted "$1"; then return 0; fi
-    # If systemd has refused that request, the cluster matters more than the stop.
-    [ "$request_status" != 0 ] || return 1
+  due_daemons=$(only "$1" "$daemons")
+  [ -n "$follows_start" ] || stop_overruled_units "$due_daemons"
+  if find_stopped_wants "$due_daemons"; then start_daemons_first "$1"; else start_in_order "$1"; fi
+}
+
+# muster-unpark.service holds the daemons back until the units before them have their jobs.
+start_daemons_first() { # UNITS
+  if request_without_omitted "$due_daemons"; then
+    find_stops
+    start_in_order "$(without "$due_daemons $stopped" "$1")"
+    return
   fi
+  # If systemd has refused that request, the cluster matters more than the stop.
+  [ "$request_status" != 0 ] && start_in_order "$1"
+}
+
+start_in_order() { # UNITS
+  [ -n "$1" ] || return 0
   alone="$pulling $wanting_cluster"
   if [ "$(without "$alone" "$1")" = "$1" ]; then
     request_start fail "$1"

@@ -36,13 +36,9 @@ interface Wait {
   delayedAt?: Milliseconds;
 }
 
-const blocksLogins = (graph: WaitingJobGraph): boolean => graph.has('systemd-user-sessions.service');
-
 export class BootWaitTracker {
   /** Set this while corosync.conf has a mistake, which no wait fixes. */
   hasConfMistake = false;
-  /** Set this while systemd refuses to load the drop-ins of the waiting units. */
-  lacksDropIns = false;
   /** The time at which the first invocation of muster.service began. */
   readonly firstInvocationAt: Milliseconds;
   readonly #context: RunContext;
@@ -166,8 +162,6 @@ export class BootWaitTracker {
       // This stays true for a moment longer, so that the prerequisites that depend on the unit can be met too.
       isDelayedByPrerequisite: this.#isWithin(quietPeriodMs, this.#wait.delayedAt),
       wouldStopPrerequisite: await this.#wouldStopPrerequisite(graph),
-      // Nobody could make space in /run without logging in.
-      lacksDropIns: this.lacksDropIns && !blocksLogins(graph),
     };
   }
 
@@ -212,7 +206,7 @@ export class BootWaitTracker {
     const { ports } = this.#context;
     const awaited = await this.#readAwaitedBeforeCorosync();
     // Parking is of use if it lets people log in.
-    if (awaited.length === 0 || blocksLogins(graph)) return false;
+    if (awaited.length === 0 || graph.has('systemd-user-sessions.service')) return false;
     const [target, ...units] = await ports.systemd.list(['multi-user.target', ...awaited]);
     if (!target?.job) return false;
     const ahead = await ports.systemd.jobsBefore(target.job.id);

@@ -37,8 +37,6 @@ export interface ParkingDecisionFacts {
   readonly blocksNeededUnit: boolean;
   /** Parking would stop a service that the cluster waits for, so that its port would never open. */
   readonly wouldStopPrerequisite: boolean;
-  /** /run is too full for a reload. Parking would then lose orders and stops, and make finished oneshots run again. */
-  readonly lacksDropIns: boolean;
   readonly isPastDeadline: boolean;
   /** The node pauses after a crash. */
   readonly isPaused: boolean;
@@ -98,9 +96,6 @@ export function decideGateAction(state: GateState): GateAction {
 function mustPark(facts: ParkingDecisionFacts): boolean {
   if (facts.isPointless || facts.hasDaemonLostJob || facts.blocksNeededUnit) return true;
   if (facts.wouldStopPrerequisite) return false;
-  // A unit after multi-user.target may provide a prerequisite, so the other reasons to wait end at the deadline.
-  if (facts.isPastDeadline) return true;
-  if (facts.lacksDropIns) return false;
-  if (facts.isPaused) return true;
+  if (facts.isPastDeadline || facts.isPaused) return true;
   return facts.isPastBootWait && !facts.isDelayedByPrerequisite;
 }

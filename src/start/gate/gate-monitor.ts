@@ -32,8 +32,6 @@ import { getServiceId, recordUnitIdsOfFile } from './unit-ids.ts';
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
 const endingGatePollMs: Milliseconds = 20;
-/** No signal says that /run has space again. */
-const reloadRetryMs: Milliseconds = 10_000;
 
 export type OpenedFor = 'prerequisites' | 'request';
 
@@ -54,8 +52,7 @@ export class GateMonitor {
   readonly #parkedStarter: ParkedUnitStarter;
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #lastOperation: Promise<unknown> = Promise.resolve();
-  /** The time at which the late start has to be prepared again. */
-  #prepareAt: Milliseconds = 0;
+  #isLateStartPrepared = false;
   /** The file whose units the fallback knows. A reload replaces the one of the run. */
   #recordedConfig: Config | undefined;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
@@ -121,8 +118,7 @@ export class GateMonitor {
       const graph = stack === 'down' ? await this.#gatedJobs.update() : new Map();
       if (graph.size > 0) {
         await this.#bootWait.loadRecord();
-        const readState = (): Promise<GateState> => this.#bootWait.readStateAtExit(graph);
-        const action = willRestart ? decideGateAction(await this.#confirmParking(readState)) : 'park';
+        const action = willRestart ? decideGateAction(await this.#bootWait.readStateAtExit(graph)) : 'park';
         await this.#perform(action);
         if (this.#gatedJobs.areQueued) return this.prepareLateStart();
       }
@@ -135,27 +131,21 @@ export class GateMonitor {
 
   /** Keeps the dependencies of the waiting units as the boot has left them: finished, or running. */
   async prepareLateStart(): Promise<void> {
-    const { config, ports } = this.#context;
+    const { config } = this.#context;
     if (config !== this.#recordedConfig) await recordUnitIdsOfFile(this.#context);
     this.#recordedConfig = config;
-    if (ports.clock.now() < this.#prepareAt) return;
-    const result = await this.#waitingUnits.prepareLateStart({ isStarting: this.isStarting });
-    this.#bootWait.lacksDropIns = result === 'no-space';
-    if (result === 'no-space') this.#prepareAt = ports.clock.now() + reloadRetryMs;
-    if (result === 'done') this.#prepareAt = Infinity;
+    if (this.#isLateStartPrepared) return;
+    this.#isLateStartPrepared = await this.#waitingUnits.prepareLateStart({ isStarting: this.isStarting });
   }
 
   /** Makes the next `prepareLateStart` do its work again. */
   expireLateStart(): void {
-    this.#prepareAt = 0;
+    this.#isLateStartPrepared = false;
   }
 
   /** A gate that somebody has killed parks the jobs as it ends, so muster must not rely on them before that. */
   async waitWhileGateIsEnding(): Promise<void> {
-    const { ports, unitStates } = this.#context;
-    while (this.isGateEnding) await ports.clock.sleep(endingGatePollMs, this.#runSignal);
-    // The signal about the end of the unit still shows its job, which would make the gate look shut.
-    await unitStates.refresh([gateUnit]);
+    while (this.isGateEnding) await this.#context.ports.clock.sleep(endingGatePollMs, this.#runSignal);
   }
 
   serialize<T>(operation: () => Promise<T>): Promise<T> {
@@ -235,21 +225,11 @@ export class GateMonitor {
       isBlocked = !hasPassed;
     }
     await this.#bootWait.update(graph);
-    const state: GateState = isBlocked
-      ? { is: 'blocked' }
-      : await this.#confirmParking(() => this.#bootWait.readState(graph));
+    const state: GateState = isBlocked ? { is: 'blocked' } : await this.#bootWait.readState(graph);
 
     // The prerequisites or a request may have come while muster asked systemd. `letThrough` then opens the gate.
     if (this.isStarting) return { is: 'starting', hasHandledService: false };
     return this.#bootWait.isRequested ? { is: 'requested' } : state;
-  }
-
-  /** Only the attempt shows whether systemd loads the drop-ins, so it has to come before the decision to park. */
-  async #confirmParking(readState: () => Promise<GateState>): Promise<GateState> {
-    const state = await readState();
-    if (decideGateAction(state) !== 'park') return state;
-    await this.prepareLateStart();
-    return this.#bootWait.lacksDropIns ? readState() : state;
   }
 
   async #perform(action: GateAction): Promise<void> {

@@ -1,5 +1,5 @@
 import { logError } from '../../lib/debug-log.ts';
-import { SystemdError, type Systemd } from './systemd.ts';
+import { SystemdError } from './systemd.ts';
 
 /**
  * Repeats `step` while systemd does not answer, as in a re-exec. systemd may have carried out a call without its reply,
@@ -21,15 +21,4 @@ export async function retryUntilAnswered<Result>(step: () => Promise<Result>, si
 export function ignoreSystemdError(error: unknown): void {
   if (!(error instanceof SystemdError)) throw error;
   logError(error);
-}
-
-/** Returns false if systemd refuses the reload because /run is nearly full. It only logs any other refusal. */
-export async function reloadIfSpaceAllows(systemd: Pick<Systemd, 'reload'>): Promise<boolean> {
-  try {
-    await systemd.reload();
-    return true;
-  } catch (error) {
-    logError(error);
-    return !(error instanceof SystemdError && error.message.includes('(DiskFull)'));
-  }
 }

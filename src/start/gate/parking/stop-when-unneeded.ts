@@ -6,7 +6,7 @@ import { corosync } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { reloadIfSpaceAllows } from '../../../system/systemd/retry.ts';
+import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { hasQueuedStartJob, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { startStopMarkerUnlessUp, stopMarkerName } from '../stops/stop-markers.ts';
@@ -30,21 +30,21 @@ export async function findStopWhenUnneededUnits(
   return others.filter(({ stopWhenUnneeded }) => stopWhenUnneeded).map(({ id }) => id);
 }
 
-/** Makes the stop marker want the units, without starting them. Returns false if /run lacks the space for that. */
+/** Makes the stop marker want the units, without starting them. If /run is full, systemd may still stop them. */
 export async function preventStopWhenUnneeded(
   units: readonly string[],
   { files, systemd }: NeededPorts,
-): Promise<boolean> {
-  if (units.length === 0) return true;
+): Promise<void> {
+  if (units.length === 0) return;
   const { wants, loadState } = await systemd.unit(corosyncMarker);
-  if (loadState !== 'loaded') return true;
+  if (loadState !== 'loaded') return;
 
   const notYetWanted = units.filter(unit => !wants.includes(unit));
   const writeDropIn = (unit: string): Promise<void> =>
     files.write(`${dropInFolder}/${unit}.conf`, `# Written by muster for this boot.\n[Unit]\nWants=${unit}\n`);
   await settleAllLoggingErrors(notYetWanted.map(writeDropIn));
   await startStopMarkerUnlessUp(corosync, systemd);
-  return notYetWanted.length === 0 || reloadIfSpaceAllows(systemd);
+  if (notYetWanted.length > 0) await systemd.reload().catch(ignoreSystemdError);
 }
 
 /**

@@ -4,10 +4,10 @@
  */
 import { clusterDaemonUnits, sbdUnits } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors, withTimeout } from '../../../lib/async.ts';
+import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { reloadIfSpaceAllows } from '../../../system/systemd/retry.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
 import { readUnitsAfterBootTargets, type UnitQueuedBehindGate, type WaitingJobGraph } from '../job-graph.ts';
@@ -47,9 +47,6 @@ type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
 /** The units after the boot's targets wait at most this long for the parked ones. */
 const catchUpTimeoutMs: Milliseconds = 30_000;
-
-/** `no-space` means that systemd has not loaded the drop-ins, because /run is nearly full. */
-type Preparation = 'done' | 'nothing-waits' | 'no-space';
 
 interface StartedCluster {
   /** The daemons that have come up. */
@@ -159,17 +156,18 @@ export class WaitingUnitTracker {
   }
 
   /**
-   * Keeps the dependencies of the waiting units as they are: finished, running or stopped. It may reload systemd.
+   * Keeps the dependencies of the waiting units as they are: finished, running or stopped. It may reload systemd. Returns
+   * false if no unit waits yet.
    */
-  async prepareLateStart({ isStarting }: { readonly isStarting: boolean }): Promise<Preparation> {
+  async prepareLateStart({ isStarting }: { readonly isStarting: boolean }): Promise<boolean> {
     const ports = this.#ports;
     const names = this.#units.map(({ unit }) => unit);
     const parkable = this.#units.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
-    if (parkable.length === 0) return 'nothing-waits';
+    if (parkable.length === 0) return false;
     await this.recordStops();
     if (isStarting) {
       await preventOneshotRerun(names, ports);
-      return 'done';
+      return true;
     }
 
     await this.#addUnitsOfSharedMounts();
@@ -180,13 +178,13 @@ export class WaitingUnitTracker {
     await writeStopMarkerDropIns(watched, bound, ports);
     const hasNewOrder = await writeOrderDropIns(this.#units, this.#graph, ports);
     await preventOneshotRerun(names, ports);
-    let hasSpace = await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
+    await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
     // One of the two steps above may have reloaded systemd already.
     const awaitingReload = await findUnitsLackingMarkerDropIn(watched, createCachedUnitReader(ports.systemd));
-    if (hasNewOrder || awaitingReload.length > 0) hasSpace = await reloadIfSpaceAllows(ports.systemd);
+    if (hasNewOrder || awaitingReload.length > 0) await ports.systemd.reload().catch(logError);
     // After parking, a reload stops the bound units.
     await this.recordStoppedBoundUnits();
-    return hasSpace ? 'done' : 'no-space';
+    return true;
   }
 
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */

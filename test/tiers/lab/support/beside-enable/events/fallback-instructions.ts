@@ -122,12 +122,17 @@ const stops: Life = {
   ],
 };
 
-const keepsOrder = startInOrder('corosync', 'locks', 'pacemaker', 'app');
+const keepsOrder = startInOrder('corosync', 'locks', 'volumes', 'pacemaker', 'app');
 
 const stoppedWants: Life = {
   ...damagedNode,
   title: 'a wanted unit and a damaged program',
-  site: unitsWantedByDaemons,
+  site: {
+    ...unitsWantedByDaemons,
+    'volumes.service': oneshot({
+      unit: ['Requires=corosync.service', 'After=locks.service', 'Before=pacemaker.service'],
+    }),
+  },
   events: [
     {
       ...holdsNothing('a waiting one stays stopped', 'systemctl stop agent'),
