@@ -7,6 +7,7 @@ import type { Config } from '../../config/config.ts';
 import { summarizeConfigDiagnostics } from '../../config/errors/diagnostic.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import type { UserError } from '../../lib/messages/catalogue.ts';
+import { initialRunState, type RunState } from '../../start/events/run-state.ts';
 import { isClusterDisabled } from '../../start/gate/cluster-enabled.ts';
 import { runHeartbeatLoop, type GateLivenessProbe } from '../../start/gate/heartbeat.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
@@ -21,6 +22,8 @@ import { loadCallerConfig } from '../shared/config-and-guard.ts';
 interface HeartbeatHandle extends Disposable {
   /** From this call on, heartbeats also depend on the gate's loop. */
   readonly watchGate: (probe: GateLivenessProbe) => void;
+  /** From this call on, they also depend on the checks of the prerequisites. */
+  readonly watchChecks: (run: { readonly state: RunState }) => void;
 }
 
 /**
@@ -29,9 +32,20 @@ interface HeartbeatHandle extends Disposable {
  */
 export function startHeartbeat(context: Pick<CommandContext, 'system' | 'atBoot'>, ports: Ports): HeartbeatHandle {
   let probeGate: GateLivenessProbe = () => Promise.resolve();
+  let run = { state: initialRunState };
+  const probes = { probeGate: () => probeGate(), lacksVerdict: () => lacksVerdict(run.state) };
   const lifetime = createAbortScope();
-  if (context.atBoot) void runHeartbeatLoop(context.system.writeHeartbeat, ports, lifetime.signal, () => probeGate());
-  return { watchGate: probe => void (probeGate = probe), [Symbol.dispose]: () => lifetime[Symbol.dispose]() };
+  if (context.atBoot) void runHeartbeatLoop(context.system.writeHeartbeat, ports, lifetime.signal, probes);
+  return {
+    watchGate: probe => void (probeGate = probe),
+    watchChecks: watched => void (run = watched),
+    [Symbol.dispose]: () => lifetime[Symbol.dispose](),
+  };
+}
+
+function lacksVerdict({ prerequisites }: RunState): boolean {
+  const awaited = prerequisites.rows().filter(({ planned, status }) => planned.required && status !== 'skipped');
+  return awaited.some(({ observation }) => observation?.status === 'unknown');
 }
 
 /**

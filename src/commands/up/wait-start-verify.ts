@@ -58,6 +58,8 @@ export async function waitStartAndVerify(
   // Messages pass through the progress display while it is open, because they would garble it otherwise.
   const context = command.withStderr(progress.err);
   const outputs = new RunEventOutputs(context, config, ports, progress);
+  // A fallback that holds the node would only end a wait that a repair can still finish.
+  if (config.fallback === 'start') heartbeat.watchChecks(outputs);
   const reloader = new ConfigFileReloader(context, file.sources);
   const runEnded = new AbortController();
 

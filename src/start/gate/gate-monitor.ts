@@ -145,7 +145,10 @@ export class GateMonitor {
 
   /** A gate that somebody has killed parks the jobs as it ends, so muster must not rely on them before that. */
   async waitWhileGateIsEnding(): Promise<void> {
-    while (this.isGateEnding) await this.#context.ports.clock.sleep(endingGatePollMs, this.#runSignal);
+    const { ports, unitStates } = this.#context;
+    while (this.isGateEnding) await ports.clock.sleep(endingGatePollMs, this.#runSignal);
+    // The signal about the end of the unit still shows its job, which would make the gate look shut.
+    await unitStates.refresh([gateUnit]);
   }
 
   serialize<T>(operation: () => Promise<T>): Promise<T> {

@@ -21,15 +21,24 @@ const gateStepTimeoutMs: Milliseconds = 60_000;
 /** Resolves once the gate's loop has finished the steps that it has begun. */
 export type GateLivenessProbe = () => Promise<unknown>;
 
+interface RunProbes {
+  readonly probeGate: GateLivenessProbe;
+  /** True while muster cannot tell whether a required prerequisite is met. */
+  readonly lacksVerdict: () => boolean;
+}
+
+const noProbes: RunProbes = { probeGate: () => Promise.resolve(), lacksVerdict: () => false };
+
 /**
  * Writes a heartbeat for muster-fallback.service every 5 seconds, which says whether systemd answers. It leaves out
- * `alive` while muster's own files or the gate's loop are stuck. Resolves when `signal` aborts.
+ * `alive` while muster's own files or the gate's loop are stuck, and while a full /run prevents a check. Resolves
+ * when `signal` aborts.
  */
 export async function runHeartbeatLoop(
   write: HeartbeatWriter,
   { clock, files, systemd }: Ports,
   signal: AbortSignal,
-  probeGate: GateLivenessProbe = () => Promise.resolve(),
+  { probeGate, lacksVerdict }: RunProbes = noProbes,
 ): Promise<void> {
   const probeSystemd = (): Promise<HeartbeatStatus> =>
     systemd.systemState().then(() => 'alive', logErrorAndUse<HeartbeatStatus>('unable'));
@@ -44,13 +53,19 @@ export async function runHeartbeatLoop(
       .then(() => (probedAt = undefined));
   };
 
+  // systemd makes no transient unit on a full /run, so the program of a check would never run.
+  const isCheckPrevented = async (): Promise<boolean> =>
+    lacksVerdict() && (await files.space(musterRunFolder).catch(logError))?.free === 0;
+
   const writeUnlessStuck = async (status: HeartbeatStatus): Promise<void> => {
     // This call has no time limit, so a busy machine only delays the heartbeat. Even an error proves that file calls
     // return.
     await untilAborted(files.type(musterRunFolder).catch(logError), signal);
+    const isPrevented = await untilAborted(isCheckPrevented(), signal);
     signal.throwIfAborted();
     if (status === 'alive') startGateProbe();
-    if (status !== 'alive' || !isGateStuck()) write(status);
+    const canWork = !isGateStuck() && !isPrevented;
+    if (status !== 'alive' || canWork) write(status);
   };
 
   try {

@@ -2,7 +2,7 @@
  * Gives muster access to the real machine: clock, files, network, programs, host name and boot id. It also provides the
  * lock against a second muster, signal handling, /dev/console and sd_notify.
  */
-import { constants, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { constants, readFileSync, realpathSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
@@ -15,7 +15,7 @@ import type { BusCallTimeouts } from '../systemd/systemd.ts';
 import { systemClock } from './clock.ts';
 import { isRunningAsService } from './detect-service.ts';
 import { hostFiles } from './files/files.ts';
-import { replaceSync, writeToOverflow } from './files/overflow.ts';
+import { writeRecordSync } from './files/overflow.ts';
 import { acquireLock } from './lock.ts';
 import { hostNetwork } from './network/network.ts';
 import { runChildMuster } from './programs/child-muster.ts';
@@ -98,21 +98,10 @@ let heartbeatCount = 0;
  * no heartbeat can overtake the last one.
  */
 function writeHeartbeat(status: HeartbeatStatus, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
-  const line = formatHeartbeatLine(status, ++heartbeatCount, invocationId);
   try {
-    replaceSync(heartbeatPath, temporary => writeFileSync(temporary, line));
+    writeRecordSync(heartbeatPath, formatHeartbeatLine(status, ++heartbeatCount, invocationId));
   } catch (error) {
-    // muster now counts as dead, and the fallback starts the cluster. That is right for a full /run, because systemd then
-    // makes no transient unit for a check. But the fallback must not overrule a run that has ended.
-    logError(error);
-    if (status === 'ended') writeLastHeartbeatToDisk(line);
-  }
-}
-
-function writeLastHeartbeatToDisk(line: string): void {
-  try {
-    writeToOverflow(heartbeatPath, line);
-  } catch (error) {
+    // If the heartbeat file cannot be written, muster counts as dead, and systemd starts the cluster without it.
     logError(error);
   }
 }

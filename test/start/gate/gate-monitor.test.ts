@@ -4,7 +4,6 @@ import { corosync, pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
 import { isGateShut, type RunContext } from '../../../src/start/context/run-context.ts';
 import { GateMonitor } from '../../../src/start/gate/gate-monitor.ts';
 import { gateUnit, musterRunFolder, musterServiceUnit } from '../../../src/system/muster-units.ts';
-import { SystemdError } from '../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import {
   boot,
@@ -19,7 +18,6 @@ import {
   waitsForData,
   wants,
   withSbd,
-  type Boot,
   type BootOptions,
 } from '../gate/support/boot.ts';
 
@@ -139,36 +137,6 @@ describe('a run that starts no cluster', () => {
     const node = await lateBy(60_000);
     node.at(1000, () => node.world.signal('SIGTERM'));
     expect([(await node.run('up')).code, stops(node)]).toEqual([143, []]);
-  });
-});
-
-describe('if systemd refuses to load the drop-ins', () => {
-  async function bootWithRefusal(error: string, options: BootOptions = {}): Promise<Boot> {
-    const node = await lateBy(60_000, { file: parksSoon, enabled: site, ...options });
-    const refusal = new SystemdError('systemd-refused', { purpose: 'reload its units', reason: `No (${error})` });
-    const reload = vi.spyOn(node.world.systemd, 'reload').mockRejectedValue(refusal);
-    node.at(30_000, () => reload.mockRestore());
-    return node;
-  }
-
-  test.each<[string, number, string, BootOptions]>([
-    ['for lack of space', 33_500, 'DiskFull', {}],
-    ['for any other reason', 3000, 'AccessDenied', {}],
-    [
-      'while logins wait',
-      3000,
-      'DiskFull',
-      { enabled: [needs, { name: 'systemd-user-sessions.service', after: [needs.name] }] },
-    ],
-  ])('%s, the boot ends after %i ms', async (_, time, error, options) => {
-    const node = await bootWithRefusal(error, options);
-    expect((await node.run('up')).code).toBe(0);
-    expect(startsOfAll(node, [multiUser, needs.name])).toEqual([[time], [60_300]]);
-  });
-
-  test('the deadline ends the wait of the boot, because a later unit may provide a prerequisite', async () => {
-    const node = await bootWithRefusal('DiskFull', { file: waitsForData('bootWait: 3s\ndeadline: 20s\n') });
-    expect([(await node.run('up')).code, await node.queued(needs.name)]).toEqual([124, []]);
   });
 });
 

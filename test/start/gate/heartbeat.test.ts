@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { runHeartbeatLoop } from '../../../src/start/gate/heartbeat.ts';
 import { seconds } from '../support/times.ts';
 import { createWorld } from '../support/world.ts';
+import { boot } from './support/boot.ts';
 
 /** How long each file call and each step of the gate takes. */
 type Delays = Readonly<{ files?: number; gate?: number }>;
@@ -21,12 +22,10 @@ async function signsUntil(end: number, [from, to]: readonly number[] = [], delay
   };
   const files = { ...ports.files, type: () => pause(delays.files) };
   await clock.run(
-    runHeartbeatLoop(
-      sign => void signs.push(`${seconds(clock.now())} ${sign}`),
-      { ...ports, files },
-      over.signal,
-      () => pause(delays.gate),
-    ),
+    runHeartbeatLoop(sign => void signs.push(`${seconds(clock.now())} ${sign}`), { ...ports, files }, over.signal, {
+      probeGate: () => pause(delays.gate),
+      lacksVerdict: () => false,
+    }),
   );
   return signs;
 }
@@ -67,4 +66,19 @@ test('the heartbeats stop a minute after the gate got stuck, and return with it'
 
 test('slow steps of the gate cost no heartbeat', async () => {
   expect(await signsUntil(300_000, [], { gate: 59_000 })).toEqual(await signsUntil(300_000));
+});
+
+test.each([
+  { free: 0, spawnError: 'no transient unit', more: '', isAlive: false },
+  { free: 4096, spawnError: 'no transient unit', more: '', isAlive: true },
+  { free: 0, spawnError: undefined, more: '', isAlive: true },
+  { free: 0, spawnError: 'no transient unit', more: 'fallback: hold', isAlive: true },
+])('only a check that a full /run prevents leaves the start to the fallback: %j', async given => {
+  const node = await boot({
+    file: `version: 1\ndeadline: 20s\nprerequisites: { san: { command: [probe] } }\n${given.more}`,
+  });
+  node.world.host.commands.answer(['probe'], { exitCode: 1, spawnError: given.spawnError });
+  node.world.host.files.setSpace('/run/muster', { free: given.free, size: 8192, hasInodes: true });
+  await node.run('up');
+  expect(node.signs.includes('18s alive')).toBe(given.isAlive);
 });

@@ -9,7 +9,7 @@ import { getErrorCode } from '../error-code.ts';
 
 const overflowFolder = '/var/lib/muster/overflow';
 
-/** The other files in /run/muster are reports and caches, which must not make a start wait for the disk. */
+/** The name of a record ends in the id of the boot. Reports and caches must not make a start wait for the disk. */
 export function belongsInOverflow(path: string, error: unknown): boolean {
   const isRecordOfBoot = dirname(path) === musterRunFolder && /\.[0-9a-f]{32}$/.test(path);
   return isRecordOfBoot && getErrorCode(error) === 'ENOSPC';
@@ -26,7 +26,16 @@ export function writeToOverflow(path: string, text: string, folder = overflowFol
   replaceSync(path, temporary => symlinkSync(relative(dirname(path), target), temporary));
 }
 
-export function replaceSync(path: string, create: (temporary: string) => void): void {
+export function writeRecordSync(path: string, text: string): void {
+  try {
+    replaceSync(path, temporary => writeFileSync(temporary, text));
+  } catch (error) {
+    if (getErrorCode(error) !== 'ENOSPC') throw error;
+    writeToOverflow(path, text);
+  }
+}
+
+function replaceSync(path: string, create: (temporary: string) => void): void {
   const temporary = `${path}.${process.pid}`;
   try {
     create(temporary);

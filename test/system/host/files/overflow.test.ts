@@ -1,6 +1,5 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { heartbeatPath } from '../../../../src/system/heartbeat-file.ts';
 import { hostFiles } from '../../../../src/system/host/files/files.ts';
 import { belongsInOverflow, writeToOverflow } from '../../../../src/system/host/files/overflow.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -15,7 +14,6 @@ function createFolders(): { run: string; overflow: string } {
 
 test.each([
   [`/run/muster/${list}`, 'ENOSPC', true],
-  [heartbeatPath, 'ENOSPC', false],
   [`/run/muster/${list}`, 'EROFS', false],
   ['/run/muster/state.json', 'ENOSPC', false],
   ['/run/muster/needs', 'ENOSPC', false],

@@ -6,17 +6,15 @@ import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts'
 import { breakMuster, fillRun, freeRun } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
   boot,
-  bootWithoutSan,
   debian11To13,
   nothingHasStarted,
-  parksSoon,
   sanReturns,
   waitFor,
   withMuster,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { bootInto, configFor } from '../../lab/support/beside-enable/phase-steps.ts';
-import { oneshot, runsOnlyOnce } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
 import {
   afterCluster,
   killMuster,
@@ -44,6 +42,7 @@ const bootAndKillGate: readonly Step[] = [
   withMuster('systemctl kill -s KILL muster-gate'),
   waitFor('multi-user.target'),
 ];
+const waitsForCommand = 'version: 1\nprerequisites: { san: { command: [test, -e, /srv/san] } }\n';
 const waitingUnits = { 'app.service': afterCluster('Requires=pacemaker.service'), 'web.service': afterCluster() };
 
 /** The service takes any space that becomes free, as a runaway log does. */
@@ -101,8 +100,8 @@ compareBesideEnable([
   {
     ...fillsRunAtBoot,
     title: 'a command that a full /run prevents',
-    config: 'version: 1\nbootWait: 3s\nprerequisites: { san: { command: [test, -e, /srv/san] } }\n',
-    site: { ...waitingUnits, 'route.service': runsOnlyOnce },
+    config: waitsForCommand,
+    site: waitingUnits,
     events: [
       {
         title: 'leaves the start to the fallback',
@@ -114,25 +113,16 @@ compareBesideEnable([
     ],
   },
   {
-    title: 'a /run that is too small for a reload',
-    suites: debian11To13,
-    lab: { daemons: 'dummy' },
-    config: parksSoon,
-    site: {
-      'shrink.service': oneshot({ unit: ['Before=muster.service'], start: 'mount -o remount,size=15m /run' }),
-      'route.service': runsOnlyOnce,
-      'guests.service': afterCluster('RefuseManualStart=yes'),
-    },
+    ...fillsRunAtBoot,
+    title: 'fallback: hold with a full /run',
+    config: `${waitsForCommand}fallback: hold\n`,
+    site: waitingUnits,
     events: [
       {
-        title: 'keeps the jobs queued',
-        steps: [...bootWithoutSan, musterGoesOn, nothingHasStarted, sanReturns],
+        title: 'keeps muster waiting for the repair',
+        steps: [...bootAndKillGate, musterGoesOn, nothingHasStarted, 'systemctl stop fill', sanReturns],
         wanted: 'up',
-      },
-      {
-        title: 'ends the boot once it has space',
-        steps: [...bootInto(bootWaits), 'mount -o remount,size=64m /run', waitFor('multi-user.target'), sanReturns],
-        wanted: 'up',
+        checks: [keepsOrder],
       },
     ],
   },
