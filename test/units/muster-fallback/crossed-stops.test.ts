@@ -4,12 +4,14 @@ import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { readParkedUnits } from '../../../src/start/gate/parking/parked-list.ts';
 import { requestPendingStarts } from '../../../src/start/gate/parking/pending-starts.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
+import { startRequestedTarget } from '../../../src/system/muster-units.ts';
 import type { Ports } from '../../../src/system/ports.ts';
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import { findRepeatedDaemonStops } from '../../start/gate/support/crossed-stops.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
-import type { Machine } from './support/machine.ts';
+import type { Machine, Properties, Run } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
-import { escapedMount, parkedNode, sysinitId } from './support/scenes.ts';
+import { active, clusterRuns, escapedMount, musterEnds, parkedNode, sysinitId } from './support/scenes.ts';
 
 interface Case {
   readonly stopped: string;
@@ -46,7 +48,11 @@ function findRepeatsInShell(given: Case): string[] {
     StopWhenUnneeded: given.stopsWhenUnneeded ? 'yes' : 'no',
     JobType: given.jobType ?? 'start',
   });
-  return node.run('unpark').orders.flatMap(order => /^stop --no-block -- (.*)/.exec(order)?.[1] ?? []);
+  return listStops(node.run('unpark'));
+}
+
+function listStops({ orders }: Run): string[] {
+  return orders.flatMap(order => /^stop --no-block -- (.*)/.exec(order)?.[1] ?? []);
 }
 
 async function findRepeatsInMuster(given: Case): Promise<string[]> {
@@ -84,4 +90,22 @@ test.for<[string, Case, string[]]>([
 ])('the stop of %s', async ([, given, repeats]) => {
   expect(await findRepeatsInMuster(given), 'muster').toEqual(repeats);
   expect(findRepeatsInShell(given), 'the fallback').toEqual(repeats);
+});
+
+// muster asks for the state right before its request. The fallback reads the jobs that its request has made.
+test.for<[string, string[], Facts, Properties]>([
+  ['has been stopped', [pacemaker], {}, {}],
+  ['has a start job', [], { job: { id: 901, type: 'start' } }, { ActiveState: 'inactive', Job: '901' }],
+  ['has crashed', [], { activeState: 'failed' }, { Result: 'signal' }],
+])('if pacemaker %s right before the request, %j gets a stop', async ([, repeats, facts, properties]) => {
+  expect(await findRepeatedDaemonStops(up, facts), 'muster').toEqual(repeats);
+
+  const node = parkedNode(`${app} needs`);
+  clusterRuns(node);
+  musterEnds(node);
+  node.set(startRequestedTarget, active);
+  node.set(pacemaker, properties);
+  node.set(app, { StoppedMeanwhile: pacemaker });
+  const run = node.run('watch');
+  expect([run.started, listStops(run)], 'the fallback').toEqual([[app], repeats]);
 });

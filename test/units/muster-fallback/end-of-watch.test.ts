@@ -1,13 +1,7 @@
 /** What the watcher leaves behind when muster ends in order. */
 import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
-import {
-  fallbackReasonPath,
-  gateUnit,
-  musterWaitingTarget,
-  startRequestedTarget,
-  unparkUnit,
-} from '../../../src/system/muster-units.ts';
+import { fallbackReasonPath, gateUnit, musterWaitingTarget, unparkUnit } from '../../../src/system/muster-units.ts';
 import type { Machine, Properties } from './support/machine.ts';
 import {
   clusterRuns,
@@ -169,23 +163,12 @@ describe('with the cluster', () => {
     expect(node.read(listPath)).toContain('app.service');
   });
 
-  test.each([
-    { what: 'is repeated', Job: '', ActiveState: 'active', repeats: 1 },
-    {
-      what: 'was meant for another daemon if pacemaker has kept its job',
-      Job: '901',
-      ActiveState: 'active',
-      repeats: 0,
-    },
-    { what: 'may be a crash if nobody had requested the cluster', Job: '', ActiveState: 'inactive', repeats: 0 },
-  ])('a stop right before the request $what', ({ Job, ActiveState, repeats }) => {
+  test('the end of pacemaker right before the request may be a crash if nobody had requested the cluster', () => {
     const node = endedNode();
-    node.set(startRequestedTarget, { ActiveState });
-    node.set(pacemaker, { ActiveState: Job ? 'inactive' : 'active', Job });
     node.set('app.service', { StoppedMeanwhile: pacemaker });
     const { orders, started } = node.run('watch');
     expect(started).toContain('app.service');
-    expect(orders.filter(order => order === `stop --no-block -- ${pacemaker}`)).toHaveLength(repeats);
+    expect(orders).not.toContain(`stop --no-block -- ${pacemaker}`);
   });
 
   test('after a stop and a start, the services of the file start too, and units beyond the boot wait for pacemaker', () => {
