@@ -93,24 +93,8 @@ start_units() { # UNITS
   done
   set -- "$(without "$stopped" "$1")"
   [ -n "$1" ] || return 0
-  due_daemons=$(only "$1" "$daemons")
-  [ -n "$follows_start" ] || stop_overruled_units "$due_daemons"
-  if find_stopped_wants "$due_daemons"; then start_daemons_first "$1"; else start_in_order "$1"; fi
-}
-
-# muster-unpark.service holds the daemons back until the units before them have their jobs.
-start_daemons_first() { # UNITS
-  if request_without_omitted "$due_daemons"; then
-    find_stops
-    start_in_order "$(without "$due_daemons $stopped" "$1")"
-    return
-  fi
-  # If systemd has refused that request, the cluster matters more than the stop.
-  [ "$request_status" != 0 ] && start_in_order "$1"
-}
-
-start_in_order() { # UNITS
-  [ -n "$1" ] || return 0
+  [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
+  find_stopped_wants "$(only "$1" "$daemons")"
   alone="$pulling $wanting_cluster"
   if [ "$(without "$alone" "$1")" = "$1" ]; then
     request_start fail "$1"
@@ -131,8 +115,8 @@ request_start() { # JOB_MODE UNITS
   is_followed_start_in_force || return 1
   transaction=
   trap repeat_crossed_stops_and_end TERM
-  # shellcheck disable=SC2086
-  transaction=$(systemctl start --no-block --show-transaction --job-mode="$1" -- $2 2>&1)
+  # If systemd refuses the first request, the start matters more than the stop.
+  transaction=$(send_start_without_omitted "$@" || send_start "$@")
   request_status=$?
   printf '%s\n' "$transaction" | grep -v -e '^Enqueued ' -e '^$' >&2
   repeat_crossed_stops "$transaction"
@@ -140,6 +124,11 @@ request_start() { # JOB_MODE UNITS
   # The failure keeps the units on the list for the next start of the cluster.
   if repeat_stop_of_followed_start "$transaction" || repeat_stop_of_cluster "$transaction"; then return 1; fi
   return "$request_status"
+}
+
+send_start() { # JOB_MODE UNITS
+  # shellcheck disable=SC2086
+  systemctl start --no-block --show-transaction --job-mode="$1" -- $2 2>&1
 }
 
 has_requirements() { # UNIT

@@ -1,15 +1,17 @@
 # Leaves a stopped unit down although a daemon wants it. src/start/gate/stops/stopped-wants.ts has the same rules, and
 # explains them.
 
-# Sets `omitted` to the stopped units that the request for these daemons has to leave out. Fails if there is none.
+# Sets `omitted` to the stopped units that a request would start through these daemons.
 find_stopped_wants() { # DAEMONS
-  [ -n "$stopped" ] && [ -z "$follows_start" ] || return 1
-  pulled_in=$(reach "$1" Wants,Requires,BindsTo those_not_active)
   omitted=
-  for stopped_unit in $(only "$pulled_in" "$stopped"); do
+  [ -n "$stopped" ] && [ -z "$follows_start" ] || return 0
+  for stopped_unit in $(only "$(requested_with "$1")" "$stopped"); do
     if may_daemon_lack "$stopped_unit" && is_stop_harmless "$stopped_unit"; then omitted="$omitted $stopped_unit"; fi
   done
-  [ -n "$omitted" ]
+}
+
+requested_with() { # UNITS
+  reach "$1" Wants,Requires,BindsTo those_not_active
 }
 
 may_daemon_lack() { # UNIT
@@ -24,22 +26,27 @@ is_stop_harmless() { # UNIT
   [ -z "$(without "$(those_down "$stopping_too")" "$stopping_too")" ]
 }
 
-# Requests the daemons through a target that conflicts with the omitted ones. systemd loads a new file without a reload.
-# `request_status` is 0 afterwards if systemd has taken the request.
-request_without_omitted() { # DAEMONS
-  request_status=1
-  request_target=muster-request-$$.target
+# Requests each unit through a target of its own, so that the order and the refusals are those of a plain request.
+# systemd loads a new file without a reload.
+send_start_without_omitted() { # JOB_MODE UNITS
+  [ -n "$omitted" ] && [ "$1" = fail ] || return 1
+  targets=
+  for due_unit in $2; do
+    target=muster-request-$$-$(printf %s "$due_unit" | tr @ :).target
+    replace_file "$runtime_units/$target" "$(request_target_text "$due_unit")"
+    targets="$targets $target"
+  done
+  send_start fail "$targets"
+  send_status=$?
+  for target in $targets; do rm -f "$runtime_units/$target"; done
+  return "$send_status"
+}
+
+request_target_text() { # UNIT
+  printf '%s\n' '[Unit]' "Description=Request for $1 (muster)" DefaultDependencies=no StopWhenUnneeded=yes
+  printf '%s\n' "Requires=$1" "Conflicts=${omitted# }"
+  has_word "$daemons" "$1" || return 0
   # The daemon may pull in a waiting unit only through a stopped one.
-  brought_along=$(only "$pulled_in" "$(sed 's/ .*//' "$folder/waited.$boot" 2>/dev/null)")
-  replace_file "$runtime_units/$request_target" "[Unit]
-Description=Request for the cluster (muster)
-DefaultDependencies=no
-StopWhenUnneeded=yes
-Requires=$1
-Wants=$(without "$daemons $stopped" "$brought_along")
-Conflicts=${omitted# }" || return
-  request_start fail "$request_target"
-  start_result=$?
-  rm -f "$runtime_units/$request_target"
-  return "$start_result"
+  waited=$(sed 's/ .*//' "$folder/waited.$boot" 2>/dev/null)
+  printf 'Wants=%s\n' "$(without "$daemons $stopped" "$(only "$(requested_with "$1")" "$waited")")"
 }

@@ -13,7 +13,7 @@ import { plainUnit } from '../../support/unit-details.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
-import { fallBack, parkedNode, sysinitId } from './support/scenes.ts';
+import { daemonLines, fallBack, list, parkedNode, sysinitId } from './support/scenes.ts';
 
 const store = 'store.service';
 const disk = 'disk.service';
@@ -158,6 +158,14 @@ describe('a unit that pacemaker only wants', () => {
     expect(node.readWrittenSetting('Conflicts'), 'the fallback').toEqual(omitted);
     const { conflicts } = await omitStoppedWants(contextOf(scene), pacemaker, musterStartedAt);
     expect(conflicts, 'muster').toEqual(omitted);
+  });
+
+  test('changes neither the order of the requests nor their number, even for a unit whose requirement is down', () => {
+    const [keys, app] = ['keys.service', 'app@1.service'];
+    const node = nodeOf({ units: wanted({ ...stopOf(store), [app]: { requires: [pacemaker, disk] } }) });
+    list(node, [`${keys} own`, ...daemonLines, `${app} needs`]);
+    const requests = fallBack(node).orders.filter(order => order.includes('--show-transaction'));
+    expect([requests.length, node.readWrittenSetting('Requires')]).toEqual([1, [keys, corosync, pacemaker, app]]);
   });
 
   test('does not keep the cluster down if systemd refuses that request, which leaves no file behind', () => {

@@ -155,10 +155,10 @@ export class Machine {
     return (this.read(name) ?? '').split('\n').slice(0, -1);
   }
 
-  /** Returns a setting of the last unit that the script has written and started. */
+  /** Returns the values of a setting in all units that the script has written and started. */
   readWrittenSetting(name: string): string[] {
-    const line = this.lines('/stand-ins/last-loaded-unit').find(text => text.startsWith(`${name}=`));
-    return line?.slice(name.length + 1).match(/\S+/g) ?? [];
+    const lines = this.lines('/stand-ins/written-units').filter(line => line.startsWith(`${name}=`));
+    return [...new Set(lines.flatMap(line => line.slice(name.length + 1).match(/\S+/g) ?? []))];
   }
 
   /** Throws if the shell complains, as it does about an unset variable or a missing program. */

@@ -35,7 +35,7 @@ _list_jobs() {
 
 _start() { # UNIT
   _file=$MUSTER_FALLBACK_ROOT/run/systemd/system/$1
-  [ ! -f "$_file" ] || cp "$_file" "$_state/last-loaded-unit"
+  [ ! -f "$_file" ] || cat "$_file" >>"$_state/written-units"
   _load "$1"
   [ -z "$StoppedMeanwhile" ] || _overrule_stop_of "$StoppedMeanwhile"
   case $1 in *.target) _change "$1" ActiveState=active ;; *) _change "$1" Job=900 ;; esac
