@@ -3,6 +3,7 @@ import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactiveWithoutJob,
+  isUpWithoutJob,
   SystemdError,
   type ConditionalStart,
   type JobRequestResult,
@@ -140,13 +141,21 @@ async function requestUnlessStopped(
     using start = await ports.systemd.prepareStart(request.unit, links, stop.signal);
     const held = await stopRequests.checkForLatestStop();
     if (held) return { held };
-    const job = await send(start, request);
+    const job = (await send(start, request)) ?? (await followIfUp(context, request));
     if (job === undefined) continue;
     repeatStopsOfConflicts(context, checkedAt).catch(ignoreSystemdError);
     return { job };
   }
   const held = await stopRequests.checkForLatestStop();
   return held && { held };
+}
+
+/** Somebody else may just have started the daemon. A plain request would then run its finished oneshots again. */
+async function followIfUp({ ports }: RunContext, { unit, onRequest }: ServiceRequest): Promise<SystemdJob | undefined> {
+  const [state] = await ports.systemd.list([unit]);
+  if (!isUpWithoutJob(state)) return undefined;
+  onRequest();
+  return ports.systemd.follow(unit);
 }
 
 /** Uses the facts from the beginning of the run, so that an ordinary request goes out at once. */

@@ -108,7 +108,7 @@ describe('a corosync that fails once', () => {
     node.at(200, () => node.isolate());
     expect((await node.run('up')).code).toBe(0);
     expect(stops(node).filter(request => request !== 'stop muster-gate')).toEqual([]);
-    expect(node.requests().filter(request => request === 'start pacemaker')).toHaveLength(1);
+    expect(node.startsOf(pacemaker)).toHaveLength(1);
   });
 
   test('starts as soon as lost storage is back, although the gate has shut again meanwhile', async () => {

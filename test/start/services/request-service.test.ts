@@ -171,3 +171,13 @@ test('a boot with nothing to wait for needs no request', async () => {
   expect((await node.run('up')).code).toBe(0);
   expect(prepareStart).not.toHaveBeenCalled();
 });
+
+test('a daemon that has just come up gets no request, which would run its oneshots again', async () => {
+  const node = await bootWithLateSignals();
+  runBeforeRequest(node, () => {
+    node.world.systemd.administrator.start(pacemaker);
+    return node.ports.clock.sleep(1000, new AbortController().signal);
+  });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.requests()).not.toContain('start pacemaker');
+});
