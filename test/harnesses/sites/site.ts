@@ -46,12 +46,13 @@ function chooseSometimes(units: readonly SiteUnit[], random: Random): string | u
 
 /**
  * The manual says that muster starts the required services up to pacemaker, and what they pull in, even after a stop.
- * Only its own request for a daemon leaves out a stopped unit that the daemon wants.
+ * Only its own request for a daemon, or that of the fallback, leaves out a stopped unit that the daemon wants.
  */
 function listStoppable(units: readonly SiteUnit[], later: readonly SiteUnit[], endedBy: Site['endedBy']): SiteUnit[] {
   const required = units.filter(({ isListed, traits }) => isListed && !traits.includes('optional'));
   const stack = required.filter(unit => !later.includes(unit));
-  const ofStack = listPulledInUnits(stack, endedBy === 'san' ? units.map(withoutWantsOfDaemon) : units);
+  const omitsWants = endedBy === 'san' || endedBy === 'fallback';
+  const ofStack = listPulledInUnits(stack, omitsWants ? units.map(withoutWantsOfDaemon) : units);
   const lasting = units.filter(({ type, traits }) => type !== 'oneshot' && traits.every(trait => trait === 'optional'));
   return lasting.filter(({ name }) => !ofStack.has(name));
 }

@@ -1,6 +1,6 @@
 /** A stop that systemd passes on to a unit neither costs it its start, nor hides a stop by a person. */
 import { minTimeoutMs, poll } from '../../../../../harnesses/lab/poll.ts';
-import { bootHasEnded, bootWaits, untilWaitIsRecorded } from '../../boot-phases.ts';
+import { bootHasEnded, bootWaits, phases, untilWaitIsRecorded } from '../../boot-phases.ts';
 import { neverStarts } from '../checks.ts';
 import { debian11To13, debian12And13, sanReturns, withMuster, type Event, type Life, type Step } from '../life.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
@@ -268,7 +268,38 @@ const afterSoftReboot: Life = {
   ],
 };
 
+const runningDependencies = phases.map((phase): Life => ({
+  title: `a running part, ${phase.when}`,
+  suites: debian11To13,
+  lab: { daemons: 'dummy' },
+  config: configFor(phase),
+  site: {
+    'db.service': oneshot({ unit: ['PartOf=pacemaker.service', 'Before=muster.service'] }),
+    'shop.service': afterCluster('Requires=db.service'),
+  },
+  events: [
+    {
+      title: 'stays down after its own stop',
+      steps: [...bootInto(phase), 'systemctl stop db', sanReturns],
+      wanted: 'up',
+      checks: [neverStarts('shop.service'), warnsOfNoUnit],
+    },
+    {
+      title: 'returns after a stop of the cluster',
+      steps: [
+        ...bootInto(phase),
+        'systemctl stop corosync pacemaker',
+        musterHasEnded,
+        'systemctl start pacemaker',
+        withEnable('start', 'shop'),
+      ],
+      wanted: 'up',
+    },
+  ],
+}));
+
 export const passedOnStopLives: readonly Life[] = [
+  ...runningDependencies,
   tiedUnits,
   secondStops,
   parkedBoundUnits,
