@@ -30,8 +30,6 @@ request_ahead_of_corosync() {
 # Prints the untried parked units that these, or the units that they pull in, are ordered after. After a request by hand, no
 # run can start them in time.
 find_units_ahead() { # UNITS [UNREQUESTED_DAEMONS]
-  # Only a service of the file can keep a unit waiting that comes before a daemon.
-  grep -sE ' own( |$)' "$parked" | grep -qvE "$daemon_line" || return 0
   not_yet=$(reach "${2:-} $(cat "$folder/own-wait.$boot" 2>/dev/null)" "$pulled_in_by" those_not_active)
   candidates=$(without "$daemons $not_yet" "$(listed_with '(own|needs|wants|follows)( late)?( enabled)?( watched)?')")
   passable="$candidates $(queued_units)"

@@ -11,6 +11,15 @@ listed_daemons() {
   grep -sE "$daemon_line" "$parked" | sed 's/ .*//'
 }
 
+units_that_waited() {
+  sed 's/ .*//' "$folder/waited.$boot" 2>/dev/null
+}
+
+# True if the list has a service of muster.yaml that is no daemon.
+has_other_services() {
+  grep -sE ' own( |$)' "$parked" | grep -qvE "$daemon_line"
+}
+
 # True if muster.yaml names one of the units. src/start/gate/unit-ids.ts writes the file.
 is_any_in_file() { # UNITS
   [ -n "$(only "$(cat "$folder/in-file.$boot" 2>/dev/null)" "$1")" ]

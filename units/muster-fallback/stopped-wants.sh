@@ -47,6 +47,5 @@ request_target_text() { # UNIT
   printf '%s\n' "Requires=$1" "Conflicts=${omitted# }"
   has_word "$daemons" "$1" || return 0
   # The daemon may pull in a waiting unit only through a stopped one.
-  waited=$(sed 's/ .*//' "$folder/waited.$boot" 2>/dev/null)
-  printf 'Wants=%s\n' "$(without "$daemons $stopped" "$(only "$(requested_with "$1")" "$waited")")"
+  printf 'Wants=%s\n' "$(without "$daemons $stopped" "$(only "$(requested_with "$1")" "$(units_that_waited)")")"
 }

@@ -36,6 +36,7 @@ find_stops() {
   conflicting=$(units_in "$down" Conflicts,ConflictedBy)
   running_conflicting=$(without "$(those_down "$conflicting")" "$conflicting")
   origins=$(with_stopped_marker "$down")
+  origins=$(without "$(parts_stopped_with_cluster "$origins")" "$origins")
   for unit in $(units_in "$running_conflicting" Conflicts,ConflictedBy); do
     if has_word "$down" "$unit"; then origins="$origins $unit"; fi
   done
@@ -43,6 +44,16 @@ find_stops() {
   pulling=$(reach "$stopped" "$pulled_in_by" those_not_active)
   pulling="$pulling $(reach "$(queued_daemons_wanting "$pulling")" "$pulled_in_by" those_not_active)"
   pulling=$(without "$indispensable $daemons $stopped" "$pulling")
+}
+
+# Prints those of the units that have not waited themselves, and that have stopped with the cluster.
+parts_stopped_with_cluster() { # UNITS
+  parts=$(without "$(listed_with '.*') $(units_that_waited)" "$1")
+  [ -n "$parts" ] || return 0
+  for part in $(only "$(reach "$daemons" "$passes_stop_to")" "$parts"); do
+    stopped_at=$(property "$(stop_marker_names "$part")" ActiveExitTimestampMonotonic)
+    if was_cluster_stopped_at "$stopped_at"; then printf '%s\n' "$part"; fi
+  done
 }
 
 # muster requests a daemon without the stopped units that it wants. A request that pulls that daemon in would start them.

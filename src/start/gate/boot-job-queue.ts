@@ -233,10 +233,7 @@ export class BootJobQueue {
 
     const daemons = states.filter(({ name }) => clusterDaemonUnits.includes(name));
     const areDaemonsQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
-    if (!areDaemonsQueued) {
-      await this.#monitor.prepareLateStart();
-      await this.#waitingUnits.recordStoppedBoundUnits();
-    }
+    if (!areDaemonsQueued) await this.#monitor.prepareLateStart();
     stop.signal.throwIfAborted();
     if (this.#monitor.isGateEnding) {
       await this.#monitor.waitWhileGateIsEnding();

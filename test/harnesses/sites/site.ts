@@ -1,7 +1,7 @@
 /** Turns a seed into the units of a site, its list of services, and the course of its boot. */
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { below, choose, generator, type Random } from '../../config/fuzz/random.ts';
-import { generateUnits, listPulledInUnits, type SiteUnit } from './units.ts';
+import { generateUnits, listPulledInUnits, mixedSite, storageSite, type SiteUnit } from './units.ts';
 
 export interface Site {
   readonly seed: number;
@@ -24,7 +24,7 @@ export interface Site {
 
 export function generateSite(seed: number): Site {
   const random = generator(seed);
-  const units = generateUnits(random);
+  const units = generateUnits(seed % 5 === 0 ? storageSite : mixedSite, random);
   const wait = choose(['none', 'queued', 'parked', 'parked'] as const, random);
   const endedBy =
     wait === 'none'

@@ -17,24 +17,36 @@ export interface SiteUnit {
   readonly dependencies: readonly { readonly setting: Setting; readonly on: string }[];
 }
 
-export function generateUnits(random: Random): SiteUnit[] {
-  return varyUnits(generateOrderedUnits(random), random);
+/** `listing` and `linking` are chances of one in that many. */
+interface Shape {
+  readonly maxBeforeCorosync: number;
+  readonly betweenDaemons: readonly number[];
+  readonly listing: number;
+  readonly linking: number;
 }
 
-function generateOrderedUnits(random: Random): SiteUnit[] {
+export const mixedSite: Shape = { maxBeforeCorosync: 3, betweenDaemons: [0, 0, 1], listing: 3, linking: 3 };
+/** Shared storage puts a chain of units between the daemons, such as dlm, lvmlockd and a mount. */
+export const storageSite: Shape = { maxBeforeCorosync: 1, betweenDaemons: [3, 4, 5], listing: 9, linking: 2 };
+
+export function generateUnits(shape: Shape, random: Random): SiteUnit[] {
+  return varyUnits(generateOrderedUnits(shape, random), random);
+}
+
+function generateOrderedUnits(shape: Shape, random: Random): SiteUnit[] {
   const plain = ['a', 'b', 'c', 'd', 'e', 'f'].map((letter): SiteUnit => {
     const type = choose(['simple', 'simple', 'remains', 'oneshot', 'oneshot', 'target'] as const, random);
-    const isListed = type !== 'target' && below(3, random) === 0;
+    const isListed = type !== 'target' && below(shape.listing, random) === 0;
     const name = `${letter}.${type === 'target' ? 'target' : 'service'}`;
     return { name, type, isListed, isEnabled: isListed || below(3, random) > 0, traits: [], dependencies: [] };
   });
   const daemon = { type: 'daemon', isEnabled: true, isListed: true, traits: [], dependencies: [] } as const;
-  const corosyncAt = below(4, random);
+  const corosyncAt = below(shape.maxBeforeCorosync + 1, random);
   plain.splice(corosyncAt, 0, { ...daemon, name: corosync });
-  plain.splice(corosyncAt + choose([1, 1, 2], random), 0, { ...daemon, name: pacemaker });
+  plain.splice(corosyncAt + 1 + choose(shape.betweenDaemons, random), 0, { ...daemon, name: pacemaker });
 
   return plain.map((unit, index) => {
-    const earlier = plain.slice(0, index).filter(() => below(3, random) === 0);
+    const earlier = plain.slice(0, index).filter(() => below(shape.linking, random) === 0);
     return { ...unit, dependencies: earlier.flatMap(other => generateDependencies(unit, other, random)) };
   });
 }

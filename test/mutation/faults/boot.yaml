@@ -53,7 +53,7 @@ src/start/gate/parking/pending-starts.ts:
     becomes: ''
 
 src/start/gate/stops/stopped-units.ts:
-  test: test/start/gate/stops/stopped-units.test.ts
+  test: test/start/gate/stops/stopped-units/waiting-units.test.ts
   earlier-stop-forgotten:
     means: a stopped unit starts because somebody has stopped the cluster after it
     code: if (source.activeExitAt <= stoppedAt) return

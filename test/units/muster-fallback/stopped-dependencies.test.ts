@@ -4,6 +4,7 @@ import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { RunProgress, type RunContext } from '../../../src/start/context/run-context.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../../../src/start/gate/stops/stopped-dependencies.ts';
+import { musterWaitingTarget } from '../../../src/system/muster-units.ts';
 import { config } from '../../advice/support/node.ts';
 import { showUnits, systemdOf, type Units } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
@@ -24,6 +25,11 @@ const afterStopOfDb: Units = {
 };
 const requiresDb: Units = { [shop]: { requires: [db] } };
 const isStopped: Units = { [shop]: {}, [stopMarkerName(shop)]: { activeExitAt: 60_000 } };
+const withStopOfCluster = (activeExitAt: number): Units => ({
+  ...requiresDb,
+  [db]: { partOf: [pacemaker] },
+  [musterWaitingTarget]: { activeState: 'active', activeExitAt, activeEnterAt: activeExitAt + 1000 },
+});
 const isStarted = { activeState: 'active', inactiveExitAt: 60_000 } as const;
 
 async function decideInMuster(context: RunContext): Promise<Outcome> {
@@ -50,6 +56,8 @@ test.for<[string, Outcome, string, Units]>([
   ['one that wants a user of db', 'starts alone', last, { [shop]: { wants: [cache] }, [cache]: { requires: [db] } }],
   ['one that is only ordered after db', 'starts', last, { [shop]: { after: [db] } }],
   ['one whose db runs again', 'starts', last, { ...requiresDb, [db]: { activeState: 'active' } }],
+  ['one whose db has only stopped with the cluster', 'starts', last, withStopOfCluster(59_999)],
+  ['one whose db was stopped long after the cluster', 'stays down', last, withStopOfCluster(10_000)],
   ['an optional first service', 'stays down', '{ unit: shop, required: false }, corosync, pacemaker', requiresDb],
   ['a required first service', 'starts', first, requiresDb],
   ['one that is stopped too', 'starts', first, isStopped],

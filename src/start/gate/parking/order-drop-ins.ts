@@ -1,5 +1,5 @@
 /** Writes down the orders of the boot that systemd would no longer apply after parking. */
-import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
@@ -24,8 +24,7 @@ export async function writeOrderDropIns(
   const readUnit = createCachedUnitReader(systemd);
   const parkable = listed.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
   const orders = listOrdersThroughBootTargets(listed, parkable, graph);
-  // Only a service of the file can keep a unit waiting that does not come after a daemon.
-  if (listed.some(isOtherService)) orders.set(unparkUnit, await findUnitsAwaitingUnpark(parkable, readUnit));
+  orders.set(unparkUnit, await findUnitsAwaitingUnpark(parkable, readUnit));
 
   let hasWritten = false;
   for (const [unit, later] of orders) {
@@ -77,6 +76,8 @@ async function findUnitsAwaitingUnpark(parkable: readonly string[], readUnit: Un
     facts.job === undefined ? [] : listPulledInUnits(facts),
   );
   const units = await Promise.all(parkable.filter(unit => pulledIn.has(unit) && !isDaemon(unit)).map(readUnit));
-  const early = units.filter(({ after }) => !after.some(isDaemon) && after.some(unit => parkable.includes(unit)));
-  return early.map(({ name }) => name);
+  // An order after corosync is not enough, because pcs requests pacemaker only when corosync runs.
+  const early = units.filter(({ after }) => !after.some(unit => isDaemon(unit) && unit !== corosync));
+  const isParkedAhead = (unit: string): boolean => parkable.includes(unit) && !isDaemon(unit);
+  return early.filter(({ after }) => after.some(isParkedAhead)).map(({ name }) => name);
 }

@@ -107,16 +107,11 @@ async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd
 }
 
 /** Returns the running or starting units that systemd stops when these units lose their jobs. */
-export function findRunningBoundUnits(
+export async function findRunningBoundUnits(
   units: readonly UnitQueuedBehindGate[],
   { systemd }: ParkingPorts,
 ): Promise<ParkedUnit[]> {
-  return createEntriesOfRunningUnits([...new Set(units.flatMap(({ boundBy }) => boundBy))], systemd);
-}
-
-/** Returns entries for those of the units that run or start, so that bound-units.ts judges their next stop. */
-export async function createEntriesOfRunningUnits(units: readonly string[], systemd: Systemd): Promise<ParkedUnit[]> {
-  const bound = await systemd.list(units);
+  const bound = await systemd.list([...new Set(units.flatMap(({ boundBy }) => boundBy))]);
   const starting = bound.filter(unit => !isUp(unit) && (hasQueuedStartJob(unit) || isAutoRestartPending(unit)));
   const details = await Promise.all(starting.map(({ name }) => systemd.details(name)));
   // A oneshot that ends by itself must not run twice.

@@ -15,6 +15,7 @@ import { mayBeBoundUnit, parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import {
   addStopMarkers,
   findDependencies,
+  findPartsOfCluster,
   findRequirementsOfDaemons,
   findUnitsLackingMarkerDropIn,
   findUnitsPulledInByDaemons,
@@ -26,10 +27,9 @@ import {
 } from '../stops/stop-markers.ts';
 import { isUpOrStarting, parkUnitsThatLostTheirJob } from '../stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
-import { findUnitsStoppedWithCluster } from '../stops/tied-units.ts';
 import { preventOneshotRerun } from './finished-oneshots.ts';
 import { writeOrderDropIns } from './order-drop-ins.ts';
-import { createEntriesOfRunningUnits, findRunningBoundUnits } from './park-jobs.ts';
+import { findRunningBoundUnits } from './park-jobs.ts';
 import {
   mergeParkedLists,
   readParkedUnits,
@@ -62,8 +62,6 @@ export class WaitingUnitTracker {
   #units: ParkedUnit[] = [];
   /** The listed units that can run only while a waiting unit has its job. */
   #bound: string[] = [];
-  /** The running units that a stop of the cluster would stop too. */
-  #tied: string[] = [];
   /** The jobs behind the gate when muster last listed them. */
   #graph: WaitingJobGraph = new Map();
   /** True once the wait has lasted beyond its first seconds. */
@@ -150,7 +148,7 @@ export class WaitingUnitTracker {
    */
   async recordRestartedBoundUnits(): Promise<void> {
     const recordedAsDown = this.#units.filter(
-      ({ unit, role, isWatched }) => role === 'needs' && isWatched && [...this.#bound, ...this.#tied].includes(unit),
+      ({ unit, role, isWatched }) => role === 'needs' && isWatched && this.#bound.includes(unit),
     );
     if (recordedAsDown.length === 0) return;
     const states = await this.#ports.systemd.list(recordedAsDown.map(({ unit }) => unit));
@@ -174,8 +172,7 @@ export class WaitingUnitTracker {
     }
 
     await this.#addUnitsOfSharedMounts();
-    await this.#watchUnitsPulledInByDaemons();
-    await this.#addTiedUnits();
+    await this.#watchFurtherDependencies();
     await this.#recordWait();
     const watched = await readUnitsWithStopMarker(this.#units, ports);
     const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
@@ -247,26 +244,13 @@ export class WaitingUnitTracker {
   }
 
   /** These units get their stop markers only now, so that a boot without a wait does not search for them. */
-  async #watchUnitsPulledInByDaemons(): Promise<void> {
+  async #watchFurtherDependencies(): Promise<void> {
     const waiting = this.#units.map(({ unit }) => unit);
     const daemons = waiting.filter(unit => clusterDaemonUnits.includes(unit));
     const pulledIn = await findUnitsPulledInByDaemons(daemons, this.#ports.systemd);
     const others = pulledIn.filter(unit => !waiting.includes(unit));
-    await this.#addMarkers([], others);
-  }
-
-  async #addTiedUnits(): Promise<void> {
-    const waiting = this.#units.map(({ unit }) => unit);
-    const { systemd } = this.#ports;
-    const found = await findUnitsStoppedWithCluster(waiting, systemd);
-    const ungated = found.filter(unit => !this.#graph.has(unit));
-    const running = await createEntriesOfRunningUnits(ungated, systemd);
-    this.#tied = running.map(({ unit }) => unit);
-    const entries = running.filter(({ unit }) => !waiting.includes(unit));
-    if (entries.length === 0) return;
-    await this.#addMarkers(entries);
-    await writeParkedList(mergeParkedLists(await this.#readAll(), entries), this.#ports);
-    this.#units = mergeParkedLists(this.#units, entries.map(markQueued));
+    const parts = await findPartsOfCluster(waiting, this.#ports.systemd);
+    await this.#addMarkers([], [...others, ...parts]);
   }
 
   async #recordWait(): Promise<void> {

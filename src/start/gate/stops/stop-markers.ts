@@ -3,7 +3,7 @@
  * which is an active target with PartOf= on the unit. systemd stops the marker along with the unit, even while muster
  * does not run. A unit with a marker is called watched.
  */
-import { clusterDaemonUnits, resourceAgentsDepsTarget } from '../../../cluster/unit-names.ts';
+import { clusterDaemonUnits, resourceAgentsDepsTarget, sbdUnits } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import { isMusterUnit, musterWaitingTarget, stopMarkerPrefix } from '../../../system/muster-units.ts';
@@ -211,7 +211,8 @@ export async function findDependencies(waiting: readonly string[], systemd: Syst
     ...listStopPropagatingDependencies(unit).filter(isWatchable),
     ...listUnitsStartedWith(unit),
   ]);
-  return keepThoseIndependentOfCluster(
+  return keepThoseStoppedBy(
+    'request',
     [...reached].filter(name => !waiting.includes(name)),
     readUnit,
   );
@@ -233,6 +234,20 @@ export async function findUnitsPulledInByDaemons(daemons: readonly string[], sys
   return units.filter(unit => unit !== resourceAgentsDepsTarget);
 }
 
+/**
+ * Returns the dependencies that a stop of the cluster would reach too. Without After=, such a unit runs during the wait.
+ * stopped-units.ts tells its own stop from that of the cluster.
+ */
+export async function findPartsOfCluster(waiting: readonly string[], systemd: Systemd): Promise<string[]> {
+  const readUnit = createCachedUnitReader(systemd);
+  const reached = await findReachableUnits(waiting, readUnit, unit => [
+    ...listStopPropagatingDependencies(unit).filter(isWatchable),
+    ...listUnitsRequestedWith(unit),
+  ]);
+  const others = [...reached].filter(unit => ![...waiting, ...clusterDaemonUnits, ...sbdUnits].includes(unit));
+  return keepThoseStoppedBy('cluster', others, readUnit);
+}
+
 async function findStoppableUnits(
   daemons: readonly string[],
   listNext: (unit: UnitFacts) => string[],
@@ -242,20 +257,34 @@ async function findStoppableUnits(
   const reached = await findReachableUnits(daemons, readUnit, listNext);
   // Nobody unmounts these on a running node, and their markers would cost a reload of systemd.
   const stoppable = [...reached].filter(unit => !/^(usr|tmp|var(-lib|-log|-tmp)?)\.mount$/.test(unit));
-  return keepThoseIndependentOfCluster(stoppable, readUnit);
+  return keepThoseStoppedBy('request', stoppable, readUnit);
 }
 
-/** systemd itself stops the other units when the cluster loses its jobs, which must not count as a stop request. */
-async function keepThoseIndependentOfCluster(units: readonly string[], readUnit: UnitFactsReader): Promise<string[]> {
-  const independent: string[] = [];
+/**
+ * What may stop a unit during the wait: only a `request` for it or its dependency, or also a stop of the `cluster`.
+ * `systemd` itself stops the other units when the cluster loses its jobs, which must not count as a request.
+ */
+type StopCause = 'request' | 'cluster' | 'systemd';
+
+async function keepThoseStoppedBy(
+  cause: StopCause,
+  units: readonly string[],
+  readUnit: UnitFactsReader,
+): Promise<string[]> {
+  const kept: string[] = [];
   for (const unit of units) {
-    const sources = [...(await findReachableUnits([unit], readUnit, listStopPropagatingDependencies))];
-    const { loadState, stopWhenUnneeded } = await readUnit(unit);
-    const areBound = await Promise.all(sources.map(source => isBoundToJob(source, readUnit)));
-    if (stopWhenUnneeded || sources.some(isDaemon) || areBound.includes(true)) continue;
-    if (loadState === 'loaded') independent.push(unit);
+    const { loadState } = await readUnit(unit);
+    if (loadState === 'loaded' && (await findStopCause(unit, readUnit)) === cause) kept.push(unit);
   }
-  return independent;
+  return kept;
+}
+
+async function findStopCause(unit: string, readUnit: UnitFactsReader): Promise<StopCause> {
+  const sources = [...(await findReachableUnits([unit], readUnit, listStopPropagatingDependencies))];
+  const { stopWhenUnneeded } = await readUnit(unit);
+  const areBound = await Promise.all(sources.map(source => isBoundToJob(source, readUnit)));
+  if (stopWhenUnneeded || areBound.includes(true)) return 'systemd';
+  return sources.some(isDaemon) ? 'cluster' : 'request';
 }
 
 /** True if the unit runs only while another one has its start job, as nfs-mountd does before nfs-server. */

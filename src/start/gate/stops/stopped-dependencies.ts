@@ -23,7 +23,7 @@ import {
   stopMarkerName,
 } from './stop-markers.ts';
 import { isDownByRequest } from './stopped-requirement.ts';
-import { isUpOrStarting, wasStopOnlyPropagated } from './stopped-units.ts';
+import { isUpOrStarting, wasStopOnlyPropagated, wasStoppedWithCluster } from './stopped-units.ts';
 
 interface Stop {
   readonly unit: string;
@@ -154,7 +154,10 @@ async function isStoppedByRequest(facts: UnitFacts, records: WaitRecords, contex
   if (isOverruled) return false;
 
   const entry = entries.find(({ unit, isWatched }) => unit === facts.name && isWatched);
-  if (entry === undefined) return isDownByRequest(facts, stoppedAt, watched, systemd);
+  if (entry === undefined) {
+    if (await wasStoppedWithCluster(facts.name, systemd)) return false;
+    return isDownByRequest(facts, stoppedAt, watched, systemd);
+  }
   // A service of the file stays on the list as parked if another unit pulls it in.
   const mayHaveRun = entry.wasQueued || entry.role === 'own';
   if (mayHaveRun && (await isInThisBoot(facts.inactiveExitAt, systemd)))

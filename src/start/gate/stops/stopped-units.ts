@@ -20,7 +20,7 @@ import {
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
-import { isIndispensable, isInThisBoot, type ParkedUnit } from '../parking/parked-list.ts';
+import { isIndispensable, isInThisBoot, readUnitsThatWaited, type ParkedUnit } from '../parking/parked-list.ts';
 import { sameStopWindowMs } from './dead-requirement.ts';
 import {
   findUnitsWithStoppedMarker,
@@ -128,10 +128,30 @@ async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts):
   const conflicting = [...new Set(facts.flatMap(listConflicts))];
   const running = (await systemd.list(conflicting)).filter(isUpOrStarting);
   const inConflict = facts.filter(unit => running.some(({ name }) => listConflicts(unit).includes(name)));
-  const stopped = await findUnitsWithStoppedMarker(down, systemd);
+  const stopped = await omitPartsStoppedWithCluster(await findUnitsWithStoppedMarker(down, systemd), listed, ports);
   const ownServices = own.filter(unit => !clusterDaemonUnits.includes(unit));
   const stoppedOwn = (await findUnitsLostUnderCluster(ownServices, systemd)).filter(mayHaveBeenStopped);
   return [...stopped, ...[...inConflict, ...stoppedOwn].map(({ name }) => name)];
+}
+
+/** muster starts the stop marker of a waiting unit again after a stop of the cluster, but not that of a dependency. */
+async function omitPartsStoppedWithCluster(
+  stopped: readonly string[],
+  listed: readonly ParkedUnit[],
+  ports: StopPorts,
+): Promise<string[]> {
+  if (stopped.length === 0) return [];
+  const waiting = [...listed, ...(await readUnitsThatWaited(ports))].map(({ unit }) => unit);
+  const kept: string[] = [];
+  for (const unit of stopped)
+    if (waiting.includes(unit) || !(await wasStoppedWithCluster(unit, ports.systemd))) kept.push(unit);
+  return kept;
+}
+
+/** The second stop marker proves nothing here, because the stop of the other daemon may reach it while the unit stops. */
+export async function wasStoppedWithCluster(unit: string, systemd: Systemd): Promise<boolean> {
+  const targets = await findUpstreamStopMarkers(unit, [], createCachedUnitReader(systemd));
+  return targets.length > 0 && wasStopOnlyPropagated(unit, targets, systemd);
 }
 
 /** Returns those that were active under the running cluster and are down now. */

@@ -7,7 +7,9 @@ const [tunnel, routes] = ['tunnel.service', 'routes.service'];
 
 test.each([
   { after: [tunnel], waits: true },
-  { after: [tunnel, corosync], waits: false },
+  { after: [tunnel, corosync], waits: true },
+  { after: [tunnel, pacemaker], waits: false },
+  { after: [corosync], waits: false },
   { after: [], waits: false },
 ])('a unit of corosync after $after waits for the unparking: $waits', async ({ after, waits }) => {
   const node = await lateBy(200_000, {

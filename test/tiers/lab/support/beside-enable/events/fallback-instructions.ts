@@ -2,7 +2,16 @@
 import { executable } from '../../../../../harnesses/lab/lab-node.ts';
 import { hasState, neverStarts, startInOrder, startsOnce } from '../checks.ts';
 import { breakMuster, repairMuster } from '../fault-steps.ts';
-import { bootAndPark, debian11To13, parksSoon, withMuster, type Event, type Life, type Step } from '../life.ts';
+import {
+  bootAndPark,
+  debian11To13,
+  parksSoon,
+  sanReturns,
+  withMuster,
+  type Event,
+  type Life,
+  type Step,
+} from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import { until, withEnable } from '../waiting-unit-steps.ts';
@@ -152,4 +161,30 @@ const stoppedWants: Life = {
   ],
 };
 
-export const instructionLives: readonly Life[] = [conflicts, stops, stoppedWants];
+const betweenDaemons = (earlier: string, wantedBy: string): string =>
+  oneshot({ unit: [`After=${earlier}`, 'Before=pacemaker.service'], install: `WantedBy=${wantedBy}` });
+const checks = [startInOrder('corosync', 'locks', 'volumes', 'data', 'pacemaker'), startInOrder('volumes', 'logs')];
+
+const partlyPulledIn: Life = {
+  ...damagedNode,
+  title: 'a chain that pacemaker partly wants',
+  site: {
+    'locks.service': betweenDaemons('corosync.service', 'pacemaker.service'),
+    'volumes.service': betweenDaemons('locks.service', 'multi-user.target'),
+    'data.service': betweenDaemons('volumes.service', 'pacemaker.service'),
+    'logs.service': betweenDaemons('corosync.service volumes.service', 'pacemaker.service'),
+  },
+  events: [
+    { title: 'keeps its order under muster', steps: [...bootAndPark, sanReturns], wanted: 'up', checks },
+    { title: 'keeps it by hand', steps: [...bootAndPark, 'systemctl start pacemaker'], wanted: 'up', checks },
+    {
+      title: 'keeps it as pcs starts it',
+      steps: [...bootAndPark, 'systemctl start corosync; systemctl start pacemaker'],
+      wanted: 'up',
+      checks,
+    },
+    { ...holdsNothing('keeps it under the fallback'), checks },
+  ],
+};
+
+export const instructionLives: readonly Life[] = [conflicts, stops, stoppedWants, partlyPulledIn];

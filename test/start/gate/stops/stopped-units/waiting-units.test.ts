@@ -1,10 +1,10 @@
 /** The last instruction for a waiting unit wins. Nothing plays muster-unpark.service here, so muster starts the units. */
 import { describe, expect, test, vi } from 'vitest';
-import { pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { firstClusterStopMarker, stopMarkerName } from '../../../../src/start/gate/stops/stop-markers.ts';
-import { gateUnit, musterWaitingTarget } from '../../../../src/system/muster-units.ts';
-import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { afterBoot, failsAtFirst, follows, lateBy, needs, waitsForData, type Boot } from '../support/boot.ts';
+import { pacemaker } from '../../../../../src/cluster/unit-names.ts';
+import { firstClusterStopMarker, stopMarkerName } from '../../../../../src/start/gate/stops/stop-markers.ts';
+import { gateUnit, musterWaitingTarget } from '../../../../../src/system/muster-units.ts';
+import type { VirtualUnit } from '../../../../harnesses/simulation/unit.ts';
+import { afterBoot, failsAtFirst, follows, lateBy, needs, waitsForData, type Boot } from '../../support/boot.ts';
 
 const db: VirtualUnit = { name: 'db.service', type: 'simple' };
 const shop: VirtualUnit = { ...follows, name: 'shop.service', requires: [db.name] };

@@ -1,9 +1,9 @@
+/** A unit that stops with the cluster, but is not ordered after it, runs during the wait. */
 import { describe, expect, test } from 'vitest';
-import { pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { bindsToMarkerName } from '../../../../src/start/gate/stops/stop-markers.ts';
-import { unparkUnit } from '../../../../src/system/muster-units.ts';
-import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { failsAtFirst, lateBy, waitsForData, type Boot } from '../support/boot.ts';
+import { pacemaker } from '../../../../../src/cluster/unit-names.ts';
+import { unparkUnit } from '../../../../../src/system/muster-units.ts';
+import type { VirtualUnit } from '../../../../harnesses/simulation/unit.ts';
+import { failsAtFirst, lateBy, waitsForData, type Boot } from '../../support/boot.ts';
 
 const [db, shop] = ['db.service', 'shop.service'];
 const all = [pacemaker, db, shop];
@@ -28,7 +28,6 @@ describe.each([
         { name: db, [tie]: [pacemaker], type: 'notify', starts: [{ takes }, {}] },
         { name: shop, requires: [db], after: [pacemaker, db] },
       ],
-      units: [{ name: bindsToMarkerName(db) }],
       daemons: { pacemaker: { wants: [unparkUnit, ...wants], ...ofPacemaker } },
     });
 
