@@ -88,16 +88,26 @@ export async function requestUnitStartWithout(
       signal,
     );
   };
+  const later = others.filter(({ name }) => unit.before.includes(name) && !isRequiredBy(unit, name));
+  const earlier = others.filter(other => !later.includes(other));
   // They are requested together, because systemd orders only jobs that are queued at the same time.
-  const requested = await Promise.all(others.map(async other => ({ name: other.name, request: await request(other) })));
+  const requested = await Promise.all(
+    earlier.map(async other => ({ name: other.name, request: await request(other) })),
+  );
   const failures = await Promise.all(requested.map(other => findFailedRequirement(other, unit, context, signal)));
   const failure = failures.find(Boolean);
   if (failure) return failure;
 
   AbortSignal.any([signal, context.stop.signal]).throwIfAborted();
   const refused = await systemd.startAlone(unit.name);
-  return refused ? { refused } : { job: await systemd.follow(unit.name) };
+  if (refused) return { refused };
+  const job = await systemd.follow(unit.name);
+  await Promise.all(later.map(request));
+  return { job };
 }
+
+const isRequiredBy = ({ requires, bindsTo }: UnitFacts, name: string): boolean =>
+  [...requires, ...bindsTo].includes(name);
 
 /** Returns what a plain start of `unit` would have given, unless it may get its job. */
 async function findFailedRequirement(
@@ -106,7 +116,7 @@ async function findFailedRequirement(
   context: RunContext,
   signal: AbortSignal,
 ): Promise<JobRequestResult | undefined> {
-  if (![...unit.requires, ...unit.bindsTo].includes(name)) return undefined;
+  if (!isRequiredBy(unit, name)) return undefined;
   if ('refused' in request) return request;
   if (!unit.after.includes(name)) return undefined;
 

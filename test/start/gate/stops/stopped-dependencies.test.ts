@@ -190,3 +190,18 @@ test('a typed run that finishes the boot starts the services after one that fail
   node.trigger = 'manual';
   expect(await readCodeAndActive(node)).toEqual([1, [pacemaker, shop]]);
 });
+
+test('a service without its stopped db gets its job before a later unit that it wants', async () => {
+  const sidecar = 'sidecar.service';
+  const node = await lateBy(200_000, {
+    file: waitsForData('services: [corosync, pacemaker, shop]'),
+    enabled: [{ name: shop, wants: [db, sidecar], after: [pacemaker] }],
+    units: [{ name: db }, { name: sidecar, after: [shop] }],
+  });
+  node.systemctl(150_000, 'stop', db);
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.requests().filter(request => /^start (shop|sidecar)/.test(request))).toEqual([
+    'start shop',
+    'start sidecar',
+  ]);
+});
