@@ -22,6 +22,7 @@ import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { findPrematureUnits } from '../gate/parking/premature-units.ts';
+import { isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
@@ -99,6 +100,11 @@ async function requestParkedService(
   const firstRunAt = queue.bootWait.firstInvocationAt;
   const facts = await ports.systemd.unit(unit);
   const request = async (): Promise<ServiceRequestResult> => {
+    const finished = await findFinishedJobSince(facts, context);
+    if (finished) {
+      onRequest();
+      return { job: finished };
+    }
     const premature = await findPrematureOfService(context, facts);
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
     if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);
@@ -116,6 +122,16 @@ async function requestParkedService(
     facts.conditionAt > 0 && facts.conditionAt < (await findLastStartByHand(context, firstRunAt));
   if (isRepeatedByHand) return runWithManualStartAllowed([unit], request, ports);
   return requestLikeBoot([unit], request, ports, stop.signal);
+}
+
+/** Somebody's start of the cluster may have run a oneshot while muster waited for muster-catch-up.service. */
+async function findFinishedJobSince(
+  before: UnitFacts,
+  { ports: { systemd } }: RunContext,
+): Promise<SystemdJob | undefined> {
+  const unit = await systemd.details(before.name);
+  if (unit.inactiveEnterAt <= before.inactiveEnterAt || !(await isFinishedOneshot(unit, systemd))) return undefined;
+  return { id: 0, ended: Promise.resolve({ result: 'done', unit }) };
 }
 
 /** A service before pacemaker gets all that it pulls in, because the cluster may depend on that. */

@@ -81,6 +81,8 @@ export async function requestAheadOfTurn(
   const { ports, stop } = context;
   const facts = await ports.systemd.unit(unit);
   const send = async (): Promise<JobRequestResult | undefined> => {
+    // The wait for muster-catch-up.service may have lasted until somebody else's job has run the oneshot.
+    if (await hasFinishedForThisStart(context, unit)) return undefined;
     const stops = await findStoppedDependencies(context, unit, firstRunAt);
     if (stops.stop !== undefined) return undefined;
     await recordServiceAsQueued(facts.id, ports);

@@ -16,7 +16,7 @@ import {
   type Life,
   type Step,
 } from '../life.ts';
-import { oneshot, unitFiles } from '../unit-texts.ts';
+import { oneshot, runsOnlyOnce, unitFiles } from '../unit-texts.ts';
 import { afterCluster, musterHasEnded, until, warnsOfNoUnit } from '../waiting-unit-steps.ts';
 
 const onDummies = { suites: debian11To13, lab: { daemons: 'dummy' } } as const;
@@ -209,7 +209,56 @@ const firstService: Life = {
   ],
 };
 
+const wantsLaterUnit: Life = {
+  title: 'a service that wants a later unit',
+  ...onDummies,
+  config: `${parksSoon}services: [corosync, pacemaker, shop]\n`,
+  site: {
+    'cache.service': oneshot({}),
+    'shop.service': afterCluster('Wants=cache.service sidecar.service'),
+    'sidecar.service': oneshot({ unit: ['After=shop.service'] }),
+  },
+  events: [
+    {
+      title: 'starts first, without its stopped cache',
+      steps: [...bootAndPark, 'systemctl stop cache', sanReturns],
+      wanted: 'up',
+      checks: [startInOrder('pacemaker', 'shop', 'sidecar')],
+    },
+  ],
+};
+
+const pulledInOneshot: Life = {
+  title: 'a listed oneshot that pacemaker pulls in',
+  ...onDummies,
+  config: `${parksSoon}services: [corosync, import, pacemaker]\n`,
+  site: {
+    'route.service': runsOnlyOnce,
+    'import.service': `[Unit]
+Requires=route.service
+After=corosync.service locks.service
+Before=pacemaker.service
+[Service]
+Type=oneshot
+ExecStart=/bin/mkdir /run/imported
+[Install]
+WantedBy=pacemaker.service
+`,
+    'locks.service': oneshot({ unit: ['After=corosync.service'], start: 'sleep 3' }),
+  },
+  events: [
+    {
+      title: 'runs once after a start by hand',
+      steps: [...bootAndPark, withMuster('systemctl start pacemaker')],
+      wanted: 'up',
+      checks: [startsOnce('import.service')],
+    },
+  ],
+};
+
 export const parkedDependencyLives: readonly Life[] = [
+  wantsLaterUnit,
+  pulledInOneshot,
   firstService,
   givesUp,
   restartsItself,
