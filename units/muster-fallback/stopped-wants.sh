@@ -16,8 +16,24 @@ requested_with() { # UNITS
 
 may_daemon_lack() { # UNIT
   if is_any_in_file "$1" && ! has_word "$(listed_with 'own.* watched.*')" "$1"; then return 1; fi
-  [ -n "$(with_stopped_marker "$1")" ] && find_last_start "$(time_of_request)" || return 1
-  is_stopped_by_request_since "$1" "$last_start"
+  find_last_start "$(time_of_request)" || return 1
+  if has_started_rival "$1"; then return 0; fi
+  [ -n "$(with_stopped_marker "$1")" ] || return 1
+  if has_not_run "$1"; then was_stopped_while_waiting "$1"; else is_stopped_by_request_since "$1" "$last_start"; fi
+}
+
+has_started_rival() { # UNIT
+  for other_unit in $(conflicting_units "$1"); do
+    if is_started_after "$other_unit" "$last_start" && ! belongs_to_start "$other_unit"; then return 0; fi
+  done
+  return 1
+}
+
+# BindsTo= stops only a running unit, so a dependency that waits too is no cause.
+was_stopped_while_waiting() { # UNIT
+  stopped_at=$(property "$(stop_marker_names "$1")" ActiveExitTimestampMonotonic) || return 1
+  [ "$stopped_at" -gt "$last_start" ] || return 1
+  [ -z "$(without "$(units_that_waited)" "$(possible_causes_of_stop "$1" "$stopped_at")")" ]
 }
 
 is_stop_harmless() { # UNIT

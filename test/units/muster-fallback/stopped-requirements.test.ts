@@ -20,7 +20,7 @@ const disk = 'disk.service';
 const device = 'dev-sdb.device';
 const musterStartedAt = 5000;
 const stoppedAt = 60_000;
-const up: Facts = { activeState: 'active', inactiveExitAt: 1000, activeEnterAt: 1000 };
+const up: Facts = { activeState: 'active', conditionAt: 1000, inactiveExitAt: 1000, activeEnterAt: 1000 };
 const downSince = (time: number): Facts => ({ ...up, activeState: 'inactive', activeExitAt: time });
 const stopped = downSince(stoppedAt);
 const stopOf = (unit: string, facts: Facts = {}): Units => ({
@@ -33,6 +33,7 @@ type Outcome = 'starts' | 'stays down';
 interface Scene {
   readonly units: Units;
   readonly listed?: string;
+  readonly waited?: string;
   readonly startedByHandAt?: number;
 }
 
@@ -54,6 +55,7 @@ function nodeOf(scene: Scene): Machine {
   node.write(`/run/muster/watched.${sysinitId}`, `${store}\n${disk}\n`);
   node.write(`/run/muster/in-file.${sysinitId}`, `${corosync}\n${pacemaker}\n${scene.listed ?? pcsd}\n`);
   if (scene.startedByHandAt !== undefined) node.write(stopNotePath('by-hand', scene.startedByHandAt * 1000), '');
+  if (scene.waited) node.write(`/run/muster/waited.${sysinitId}`, scene.waited);
   showUnits(node, unitsOf(scene));
   return node;
 }
@@ -149,6 +151,19 @@ describe('a unit that pacemaker only wants', () => {
     ['is automounted', [], { units: stopOf(store, { triggeredBy: ['store.automount'] }) }],
     ['was stopped through another unit', [disk], { units: { ...onDisk, ...stopOf(disk) } }],
     ['has a part that runs again', [], { units: { ...stopOf(store), [disk]: { ...up, partOf: [store] } } }],
+    [
+      'has a running rival',
+      [store],
+      { units: { [store]: {}, [disk]: { ...up, inactiveExitAt: stoppedAt, conflicts: [store] } } },
+    ],
+    [
+      'was stopped while it waited with a unit that it is bound to',
+      [store],
+      {
+        units: { ...stopOf(store), [store]: { bindsTo: [disk] } },
+        waited: `${disk} needs watched\n${store} needs watched\n`,
+      },
+    ],
     ['is named in muster.yaml', [], { units: stopOf(store), listed: store }],
     ['was stopped before a start of muster', [], { units: stopOf(store), startedByHandAt: stoppedAt + 1 }],
   ])('%s, so the request leaves out %j', async (_, omitted, given) => {
