@@ -43,6 +43,8 @@ export function convertShellExitToSpawnError(result: CommandResult): CommandResu
 }
 
 function parseErrorCode(message: string, exitCode: number): string {
+  // A reload garbles the "$@" of a transient unit that has not begun. systemd 252 makes it `$$@`, and 257 `PID@`.
+  if (/exec: (\$+|\d+)@: /.test(message)) return 'systemd has reloaded in that moment';
   if (/(Permission denied|Is a directory)$/i.test(message)) return 'EACCES';
   if (exitCode === notFound || /(No such file or directory|Not a directory)$/.test(message)) return 'ENOENT';
   return 'ENOEXEC';
