@@ -93,7 +93,8 @@ start_units() { # UNITS
   done
   set -- "$(without "$stopped" "$1")"
   [ -n "$1" ] || return 0
-  # The list then lacks the units that pacemaker pulls in, and a listed unit waits only for one that has its job.
+  # Without other services, the list lacks the units that pacemaker pulls in.
+  # So the daemons go first, because a listed unit waits only for a unit that has a job.
   has_other_services || set -- "$(without '' "$(only "$1" "$daemons") $1")"
   [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
   find_stopped_wants "$(only "$1" "$daemons")"
