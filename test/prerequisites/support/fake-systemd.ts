@@ -109,6 +109,7 @@ const others = {
   stop: never,
   prepareStart: never,
   startAlone: never,
+  startAloneAndFollow: never,
   startAtOnce: never,
   stopReplacingJobs: never,
   stopAlone: never,

@@ -16,7 +16,14 @@ import { withTimeout } from '../../../lib/async.ts';
 import { logErrorAndUse } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import type { CommandResult, Ports } from '../../../system/ports.ts';
-import { createErrorToUnknownHandler, met, unmet, type Observation, type PrerequisiteKind } from '../../condition.ts';
+import {
+  createErrorToUnknownHandler,
+  met,
+  unknown,
+  unmet,
+  type Observation,
+  type PrerequisiteKind,
+} from '../../condition.ts';
 import { defineTextField } from '../../shared/fields.ts';
 import { createPollingCondition } from '../../shared/polling.ts';
 
@@ -54,7 +61,7 @@ export const iscsiKind: PrerequisiteKind<{ readonly iscsi: string }> = {
     const initiator = new Initiator(iscsi, ports);
     const checkOnce = (): Promise<Observation> =>
       listSessionsTo(iscsi, ports).then(
-        sessions => judgeSessions(iscsi, sessions, initiator.refusal),
+        sessions => judgeSessions(iscsi, sessions, initiator.failedLogin),
         createErrorToUnknownHandler('the iSCSI sessions cannot be read'),
       );
     const actions = [(signal: AbortSignal) => initiator.logInAndScan(signal)];
@@ -75,12 +82,22 @@ export function isSameIscsiTarget(target: string, other: string): boolean {
   return target.toLowerCase() === other.toLowerCase();
 }
 
-function judgeSessions(wanted: string, sessions: readonly IscsiSession[], refusal: string): Observation {
+function judgeSessions(
+  wanted: string,
+  sessions: readonly IscsiSession[],
+  failedLogin: CommandResult | undefined,
+): Observation {
   const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
   const withDisk = working.find(({ hasDisk }) => hasDisk);
   if (withDisk) return met(`logged in to ${withDisk.target}`);
   if (working[0]) return unmet(`logged in to ${working[0].target}, but it shows no disk`, seeMapping);
-  return unmet(`not logged in to ${describeTarget(wanted)}${refusal && `: ${refusal}`}`, seeLogin);
+  const notLoggedIn = `not logged in to ${describeTarget(wanted)}`;
+  if (failedLogin === undefined) return unmet(notLoggedIn, seeLogin);
+
+  const reason = `${notLoggedIn}: ${parseLoginError(failedLogin)}`;
+  // The target may be ready if systemd has refused to run the login, as it does with a full /run.
+  const isUntried = failedLogin.spawnError !== undefined && failedLogin.spawnError !== 'ENOENT';
+  return isUntried ? unknown(reason, seeLogin) : unmet(reason, seeLogin);
 }
 
 /**
@@ -99,8 +116,8 @@ const iscsiadmTimeoutMs: Milliseconds = 180_000;
  * no disk.
  */
 class Initiator {
-  /** The reason why the last login failed. It is empty if iscsiadm gave none. */
-  refusal = '';
+  /** The last login, if it has failed for a known reason. */
+  failedLogin: CommandResult | undefined;
   readonly #wanted: string;
   readonly #ports: Ports;
   readonly #runningScans = new Set<string>();
@@ -130,7 +147,7 @@ class Initiator {
     const results = await Promise.all(logins.map(args => this.#iscsiadm('node', args)));
     const withRecord = results.filter(({ exitCode }) => exitCode !== noRecordExitCode);
     const relevant = withRecord.length > 0 ? withRecord : results;
-    this.refusal = relevant.map(parseLoginError).find(Boolean) ?? '';
+    this.failedLogin = relevant.find(result => parseLoginError(result) !== '');
   }
 
   /**

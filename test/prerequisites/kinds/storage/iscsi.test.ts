@@ -113,6 +113,15 @@ describe('the login and scan while muster waits', () => {
     await act();
     expect((await look()).reason).toBe(`not logged in to any iSCSI target${words}`);
   });
+  it.each([
+    ['ENOENT', 'unmet'],
+    ['Failed to start transient service unit: No space left on device', 'unknown'],
+  ])('after a login that did not run (%s), the entry is %s', async (spawnError, status) => {
+    const { world, act, look } = setUp('any');
+    world.commands.answer(loginCommand, { exitCode: undefined, spawnError });
+    await act();
+    expect((await look()).status).toBe(status);
+  });
 });
 
 it.each(['all', '10.9.0.1:3260', '--logout', 'iqn.a b', ''])('refuses the target %j', iscsi => {
