@@ -30,6 +30,7 @@ const files: readonly (readonly [path: string, what: string])[] = [
   ['/usr/share/doc/muster/', 'the manual and the examples, if muster comes from a package'],
   ['/run/muster/state.json', 'the current run, or the last one of this boot'],
   ['/var/lib/muster/boots/', 'the runs of the last 50 boots, one file per boot'],
+  ['/var/lib/muster/overflow/', 'the records of this boot that a full /run did not take'],
   ['/var/lib/muster/install.json', 'what `muster install` changed, for `muster uninstall`'],
   ['/var/lib/muster/old-boot.json', 'how the node booted before muster, for `muster uninstall`'],
   ['/etc/systemd/system/muster.service', 'the boot unit; a package has its units in `/usr/lib/systemd/system`'],
