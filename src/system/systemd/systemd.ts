@@ -162,6 +162,8 @@ export interface Systemd {
    * units that this one wants or requires.
    */
   startAlone(unit: string): Promise<SystemdRefusal | undefined>;
+  /** Like `startAlone`, but returns the job. A later `follow` would miss the result of a quick one. */
+  startAloneAndFollow(unit: string, signal?: AbortSignal): Promise<JobRequestResult>;
   /**
    * Starts a unit with `--job-mode=ignore-dependencies`, so it neither waits for other units nor pulls them in. A start
    * job that the unit has already stops waiting.

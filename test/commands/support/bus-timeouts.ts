@@ -50,6 +50,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
     stopReplacingJobs: unit => ask('stopReplacingJobs', systemd.stopReplacingJobs(unit)),
     stopAlone: unit => ask('stopAlone', systemd.stopAlone(unit)),
     startAlone: unit => ask('startAlone', systemd.startAlone(unit)),
+    startAloneAndFollow: unit => ask('startAloneAndFollow', systemd.startAloneAndFollow(unit)),
     startAtOnce: unit => ask('startAtOnce', systemd.startAtOnce(unit)),
     cancel: job => ask('cancel', systemd.cancel(job)),
     resetFailed: unit => ask('resetFailed', systemd.resetFailed(unit)),

@@ -202,6 +202,10 @@ export function exposeAsVirtualSystemd(
     },
     stopAlone: name => requestAlone('stop', name, true),
     startAlone: name => requestAlone('start', name, false),
+    async startAloneAndFollow(name) {
+      const refused = await requestAlone('start', name, false);
+      return refused ? { refused } : { job: follow(name) };
+    },
     startAtOnce: name => requestAlone('start', name, true),
     async cancel(id) {
       await bus.ready('cancel');

@@ -130,6 +130,7 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     stopReplacingJobs: async unit => jobs.queue('StopUnit', requireUnitName(unit), 'replace'),
     stopAlone: async unit => jobs.queue('StopUnit', requireUnitName(unit), 'ignore-dependencies'),
     startAlone: async unit => jobs.queue('StartUnit', requireUnitName(unit), 'ignore-requirements'),
+    startAloneAndFollow: (unit, signal) => jobs.request('StartUnit', unit, signal, 'ignore-requirements'),
     startAtOnce: async unit => jobs.queue('StartUnit', requireUnitName(unit), 'ignore-dependencies'),
     cancel: async id =>
       (await manager.ask<unknown>(`cancel job ${id}`, buildManagerCall('CancelJob', 'u', id), jobMayBeGone)) !== null,

@@ -104,12 +104,17 @@ export class SystemdJobTracker {
   }
 
   /**
-   * Asks systemd to start or stop a unit, and sends the request synchronously if D-Bus is connected. It uses
-   * `--job-mode=fail`, so it never replaces somebody else's conflicting job.
+   * Asks systemd to start or stop a unit, and sends the request synchronously if D-Bus is connected. The mode
+   * `fail` never replaces somebody else's conflicting job.
    */
-  async request(method: 'StartUnit' | 'StopUnit', unit: string, signal?: AbortSignal): Promise<JobRequestResult> {
+  async request(
+    method: 'StartUnit' | 'StopUnit',
+    unit: string,
+    signal?: AbortSignal,
+    mode = 'fail',
+  ): Promise<JobRequestResult> {
     if (!isUnitName(unit)) return { refused: { error: 'InvalidArgs', message: `"${unit}" is not the name of a unit` } };
-    const call = buildManagerCall(method, 'ss', unit, 'fail');
+    const call = buildManagerCall(method, 'ss', unit, mode);
     return this.requestByCall(unit, { call, findJobId: ([path]) => parseJobPath(path) }, signal);
   }
 

@@ -1,5 +1,5 @@
 /** Jobs that wait behind a start that never ends, and the requests that take them off the queue and bring them back. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { assert, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ConditionalStart } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { jobOf, untilState } from '../support/steps.ts';
@@ -96,6 +96,13 @@ export function describeGate(open: () => Promise<World>): void {
       await world.wait(world.systemd.stopAlone(gate));
       await until(app, 'active');
       expect(await stateOf(daemon)).toBe('inactive');
+    });
+
+    it('tells the result of a start alone, although systemd skips the unit at once', async () => {
+      await load({ name: app, wants: [daemon], starts: [{ ends: 'condition-unmet' }] });
+      const request = await world.wait(world.systemd.startAloneAndFollow(app));
+      assert('job' in request);
+      expect([(await world.wait(request.job.ended)).result, await stateOf(daemon)]).toEqual(['done', 'inactive']);
     });
 
     it('lets one job pass the shut gate by a start at once', async () => {
