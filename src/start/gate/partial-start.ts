@@ -2,26 +2,17 @@
 import type { Config } from '../../config/config.ts';
 import { timedOut, withTimeout } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import {
-  hasQueuedStartJob,
-  isUp,
-  type JobRequestResult,
-  type UnitFacts,
-  type UnitState,
-} from '../../system/systemd/systemd.ts';
-import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
+import type { JobRequestResult, UnitFacts } from '../../system/systemd/systemd.ts';
 import { listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { classifyStartJobResult, requestUnitStart } from '../services/start-job.ts';
+import { runWithManualStartAllowed } from './parking/manual-start.ts';
+import { planPartialStart, type PlannedRequest } from './partial-start-plan.ts';
+import { isUpOrStarting } from './stops/stopped-units.ts';
 
 /** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
 const maxUnits = 500;
 /** systemd passes the failure of a requirement on only to a job that is queued by then, so muster awaits a quick one. */
 const earlyFailureMs: Milliseconds = 5000;
-
-interface RequestedDependency {
-  readonly name: string;
-  readonly request: JobRequestResult;
-}
 
 /** Returns the first service of the cluster that even `requestUnitStartWithoutCluster` would start with this unit. */
 export async function findClusterServiceNeededBy(context: RunContext, unit: UnitFacts): Promise<string | undefined> {
@@ -47,82 +38,86 @@ export function requestUnitStartWithoutCluster(
   unit: UnitFacts,
   signal: AbortSignal,
 ): Promise<JobRequestResult> {
-  return requestUnitStartWithout(
-    { omitted: listOmittableServices(context.config, unit), partial: [] },
-    context,
-    unit,
-    signal,
-  );
+  return requestUnitStartWithout(listOmittableServices(context.config, unit), context, unit, signal);
 }
 
-export interface Omissions {
-  /** If the unit itself is among these, its start fails for a dependency. */
-  readonly omitted: readonly string[];
-  /** The dependencies that would pull in an omitted unit too, and can start without it. */
-  readonly partial: readonly string[];
-}
-
+/** If the unit itself is among the `omitted` ones, its start fails for a dependency. */
 export async function requestUnitStartWithout(
-  { omitted, partial }: Omissions,
+  omitted: readonly string[],
   context: RunContext,
-  unit: UnitFacts,
+  root: UnitFacts,
   signal: AbortSignal,
 ): Promise<JobRequestResult> {
-  if (omitted.length === 0) return requestUnitStart(context, unit.name);
-  if (omitted.includes(unit.id)) return createDependencyFailure(unit, 0, context);
+  if (omitted.length === 0) return requestUnitStart(context, root.name);
+  if (omitted.includes(root.id)) return createDependencyFailure(root, 0, context);
 
-  // systemd can leave out only all dependencies of a start, so muster requests the others by themselves.
-  const { systemd } = context.ports;
-  const names = listPulledInUnits(unit).filter(name => !omitted.includes(name));
-  const others = (await systemd.list(names)).filter(other => !isUp(other));
-  const request = async (dependency: UnitState): Promise<JobRequestResult> => {
-    const { name } = dependency;
-    // A unit with RefuseManualStart= may have a job from the boot.
-    if (hasQueuedStartJob(dependency)) return { job: await systemd.follow(name) };
-    if (!partial.includes(name)) return requestUnitStart(context, name);
-    // Two units may pull each other in.
-    return requestUnitStartWithout(
-      { omitted: [...omitted, unit.id], partial },
-      context,
-      await systemd.unit(name),
-      signal,
-    );
+  const { independent, sequence } = await planPartialStart(root, omitted, context.ports.systemd);
+  const rootAt = sequence.findIndex(({ unit }) => unit === root);
+  const requests = new StartRequests(omitted, context);
+  const sendAll = async (): Promise<JobRequestResult> => {
+    // They go out together, because systemd orders only jobs that are queued at the same time.
+    await Promise.all(independent.map(planned => requests.send(planned, signal)));
+    for (const planned of sequence.slice(0, rootAt)) await requests.send(planned, signal);
+    const result = await requests.send({ unit: root, mode: 'alone' }, signal);
+    if ('refused' in result) return result;
+    // The caller's wait may end as soon as the root runs.
+    for (const planned of sequence.slice(rootAt + 1)) await requests.send(planned, context.stop.signal);
+    return result;
   };
-  const later = others.filter(({ name }) => unit.before.includes(name) && !isRequiredBy(unit, name));
-  const earlier = others.filter(other => !later.includes(other));
-  // They are requested together, because systemd orders only jobs that are queued at the same time.
-  const requested = await Promise.all(
-    earlier.map(async other => ({ name: other.name, request: await request(other) })),
+  const dependencies = [...independent, ...sequence].filter(({ unit, mode }) => unit !== root && mode !== 'follow');
+  return runWithManualStartAllowed(
+    dependencies.map(({ unit }) => unit.id),
+    sendAll,
+    context.ports,
   );
-  const failures = await Promise.all(requested.map(other => findFailedRequirement(other, unit, context, signal)));
-  const failure = failures.find(Boolean);
-  if (failure) return failure;
-
-  AbortSignal.any([signal, context.stop.signal]).throwIfAborted();
-  const refused = await systemd.startAlone(unit.name);
-  if (refused) return { refused };
-  const job = await systemd.follow(unit.name);
-  await Promise.all(later.map(request));
-  return { job };
 }
 
-const isRequiredBy = ({ requires, bindsTo }: UnitFacts, name: string): boolean =>
-  [...requires, ...bindsTo].includes(name);
+/** Sends the requests of one start. A unit that starts alone gets none if one of its requirements has failed. */
+class StartRequests {
+  readonly #omitted: readonly string[];
+  readonly #context: RunContext;
+  readonly #sent = new Map<string, JobRequestResult>();
 
-/** Returns what a plain start of `unit` would have given, unless it may get its job. */
-async function findFailedRequirement(
-  { name, request }: RequestedDependency,
-  unit: UnitFacts,
-  context: RunContext,
-  signal: AbortSignal,
-): Promise<JobRequestResult | undefined> {
-  if (!isRequiredBy(unit, name)) return undefined;
-  if ('refused' in request) return request;
-  if (!unit.after.includes(name)) return undefined;
+  constructor(omitted: readonly string[], context: RunContext) {
+    this.#omitted = omitted;
+    this.#context = context;
+  }
 
-  const end = await withTimeout(request.job.ended, earlyFailureMs, context.ports.clock, signal);
-  if (end === timedOut || end.result === 'done' || classifyStartJobResult(end).is === 'active') return undefined;
-  return createDependencyFailure(unit, request.job.id, context);
+  async send(planned: PlannedRequest, signal: AbortSignal): Promise<JobRequestResult> {
+    const result = await this.#request(planned, signal);
+    this.#sent.set(planned.unit.id, result);
+    return result;
+  }
+
+  async #request({ unit, mode }: PlannedRequest, signal: AbortSignal): Promise<JobRequestResult> {
+    const { ports, stop } = this.#context;
+    if (mode === 'follow') return { job: await ports.systemd.follow(unit.name) };
+    if (mode === 'plain') return requestUnitStart(this.#context, unit.name);
+
+    const requirements = [...unit.requires, ...unit.bindsTo];
+    const unrequested = requirements.filter(name => this.#omitted.includes(name) && unit.after.includes(name));
+    const states = await ports.systemd.list([...unit.requisite, ...unrequested]);
+    if (!states.every(isUpOrStarting)) return createDependencyFailure(unit, 0, this.#context);
+
+    const failures = await Promise.all(requirements.map(name => this.#findFailure(name, unit, signal)));
+    const failure = failures.find(Boolean);
+    if (failure) return failure;
+    AbortSignal.any([signal, stop.signal]).throwIfAborted();
+    return ports.systemd.startAloneAndFollow(unit.name, stop.signal);
+  }
+
+  /** Returns what a plain start of `unit` would have given, unless the requirement lets it have its job. */
+  async #findFailure(requirement: string, unit: UnitFacts, signal: AbortSignal): Promise<JobRequestResult | undefined> {
+    const sent = this.#sent.get(requirement);
+    if (sent === undefined) return undefined;
+    if ('refused' in sent) return sent;
+    if (!unit.after.includes(requirement)) return undefined;
+
+    const { job } = sent;
+    const end = await withTimeout(job.ended, earlyFailureMs, this.#context.ports.clock, signal);
+    if (end === timedOut || end.result === 'done' || classifyStartJobResult(end).is === 'active') return undefined;
+    return createDependencyFailure(unit, job.id, this.#context);
+  }
 }
 
 async function createDependencyFailure(unit: UnitFacts, id: number, { ports }: RunContext): Promise<JobRequestResult> {

@@ -1,5 +1,5 @@
 /** Gets a start job for a service. A plain request for a daemon would overrule a stop that muster has not heard of yet. */
-import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactiveWithoutJob,
@@ -105,16 +105,16 @@ async function requestParkedService(
       onRequest();
       return { job: finished };
     }
-    const premature = await findPrematureOfService(context, facts);
+    const premature = await findPrematureUnits(facts, await readParkedUnits(ports), ports.systemd);
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
     if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);
-    const omissions = { ...stopped, omitted: [...stopped.omitted, ...premature] };
+    const omitted = [...stopped.omitted, ...premature];
     const daemons = listRunningDaemons(context);
     const held = await stopRequests.checkBeforeStart();
     if (held) return { held };
     stop.signal.throwIfAborted();
     onRequest();
-    const start = () => requestUnitStartWithout(omissions, context, facts, stop.signal);
+    const start = () => requestUnitStartWithout(omitted, context, facts, stop.signal);
     return startAndRepeatCrossedStops(start, { ...stopped, daemons }, ports.systemd);
   };
   // After a failed start, somebody may have repaired what such a oneshot prepares.
@@ -132,12 +132,6 @@ async function findFinishedJobSince(
   const unit = await systemd.details(before.name);
   if (unit.inactiveEnterAt <= before.inactiveEnterAt || !(await isFinishedOneshot(unit, systemd))) return undefined;
   return { id: 0, ended: Promise.resolve({ result: 'done', unit }) };
-}
-
-/** A service before pacemaker gets all that it pulls in, because the cluster may depend on that. */
-async function findPrematureOfService({ config, ports }: RunContext, facts: UnitFacts): Promise<string[]> {
-  const isAfterDaemons = listServicesAfterDaemons(config.services).some(({ unit }) => unit === facts.name);
-  return isAfterDaemons ? findPrematureUnits(facts, await readParkedUnits(ports), ports.systemd) : [];
 }
 
 /** Tries again after a stop that does not count. Returns undefined if systemd still queues no job. */

@@ -86,8 +86,7 @@ export async function requestAheadOfTurn(
     const stops = await findStoppedDependencies(context, unit, firstRunAt);
     if (stops.stop !== undefined) return undefined;
     await recordServiceAsQueued(facts.id, ports);
-    const omissions = { ...stops, omitted: [...stops.omitted, ...without] };
-    const start = () => requestUnitStartWithout(omissions, context, facts, stop.signal);
+    const start = () => requestUnitStartWithout([...stops.omitted, ...without], context, facts, stop.signal);
     return startAndRepeatCrossedStops(start, { ...stops, daemons: listRunningDaemons(context) }, ports.systemd);
   };
   return requestLikeBoot([unit], send, ports, stop.signal);

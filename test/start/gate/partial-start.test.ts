@@ -28,3 +28,22 @@ test.each<Partial<VirtualUnit>>([
   expect(node.startsOf(store.name)).toEqual([]);
   expect(node.startsOf(pacemaker)).toEqual([]);
 });
+
+test('it does not start without its Requisite=', async () => {
+  const store = { name: 'store.service', wants: [pacemaker], requisite: [shelf.name] };
+  const node = await lateBy(2000, { file: `${file}deadline: 10s\n`, units: [shelf, store] });
+  await node.run('up');
+  expect(node.startsOf(store.name)).toEqual([]);
+});
+
+test('a later unit that requires it stays down if it fails', async () => {
+  const [store, index, search] = ['store.service', 'index.service', 'search.service'];
+  const units: VirtualUnit[] = [
+    { name: store, wants: [pacemaker, search], starts: [{ takes: 100, ends: { exitStatus: 1 } }] },
+    { name: index, after: [store] },
+    { name: search, requires: [store, index], after: [store, index] },
+  ];
+  const node = await lateBy(2000, { file: `${file}deadline: 10s\n`, units });
+  await node.run('up');
+  expect(node.started().filter(unit => [index, search, pacemaker].includes(unit))).toEqual([index]);
+});

@@ -1,4 +1,5 @@
 /** A request also starts the units that it pulls in. systemd does not let those wait for a unit that is still parked. */
+import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { isInactiveWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
@@ -11,17 +12,28 @@ export async function findPrematureUnits(
   systemd: Systemd,
 ): Promise<string[]> {
   const parked = listed.filter(({ wasQueued }) => !wasQueued).map(entry => entry.unit);
-  const needed = [...unit.after, ...unit.requires, ...unit.bindsTo];
-  const candidates = unit.wants.filter(name => parked.includes(name) && !needed.includes(name));
-  if (candidates.length === 0) return [];
-
+  if (parked.length === 0) return [];
   const readUnit = createCachedUnitReader(systemd);
   const requested = await findReachableUnits([unit.id], readUnit, listUnitsStartedWith);
-  const untried: string[] = [];
-  for (const other of await Promise.all(parked.filter(name => !requested.has(name)).map(readUnit)))
-    if (isInactiveWithoutJob(other) && !(await isInThisBoot(other.conditionAt, systemd))) untried.push(other.name);
-  const later = await findReachableUnits(untried, readUnit, ({ before }) =>
-    before.filter(name => requested.has(name) && name !== unit.id),
+  const pulledIn = [...requested].filter(name => name !== unit.id && !clusterDaemonUnits.includes(name));
+  const candidates = pulledIn.filter(name => parked.includes(name) && !unit.after.includes(name));
+  if (candidates.length === 0) return [];
+
+  const others = await Promise.all(parked.filter(name => !requested.has(name)).map(readUnit));
+  const later = await findReachableUnits(await listUntried(others, systemd), readUnit, ({ before }) =>
+    before.filter(name => pulledIn.includes(name)),
   );
-  return candidates.filter(name => later.has(name));
+  const premature = candidates.filter(name => later.has(name));
+  const starting = [...requested].filter(name => !premature.includes(name));
+  const needed = await findReachableUnits(starting, readUnit, ({ after, bindsTo }) =>
+    [...after, ...bindsTo].filter(name => premature.includes(name)),
+  );
+  return premature.filter(name => !needed.has(name));
+}
+
+async function listUntried(units: readonly UnitFacts[], systemd: Systemd): Promise<string[]> {
+  const untried: string[] = [];
+  for (const { name, conditionAt } of units.filter(isInactiveWithoutJob))
+    if (!(await isInThisBoot(conditionAt, systemd))) untried.push(name);
+  return untried;
 }

@@ -10,7 +10,6 @@ import {
   readUnitsThatWaited,
   type ParkedUnit,
 } from '../parking/parked-list.ts';
-import type { Omissions } from '../partial-start.ts';
 import { getServiceId, listDispensableServices, readUnitIdsOfFile } from '../unit-ids.ts';
 import { findUnitsOfOwnStart, listConflictingUnits } from './conflicting-unit.ts';
 import { findLastStartOfMuster, wasStartedByHand } from './last-start.ts';
@@ -31,7 +30,9 @@ interface Stop {
   readonly conflicting?: string;
 }
 
-interface StoppedDependencies extends Omissions {
+interface StoppedDependencies {
+  /** The units that a stop keeps down, among them perhaps the service itself. */
+  readonly omitted: readonly string[];
   /** The stop that keeps the service down. */
   readonly stop?: Stop | undefined;
   /** The watched units that the start concerns, and that nobody has stopped so far. */
@@ -45,7 +46,7 @@ interface WaitRecords {
   readonly lastStartAt: Milliseconds;
 }
 
-const noStops: StoppedDependencies = { omitted: [], partial: [], unstopped: [] };
+const noStops: StoppedDependencies = { omitted: [], unstopped: [] };
 
 /** A start of muster by hand overrules the stops before it. units/muster-fallback/stops.sh has the other rules too. */
 export async function findStoppedDependencies(
@@ -93,16 +94,15 @@ async function findEffectsOfStops(
 ): Promise<Omit<StoppedDependencies, 'unstopped'>> {
   if (stops.length === 0) return noStops;
   const readUnit = createCachedUnitReader(systemd);
-  const findStop = async (root: string, listNext: (facts: UnitFacts) => string[]): Promise<Stop | undefined> => {
-    const reached = await findReachableUnits([root], readUnit, listNext);
+  const findStop = async (root: string): Promise<Stop | undefined> => {
+    const reached = await findReachableUnits([root], readUnit, listStopSourcesIfDown);
     return stops.find(({ unit }) => reached.has(unit));
   };
-  const [omitted, partial]: [string[], string[]] = [[], []];
+  const omitted: string[] = [];
   for (const other of await findReachableUnits([service], readUnit, listUnitsStartedWith)) {
-    if (await findStop(other, listStopSourcesIfDown)) omitted.push(other);
-    else if (await findStop(other, listRelatedUnits)) partial.push(other);
+    if (await findStop(other)) omitted.push(other);
   }
-  return { omitted, partial, stop: await findStop(service, listStopSourcesIfDown) };
+  return { omitted, stop: await findStop(service) };
 }
 
 function listStopSourcesIfDown(facts: UnitFacts): string[] {

@@ -1,23 +1,49 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { lateBy, waitsForData } from '../support/boot.ts';
 
 const [web, db, exporter] = ['web.service', 'db.service', 'exporter.service'];
 
-test.each([
-  { what: 'a service of the file', services: 'first, web, db' },
-  { what: 'another waiting unit', services: 'first' },
-])('a unit that $what pulls in waits for the parked unit before it', async ({ services }) => {
-  const node = await lateBy(200_000, {
-    file: waitsForData(`services: [corosync, pacemaker, ${services}]`),
-    enabled: [
-      { name: 'first.service', after: [pacemaker] },
-      { name: web, after: ['first.service'], wants: [exporter] },
-      { name: db, after: [web], starts: [{ takes: 1000 }] },
-      { name: exporter, after: [db] },
-    ],
+const helper: VirtualUnit = { name: 'helper.service', after: ['first.service'], wants: [exporter] };
+
+describe.each<[string, Partial<VirtualUnit>]>([
+  ['wants', { wants: [exporter] }],
+  ['requires', { requires: [exporter] }],
+  ['wants through another one', { wants: [helper.name] }],
+])('a unit that an earlier one %s', (_, dependencies) => {
+  test.each([
+    { what: 'a service of the file', services: 'first, web, db' },
+    { what: 'another waiting unit', services: 'first' },
+  ])('waits for the parked unit before it, if $what pulls it in', async ({ services }) => {
+    const node = await lateBy(200_000, {
+      file: waitsForData(`services: [corosync, pacemaker, ${services}]`),
+      enabled: [
+        { name: 'first.service', after: [pacemaker] },
+        { name: web, after: ['first.service'], ...dependencies },
+        { name: db, after: [web], starts: [{ takes: 1000 }] },
+        { name: exporter, after: [db] },
+      ],
+      units: [helper],
+    });
+    await node.run('up');
+    await node.pass(10_000);
+    expect(node.started().filter(unit => [web, db, exporter].includes(unit))).toEqual([web, db, exporter]);
   });
-  await node.run('up');
-  await node.pass(10_000);
-  expect(node.started().filter(unit => [web, db, exporter].includes(unit))).toEqual([web, db, exporter]);
+
+  test('waits for pacemaker, if a service before corosync pulls it in', async () => {
+    const node = await lateBy(200_000, {
+      file: waitsForData('services: [web, corosync, pacemaker]'),
+      enabled: [{ name: web, ...dependencies }],
+      gated: [web],
+      units: [helper, { name: exporter, after: [pacemaker] }],
+    });
+    await node.run('up');
+    await node.pass(10_000);
+    expect(node.started().filter(unit => [web, pacemaker, exporter].includes(unit))).toEqual([
+      web,
+      pacemaker,
+      exporter,
+    ]);
+  });
 });

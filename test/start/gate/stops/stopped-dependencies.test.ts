@@ -191,12 +191,17 @@ test('a typed run that finishes the boot starts the services after one that fail
   expect(await readCodeAndActive(node)).toEqual([1, [pacemaker, shop]]);
 });
 
-test('a service without its stopped db gets its job before a later unit that it wants', async () => {
-  const sidecar = 'sidecar.service';
+const [sidecar, helper] = ['sidecar.service', 'helper.service'];
+
+test.each([
+  ['wants', { wants: [db, sidecar] }],
+  ['requires', { wants: [db], requires: [sidecar] }],
+  ['wants through another one', { wants: [db, helper] }],
+])('a service without its stopped db gets its job before a later unit that it %s', async (_, dependencies) => {
   const node = await lateBy(200_000, {
     file: waitsForData('services: [corosync, pacemaker, shop]'),
-    enabled: [{ name: shop, wants: [db, sidecar], after: [pacemaker] }],
-    units: [{ name: db }, { name: sidecar, after: [shop] }],
+    enabled: [{ name: shop, after: [pacemaker], ...dependencies }],
+    units: [{ name: db }, { name: sidecar, after: [shop] }, { name: helper, wants: [sidecar], after: [pacemaker] }],
   });
   node.systemctl(150_000, 'stop', db);
   expect((await node.run('up')).code).toBe(0);

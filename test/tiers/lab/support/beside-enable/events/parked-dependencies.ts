@@ -212,10 +212,13 @@ const firstService: Life = {
 const wantsLaterUnit: Life = {
   title: 'a service that wants a later unit',
   ...onDummies,
-  config: `${parksSoon}services: [corosync, pacemaker, shop]\n`,
+  config: `${parksSoon}services: [corosync, pacemaker, spool, shop]\n`,
   site: {
     'cache.service': oneshot({}),
-    'shop.service': afterCluster('Wants=cache.service sidecar.service'),
+    'shop.service': afterCluster('Wants=cache.service sidecar.service helper.service'),
+    'helper.service': oneshot({ unit: ['After=spool.service', 'Wants=exporter.service'] }),
+    'spool.service': oneshot({}),
+    'exporter.service': oneshot({ unit: ['After=shop.service'] }),
     'sidecar.service': oneshot({ unit: ['After=shop.service'] }),
   },
   events: [
@@ -223,7 +226,7 @@ const wantsLaterUnit: Life = {
       title: 'starts first, without its stopped cache',
       steps: [...bootAndPark, 'systemctl stop cache', sanReturns],
       wanted: 'up',
-      checks: [startInOrder('pacemaker', 'shop', 'sidecar')],
+      checks: [startInOrder('pacemaker', 'shop', 'sidecar'), startInOrder('shop', 'exporter')],
     },
   ],
 };

@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { onBoth, startInOrder, startsOnce } from '../checks.ts';
 import { boot, bootAndPark, debian11To13, parksSoon, sanReturns, type Check, type Life } from '../life.ts';
-import { oneshot } from '../unit-texts.ts';
+import { oneshot, runsOnlyOnce } from '../unit-texts.ts';
 
 interface Site extends Required<Pick<Life, 'site'>> {
   readonly services: string;
@@ -82,6 +82,29 @@ export const serviceOrderLives: readonly Life[] = [
     services: 'corosync, pacemaker, web, db',
     site: { 'web.service': slow(), 'db.service': slow(), 'exporter.service': wantedBy('web', 'After=db.service') },
     order: ['db', 'exporter'],
+  }),
+  keepsOrder('a late helper of a first service', {
+    services: 'tunnel, corosync, pacemaker',
+    site: { 'tunnel.service': slow(), 'exporter.service': wantedBy('tunnel', 'After=pacemaker.service') },
+    order: ['pacemaker', 'exporter'],
+  }),
+  keepsOrder('a first oneshot with two helpers', {
+    services: 'tunnel, corosync, pacemaker',
+    site: {
+      'tunnel.service': `${runsOnlyOnce}\n[Unit]\nWants=exporter.service\nRequires=routes.service\n[Install]\nWantedBy=multi-user.target\n`,
+      'routes.service': slow('After=tunnel.service', 'RefuseManualStart=yes'),
+      'exporter.service': slow('Requires=tunnel.service', 'After=tunnel.service pacemaker.service'),
+    },
+    order: ['pacemaker', 'exporter'],
+  }),
+  keepsOrder('a requirement without an order', {
+    services: 'corosync, pacemaker, web, db',
+    site: {
+      'web.service': slow('Requires=exporter.service'),
+      'db.service': slow('After=web.service'),
+      'exporter.service': slow('After=db.service'),
+    },
+    order: ['web', 'db', 'exporter'],
   }),
   keepsOrder('a unit behind multi-user.target', {
     services: 'corosync, pacemaker',

@@ -1,0 +1,70 @@
+/** systemd can leave out only all dependencies of a start. This lists the requests that leave out just some of them. */
+import {
+  hasQueuedStartJob,
+  isUp,
+  listUnitsThatStart,
+  type Systemd,
+  type UnitFacts,
+} from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
+import { listUnitsStartedWith } from './stops/stop-markers.ts';
+
+export interface PlannedRequest {
+  readonly unit: UnitFacts;
+  /** `alone` pulls nothing in, and `follow` uses the job that the unit has already. */
+  readonly mode: 'plain' | 'alone' | 'follow';
+}
+
+interface PartialStartPlan {
+  /** The dependencies that neither pull in nor wait for a unit of the `sequence`. */
+  readonly independent: readonly PlannedRequest[];
+  /** The root and its other dependencies, in start order. */
+  readonly sequence: readonly PlannedRequest[];
+}
+
+export async function planPartialStart(
+  root: UnitFacts,
+  omitted: readonly string[],
+  systemd: Systemd,
+): Promise<PartialStartPlan> {
+  const readUnit = createCachedUnitReader(systemd);
+  const readDown = async (names: Iterable<string>): Promise<UnitFacts[]> => {
+    const units = await Promise.all([...new Set(names)].map(readUnit));
+    return units.filter(unit => unit.id !== root.id && !isUp(unit));
+  };
+  const isKept = (name: string): boolean => !omitted.includes(name);
+  const down = await readDown(
+    await findReachableUnits([root.id], readUnit, unit =>
+      unit.id !== root.id && hasQueuedStartJob(unit) ? [] : listUnitsStartedWith(unit).filter(isKept),
+    ),
+  );
+
+  const pullingOmitted = down.filter(unit => !listUnitsStartedWith(unit).every(isKept)).map(({ id }) => id);
+  const affected = await findReachableUnits([root.id, ...pullingOmitted], readUnit, unit =>
+    [...listUnitsThatStart(unit), ...unit.before].filter(name => down.some(({ id }) => id === name)),
+  );
+  const isIndependent = (name: string): boolean => isKept(name) && !affected.has(name);
+  const planRequest = (unit: UnitFacts): PlannedRequest => {
+    if (unit === root) return { unit, mode: 'alone' };
+    if (hasQueuedStartJob(unit)) return { unit, mode: 'follow' };
+    const isPlain = !affected.has(unit.id) || listUnitsStartedWith(unit).every(isIndependent);
+    return { unit, mode: isPlain ? 'plain' : 'alone' };
+  };
+  const sequence = sortByStartOrder([root, ...down.filter(({ id }) => affected.has(id))]).map(planRequest);
+
+  const leftOut = sequence.filter(({ mode }) => mode === 'alone').flatMap(({ unit }) => listPulledInUnits(unit));
+  const independent = sortByStartOrder(await readDown(leftOut.filter(isIndependent))).map(planRequest);
+  return { independent, sequence };
+}
+
+/** BindsTo= counts as an order, because systemd stops a unit that is bound to one without a job. */
+function sortByStartOrder(units: readonly UnitFacts[]): UnitFacts[] {
+  const seen = new Set<UnitFacts>();
+  const listWithEarlier = (unit: UnitFacts): UnitFacts[] => {
+    if (seen.has(unit)) return [];
+    seen.add(unit);
+    const earlier = units.filter(({ id }) => unit.after.includes(id) || unit.bindsTo.includes(id));
+    return [...earlier.flatMap(listWithEarlier), unit];
+  };
+  return units.flatMap(listWithEarlier);
+}
