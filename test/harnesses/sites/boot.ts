@@ -1,8 +1,7 @@
 /** Boots a site twice on one node: with `systemctl enable`, and then with muster. */
-import { dropIn, enable } from '../../tiers/lab/support/site.ts';
 import type { LabNode } from '../lab/lab-node.ts';
+import { getUsedName, renderConfig, writeUnitFiles } from './files.ts';
 import type { Site } from './site.ts';
-import type { SiteUnit, Trait } from './units.ts';
 
 export interface BootResult {
   /** `begin UNIT` and `end UNIT` for each start, and `provide NAME` for each late prerequisite. */
@@ -16,54 +15,8 @@ const hasNoJobs = '[ -z "$(systemctl list-jobs --no-legend | grep -v " muster.se
 const hasMusterEnded = '! systemctl is-active muster | grep -q ing && ! systemctl -q is-active muster-fallback';
 const timeoutMs = 90_000;
 
-const serviceLines = {
-  daemon: 'PrivateTmp=no',
-  simple: 'ExecStart=/bin/sleep infinity',
-  remains: 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true',
-  oneshot: 'Type=oneshot\nExecStart=/bin/true',
-};
-
-const traitLines: Record<Trait, string> = {
-  fails: '[Service]\nExecStartPre=/bin/false',
-  skipped: '[Unit]\nConditionPathExists=/nonexistent',
-  optional: '',
-  StopWhenUnneeded: '[Unit]\nStopWhenUnneeded=yes',
-  RefuseManualStart: '[Unit]\nRefuseManualStart=yes',
-  RefuseManualStop: '[Unit]\nRefuseManualStop=yes',
-};
-
-function renderUnit({ type, traits, dependencies }: SiteUnit): string {
-  const lines = ['[Unit]', ...dependencies.map(({ setting, on }) => `${setting}=${on}`)];
-  if (type !== 'target') {
-    const notes = `ExecStartPre=/bin/sh -c '${note('begin %n')}; sleep 0.3; ${note('end %n')}'`;
-    lines.push('[Service]', serviceLines[type], notes);
-  }
-  return [...lines, ...traits.map(trait => traitLines[trait]), '[Install]', 'WantedBy=multi-user.target', ''].join(
-    '\n',
-  );
-}
-
-function renderConfig({ units, wait, waitingService }: Site): string {
-  const services = units
-    .filter(({ isListed }) => isListed)
-    .map(({ name, traits }) => ({
-      unit: name,
-      backoff: { initial: '200ms' },
-      required: !traits.includes('optional'),
-      requires: name === waitingService ? ['spool'] : [],
-    }));
-  const san = { path: wait === 'none' ? '/run' : '/run/san' };
-  const prerequisites = waitingService ? { san, spool: { path: '/run/spool' } } : { san };
-  return JSON.stringify({ version: 1, bootWait: wait === 'parked' ? '1s' : '1h', prerequisites, services });
-}
-
 export async function bootEnabled(node: LabNode, site: Site): Promise<BootResult> {
-  for (const unit of site.units) {
-    if (unit.type === 'daemon') await dropIn(node, unit.name, renderUnit(unit));
-    else await node.write(`/etc/systemd/system/${unit.name}`, renderUnit(unit));
-    if (unit.isEnabled) await enable(node, unit.name, unit.type === 'daemon' ? '/lib/systemd/system' : undefined);
-  }
-  await node.write('/etc/systemd/system/rival.target', `[Unit]\nConflicts=${site.stopped ?? ''}\n`);
+  await writeUnitFiles(node, site);
   await node.boot();
   await node.waitForBoot();
   return runAndRead(node, site, [...stopSteps(site), until(hasNoJobs)]);
@@ -86,9 +39,11 @@ export async function bootWithMuster(node: LabNode, site: Site): Promise<BootRes
   return runAndRead(node, site, [...steps, until(`${hasNoJobs} && ${hasMusterEnded} && ${hasNoJobs}`)]);
 }
 
-function stopSteps({ stopped, stoppedBy }: Site): string[] {
+function stopSteps({ units, stopped, stoppedBy }: Site): string[] {
   if (stopped === undefined) return [];
-  return [stoppedBy === 'conflict' ? 'systemctl start rival.target' : `systemctl stop ${stopped}`];
+  return [
+    stoppedBy === 'conflict' ? 'systemctl start rival.target' : `systemctl stop '${getUsedName(stopped, units)}'`,
+  ];
 }
 
 function waitSteps(site: Site): string[] {
@@ -99,17 +54,27 @@ function waitSteps(site: Site): string[] {
   const kill = 'systemctl kill --kill-who=main --signal=KILL muster';
   const endings = {
     san: ': >/run/san',
+    skip: until('muster skip san'),
     'muster-up': ': >/run/san',
     'san-and-kill': `: >/run/san; sleep ${(site.seed % 10) / 4}; ${kill}`,
     fallback: `chmod -x "$(command -v muster)"; ${kill}`,
     systemctl: 'systemctl start pacemaker',
     pcs: 'systemctl start corosync && systemctl start pacemaker',
   };
+  const nextRun = until('[ "$(journalctl -b -u muster | grep -c ", then")" -gt 1 ]');
+  const rest = until(`${hasNoJobs} && ${hasMusterEnded}`);
   const incidents = {
     none: 'true',
-    kill: `${kill}; ${until('[ "$(journalctl -b -u muster | grep -c ", then")" -gt 1 ]')}`,
+    kill: `${kill}; ${nextRun}`,
     'kill-gate': `systemctl kill --signal=KILL muster-gate; ${until('systemctl -q is-active multi-user.target')}`,
     reexec: 'systemctl daemon-reexec',
+    restart: `systemctl restart --no-block muster; ${nextRun}`,
+    deadline: until('[ "$(systemctl show --value -p NRestarts muster)" != 0 ]'),
+    install: 'muster install',
+    'kill-fallback': `systemctl kill --signal=KILL muster-fallback; ${until('[ "$(systemctl show --value -p NRestarts muster-fallback)" != 0 ]')}`,
+    'try-restart': `systemctl try-restart --no-block corosync pacemaker; systemctl reset-failed; systemctl daemon-reload`,
+    stop: `systemctl stop pacemaker; systemctl stop corosync; ${rest}`,
+    down: `muster down; ${rest}`,
   };
   const begin = [until(phase), incidents[site.incident], ...(endedBy === 'muster-up' ? takeOver : [])];
   const end = [note('provide san'), endings[endedBy]];

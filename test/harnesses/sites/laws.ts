@@ -1,7 +1,7 @@
 /** Compares the boot of a site under muster with its boot under `systemctl enable`. */
 import type { BootResult } from './boot.ts';
 import type { Site } from './site.ts';
-import { listPulledInUnits, type SiteUnit } from './units.ts';
+import { isPassive, listPulledInUnits, type SiteUnit } from './units.ts';
 
 interface Boots {
   readonly site: Site;
@@ -12,8 +12,11 @@ interface Boots {
 const countStarts = (unit: string, { trace }: BootResult): number =>
   trace.filter(line => line === `begin ${unit}`).length;
 
+const isHeld = ({ incident }: Site): boolean => incident === 'stop' || incident === 'down';
+
 /** If a required service up to pacemaker does not start, muster.yaml asks for another result than `systemctl enable`. */
-export function hasWorkingStack({ units }: Site, enabled: BootResult): boolean {
+export function hasWorkingStack({ units, awaited }: Site, enabled: BootResult): boolean {
+  if (awaited && enabled.states[awaited.unit] !== 'active') return false;
   const stack = units.slice(0, units.findLastIndex(({ type }) => type === 'daemon') + 1);
   return stack.every(unit => !unit.isListed || unit.traits.includes('optional') || hasStarted(unit, enabled));
 }
@@ -27,7 +30,7 @@ export function findBreaches(boots: Boots): string[] {
 function comesToRest({ site, enabled, muster }: Boots): string[] {
   if (muster.trace.at(-1) !== 'rest') return ['the node has not come to rest'];
   const hasDeadService = site.units.some(unit => unit.isListed && !hasStarted(unit, enabled));
-  const mayFail = site.stopped !== undefined || site.endedBy === 'fallback' || hasDeadService;
+  const mayFail = site.stopped !== undefined || site.endedBy === 'fallback' || hasDeadService || isHeld(site);
   return mayFail || muster.states['muster.service'] === 'active' ? [] : ['muster has failed'];
 }
 
@@ -62,8 +65,8 @@ function startsAsOften({ name, traits }: SiteUnit, { site, enabled, muster }: Bo
 }
 
 function keepsOrder(unit: SiteUnit, boots: Boots): string[] {
-  // systemd runs the queued jobs after a daemon when that fails.
-  if (boots.site.flakyDaemon !== undefined) return [];
+  // systemd runs the queued jobs after a daemon when that fails. A stop of the cluster lets those units start too.
+  if (boots.site.flakyDaemon !== undefined || isHeld(boots.site)) return [];
   const early = listEarlierServices(unit, boots).filter(other => beginsBefore(unit, `end ${other}`, boots));
   return early.map(other => `${unit.name} has started before ${other}`);
 }
@@ -74,7 +77,7 @@ function listEarlierServices({ dependencies }: SiteUnit, boots: Boots): string[]
     dependencies.some(({ setting, on }) => setting === 'After' && on === name),
   );
   return earlier.flatMap(other => {
-    if (other.type !== 'target') return [other.name];
+    if (!isPassive(other)) return [other.name];
     return boots.muster.states[other.name] === 'active' ? listEarlierServices(other, boots) : [];
   });
 }

@@ -1,7 +1,7 @@
 /** Turns a seed into the units of a site, its list of services, and the course of its boot. */
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { below, choose, generator, type Random } from '../../config/fuzz/random.ts';
-import { generateUnits, listPulledInUnits, mixedSite, storageSite, type SiteUnit } from './units.ts';
+import { generateUnits, listPulledInUnits, mixedSite, storageSite, type Shape, type SiteUnit } from './units.ts';
 
 export interface Site {
   readonly seed: number;
@@ -9,7 +9,7 @@ export interface Site {
   readonly units: readonly SiteUnit[];
   /** The state of the jobs when the wait for the SAN ends. */
   readonly wait: 'none' | 'queued' | 'parked';
-  readonly endedBy: 'san' | 'systemctl' | 'pcs' | 'muster-up' | 'fallback' | 'san-and-kill';
+  readonly endedBy: 'san' | 'systemctl' | 'pcs' | 'muster-up' | 'fallback' | 'san-and-kill' | 'skip';
   /** The service after pacemaker that has a late prerequisite of its own. */
   readonly waitingService: string | undefined;
   /** The unit that the administrator stops during the wait. */
@@ -19,12 +19,26 @@ export interface Site {
   /** The daemon whose first start fails under muster. */
   readonly flakyDaemon: string | undefined;
   /** What else happens to the waiting node. */
-  readonly incident: 'none' | 'kill' | 'kill-gate' | 'reexec';
+  readonly incident: 'none' | 'kill' | 'kill-gate' | 'reexec' | FurtherIncident;
+  /** A service that has an earlier unit of the site in its `requires`. */
+  readonly awaited?: { readonly by: string; readonly unit: string; readonly start: boolean } | undefined;
 }
+
+/** `stop` and `down` keep the cluster down until somebody starts it. */
+type FurtherIncident = 'restart' | 'deadline' | 'install' | 'kill-fallback' | 'try-restart' | 'stop' | 'down';
+
+const shapes: readonly Shape[] = [
+  storageSite,
+  { ...mixedSite, isDiverse: true },
+  mixedSite,
+  { ...storageSite, listing: 4, betweenDaemons: [0, 2, 3], isDiverse: true },
+  mixedSite,
+];
 
 export function generateSite(seed: number): Site {
   const random = generator(seed);
-  const units = generateUnits(seed % 5 === 0 ? storageSite : mixedSite, random);
+  const shape = shapes[seed % shapes.length]!;
+  const units = generateUnits(shape, random);
   const wait = choose(['none', 'queued', 'parked', 'parked'] as const, random);
   const endedBy =
     wait === 'none'
@@ -37,7 +51,37 @@ export function generateSite(seed: number): Site {
   const stoppedBy = choose(['stop', 'conflict', 'late-stop'] as const, random);
   const flakyDaemon = endedBy === 'san' ? choose([undefined, corosync, pacemaker], random) : undefined;
   const incident = choose(['none', 'kill', 'kill-gate', 'reexec'] as const, random);
-  return { seed, units, wait, endedBy, waitingService, stopped, stoppedBy, flakyDaemon, incident };
+  const site = { seed, units, wait, endedBy, waitingService, stopped, stoppedBy, flakyDaemon, incident };
+  return shape.isDiverse ? diversifyCourse(site, random) : site;
+}
+
+function diversifyCourse(site: Site, random: Random): Site {
+  const incidents: Site['incident'][] = [
+    site.incident,
+    'restart',
+    'deadline',
+    'install',
+    'kill-fallback',
+    'try-restart',
+  ];
+  // Before parking, a stop of the cluster would let the other services run without their prerequisites.
+  const isStartedByHand = site.wait === 'parked' && ['systemctl', 'pcs', 'muster-up'].includes(site.endedBy);
+  if (isStartedByHand && site.waitingService === undefined) incidents.push('stop', 'stop', 'down', 'down');
+  return {
+    ...site,
+    incident: choose(incidents, random),
+    endedBy: site.endedBy === 'san' ? choose(['san', 'skip'] as const, random) : site.endedBy,
+    awaited: site.stopped === undefined ? chooseAwaitedUnit(site.units, random) : undefined,
+  };
+}
+
+function chooseAwaitedUnit(units: readonly SiteUnit[], random: Random): Site['awaited'] {
+  const service = units.findLast(({ isListed }) => isListed)!;
+  const earlier = units
+    .slice(0, units.indexOf(service))
+    .filter(({ isListed, type }) => !isListed && type !== 'oneshot');
+  if (service.type === 'daemon' || earlier.length === 0) return undefined;
+  return { by: service.name, unit: choose(earlier, random).name, start: below(2, random) === 0 };
 }
 
 function chooseSometimes(units: readonly SiteUnit[], random: Random): string | undefined {
@@ -53,7 +97,10 @@ function listStoppable(units: readonly SiteUnit[], later: readonly SiteUnit[], e
   const stack = required.filter(unit => !later.includes(unit));
   const omitsWants = endedBy === 'san' || endedBy === 'fallback';
   const ofStack = listPulledInUnits(stack, omitsWants ? units.map(withoutWantsOfDaemon) : units);
-  const lasting = units.filter(({ type, traits }) => type !== 'oneshot' && traits.every(trait => trait === 'optional'));
+  const lasting = units.filter(
+    ({ type, traits }) =>
+      type !== 'oneshot' && traits.every(trait => ['optional', 'aliased', 'Restart'].includes(trait)),
+  );
   return lasting.filter(({ name }) => !ofStack.has(name));
 }
 
@@ -63,12 +110,13 @@ function withoutWantsOfDaemon(unit: SiteUnit): SiteUnit {
 }
 
 export function describeSite(site: Site): string[] {
-  const { seed, units, wait, endedBy, waitingService, stopped, stoppedBy, flakyDaemon, incident } = site;
+  const { seed, units, wait, endedBy, waitingService, stopped, stoppedBy, flakyDaemon, incident, awaited } = site;
   const describeUnit = ({ name, type, isEnabled, isListed, traits, dependencies }: SiteUnit): string => {
     const flags = {
       enabled: isEnabled,
       listed: isListed,
       waits: name === waitingService,
+      [`${awaited?.start ? 'starts' : 'awaits'}:${awaited?.unit}`]: name === awaited?.by,
       flaky: name === flakyDaemon,
       [stoppedBy]: name === stopped,
     };

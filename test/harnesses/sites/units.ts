@@ -3,10 +3,31 @@ import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { below, choose, type Random } from '../../config/fuzz/random.ts';
 
 /** `remains` is a oneshot with RemainAfterExit=. */
-type UnitType = 'daemon' | 'simple' | 'remains' | 'oneshot' | 'target';
+type UnitType =
+  | 'daemon'
+  | 'simple'
+  | 'remains'
+  | 'oneshot'
+  | 'target'
+  | 'forking'
+  | 'instance'
+  | 'mount'
+  | 'socket'
+  | 'timer';
 type Setting = 'After' | 'Wants' | 'Requires' | 'Requisite' | 'BindsTo' | 'PartOf';
-/** `skipped` has an unmet condition, and `optional` has `required: false` in muster.yaml. */
-export type Trait = 'fails' | 'skipped' | 'optional' | 'StopWhenUnneeded' | 'RefuseManualStart' | 'RefuseManualStop';
+/**
+ * `skipped` has an unmet condition, and `optional` has `required: false` in muster.yaml. All other files and commands
+ * call an `aliased` unit by a second name.
+ */
+export type Trait =
+  | 'fails'
+  | 'skipped'
+  | 'optional'
+  | 'StopWhenUnneeded'
+  | 'RefuseManualStart'
+  | 'RefuseManualStop'
+  | 'aliased'
+  | 'Restart';
 
 export interface SiteUnit {
   readonly name: string;
@@ -18,7 +39,9 @@ export interface SiteUnit {
 }
 
 /** `listing` and `linking` are chances of one in that many. */
-interface Shape {
+export interface Shape {
+  /** Adds more types of units, and more events during the wait. */
+  readonly isDiverse?: boolean;
   readonly maxBeforeCorosync: number;
   readonly betweenDaemons: readonly number[];
   readonly listing: number;
@@ -30,14 +53,28 @@ export const mixedSite: Shape = { maxBeforeCorosync: 3, betweenDaemons: [0, 0, 1
 export const storageSite: Shape = { maxBeforeCorosync: 1, betweenDaemons: [3, 4, 5], listing: 9, linking: 2 };
 
 export function generateUnits(shape: Shape, random: Random): SiteUnit[] {
-  return varyUnits(generateOrderedUnits(shape, random), random);
+  const units = varyUnits(generateOrderedUnits(shape, random), random);
+  return shape.isDiverse ? diversifyUnits(units, random) : units;
 }
+
+const plainTypes: readonly UnitType[] = ['simple', 'simple', 'remains', 'oneshot', 'oneshot', 'target'];
+const diverseTypes: readonly UnitType[] = [...plainTypes, 'forking', 'instance', 'mount', 'mount', 'socket', 'timer'];
+const suffixes: Partial<Record<UnitType, string>> = {
+  target: '.target',
+  instance: String.raw`@vg\x2d1.service`,
+  mount: '.mount',
+  socket: '.socket',
+  timer: '.timer',
+};
+
+/** True for a unit that runs no program, so its start leaves no trace and cannot fail. */
+export const isPassive = ({ type }: SiteUnit): boolean => type === 'target' || type === 'timer';
 
 function generateOrderedUnits(shape: Shape, random: Random): SiteUnit[] {
   const plain = ['a', 'b', 'c', 'd', 'e', 'f'].map((letter): SiteUnit => {
-    const type = choose(['simple', 'simple', 'remains', 'oneshot', 'oneshot', 'target'] as const, random);
-    const isListed = type !== 'target' && below(shape.listing, random) === 0;
-    const name = `${letter}.${type === 'target' ? 'target' : 'service'}`;
+    const type = choose(shape.isDiverse ? diverseTypes : plainTypes, random);
+    const name = `${letter}${suffixes[type] ?? '.service'}`;
+    const isListed = name.endsWith('.service') && below(shape.listing, random) === 0;
     return { name, type, isListed, isEnabled: isListed || below(3, random) > 0, traits: [], dependencies: [] };
   });
   const daemon = { type: 'daemon', isEnabled: true, isListed: true, traits: [], dependencies: [] } as const;
@@ -66,8 +103,39 @@ function varyUnits(units: readonly SiteUnit[], random: Random): SiteUnit[] {
   return units.map(unit => (below(3, random) === 0 ? choose(variations, random)(unit, units, random) : unit));
 }
 
+function diversifyUnits(units: readonly SiteUnit[], random: Random): SiteUnit[] {
+  const variations = [addAlias, addRestart, pullInLaterUnit];
+  return units.map(unit => (below(2, random) === 0 ? choose(variations, random)(unit, units, random) : unit));
+}
+
+const addAlias: Variation = unit =>
+  ['simple', 'remains', 'oneshot', 'forking'].includes(unit.type)
+    ? { ...unit, traits: [...unit.traits, 'aliased'] }
+    : unit;
+
+const addRestart: Variation = unit =>
+  ['simple', 'instance', 'forking'].includes(unit.type) && unit.traits.length === 0
+    ? { ...unit, traits: ['Restart'] }
+    : unit;
+
+/** The manual says that a unit may lose its order if corosync pulls it in. */
+const pullInLaterUnit: Variation = (unit, units, random) => {
+  const later = units.slice(units.indexOf(unit) + 1).filter(({ type }) => type !== 'daemon');
+  const ofCorosync = listPulledInUnits(
+    units.filter(({ name }) => name === corosync),
+    units,
+  );
+  if (later.length === 0 || unit.type === 'target' || ofCorosync.has(unit.name)) return unit;
+  const other = choose(later, random);
+  if (unit.type === 'oneshot' && listPulledInUnits([other], units).has(unit.name)) return unit;
+  const setting = choose(['Wants', 'Requires'] as const, random);
+  // Without an order, chance decides whether the failure of a requirement comes in time to fail the unit.
+  const mayFail = units.some(({ traits }) => traits.includes('fails'));
+  return addDependency(unit, [mayFail ? 'Wants' : setting], other);
+};
+
 const addTrait: Variation = (unit, _, random) => {
-  if (unit.type === 'daemon' || unit.type === 'target') return unit;
+  if (unit.type === 'daemon' || isPassive(unit)) return unit;
   const ofListed: Trait[][] = [
     ['optional'],
     ['optional', 'fails'],
@@ -95,7 +163,7 @@ const pullInWithoutOrder: Variation = (unit, units, random) => {
   );
   const setting = choose(['Wants', 'Wants', 'Requires'] as const, random);
   if (units.indexOf(other) < units.indexOf(unit)) return addDependency(unit, [setting], other);
-  // The manual says which later units lose their order, and that oneshots may run again if they pull each other in.
+  // `pullInLaterUnit` covers the units before pacemaker. The manual says that oneshots may run again if they pull each other in.
   const isBeforePacemaker = units.indexOf(unit) < units.findIndex(({ name }) => name === pacemaker);
   const isCycle = listPulledInUnits([other], units).has(unit.name);
   if (isBeforePacemaker || (isCycle && unit.type === 'oneshot')) return unit;
