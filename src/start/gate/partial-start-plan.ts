@@ -15,7 +15,9 @@ export interface PlannedRequest {
   readonly mode: 'plain' | 'alone' | 'follow';
 }
 
-interface PartialStartPlan {
+export interface PartialStartPlan {
+  readonly root: UnitFacts;
+  readonly omitted: readonly string[];
   /** The dependencies that neither pull in nor wait for a unit of the `sequence`. */
   readonly independent: readonly PlannedRequest[];
   /** The root and its other dependencies, in start order. */
@@ -47,14 +49,15 @@ export async function planPartialStart(
   const planRequest = (unit: UnitFacts): PlannedRequest => {
     if (unit === root) return { unit, mode: 'alone' };
     if (hasQueuedStartJob(unit)) return { unit, mode: 'follow' };
-    const isPlain = !affected.has(unit.id) || listUnitsStartedWith(unit).every(isIndependent);
+    // The sequence comes after a wait. By then a oneshot may have finished, or somebody may have stopped a dependency.
+    const isPlain = !affected.has(unit.id) || listUnitsStartedWith(unit).length === 0;
     return { unit, mode: isPlain ? 'plain' : 'alone' };
   };
   const sequence = sortByStartOrder([root, ...down.filter(({ id }) => affected.has(id))]).map(planRequest);
 
   const leftOut = sequence.filter(({ mode }) => mode === 'alone').flatMap(({ unit }) => listPulledInUnits(unit));
   const independent = sortByStartOrder(await readDown(leftOut.filter(isIndependent))).map(planRequest);
-  return { independent, sequence };
+  return { root, omitted, independent, sequence };
 }
 
 /** BindsTo= counts as an order, because systemd stops a unit that is bound to one without a job. */

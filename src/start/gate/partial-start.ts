@@ -6,13 +6,15 @@ import type { JobRequestResult, UnitFacts } from '../../system/systemd/systemd.t
 import { listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { classifyStartJobResult, requestUnitStart } from '../services/start-job.ts';
 import { runWithManualStartAllowed } from './parking/manual-start.ts';
-import { planPartialStart, type PlannedRequest } from './partial-start-plan.ts';
+import { planPartialStart, type PartialStartPlan, type PlannedRequest } from './partial-start-plan.ts';
 import { isUpOrStarting } from './stops/stopped-units.ts';
 
 /** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
 const maxUnits = 500;
 /** systemd passes the failure of a requirement on only to a job that is queued by then, so muster awaits a quick one. */
 const earlyFailureMs: Milliseconds = 5000;
+
+type ResultsByUnit = ReadonlyMap<string, JobRequestResult>;
 
 /** Returns the first service of the cluster that even `requestUnitStartWithoutCluster` would start with this unit. */
 export async function findClusterServiceNeededBy(context: RunContext, unit: UnitFacts): Promise<string | undefined> {
@@ -49,80 +51,98 @@ export async function requestUnitStartWithout(
   signal: AbortSignal,
 ): Promise<JobRequestResult> {
   if (omitted.length === 0) return requestUnitStart(context, root.name);
-  if (omitted.includes(root.id)) return createDependencyFailure(root, 0, context);
+  if (omitted.includes(root.id)) return createDependencyFailure(root, context);
 
-  const { independent, sequence } = await planPartialStart(root, omitted, context.ports.systemd);
-  const rootAt = sequence.findIndex(({ unit }) => unit === root);
-  const requests = new StartRequests(omitted, context);
-  const sendAll = async (): Promise<JobRequestResult> => {
-    // They go out together, because systemd orders only jobs that are queued at the same time.
-    await Promise.all(independent.map(planned => requests.send(planned, signal)));
-    for (const planned of sequence.slice(0, rootAt)) await requests.send(planned, signal);
-    const result = await requests.send({ unit: root, mode: 'alone' }, signal);
-    if ('refused' in result) return result;
-    // The caller's wait may end as soon as the root runs.
-    for (const planned of sequence.slice(rootAt + 1)) await requests.send(planned, context.stop.signal);
-    return result;
-  };
-  const dependencies = [...independent, ...sequence].filter(({ unit, mode }) => unit !== root && mode !== 'follow');
-  return runWithManualStartAllowed(
-    dependencies.map(({ unit }) => unit.id),
-    sendAll,
-    context.ports,
+  const plan = await planPartialStart(root, omitted, context.ports.systemd);
+  const requested = [...plan.independent, ...plan.sequence].filter(
+    ({ unit, mode }) => unit !== root && mode !== 'follow',
   );
+  const names = requested.map(({ unit }) => unit.id);
+  return runWithManualStartAllowed(names, () => sendPlan(plan, context, signal), context.ports);
 }
 
-/** Sends the requests of one start. A unit that starts alone gets none if one of its requirements has failed. */
-class StartRequests {
-  readonly #omitted: readonly string[];
-  readonly #context: RunContext;
-  readonly #sent = new Map<string, JobRequestResult>();
-
-  constructor(omitted: readonly string[], context: RunContext) {
-    this.#omitted = omitted;
-    this.#context = context;
+async function sendPlan(plan: PartialStartPlan, context: RunContext, signal: AbortSignal): Promise<JobRequestResult> {
+  const { root, independent, sequence } = plan;
+  const units = sequence.map(({ unit }) => unit);
+  const results = await sendTogether(independent, context);
+  const blocked: string[] = [];
+  for (const [name, result] of results) {
+    if (!('refused' in result)) continue;
+    blocked.push(...listDependents([name], units, isRequiredBy));
+    if (blocked.includes(root.id)) return result;
   }
 
-  async send(planned: PlannedRequest, signal: AbortSignal): Promise<JobRequestResult> {
-    const result = await this.#request(planned, signal);
-    this.#sent.set(planned.unit.id, result);
-    return result;
-  }
-
-  async #request({ unit, mode }: PlannedRequest, signal: AbortSignal): Promise<JobRequestResult> {
-    const { ports, stop } = this.#context;
-    if (mode === 'follow') return { job: await ports.systemd.follow(unit.name) };
-    if (mode === 'plain') return requestUnitStart(this.#context, unit.name);
-
-    const requirements = [...unit.requires, ...unit.bindsTo];
-    const unrequested = requirements.filter(name => this.#omitted.includes(name) && unit.after.includes(name));
-    const states = await ports.systemd.list([...unit.requisite, ...unrequested]);
-    if (!states.every(isUpOrStarting)) return createDependencyFailure(unit, 0, this.#context);
-
-    const failures = await Promise.all(requirements.map(name => this.#findFailure(name, unit, signal)));
-    const failure = failures.find(Boolean);
-    if (failure) return failure;
-    AbortSignal.any([signal, stop.signal]).throwIfAborted();
-    return ports.systemd.startAloneAndFollow(unit.name, stop.signal);
-  }
-
-  /** Returns what a plain start of `unit` would have given, unless the requirement lets it have its job. */
-  async #findFailure(requirement: string, unit: UnitFacts, signal: AbortSignal): Promise<JobRequestResult | undefined> {
-    const sent = this.#sent.get(requirement);
-    if (sent === undefined) return undefined;
-    if ('refused' in sent) return sent;
-    if (!unit.after.includes(requirement)) return undefined;
-
-    const { job } = sent;
-    const end = await withTimeout(job.ended, earlyFailureMs, this.#context.ports.clock, signal);
-    if (end === timedOut || end.result === 'done' || classifyStartJobResult(end).is === 'active') return undefined;
-    return createDependencyFailure(unit, job.id, this.#context);
-  }
+  const failed = await findEarlyFailures(results, units, context, signal);
+  const lacking = await findUnitsLackingRequirement(plan, context);
+  blocked.push(...listDependents([...failed, ...lacking], units, isAwaitedBy));
+  AbortSignal.any([signal, context.stop.signal]).throwIfAborted();
+  const sent = await sendTogether(
+    sequence.filter(({ unit }) => !blocked.includes(unit.id)),
+    context,
+  );
+  return sent.get(root.id) ?? createDependencyFailure(root, context);
 }
 
-async function createDependencyFailure(unit: UnitFacts, id: number, { ports }: RunContext): Promise<JobRequestResult> {
+/** systemd applies an order, and passes a failure on, only between jobs that are queued at the same time. */
+async function sendTogether(requests: readonly PlannedRequest[], context: RunContext): Promise<ResultsByUnit> {
+  const { ports, stop } = context;
+  const send = ({ unit, mode }: PlannedRequest): Promise<JobRequestResult> => {
+    if (mode === 'follow') return ports.systemd.follow(unit.name).then(job => ({ job }));
+    if (mode === 'alone') return ports.systemd.startAloneAndFollow(unit.name, stop.signal);
+    return requestUnitStart(context, unit.name);
+  };
+  return new Map(await Promise.all(requests.map(async request => [request.unit.id, await send(request)] as const)));
+}
+
+const isRequiredBy = ({ requires, bindsTo }: UnitFacts, name: string): boolean =>
+  [...requires, ...bindsTo].includes(name);
+const isAwaitedBy = (unit: UnitFacts, name: string): boolean => isRequiredBy(unit, name) && unit.after.includes(name);
+
+/** Returns the `names`, and those of the `units` that depend on them, directly or not. */
+function listDependents(
+  names: readonly string[],
+  units: readonly UnitFacts[],
+  dependsOn: typeof isRequiredBy,
+): string[] {
+  const reached = new Set(names);
+  for (const name of reached) for (const { id } of units.filter(unit => dependsOn(unit, name))) reached.add(id);
+  return [...reached];
+}
+
+async function findEarlyFailures(
+  results: ResultsByUnit,
+  waiting: readonly UnitFacts[],
+  { ports }: RunContext,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const hasFailed = async (result: JobRequestResult): Promise<boolean> => {
+    if ('refused' in result) return true;
+    const end = await withTimeout(result.job.ended, earlyFailureMs, ports.clock, signal);
+    return end !== timedOut && end.result !== 'done' && classifyStartJobResult(end).is !== 'active';
+  };
+  const awaited = [...results].filter(([name]) => waiting.some(unit => isAwaitedBy(unit, name)));
+  const haveFailed = await Promise.all(awaited.map(([, result]) => hasFailed(result)));
+  return awaited.filter((_, index) => haveFailed[index]).map(([name]) => name);
+}
+
+/** A start alone does not look at the requirements that get no request, such as a Requisite= or a running daemon. */
+async function findUnitsLackingRequirement(plan: PartialStartPlan, { ports }: RunContext): Promise<string[]> {
+  const planned = [...plan.independent, ...plan.sequence].map(({ unit }) => unit.id);
+  const lacksRequirement = async (unit: UnitFacts): Promise<boolean> => {
+    const required = [...unit.requires, ...unit.bindsTo].filter(
+      name => !plan.omitted.includes(name) || unit.after.includes(name),
+    );
+    const states = await ports.systemd.list([...required, ...unit.requisite].filter(name => !planned.includes(name)));
+    return !states.every(isUpOrStarting);
+  };
+  const alone = plan.sequence.filter(({ mode }) => mode === 'alone').map(({ unit }) => unit);
+  const areLacking = await Promise.all(alone.map(lacksRequirement));
+  return alone.filter((_, index) => areLacking[index]).map(({ id }) => id);
+}
+
+async function createDependencyFailure(unit: UnitFacts, { ports }: RunContext): Promise<JobRequestResult> {
   const failed = { result: 'dependency', unit: await ports.systemd.details(unit.name) };
-  return { job: { id, ended: Promise.resolve(failed) } };
+  return { job: { id: 0, ended: Promise.resolve(failed) } };
 }
 
 /** Returns the services of the cluster that the unit pulls in, although its unit file lets it start without them. */

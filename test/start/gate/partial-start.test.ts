@@ -47,3 +47,23 @@ test('a later unit that requires it stays down if it fails', async () => {
   await node.run('up');
   expect(node.started().filter(unit => [index, search, pacemaker].includes(unit))).toEqual([index]);
 });
+
+test('a oneshot runs once, although the prerequisite and a later unit both require it', async () => {
+  const [store, index, prepare] = ['store.service', 'index.service', 'prepare.service'];
+  const units: VirtualUnit[] = [
+    { name: prepare, type: 'oneshot', starts: [{ takes: 100 }, { ends: { exitStatus: 1 } }] },
+    { name: store, wants: [pacemaker], requires: [prepare, index], after: [prepare] },
+    { name: index, requires: [prepare], after: [store, prepare] },
+  ];
+  const node = await lateBy(2000, { file, units });
+  await node.run('up');
+  expect(node.started().filter(unit => [store, index].includes(unit))).toEqual([store, index]);
+});
+
+test('it does not start if a later requirement lacks a unit', async () => {
+  const store = { name: 'store.service', wants: [pacemaker], requires: ['index.service'] };
+  const index = { name: 'index.service', after: [store.name], requires: ['missing.service'] };
+  const node = await lateBy(2000, { file: `${file}deadline: 10s\n`, units: [store, index] });
+  await node.run('up');
+  expect(node.startsOf(store.name)).toEqual([]);
+});

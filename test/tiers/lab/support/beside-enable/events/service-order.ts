@@ -1,24 +1,25 @@
 /** The order of the unit files holds for the services of muster.yaml, in an ordinary boot and after parking. */
 import { expect } from 'vitest';
 import { onBoth, startInOrder, startsOnce } from '../checks.ts';
-import { boot, bootAndPark, debian11To13, parksSoon, sanReturns, type Check, type Life } from '../life.ts';
-import { oneshot, runsOnlyOnce } from '../unit-texts.ts';
+import { boot, bootAndPark, debian11To13, defaultConfig, sanReturns, type Check, type Life } from '../life.ts';
+import { oneshot } from '../unit-texts.ts';
 
 interface Site extends Required<Pick<Life, 'site'>> {
   readonly services: string;
+  readonly prerequisites?: string;
   readonly order: readonly string[];
   readonly more?: readonly Check[];
 }
 
 const startLikePcs = 'systemctl start corosync; systemctl start pacemaker';
 
-function keepsOrder(title: string, { services, site, order, more = [] }: Site): Life {
+function keepsOrder(title: string, { services, prerequisites = '', site, order, more = [] }: Site): Life {
   const checks = [startInOrder(...order), ...Object.keys(site).map(startsOnce), ...more];
   return {
     title,
     suites: debian11To13,
     lab: { daemons: 'dummy' },
-    config: `${parksSoon}services: [${services}]\n`,
+    config: `${defaultConfig}${prerequisites}bootWait: 3s\nservices: [${services}]\n`,
     site,
     events: [
       { title: 'keeps its order in an ordinary boot', steps: [boot], wanted: 'up', checks },
@@ -91,11 +92,21 @@ export const serviceOrderLives: readonly Life[] = [
   keepsOrder('a first oneshot with two helpers', {
     services: 'tunnel, corosync, pacemaker',
     site: {
-      'tunnel.service': `${runsOnlyOnce}\n[Unit]\nWants=exporter.service\nRequires=routes.service\n[Install]\nWantedBy=multi-user.target\n`,
+      'tunnel.service': `${slow('Wants=exporter.service', 'Requires=routes.service')}[Service]\nRemainAfterExit=no\n`,
       'routes.service': slow('After=tunnel.service', 'RefuseManualStart=yes'),
       'exporter.service': slow('Requires=tunnel.service', 'After=tunnel.service pacemaker.service'),
     },
     order: ['pacemaker', 'exporter'],
+  }),
+  keepsOrder('a parked unit in `requires`', {
+    services: 'corosync, pacemaker, db, { unit: web, requires: [index] }',
+    prerequisites: '  index: index.service\n',
+    site: {
+      'db.service': slow('After=pacemaker.service'),
+      'index.service': slow('After=db.service'),
+      'web.service': slow(),
+    },
+    order: ['db', 'index'],
   }),
   keepsOrder('a requirement without an order', {
     services: 'corosync, pacemaker, web, db',
