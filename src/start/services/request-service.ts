@@ -8,7 +8,6 @@ import {
   type ConditionalStart,
   type JobRequestResult,
   type SystemdJob,
-  type UnitFacts,
 } from '../../system/systemd/systemd.ts';
 import {
   isBootRun,
@@ -22,7 +21,6 @@ import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { findPrematureUnits } from '../gate/parking/premature-units.ts';
-import { isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
@@ -33,6 +31,7 @@ import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import type { RunEnding } from '../run/ending.ts';
+import { findJobOfOneshot } from './service-history.ts';
 import { requestUnitStart } from './start-job.ts';
 
 /** `held` means that somebody has just stopped the cluster, and that systemd has queued nothing. */
@@ -100,10 +99,10 @@ async function requestParkedService(
   const firstRunAt = queue.bootWait.firstInvocationAt;
   const facts = await ports.systemd.unit(unit);
   const request = async (): Promise<ServiceRequestResult> => {
-    const finished = await findFinishedJobSince(facts, context);
-    if (finished) {
+    const job = await findJobOfOneshot(context, facts, firstRunAt);
+    if (job) {
       onRequest();
-      return { job: finished };
+      return { job };
     }
     const premature = await findPrematureUnits(facts, await readParkedUnits(ports), ports.systemd);
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
@@ -122,16 +121,6 @@ async function requestParkedService(
     facts.conditionAt > 0 && facts.conditionAt < (await findLastStartByHand(context, firstRunAt));
   if (isRepeatedByHand) return runWithManualStartAllowed([unit], request, ports);
   return requestLikeBoot([unit], request, ports, stop.signal);
-}
-
-/** Somebody's start of the cluster may have run a oneshot while muster waited for muster-catch-up.service. */
-async function findFinishedJobSince(
-  before: UnitFacts,
-  { ports: { systemd } }: RunContext,
-): Promise<SystemdJob | undefined> {
-  const unit = await systemd.details(before.name);
-  if (unit.inactiveEnterAt <= before.inactiveEnterAt || !(await isFinishedOneshot(unit, systemd))) return undefined;
-  return { id: 0, ended: Promise.resolve({ result: 'done', unit }) };
 }
 
 /** Tries again after a stop that does not count. Returns undefined if systemd still queues no job. */

@@ -5,12 +5,18 @@
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isUp, type JobRequestResult } from '../../system/systemd/systemd.ts';
+import {
+  hasQueuedStartJob,
+  isUp,
+  type JobRequestResult,
+  type SystemdJob,
+  type UnitFacts,
+} from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listRunningDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot, readParkedUnits } from '../gate/parking/parked-list.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
-import { hasUnitFailed } from '../gate/parking/unit-results.ts';
+import { hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
@@ -35,9 +41,7 @@ export async function findReasonNotToStart(
   const isNew = !clusterDaemonUnits.includes(unit) && !evenIfHeld && !progress.attempts.has(unit);
   if (!isNew || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
 
-  // A start of muster by hand repeats the oneshots that have run before it.
-  const since = progress.startedAhead.has(unit) ? 0 : await findLastStartByHand(context, firstRunAt);
-  if (await hasFinishedForThisStart(context, unit, since)) return { is: 'finished' };
+  if (await hasFinishedBeforeTurn(context, unit, firstRunAt)) return { is: 'finished' };
 
   const stop = await describeStopOfService(context, unit, firstRunAt);
   if (stop !== undefined) return { is: 'stays-down', detail: stop };
@@ -46,6 +50,32 @@ export async function findReasonNotToStart(
   if (lost === undefined) return undefined;
   const subject = lost === getServiceId(context, unit) ? 'it' : `it would start ${lost} too, which`;
   return { is: 'stays-down', detail: `${subject} has gone down since the cluster started` };
+}
+
+/** A start of muster by hand repeats the oneshots that have run before it. */
+async function hasFinishedBeforeTurn(context: RunContext, unit: string, firstRunAt: Milliseconds): Promise<boolean> {
+  const since = context.progress.startedAhead.has(unit) ? 0 : await findLastStartByHand(context, firstRunAt);
+  return hasFinishedForThisStart(context, unit, since);
+}
+
+/**
+ * Call this right before a request, because another unit may have pulled a oneshot in. Returns that job, even if it has
+ * finished. `earlier` has the facts from the beginning of this attempt.
+ */
+export async function findJobOfOneshot(
+  context: RunContext,
+  earlier: UnitFacts,
+  firstRunAt: Milliseconds,
+): Promise<SystemdJob | undefined> {
+  const { ports, progress } = context;
+  const [job, unit] = await Promise.all([ports.systemd.follow(earlier.name), ports.systemd.details(earlier.name)]);
+  if (unit.service?.type !== 'oneshot') return undefined;
+  if (hasQueuedStartJob(unit) && unit.job?.id === job.id) return job;
+
+  const hasFinished = progress.attempts.has(unit.name)
+    ? unit.inactiveEnterAt > earlier.inactiveEnterAt && (await isFinishedOneshot(unit, ports.systemd))
+    : await hasFinishedBeforeTurn(context, unit.name, firstRunAt);
+  return hasFinished ? { id: 0, ended: Promise.resolve({ result: 'done', unit }) } : undefined;
 }
 
 /** Returns undefined unless somebody's stop or conflict keeps the service down. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { failsAtFirst, lateBy, waitsForData, type Boot } from '../gate/support/boot.ts';
+import { delayQueries, failsAtFirst, lateBy, waitsForData, type Boot } from '../gate/support/boot.ts';
 
 const vlan: VirtualUnit = { name: 'vlan.service', type: 'oneshot' };
 
@@ -116,3 +116,18 @@ test('the next service waits for the prerequisite of a oneshot that has run earl
   node.systemctl(1, 'start', vlan.name);
   expect([(await node.run('up')).code, countRequests(node), node.startsOf(app.name)]).toEqual([0, 0, [400_000]]);
 });
+
+test.each([10, 50, 100, 150, 200, 300, 500])(
+  'a oneshot of %i ms that an earlier service pulls in gets no request of its own',
+  async takes => {
+    const node = await lateBy(200_000, {
+      file: waitsForData('services: [corosync, pacemaker, web, vlan]'),
+      enabled: [
+        { name: 'web.service', after: [pacemaker], wants: [vlan.name] },
+        { ...vlan, after: ['web.service'], starts: [{ takes }] },
+      ],
+    });
+    node.at(199_000, () => delayQueries(node, 10));
+    expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, 0]);
+  },
+);
