@@ -35,11 +35,11 @@ export async function planPartialStart(
     return units.filter(unit => unit.id !== root.id && !isUp(unit));
   };
   const isKept = (name: string): boolean => !omitted.includes(name);
-  const down = await readDown(
-    await findReachableUnits([root.id], readUnit, unit =>
-      unit.id !== root.id && hasQueuedStartJob(unit) ? [] : listUnitsStartedWith(unit).filter(isKept),
-    ),
-  );
+  const listNext = (unit: UnitFacts): string[] => {
+    const isRequestedAlready = unit.id !== root.id && hasQueuedStartJob(unit);
+    return isRequestedAlready ? [] : listUnitsStartedWith(unit).filter(isKept);
+  };
+  const down = await readDown(await findReachableUnits([root.id], readUnit, listNext));
 
   const pullingOmitted = down.filter(unit => !listUnitsStartedWith(unit).every(isKept)).map(({ id }) => id);
   const affected = await findReachableUnits([root.id, ...pullingOmitted], readUnit, unit =>

@@ -17,8 +17,8 @@ src/system/systemd/dbus/jobs.ts:
     becomes: job
   jobs-of-others-replaced:
     means: a start by muster takes back the stop that an administrator has just asked for
-    code: "method, 'ss', unit, 'fail'"
-    becomes: "method, 'ss', unit, 'replace'"
+    code: mode = 'fail'
+    becomes: mode = 'replace'
   early-end-missed:
     means: a start that ends before systemd has answered the request is waited for without end
     code: else if (tracked.jobId === undefined) this.#removed.set(id, result);

@@ -16,13 +16,13 @@ import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
 type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
-interface EarlyStarts extends Pick<PendingStarts, 'daemons'> {
+interface EarlyStarts extends Pick<PendingStarts, 'daemons' | 'startUnit'> {
   readonly isDue: (parked: ParkedUnit) => boolean;
 }
 
 /** Starts the parked units that `isDue` selects. They stay on the list, because they may fail without the cluster. */
 export async function startParkedUnits(
-  { isDue, daemons = [] }: EarlyStarts,
+  { isDue, ...options }: EarlyStarts,
   ports: PendingStartPorts,
   signal: AbortSignal,
 ): Promise<void> {
@@ -32,7 +32,7 @@ export async function startParkedUnits(
 
   const { stopped } = await findDeliberatelyStoppedUnits(listed, ports);
   const due = selected.filter(({ unit }) => !stopped.has(unit));
-  const { withoutCluster } = await requestPendingStarts({ due, listed, daemons }, ports, signal);
+  const { withoutCluster } = await requestPendingStarts({ ...options, due, listed }, ports, signal);
   const requested = due.filter(entry => !withoutCluster.includes(entry));
   const markQueued = (entry: ParkedUnit): ParkedUnit =>
     requested.some(({ unit }) => unit === entry.unit) ? { ...entry, wasQueued: true } : entry;
@@ -44,6 +44,8 @@ interface PendingStarts {
   readonly listed: readonly ParkedUnit[];
   /** If one of these daemons stops, the units that could start it again get no request. */
   readonly daemons?: readonly string[];
+  /** Replaces the plain request for a unit. */
+  readonly startUnit?: (unit: string) => Promise<unknown>;
 }
 
 /** The units that got no request. */
@@ -54,11 +56,12 @@ interface WithheldStarts {
 
 /** Requests those of the `due` units that still have to start, except the services of muster.yaml. */
 export async function requestPendingStarts(
-  { due, listed, daemons = [] }: PendingStarts,
+  { due, listed, daemons = [], startUnit }: PendingStarts,
   ports: PendingStartPorts,
   signal: AbortSignal,
 ): Promise<WithheldStarts> {
   const { systemd } = ports;
+  const startPlainly = startUnit ?? (unit => systemd.start(unit));
   const others = due.filter(({ role }) => role !== 'own');
   const pending = await findUnitsNeedingStart(others, systemd);
   const withheld: WithheldStarts = { stopped: [], withoutCluster: [] };
@@ -88,7 +91,7 @@ export async function requestPendingStarts(
       const premature = await findPrematureUnits(facts, pending, systemd);
       // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
       const startsAlone = role === 'wants' || pulling.has(unit) || premature.length > 0;
-      const start = await prepareRequest(facts, { startsAlone }, systemd);
+      const start = startsAlone ? await prepareStartAlone(facts, systemd) : () => startPlainly(unit);
       await startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
     }
   };
@@ -97,12 +100,7 @@ export async function requestPendingStarts(
   return withheld;
 }
 
-async function prepareRequest(
-  facts: UnitFacts,
-  { startsAlone }: { readonly startsAlone: boolean },
-  systemd: Systemd,
-): Promise<() => Promise<unknown>> {
-  if (!startsAlone) return () => systemd.start(facts.name);
+async function prepareStartAlone(facts: UnitFacts, systemd: Systemd): Promise<() => Promise<unknown>> {
   const units = await listWithMissingRequirements(facts, systemd);
   // The requests go out together, because systemd passes the failure of a requirement on only to a queued job.
   return () => Promise.all(units.map(unit => systemd.startAlone(unit)));

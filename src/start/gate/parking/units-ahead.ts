@@ -11,10 +11,12 @@ import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listRunningDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
+import { requestUnitStartWithout } from '../partial-start.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId, listServicesWithOwnWait } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { startParkedUnits } from './pending-starts.ts';
+import { findPrematureUnits } from './premature-units.ts';
 
 /** This is the TimeoutStartSec= of muster-unpark.service. */
 const unparkTimeoutMs: Milliseconds = 60_000;
@@ -30,15 +32,28 @@ export async function startParkedUnitsAheadOf(
   context: RunContext,
   firstRunAt: Milliseconds,
 ): Promise<void> {
-  const { ports, stop } = context;
   await waitForUnparking(context);
   const daemons = listRunningDaemons(context);
   for (const { unit } of await findUnitsAhead(next, context)) {
-    const service = findService(unit, context);
-    if (service) await requestAheadOfTurn(context, { unit: service.unit, firstRunAt });
-    else await startParkedUnits({ isDue: entry => entry.unit === unit, daemons }, ports, stop.signal);
+    await requestUnitAhead(unit, daemons, context, firstRunAt);
     await waitForUnparking(context);
   }
+}
+
+async function requestUnitAhead(
+  unit: string,
+  daemons: readonly string[],
+  context: RunContext,
+  firstRunAt: Milliseconds,
+): Promise<unknown> {
+  const { ports, stop } = context;
+  const facts = await ports.systemd.unit(unit);
+  const without = await findPrematureUnits(facts, await readParkedUnits(ports), ports.systemd);
+  const service = findService(unit, context);
+  if (service) return requestAheadOfTurn(context, { unit: service.unit, firstRunAt, without });
+
+  const startUnit = (): Promise<unknown> => requestUnitStartWithout(without, context, facts, stop.signal);
+  return startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
 }
 
 /** After somebody's request for a daemon, muster-unpark.service lists a unit as queued before it has requested it. */

@@ -31,10 +31,17 @@ describe.each<[string, Partial<VirtualUnit>]>([
     expect(node.started().filter(unit => [web, db, exporter].includes(unit))).toEqual([web, db, exporter]);
   });
 
-  test('waits for pacemaker, if a service before corosync pulls it in', async () => {
+  test.each([
+    { what: 'a service before corosync', services: 'web, db' },
+    { what: 'a service ahead of its turn', services: 'db, web' },
+    { what: 'a unit before such a service', services: 'db' },
+  ])('waits for pacemaker, if $what pulls it in', async ({ services }) => {
     const node = await lateBy(200_000, {
-      file: waitsForData('services: [web, corosync, pacemaker]'),
-      enabled: [{ name: web, ...dependencies }],
+      file: waitsForData(`services: [${services}, corosync, pacemaker]`),
+      enabled: [
+        { name: web, ...dependencies },
+        { name: db, after: [web] },
+      ],
       gated: [web],
       units: [helper, { name: exporter, after: [pacemaker] }],
     });

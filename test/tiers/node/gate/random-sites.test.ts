@@ -8,9 +8,9 @@ import { chooseSeeds, playInParallel, reportFailedSeed } from '../support/seeds.
 
 /**
  * They have a unit that refuses requests, a conflict, a failed requirement, a first service that pacemaker pulls in, and
- * a stop of a service that has started ahead of its turn.
+ * a stop of a service that has started ahead of its turn. The last two have a partial start, and sockets with an alias.
  */
-const fixedSeeds = [1084, 3042, 3109, 592107829, 901682];
+const fixedSeeds = [1084, 3042, 3109, 592107829, 901682, 5016879, 7100123];
 const seeds = chooseSeeds('MUSTER_SITES', fixedSeeds);
 
 // Each wait in a boot has a limit of its own.

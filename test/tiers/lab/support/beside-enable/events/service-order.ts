@@ -149,8 +149,10 @@ export const serviceOrderLives: readonly Life[] = [
       'first.service': slow(),
       'middle.service': slow('After=first.service'),
       'last.service': slow('After=middle.service'),
+      'exporter.service': wantedBy('middle', 'After=pacemaker.service'),
     },
     order: ['first', 'middle', 'last'],
+    more: [startInOrder('pacemaker', 'exporter')],
   }),
   keepsOrder('a unit between two last services', {
     services: 'corosync, pacemaker, first, last',
