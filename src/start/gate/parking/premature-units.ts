@@ -24,6 +24,7 @@ export async function findPrematureUnits(
     before.filter(name => pulledIn.includes(name)),
   );
   const premature = candidates.filter(name => later.has(name));
+  // A unit must not be left out if one that starts is ordered after it, or is bound to it.
   const starting = [...requested].filter(name => !premature.includes(name));
   const needed = await findReachableUnits(starting, readUnit, ({ after, bindsTo }) =>
     [...after, ...bindsTo].filter(name => premature.includes(name)),
