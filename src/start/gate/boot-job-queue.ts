@@ -193,7 +193,7 @@ export class BootJobQueue {
 
   /** Starts all units that still wait for the cluster. Call this after the last service of muster.yaml has started. */
   async startWaitingUnits(): Promise<void> {
-    const { config, unitStates, ports, stop } = this.#context;
+    const { config, unitStates, stop } = this.#context;
     // A file of `--config` may lack corosync and pacemaker. The parked units must then continue to wait for the cluster.
     const hasCluster =
       isBootRun(this.#context) ||
@@ -204,7 +204,7 @@ export class BootJobQueue {
     const daemons = clusterDaemonUnits.filter(unit => required.includes(unit) || isUp(unitStates.get(unit)));
     await this.#monitor.serialize(async () => {
       await this.#waitingUnits.start({ daemons, hasStoppedStack: this.#hasStoppedStack }, stop.signal);
-      await allowStopWhenUnneeded(ports);
+      await allowStopWhenUnneeded(this.#context);
     });
   }
 

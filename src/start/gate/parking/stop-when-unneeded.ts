@@ -9,6 +9,8 @@ import type { Ports } from '../../../system/ports.ts';
 import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { hasQueuedStartJob, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
+import type { RunContext } from '../../context/run-context.ts';
+import { readAwaitedUnitIds } from '../unit-ids.ts';
 import { startStopMarkerUnlessUp, stopMarkerName } from '../stops/stop-markers.ts';
 
 type NeededPorts = Pick<Ports, 'files' | 'systemd'>;
@@ -48,11 +50,14 @@ export async function preventStopWhenUnneeded(
 }
 
 /**
- * Call this once the cluster runs. The stop marker stays if a unit with `start: true` has nothing else that needs it.
+ * Call this once the cluster runs. The stop marker stays if the unit of a prerequisite has nothing else that needs it.
  */
-export async function allowStopWhenUnneeded({ files, systemd }: NeededPorts): Promise<void> {
+export async function allowStopWhenUnneeded(context: RunContext): Promise<void> {
+  const { files, systemd } = context.ports;
   if ((await files.type(dropInFolder)) === undefined) return;
-  for (const unit of (await systemd.unit(corosyncMarker)).wants) {
+  const awaited = await readAwaitedUnitIds(context);
+  const { wants } = await systemd.unit(corosyncMarker);
+  for (const unit of wants.filter(name => awaited.has(name))) {
     const { wantedBy, requiredBy, boundBy } = await systemd.unit(unit);
     const users = await systemd.list([...wantedBy, ...requiredBy, ...boundBy].filter(user => user !== corosyncMarker));
     if (!users.some(user => isUp(user) || hasQueuedStartJob(user))) return;
