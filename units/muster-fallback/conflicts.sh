@@ -2,7 +2,7 @@
 
 pulled_in_by=WantedBy,RequiredBy,BoundBy
 
-conflicting_units() { # DAEMONS
+conflicting_units() { # UNITS
   without shutdown.target "$(units_in "$1" Conflicts,ConflictedBy)"
 }
 
@@ -53,7 +53,7 @@ only_targets() { # UNITS
 }
 
 # A request with `--job-mode=fail` would leave such a unit running, or be refused because of its job.
-stop_overruled_units() { # DAEMONS
+stop_overruled_units() { # UNITS
   candidates=$(conflicting_units "$1")
   stopped_anyway=$(units_in "$1" Conflicts)
   for overruled_unit in $(without "$(those_down "$candidates")" "$candidates"); do

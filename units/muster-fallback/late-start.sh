@@ -1,5 +1,7 @@
 # Brings the waiting units back when the cluster starts after the boot.
 
+still_parked='(own|needs|wants|follows)( late)?( enabled)?( watched)?'
+
 # The lock names the process of a run, also of one by hand. To try the lock itself would disturb a run that begins.
 is_run_in_progress() {
   [ "$(property muster.service ActiveState)" != activating ] || return 0
@@ -20,18 +22,35 @@ unpark() {
 
 # `pcs cluster start` requests corosync alone at first.
 request_ahead_of_corosync() {
-  ahead=$(find_units_ahead corosync.service "$cluster")
-  [ -n "$ahead" ] && has_job corosync.service || return 0
-  park_stopped_jobs
-  start_pending_units "$ahead"
+  passable=$(without "$daemons" "$(listed_with "$still_parked")")
+  after_cluster=$(only "$(reach "$cluster" Before those_passable)" "$passable")
+  ahead=$(without "$after_cluster" "$(find_units_ahead corosync.service "$cluster")")
+  [ -n "$ahead$after_cluster" ] && has_job corosync.service || return 0
+  premature=$(only "$(requested_with "corosync.service $ahead")" "$after_cluster")
+  if [ -n "$ahead" ]; then
+    park_stopped_jobs
+    start_pending_units "$ahead"
+  fi
+  # Only a run is sure to request pacemaker later.
+  if [ -n "$premature" ] && is_run_in_progress; then park_again "$premature"; fi
   return 0
+}
+
+# src/start/gate/parking/order-drop-ins.ts lets the jobs of these units wait for this script.
+park_again() { # UNITS
+  # systemd would stop a unit that is bound to one without a job.
+  bound=$(without "$1" "$(units_in "$1" BoundBy)")
+  [ -z "$(without "$(those_down "$bound")" "$bound")" ] || return 0
+  last_first=
+  for unit in $(only "$(with_waiting_start)" "$1"); do last_first="$unit $last_first"; done
+  cluster_is is_up_or_queued || stop_alone "$last_first"
 }
 
 # Prints the untried parked units that these, or the units that they pull in, are ordered after. After a request by hand, no
 # run can start them in time.
 find_units_ahead() { # UNITS [UNREQUESTED_DAEMONS]
   not_yet=$(reach "${2:-} $(cat "$folder/own-wait.$boot" 2>/dev/null)" "$pulled_in_by" those_not_active)
-  candidates=$(without "$daemons $not_yet" "$(listed_with '(own|needs|wants|follows)( late)?( enabled)?( watched)?')")
+  candidates=$(without "$daemons $not_yet" "$(listed_with "$still_parked")")
   passable="$candidates $(queued_units)"
   starting=$(reach "$1" Wants,Requires,BindsTo those_passable)
   right_before=$(without "$daemons" "$(those_passable "$(units_in "$starting" After)")")

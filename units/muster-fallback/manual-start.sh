@@ -6,7 +6,8 @@ while_manual_start_is_allowed() { # COMMAND UNITS
     mkdir -p "$runtime_units/$refusing_unit.d"
     printf '# Written by muster for one request.\n[Unit]\nRefuseManualStart=no\n' >"$runtime_units/$refusing_unit.d/zz-muster.conf"
   done
-  [ -z "$refusing" ] || systemctl daemon-reload
+  still_refusing=
+  [ -z "$refusing" ] || systemctl daemon-reload || still_refusing=$refusing
   "$@"
   command_status=$?
   for refusing_unit in $refusing; do rm -f "$runtime_units/$refusing_unit.d/zz-muster.conf"; done

@@ -97,6 +97,7 @@ start_units() { # UNITS
   # So the daemons go first, because a listed unit waits only for a unit that has a job.
   has_other_services || set -- "$(without '' "$(only "$1" "$daemons") $1")"
   [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
+  stop_overruled_units "$(without "$daemons" "$(only "$indispensable" "$1")")"
   find_stopped_wants "$(only "$1" "$daemons")"
   alone="$pulling $wanting_cluster"
   if [ "$(without "$alone" "$1")" = "$1" ]; then
@@ -119,7 +120,7 @@ request_start() { # JOB_MODE UNITS
   transaction=
   trap repeat_crossed_stops_and_end TERM
   # If systemd refuses the first request, the start matters more than the stop.
-  transaction=$(send_start_without_omitted "$@" || send_start "$@")
+  transaction=$(send_start_through_targets "$@" || send_start "$@")
   request_status=$?
   printf '%s\n' "$transaction" | grep -v -e '^Enqueued ' -e '^$' >&2
   repeat_crossed_stops "$transaction"

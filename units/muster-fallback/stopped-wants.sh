@@ -43,9 +43,9 @@ is_stop_harmless() { # UNIT
 }
 
 # Requests each unit through a target of its own, so that the order and the refusals are those of a plain request.
-# systemd loads a new file without a reload.
-send_start_without_omitted() { # JOB_MODE UNITS
-  [ -n "$omitted" ] && [ "$1" = fail ] || return 1
+# systemd loads a new file without a reload, so this also starts the units whose RefuseManualStart= is still set.
+send_start_through_targets() { # JOB_MODE UNITS
+  [ -n "$omitted$still_refusing" ] && [ "$1" = fail ] || return 1
   targets=
   for due_unit in $2; do
     target=muster-request-$$-$(printf %s "$due_unit" | tr @ :).target

@@ -31,6 +31,8 @@ export interface UnitQueuedBehindGate extends ParkedUnit {
    * the daemon brings it back. It is false if muster may have to request the unit earlier.
    */
   readonly comesWithDaemon: boolean;
+  /** True if muster has to know of the parked unit to keep an order, even if it comes with a daemon. */
+  readonly staysListed: boolean;
   /** True if the unit's job waits directly for muster-gate.service, and not only through another waiting job. */
   readonly isAtGate: boolean;
   /**
@@ -139,6 +141,10 @@ export async function readUnitsBehindGate(
     return precedesOtherJobs(graph, name, pulledInByDaemons);
   };
 
+  const mayLoseOrder = queued.some(({ facts }) =>
+    listQueuedDependencies(facts).some(dependency => mayPullInEarly(facts, dependency, graph)),
+  );
+
   return queued
     .filter(({ facts }) => ['inactive', 'failed'].includes(facts.activeState) && canBeRequestedAgain(facts))
     .map(({ job: { id, unit }, facts }) => ({
@@ -148,9 +154,26 @@ export async function readUnitsBehindGate(
       isLate: !own.has(unit) && late.has(unit),
       wasEnabled: facts.unitFileState === 'enabled',
       comesWithDaemon: pulledInByDaemons.has(unit) && !ownDaemons.includes(unit) && !mayBeNeededEarlier(facts),
+      staysListed: mayLoseOrder && !isPartOfStack(unit),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
       boundBy: facts.boundBy.filter(other => !inQueue.has(other) && !isMusterUnit(other)),
     }));
+}
+
+/** A unit that a daemon pulls in never starts without that daemon, whatever its own dependencies say. */
+export function toListEntry(unit: UnitQueuedBehindGate): ParkedUnit {
+  return unit.comesWithDaemon && unit.role !== 'own' ? { ...unit, role: 'needs' } : unit;
+}
+
+function isPartOfStack(unit: string): boolean {
+  return isMusterUnit(unit) || [...clusterDaemonUnits, ...sbdUnits, qdevice, resourceAgentsDepsTarget].includes(unit);
+}
+
+/** True if a request for `unit` may come before that for pacemaker, and would then start its `dependency` too soon. */
+function mayPullInEarly({ name, after }: UnitFacts, dependency: string, graph: WaitingJobGraph): boolean {
+  if (isPartOfStack(dependency) || after.includes(dependency)) return false;
+  if (name === corosync) return jobWaitsForAnyUnit(graph, dependency, [pacemaker]);
+  return !isPartOfStack(name) && !jobWaitsForAnyUnit(graph, name, [pacemaker, pacemakerRemote]);
 }
 
 function findParkableUnits(graph: WaitingJobGraph): Set<string> {
@@ -159,7 +182,7 @@ function findParkableUnits(graph: WaitingJobGraph): Set<string> {
 
 /** True for a unit of the site before pacemaker that delays corosync, or a job which no daemon pulls in. */
 function precedesOtherJobs(graph: WaitingJobGraph, unit: string, pulledInByDaemons: ReadonlySet<string>): boolean {
-  if (isMusterUnit(unit) || [...sbdUnits, qdevice, resourceAgentsDepsTarget].includes(unit)) return false;
+  if (isPartOfStack(unit) && !clusterDaemonUnits.includes(unit)) return false;
   if (jobWaitsForAnyUnit(graph, unit, [pacemaker, pacemakerRemote])) return false;
   // `pcs cluster start` requests corosync alone at first.
   if (jobWaitsForAnyUnit(graph, corosync, [unit])) return true;

@@ -18,18 +18,17 @@ import {
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
-import { readParkedUnits } from '../gate/parking/parked-list.ts';
+import { prepareParkedRequest } from '../gate/parking/parked-request.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
-import { findPrematureUnits } from '../gate/parking/premature-units.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
-import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
-import { settleOverruledUnits } from '../gate/stops/overruled-units.ts';
+import { findConflictsOfStart, settleOverruledUnits, stopConflictingUnits } from '../gate/stops/overruled-units.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
+import { getServiceId } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { findJobOfOneshot } from './service-history.ts';
 import { requestUnitStart } from './start-job.ts';
@@ -73,6 +72,9 @@ export async function requestServiceStart(
   } else if (gate && mayConflict(context, request.unit)) {
     const job = await requestAgainstConflicts(context, request, gate);
     if (job) return { job };
+  } else if (gate && !isDaemon) {
+    const { overruled } = await findConflictsOfStart(getServiceId(context, request.unit), context);
+    await stopConflictingUnits(overruled, context);
   }
 
   // For a daemon, this gets the reason for a refusal. It also works where systemd takes no conditional request.
@@ -104,17 +106,15 @@ async function requestParkedService(
       onRequest();
       return { job };
     }
-    const premature = await findPrematureUnits(facts, await readParkedUnits(ports), ports.systemd);
+    const sendRequest = await prepareParkedRequest(facts, context);
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
     if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);
-    const omitted = [...stopped.omitted, ...premature];
     const daemons = listRunningDaemons(context);
     const held = await stopRequests.checkBeforeStart();
     if (held) return { held };
     stop.signal.throwIfAborted();
     onRequest();
-    const start = () => requestUnitStartWithout(omitted, context, facts, stop.signal);
-    return startAndRepeatCrossedStops(start, { ...stopped, daemons }, ports.systemd);
+    return startAndRepeatCrossedStops(() => sendRequest(stopped.omitted), { ...stopped, daemons }, ports.systemd);
   };
   // After a failed start, somebody may have repaired what such a oneshot prepares.
   const isRepeatedByHand =

@@ -15,10 +15,10 @@ import {
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listRunningDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot, readParkedUnits } from '../gate/parking/parked-list.ts';
+import { prepareParkedRequest } from '../gate/parking/parked-request.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
-import { requestUnitStartWithout } from '../gate/partial-start.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
@@ -113,10 +113,11 @@ export async function requestAheadOfTurn(
   const send = async (): Promise<JobRequestResult | undefined> => {
     // The wait for muster-catch-up.service may have lasted until somebody else's job has run the oneshot.
     if (await hasFinishedForThisStart(context, unit)) return undefined;
+    const sendRequest = await prepareParkedRequest(facts, context);
     const stops = await findStoppedDependencies(context, unit, firstRunAt);
     if (stops.stop !== undefined) return undefined;
     await recordServiceAsQueued(facts.id, ports);
-    const start = () => requestUnitStartWithout([...stops.omitted, ...without], context, facts, stop.signal);
+    const start = () => sendRequest([...stops.omitted, ...without]);
     return startAndRepeatCrossedStops(start, { ...stops, daemons: listRunningDaemons(context) }, ports.systemd);
   };
   return requestLikeBoot([unit], send, ports, stop.signal);

@@ -84,6 +84,9 @@ function listEarlierServices({ dependencies }: SiteUnit, boots: Boots): string[]
 
 function waitsForPrerequisites(unit: SiteUnit, boots: Boots): string[] {
   if (!unit.isListed) return [];
+  // After a stop of the cluster, the other units start as on a disabled node, with all that they pull in.
+  const unlisted = boots.site.units.filter(({ isListed }) => !isListed);
+  if (isHeld(boots.site) && listPulledInUnits(unlisted, boots.site.units).has(unit.name)) return [];
   // systemd starts a service at once if an earlier unit pulls it in.
   const earlier = boots.site.units.slice(0, boots.site.units.indexOf(unit));
   const isPulledIn = listPulledInUnits(earlier, boots.site.units).has(unit.name);

@@ -118,20 +118,15 @@ const addRestart: Variation = unit =>
     ? { ...unit, traits: ['Restart'] }
     : unit;
 
-/** The manual says that a unit may lose its order if a daemon pulls it in. */
 const pullInLaterUnit: Variation = (unit, units, random) => {
   const later = units.slice(units.indexOf(unit) + 1).filter(({ type }) => type !== 'daemon');
-  const ofDaemons = listPulledInUnits(
-    units.filter(({ type }) => type === 'daemon'),
-    units,
-  );
-  if (later.length === 0 || unit.type === 'target' || ofDaemons.has(unit.name)) return unit;
+  if (later.length === 0 || unit.type === 'target') return unit;
   const other = choose(later, random);
   if (unit.type === 'oneshot' && listPulledInUnits([other], units).has(unit.name)) return unit;
   const setting = choose(['Wants', 'Requires'] as const, random);
   // Without an order, chance decides whether the failure of a requirement comes in time to fail the unit.
   const mayFail = units.some(({ traits }) => traits.includes('fails') || traits.includes('skipped'));
-  return addDependency(unit, [mayFail ? 'Wants' : setting], other);
+  return addDependency(unit, [mayFail || unit.type === 'daemon' ? 'Wants' : setting], other);
 };
 
 const addTrait: Variation = (unit, _, random) => {

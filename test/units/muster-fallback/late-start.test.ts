@@ -71,6 +71,37 @@ describe('unpark', () => {
     expect([node.run('unpark').orders, node.has(unparkMark)]).toEqual([[], true]);
   });
 
+  describe('if corosync alone pulls in units that come after pacemaker', () => {
+    const [exporter, alerts, shop] = ['exporter.service', 'alerts.service', 'shop.service'];
+    function nodeWithEarlyJobs(): Machine {
+      const node = parkedNode(`${exporter} needs`, `${alerts} needs`, `${shop} wants`);
+      node.set(corosync, { Wants: `${alerts} ${exporter}` });
+      node.set(pacemaker, { Before: `${exporter} ${shop}` });
+      node.set(exporter, { Before: alerts });
+      for (const unit of [corosync, exporter, alerts, shop]) node.set(unit, queued);
+      return node;
+    }
+
+    test('parks them again, but no unit that somebody else has requested', () => {
+      const node = nodeWithEarlyJobs();
+      musterRuns(node);
+      expect(node.run('unpark').orders).toEqual([
+        `stop --no-block --job-mode=ignore-dependencies -- ${alerts} ${exporter}`,
+      ]);
+    });
+
+    test('lets them start if no run will request pacemaker', () => {
+      expect(nodeWithEarlyJobs().run('unpark').orders).toEqual([]);
+    });
+
+    test('lets them start if a starting unit is bound to one', () => {
+      const node = nodeWithEarlyJobs();
+      node.set(exporter, { BoundBy: corosync });
+      musterRuns(node);
+      expect(node.run('unpark').orders).toEqual([]);
+    });
+  });
+
   describe('with services of the file that are ordered first', () => {
     const [keys, tunnel, drbd, app] = ['keys.service', 'tunnel.service', 'drbd.service', 'app.service'];
     function nodeWithJobsFor(...requested: string[]): Machine {

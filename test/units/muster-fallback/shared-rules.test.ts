@@ -259,7 +259,10 @@ async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
   let outcome: Outcome = 'stays down';
   const systemd = {
     ...systemdOf(units),
-    start: () => (outcome = 'starts'),
+    start() {
+      outcome = 'starts';
+      return { job: { id: 1 } };
+    },
     startAlone: () => (outcome = 'starts alone'),
   };
   const ports = { files: filesOf(node), systemd } as unknown as Ports;

@@ -6,6 +6,7 @@ import { sbdUnits } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Ports } from '../../../system/ports.ts';
+import type { JobRequestResult, Systemd } from '../../../system/systemd/systemd.ts';
 
 const dropIn = '# Written by muster for one request.\n[Unit]\nRefuseManualStart=no\n';
 
@@ -29,4 +30,17 @@ export async function runWithManualStartAllowed<Result>(
     await settleAllLoggingErrors(paths.map(path => files.remove(path)));
     await systemd.reload().catch(logError);
   }
+}
+
+/** The drop-in needs a reload, which systemd refuses if /run is nearly full. A start as a dependency needs none. */
+export async function retryAsDependency(
+  unit: string,
+  result: JobRequestResult,
+  systemd: Systemd,
+  signal: AbortSignal,
+): Promise<JobRequestResult> {
+  if ('job' in result || result.refused.error !== 'OnlyByDependency' || sbdUnits.includes(unit)) return result;
+  using start = await systemd.prepareStart(unit, { watched: [], conflicts: [] }, signal);
+  const job = await start.send();
+  return job ? { job } : result;
 }

@@ -1,5 +1,5 @@
 /** Writes down the orders of the boot that systemd would no longer apply after parking. */
-import { clusterDaemonUnits, corosync } from '../../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
@@ -9,7 +9,7 @@ import {
   listPulledInUnits,
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
-import { isNeverParked, jobWaitsForAnyUnit, type WaitingJobGraph } from '../job-graph.ts';
+import { isNeverParked, jobWaitsForAnyUnit, listWaitingJobsInOrder, type WaitingJobGraph } from '../job-graph.ts';
 import type { ParkedUnit } from './parked-list.ts';
 
 const isDaemon = (unit: string): boolean => clusterDaemonUnits.includes(unit);
@@ -24,7 +24,9 @@ export async function writeOrderDropIns(
   const readUnit = createCachedUnitReader(systemd);
   const parkable = listed.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
   const orders = listOrdersThroughBootTargets(listed, parkable, graph);
-  orders.set(unparkUnit, await findUnitsAwaitingUnpark(parkable, readUnit));
+  const awaiting = await findUnitsAwaitingUnpark(parkable, readUnit);
+  const pulledInEarly = await findUnitsPulledInBeforePacemaker(parkable, graph, readUnit);
+  orders.set(unparkUnit, [...new Set([...awaiting, ...pulledInEarly])]);
 
   let hasWritten = false;
   for (const [unit, later] of orders) {
@@ -80,4 +82,19 @@ async function findUnitsAwaitingUnpark(parkable: readonly string[], readUnit: Un
   const early = units.filter(({ after }) => !after.some(unit => isDaemon(unit) && unit !== corosync));
   const isParkedAhead = (unit: string): boolean => parkable.includes(unit) && !isDaemon(unit);
   return early.filter(({ after }) => after.some(isParkedAhead)).map(({ name }) => name);
+}
+
+/** A request for corosync alone may pull in units that come after pacemaker. muster-unpark.service parks those again. */
+async function findUnitsPulledInBeforePacemaker(
+  parkable: readonly string[],
+  graph: WaitingJobGraph,
+  readUnit: UnitFactsReader,
+): Promise<string[]> {
+  const later = listWaitingJobsInOrder(graph, [pacemaker], () => false).map(({ unit }) => unit);
+  const others = parkable.filter(unit => unit !== pacemaker);
+  const earlier = others.filter(unit => !later.includes(unit));
+  const pulledIn = await findReachableUnits(earlier, readUnit, facts =>
+    listPulledInUnits(facts).filter(unit => others.includes(unit)),
+  );
+  return later.filter(unit => pulledIn.has(unit));
 }

@@ -16,6 +16,7 @@ import {
   readJobsBehind,
   readJobsBehindGate,
   readUnitsBehindGate,
+  toListEntry,
   type ConfiguredServiceUnits,
   type UnitQueuedBehindGate,
 } from '../job-graph.ts';
@@ -47,7 +48,7 @@ export async function parkQueuedUnits(
   const hasActiveMarker = (unit: string): boolean =>
     states.some(state => state.name === stopMarkerName(unit) && isUp(state));
   const hasLostJob = (unit: string): boolean => states.some(state => state.name === unit && !hasQueuedStartJob(state));
-  const withMarker = async (queued: UnitQueuedBehindGate): Promise<ParkedUnit> => {
+  const withMarker = async (queued: ParkedUnit): Promise<ParkedUnit> => {
     // Starting a marker again would erase a stop that has come since muster read the jobs.
     const entry = known.find(({ unit }) => unit === queued.unit);
     if (entry?.isWatched && hasLostJob(entry.unit)) return entry;
@@ -55,7 +56,8 @@ export async function parkQueuedUnits(
     if (queued.role === 'own' && !entry?.isWatched) return { ...queued, isWatched: false };
     return { ...queued, isWatched: await startStopMarker(queued.unit, systemd) };
   };
-  const marked = await Promise.all(units.filter(({ comesWithDaemon }) => !comesWithDaemon).map(withMarker));
+  const entries = units.filter(({ comesWithDaemon, staysListed }) => staysListed || !comesWithDaemon).map(toListEntry);
+  const marked = await Promise.all(entries.map(withMarker));
   const bound = await findRunningBoundUnits(units, ports);
   const listed = [...marked, ...bound];
 

@@ -8,7 +8,7 @@ import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../../..
 import { startAndRepeatCrossedStops } from '../stops/crossed-stops.ts';
 import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
-import { runWithManualStartAllowed } from './manual-start.ts';
+import { retryAsDependency, runWithManualStartAllowed } from './manual-start.ts';
 import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';
 import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 import { findPrematureUnits } from './premature-units.ts';
@@ -44,6 +44,8 @@ interface PendingStarts {
   readonly listed: readonly ParkedUnit[];
   /** If one of these daemons stops, the units that could start it again get no request. */
   readonly daemons?: readonly string[];
+  /** True if all services of muster.yaml have had their turn, so that a unit may pull them in. */
+  readonly isAfterServices?: boolean;
   /** Replaces the plain request for a unit. */
   readonly startUnit?: (unit: string) => Promise<unknown>;
 }
@@ -56,12 +58,12 @@ interface WithheldStarts {
 
 /** Requests those of the `due` units that still have to start, except the services of muster.yaml. */
 export async function requestPendingStarts(
-  { due, listed, daemons = [], startUnit }: PendingStarts,
+  { due, listed, daemons = [], isAfterServices = false, startUnit }: PendingStarts,
   ports: PendingStartPorts,
   signal: AbortSignal,
 ): Promise<WithheldStarts> {
   const { systemd } = ports;
-  const startPlainly = startUnit ?? (unit => systemd.start(unit));
+  const startPlainly = startUnit ?? (async unit => retryAsDependency(unit, await systemd.start(unit), systemd, signal));
   const others = due.filter(({ role }) => role !== 'own');
   const pending = await findUnitsNeedingStart(others, systemd);
   const withheld: WithheldStarts = { stopped: [], withoutCluster: [] };
@@ -81,16 +83,19 @@ export async function requestPendingStarts(
         continue;
       }
       if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) continue;
-      const daemonsAtRisk = role === 'follows' || role === 'wants' ? [] : daemons;
+      // If the unit still refuses requests, it can start only as a dependency, and so with all that it pulls in.
+      const pullsAllIn = facts.refuseManualStart && isAfterServices;
+      // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
+      const omitsCluster = role === 'wants' && !pullsAllIn;
+      const daemonsAtRisk = role === 'follows' || omitsCluster ? [] : daemons;
       if (await isAnyDown(daemonsAtRisk, systemd)) {
         withheld.withoutCluster.push(entry);
         continue;
       }
       // A unit that has failed again and again would be refused for its start limit.
       if (facts.activeState === 'failed') await systemd.resetFailed(unit);
-      const premature = await findPrematureUnits(facts, pending, systemd);
-      // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
-      const startsAlone = role === 'wants' || pulling.has(unit) || premature.length > 0;
+      const premature = pullsAllIn ? [] : await findPrematureUnits(facts, pending, systemd);
+      const startsAlone = omitsCluster || pulling.has(unit) || premature.length > 0;
       const start = startsAlone ? await prepareStartAlone(facts, systemd) : () => startPlainly(unit);
       await startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
     }

@@ -11,12 +11,11 @@ import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listRunningDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
-import { requestUnitStartWithout } from '../partial-start.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId, listServicesWithOwnWait } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
+import { prepareParkedRequest } from './parked-request.ts';
 import { startParkedUnits } from './pending-starts.ts';
-import { findPrematureUnits } from './premature-units.ts';
 
 /** This is the TimeoutStartSec= of muster-unpark.service. */
 const unparkTimeoutMs: Milliseconds = 60_000;
@@ -47,12 +46,11 @@ async function requestUnitAhead(
   firstRunAt: Milliseconds,
 ): Promise<unknown> {
   const { ports, stop } = context;
-  const facts = await ports.systemd.unit(unit);
-  const without = await findPrematureUnits(facts, await readParkedUnits(ports), ports.systemd);
   const service = findService(unit, context);
-  if (service) return requestAheadOfTurn(context, { unit: service.unit, firstRunAt, without });
+  if (service) return requestAheadOfTurn(context, { unit: service.unit, firstRunAt });
 
-  const startUnit = (): Promise<unknown> => requestUnitStartWithout(without, context, facts, stop.signal);
+  const sendRequest = await prepareParkedRequest(await ports.systemd.unit(unit), context);
+  const startUnit = (): Promise<unknown> => sendRequest([]);
   return startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
 }
 

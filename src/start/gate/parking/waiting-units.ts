@@ -10,7 +10,12 @@ import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
-import { readUnitsAfterBootTargets, type UnitQueuedBehindGate, type WaitingJobGraph } from '../job-graph.ts';
+import {
+  readUnitsAfterBootTargets,
+  toListEntry,
+  type UnitQueuedBehindGate,
+  type WaitingJobGraph,
+} from '../job-graph.ts';
 import { mayBeBoundUnit, parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import {
   addStopMarkers,
@@ -102,7 +107,7 @@ export class WaitingUnitTracker {
       findRequirementsOfDaemons(daemons, ports.systemd),
       findDependencies(services, ports.systemd),
     ]);
-    const found = [...siteUnits.map(toQueuedEntry), ...afterTargets];
+    const found = [...siteUnits.map(toListEntry).map(markQueued), ...afterTargets];
     const isStoppable = (entry: ParkedUnit): boolean => needsStopMarker(entry) || dispensable.includes(entry.unit);
     const watched = await this.#addMarkers([...found, ...bound].filter(isStoppable), [...ofDaemons, ...ofServices]);
 
@@ -207,10 +212,12 @@ export class WaitingUnitTracker {
     const all = (await this.#readAll()).map(markParkedIfStopped);
     const afterTargets = all.filter(({ role }) => role === 'beyond');
     const beforeTargets = all.filter(({ role }) => role !== 'beyond');
-    const first = await requestPendingStarts({ due: beforeTargets, listed: all, daemons }, ports, signal);
+    const request = (due: readonly ParkedUnit[]) =>
+      requestPendingStarts({ due, listed: all, daemons, isAfterServices: true }, ports, signal);
+    const first = await request(beforeTargets);
     const pendingAfterTargets = await findUnitsNeedingStart(afterTargets, ports.systemd);
     if (pendingAfterTargets.length > 0) await this.#waitForStartJobs(beforeTargets, signal);
-    const second = await requestPendingStarts({ due: afterTargets, listed: all, daemons }, ports, signal);
+    const second = await request(afterTargets);
 
     // A unit without a request stays parked, or its own stop could later be taken for that of the cluster.
     const withoutCluster = [...first.withoutCluster, ...second.withoutCluster];
@@ -312,12 +319,6 @@ export class WaitingUnitTracker {
  */
 function needsStopMarker({ unit, role }: ParkedUnit): boolean {
   return role !== 'own' && !clusterDaemonUnits.includes(unit);
-}
-
-/** A unit that a daemon pulls in never starts without that daemon, whatever its own dependencies say. */
-function toQueuedEntry(unit: UnitQueuedBehindGate): ParkedUnit {
-  const role = unit.comesWithDaemon && unit.role !== 'own' ? 'needs' : unit.role;
-  return { ...unit, role, wasQueued: true };
 }
 
 function markQueued(entry: ParkedUnit): ParkedUnit {

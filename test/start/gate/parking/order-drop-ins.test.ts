@@ -8,7 +8,7 @@ const [tunnel, routes] = ['tunnel.service', 'routes.service'];
 test.each([
   { after: [tunnel], waits: true },
   { after: [tunnel, corosync], waits: true },
-  { after: [tunnel, pacemaker], waits: false },
+  { after: [pacemaker], waits: true },
   { after: [corosync], waits: false },
   { after: [], waits: false },
 ])('a unit of corosync after $after waits for the unparking: $waits', async ({ after, waits }) => {

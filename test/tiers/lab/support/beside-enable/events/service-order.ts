@@ -66,6 +66,40 @@ export const serviceOrderLives: readonly Life[] = [
     site: { 'tunnel.service': slow(), 'routes.service': wantedBy('corosync', 'After=tunnel.service') },
     order: ['tunnel', 'routes'],
   }),
+  keepsOrder('a late helper of corosync', {
+    services: 'corosync, pacemaker',
+    site: {
+      'exporter.service': wantedBy('corosync', 'After=pacemaker.service'),
+      'alerts.service': slow('After=exporter.service'),
+    },
+    order: ['pacemaker', 'exporter', 'alerts'],
+  }),
+  keepsOrder('a late helper of a lone corosync', {
+    services: 'corosync, locks, pacemaker',
+    site: {
+      'locks.service': slow('After=corosync.service', 'Before=pacemaker.service'),
+      'db.service': slow('After=pacemaker.service'),
+      'exporter.service': wantedBy('corosync', 'After=db.service'),
+    },
+    order: ['locks', 'pacemaker', 'db', 'exporter'],
+  }),
+  keepsOrder('a late helper of a ring service', {
+    services: 'tunnel, corosync, pacemaker',
+    site: {
+      'tunnel.service': slow('Before=corosync.service'),
+      'exporter.service': wantedBy('tunnel', 'After=pacemaker.service'),
+    },
+    order: ['tunnel', 'corosync', 'pacemaker', 'exporter'],
+  }),
+  keepsOrder('a late helper of two services', {
+    services: 'tunnel, corosync, pacemaker',
+    site: {
+      'tunnel.service': slow('Wants=exporter.service'),
+      'agent.service': wantedBy('pacemaker', 'After=pacemaker.service'),
+      'exporter.service': wantedBy('pacemaker', 'After=agent.service'),
+    },
+    order: ['pacemaker', 'agent', 'exporter'],
+  }),
   keepsOrder('an early helper of pacemaker', {
     services: 'tunnel, corosync, pacemaker',
     site: {
