@@ -37,7 +37,7 @@ request_ahead_of_corosync() {
 }
 
 # src/start/gate/parking/order-drop-ins.ts lets the jobs of these units wait for this script.
-park_again() { # UNITS
+park_again() { # UNITS_IN_START_ORDER
   # systemd would stop a unit that is bound to one without a job.
   bound=$(without "$1" "$(units_in "$1" BoundBy)")
   [ -z "$(without "$(those_down "$bound")" "$bound")" ] || return 0

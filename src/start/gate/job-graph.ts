@@ -141,8 +141,11 @@ export async function readUnitsBehindGate(
     return precedesOtherJobs(graph, name, pulledInByDaemons);
   };
 
-  const mayLoseOrder = queued.some(({ facts }) =>
-    listQueuedDependencies(facts).some(dependency => mayPullInEarly(facts, dependency, graph)),
+  const earlyRoots = queued.flatMap(({ facts }) =>
+    listQueuedDependencies(facts).filter(dependency => mayPullInEarly(facts, dependency, graph)),
+  );
+  const pulledInEarly = await findReachableUnits(earlyRoots, readUnit, facts =>
+    listQueuedDependencies(facts).filter(unit => !isPartOfStack(unit)),
   );
 
   return queued
@@ -154,7 +157,7 @@ export async function readUnitsBehindGate(
       isLate: !own.has(unit) && late.has(unit),
       wasEnabled: facts.unitFileState === 'enabled',
       comesWithDaemon: pulledInByDaemons.has(unit) && !ownDaemons.includes(unit) && !mayBeNeededEarlier(facts),
-      staysListed: mayLoseOrder && !isPartOfStack(unit),
+      staysListed: pulledInEarly.has(unit) || [...pulledInEarly].some(early => delaysUnit(facts, early, graph)),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
       boundBy: facts.boundBy.filter(other => !inQueue.has(other) && !isMusterUnit(other)),
     }));
@@ -165,8 +168,17 @@ export function toListEntry(unit: UnitQueuedBehindGate): ParkedUnit {
   return unit.comesWithDaemon && unit.role !== 'own' ? { ...unit, role: 'needs' } : unit;
 }
 
-function isPartOfStack(unit: string): boolean {
-  return isMusterUnit(unit) || [...clusterDaemonUnits, ...sbdUnits, qdevice, resourceAgentsDepsTarget].includes(unit);
+function isHelperOfDaemons(unit: string): boolean {
+  return isMusterUnit(unit) || [...sbdUnits, qdevice, resourceAgentsDepsTarget].includes(unit);
+}
+
+const isPartOfStack = (unit: string): boolean => clusterDaemonUnits.includes(unit) || isHelperOfDaemons(unit);
+
+/** True for a unit of the site right before the `later` one, or anywhere between pacemaker and it. */
+function delaysUnit({ name, before }: UnitFacts, later: string, graph: WaitingJobGraph): boolean {
+  if (isPartOfStack(name)) return false;
+  if (before.includes(later)) return true;
+  return jobWaitsForAnyUnit(graph, name, [pacemaker]) && jobWaitsForAnyUnit(graph, later, [name]);
 }
 
 /** True if a request for `unit` may come before that for pacemaker, and would then start its `dependency` too soon. */
@@ -182,7 +194,7 @@ function findParkableUnits(graph: WaitingJobGraph): Set<string> {
 
 /** True for a unit of the site before pacemaker that delays corosync, or a job which no daemon pulls in. */
 function precedesOtherJobs(graph: WaitingJobGraph, unit: string, pulledInByDaemons: ReadonlySet<string>): boolean {
-  if (isPartOfStack(unit) && !clusterDaemonUnits.includes(unit)) return false;
+  if (isHelperOfDaemons(unit)) return false;
   if (jobWaitsForAnyUnit(graph, unit, [pacemaker, pacemakerRemote])) return false;
   // `pcs cluster start` requests corosync alone at first.
   if (jobWaitsForAnyUnit(graph, corosync, [unit])) return true;

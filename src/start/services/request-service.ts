@@ -1,5 +1,6 @@
 /** Gets a start job for a service. A plain request for a daemon would overrule a stop that muster has not heard of yet. */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactiveWithoutJob,
@@ -24,7 +25,8 @@ import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
-import { findConflictsOfStart, settleOverruledUnits, stopConflictingUnits } from '../gate/stops/overruled-units.ts';
+import { settleOverruledUnits } from '../gate/stops/overruled-units.ts';
+import { findConflictsToOverrule } from '../gate/stops/service-conflicts.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
@@ -72,9 +74,6 @@ export async function requestServiceStart(
   } else if (gate && mayConflict(context, request.unit)) {
     const job = await requestAgainstConflicts(context, request, gate);
     if (job) return { job };
-  } else if (gate && !isDaemon) {
-    const { overruled } = await findConflictsOfStart(getServiceId(context, request.unit), context);
-    await stopConflictingUnits(overruled, context);
   }
 
   // For a daemon, this gets the reason for a refusal. It also works where systemd takes no conditional request.
@@ -106,7 +105,7 @@ async function requestParkedService(
       onRequest();
       return { job };
     }
-    const sendRequest = await prepareParkedRequest(facts, context);
+    const sendRequest = await prepareParkedRequest(facts, context, firstRunAt);
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
     if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);
     const daemons = listRunningDaemons(context);
@@ -157,8 +156,10 @@ async function followIfUp({ ports }: RunContext, { unit, onRequest }: ServiceReq
   return ports.systemd.follow(unit);
 }
 
-/** Uses the facts from the beginning of the run, so that an ordinary request goes out at once. */
+/** Uses the facts from the beginning of the run, so that an ordinary request for a daemon goes out at once. */
 function mayConflict({ config, progress }: RunContext, unit: string): boolean {
+  // A request against conflicts would get around RefuseManualStart=.
+  if (!clusterDaemonUnits.includes(unit)) return progress.unitFacts.get(unit)?.refuseManualStart !== true;
   const daemons = listConfiguredDaemons(config);
   const daemonFacts = daemons.flatMap(daemon => progress.unitFacts.get(daemon) ?? []);
   return daemons.includes(unit) && daemonFacts.flatMap(listConflictingUnits).length > 0;
@@ -170,10 +171,17 @@ async function requestAgainstConflicts(
   request: ServiceRequest,
   { queue }: BootGate,
 ): Promise<SystemdJob | undefined> {
-  const conflicts = await settleOverruledUnits(context, queue.bootWait.firstInvocationAt);
+  const conflicts = await findUnitsToStopFor(request.unit, context, queue.bootWait.firstInvocationAt);
   if (conflicts.length === 0) return undefined;
-  using start = await context.ports.systemd.prepareStart(request.unit, { watched: [], conflicts }, context.stop.signal);
+  const id = getServiceId(context, request.unit);
+  using start = await context.ports.systemd.prepareStart(id, { watched: [], conflicts }, context.stop.signal);
   return await send(start, request);
+}
+
+async function findUnitsToStopFor(unit: string, context: RunContext, firstRunAt: Milliseconds): Promise<string[]> {
+  if (clusterDaemonUnits.includes(unit)) return settleOverruledUnits(context, firstRunAt);
+  const conflicts = await findConflictsToOverrule(getServiceId(context, unit), context, firstRunAt);
+  return conflicts.map(({ running }) => running.id);
 }
 
 async function send(start: ConditionalStart, { onRequest }: ServiceRequest): Promise<SystemdJob | undefined> {

@@ -113,7 +113,7 @@ export async function requestAheadOfTurn(
   const send = async (): Promise<JobRequestResult | undefined> => {
     // The wait for muster-catch-up.service may have lasted until somebody else's job has run the oneshot.
     if (await hasFinishedForThisStart(context, unit)) return undefined;
-    const sendRequest = await prepareParkedRequest(facts, context);
+    const sendRequest = await prepareParkedRequest(facts, context, firstRunAt);
     const stops = await findStoppedDependencies(context, unit, firstRunAt);
     if (stops.stop !== undefined) return undefined;
     await recordServiceAsQueued(facts.id, ports);

@@ -43,7 +43,9 @@ function endsInSameState({ name }: SiteUnit, { site, enabled, muster }: Boots): 
   const [wanted, state] = [enabled.states[name], muster.states[name]];
   // A unit fails if the stop comes during its start.
   const isPrevented = (state === 'inactive' || state === 'failed') && dependsOnStoppedUnit(name, site);
-  return state === wanted || isPrevented ? [] : [`${name} is ${state}, and not ${wanted}`];
+  // That incident includes `systemctl reset-failed`.
+  const wasReset = site.incident === 'try-restart' && wanted === 'failed' && state === 'inactive';
+  return state === wanted || isPrevented || wasReset ? [] : [`${name} is ${state}, and not ${wanted}`];
 }
 
 /** On the enabled node the stop comes after all starts, and a finished oneshot passes it on to no other unit. */

@@ -9,7 +9,7 @@ import type { Ports } from '../../../system/ports.ts';
 import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { hasQueuedStartJob, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
-import type { RunContext } from '../../context/run-context.ts';
+import { usesOtherFile, type RunContext } from '../../context/run-context.ts';
 import { readAwaitedUnitIds } from '../unit-ids.ts';
 import { startStopMarkerUnlessUp, stopMarkerName } from '../stops/stop-markers.ts';
 
@@ -57,7 +57,8 @@ export async function allowStopWhenUnneeded(context: RunContext): Promise<void> 
   if ((await files.type(dropInFolder)) === undefined) return;
   const awaited = await readAwaitedUnitIds(context);
   const { wants } = await systemd.unit(corosyncMarker);
-  for (const unit of wants.filter(name => awaited.has(name))) {
+  // A file of `--config` does not tell which units the node's own file awaits.
+  for (const unit of wants.filter(name => awaited.has(name) || usesOtherFile(context))) {
     const { wantedBy, requiredBy, boundBy } = await systemd.unit(unit);
     const users = await systemd.list([...wantedBy, ...requiredBy, ...boundBy].filter(user => user !== corosyncMarker));
     if (!users.some(user => isUp(user) || hasQueuedStartJob(user))) return;

@@ -8,7 +8,7 @@ import { withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
 import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { listRunningDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
@@ -49,7 +49,7 @@ async function requestUnitAhead(
   const service = findService(unit, context);
   if (service) return requestAheadOfTurn(context, { unit: service.unit, firstRunAt });
 
-  const sendRequest = await prepareParkedRequest(await ports.systemd.unit(unit), context);
+  const sendRequest = await prepareParkedRequest(await ports.systemd.unit(unit), context, firstRunAt);
   const startUnit = (): Promise<unknown> => sendRequest([]);
   return startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
 }
@@ -86,7 +86,9 @@ async function findUnitsAhead(next: NextServices, context: RunContext): Promise<
   // muster starts a unit of the role `wants` alone.
   for (const { unit } of candidates.filter(({ role }) => role !== 'wants')) {
     const started = await findReachableUnits([unit], readUnit, listUnitsStartedWith);
-    if (waiting.some(id => started.has(id))) notYet.push(unit);
+    const pulledIn = (await Promise.all([...started].map(readUnit))).flatMap(listPulledInUnits);
+    const startsNextDaemon = roots.some(id => clusterDaemonUnits.includes(id) && pulledIn.includes(id));
+    if (startsNextDaemon || waiting.some(id => started.has(id))) notYet.push(unit);
   }
   const blocked = await findReachableUnits(notYet, readUnit, ({ before }) => before.filter(unit => ahead.has(unit)));
   return candidates.filter(({ unit }) => !blocked.has(unit));

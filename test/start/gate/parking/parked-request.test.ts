@@ -3,13 +3,14 @@ import { pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { lateBy, waitsForData } from '../support/boot.ts';
 
-const [tunnel, keys, spare] = ['tunnel.service', 'keys.service', 'spare.service'];
+const [tunnel, keys, spare, exporter] = ['tunnel.service', 'keys.service', 'spare.service', 'exporter.service'];
 const file = waitsForData('services: [tunnel, corosync, pacemaker]');
 
 test.each<{ what: string; rival: string; links: Partial<VirtualUnit>; active: string[] }>([
   { what: 'stops a unit that conflicts with it', rival: tunnel, links: {}, active: [tunnel] },
   { what: 'does so for its requirement', rival: keys, links: { requires: [keys] }, active: [tunnel, keys] },
-  { what: 'does not for a unit that it wants', rival: keys, links: { wants: [keys] }, active: [tunnel, spare] },
+  { what: 'does so without a later unit', rival: tunnel, links: { wants: [exporter] }, active: [tunnel] },
+  { what: 'does not for that later unit', rival: exporter, links: { wants: [exporter] }, active: [tunnel, spare] },
 ])('a first service $what', async ({ rival, links, active }) => {
   const node = await lateBy(200_000, {
     file,
@@ -17,6 +18,7 @@ test.each<{ what: string; rival: string; links: Partial<VirtualUnit>; active: st
     gated: [tunnel],
     units: [
       { name: keys, after: [tunnel] },
+      { name: exporter, after: [pacemaker] },
       { name: spare, conflicts: [rival] },
     ],
   });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { lateBy, waitsForData } from '../support/boot.ts';
 
@@ -53,4 +53,24 @@ describe.each<[string, Partial<VirtualUnit>]>([
       exporter,
     ]);
   });
+});
+
+test('a unit that is listed for its order does not make pacemaker start a stopped unit', async () => {
+  const node = await lateBy(200_000, {
+    file: waitsForData('services: [corosync, web, pacemaker]'),
+    daemons: { pacemaker: { wants: [helper.name, exporter, db] } },
+    enabled: [
+      { name: web, after: [corosync], before: [pacemaker], wants: [exporter] },
+      { name: db, after: [pacemaker] },
+    ],
+    gated: [web],
+    units: [
+      { name: helper.name, after: [web], before: [pacemaker], wants: [pacemaker] },
+      { name: exporter, after: [helper.name, pacemaker] },
+    ],
+  });
+  node.systemctl(120_000, 'stop', db);
+  await node.run('up');
+  await node.pass(5000);
+  expect(node.world.systemd.activeUnits([pacemaker, exporter, db])).toEqual([pacemaker, exporter]);
 });

@@ -1,0 +1,63 @@
+/**
+ * Applies Conflicts= to the start of a unit other than a daemon. muster's job modes would leave the other unit running
+ * if only that one declares the conflict, or if the start leaves a dependency out.
+ */
+import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { isInactiveWithoutJob, isUpWithoutJob, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import type { RunContext } from '../../context/run-context.ts';
+import { isIndispensable, isInThisBoot, readParkedUnits } from '../parking/parked-list.ts';
+import { listDispensableServices } from '../unit-ids.ts';
+import { listConflictingUnits } from './conflicting-unit.ts';
+import { findLastStartByHand } from './last-start.ts';
+import { findUnitsWhoseStopHarmsRun } from './overruled-units.ts';
+import { listUnitsStartedWith } from './stop-markers.ts';
+
+interface Conflict {
+  readonly starting: UnitFacts;
+  readonly running: UnitFacts;
+}
+
+/** Returns the conflicts that this unit and its dependencies win, so that the running unit has to stop. */
+export async function findConflictsToOverrule(
+  id: string,
+  context: RunContext,
+  firstRunAt: Milliseconds,
+): Promise<Conflict[]> {
+  const conflicts = await findConflicts(id, context);
+  if (conflicts.length === 0) return [];
+
+  const spared = await findUnitsWhoseStopHarmsRun(context, clusterDaemonUnits);
+  const startedByHandAt = await findLastStartByHand(context, firstRunAt);
+  const overruled: Conflict[] = [];
+  for (const conflict of conflicts.filter(({ running }) => !spared.has(running.id))) {
+    const isOlder = conflict.running.inactiveExitAt < startedByHandAt;
+    if (isOlder || (await isAwaitedByCluster(conflict.starting, id, context))) overruled.push(conflict);
+  }
+  return overruled;
+}
+
+async function findConflicts(id: string, { ports }: RunContext): Promise<Conflict[]> {
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const conflicts: Conflict[] = [];
+  for (const name of await findReachableUnits([id], readUnit, listUnitsStartedWith)) {
+    const starting = await readUnit(name);
+    if (starting.loadState !== 'loaded' || !isInactiveWithoutJob(starting)) continue;
+    const others = await Promise.all(listConflictingUnits(starting).map(readUnit));
+    conflicts.push(...others.filter(isUpWithoutJob).map(running => ({ starting, running })));
+  }
+  return conflicts;
+}
+
+/**
+ * True if the cluster needs the `service`, and the unit has waited for its first start. After a failure, somebody may
+ * have started the other unit as a replacement.
+ */
+async function isAwaitedByCluster(unit: UnitFacts, service: string, context: RunContext): Promise<boolean> {
+  if (listDispensableServices(context).includes(service)) return false;
+  const listed = await readParkedUnits(context.ports);
+  if (!listed.some(entry => entry.unit === service && isIndispensable(entry))) return false;
+  const hasWaited = listed.some(entry => entry.unit === unit.id);
+  return hasWaited && !(await isInThisBoot(unit.conditionAt, context.ports.systemd));
+}
