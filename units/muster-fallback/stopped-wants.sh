@@ -5,8 +5,15 @@
 find_stopped_wants() { # DAEMONS
   omitted=
   [ -n "$stopped" ] && [ -z "$follows_start" ] || return 0
-  for stopped_unit in $(only "$(requested_with "$1")" "$stopped"); do
-    if may_daemon_lack "$stopped_unit" && is_stop_harmless "$stopped_unit"; then omitted="$omitted $stopped_unit"; fi
+  pulled_in=$(requested_with "$1")
+  for stopped_unit in $(only "$(reach "$pulled_in" "$gets_stop_from")" "$stopped"); do
+    may_daemon_lack "$stopped_unit" || continue
+    is_stop_harmless "$stopped_unit" || continue
+    if has_word "$pulled_in" "$stopped_unit"; then
+      omitted="$omitted $stopped_unit"
+    else
+      omitted="$omitted $(only "$pulled_in" "$(reach "$stopped_unit" "$passes_stop_to")")"
+    fi
   done
 }
 

@@ -48,11 +48,22 @@ export function generateSite(seed: number): Site {
   const waitingService = endedBy === 'fallback' ? undefined : chooseSometimes(later, random);
   const stopped =
     wait === 'none' ? undefined : choose([undefined, ...listStoppable(units, later, endedBy)], random)?.name;
-  const stoppedBy = choose(['stop', 'conflict', 'late-stop'] as const, random);
+  const stoppedBy = choose(
+    ['stop', isRequiredWithoutOrder(stopped, units) ? 'stop' : 'conflict', 'late-stop'] as const,
+    random,
+  );
   const flakyDaemon = endedBy === 'san' ? choose([undefined, corosync, pacemaker], random) : undefined;
   const incident = choose(['none', 'kill', 'kill-gate', 'reexec'] as const, random);
   const site = { seed, units, wait, endedBy, waitingService, stopped, stoppedBy, flakyDaemon, incident };
   return shape.isDiverse ? diversifyCourse(site, random) : site;
+}
+
+/** The manual says that a conflict with a parked unit does not stop the running units that require it. */
+function isRequiredWithoutOrder(unit: string | undefined, units: readonly SiteUnit[]): boolean {
+  return units.some(({ dependencies }) => {
+    const settings = dependencies.filter(({ on }) => on === unit).map(({ setting }) => setting);
+    return settings.includes('Requires') && !settings.includes('After');
+  });
 }
 
 function diversifyCourse(site: Site, random: Random): Site {

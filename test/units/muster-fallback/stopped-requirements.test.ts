@@ -150,6 +150,7 @@ describe('a unit that pacemaker only wants', () => {
     ['has lost its device', [], { units: onDevice(downSince(stoppedAt - 1)) }],
     ['is automounted', [], { units: stopOf(store, { triggeredBy: ['store.automount'] }) }],
     ['was stopped through another unit', [disk], { units: { ...onDisk, ...stopOf(disk) } }],
+    ['is part of a stopped unit', [store], { units: { ...stopOf(store, { partOf: [disk] }), ...stopOf(disk) } }],
     ['has a part that runs again', [], { units: { ...stopOf(store), [disk]: { ...up, partOf: [store] } } }],
     [
       'has a running rival',

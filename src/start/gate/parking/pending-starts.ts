@@ -15,6 +15,7 @@ import { findPrematureUnits } from './premature-units.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
 type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
+type StopReader = Awaited<ReturnType<typeof createStopReader>>;
 
 interface EarlyStarts extends Pick<PendingStarts, 'daemons' | 'startUnit'> {
   readonly isDue: (parked: ParkedUnit) => boolean;
@@ -69,36 +70,31 @@ export async function requestPendingStarts(
   const withheld: WithheldStarts = { stopped: [], withoutCluster: [] };
   if (pending.length === 0) return withheld;
 
+  const requestOne = async (entry: ParkedUnit, readStops: StopReader): Promise<unknown> => {
+    const { unit, role } = entry;
+    const facts = await systemd.unit(unit);
+    const { stopped, pulling, unstopped } = await readStops(unit);
+    if (stopped.has(unit)) return withheld.stopped.push(entry);
+    if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) return undefined;
+
+    // If the unit still refuses requests, it can start only as a dependency, and so with all that it pulls in.
+    const pullsAllIn = facts.refuseManualStart && isAfterServices;
+    // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
+    const omitsCluster = role === 'wants' && !pullsAllIn;
+    const daemonsAtRisk = role === 'follows' || omitsCluster ? [] : daemons;
+    if (await isAnyDown(daemonsAtRisk, systemd)) return withheld.withoutCluster.push(entry);
+
+    // A unit that has failed again and again would be refused for its start limit.
+    if (facts.activeState === 'failed') await systemd.resetFailed(unit);
+    const premature = pullsAllIn ? [] : await findPrematureUnits(facts, pending, systemd);
+    const startsAlone = omitsCluster || pulling.has(unit) || premature.length > 0;
+    const start = startsAlone ? await prepareStartAlone(facts, systemd) : () => startPlainly(unit);
+    return startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
+  };
   const request = async (): Promise<void> => {
     const readStops = await createStopReader(listed, ports);
-    for (const entry of pending) {
-      const { unit, role } = entry;
-      // The request for an earlier unit may have run this one.
-      const stillPending = await findUnitsNeedingStart([entry], systemd);
-      if (stillPending.length === 0) continue;
-      const facts = await systemd.unit(unit);
-      const { stopped, pulling, unstopped } = await readStops(unit);
-      if (stopped.has(unit)) {
-        withheld.stopped.push(entry);
-        continue;
-      }
-      if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) continue;
-      // If the unit still refuses requests, it can start only as a dependency, and so with all that it pulls in.
-      const pullsAllIn = facts.refuseManualStart && isAfterServices;
-      // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
-      const omitsCluster = role === 'wants' && !pullsAllIn;
-      const daemonsAtRisk = role === 'follows' || omitsCluster ? [] : daemons;
-      if (await isAnyDown(daemonsAtRisk, systemd)) {
-        withheld.withoutCluster.push(entry);
-        continue;
-      }
-      // A unit that has failed again and again would be refused for its start limit.
-      if (facts.activeState === 'failed') await systemd.resetFailed(unit);
-      const premature = pullsAllIn ? [] : await findPrematureUnits(facts, pending, systemd);
-      const startsAlone = omitsCluster || pulling.has(unit) || premature.length > 0;
-      const start = startsAlone ? await prepareStartAlone(facts, systemd) : () => startPlainly(unit);
-      await startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
-    }
+    // The request for an earlier unit may have run a later one.
+    for (const entry of pending) if (await needsStart(entry, systemd)) await requestOne(entry, readStops);
   };
   const units = pending.map(({ unit }) => unit);
   await requestLikeBoot(units, request, ports, signal);

@@ -2,7 +2,7 @@
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { hasQueuedStartJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
-import type { RunContext } from '../../context/run-context.ts';
+import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import {
   isInThisBoot,
   mergeParkedLists,
@@ -56,6 +56,8 @@ export async function findStoppedDependencies(
 ): Promise<StoppedDependencies> {
   const id = getServiceId(context, unit);
   if (!listDispensableServices(context).includes(id)) return noStops;
+  const conflict = await findConflictDuringTypedRun(id, context, firstRunAt);
+  if (conflict) return { omitted: [id], stop: conflict, unstopped: [] };
   const records = await readWaitRecords(context, firstRunAt);
   if (records === undefined) return noStops;
 
@@ -63,6 +65,19 @@ export async function findStoppedDependencies(
   const related = await findReachableUnits([id], createCachedUnitReader(systemd), listRelatedUnits);
   const { stops, unstopped } = await findStopsAmong(related, records, context);
   return { ...(await findEffectsOfStops(id, stops, systemd)), unstopped };
+}
+
+/** Outside a boot, a service has no stop marker. */
+async function findConflictDuringTypedRun(
+  unit: string,
+  context: RunContext,
+  firstRunAt: Milliseconds,
+): Promise<Stop | undefined> {
+  if (isBootRun(context)) return undefined;
+  const facts = await context.ports.systemd.unit(unit);
+  if (isUpOrStarting(facts)) return undefined;
+  const conflicting = await findStartedConflictingUnit(facts, firstRunAt, context);
+  return conflicting === undefined ? undefined : { unit, conflicting };
 }
 
 export async function findStopsAmong(
@@ -80,7 +95,7 @@ export async function findStopsAmong(
     // systemd itself stops such a unit if it starts before the unit that needs it has a job.
     if (!marked.includes(name) && !facts.stopWhenUnneeded) unstopped.push(name);
     if (isUpOrStarting(facts)) continue;
-    const conflicting = await findStartedConflictingUnit(facts, records, context);
+    const conflicting = await findStartedConflictingUnit(facts, records.lastStartAt, context);
     if (conflicting !== undefined) stops.push({ unit: name, conflicting });
     else if (marked.includes(name) && (await isStoppedByRequest(facts, records, context))) stops.push({ unit: name });
   }
@@ -132,7 +147,7 @@ async function listStoppableUnits({ entries, watched }: WaitRecords, context: Ru
 /** systemd passes no conflict on to a unit without a job, so no stop marker shows it. */
 async function findStartedConflictingUnit(
   facts: UnitFacts,
-  { lastStartAt }: WaitRecords,
+  lastStartAt: Milliseconds,
   context: RunContext,
 ): Promise<string | undefined> {
   const others = await Promise.all(listConflictingUnits(facts).map(name => context.ports.systemd.unit(name)));

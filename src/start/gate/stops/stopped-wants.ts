@@ -12,7 +12,12 @@ import {
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
-import { listStopSources, listUnitsRequestedWith, stopMarkerName } from './stop-markers.ts';
+import {
+  listStopPropagatingDependencies,
+  listStopSources,
+  listUnitsRequestedWith,
+  stopMarkerName,
+} from './stop-markers.ts';
 import { findStopsAmong, readWaitRecords } from './stopped-dependencies.ts';
 import { hasStoppedAroundOrAfter } from './stopped-requirement.ts';
 import { isUpOrStarting } from './stopped-units.ts';
@@ -30,11 +35,15 @@ export async function omitStoppedWants(
 
   const readUnit = createCachedUnitReader(context.ports.systemd);
   const requested = await findReachableUnits([daemon], readUnit, listUnitsRequestedWith);
-  const { stops } = await findStopsAmong(requested, records, context);
+  const related = await findReachableUnits([...requested], readUnit, listStopPropagatingDependencies);
+  const { stops } = await findStopsAmong(related, records, context);
   const conflicts: string[] = [];
   for (const { unit } of stops) {
     if (await mayHaveStoppedWithDependency(unit, readUnit)) continue;
-    if (await isStopHarmless(unit, readUnit)) conflicts.push(unit);
+    const reached = [...(await findReachableUnits([unit], readUnit, listUnitsStoppedWith))];
+    if (!(await isStopHarmless(reached, readUnit))) continue;
+    // systemd ignores a conflict with an inactive unit that the request does not pull in, as with PartOf=.
+    conflicts.push(...(requested.has(unit) ? [unit] : reached.filter(name => requested.has(name))));
   }
   if (conflicts.length === 0) return { conflicts };
 
@@ -52,9 +61,8 @@ async function mayHaveStoppedWithDependency(unit: string, readUnit: UnitFactsRea
 }
 
 /** The conflict repeats the stop, which must reach no daemon, and no unit that somebody has started since. */
-async function isStopHarmless(unit: string, readUnit: UnitFactsReader): Promise<boolean> {
-  const reached = await findReachableUnits([unit], readUnit, listUnitsStoppedWith);
-  const facts = await Promise.all([...reached].map(readUnit));
+async function isStopHarmless(reached: readonly string[], readUnit: UnitFactsReader): Promise<boolean> {
+  const facts = await Promise.all(reached.map(readUnit));
   return !facts.some(other => clusterDaemonUnits.includes(other.name) || isUpOrStarting(other));
 }
 

@@ -19,12 +19,12 @@ test.each<{ settings: Partial<VirtualUnit>; winner: string }>([
   expect(node.world.systemd.activeUnits([app, spare.name])).toEqual([winner]);
 });
 
-test('`muster up` stops no unit for a last service if that unit has started since', async () => {
+test('a last service stays down if the other unit has started since `muster up`', async () => {
   const node = await lateBy(60_000, { file, units: [{ name: app }, spare] });
   node.trigger = 'manual';
   node.systemctl(30_000, 'start', spare.name);
   await node.run('up');
-  expect(node.world.systemd.activeUnits([spare.name])).toEqual([spare.name]);
+  expect(node.world.systemd.activeUnits([app, spare.name])).toEqual([spare.name]);
 });
 
 test('another attempt does not stop the replacement of a failed service', async () => {

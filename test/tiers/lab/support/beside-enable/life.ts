@@ -59,6 +59,7 @@ export interface Life {
 
 export const debian12And13: readonly Suite[] = ['bookworm', 'trixie'];
 export const debian11To13: readonly Suite[] = ['bullseye', ...debian12And13];
+export const onDummies = { suites: debian11To13, lab: { daemons: 'dummy' } } as const;
 
 const san = '/srv/san';
 

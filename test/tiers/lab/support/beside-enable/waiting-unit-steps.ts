@@ -22,3 +22,9 @@ export function statusSays(text: string | RegExp, ...options: string[]): Check {
 }
 export const warnsOfNoUnit: Check = async muster =>
   expect((await muster.muster(['status', '--check'])).stdout).not.toContain('did not come up');
+
+export const startWithoutMuster: readonly Step[] = [
+  withMuster('systemctl stop muster'),
+  musterHasEnded,
+  'systemctl start pacemaker',
+];

@@ -5,8 +5,8 @@ import { fillRun, freeRun } from '../fault-steps.ts';
 import {
   bootAndPark,
   bootWithoutSan,
-  debian11To13,
   defaultConfig,
+  onDummies,
   parksSoon,
   sanReturns,
   waitFor,
@@ -18,8 +18,6 @@ import {
 } from '../life.ts';
 import { oneshot, runsOnlyOnce, unitFiles } from '../unit-texts.ts';
 import { afterCluster, musterHasEnded, until, warnsOfNoUnit } from '../waiting-unit-steps.ts';
-
-const onDummies = { suites: debian11To13, lab: { daemons: 'dummy' } } as const;
 
 const givesUp: Life = {
   title: 'a web interface that wants corosync',

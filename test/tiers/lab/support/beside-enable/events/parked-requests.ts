@@ -1,12 +1,10 @@
 /** A request for a parked unit acts like its job of the boot, also against a conflict or without a reload. */
 import { expect } from 'vitest';
 import { endsReady, hasState, startInOrder } from '../checks.ts';
-import { bootAndPark, debian11To13, parksSoon, sanReturns, withMuster, type Life, type Step } from '../life.ts';
+import { breakMuster } from '../fault-steps.ts';
+import { bootAndPark, onDummies, parksSoon, sanReturns, withMuster, type Life, type Step } from '../life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { afterCluster, musterHasEnded, withEnable } from '../waiting-unit-steps.ts';
-
-const onDummies = { suites: debian11To13, lab: { daemons: 'dummy' } } as const;
-const startWithoutMuster = [withMuster('systemctl stop muster'), musterHasEnded, 'systemctl start pacemaker'];
+import { afterCluster, startWithoutMuster, withEnable } from '../waiting-unit-steps.ts';
 
 const preventReloads: Step = withMuster(async node => {
   await node.exec(['sh', '-c', 'mount -o remount,size=$(($(df --output=used -k /run | tail -1) + 8192))k /run']);
@@ -87,10 +85,43 @@ const unneededCache: Life = {
   ],
 };
 
+const stopMonitoring = [...bootAndPark, 'systemctl stop monitoring'];
+const partsStayDown = ['log.service', 'agent.service'].map(unit => hasState(unit, 'inactive'));
+
+const partsOfStoppedUnit: Life = {
+  title: 'wanted units with PartOf=',
+  ...onDummies,
+  config: parksSoon,
+  site: {
+    'monitoring.service': oneshot({}),
+    'log.service': oneshot({ unit: ['PartOf=monitoring.service'], install: 'WantedBy=pacemaker.service' }),
+    'agent.service': oneshot({
+      unit: ['PartOf=monitoring.service', 'After=pacemaker.service'],
+      install: 'WantedBy=pacemaker.service',
+    }),
+  },
+  events: [
+    {
+      title: 'keep a stop that reaches them',
+      steps: [...stopMonitoring, sanReturns],
+      wanted: 'up',
+      checks: partsStayDown,
+    },
+    {
+      title: 'keep it under the fallback',
+      steps: [...stopMonitoring, breakMuster],
+      wanted: 'up',
+      fallsBack: true,
+      checks: partsStayDown,
+    },
+  ],
+};
+
 const refuses = 'RefuseManualStart=yes';
 
 export const parkedRequestLives: readonly Life[] = [
   unneededCache,
+  partsOfStoppedUnit,
   startsWithoutReload('a unit that refuses requests', 'corosync, pacemaker', {
     'guests.service': afterCluster(refuses, 'Wants=corosync.service'),
   }),

@@ -3,7 +3,7 @@ import { endsReady, hasState, startsOnce } from '../checks.ts';
 import {
   boot,
   bootAndPark,
-  debian11To13,
+  onDummies,
   parksSoon,
   sanReturns,
   waitFor,
@@ -12,9 +12,16 @@ import {
   type Life,
 } from '../life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { afterCluster, killMuster, musterHasEnded, statusSays, until, withEnable } from '../waiting-unit-steps.ts';
+import {
+  afterCluster,
+  killMuster,
+  musterHasEnded,
+  statusSays,
+  until,
+  startWithoutMuster,
+  withEnable,
+} from '../waiting-unit-steps.ts';
 
-const onDummies = { suites: debian11To13, lab: { daemons: 'dummy' } } as const;
 const spoolComesLate = [waitFor('pacemaker.service'), waitFor('multi-user.target'), 'touch /run/spool'];
 const waitsForSpool = (service: string): string => `version: 1
 bootWait: 3s
@@ -93,7 +100,6 @@ const takesOver = withMuster(
   `muster up >/run/typed 2>&1 & ${until('grep -q ", then" /run/typed')}; ${sanReturns}; wait`,
 );
 const stopShop = 'systemctl stop shop';
-const startWithoutMuster = [withMuster('systemctl stop muster'), musterHasEnded, 'systemctl start pacemaker'];
 
 const stopsListedService: Life = {
   title: 'a last service that the next one wants',
