@@ -62,6 +62,16 @@ stop_overruled_units() { # UNITS
   done
 }
 
+# src/start/gate/stops/service-conflicts.ts explains why only the first start counts.
+stop_units_overruled_by_services() { # SERVICES
+  for service in $1; do
+    [ -n "$(conflicting_units "$service")" ] || continue
+    # systemd would refuse the start, so both units would be down.
+    if show_each LoadState "$(reach "$service" Requires,BindsTo)" | grep -qv '=loaded$'; then continue; fi
+    if has_not_run "$service"; then stop_overruled_units "$service"; fi
+  done
+}
+
 would_stop_harm_file() { # UNIT
   belongs_to_start "$1" || is_any_in_file "$(reach "$1" "$passes_stop_to")"
 }

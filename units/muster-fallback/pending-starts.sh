@@ -97,9 +97,7 @@ start_units() { # UNITS
   # So the daemons go first, because a listed unit waits only for a unit that has a job.
   has_other_services || set -- "$(without '' "$(only "$1" "$daemons") $1")"
   [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
-  for service in $(without "$daemons" "$(only "$indispensable" "$1")"); do
-    if has_not_run "$service"; then stop_overruled_units "$service"; fi
-  done
+  stop_units_overruled_by_services "$(without "$daemons" "$(only "$indispensable" "$1")")"
   find_stopped_wants "$(only "$1" "$daemons")"
   alone="$pulling $wanting_cluster"
   if [ "$(without "$alone" "$1")" = "$1" ]; then

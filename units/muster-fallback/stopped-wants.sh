@@ -11,7 +11,7 @@ find_stopped_wants() { # DAEMONS
     is_stop_harmless "$stopped_unit" || continue
     if has_word "$pulled_in" "$stopped_unit"; then
       omitted="$omitted $stopped_unit"
-    else
+    elif [ -n "$(with_stopped_marker "$stopped_unit")" ]; then
       omitted="$omitted $(only "$pulled_in" "$(reach "$stopped_unit" "$passes_stop_to")")"
     fi
   done

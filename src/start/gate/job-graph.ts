@@ -174,10 +174,10 @@ function isHelperOfDaemons(unit: string): boolean {
 
 const isPartOfStack = (unit: string): boolean => clusterDaemonUnits.includes(unit) || isHelperOfDaemons(unit);
 
-/** True for a unit of the site right before the `later` one, or anywhere between pacemaker and it. */
+/** True for a unit of the site between pacemaker and the `later` one, or else right before that one. */
 function delaysUnit({ name, before }: UnitFacts, later: string, graph: WaitingJobGraph): boolean {
   if (isPartOfStack(name)) return false;
-  if (before.includes(later)) return true;
+  if (!jobWaitsForAnyUnit(graph, later, [pacemaker])) return before.includes(later);
   return jobWaitsForAnyUnit(graph, name, [pacemaker]) && jobWaitsForAnyUnit(graph, later, [name]);
 }
 

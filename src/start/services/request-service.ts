@@ -1,6 +1,5 @@
 /** Gets a start job for a service. A plain request for a daemon would overrule a stop that muster has not heard of yet. */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
-import type { Milliseconds } from '../../lib/duration.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactiveWithoutJob,
@@ -74,6 +73,8 @@ export async function requestServiceStart(
   } else if (gate && mayConflict(context, request.unit)) {
     const job = await requestAgainstConflicts(context, request, gate);
     if (job) return { job };
+  } else if (gate && !isDaemon && mayServiceConflict(context, request.unit)) {
+    return requestServiceAgainstConflicts(context, request, gate);
   }
 
   // For a daemon, this gets the reason for a refusal. It also works where systemd takes no conditional request.
@@ -105,7 +106,7 @@ async function requestParkedService(
       onRequest();
       return { job };
     }
-    const sendRequest = await prepareParkedRequest(facts, context, firstRunAt);
+    using parkedRequest = await prepareParkedRequest(facts, context, firstRunAt);
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
     if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);
     const daemons = listRunningDaemons(context);
@@ -113,7 +114,11 @@ async function requestParkedService(
     if (held) return { held };
     stop.signal.throwIfAborted();
     onRequest();
-    return startAndRepeatCrossedStops(() => sendRequest(stopped.omitted), { ...stopped, daemons }, ports.systemd);
+    return await startAndRepeatCrossedStops(
+      () => parkedRequest.send(stopped.omitted),
+      { ...stopped, daemons },
+      ports.systemd,
+    );
   };
   // After a failed start, somebody may have repaired what such a oneshot prepares.
   const isRepeatedByHand =
@@ -156,10 +161,8 @@ async function followIfUp({ ports }: RunContext, { unit, onRequest }: ServiceReq
   return ports.systemd.follow(unit);
 }
 
-/** Uses the facts from the beginning of the run, so that an ordinary request for a daemon goes out at once. */
+/** Uses the facts from the beginning of the run, so that an ordinary request goes out at once. */
 function mayConflict({ config, progress }: RunContext, unit: string): boolean {
-  // A request against conflicts would get around RefuseManualStart=.
-  if (!clusterDaemonUnits.includes(unit)) return progress.unitFacts.get(unit)?.refuseManualStart !== true;
   const daemons = listConfiguredDaemons(config);
   const daemonFacts = daemons.flatMap(daemon => progress.unitFacts.get(daemon) ?? []);
   return daemons.includes(unit) && daemonFacts.flatMap(listConflictingUnits).length > 0;
@@ -171,17 +174,40 @@ async function requestAgainstConflicts(
   request: ServiceRequest,
   { queue }: BootGate,
 ): Promise<SystemdJob | undefined> {
-  const conflicts = await findUnitsToStopFor(request.unit, context, queue.bootWait.firstInvocationAt);
+  const conflicts = await settleOverruledUnits(context, queue.bootWait.firstInvocationAt);
   if (conflicts.length === 0) return undefined;
-  const id = getServiceId(context, request.unit);
-  using start = await context.ports.systemd.prepareStart(id, { watched: [], conflicts }, context.stop.signal);
+  using start = await context.ports.systemd.prepareStart(request.unit, { watched: [], conflicts }, context.stop.signal);
   return await send(start, request);
 }
 
-async function findUnitsToStopFor(unit: string, context: RunContext, firstRunAt: Milliseconds): Promise<string[]> {
-  if (clusterDaemonUnits.includes(unit)) return settleOverruledUnits(context, firstRunAt);
-  const conflicts = await findConflictsToOverrule(getServiceId(context, unit), context, firstRunAt);
-  return conflicts.map(({ running }) => running.id);
+/** Behind the gate, a conflict that the run's facts do not show yet may have taken the service's job. */
+function mayServiceConflict(context: RunContext, unit: string): boolean {
+  const facts = context.progress.unitFacts.get(unit);
+  // A request against conflicts would get around RefuseManualStart=.
+  if (facts === undefined || facts.refuseManualStart) return false;
+  return isGateShut(context) || listConflictingUnits(facts).length > 0;
+}
+
+async function requestServiceAgainstConflicts(
+  context: RunContext,
+  request: ServiceRequest,
+  { queue, stopRequests }: BootGate,
+): Promise<ServiceRequestResult> {
+  const { ports, stop } = context;
+  const daemons = listRunningDaemons(context);
+  const id = getServiceId(context, request.unit);
+  const overruled = await findConflictsToOverrule(id, context, queue.bootWait.firstInvocationAt);
+  const links = { watched: [], conflicts: overruled.map(({ running }) => running.id) };
+  using prepared = overruled.length > 0 ? await ports.systemd.prepareStart(id, links, stop.signal) : undefined;
+  const held = await stopRequests.checkBeforeStart();
+  if (held) return { held };
+  stop.signal.throwIfAborted();
+  request.onRequest();
+  const start = async (): Promise<JobRequestResult> => {
+    const job = prepared && (await prepared.send());
+    return job ? { job } : requestUnitStart(context, request.unit);
+  };
+  return await startAndRepeatCrossedStops(start, { unstopped: [], daemons }, ports.systemd);
 }
 
 async function send(start: ConditionalStart, { onRequest }: ServiceRequest): Promise<SystemdJob | undefined> {

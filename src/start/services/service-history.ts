@@ -113,12 +113,12 @@ export async function requestAheadOfTurn(
   const send = async (): Promise<JobRequestResult | undefined> => {
     // The wait for muster-catch-up.service may have lasted until somebody else's job has run the oneshot.
     if (await hasFinishedForThisStart(context, unit)) return undefined;
-    const sendRequest = await prepareParkedRequest(facts, context, firstRunAt);
+    using parkedRequest = await prepareParkedRequest(facts, context, firstRunAt);
     const stops = await findStoppedDependencies(context, unit, firstRunAt);
     if (stops.stop !== undefined) return undefined;
     await recordServiceAsQueued(facts.id, ports);
-    const start = () => sendRequest([...stops.omitted, ...without]);
-    return startAndRepeatCrossedStops(start, { ...stops, daemons: listRunningDaemons(context) }, ports.systemd);
+    const start = () => parkedRequest.send([...stops.omitted, ...without]);
+    return await startAndRepeatCrossedStops(start, { ...stops, daemons: listRunningDaemons(context) }, ports.systemd);
   };
   return requestLikeBoot([unit], send, ports, stop.signal);
 }

@@ -151,6 +151,17 @@ describe('a unit that pacemaker only wants', () => {
     ['is automounted', [], { units: stopOf(store, { triggeredBy: ['store.automount'] }) }],
     ['was stopped through another unit', [disk], { units: { ...onDisk, ...stopOf(disk) } }],
     ['is part of a stopped unit', [store], { units: { ...stopOf(store, { partOf: [disk] }), ...stopOf(disk) } }],
+    [
+      'is part of a unit that has lost a conflict at boot',
+      [],
+      {
+        units: {
+          [store]: { partOf: [disk] },
+          [disk]: {},
+          'spare.service': { ...up, inactiveExitAt: stoppedAt, conflicts: [disk] },
+        },
+      },
+    ],
     ['has a part that runs again', [], { units: { ...stopOf(store), [disk]: { ...up, partOf: [store] } } }],
     [
       'has a running rival',

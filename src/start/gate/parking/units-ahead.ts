@@ -49,9 +49,9 @@ async function requestUnitAhead(
   const service = findService(unit, context);
   if (service) return requestAheadOfTurn(context, { unit: service.unit, firstRunAt });
 
-  const sendRequest = await prepareParkedRequest(await ports.systemd.unit(unit), context, firstRunAt);
-  const startUnit = (): Promise<unknown> => sendRequest([]);
-  return startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
+  using parkedRequest = await prepareParkedRequest(await ports.systemd.unit(unit), context, firstRunAt);
+  const startUnit = (): Promise<unknown> => parkedRequest.send([]);
+  return await startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
 }
 
 /** After somebody's request for a daemon, muster-unpark.service lists a unit as queued before it has requested it. */

@@ -19,7 +19,7 @@ interface Conflict {
   readonly running: UnitFacts;
 }
 
-/** Returns the conflicts that this unit and its dependencies win, so that the running unit has to stop. */
+/** Returns the conflicts that this unit and its requirements win, so that the running unit has to stop. */
 export async function findConflictsToOverrule(
   id: string,
   context: RunContext,
@@ -41,13 +41,17 @@ export async function findConflictsToOverrule(
 async function findConflicts(id: string, { ports }: RunContext): Promise<Conflict[]> {
   const readUnit = createCachedUnitReader(ports.systemd);
   const conflicts: Conflict[] = [];
-  for (const name of await findReachableUnits([id], readUnit, listUnitsStartedWith)) {
+  for (const name of await findReachableUnits([id], readUnit, listRequirementsStartedWith)) {
     const starting = await readUnit(name);
     if (starting.loadState !== 'loaded' || !isInactiveWithoutJob(starting)) continue;
     const others = await Promise.all(listConflictingUnits(starting).map(readUnit));
     conflicts.push(...others.filter(isUpWithoutJob).map(running => ({ starting, running })));
   }
   return conflicts;
+}
+
+function listRequirementsStartedWith(unit: UnitFacts): string[] {
+  return listUnitsStartedWith(unit).filter(name => unit.requires.includes(name) || unit.bindsTo.includes(name));
 }
 
 /**

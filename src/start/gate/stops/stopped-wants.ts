@@ -13,6 +13,7 @@ import {
 } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import {
+  findUnitsWithStoppedMarker,
   listStopPropagatingDependencies,
   listStopSources,
   listUnitsRequestedWith,
@@ -35,8 +36,11 @@ export async function omitStoppedWants(
 
   const readUnit = createCachedUnitReader(context.ports.systemd);
   const requested = await findReachableUnits([daemon], readUnit, listUnitsRequestedWith);
-  const related = await findReachableUnits([...requested], readUnit, listStopPropagatingDependencies);
-  const { stops } = await findStopsAmong(related, records, context);
+  const sources = await findReachableUnits([...requested], readUnit, listStopPropagatingDependencies);
+  // A conflict with a unit that has never run is no stop of its parts, so only the marker counts for those.
+  const watchedSources = records.watched.filter(unit => sources.has(unit) && !requested.has(unit));
+  const stoppedSources = await findUnitsWithStoppedMarker(watchedSources, context.ports.systemd);
+  const { stops } = await findStopsAmong(new Set([...requested, ...stoppedSources]), records, context);
   const conflicts: string[] = [];
   for (const { unit } of stops) {
     if (await mayHaveStoppedWithDependency(unit, readUnit)) continue;

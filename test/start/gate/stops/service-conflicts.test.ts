@@ -38,3 +38,22 @@ test('another attempt does not stop the replacement of a failed service', async 
   await node.run('up');
   expect(node.world.systemd.activeUnits([app, spare.name])).toEqual([spare.name]);
 });
+
+test('a unit that the service only wants stops nothing', async () => {
+  const keys = { name: 'keys.service', conflicts: [spare.name], requires: ['missing.service'] };
+  const units = [{ name: app, wants: [keys.name], conflicts: ['other.service'] }, keys, { name: spare.name }];
+  const node = await lateBy(0, { file, units });
+  node.systemctl(1000, 'start', spare.name);
+  await node.pass(2000);
+  node.trigger = 'manual';
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([app, spare.name])).toEqual([app, spare.name]);
+});
+
+test('a required first service stops a unit that has taken its job behind the gate', async () => {
+  const first = waitsForData('services: [app, corosync, pacemaker]');
+  const node = await lateBy(60_000, { file: first, enabled: [{ name: app }], gated: [app], units: [spare] });
+  node.systemctl(30_000, 'start', spare.name);
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.world.systemd.activeUnits([app, spare.name])).toEqual([app]);
+});

@@ -56,6 +56,11 @@ export const serviceOrderLives: readonly Life[] = [
     site: { 'docker.service': slow('Before=pacemaker.service') },
     order: ['docker', 'pacemaker'],
   }),
+  keepsOrder('a last service that wants pacemaker', {
+    services: 'corosync, pacemaker, docker',
+    site: { 'docker.service': slow('After=corosync.service', 'Before=pacemaker.service', 'Wants=pacemaker.service') },
+    order: ['corosync', 'docker', 'pacemaker'],
+  }),
   keepsOrder('a first service before corosync', {
     services: 'tunnel, corosync, pacemaker',
     site: { 'tunnel.service': slow('Before=corosync.service') },
