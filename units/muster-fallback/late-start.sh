@@ -24,7 +24,7 @@ unpark() {
 request_ahead_of_corosync() {
   passable=$(without "$daemons" "$(listed_with "$still_parked")")
   after_cluster=$(only "$(reach "$cluster" Before those_passable)" "$passable")
-  ahead=$(without "$after_cluster" "$(find_units_ahead corosync.service "$cluster")")
+  ahead=$(find_units_ahead corosync.service "$cluster" "$after_cluster")
   [ -n "$ahead$after_cluster" ] && has_job corosync.service || return 0
   premature=$(only "$(requested_with "corosync.service $ahead")" "$after_cluster")
   if [ -n "$ahead" ]; then
@@ -48,11 +48,11 @@ park_again() { # UNITS_IN_START_ORDER
 
 # Prints the untried parked units that these, or the units that they pull in, are ordered after. After a request by hand, no
 # run can start them in time.
-find_units_ahead() { # UNITS [UNREQUESTED_DAEMONS]
+find_units_ahead() { # UNITS [UNREQUESTED_DAEMONS UNITS_AFTER_THEM]
   not_yet=$(reach "${2:-} $(cat "$folder/own-wait.$boot" 2>/dev/null)" "$pulled_in_by" those_not_active)
   candidates=$(without "$daemons $not_yet" "$(listed_with "$still_parked")")
   passable="$candidates $(queued_units)"
-  starting=$(reach "$1" Wants,Requires,BindsTo those_passable)
+  starting=$(without "${3:-}" "$(reach "$1" Wants,Requires,BindsTo those_passable)")
   right_before=$(without "$daemons" "$(those_passable "$(units_in "$starting" After)")")
   for earlier_unit in $(only "$(without "$1" "$candidates")" "$(reach "$right_before" After those_passable)"); do
     if has_not_run "$earlier_unit"; then printf '%s\n' "$earlier_unit"; fi

@@ -115,6 +115,7 @@ export class JobsBehindGate {
       const mustParkAll =
         !doesSystemdKeepStackOrder(this.#context, graph) || (await maySystemdSkipCorosync(this.#context));
       if (mustParkAll) {
+        await this.#waitingUnits.prepareParking();
         await parkQueuedUnits(await this.#readQueued(graph), ports);
         return this.#waitingUnits.load();
       }

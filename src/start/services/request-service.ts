@@ -73,7 +73,7 @@ export async function requestServiceStart(
   } else if (gate && mayConflict(context, request.unit)) {
     const job = await requestAgainstConflicts(context, request, gate);
     if (job) return { job };
-  } else if (gate && !isDaemon && mayServiceConflict(context, request.unit)) {
+  } else if (gate && mayServiceConflict(context, request.unit)) {
     return requestServiceAgainstConflicts(context, request, gate);
   }
 
@@ -182,6 +182,7 @@ async function requestAgainstConflicts(
 
 /** Behind the gate, a conflict that the run's facts do not show yet may have taken the service's job. */
 function mayServiceConflict(context: RunContext, unit: string): boolean {
+  if (clusterDaemonUnits.includes(unit)) return false;
   const facts = context.progress.unitFacts.get(unit);
   // A request against conflicts would get around RefuseManualStart=.
   if (facts === undefined || facts.refuseManualStart) return false;

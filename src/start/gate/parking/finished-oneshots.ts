@@ -95,8 +95,8 @@ async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPo
 
   const oneshots: UnitFacts[] = [];
   for (const facts of await Promise.all(reached.map(readUnit))) {
-    const hasRunOrIsQueued = facts.inactiveExitAt > 0 || facts.job !== undefined;
-    if (isUp(facts) || !hasRunOrIsQueued) continue;
+    const belongsToBoot = facts.inactiveExitAt > 0 || facts.job !== undefined || waiting.includes(facts.id);
+    if (isUp(facts) || !belongsToBoot) continue;
     const { service } = await systemd.details(facts.name);
     if (service?.type === 'oneshot' && !service.remainAfterExit) oneshots.push(facts);
   }

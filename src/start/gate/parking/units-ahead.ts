@@ -87,6 +87,7 @@ async function findUnitsAhead(next: NextServices, context: RunContext): Promise<
   for (const { unit } of candidates.filter(({ role }) => role !== 'wants')) {
     const started = await findReachableUnits([unit], readUnit, listUnitsStartedWith);
     const pulledIn = (await Promise.all([...started].map(readUnit))).flatMap(listPulledInUnits);
+    // Only the request for a daemon leaves out its stopped units, so muster-unpark.service brings such a unit.
     const startsNextDaemon = roots.some(id => clusterDaemonUnits.includes(id) && pulledIn.includes(id));
     if (startsNextDaemon || waiting.some(id => started.has(id))) notYet.push(unit);
   }

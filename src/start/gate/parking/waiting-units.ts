@@ -167,12 +167,10 @@ export class WaitingUnitTracker {
    */
   async prepareLateStart({ isStarting }: { readonly isStarting: boolean }): Promise<boolean> {
     const ports = this.#ports;
-    const names = this.#units.map(({ unit }) => unit);
-    const parkable = this.#units.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
-    if (parkable.length === 0) return false;
+    if (this.#units.every(({ role }) => role === 'beyond')) return false;
     await this.recordStops();
     if (isStarting) {
-      await preventOneshotRerun(names, ports);
+      await preventOneshotRerun(this.#names, ports);
       return true;
     }
 
@@ -182,15 +180,23 @@ export class WaitingUnitTracker {
     const watched = await readUnitsWithStopMarker(this.#units, ports);
     const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
     await writeStopMarkerDropIns(watched, bound, ports);
-    const hasNewOrder = await writeOrderDropIns(this.#units, this.#graph, ports);
-    await preventOneshotRerun(names, ports);
-    await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
-    // One of the two steps above may have reloaded systemd already.
+    await this.prepareParking();
+    // That step may have reloaded systemd already.
     const awaitingReload = await findUnitsLackingMarkerDropIn(watched, createCachedUnitReader(ports.systemd));
-    if (hasNewOrder || awaitingReload.length > 0) await ports.systemd.reload().catch(logError);
+    if (awaitingReload.length > 0) await ports.systemd.reload().catch(logError);
     // After parking, a reload stops the bound units.
     await this.recordStoppedBoundUnits();
     return true;
+  }
+
+  /** Keeps what the queued jobs ensure: the order, one run of each oneshot, and the needed units. It may reload systemd. */
+  async prepareParking(): Promise<void> {
+    const ports = this.#ports;
+    const parkable = this.#units.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
+    const hasNewOrder = await writeOrderDropIns(this.#units, this.#graph, ports);
+    await preventOneshotRerun(this.#names, ports);
+    await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
+    if (hasNewOrder) await ports.systemd.reload().catch(logError);
   }
 
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
@@ -230,6 +236,10 @@ export class WaitingUnitTracker {
     if (waited.length === 0) await removeStopMarkers(all, ports);
   }
 
+  get #names(): string[] {
+    return this.#units.map(({ unit }) => unit);
+  }
+
   async #readAll(): Promise<ParkedUnit[]> {
     return mergeParkedLists(await readParkedUnits(this.#ports), this.#units);
   }
@@ -252,7 +262,7 @@ export class WaitingUnitTracker {
 
   /** These units get their stop markers only now, so that a boot without a wait does not search for them. */
   async #watchFurtherDependencies(): Promise<void> {
-    const waiting = this.#units.map(({ unit }) => unit);
+    const waiting = this.#names;
     const daemons = waiting.filter(unit => clusterDaemonUnits.includes(unit));
     const pulledIn = await findUnitsPulledInByDaemons(daemons, this.#ports.systemd);
     const others = pulledIn.filter(unit => !waiting.includes(unit));

@@ -73,3 +73,15 @@ test('the request for a parked service skips it, but a `muster up` after a failu
   node.trigger = 'manual';
   expect([(await node.run('up')).code, countSkips()]).toEqual([0, 1]);
 });
+
+test('a oneshot between the daemons gets its condition, although a boot without a wait parks it', async () => {
+  const prepare = 'prepare.service';
+  const node = await lateBy(0, {
+    file: waitsForData('services: [corosync, prepare, pacemaker]'),
+    enabled: [{ name: prepare, type: 'oneshot', before: [pacemaker] }],
+    gated: [prepare],
+    daemons: { pacemaker: { requires: [corosync, prepare] } },
+  });
+  await node.run('up');
+  expect(await node.ports.files.read(`/run/systemd/system/${prepare}.d/60-muster-once.conf`)).toContain('Condition');
+});

@@ -1,8 +1,8 @@
 /** A request for a parked unit acts like its job of the boot, also against a conflict or without a reload. */
 import { expect } from 'vitest';
-import { endsReady, hasState, startInOrder } from '../checks.ts';
+import { endsReady, hasState, startInOrder, startsOnce } from '../checks.ts';
 import { breakMuster } from '../fault-steps.ts';
-import { bootAndPark, onDummies, parksSoon, sanReturns, withMuster, type Life, type Step } from '../life.ts';
+import { boot, bootAndPark, onDummies, parksSoon, sanReturns, withMuster, type Life, type Step } from '../life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import { afterCluster, startWithoutMuster, withEnable } from '../waiting-unit-steps.ts';
 
@@ -85,6 +85,18 @@ const unneededCache: Life = {
   ],
 };
 
+function keepsCache(title: string, services: string): Life {
+  return {
+    ...unneededCache,
+    title,
+    config: `${parksSoon}services: [${services}]\n`,
+    site: { ...unneededCache.site, 'shop.service': oneshot({ unit: ['After=cache.service'] }) },
+    events: [
+      { title: 'runs on in an ordinary boot', steps: [boot], wanted: 'up', checks: [startsOnce('cache.service')] },
+    ],
+  };
+}
+
 const stopMonitoring = [...bootAndPark, 'systemctl stop monitoring'];
 const partsStayDown = ['log.service', 'agent.service'].map(unit => hasState(unit, 'inactive'));
 
@@ -121,6 +133,8 @@ const refuses = 'RefuseManualStart=yes';
 
 export const parkedRequestLives: readonly Life[] = [
   unneededCache,
+  keepsCache('such a unit of a middle service', 'corosync, shop, pacemaker'),
+  keepsCache('such a unit of a last service', 'corosync, pacemaker, shop'),
   partsOfStoppedUnit,
   startsWithoutReload('a unit that refuses requests', 'corosync, pacemaker', {
     'guests.service': afterCluster(refuses, 'Wants=corosync.service'),

@@ -215,6 +215,7 @@ export const serviceDependencyLives: readonly Life[] = [
   runsRouteOnce('a oneshot of a service that waits', waitsForSpool('app')),
   runsRouteOnce('a listed oneshot of a last service', listing('corosync, pacemaker, route, app')),
   runsRouteOnce('a listed oneshot of corosync', listing('route, corosync, pacemaker'), 'corosync.service'),
+  runsRouteOnce('a listed oneshot of pacemaker', listing('corosync, route, pacemaker'), 'pacemaker.service'),
   stopsDb('Requires', [hasState('shop.service', 'inactive'), statusSays('somebody has stopped db.service')]),
   stopsDb('Wants', [endsReady]),
   stopsListedService,

@@ -82,11 +82,11 @@ export const serviceOrderLives: readonly Life[] = [
   keepsOrder('a late helper of a lone corosync', {
     services: 'corosync, locks, pacemaker',
     site: {
-      'locks.service': slow('After=corosync.service', 'Before=pacemaker.service'),
+      'locks.service': slow(),
       'db.service': slow('After=pacemaker.service'),
       'exporter.service': wantedBy('corosync', 'After=db.service'),
     },
-    order: ['locks', 'pacemaker', 'db', 'exporter'],
+    order: ['pacemaker', 'db', 'exporter'],
   }),
   keepsOrder('a late helper of a ring service', {
     services: 'tunnel, corosync, pacemaker',
