@@ -103,6 +103,11 @@ export async function requestPendingStarts(
 
 async function prepareStartAlone(facts: UnitFacts, systemd: Systemd): Promise<() => Promise<unknown>> {
   const units = await listWithMissingRequirements(facts, systemd);
+  // A requirement has had its start if it has failed with the cluster. It might fail again before the unit has a job.
+  for (const requirement of await Promise.all(units.slice(0, -1).map(unit => systemd.unit(unit)))) {
+    if (hasUnitFailed(requirement) && (await wasTriedSinceClusterStart(requirement, systemd)))
+      return () => Promise.resolve();
+  }
   // The requests go out together, because systemd passes the failure of a requirement on only to a queued job.
   return () => Promise.all(units.map(unit => systemd.startAlone(unit)));
 }

@@ -44,14 +44,17 @@ async function requestUnitAhead(
   daemons: readonly string[],
   context: RunContext,
   firstRunAt: Milliseconds,
-): Promise<unknown> {
+): Promise<void> {
   const { ports, stop } = context;
   const service = findService(unit, context);
-  if (service) return requestAheadOfTurn(context, { unit: service.unit, firstRunAt });
+  if (service) {
+    await requestAheadOfTurn(context, { unit: service.unit, firstRunAt });
+    return;
+  }
 
   using parkedRequest = await prepareParkedRequest(await ports.systemd.unit(unit), context, firstRunAt);
   const startUnit = (): Promise<unknown> => parkedRequest.send([]);
-  return await startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
+  await startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
 }
 
 /** After somebody's request for a daemon, muster-unpark.service lists a unit as queued before it has requested it. */

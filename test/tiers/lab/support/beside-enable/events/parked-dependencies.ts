@@ -77,7 +77,7 @@ const lacksRequirement: Life = {
       title: 'stays down if the login fails',
       steps: [...bootAndPark, sanReturns],
       wanted: 'up',
-      checks: [neverStarts('app.service')],
+      checks: [neverStarts('app.service'), startsOnce('login.service')],
     },
   ],
 };
