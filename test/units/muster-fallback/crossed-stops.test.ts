@@ -60,8 +60,9 @@ async function findRepeatsInMuster(given: Case): Promise<string[]> {
   const units = { ...listUnits(given) };
   units[stopped] = { ...units[stopped], stopWhenUnneeded: stopsWhenUnneeded };
   const current = () => systemdOf(units) as Systemd;
-  const start = (): void => {
+  const start = (): object => {
     units[stopped] = { job: { id: 20, type: jobType } };
+    return { job: { id: 20 } };
   };
   const repeats: string[] = [];
   const systemd = {

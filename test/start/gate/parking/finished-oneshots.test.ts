@@ -74,7 +74,7 @@ test('the request for a parked service skips it, but a `muster up` after a failu
   expect([(await node.run('up')).code, countSkips()]).toEqual([0, 1]);
 });
 
-test('a oneshot between the daemons gets its condition, although a boot without a wait parks it', async () => {
+test('a oneshot between the daemons is listed, although a boot without a wait parks it', async () => {
   const prepare = 'prepare.service';
   const node = await lateBy(0, {
     file: waitsForData('services: [corosync, prepare, pacemaker]'),
@@ -83,5 +83,5 @@ test('a oneshot between the daemons gets its condition, although a boot without 
     daemons: { pacemaker: { requires: [corosync, prepare] } },
   });
   await node.run('up');
-  expect(await node.ports.files.read(`/run/systemd/system/${prepare}.d/60-muster-once.conf`)).toContain('Condition');
+  expect(node.stores.text(list)).toBe(`${prepare}\n`);
 });
