@@ -9,7 +9,7 @@ import { formatCodeAndMessage } from '../../lib/messages/catalogue.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import { isNextBootAlarming, type NextBootVerdict } from '../../report/next-boot-verdict.ts';
 import { renderNextBoot } from '../../report/text/next-boot.ts';
-import type { ConfiguredServiceUnits } from '../../start/gate/job-graph.ts';
+import type { ConfiguredServiceUnits } from '../../start/gate/queued-units.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { keepClusterDown } from '../../start/gate/parking/park-jobs.ts';
 import { describeLeftoverProcesses, type ServiceStopResult } from '../../start/stop/stop-in-order.ts';

@@ -20,7 +20,7 @@ import type { BootDelaySummary } from './delayed-unit-findings.ts';
 import { FollowedJobs } from './followed-jobs.ts';
 import { GateMonitor, type OpenedFor } from './gate-monitor.ts';
 import { JobsBehindGate } from './gated-jobs.ts';
-import { isStartedByMusterAtBoot } from './job-graph.ts';
+import { isStartedByMusterAtBoot } from './queued-units.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
 import { cancelGateJob } from './parking/park-jobs.ts';
 import { readParkedUnits } from './parking/parked-list.ts';

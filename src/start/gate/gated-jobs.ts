@@ -11,13 +11,8 @@ import {
   maySystemdSkipCorosync,
 } from '../services/queued-job-order.ts';
 import type { BootWaitTracker } from './boot-wait.ts';
-import {
-  jobWaitsForAnyUnit,
-  readJobsBehindGate,
-  readUnitsBehindGate,
-  type UnitQueuedBehindGate,
-  type WaitingJobGraph,
-} from './job-graph.ts';
+import { jobWaitsForAnyUnit, readJobsBehindGate, type WaitingJobGraph } from './job-graph.ts';
+import { readUnitsBehindGate, type UnitQueuedBehindGate } from './queued-units.ts';
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';

@@ -14,11 +14,11 @@ import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../con
 import {
   isNeverParked,
   isSiteUnit,
-  isStartedByMusterAtBoot,
   jobWaitsForAnyUnit,
   waitsForJobOutsideGate,
   type WaitingJobGraph,
 } from '../gate/job-graph.ts';
+import { isStartedByMusterAtBoot } from '../gate/queued-units.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 
 export function comesBeforeDaemons(unit: string, config: Config): boolean {

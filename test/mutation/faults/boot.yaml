@@ -1,5 +1,5 @@
 src/start/gate/job-graph.ts:
-  test: test/start/gate/job-graph.test.ts
+  test: test/start/gate/queued-units.test.ts
   login-parked:
     means: one line of fstab locks the administrator out for as long as the storage is away
     code: '|| loginUnitPattern.test(unit)'
@@ -8,6 +8,9 @@ src/start/gate/job-graph.ts:
     means: multi-user.target is parked with the cluster, so the boot never reaches it
     code: bootTargetPattern.test(unit) ||
     becomes: ''
+
+src/start/gate/queued-units.ts:
+  test: test/start/gate/queued-units.test.ts
   requisite-only-follows:
     means: a unit with Requisite=pacemaker.service is started without the cluster, fails, and never comes back
     code: '[name, ...requisite].some'

@@ -12,14 +12,13 @@ import {
   isUpWithoutJob,
   type Systemd,
 } from '../../../system/systemd/systemd.ts';
+import { readJobsBehind, readJobsBehindGate } from '../job-graph.ts';
 import {
-  readJobsBehind,
-  readJobsBehindGate,
   readUnitsBehindGate,
   toListEntry,
   type ConfiguredServiceUnits,
   type UnitQueuedBehindGate,
-} from '../job-graph.ts';
+} from '../queued-units.ts';
 import { parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import { startStopMarker, stopMarkerName } from '../stops/stop-markers.ts';
 import { addUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';

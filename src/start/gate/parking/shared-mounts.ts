@@ -6,7 +6,8 @@ import { fstabPath, parseFstab } from '../../../cluster/storage/fstab.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, type Systemd } from '../../../system/systemd/systemd.ts';
-import { isSiteUnit, listWaitingJobsInOrder, readJobsBehind, toBeyondEntry } from '../job-graph.ts';
+import { isSiteUnit, listWaitingJobsInOrder, readJobsBehind } from '../job-graph.ts';
+import { toBeyondEntry } from '../queued-units.ts';
 import type { ParkedUnit } from './parked-list.ts';
 
 /** Returns such mounts and the units whose jobs wait for them. Those that fail get another start with the cluster. */

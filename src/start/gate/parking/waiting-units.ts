@@ -10,12 +10,8 @@ import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
-import {
-  readUnitsAfterBootTargets,
-  toListEntry,
-  type UnitQueuedBehindGate,
-  type WaitingJobGraph,
-} from '../job-graph.ts';
+import type { WaitingJobGraph } from '../job-graph.ts';
+import { readUnitsAfterBootTargets, toListEntry, type UnitQueuedBehindGate } from '../queued-units.ts';
 import { mayBeBoundUnit, parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import {
   addStopMarkers,

@@ -1,6 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker, pcsd } from '../../../../src/cluster/unit-names.ts';
-import { readJobsBehindGate, readUnitsBehindGate } from '../../../../src/start/gate/job-graph.ts';
+import { readJobsBehindGate } from '../../../../src/start/gate/job-graph.ts';
+import { readUnitsBehindGate } from '../../../../src/start/gate/queued-units.ts';
 import {
   cancelMusterStartJob,
   keepClusterDown,
