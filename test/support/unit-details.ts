@@ -41,6 +41,7 @@ export function plainUnit(name: string): UnitDetails {
     dropInPaths: [],
     stopWhenUnneeded: false,
     refuseManualStart: false,
+    refuseManualStop: false,
     inactiveExitAt: 0,
     activeEnterAt: 0,
     activeExitAt: 0,

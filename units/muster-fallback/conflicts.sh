@@ -64,12 +64,28 @@ stop_overruled_units() { # UNITS
 
 # src/start/gate/stops/service-conflicts.ts explains why only the first start counts.
 stop_units_overruled_by_services() { # SERVICES
-  for service in $1; do
-    [ -n "$(conflicting_units "$service")" ] || continue
-    # systemd would refuse the start, so both units would be down.
-    if show_each LoadState "$(reach "$service" Requires,BindsTo)" | grep -qv '=loaded$'; then continue; fi
-    if has_not_run "$service"; then stop_overruled_units "$service"; fi
+  for service in $(only "$(units_in_file)" "$1"); do
+    for winner in $(with_running_conflict "$(those_down "$(requested_with "$service")")"); do
+      if has_not_run "$service" && may_overrule "$winner" "$service"; then stop_rivals "$winner"; fi
+    done
   done
+}
+
+may_overrule() { # UNIT SERVICE
+  [ "$(property "$1" ActiveState)" != failed ] || return 1
+  # systemd would refuse the start, so both units would be down.
+  ! show_each LoadState "$(reach "$*" Requires,BindsTo)" | grep -qv '=loaded$'
+}
+
+stop_rivals() { # UNIT
+  rivals=$(without "$daemons" "$(conflicting_units "$1")")
+  for loser in $(without "$(those_down "$rivals")" "$rivals"); do
+    would_stop_harm_file "$loser" || is_needed_by_daemon "$loser" || systemctl stop --no-block -- "$loser"
+  done
+}
+
+is_needed_by_daemon() { # UNIT
+  has_word "$(reach "$daemons" "$gets_stop_from")" "$1"
 }
 
 would_stop_harm_file() { # UNIT

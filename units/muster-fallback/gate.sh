@@ -40,13 +40,13 @@ park_listed() {
   append_to_record "$folder/parking.$boot" "$(only "$(printf %s "$lines" | sed -n 's/ .* watched$//p')" "$last_first")"
   printf %s "$lines" | save_list
   [ -n "$last_first" ] || return 0
-  remove_jobs "$last_first"
+  remove_jobs "$last_first" "$gated"
   settle_stops_during_parking
 }
 
 # A unit that refuses its stop would start if the same command went on to take the jobs before it.
-remove_jobs() { # UNITS_LAST_FIRST
-  refusing_stop=$(show_each RefuseManualStop "$(without "$gated" "$1")" | sed -n 's/ .*=yes$//p')
+remove_jobs() { # UNITS_LAST_FIRST [UNITS_AT_GATE]
+  refusing_stop=$(show_each RefuseManualStop "$(without "${2:-}" "$1")" | sed -n 's/ .*=yes$//p')
   batch=
   for queued_unit in $1; do
     if has_word "$refusing_stop" "$queued_unit"; then

@@ -41,14 +41,19 @@ park_again() { # UNITS_IN_START_ORDER
   # systemd would stop a unit that is bound to one without a job.
   bound=$(without "$1" "$(units_in "$1" BoundBy)")
   [ -z "$(without "$(those_down "$bound")" "$bound")" ] || return 0
-  last_first=
-  for unit in $(only "$(with_waiting_start)" "$1"); do last_first="$unit $last_first"; done
+  last_first=$(waiting_last_first "$1")
   cluster_is is_up_or_queued || stop_alone "$last_first"
+}
+
+waiting_last_first() { # UNITS_IN_START_ORDER
+  reversed=
+  for unit in $(only "$(with_waiting_start)" "$1"); do reversed="$unit $reversed"; done
+  printf '%s\n' "$reversed"
 }
 
 # Prints the untried parked units that these, or the units that they pull in, are ordered after. After a request by hand, no
 # run can start them in time.
-find_units_ahead() { # UNITS [UNREQUESTED_DAEMONS UNITS_AFTER_THEM]
+find_units_ahead() { # UNITS [UNREQUESTED_DAEMONS UNITS_THAT_WAIT]
   not_yet=$(reach "${2:-} $(cat "$folder/own-wait.$boot" 2>/dev/null)" "$pulled_in_by" those_not_active)
   candidates=$(without "$daemons $not_yet" "$(listed_with "$still_parked")")
   passable="$candidates $(queued_units)"
@@ -69,12 +74,23 @@ request_beside_run() {
   [ -e "$parked" ] || return 0
   park_stopped_jobs
   with_daemons=$(listed_with '(needs|wants|follows)( enabled)?( watched)?( queued)?')
-  start_pending_units "$with_daemons $(find_units_ahead "$(listed_daemons) $with_daemons")"
+  postponed=$(late_units_of_daemons)
+  start_pending_units "$with_daemons $(find_units_ahead "$(listed_daemons) $with_daemons" '' "$postponed")"
   was_refused=$?
   mark_queued 'needs|wants|follows'
+  [ -z "$postponed" ] || remove_jobs "$(waiting_last_first "$postponed")"
   [ "$was_refused" = 0 ] || return 0
   # With nothing left to request, this unit must not delay pacemaker once more.
   grep -qsvE "$daemon_line| (needs|wants|follows)( enabled)?( watched)? queued\$" "$parked" || rm -f "$folder/unpark"
+}
+
+# A daemon may pull in units that wait with a service of the run. src/start/gate/parking/own-wait.ts picks those.
+late_units_of_daemons() {
+  late=$(listed_with '(own|needs) late( enabled)?( watched)?')
+  [ -n "$late" ] || return 0
+  for late_unit in $(only "$(requested_with "$(listed_daemons)")" "$late"); do
+    if has_not_run "$late_unit"; then printf '%s\n' "$late_unit"; fi
+  done
 }
 
 has_only_own_jobs() {

@@ -20,9 +20,13 @@ has_other_services() {
   grep -sE ' own( |$)' "$parked" | grep -qvE "$daemon_line"
 }
 
-# True if muster.yaml names one of the units. src/start/gate/unit-ids.ts writes the file.
+# Prints the units that muster.yaml names. src/start/gate/unit-ids.ts records them.
+units_in_file() {
+  cat "$folder/in-file.$boot" 2>/dev/null
+}
+
 is_any_in_file() { # UNITS
-  [ -n "$(only "$(cat "$folder/in-file.$boot" 2>/dev/null)" "$1")" ]
+  [ -n "$(only "$(units_in_file)" "$1")" ]
 }
 
 # A unit keeps its times through a soft-reboot.

@@ -31,19 +31,23 @@ stop_times() {
 # Sets `stopped` to the units that stay down, and `pulling` to those whose ordinary start would start one of them.
 find_stops() {
   known_stops=$(stop_times)
-  indispensable=$(sed -n '/ watched/d; s/ own.*//p' "$parked")
+  unwatched=$(sed -n '/ watched/d; s/ own.*//p' "$parked")
+  # Until muster has recorded its file, a service may be optional, so a conflicting unit wins.
+  displaced=$(with_running_conflict "$(those_down "$(without "$daemons $(units_in_file)" "$unwatched")")")
+  indispensable=$(without "$displaced" "$unwatched")
   down=$(those_down "$(without "$indispensable" "$(watched_units)")")
-  conflicting=$(units_in "$down" Conflicts,ConflictedBy)
-  running_conflicting=$(without "$(those_down "$conflicting")" "$conflicting")
   origins=$(with_stopped_marker "$down")
   origins=$(without "$(parts_stopped_with_cluster "$origins")" "$origins")
-  for unit in $(units_in "$running_conflicting" Conflicts,ConflictedBy); do
-    if has_word "$down" "$unit"; then origins="$origins $unit"; fi
-  done
+  origins="$origins $displaced $(with_running_conflict "$down")"
   stopped=$(without "$indispensable" "$(reach "$origins" "$passes_stop_to" those_down)")
   pulling=$(reach "$stopped" "$pulled_in_by" those_not_active)
   pulling="$pulling $(reach "$(queued_daemons_wanting "$pulling")" "$pulled_in_by" those_not_active)"
   pulling=$(without "$indispensable $daemons $stopped" "$pulling")
+}
+
+with_running_conflict() { # UNITS
+  conflicting=$(units_in "$1" Conflicts,ConflictedBy)
+  only "$(units_in "$(without "$(those_down "$conflicting")" "$conflicting")" Conflicts,ConflictedBy)" "$1"
 }
 
 # Prints those of the units that have not waited themselves, and that have stopped with the cluster.

@@ -27,7 +27,7 @@ import { readParkedUnits } from './parking/parked-list.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { getServiceId } from './unit-ids.ts';
+import { getServiceId, listDispensableServices, recordServicesWithOwnWait } from './unit-ids.ts';
 
 /**
  * Manages the start jobs that wait behind muster-gate.service at boot. Does nothing in a dry run, or on a node without
@@ -45,7 +45,7 @@ export class BootJobQueue {
   constructor(context: RunContext) {
     this.#context = context;
     this.bootWait = new BootWaitTracker(context);
-    this.#waitingUnits = new WaitingUnitTracker(context.ports);
+    this.#waitingUnits = new WaitingUnitTracker(context.ports, () => listDispensableServices(context));
     this.#gatedJobs = new JobsBehindGate(context, this.bootWait, this.#waitingUnits);
     this.#monitor = new GateMonitor(context, this.bootWait, this.#waitingUnits, this.#gatedJobs);
     this.#jobs = new FollowedJobs(context, work => this.#monitor.runInBackground(work));
@@ -223,6 +223,8 @@ export class BootJobQueue {
   async #openForCluster(): Promise<void> {
     const { config, ports, unitStates, stop } = this.#context;
     const ownServices = config.services.filter(isStartedByMusterAtBoot).map(({ unit }) => unit);
+    if (listServicesAfterDaemons(config.services).some(({ requires }) => requires.length > 0))
+      await recordServicesWithOwnWait(this.#context);
     let states = ownServices.flatMap(unit => unitStates.get(unit) ?? []);
     const areAllQueued = this.#gatedJobs.areQueued && states.every(({ job }) => job?.type === 'start');
     const isOrderSafe = areAllQueued && startsOnlyClusterDaemons(this.#context);

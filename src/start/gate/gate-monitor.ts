@@ -63,7 +63,10 @@ export class GateMonitor {
     this.#bootWait = bootWait;
     this.#waitingUnits = waiting;
     this.#gatedJobs = gatedJobs;
-    this.#parkedStarter = new ParkedUnitStarter(context, bootWait, () => this.#requestParkedCheck());
+    this.#parkedStarter = new ParkedUnitStarter(context, bootWait, {
+      onDue: () => this.#requestParkedCheck(),
+      serialize: operation => this.serialize(operation),
+    });
   }
 
   get isStarting(): boolean {

@@ -17,13 +17,7 @@ import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
-import {
-  getServiceId,
-  listDispensableServices,
-  listServicesById,
-  listServicesWithOwnWait,
-  readAwaitedUnitIds,
-} from './unit-ids.ts';
+import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
 
 export class JobsBehindGate {
   readonly #context: RunContext;
@@ -87,7 +81,7 @@ export class JobsBehindGate {
     if (graph.size > 0 && !isUnchanged) {
       await this.#waitingUnits.recordStops();
       const queued = await this.#readQueued(graph, listServicesById(this.#context), isMusterUnit);
-      await this.#waitingUnits.add(queued, graph, listDispensableServices(this.#context));
+      await this.#waitingUnits.add(queued, graph);
       wakeup.notify();
     }
     this.#graph = graph;
@@ -104,14 +98,13 @@ export class JobsBehindGate {
 
   /** Parks the jobs that systemd would run before their turn in muster.yaml. */
   async parkOutOfTurn(graph: WaitingJobGraph): Promise<void> {
-    const { ports, progress } = this.#context;
-    const isClusterStarting = this.#bootWait.isRequested || clusterDaemonUnits.some(unit => progress.handled.has(unit));
-    if (!isClusterStarting) {
-      const mustParkAll =
-        !doesSystemdKeepStackOrder(this.#context, graph) || (await maySystemdSkipCorosync(this.#context));
-      if (mustParkAll) {
-        await this.#waitingUnits.prepareParking();
-        await parkQueuedUnits(await this.#readQueued(graph), ports);
+    const { ports } = this.#context;
+    if (await this.#mustParkAll(graph)) {
+      await this.#waitingUnits.prepareParking();
+      const all = await this.#readQueued(graph);
+      // Parking would cancel a request that has come during those steps.
+      if (!this.#bootWait.isRequested) {
+        await parkQueuedUnits(all, ports);
         return this.#waitingUnits.load();
       }
     }
@@ -122,7 +115,7 @@ export class JobsBehindGate {
       ({ unit }) => clusterDaemonUnits.includes(unit) || later.includes(unit),
     );
     const queued = await this.#readQueued(graph, services);
-    const toPark = queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit)));
+    const toPark = queued.filter(entry => entry.isLate || (later.includes(entry.unit) && !entry.comesWithDaemon));
     await parkQueuedUnits(
       toPark.map(entry => this.#restoreRoleOfService(entry)),
       ports,
@@ -158,10 +151,16 @@ export class JobsBehindGate {
     return parked;
   }
 
+  async #mustParkAll(graph: WaitingJobGraph): Promise<boolean> {
+    const { progress } = this.#context;
+    if (this.#bootWait.isRequested || clusterDaemonUnits.some(unit => progress.handled.has(unit))) return false;
+    return !doesSystemdKeepStackOrder(this.#context, graph) || (await maySystemdSkipCorosync(this.#context));
+  }
+
   /** A service of the file may be parked only because it follows another one. Its stop counts only in its own role. */
   #restoreRoleOfService(entry: UnitQueuedBehindGate): UnitQueuedBehindGate {
     const isOwn = this.#waitingUnits.all.some(({ unit, role }) => unit === entry.unit && role === 'own');
-    return isOwn ? { ...entry, role: 'own', isLate: false } : entry;
+    return isOwn ? { ...entry, role: 'own', isLate: entry.comesWithDaemon } : entry;
   }
 
   #readGraph(): Promise<WaitingJobGraph> {
@@ -179,9 +178,12 @@ export class JobsBehindGate {
     const awaited = await readAwaitedUnitIds(this.#context);
     const beforeCorosync = await readAwaitedUnitIds(this.#context, { beforeCorosync: true });
     // A prerequisite's unit must not wait for a service or a daemon that waits for it, or neither would start.
+    // After another service's wait, muster requests it when the turn of its own service comes.
+    const mayBeLate = ({ unit, followsOwnWait }: UnitQueuedBehindGate): boolean =>
+      followsOwnWait ? !beforeCorosync.has(unit) : !awaited.has(unit);
     return found.map(entry => ({
       ...entry,
-      isLate: entry.isLate && !awaited.has(entry.unit),
+      isLate: entry.isLate && mayBeLate(entry),
       comesWithDaemon: entry.comesWithDaemon && !beforeCorosync.has(entry.unit),
     }));
   }

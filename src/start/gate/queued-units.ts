@@ -20,9 +20,11 @@ import {
   listWaitingJobsInOrder,
   type WaitingJobGraph,
 } from './job-graph.ts';
+import { listUnitsWaitingWith } from './parking/own-wait.ts';
 import type { ParkedUnit, ParkedUnitRole } from './parking/parked-list.ts';
 
-export type ConfiguredServiceUnits = readonly Pick<Service, 'unit' | 'evenIfHeld'>[];
+export type ConfiguredServiceUnits = readonly (Pick<Service, 'unit' | 'evenIfHeld'> &
+  Partial<Pick<Service, 'requires'>>)[];
 
 export interface UnitQueuedBehindGate extends ParkedUnit {
   readonly jobId: number;
@@ -33,6 +35,8 @@ export interface UnitQueuedBehindGate extends ParkedUnit {
   readonly comesWithDaemon: boolean;
   /** True if muster has to know of the parked unit to keep an order, even if it comes with a daemon. */
   readonly staysListed: boolean;
+  /** True if the unit waits with a service that has `requires` of its own, even if it comes with a daemon. */
+  readonly followsOwnWait: boolean;
   /** True if the unit's job waits directly for muster-gate.service, and not only through another waiting job. */
   readonly isAtGate: boolean;
   /**
@@ -76,7 +80,14 @@ export async function readUnitsBehindGate(
   const startsWithDaemons = (unit: string): boolean => clusterDaemonUnits.includes(unit) || pulledInByDaemons.has(unit);
   const lateRoots = [...wantingLaterService].filter(unit => inQueue.has(unit) && !startsWithDaemons(unit));
   const lateJobs = listWaitingJobsInOrder(graph, lateRoots, unit => isNeverParked(unit) || startsWithDaemons(unit));
-  const late = new Set([...lateRoots, ...lateJobs.map(({ unit }) => unit)]);
+  const withOwnWait = later.filter(({ requires = [] }) => requires.length > 0).map(({ unit }) => unit);
+  const afterOwnWait = listUnitsWaitingWith(withOwnWait, {
+    graph,
+    queued: queued.map(({ facts }) => facts),
+    services: [...own],
+    pulledInByDaemons,
+  }).filter(unit => !isPartOfStack(unit));
+  const late = new Set([...lateRoots, ...lateJobs.map(({ unit }) => unit), ...afterOwnWait]);
 
   const classifyRole = ({ name, requisite }: UnitFacts): ParkedUnitRole => {
     if (own.has(name)) return 'own';
@@ -109,10 +120,11 @@ export async function readUnitsBehindGate(
       unit,
       jobId: id,
       role: classifyRole(facts),
-      isLate: !own.has(unit) && late.has(unit),
+      isLate: late.has(unit) && (!own.has(unit) || pulledInByDaemons.has(unit)),
       wasEnabled: facts.unitFileState === 'enabled',
       comesWithDaemon: pulledInByDaemons.has(unit) && !ownDaemons.includes(unit) && !mayBeNeededEarlier(facts),
       staysListed: pulledInEarly.has(unit) || [...pulledInEarly].some(early => delaysUnit(facts, early, graph)),
+      followsOwnWait: afterOwnWait.includes(unit),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
       boundBy: facts.boundBy.filter(other => !inQueue.has(other) && !isMusterUnit(other)),
     }));

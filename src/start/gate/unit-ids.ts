@@ -19,9 +19,11 @@ export function listServicesById(context: RunContext): Service[] {
   return context.config.services.map(service => ({ ...service, unit: getServiceId(context, service.unit) }));
 }
 
-/** Returns the ids of the services that wait for their `requires` only when their turn comes. */
+/** Returns the ids of the services after the daemons whose `requires` are not known to be met. */
 export function listServicesWithOwnWait(context: RunContext): string[] {
-  const waiting = listServicesAfterDaemons(context.config.services).filter(({ requires }) => requires.length > 0);
+  const waiting = listServicesAfterDaemons(context.config.services).filter(({ requires }) =>
+    requires.some(name => !context.progress.metPrerequisites.has(name)),
+  );
   return waiting.map(({ unit }) => getServiceId(context, unit));
 }
 
@@ -58,12 +60,17 @@ export async function readUnitIdsOfFile(context: RunContext): Promise<string[]> 
 export async function recordUnitIdsOfFile(context: RunContext): Promise<void> {
   if (usesOtherFile(context)) return;
   await writeUnits('in-file', await readUnitIdsOfFile(context), context);
-  await writeUnits('own-wait', listServicesWithOwnWait(context), context);
+  await recordServicesWithOwnWait(context);
   const dispensable = listDispensableServices(context);
   const needed = listServicesById(context)
     .map(({ unit }) => unit)
     .filter(unit => !dispensable.includes(unit));
   await ignoreStopsOfServices(needed, context.ports);
+}
+
+/** muster-unpark.service would otherwise start such a service for a unit that is ordered after it. */
+export async function recordServicesWithOwnWait(context: RunContext): Promise<void> {
+  if (!usesOtherFile(context)) await writeUnits('own-wait', listServicesWithOwnWait(context), context);
 }
 
 async function writeUnits(name: string, units: readonly string[], { ports }: RunContext): Promise<void> {

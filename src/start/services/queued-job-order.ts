@@ -19,7 +19,7 @@ import {
   type WaitingJobGraph,
 } from '../gate/job-graph.ts';
 import { isStartedByMusterAtBoot } from '../gate/queued-units.ts';
-import { getServiceId } from '../gate/unit-ids.ts';
+import { getServiceId, listServicesWithOwnWait } from '../gate/unit-ids.ts';
 
 export function comesBeforeDaemons(unit: string, config: Config): boolean {
   const units = listServiceUnits(config);
@@ -110,7 +110,7 @@ export async function findLaterServicesToPark(context: RunContext, graph: Waitin
   const isAwaited = (id: string): boolean => staying.some(unit => jobWaitsForAnyUnit(graph, unit, [id]));
   return later
     .slice(first)
-    .filter(({ id, requires }) => requires.length > 0 || !isAwaited(id))
+    .filter(({ id }) => listServicesWithOwnWait(context).includes(id) || !isAwaited(id))
     .map(({ id }) => id);
 }
 

@@ -1,5 +1,5 @@
 /** Gets a start job for a service. A plain request for a daemon would overrule a stop that muster has not heard of yet. */
-import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, pcsd, qdevice } from '../../cluster/unit-names.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactiveWithoutJob,
@@ -25,11 +25,10 @@ import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conf
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { settleOverruledUnits } from '../gate/stops/overruled-units.ts';
-import { findConflictsToOverrule } from '../gate/stops/service-conflicts.ts';
+import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
-import { getServiceId } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { findJobOfOneshot } from './service-history.ts';
 import { requestUnitStart } from './start-job.ts';
@@ -186,7 +185,9 @@ function mayServiceConflict(context: RunContext, unit: string): boolean {
   const facts = context.progress.unitFacts.get(unit);
   // A request against conflicts would get around RefuseManualStart=.
   if (facts === undefined || facts.refuseManualStart) return false;
-  return isGateShut(context) || listConflictingUnits(facts).length > 0;
+  if (isGateShut(context) || listConflictingUnits(facts).length > 0) return true;
+  // A dependency may have a conflict too, but an ordinary start must not wait for that search.
+  return unit !== pcsd && unit !== qdevice && listUnitsStartedWith(facts).length > 0;
 }
 
 async function requestServiceAgainstConflicts(
@@ -196,19 +197,13 @@ async function requestServiceAgainstConflicts(
 ): Promise<ServiceRequestResult> {
   const { ports, stop } = context;
   const daemons = listRunningDaemons(context);
-  const id = getServiceId(context, request.unit);
-  const overruled = await findConflictsToOverrule(id, context, queue.bootWait.firstInvocationAt);
-  const links = { watched: [], conflicts: overruled.map(({ running }) => running.id) };
-  using prepared = overruled.length > 0 ? await ports.systemd.prepareStart(id, links, stop.signal) : undefined;
+  const facts = await ports.systemd.unit(request.unit);
+  using prepared = await prepareParkedRequest(facts, context, queue.bootWait.firstInvocationAt);
   const held = await stopRequests.checkBeforeStart();
   if (held) return { held };
   stop.signal.throwIfAborted();
   request.onRequest();
-  const start = async (): Promise<JobRequestResult> => {
-    const job = prepared && (await prepared.send());
-    return job ? { job } : requestUnitStart(context, request.unit);
-  };
-  return await startAndRepeatCrossedStops(start, { unstopped: [], daemons }, ports.systemd);
+  return await startAndRepeatCrossedStops(() => prepared.send([]), { unstopped: [], daemons }, ports.systemd);
 }
 
 async function send(start: ConditionalStart, { onRequest }: ServiceRequest): Promise<SystemdJob | undefined> {

@@ -64,7 +64,7 @@ export interface WaitDecision {
  * muster waits up to this long for the first check of every required prerequisite before it fails. So it can report all
  * broken ones together.
  */
-const firstChecksGraceMs: Milliseconds = 2000;
+export const firstChecksGraceMs: Milliseconds = 2000;
 
 export const isStillAwaited = (is?: PrerequisiteWaitStatus['is']): boolean =>
   is === 'pending' || is === 'waiting' || is === 'settling';

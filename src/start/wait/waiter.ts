@@ -2,7 +2,7 @@
  * Waits for prerequisites. Each wait is a loop that asks decide-wait.ts and then sleeps until something changes. All
  * prerequisites must be met at the same moment, so a prerequisite that is lost meanwhile is waited for again.
  */
-import { corosync, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Config, Prerequisite, Service } from '../../config/config.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -27,7 +27,13 @@ import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import type { ServiceVerifier } from '../verify/verify-services.ts';
 import { LinkCarrierWait } from './carrier-wait.ts';
-import { hasWaitFailed, isStillAwaited, type WaitDecision, type WaitStatusByPrerequisite } from './decide-wait.ts';
+import {
+  firstChecksGraceMs,
+  hasWaitFailed,
+  isStillAwaited,
+  type WaitDecision,
+  type WaitStatusByPrerequisite,
+} from './decide-wait.ts';
 import { describeBlockedStart, describeUnmet } from './failed-wait.ts';
 import { PeerStartWatcher } from './follow-peers.ts';
 import { createBlockedByJobsEnding, type JobsAheadWatcher } from './jobs-ahead.ts';
@@ -310,16 +316,39 @@ export class PrerequisiteWaiter {
     verifier: ServiceVerifier,
     alongside: readonly string[],
   ): Promise<RunEnding | undefined> {
+    if (this.#context.progress.hasRequestedNothing) await this.#waitForChecksAheadOfDaemons();
     const held = await this.stopRequests.checkBeforeStart();
     if (held) return held;
+    this.#noteMetPrerequisites();
     await this.queue.letThrough(service.unit);
     if (this.mustWaitBefore(service)) {
       // A unit ahead of the service may provide what it waits for.
-      await this.queue.startUnitsAheadOf({ units: [service.unit], isDue: false });
+      await this.queue.startUnitsAheadOf({
+        units: [service.unit],
+        isDue: false,
+        awaited: this.listAwaitedBy([service]),
+      });
       const unmet = await this.#waitForRequires(service, verifier);
       if (unmet) return unmet;
+      this.#noteMetPrerequisites();
     }
     return this.queue.hasJobFor(service.unit) ? undefined : this.#prepareRequest([service.unit, ...alongside]);
+  }
+
+  /** Whether a later service keeps its Before= on a daemon must not depend on which check is the quickest. */
+  async #waitForChecksAheadOfDaemons(): Promise<void> {
+    const { config, ports, progress } = this.#context;
+    const precedesDaemon = ({ unit }: Service): boolean =>
+      progress.unitFacts.get(unit)?.before.some(later => clusterDaemonUnits.includes(later)) === true;
+    const names = this.listAwaitedBy(config.services.filter(precedesDaemon));
+    const until = ports.clock.now() + firstChecksGraceMs;
+    while (this.watchlist.awaitsFirstCheck(names) && ports.clock.now() < until) await this.#sleep(until);
+  }
+
+  /** A later service whose `requires` are met may start before its turn, if the unit files order it so. */
+  #noteMetPrerequisites(): void {
+    const { config, progress } = this.#context;
+    progress.metPrerequisites = this.watchlist.listMet(this.listAwaitedBy(config.services));
   }
 
   async #prepareRequest(units: readonly string[]): Promise<RunEnding | undefined> {

@@ -244,6 +244,19 @@ export class PrerequisiteWatchlist {
     return this.#watches.get(name)?.observation ?? notCheckedYetObservation;
   }
 
+  /** Returns those of the `names` that are met or skipped. Unlike `decide`, it begins no check and reports nothing. */
+  listMet(names: ReadonlySet<string>): ReadonlySet<string> {
+    const now = this.#context.ports.clock.now();
+    const isMet = (watch: PrerequisiteWatcher): boolean =>
+      ['holds', 'skipped'].includes(computeWaitStatus(watch.snapshot(false, false), now, Infinity).is);
+    return new Set(this.#filter(watch => names.has(watch.name) && isMet(watch)).map(({ name }) => name));
+  }
+
+  awaitsFirstCheck(names: ReadonlySet<string>): boolean {
+    const begun = this.#filter(({ name, watchedAt }) => names.has(name) && watchedAt !== undefined);
+    return begun.some(watch => !watch.isSkipped && !watch.snapshot(false, false).wasChecked);
+  }
+
   #filter(test: (watch: PrerequisiteWatcher) => boolean): PrerequisiteWatcher[] {
     return [...this.#watches.values()].filter(test);
   }

@@ -95,6 +95,7 @@ const unitFields = {
   triggeredBy: list('TriggeredBy'),
   dropInPaths: list('DropInPaths'),
   refuseManualStart: flag('RefuseManualStart'),
+  refuseManualStop: flag('RefuseManualStop'),
   stopWhenUnneeded: flag('StopWhenUnneeded'),
   inactiveExitAt: createTimePropertyReader('InactiveExitTimestampMonotonic'),
   activeEnterAt: createTimePropertyReader('ActiveEnterTimestampMonotonic'),

@@ -169,6 +169,7 @@ export class FullUnit extends plain.VirtualUnitInstance {
     return {
       ...details,
       ...{ description, refuseManualStart, requires, requisite, bindsTo, upheldBy, triggeredBy, dropInPaths },
+      refuseManualStop: file.refuseManualStop ?? false,
       partOf: file.partOf ?? [],
       conflicts: file.conflicts ?? [],
       stopWhenUnneeded: file.stopWhenUnneeded ?? false,

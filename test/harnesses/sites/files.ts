@@ -56,7 +56,7 @@ function renderUnit(unit: SiteUnit, units: readonly SiteUnit[]): string {
   ].join('\n');
 }
 
-export async function writeUnitFiles(node: LabNode, { units, stopped = '' }: Site): Promise<void> {
+export async function writeUnitFiles(node: LabNode, { units, stopped = '', provider }: Site): Promise<void> {
   for (const [path, script] of Object.entries(scripts)) {
     await node.write(path, `#!/bin/sh\n${script}\n`);
     await chmod(await node.path(path), 0o755);
@@ -68,11 +68,13 @@ export async function writeUnitFiles(node: LabNode, { units, stopped = '' }: Sit
     if (isEnabled) await enable(node, name, type === 'daemon' ? '/lib/systemd/system' : undefined);
     if (traits.includes('aliased')) await symlink(name, await node.path(`${unitFolder}/${getUsedName(name, units)}`));
   }
+  const addsRing = '[Service]\nExecStartPre=/bin/ip address replace 10.77.0.11/24 dev host0\n';
+  if (provider) await node.write(`${unitFolder}/${provider}.d/ring.conf`, addsRing);
   await node.write(`${unitFolder}/on-demand.service`, '[Service]\nExecStart=/bin/sleep infinity\n');
   await node.write(`${unitFolder}/rival.target`, `[Unit]\nConflicts=${getUsedName(stopped, units)}\n`);
 }
 
-export function renderConfig({ units, wait, waitingService, awaited, incident }: Site): string {
+export function renderConfig({ units, wait, waitingService, awaited, incident, provider }: Site): string {
   const services = units
     .filter(({ isListed }) => isListed)
     .map(({ name, traits }) => ({
@@ -86,7 +88,7 @@ export function renderConfig({ units, wait, waitingService, awaited, incident }:
     spool: waitingService && { path: '/run/spool' },
     earlier: awaited && { unit: getUsedName(awaited.unit, units), start: awaited.start },
   };
-  const bootWait = wait === 'parked' ? '1s' : '1h';
+  const bootWait = wait === 'parked' || provider ? '1s' : '1h';
   const deadline = incident === 'deadline' && wait !== 'none' ? '8s' : undefined;
   return JSON.stringify({ version: 1, bootWait, deadline, prerequisites, services });
 }

@@ -15,7 +15,8 @@ const countStarts = (unit: string, { trace }: BootResult): number =>
 const isHeld = ({ incident }: Site): boolean => incident === 'stop' || incident === 'down';
 
 /** If a required service up to pacemaker does not start, muster.yaml asks for another result than `systemctl enable`. */
-export function hasWorkingStack({ units, awaited }: Site, enabled: BootResult): boolean {
+export function hasWorkingStack({ units, awaited, provider }: Site, enabled: BootResult): boolean {
+  if (units.some(unit => unit.name === provider && !hasStarted(unit, enabled))) return false;
   if (awaited && enabled.states[awaited.unit] !== 'active') return false;
   const stack = units.slice(0, units.findLastIndex(({ type }) => type === 'daemon') + 1);
   return stack.every(unit => !unit.isListed || unit.traits.includes('optional') || hasStarted(unit, enabled));

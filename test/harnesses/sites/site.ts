@@ -22,6 +22,8 @@ export interface Site {
   readonly incident: 'none' | 'kill' | 'kill-gate' | 'reexec' | FurtherIncident;
   /** A service that has an earlier unit of the site in its `requires`. */
   readonly awaited?: { readonly by: string; readonly unit: string; readonly start: boolean } | undefined;
+  /** The unit before corosync that brings the ring address up. */
+  readonly provider?: string | undefined;
 }
 
 /** `stop` and `down` keep the cluster down until somebody starts it. */
@@ -55,7 +57,32 @@ export function generateSite(seed: number): Site {
   const flakyDaemon = endedBy === 'san' ? choose([undefined, corosync, pacemaker], random) : undefined;
   const incident = choose(['none', 'kill', 'kill-gate', 'reexec'] as const, random);
   const site = { seed, units, wait, endedBy, waitingService, stopped, stoppedBy, flakyDaemon, incident };
-  return shape.isDiverse ? diversifyCourse(site, random) : site;
+  const course = shape.isDiverse ? diversifyCourse(site, random) : site;
+  return { ...course, provider: chooseProvider(course, random) };
+}
+
+/** muster starts a provider only after `bootWait`, so the jobs cannot stay queued. */
+function chooseProvider({ units, wait, stopped }: Site, random: Random): string | undefined {
+  if (wait === 'queued' || stopped !== undefined) return undefined;
+  const earlier = units.slice(
+    0,
+    units.findIndex(({ name }) => name === corosync),
+  );
+  const ahead = listUnitsAhead(corosync, units);
+  return chooseSometimes(
+    earlier.filter(unit => ahead.includes(unit.name) && unit.name.endsWith('.service')),
+    random,
+  );
+}
+
+/** An order holds only through the units that the boot starts. */
+function listUnitsAhead(unit: string, units: readonly SiteUnit[]): string[] {
+  const { dependencies } = units.find(({ name }) => name === unit)!;
+  const starts = (other: string): boolean =>
+    units.some(({ name, isEnabled }) => name === other && isEnabled) ||
+    dependencies.some(({ setting, on }) => on === other && ['Wants', 'Requires'].includes(setting));
+  const direct = dependencies.filter(({ setting, on }) => setting === 'After' && starts(on));
+  return direct.flatMap(({ on }) => [on, ...listUnitsAhead(on, units)]);
 }
 
 /** The manual says that a conflict with a parked unit does not stop the running units that require it. */
@@ -128,6 +155,7 @@ export function describeSite(site: Site): string[] {
       listed: isListed,
       waits: name === waitingService,
       [`${awaited?.start ? 'starts' : 'awaits'}:${awaited?.unit}`]: name === awaited?.by,
+      provides: name === site.provider,
       flaky: name === flakyDaemon,
       [stoppedBy]: name === stopped,
     };

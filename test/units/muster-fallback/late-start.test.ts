@@ -102,6 +102,29 @@ describe('unpark', () => {
     });
   });
 
+  test('parks a late unit again that pacemaker pulls in, unless it has run', () => {
+    const [exporter, agent, shop] = ['exporter.service', 'agent.service', 'shop.service'];
+    const node = requestedNode(...[exporter, agent, shop].map(unit => `${unit} needs late`));
+    node.set(pacemaker, { Wants: `${exporter} ${agent}` });
+    node.set(agent, { ConditionTimestampMonotonic: 5 });
+    for (const unit of [exporter, agent, shop]) node.set(unit, queued);
+    musterRuns(node);
+    expect(node.run('unpark').orders).toEqual([`stop --no-block --job-mode=ignore-dependencies -- ${exporter}`]);
+  });
+
+  test.each([true, false])('a service overrules a conflict only if muster has recorded it: %s', isRecorded => {
+    const [tunnel, spare] = ['tunnel.service', 'spare.service'];
+    const node = requestedNode(`${tunnel} own`);
+    node.set(tunnel, { ConflictedBy: spare });
+    node.set(spare, { ActiveState: 'active', Conflicts: tunnel });
+    if (isRecorded) node.write(`/run/muster/in-file.${sysinitId}`, `${tunnel}\n`);
+    const { orders, started } = node.run('unpark');
+    expect([started.includes(tunnel), orders.includes(`stop --no-block -- ${spare}`)]).toEqual([
+      isRecorded,
+      isRecorded,
+    ]);
+  });
+
   describe('with services of the file that are ordered first', () => {
     const [keys, tunnel, drbd, app] = ['keys.service', 'tunnel.service', 'drbd.service', 'app.service'];
     function nodeWithJobsFor(...requested: string[]): Machine {

@@ -1,30 +1,42 @@
 /** Once the jobs are parked, starts those units that must not wait for the cluster. */
+import { corosync } from '../../../cluster/unit-names.ts';
 import { ignoreAbort } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { readAwaitedUnitIds } from '../unit-ids.ts';
-import { listServicesBeforeCorosync, startServicesBeforeCorosync } from './corosync-providers.ts';
+import {
+  findParkedUnitsAlong,
+  findUnitsAfterProviders,
+  listServicesBeforeCorosync,
+  startServicesBeforeCorosync,
+} from './corosync-providers.ts';
 import { startCorosyncToExposeFailure, type ExpectedCorosyncFailure } from './expected-corosync-failure.ts';
 import { cancelMusterStartJob } from './park-jobs.ts';
 import type { ParkedUnit } from './parked-list.ts';
 import { startParkedUnits } from './pending-starts.ts';
+
+interface GateLoop {
+  /** Is called when `startDueUnits` has more to do. */
+  readonly onDue: () => void;
+  readonly serialize: (operation: () => Promise<void>) => Promise<void>;
+}
 
 export class ParkedUnitStarter {
   /** Why corosync would fail even without muster. The units that do not need it then start, such as a web interface. */
   expectedFailure: ExpectedCorosyncFailure | undefined;
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
-  readonly #onDue: () => void;
+  readonly #loop: GateLoop;
   /** The services before corosync, which may provide what it lacks. */
   #providers: 'not-started' | 'starting' | 'done' = 'not-started';
+  readonly #passedProviders = new Set<string>();
 
-  /** `onDue` is called when `startDueUnits` has more to do. */
-  constructor(context: RunContext, bootWait: BootWaitTracker, onDue: () => void) {
+  constructor(context: RunContext, bootWait: BootWaitTracker, loop: GateLoop) {
     this.#context = context;
     this.#bootWait = bootWait;
-    this.#onDue = onDue;
+    this.#loop = loop;
   }
 
   /** The next time at which `startDueUnits` has more to do, although nothing else has changed. */
@@ -45,15 +57,35 @@ export class ParkedUnitStarter {
       const isSureToFail = this.expectedFailure?.isRejected === true && this.#providers !== 'starting';
       if (isSureToFail) await startCorosyncToExposeFailure(this.#context);
     }
-    await startParkedUnits({ isDue: await this.readWhichStartWithoutCluster() }, ports, this.#context.stop.signal);
+    await this.#startOtherUnits();
+  }
+
+  async #startOtherUnits(): Promise<void> {
+    const { ports, stop } = this.#context;
+    await startParkedUnits({ isDue: await this.readWhichStartWithoutCluster() }, ports, stop.signal);
   }
 
   /** A unit starts without the cluster if corosync cannot start, or if a prerequisite waits for the unit. */
   async readWhichStartWithoutCluster(): Promise<(parked: ParkedUnit) => boolean> {
     const awaited = await readAwaitedUnitIds(this.#context, { beforeCorosync: true });
-    return ({ unit, role, isLate }) => {
-      if (role === 'own' || role === 'needs' || isLate) return false;
-      return this.#isFailureExpected || awaited.has(unit);
+    const isAwaited = ({ unit, isLate }: ParkedUnit): boolean => awaited.has(unit) && !isLate;
+    const isDueWithoutCorosync = this.#isFailureExpected ? await this.#readWhichAreDueWithoutCorosync() : () => false;
+    return entry => {
+      if (entry.role === 'own' || entry.role === 'needs') return false;
+      return isAwaited(entry) || isDueWithoutCorosync(entry);
+    };
+  }
+
+  /** corosync is not sure to fail while a unit that is ordered before it may provide what it lacks. */
+  async #readWhichAreDueWithoutCorosync(): Promise<(parked: ParkedUnit) => boolean> {
+    const context = this.#context;
+    const afterProviders = await findUnitsAfterProviders(this.#passedProviders, context);
+    const upToCorosync = await findParkedUnitsAlong('after', [corosync], context);
+    const mayCorosyncWork = this.#providers === 'starting' && upToCorosync.size > 1;
+    const afterCorosync = await findParkedUnitsAlong('before', mayCorosyncWork ? [corosync] : [], context);
+    return ({ unit, isLate }) => {
+      if (afterProviders.has(unit) || afterCorosync.has(unit)) return false;
+      return !isLate || upToCorosync.has(unit);
     };
   }
 
@@ -68,9 +100,14 @@ export class ParkedUnitStarter {
     this.#providers = 'starting';
     const finish = (): void => {
       this.#providers = 'done';
-      this.#onDue();
+      this.#loop.onDue();
     };
-    startServicesBeforeCorosync(this.#context, isNeeded, this.#bootWait.firstInvocationAt)
+    startServicesBeforeCorosync(this.#context, {
+      isNeeded,
+      firstRunAt: this.#bootWait.firstInvocationAt,
+      passed: this.#passedProviders,
+      startOtherUnits: () => this.#loop.serialize(() => this.#startOtherUnits()),
+    })
       .catch(ignoreSystemdError)
       .then(finish)
       .catch(ignoreAbort(AbortSignal.any([stop.signal, finished])));

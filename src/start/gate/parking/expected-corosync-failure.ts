@@ -6,6 +6,7 @@ import { corosync } from '../../../cluster/unit-names.ts';
 import type { Prerequisite } from '../../../config/config.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import type { Observation } from '../../../prerequisites/condition.ts';
 import { getClusterStackState, isBootRun, type RunContext } from '../../context/run-context.ts';
 import { isRejoinGuardConfigured } from '../../rejoin/crash-records.ts';
 import { isStillAwaited, type WaitStatusByPrerequisite } from '../../wait/decide-wait.ts';
@@ -69,11 +70,22 @@ export async function startCorosyncToExposeFailure(context: RunContext): Promise
 const checkTimeoutMs: Milliseconds = 10_000;
 
 /** A unit that has waited until the jobs were parked may just have fixed the file. corosync would then really start. */
-async function isStillRejected({ config, probes, ports, stop }: RunContext): Promise<boolean> {
+async function isStillRejected(context: RunContext): Promise<boolean> {
+  const observation = await repeatCorosyncCheck(context);
+  return observation?.reasonCode?.startsWith('conf-') === true;
+}
+
+/** Returns undefined if the check hangs. */
+export async function repeatCorosyncCheck({
+  config,
+  probes,
+  ports,
+  stop,
+}: RunContext): Promise<Observation | undefined> {
   const confCheck = config.prerequisites.find(({ spec }) => spec.kind === 'corosync-config');
-  if (!confCheck) return false;
+  if (!confCheck) return undefined;
   using checking = createAbortScope(stop.signal);
   const pendingCheck = probes.condition(confCheck.spec, confCheck.polling).check(checking.signal);
   const observation = await withTimeout(pendingCheck, checkTimeoutMs, ports.clock, stop.signal);
-  return observation !== timedOut && observation.reasonCode?.startsWith('conf-') === true;
+  return observation === timedOut ? undefined : observation;
 }

@@ -24,7 +24,8 @@ export async function writeOrderDropIns(
   const readUnit = createCachedUnitReader(systemd);
   const parkable = listed.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
   const orders = listOrdersThroughBootTargets(listed, parkable, graph);
-  const awaiting = await findUnitsAwaitingUnpark(parkable, readUnit);
+  const late = listed.filter(({ isLate }) => isLate).map(({ unit }) => unit);
+  const awaiting = await findUnitsAwaitingUnpark(parkable, late, readUnit);
   const pulledInEarly = await findUnitsPulledInBeforePacemaker(parkable, graph, readUnit);
   orders.set(unparkUnit, [...new Set([...awaiting, ...pulledInEarly])]);
 
@@ -71,9 +72,13 @@ function listParkableBehindBootTargets(unit: string, parkable: readonly string[]
 
 /**
  * A request for a daemon starts the units that it pulls in at once. Those that are ordered after a parked unit have to
- * wait until muster-unpark.service has requested that unit.
+ * wait until muster-unpark.service has requested that unit, or has parked the `late` ones again.
  */
-async function findUnitsAwaitingUnpark(parkable: readonly string[], readUnit: UnitFactsReader): Promise<string[]> {
+async function findUnitsAwaitingUnpark(
+  parkable: readonly string[],
+  late: readonly string[],
+  readUnit: UnitFactsReader,
+): Promise<string[]> {
   const pulledIn = await findReachableUnits(parkable.filter(isDaemon), readUnit, facts =>
     facts.job === undefined ? [] : listPulledInUnits(facts),
   );
@@ -81,7 +86,8 @@ async function findUnitsAwaitingUnpark(parkable: readonly string[], readUnit: Un
   // An order after corosync is not enough, because pcs requests pacemaker only when corosync runs.
   const early = units.filter(({ after }) => !after.some(unit => isDaemon(unit) && unit !== corosync));
   const isParkedAhead = (unit: string): boolean => parkable.includes(unit) && !isDaemon(unit);
-  return early.filter(({ after }) => after.some(isParkedAhead)).map(({ name }) => name);
+  const afterParked = early.filter(({ after }) => after.some(isParkedAhead)).map(({ name }) => name);
+  return [...afterParked, ...late.filter(unit => pulledIn.has(unit))];
 }
 
 /** A request for corosync alone may pull in units that come after pacemaker. muster-unpark.service parks those again. */

@@ -55,7 +55,7 @@ export async function parkQueuedUnits(
     if (queued.role === 'own' && !entry?.isWatched) return { ...queued, isWatched: false };
     return { ...queued, isWatched: await startStopMarker(queued.unit, systemd) };
   };
-  const entries = units.filter(({ comesWithDaemon, staysListed }) => staysListed || !comesWithDaemon).map(toListEntry);
+  const entries = units.filter(unit => unit.staysListed || unit.isLate || !unit.comesWithDaemon).map(toListEntry);
   const marked = await Promise.all(entries.map(withMarker));
   const bound = await findRunningBoundUnits(units, ports);
   const listed = [...marked, ...bound];

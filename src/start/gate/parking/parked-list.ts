@@ -22,7 +22,7 @@ export interface ParkedUnit {
   readonly role: ParkedUnitRole;
   /**
    * True if the unit must wait not only for pacemaker, but also for a service of muster.yaml that starts after
-   * pacemaker.
+   * pacemaker. A service of the file is late only if a daemon pulls it in.
    */
   readonly isLate: boolean;
   /** True if the unit was enabled when muster listed it. If it is disabled later, somebody wants it to stay down. */

@@ -3,7 +3,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import type { JobRequestResult, UnitFacts } from '../../../system/systemd/systemd.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { requestUnitStartWithout } from '../partial-start.ts';
-import { findConflictsToOverrule } from '../stops/service-conflicts.ts';
+import { findConflictsToOverrule, stopConflictingUnits } from '../stops/service-conflicts.ts';
 import { retryAsDependency } from './manual-start.ts';
 import { readParkedUnits } from './parked-list.ts';
 import { findPrematureUnits } from './premature-units.ts';
@@ -23,21 +23,19 @@ export async function prepareParkedRequest(
   const { systemd } = ports;
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
   const overruled = await findConflictsToOverrule(unit.id, context, firstRunAt);
-  const conflicts = overruled
-    .filter(({ starting }) => !premature.includes(starting.id))
-    .map(({ running }) => running.id);
+  const due = overruled.filter(({ starting }) => !premature.includes(starting.id));
+  // systemd refuses a request that would replace a job.
+  const certain = due.filter(({ running, isRequired }) => isRequired && running.job === undefined);
+  const conflicts = certain.map(({ running }) => running.id);
   const againstConflicts =
     conflicts.length > 0 ? await systemd.prepareStart(unit.id, { watched: [], conflicts }, stop.signal) : undefined;
 
   const requestWithout = async (without: readonly string[]): Promise<JobRequestResult> => {
-    if (againstConflicts && without.length === 0) {
-      const job = await againstConflicts.send();
-      if (job) return { job };
-    }
-    const result = await requestUnitStartWithout(without, context, unit, stop.signal);
-    // The stops come last, because a refused start must not leave both units down.
+    const job = againstConflicts && without.length === 0 ? await againstConflicts.send() : undefined;
+    const result = job ? { job } : await requestUnitStartWithout(without, context, unit, stop.signal);
+    // The other stops come last, because a refused start must not leave both units down.
     const isQueued = 'job' in result && result.job.id !== 0;
-    if (isQueued) for (const other of conflicts) await systemd.stopReplacingJobs(other);
+    if (isQueued) await stopConflictingUnits(job ? due.filter(conflict => !certain.includes(conflict)) : due, systemd);
     return result;
   };
   return {

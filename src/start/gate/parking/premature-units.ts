@@ -32,7 +32,7 @@ export async function findPrematureUnits(
   return premature.filter(name => !needed.has(name));
 }
 
-async function listUntried(units: readonly UnitFacts[], systemd: Systemd): Promise<string[]> {
+export async function listUntried(units: readonly UnitFacts[], systemd: Systemd): Promise<string[]> {
   const untried: string[] = [];
   for (const { name, conditionAt } of units.filter(isInactiveWithoutJob))
     if (!(await isInThisBoot(conditionAt, systemd))) untried.push(name);

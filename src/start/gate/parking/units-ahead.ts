@@ -12,7 +12,7 @@ import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '.
 import { listRunningDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
-import { getServiceId, listServicesWithOwnWait } from '../unit-ids.ts';
+import { getServiceId, listServicesWithOwnWait, readAwaitedUnitIds } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { prepareParkedRequest } from './parked-request.ts';
 import { startParkedUnits } from './pending-starts.ts';
@@ -24,6 +24,8 @@ export interface NextServices {
   readonly units: readonly string[];
   /** False while they still have to wait for their `requires`. */
   readonly isDue: boolean;
+  /** The prerequisites that they are about to wait for. */
+  readonly awaited?: ReadonlySet<string>;
 }
 
 export async function startParkedUnitsAheadOf(
@@ -79,7 +81,8 @@ async function findUnitsAhead(next: NextServices, context: RunContext): Promise<
   // muster-unpark.service looks after the units that a daemon pulls in.
   const requested = await findReachableUnits(next.isDue ? roots : [], readUnit, listUnitsStartedWith);
   const down = (await Promise.all([...requested].map(readUnit))).filter(facts => !isUp(facts));
-  const ahead = await findReachableUnits([...roots, ...down.flatMap(listEarlier)], readUnit, listEarlier);
+  const awaited = await findAwaitedLateUnits(next, parked, context);
+  const ahead = await findReachableUnits([...roots, ...awaited, ...down.flatMap(listEarlier)], readUnit, listEarlier);
   const candidates = parked.filter(({ unit }) => ahead.has(unit));
 
   const notYet = [...roots, ...candidates.filter(entry => wouldStartDaemon(entry, context)).map(({ unit }) => unit)];
@@ -95,7 +98,20 @@ async function findUnitsAhead(next: NextServices, context: RunContext): Promise<
     if (startsNextDaemon || waiting.some(id => started.has(id))) notYet.push(unit);
   }
   const blocked = await findReachableUnits(notYet, readUnit, ({ before }) => before.filter(unit => ahead.has(unit)));
-  return candidates.filter(({ unit }) => !blocked.has(unit));
+  return candidates.filter(({ unit }) => awaited.includes(unit) || !blocked.has(unit));
+}
+
+/** Such a unit has to start now whatever it is ordered after, or the service would wait for it for ever. */
+async function findAwaitedLateUnits(
+  { awaited }: NextServices,
+  parked: readonly ParkedUnit[],
+  context: RunContext,
+): Promise<string[]> {
+  if (awaited === undefined) return [];
+  const prerequisites = context.config.prerequisites.filter(({ name }) => awaited.has(name));
+  const ids = await readAwaitedUnitIds({ ...context, config: { ...context.config, prerequisites } });
+  const late = parked.filter(entry => entry.isLate && !wouldStartDaemon(entry, context));
+  return late.map(({ unit }) => unit).filter(unit => ids.has(unit));
 }
 
 function wouldStartDaemon({ unit, role }: ParkedUnit, context: RunContext): boolean {

@@ -59,6 +59,7 @@ interface StartedCluster {
 
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;
+  readonly #isStoppable: (entry: ParkedUnit) => boolean;
   /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
   #units: ParkedUnit[] = [];
   /** The listed units that can run only while a waiting unit has its job. */
@@ -68,8 +69,10 @@ export class WaitingUnitTracker {
   /** True once the wait has lasted beyond its first seconds. */
   #hasWaited = false;
 
-  constructor(ports: WaitingPorts) {
+  /** A stop also counts for the dispensable services of the file. */
+  constructor(ports: WaitingPorts, listDispensable: () => readonly string[]) {
     this.#ports = ports;
+    this.#isStoppable = entry => needsStopMarker(entry) || listDispensable().includes(entry.unit);
   }
 
   get all(): readonly ParkedUnit[] {
@@ -84,12 +87,8 @@ export class WaitingUnitTracker {
     await this.#addMissingMarkers(saved);
   }
 
-  /** Lists the units whose jobs wait behind the gate. A stop also counts for the `dispensable` services of the file. */
-  async add(
-    queued: readonly UnitQueuedBehindGate[],
-    graph: WaitingJobGraph,
-    dispensable: readonly string[],
-  ): Promise<void> {
+  /** Lists the units whose jobs wait behind the gate. */
+  async add(queued: readonly UnitQueuedBehindGate[], graph: WaitingJobGraph): Promise<void> {
     const ports = this.#ports;
     this.#graph = graph;
     const siteUnits = queued.filter(({ unit }) => !isMusterUnit(unit) && !sbdUnits.includes(unit));
@@ -104,13 +103,15 @@ export class WaitingUnitTracker {
       findDependencies(services, ports.systemd),
     ]);
     const found = [...siteUnits.map(toListEntry).map(markQueued), ...afterTargets];
-    const isStoppable = (entry: ParkedUnit): boolean => needsStopMarker(entry) || dispensable.includes(entry.unit);
-    const watched = await this.#addMarkers([...found, ...bound].filter(isStoppable), [...ofDaemons, ...ofServices]);
+    const watched = await this.#addMarkers([...found, ...bound].filter(this.#isStoppable), [
+      ...ofDaemons,
+      ...ofServices,
+    ]);
 
     const saved = await readParkedUnits(ports);
     const entries = found.map((entry): ParkedUnit => {
       const known = saved.find(({ unit }) => unit === entry.unit) ?? entry;
-      const isWatched = isStoppable(entry) && watched.includes(entry.unit);
+      const isWatched = this.#isStoppable(entry) && watched.includes(entry.unit);
       return isWatched ? { ...known, isWatched, wasQueued: true } : known;
     });
     const list = mergeParkedLists(mergeParkedLists(entries, bound), saved);
@@ -287,7 +288,7 @@ export class WaitingUnitTracker {
 
   /** Gives a stop marker to each parked unit that is down and has none, because another process has listed it. */
   async #addMissingMarkers(saved: readonly ParkedUnit[]): Promise<void> {
-    const entries = saved.filter(entry => needsStopMarker(entry) && !entry.wasQueued && !entry.isWatched);
+    const entries = saved.filter(entry => this.#isStoppable(entry) && !entry.wasQueued && !entry.isWatched);
     if (entries.length === 0) return;
     const states = await this.#ports.systemd.list(entries.map(({ unit }) => unit));
     const running = states.filter(isUpOrStarting).map(({ name }) => name);

@@ -4,22 +4,26 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isInactiveWithoutJob, isUpWithoutJob, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInactiveWithoutJob, isUpWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
-import type { RunContext } from '../../context/run-context.ts';
+import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import { isIndispensable, isInThisBoot, readParkedUnits } from '../parking/parked-list.ts';
-import { listDispensableServices } from '../unit-ids.ts';
+import { hasUnitFailed } from '../parking/unit-results.ts';
+import { listDispensableServices, listServicesById } from '../unit-ids.ts';
 import { listConflictingUnits } from './conflicting-unit.ts';
 import { findLastStartByHand } from './last-start.ts';
 import { findUnitsWhoseStopHarmsRun } from './overruled-units.ts';
 import { listUnitsStartedWith } from './stop-markers.ts';
+import { isUpOrStarting } from './stopped-units.ts';
 
 interface Conflict {
   readonly starting: UnitFacts;
   readonly running: UnitFacts;
+  /** False if the request may succeed without the `starting` unit. */
+  readonly isRequired: boolean;
 }
 
-/** Returns the conflicts that this unit and its requirements win, so that the running unit has to stop. */
+/** Returns the conflicts that this unit and its dependencies win, so that the running unit has to stop. */
 export async function findConflictsToOverrule(
   id: string,
   context: RunContext,
@@ -33,21 +37,34 @@ export async function findConflictsToOverrule(
   const overruled: Conflict[] = [];
   for (const conflict of conflicts.filter(({ running }) => !spared.has(running.id))) {
     const isOlder = conflict.running.inactiveExitAt < startedByHandAt;
-    if (isOlder || (await isAwaitedByCluster(conflict.starting, id, context))) overruled.push(conflict);
+    if (isOlder || (await isAwaitedByCluster(conflict.starting, id, context, firstRunAt))) overruled.push(conflict);
   }
   return overruled;
+}
+
+/** Call this once systemd has accepted the request. */
+export async function stopConflictingUnits(conflicts: readonly Conflict[], systemd: Systemd): Promise<void> {
+  for (const { starting, running, isRequired } of conflicts) {
+    const isStarted = isRequired || (await systemd.list([starting.id])).some(isUpOrStarting);
+    if (isStarted) await systemd.stopReplacingJobs(running.id);
+  }
 }
 
 async function findConflicts(id: string, { ports }: RunContext): Promise<Conflict[]> {
   const readUnit = createCachedUnitReader(ports.systemd);
   const conflicts: Conflict[] = [];
-  for (const name of await findReachableUnits([id], readUnit, listRequirementsStartedWith)) {
+  const required = await findReachableUnits([id], readUnit, listRequirementsStartedWith);
+  for (const name of await findReachableUnits([id], readUnit, listUnitsStartedWith)) {
     const starting = await readUnit(name);
     if (starting.loadState !== 'loaded' || !isInactiveWithoutJob(starting)) continue;
     const others = await Promise.all(listConflictingUnits(starting).map(readUnit));
-    conflicts.push(...others.filter(isUpWithoutJob).map(running => ({ starting, running })));
+    conflicts.push(...others.filter(isRunning).map(running => ({ starting, running, isRequired: required.has(name) })));
   }
   return conflicts;
+}
+
+function isRunning(unit: UnitFacts): boolean {
+  return isUpWithoutJob(unit) || (unit.activeState === 'activating' && unit.job?.type !== 'stop');
 }
 
 function listRequirementsStartedWith(unit: UnitFacts): string[] {
@@ -55,13 +72,20 @@ function listRequirementsStartedWith(unit: UnitFacts): string[] {
 }
 
 /**
- * True if the cluster needs the `service`, and the unit has waited for its first start. After a failure, somebody may
+ * True if the cluster needs the `service`, and this is its first start. After a failure, somebody may
  * have started the other unit as a replacement.
  */
-async function isAwaitedByCluster(unit: UnitFacts, service: string, context: RunContext): Promise<boolean> {
+async function isAwaitedByCluster(
+  unit: UnitFacts,
+  service: string,
+  context: RunContext,
+  firstRunAt: Milliseconds,
+): Promise<boolean> {
   if (listDispensableServices(context).includes(service)) return false;
+  const isInFile = listServicesById(context).some(other => other.unit === service);
+  if (isInFile && !isBootRun(context)) return unit.conditionAt < firstRunAt;
   const listed = await readParkedUnits(context.ports);
   if (!listed.some(entry => entry.unit === service && isIndispensable(entry))) return false;
-  const hasWaited = listed.some(entry => entry.unit === unit.id);
-  return hasWaited && !(await isInThisBoot(unit.conditionAt, context.ports.systemd));
+  const { systemd } = context.ports;
+  return !hasUnitFailed(unit) && !(await isInThisBoot((await systemd.unit(service)).conditionAt, systemd));
 }

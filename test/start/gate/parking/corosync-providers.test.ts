@@ -3,7 +3,7 @@ import { defaultCorosyncConfPath } from '../../../../src/cluster/corosync-conf.t
 import { corosync } from '../../../../src/cluster/unit-names.ts';
 import { corosyncConf } from '../../../harnesses/lab/cluster-files.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { boot, failsAtFirst, waitsForData, type Boot, type BootOptions } from '../support/boot.ts';
+import { boot, failsAtFirst, follows, waitsForData, type Boot, type BootOptions } from '../support/boot.ts';
 
 const keys: VirtualUnit = { name: 'keys.service', type: 'oneshot' };
 const tunnel: VirtualUnit = { name: 'tunnel.service' };
@@ -129,4 +129,61 @@ test('an optional one starts without the stopped unit that it wants', async () =
   node.systemctl(30_000, 'stop', log.name);
   await node.run('up');
   expect(node.world.systemd.activeUnits([log.name, tunnel.name])).toEqual([tunnel.name]);
+});
+
+const slow = (unit: VirtualUnit, more: Partial<VirtualUnit> = {}): VirtualUnit => ({
+  name: unit.name,
+  starts: [{ takes: 1000 }],
+  ...more,
+});
+const routes: VirtualUnit = { name: 'routes.service', after: [tunnel.name], before: [corosync] };
+
+test.each([
+  { site: 'a unit after the last one', enabled: [slow(keys), slow(tunnel), routes], order: [keys, tunnel, routes] },
+  {
+    site: 'a unit between them',
+    enabled: [slow(keys), slow(routes, { after: [keys.name], before: [tunnel.name] }), tunnel],
+    order: [keys, routes, tunnel],
+  },
+  { site: 'a reversed list', enabled: [slow(keys, { after: [tunnel.name] }), slow(tunnel)], order: [tunnel, keys] },
+  {
+    site: 'a unit that the first one wants',
+    enabled: [slow(keys, { wants: [routes.name] }), slow(tunnel), routes],
+    order: [tunnel, routes, keys],
+  },
+])('they keep the order of the unit files with $site', async ({ enabled, order }) => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, enabled);
+  await node.run('up');
+  const names = order.map(({ name }) => name);
+  expect(node.started().filter(unit => names.includes(unit))).toEqual(names);
+});
+
+test('a unit after one of them waits with it for another prerequisite', async () => {
+  const node = await bootWithoutRing(waitsForData(services), [keys, tunnel, routes]);
+  node.at(200_000, () => node.world.host.files.put('/srv/data'));
+  await node.run('up');
+  expect(node.startsOf(routes.name)[0]).toBeGreaterThanOrEqual(200_000);
+});
+
+test('a unit after a stopped one does not wait for it', async () => {
+  const file = 'version: 1\nservices: [{ unit: tunnel, required: false }, corosync, pacemaker]';
+  const node = await bootWithoutRing(`${file}\nprerequisites: { data: { path: /srv/data } }`, [tunnel, routes]);
+  node.systemctl(100_000, 'stop', tunnel.name);
+  node.at(200_000, () => node.world.host.files.put('/srv/data'));
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([tunnel.name, routes.name])).toEqual([routes.name]);
+});
+
+test.each([
+  {
+    result: 'waits for the cluster if the address comes',
+    addresses: ['10.77.0.11'],
+    order: [routes.name, corosync, follows.name],
+  },
+  { result: 'starts after them if it does not come', addresses: [], order: [routes.name, follows.name] },
+])('a unit after pacemaker $result', async ({ addresses, order }) => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, [keys, slow(tunnel), slow(routes, routes), follows]);
+  node.at(91_999, () => setRingAddress(node, addresses));
+  await node.run('up');
+  expect(node.started().filter(unit => order.includes(unit))).toEqual(order);
 });

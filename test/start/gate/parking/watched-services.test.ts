@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { keepClusterDown } from '../../../../src/start/gate/parking/park-jobs.ts';
 import { readParkedUnits } from '../../../../src/start/gate/parking/parked-list.ts';
 import { WaitingUnitTracker } from '../../../../src/start/gate/parking/waiting-units.ts';
 import { ignoreStopsOfServices } from '../../../../src/start/gate/parking/watched-services.ts';
@@ -24,7 +25,7 @@ test.each([0, 200_000])('a service whose job a stop of the cluster takes after %
   node.systemctl(time + 10_000, 'stop', pacemaker, corosync);
   await node.run('up');
   await node.pass(10_000);
-  const nextRun = new WaitingUnitTracker(node.ports);
+  const nextRun = new WaitingUnitTracker(node.ports, () => []);
   await nextRun.load();
   await nextRun.recordStops();
   expect(await waitsForNextStart(node)).toBe(true);
@@ -48,4 +49,17 @@ test('a stop no longer counts once the cluster depends on the service', async ()
   expect(await waitsForNextStart(node)).toBe(false);
   await ignoreStopsOfServices([shop], node.ports);
   expect(await waitsForNextStart(node)).toBe(true);
+});
+
+test('a stop also counts for an optional service that the gate has listed', async () => {
+  const node = await lateBy(700_000, { file: waitsForData(optionalFirst), enabled: [{ name: shop }], gated: [shop] });
+  const parking = keepClusterDown(
+    [shop, corosync, pacemaker].map(unit => ({ unit, evenIfHeld: false })),
+    node.ports,
+  );
+  await Promise.all([parking, node.pass(1000)]);
+  node.systemctl(30_000, 'stop', shop);
+  await node.run('up');
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([shop, pacemaker])).toEqual([pacemaker]);
 });

@@ -39,7 +39,7 @@ test('another attempt does not stop the replacement of a failed service', async 
   expect(node.world.systemd.activeUnits([app, spare.name])).toEqual([spare.name]);
 });
 
-test('a unit that the service only wants stops nothing', async () => {
+test('a wanted unit that cannot start stops nothing', async () => {
   const keys = { name: 'keys.service', conflicts: [spare.name], requires: ['missing.service'] };
   const units = [{ name: app, wants: [keys.name], conflicts: ['other.service'] }, keys, { name: spare.name }];
   const node = await lateBy(0, { file, units });
@@ -55,5 +55,23 @@ test('a required first service stops a unit that has taken its job behind the ga
   const node = await lateBy(60_000, { file: first, enabled: [{ name: app }], gated: [app], units: [spare] });
   node.systemctl(30_000, 'start', spare.name);
   expect((await node.run('up')).code).toBe(0);
+  expect(node.world.systemd.activeUnits([app, spare.name])).toEqual([app]);
+});
+
+const link = { name: 'link.service' };
+
+test.each<{ rival: string; ofApp?: Partial<VirtualUnit>; ofSpare?: Partial<VirtualUnit> }>([
+  { rival: 'has started during the wait' },
+  { rival: 'is still starting', ofSpare: { timeoutStart: Infinity, starts: [{ takes: 40_000 }] } },
+  { rival: 'conflicts with its requirement', ofApp: { requires: [link.name] }, ofSpare: { conflicts: [link.name] } },
+  { rival: 'conflicts with a unit that it wants', ofApp: { wants: [link.name] }, ofSpare: { conflicts: [link.name] } },
+])('in a typed run, a required first service stops a unit that $rival', async ({ ofApp, ofSpare }) => {
+  const units = [{ name: app, ...ofApp }, { ...spare, ...ofSpare }, link];
+  const node = await lateBy(60_000, { file: waitsForData('services: [app, corosync, pacemaker]'), units });
+  await node.pass(1000);
+  node.trigger = 'manual';
+  node.systemctl(30_000, 'start', spare.name);
+  await node.run('up');
+  await node.pass(60_000);
   expect(node.world.systemd.activeUnits([app, spare.name])).toEqual([app]);
 });

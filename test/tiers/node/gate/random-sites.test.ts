@@ -8,9 +8,10 @@ import { chooseSeeds, playInParallel, reportFailedSeed } from '../support/seeds.
 
 /**
  * They have a unit that refuses requests, a conflict, a failed requirement, a first service that pacemaker pulls in, and
- * a stop of a service that has started ahead of its turn. The last two have a partial start, and sockets with an alias.
+ * a stop of a service that has started ahead of its turn. The others have a partial start, sockets with an alias,
+ * a helper behind a service with `requires`, and a provider of the ring address.
  */
-const fixedSeeds = [1084, 3042, 3109, 592107829, 901682, 5016879, 7100123];
+const fixedSeeds = [1084, 3042, 3109, 592107829, 901682, 5016879, 7100123, 8400788, 9306708, 9200124];
 const seeds = chooseSeeds('MUSTER_SITES', fixedSeeds);
 
 // Each wait in a boot has a limit of its own.
@@ -18,9 +19,9 @@ test(`${seeds.length} random sites break no law, beginning with seed ${seeds[0]}
   const failures: string[] = [];
   await playInParallel(seeds, async unplayed => {
     for (const seed of unplayed) {
-      await using lab = await Lab.create({ daemons: 'dummy' });
-      const node = lab.node('n1');
       const site = generateSite(seed);
+      await using lab = await Lab.create(site.provider ? { daemons: 'dummy', ring: 'late' } : { daemons: 'dummy' });
+      const node = lab.node('n1');
       const enabled = await bootEnabled(node, site);
       if (!hasWorkingStack(site, enabled)) continue;
       const muster = await bootWithMuster(node, site);

@@ -28,16 +28,17 @@ function startsWithoutReload(title: string, services: string, site: NonNullable<
 interface Conflict {
   readonly ofTunnel: readonly string[];
   readonly ofSpare: readonly string[];
+  readonly site?: Life['site'];
 }
 
-function stopsConflictingUnit(title: string, { ofTunnel, ofSpare }: Conflict): Life {
+function stopsConflictingUnit(title: string, { ofTunnel, ofSpare, site }: Conflict): Life {
   const [startSpare, startTunnel] = ['systemctl start spare', withEnable('start', 'tunnel')];
   const checks = [hasState('spare.service', 'inactive'), hasState('tunnel.service', 'active')];
   return {
     title,
     ...onDummies,
     config: `${parksSoon}services: [tunnel, corosync, pacemaker]\n`,
-    site: { 'tunnel.service': oneshot({ unit: ofTunnel }), 'exporter.service': afterCluster() },
+    site: { 'tunnel.service': oneshot({ unit: ofTunnel }), 'exporter.service': afterCluster(), ...site },
     files: unitFiles({ 'spare.service': oneshot({ unit: ofSpare }) }),
     events: [
       {
@@ -154,4 +155,9 @@ export const parkedRequestLives: readonly Life[] = [
     ofSpare: [],
   }),
   stopsConflictingUnit('a service that a unit conflicts with', { ofTunnel: [], ofSpare: ['Conflicts=tunnel.service'] }),
+  stopsConflictingUnit('a conflict with a wanted unit', {
+    ofTunnel: ['Wants=link.service'],
+    ofSpare: ['Conflicts=link.service'],
+    site: { 'link.service': oneshot({}) },
+  }),
 ];
