@@ -104,6 +104,12 @@ test.each<[string, Outcome, Units]>([
   ['has lost its device', 'starts', onDevice(downSince(stoppedAt - 1))],
   ['has lost a device that is back', 'starts', onDevice({ ...up, activeEnterAt: stoppedAt + 1 })],
   ['has never had its device', 'starts', onDevice({})],
+  ['was stopped while it waited for its device', 'starts', { ...onDevice({}), [store]: { bindsTo: [device] } }],
+  [
+    'was stopped before it or the unit that it is bound to had run',
+    'stays down',
+    { ...stopOf(store), [store]: { bindsTo: [disk], after: [disk] }, [disk]: {} },
+  ],
   ['was stopped through another unit', 'stays down', { ...onDisk, ...stopOf(disk) }],
   ['was stopped through a unit that runs again', 'starts', { ...onDisk, [disk]: { ...up, activeExitAt: stoppedAt } }],
   ['was stopped long after another unit ended', 'stays down', { ...onDisk, [disk]: downSince(2000) }],

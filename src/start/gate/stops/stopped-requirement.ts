@@ -108,10 +108,15 @@ async function mayDependencyHaveCausedStop(
   const markers = await Promise.all(watchedDependencies.map(({ name }) => readUnit(stopMarkerName(name))));
 
   // These cause a stop by being down, and the others only by getting a stop themselves.
-  const bound = reached.flatMap(({ bindsTo, stopPropagatedFrom }) => [...bindsTo, ...stopPropagatedFrom]);
+  const bound = reached.flatMap(listEffectiveBindings);
   const isCause = (other: UnitFacts): boolean =>
     bound.includes(other.name) ? !wasUpAround(other, stoppedAt) : hasStoppedAroundOrAfter(other, stoppedAt);
   return [...dependencies, ...markers].some(isCause);
+}
+
+/** systemd stops only a bound unit that has started. But a stop may just have ended the wait for a missing device. */
+function listEffectiveBindings({ bindsTo, stopPropagatedFrom, inactiveExitAt }: UnitFacts): string[] {
+  return [...bindsTo, ...stopPropagatedFrom].filter(unit => inactiveExitAt > 0 || unit.endsWith('.device'));
 }
 
 function wasUpAround(unit: UnitFacts, time: Milliseconds): boolean {
