@@ -65,16 +65,17 @@ stop_overruled_units() { # UNITS
 # src/start/gate/stops/service-conflicts.ts explains why only the first start counts.
 stop_units_overruled_by_services() { # SERVICES
   for service in $(only "$(units_in_file)" "$1"); do
-    for winner in $(with_running_conflict "$(those_down "$(requested_with "$service")")"); do
+    for winner in $(with_running_conflict "$(those_down "$(reach "$service" Requires,BindsTo those_not_active)")"); do
       if has_not_run "$service" && may_overrule "$winner" "$service"; then stop_rivals "$winner"; fi
     done
   done
 }
 
 may_overrule() { # UNIT SERVICE
-  [ "$(property "$1" ActiveState)" != failed ] || return 1
+  read_facts "$(show_each "$fact_names" "$1")"
+  if has_failed || is_finished_oneshot; then return 1; fi
   # systemd would refuse the start, so both units would be down.
-  ! show_each LoadState "$(reach "$*" Requires,BindsTo)" | grep -qv '=loaded$'
+  ! show_each LoadState "$(reach "$2" Requires,BindsTo)" | grep -qv '=loaded$'
 }
 
 stop_rivals() { # UNIT

@@ -103,7 +103,7 @@ export class RunProgress {
   finishesBoot = false;
   /** Set if the check of corosync.conf has passed without proof, so that the start of corosync is only a trial. */
   isCorosyncOnTrial = false;
-  /** The prerequisites that were met or skipped when the turn of the latest service came. */
+  /** The `requires` of the services after the daemons that were met or skipped when the run last asked. */
   metPrerequisites: ReadonlySet<string> = new Set();
   /** The services that this run has started before their turn, because another unit or a check needs them. */
   readonly startedAhead = new Set<string>();

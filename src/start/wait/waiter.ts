@@ -262,7 +262,9 @@ export class PrerequisiteWaiter {
     this.#peers.watchIf(optional.some(({ name }) => isStillAwaited(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
     this.#lacksRequired = lastFirst.some(({ name, required }) => required && isStillAwaited(statuses.get(name)?.is));
-    this.queue.expectedFailure = predictCorosyncFailure(lastFirst, statuses, this.watchlist);
+    const failure = predictCorosyncFailure(lastFirst, statuses, this.watchlist);
+    if (failure) this.#noteMetPrerequisites();
+    this.queue.expectedFailure = failure;
     if (verdict.is === 'waiting' && this.#firstWait) this.#reportWait(corosync, awaited, statuses);
     return { verdict, statuses };
   }

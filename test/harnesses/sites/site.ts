@@ -64,6 +64,15 @@ export function generateSite(seed: number): Site {
 /** muster starts a provider only after `bootWait`, so the jobs cannot stay queued. */
 function chooseProvider({ units, wait, stopped }: Site, random: Random): string | undefined {
   if (wait === 'queued' || stopped !== undefined) return undefined;
+  // The manual says that a unit may pull a service in without the SAN if the ring address is missing too.
+  const pulledIn = listPulledInUnits(
+    units.filter(({ isListed }) => !isListed),
+    units,
+  );
+  const isServicePulledIn = units.some(
+    ({ name, isListed, type }) => isListed && type !== 'daemon' && pulledIn.has(name),
+  );
+  if (wait === 'parked' && isServicePulledIn) return undefined;
   const earlier = units.slice(
     0,
     units.findIndex(({ name }) => name === corosync),

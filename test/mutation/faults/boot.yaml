@@ -124,12 +124,12 @@ src/start/gate/gated-jobs.ts:
   later-service-let-through:
     test: test/start/services/queued-job-order.test.ts
     means: a service after pacemaker starts without what it requires
-    code: entry.isLate || later.includes(entry.unit)
+    code: entry.isLate || (later.includes(entry.unit) && !entry.comesWithDaemon)
     becomes: entry.isLate
   late-unit-let-through:
     test: test/start/services/queued-job-order.test.ts
     means: a unit starts before the later service that it is ordered after
-    code: entry.isLate || later.includes(entry.unit)
+    code: entry.isLate || (later.includes(entry.unit) && !entry.comesWithDaemon)
     becomes: later.includes(entry.unit)
   request-lost-in-parking:
     means: a start of the cluster during parking is lost

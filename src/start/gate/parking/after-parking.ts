@@ -1,17 +1,9 @@
 /** Once the jobs are parked, starts those units that must not wait for the cluster. */
-import { corosync } from '../../../cluster/unit-names.ts';
-import { ignoreAbort } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
 import { readAwaitedUnitIds } from '../unit-ids.ts';
-import {
-  findParkedUnitsAlong,
-  findUnitsAfterProviders,
-  listServicesBeforeCorosync,
-  startServicesBeforeCorosync,
-} from './corosync-providers.ts';
+import { CorosyncProviders } from './corosync-providers.ts';
 import { startCorosyncToExposeFailure, type ExpectedCorosyncFailure } from './expected-corosync-failure.ts';
 import { cancelMusterStartJob } from './park-jobs.ts';
 import type { ParkedUnit } from './parked-list.ts';
@@ -28,15 +20,17 @@ export class ParkedUnitStarter {
   expectedFailure: ExpectedCorosyncFailure | undefined;
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
-  readonly #loop: GateLoop;
-  /** The services before corosync, which may provide what it lacks. */
-  #providers: 'not-started' | 'starting' | 'done' = 'not-started';
-  readonly #passedProviders = new Set<string>();
+  readonly #providers: CorosyncProviders;
 
   constructor(context: RunContext, bootWait: BootWaitTracker, loop: GateLoop) {
     this.#context = context;
     this.#bootWait = bootWait;
-    this.#loop = loop;
+    this.#providers = new CorosyncProviders(context, {
+      bootWait,
+      isNeeded: () => this.#areProvidersNeeded,
+      startOtherUnits: () => loop.serialize(() => this.#startOtherUnits()),
+      onChange: loop.onDue,
+    });
   }
 
   /** The next time at which `startDueUnits` has more to do, although nothing else has changed. */
@@ -53,8 +47,8 @@ export class ParkedUnitStarter {
       await cancelMusterStartJob(ports, { unlessAwaited: true });
     const isPaused = ports.clock.now() < progress.pausedUntil;
     if (this.#isFailureExpected && !isPaused) {
-      this.#startProvidersOnce();
-      const isSureToFail = this.expectedFailure?.isRejected === true && this.#providers !== 'starting';
+      await this.#providers.startIfNeeded();
+      const isSureToFail = this.expectedFailure?.isRejected === true && !this.#providers.areStarting;
       if (isSureToFail) await startCorosyncToExposeFailure(this.#context);
     }
     await this.#startOtherUnits();
@@ -69,48 +63,16 @@ export class ParkedUnitStarter {
   async readWhichStartWithoutCluster(): Promise<(parked: ParkedUnit) => boolean> {
     const awaited = await readAwaitedUnitIds(this.#context, { beforeCorosync: true });
     const isAwaited = ({ unit, isLate }: ParkedUnit): boolean => awaited.has(unit) && !isLate;
-    const isDueWithoutCorosync = this.#isFailureExpected ? await this.#readWhichAreDueWithoutCorosync() : () => false;
+    const isDueWithoutCorosync = this.#isFailureExpected ? await this.#providers.readWhichMayStart() : () => false;
     return entry => {
       if (entry.role === 'own' || entry.role === 'needs') return false;
       return isAwaited(entry) || isDueWithoutCorosync(entry);
     };
   }
 
-  /** corosync is not sure to fail while a unit that is ordered before it may provide what it lacks. */
-  async #readWhichAreDueWithoutCorosync(): Promise<(parked: ParkedUnit) => boolean> {
-    const context = this.#context;
-    const afterProviders = await findUnitsAfterProviders(this.#passedProviders, context);
-    const upToCorosync = await findParkedUnitsAlong('after', [corosync], context);
-    const mayCorosyncWork = this.#providers === 'starting' && upToCorosync.size > 1;
-    const afterCorosync = await findParkedUnitsAlong('before', mayCorosyncWork ? [corosync] : [], context);
-    return ({ unit, isLate }) => {
-      if (afterProviders.has(unit) || afterCorosync.has(unit)) return false;
-      return !isLate || upToCorosync.has(unit);
-    };
-  }
-
-  /** This runs in the background, because a service may take long and the gate's loop must go on. */
-  #startProvidersOnce(): void {
-    const { progress, stop, finished } = this.#context;
-    const isNeeded = (): boolean =>
-      this.#isFailureExpected && this.expectedFailure?.isOnlyCause === true && progress.hasRequestedNothing;
-    if (this.#providers !== 'not-started' || !isNeeded()) return;
-    if (listServicesBeforeCorosync(this.#context).length === 0) return;
-
-    this.#providers = 'starting';
-    const finish = (): void => {
-      this.#providers = 'done';
-      this.#loop.onDue();
-    };
-    startServicesBeforeCorosync(this.#context, {
-      isNeeded,
-      firstRunAt: this.#bootWait.firstInvocationAt,
-      passed: this.#passedProviders,
-      startOtherUnits: () => this.#loop.serialize(() => this.#startOtherUnits()),
-    })
-      .catch(ignoreSystemdError)
-      .then(finish)
-      .catch(ignoreAbort(AbortSignal.any([stop.signal, finished])));
+  get #areProvidersNeeded(): boolean {
+    if (!this.#isFailureExpected || !this.#context.progress.hasRequestedNothing) return false;
+    return this.expectedFailure?.isOnlyCause === true;
   }
 
   get #isFailureExpected(): boolean {

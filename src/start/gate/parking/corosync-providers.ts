@@ -4,73 +4,181 @@
  */
 import { corosync } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
-import { untilAborted } from '../../../lib/async.ts';
+import { ignoreAbort, timedOut, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { hasQueuedStartJob, type UnitDetails } from '../../../system/systemd/systemd.ts';
+import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
+import { hasQueuedStartJob, isUp, type UnitDetails } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { comesBeforeDaemons } from '../../services/queued-job-order.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
+import { readStartLimit } from '../../services/start-limit.ts';
+import type { BootWaitTracker } from '../boot-wait.ts';
 import { listOmittableServices } from '../partial-start.ts';
 import { findLastStartOfMuster } from '../stops/last-start.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { findHoldByOtherUnit } from '../stops/stop-requests.ts';
 import { isUpOrStarting, mayHaveBeenStopped } from '../stops/stopped-units.ts';
-import { getServiceId } from '../unit-ids.ts';
+import { getServiceId, listServicesWithOwnWait } from '../unit-ids.ts';
 import { repeatCorosyncCheck } from './expected-corosync-failure.ts';
-import { readParkedDaemons, readParkedUnits } from './parked-list.ts';
+import { readParkedDaemons, readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { listUntried } from './premature-units.ts';
 import { hasUnitFailed } from './unit-results.ts';
 
 const resultPollMs: Milliseconds = 1000;
 
-export function listServicesBeforeCorosync({ config, progress }: RunContext): Service[] {
-  // The cluster's wait does not cover the `requires` of a later service.
-  const mayComeFirst = ({ unit, requires }: Service): boolean =>
-    requires.length === 0 && progress.unitFacts.get(unit)?.before.includes(corosync) === true;
-  return config.services.filter(service => comesBeforeDaemons(service.unit, config) || mayComeFirst(service));
-}
-
-interface ProviderStart {
+interface ProviderHost {
+  readonly bootWait: BootWaitTracker;
   readonly isNeeded: () => boolean;
-  readonly firstRunAt: Milliseconds;
-  /** Gets each service that has had its turn. */
-  readonly passed: Set<string>;
   /** Requests the other parked units that can start by now, because the next service may be ordered after them. */
   readonly startOtherUnits: () => Promise<void>;
+  /** Is called when more services or other units may start. */
+  readonly onChange: () => void;
 }
 
-/** Starts them once and in their order, for as long as `isNeeded`. A failed one gets its attempts with the cluster. */
-export async function startServicesBeforeCorosync(
-  context: RunContext,
-  { isNeeded, firstRunAt, passed, startOtherUnits }: ProviderStart,
-): Promise<void> {
-  for (;;) {
-    await startOtherUnits();
-    const service = await findNextProvider(passed, context);
-    if (service === undefined) return waitForResultOfProviders(context, isNeeded);
-    const hold = await findHoldByOtherUnit(context, await readParkedDaemons(context.ports), firstRunAt);
-    if (hold || !isNeeded()) return;
-    const hasSucceeded = await startUnlessDone(context, service.unit, firstRunAt);
-    passed.add(service.unit);
-    if (service.required && !hasSucceeded) return;
+/** `blocked` follows a stop, or a required service that fails or hangs. That one gets its attempts with the cluster. */
+type ProviderState = 'idle' | 'starting' | 'blocked';
+
+export class CorosyncProviders {
+  readonly #context: RunContext;
+  readonly #host: ProviderHost;
+  #state: ProviderState = 'idle';
+  /** The services that have had their one start of this run. */
+  readonly #passed = new Set<string>();
+
+  constructor(context: RunContext, host: ProviderHost) {
+    this.#context = context;
+    this.#host = host;
+  }
+
+  get areStarting(): boolean {
+    return this.#state === 'starting';
+  }
+
+  /** The starts run in the background, because a service may take long and the gate's loop must go on. */
+  async startIfNeeded(): Promise<void> {
+    const { stop, finished } = this.#context;
+    if (this.#state !== 'idle' || !this.#host.isNeeded()) return;
+    if ((await this.#findNext()) === undefined) return;
+    this.#state = 'starting';
+    this.#startInOrder()
+      .catch(ignoreSystemdError)
+      .then(state => this.#enter(state ?? 'blocked'))
+      .catch(ignoreAbort(AbortSignal.any([stop.signal, finished])));
+  }
+
+  /** Says which parked units may start without corosync. It is not sure to fail while a unit before it has yet to start. */
+  async readWhichMayStart(): Promise<(parked: ParkedUnit) => boolean> {
+    const context = this.#context;
+    const afterProviders = await findUnitsAfterUntried(await this.#findAwaitedServices(), context);
+    const upToCorosync = await findParkedUnitsAlong('after', [corosync], context);
+    const afterCorosync = await findParkedUnitsAlong('before', [corosync], context);
+    return ({ unit, isLate }) => {
+      if (upToCorosync.has(unit)) return !afterProviders.has(unit);
+      if (isLate) return false;
+      if (this.areStarting && upToCorosync.size > 1 && afterCorosync.has(unit)) return false;
+      return this.#state === 'blocked' || !afterProviders.has(unit);
+    };
+  }
+
+  /** While muster starts none, another unit may pull a service in. A missing prerequisite may need that ring too. */
+  async #findAwaitedServices(): Promise<Service[]> {
+    const { ports } = this.#context;
+    const remaining = await this.#findRemaining();
+    if (this.areStarting || remaining.length === 0) return remaining;
+    const others = (await readParkedUnits(ports)).filter(({ role, wasQueued }) => role === 'follows' && !wasQueued);
+    const roots = others.filter(({ isLate }) => !isLate).map(({ unit }) => unit);
+    const pulledIn = await findReachableUnits(roots, createCachedUnitReader(ports.systemd), listUnitsStartedWith);
+    return remaining.filter(({ unit }) => !pulledIn.has(getServiceId(this.#context, unit)));
+  }
+
+  #enter(state: ProviderState): void {
+    this.#state = state;
+    this.#host.onChange();
+  }
+
+  async #startInOrder(): Promise<ProviderState> {
+    const context = this.#context;
+    const { bootWait, isNeeded, startOtherUnits } = this.#host;
+    const firstRunAt = bootWait.firstInvocationAt;
+    for (;;) {
+      await startOtherUnits();
+      const service = await this.#findNext();
+      if (service === undefined) break;
+      if (await findHoldByOtherUnit(context, await readParkedDaemons(context.ports), firstRunAt)) return 'blocked';
+      if (!isNeeded()) break;
+      const hasSucceeded = await startUnlessDone(context, service, firstRunAt);
+      this.#passed.add(service.unit);
+      if (service.required && !hasSucceeded) {
+        this.#resumeOnceUp(service);
+        return 'blocked';
+      }
+    }
+    await this.#waitForResult();
+    return 'idle';
+  }
+
+  /** Its Restart= or an administrator may still bring the service up. */
+  #resumeOnceUp({ unit }: Service): void {
+    const resume = (): void => {
+      if (this.#state === 'blocked') this.#enter('idle');
+    };
+    this.#context.unitStates.when(unit, isUp, resume, this.#context.finished);
+  }
+
+  /** Resolves once the units before corosync have started, and the run has seen what they provide. */
+  async #waitForResult(): Promise<void> {
+    const context = this.#context;
+    const { ports, finished } = context;
+    const ahead = [...(await findParkedUnitsAlong('after', [corosync], context))];
+    while (this.#host.isNeeded()) {
+      const isStarting = (await ports.systemd.list(ahead)).some(hasQueuedStartJob);
+      if (!isStarting && (await repeatCorosyncCheck(context))?.status !== 'met') return;
+      await ports.clock.sleep(resultPollMs, finished);
+    }
+  }
+
+  async #findRemaining(): Promise<Service[]> {
+    const context = this.#context;
+    const { config, progress } = context;
+    const upToCorosync = await findParkedUnitsAlong('after', [corosync], context);
+    const isAhead = (unit: string): boolean => unit === corosync || upToCorosync.has(unit);
+    const mayProvide = ({ unit }: Service): boolean =>
+      comesBeforeDaemons(unit, config) || progress.unitFacts.get(unit)?.before.some(isAhead) === true;
+    return config.services.filter(service => mayProvide(service) && !this.#passed.has(service.unit));
+  }
+
+  /** The order of the unit files wins over the list. If possible, that also holds for the units that a service pulls in. */
+  async #findNext(): Promise<Service | undefined> {
+    const context = this.#context;
+    const readUnit = createCachedUnitReader(context.ports.systemd);
+    const remaining = await this.#findRemaining();
+    const withOwnWait = listServicesWithOwnWait(context);
+    const due = remaining.filter(({ unit }) => !withOwnWait.includes(getServiceId(context, unit)));
+    const startable: Service[] = [];
+    for (const service of due) {
+      const id = getServiceId(context, service.unit);
+      const waiting = await findUnitsAfterUntried(
+        remaining.filter(other => other !== service),
+        context,
+      );
+      if (waiting.has(id)) continue;
+      const started = await findReachableUnits([id], readUnit, listUnitsStartedWith);
+      if (![...started].some(unit => waiting.has(unit))) return service;
+      startable.push(service);
+    }
+    return startable[0] ?? due[0];
   }
 }
 
-/** Returns the parked units that are ordered after such a service, unless it has started or is among the `passed`. */
-export async function findUnitsAfterProviders(
-  passed: ReadonlySet<string>,
-  context: RunContext,
-): Promise<ReadonlySet<string>> {
+async function findUnitsAfterUntried(services: readonly Service[], context: RunContext): Promise<ReadonlySet<string>> {
   const { systemd } = context.ports;
-  const remaining = await Promise.all(
-    listRemainingProviders(passed, context).map(({ unit }) => systemd.unit(getServiceId(context, unit))),
-  );
-  return findParkedUnitsAlong('before', await listUntried(remaining, systemd), context);
+  const units = await Promise.all(services.map(({ unit }) => systemd.unit(getServiceId(context, unit))));
+  return findParkedUnitsAlong('before', await listUntried(units, systemd), context);
 }
 
 /** Returns the parked `roots`, and the parked units that their Before= or After= leads to. */
-export async function findParkedUnitsAlong(
+async function findParkedUnitsAlong(
   order: 'before' | 'after',
   roots: readonly string[],
   { ports }: RunContext,
@@ -83,50 +191,22 @@ export async function findParkedUnitsAlong(
   );
 }
 
-/** Resolves once the units before corosync have started, and the run has seen what they provide. */
-async function waitForResultOfProviders(context: RunContext, isNeeded: () => boolean): Promise<void> {
-  const { ports, finished } = context;
-  const ahead = [...(await findParkedUnitsAlong('after', [corosync], context))];
-  while (isNeeded()) {
-    const isStarting = (await ports.systemd.list(ahead)).some(hasQueuedStartJob);
-    if (!isStarting && (await repeatCorosyncCheck(context))?.status !== 'met') return;
-    await ports.clock.sleep(resultPollMs, finished);
-  }
-}
-
-function listRemainingProviders(passed: ReadonlySet<string>, context: RunContext): Service[] {
-  return listServicesBeforeCorosync(context).filter(({ unit }) => !passed.has(unit));
-}
-
-/** The order of the unit files wins over the list. If possible, that also holds for the units that a service pulls in. */
-async function findNextProvider(passed: ReadonlySet<string>, context: RunContext): Promise<Service | undefined> {
-  const readUnit = createCachedUnitReader(context.ports.systemd);
-  const remaining = listRemainingProviders(passed, context);
-  const startable: Service[] = [];
-  for (const service of remaining) {
-    const id = getServiceId(context, service.unit);
-    const waiting = await findUnitsAfterProviders(new Set([...passed, service.unit]), context);
-    if (waiting.has(id)) continue;
-    const started = await findReachableUnits([id], readUnit, listUnitsStartedWith);
-    if (![...started].some(unit => waiting.has(unit))) return service;
-    startable.push(service);
-  }
-  return startable[0] ?? remaining[0];
-}
-
 /** A failed service gets a start in each run, because the cluster may depend on it. */
 async function wasStopped(context: RunContext, details: UnitDetails, firstRunAt: Milliseconds): Promise<boolean> {
   if (isUpOrStarting(details) || hasUnitFailed(details) || !mayHaveBeenStopped(details)) return false;
   return details.activeExitAt > (await findLastStartOfMuster(context, firstRunAt));
 }
 
-async function startUnlessDone(context: RunContext, unit: string, firstRunAt: Milliseconds): Promise<boolean> {
+async function startUnlessDone(context: RunContext, service: Service, firstRunAt: Milliseconds): Promise<boolean> {
+  const { unit } = service;
   const details = await context.ports.systemd.details(unit);
   if (await wasStopped(context, details, firstRunAt)) return false;
   const without = listOmittableServices(context.config, details);
   const request = await requestAheadOfTurn(context, { unit, firstRunAt, without });
   if (request === undefined) return true;
   if ('refused' in request) return false;
-  const { result } = await untilAborted(request.job.ended, context.finished);
-  return result === 'done';
+  // The service may itself wait for what another unit provides.
+  const { limit } = await readStartLimit(context, service);
+  const end = await withTimeout(request.job.ended, limit, context.ports.clock, context.finished);
+  return end !== timedOut && end.result === 'done';
 }

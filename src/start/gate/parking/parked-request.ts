@@ -3,7 +3,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import type { JobRequestResult, UnitFacts } from '../../../system/systemd/systemd.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { requestUnitStartWithout } from '../partial-start.ts';
-import { findConflictsToOverrule, stopConflictingUnits } from '../stops/service-conflicts.ts';
+import { judgeServiceConflicts, stopConflictingUnits } from '../stops/service-conflicts.ts';
 import { retryAsDependency } from './manual-start.ts';
 import { readParkedUnits } from './parked-list.ts';
 import { findPrematureUnits } from './premature-units.ts';
@@ -22,7 +22,7 @@ export async function prepareParkedRequest(
   const { ports, stop } = context;
   const { systemd } = ports;
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
-  const overruled = await findConflictsToOverrule(unit.id, context, firstRunAt);
+  const { overruled, displaced } = await judgeServiceConflicts(unit.id, context, firstRunAt);
   const due = overruled.filter(({ starting }) => !premature.includes(starting.id));
   // systemd refuses a request that would replace a job.
   const certain = due.filter(({ running, isRequired }) => isRequired && running.job === undefined);
@@ -40,7 +40,7 @@ export async function prepareParkedRequest(
   };
   return {
     async send(omitted) {
-      const result = await requestWithout([...omitted, ...premature]);
+      const result = await requestWithout([...omitted, ...displaced, ...premature]);
       // The start matters more than the order of the premature units, but less than a stop.
       return omitted.length > 0 ? result : retryAsDependency(unit.id, result, systemd, stop.signal);
     },

@@ -7,7 +7,7 @@ import type { Service } from '../../../config/config.ts';
 import { withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
-import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, listUnitsThatStart, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { listRunningDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
@@ -98,7 +98,21 @@ async function findUnitsAhead(next: NextServices, context: RunContext): Promise<
     if (startsNextDaemon || waiting.some(id => started.has(id))) notYet.push(unit);
   }
   const blocked = await findReachableUnits(notYet, readUnit, ({ before }) => before.filter(unit => ahead.has(unit)));
-  return candidates.filter(({ unit }) => awaited.includes(unit) || !blocked.has(unit));
+  const due = [...awaited, ...(next.isDue ? [] : await findReleasedLateUnits(parked, context))];
+  return parked.filter(({ unit }) => due.includes(unit) || (ahead.has(unit) && !blocked.has(unit)));
+}
+
+/** A late unit must not wait for the `requires` of a service that it neither follows nor pulls in. */
+async function findReleasedLateUnits(parked: readonly ParkedUnit[], context: RunContext): Promise<string[]> {
+  const readUnit = createCachedUnitReader(context.ports.systemd);
+  const notYet = parked
+    .filter(entry => entry.role === 'own' || wouldStartDaemon(entry, context))
+    .map(({ unit }) => unit);
+  const late = parked.filter(({ isLate }) => isLate).map(({ unit }) => unit);
+  const waiting = await findReachableUnits(notYet, readUnit, facts =>
+    isUp(facts) ? [] : [...facts.before.filter(unit => late.includes(unit)), ...listUnitsThatStart(facts)],
+  );
+  return late.filter(unit => !waiting.has(unit));
 }
 
 /** Such a unit has to start now whatever it is ordered after, or the service would wait for it for ever. */

@@ -8,7 +8,7 @@ import { isInactiveWithoutJob, isUpWithoutJob, type Systemd, type UnitFacts } fr
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import { isIndispensable, isInThisBoot, readParkedUnits } from '../parking/parked-list.ts';
-import { hasUnitFailed } from '../parking/unit-results.ts';
+import { hasUnitFailed, isFinishedOneshot } from '../parking/unit-results.ts';
 import { listDispensableServices, listServicesById } from '../unit-ids.ts';
 import { listConflictingUnits } from './conflicting-unit.ts';
 import { findLastStartByHand } from './last-start.ts';
@@ -23,23 +23,32 @@ interface Conflict {
   readonly isRequired: boolean;
 }
 
-/** Returns the conflicts that this unit and its dependencies win, so that the running unit has to stop. */
-export async function findConflictsToOverrule(
+interface JudgedConflicts {
+  /** The running unit has to stop. */
+  readonly overruled: Conflict[];
+  /** The units that the request only wants. It has to leave them out, because the later start wins. */
+  readonly displaced: string[];
+}
+
+/** Judges the conflicts of this unit and of its dependencies. */
+export async function judgeServiceConflicts(
   id: string,
   context: RunContext,
   firstRunAt: Milliseconds,
-): Promise<Conflict[]> {
+): Promise<JudgedConflicts> {
+  const judged: JudgedConflicts = { overruled: [], displaced: [] };
   const conflicts = await findConflicts(id, context);
-  if (conflicts.length === 0) return [];
+  if (conflicts.length === 0) return judged;
 
   const spared = await findUnitsWhoseStopHarmsRun(context, clusterDaemonUnits);
   const startedByHandAt = await findLastStartByHand(context, firstRunAt);
-  const overruled: Conflict[] = [];
   for (const conflict of conflicts.filter(({ running }) => !spared.has(running.id))) {
-    const isOlder = conflict.running.inactiveExitAt < startedByHandAt;
-    if (isOlder || (await isAwaitedByCluster(conflict.starting, id, context, firstRunAt))) overruled.push(conflict);
+    const { starting, running, isRequired } = conflict;
+    if (running.inactiveExitAt < startedByHandAt) judged.overruled.push(conflict);
+    else if (!isRequired) judged.displaced.push(starting.id);
+    else if (await isAwaitedByCluster(starting, id, context, firstRunAt)) judged.overruled.push(conflict);
   }
-  return overruled;
+  return judged;
 }
 
 /** Call this once systemd has accepted the request. */
@@ -87,5 +96,7 @@ async function isAwaitedByCluster(
   const listed = await readParkedUnits(context.ports);
   if (!listed.some(entry => entry.unit === service && isIndispensable(entry))) return false;
   const { systemd } = context.ports;
-  return !hasUnitFailed(unit) && !(await isInThisBoot((await systemd.unit(service)).conditionAt, systemd));
+  // The request skips a finished oneshot.
+  if (hasUnitFailed(unit) || (await isFinishedOneshot(unit, systemd))) return false;
+  return !(await isInThisBoot((await systemd.unit(service)).conditionAt, systemd));
 }

@@ -187,3 +187,39 @@ test.each([
   await node.run('up');
   expect(node.started().filter(unit => order.includes(unit))).toEqual(order);
 });
+
+test('a last service before such a unit starts once its own prerequisite is met', async () => {
+  const file = waitsForData('services: [corosync, pacemaker, { unit: tunnel, requires: [data] }]');
+  const node = await bootWithoutRing(file, [slow(tunnel), { ...routes, requires: [tunnel.name] }]);
+  node.at(200_000, () => node.world.host.files.put('/srv/data'));
+  await node.run('up');
+  expect([requestsOf(node, tunnel), requestsOf(node, routes)]).toEqual([[200_000], [201_000]]);
+});
+
+test('the next one starts once somebody has brought a failed one up', async () => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, [slow(keys, failsAtFirst), tunnel]);
+  node.systemctl(200_000, 'start', keys.name);
+  await node.run('up');
+  expect(requestsOf(node, tunnel)).toEqual([200_000]);
+});
+
+test('an optional one that hangs delays the next one by its startTimeout', async () => {
+  const file =
+    'version: 1\nservices: [{ unit: keys, required: false, startTimeout: 30s }, tunnel, corosync, pacemaker]';
+  const node = await bootWithoutRing(file, [{ ...keys, starts: [{ takes: 3_600_000 }] }, tunnel]);
+  await node.run('up');
+  expect(requestsOf(node, tunnel)).toEqual([120_000]);
+});
+
+test.each([
+  { obstacle: 'another prerequisite is missing', file: waitsForData(services), first: keys },
+  {
+    obstacle: 'an earlier one hangs',
+    file: `version: 1\n${services}`,
+    first: { ...keys, starts: [{ takes: 3_600_000 }] },
+  },
+])('a unit may pull one in if $obstacle, because that may need the ring too', async ({ file, first }) => {
+  const node = await bootWithoutRing(file, [first, tunnel, { ...routes, requires: [tunnel.name] }]);
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([tunnel.name, routes.name])).toEqual([tunnel.name, routes.name]);
+});

@@ -62,3 +62,18 @@ test.each([
   const units = order.split(' ').map(name => `${name}.service`);
   expect([(await node.run('up')).code, orderOf(node, ...units)]).toEqual([0, units]);
 });
+
+test.each<{ settings: Partial<VirtualUnit>; waits: boolean }>([
+  { settings: {}, waits: false },
+  { settings: { after: ['web.service'] }, waits: true },
+  { settings: { wants: ['web.service'] }, waits: true },
+])('a unit with $settings waits for the `requires` of a later service: $waits', async ({ settings, waits }) => {
+  const web = { name: 'web.service', after: [db.name] };
+  const node = await lateBy(dataAt, {
+    file: waitsForData('services: [corosync, pacemaker, db, { unit: web, requires: [data] }]'),
+    enabled: [{ ...db, after: [] }, web, { ...exporter, ...settings }],
+    gated: [db.name, web.name],
+  });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(exporter.name).map(time => time >= dataAt)).toEqual([waits]);
+});

@@ -64,7 +64,6 @@ test.each<{ rival: string; ofApp?: Partial<VirtualUnit>; ofSpare?: Partial<Virtu
   { rival: 'has started during the wait' },
   { rival: 'is still starting', ofSpare: { timeoutStart: Infinity, starts: [{ takes: 40_000 }] } },
   { rival: 'conflicts with its requirement', ofApp: { requires: [link.name] }, ofSpare: { conflicts: [link.name] } },
-  { rival: 'conflicts with a unit that it wants', ofApp: { wants: [link.name] }, ofSpare: { conflicts: [link.name] } },
 ])('in a typed run, a required first service stops a unit that $rival', async ({ ofApp, ofSpare }) => {
   const units = [{ name: app, ...ofApp }, { ...spare, ...ofSpare }, link];
   const node = await lateBy(60_000, { file: waitsForData('services: [app, corosync, pacemaker]'), units });
@@ -74,4 +73,37 @@ test.each<{ rival: string; ofApp?: Partial<VirtualUnit>; ofSpare?: Partial<Virtu
   await node.run('up');
   await node.pass(60_000);
   expect(node.world.systemd.activeUnits([app, spare.name])).toEqual([app]);
+});
+
+test.each<{ ofApp: Partial<VirtualUnit>; ofLink: Partial<VirtualUnit>; running: string[] }>([
+  { ofApp: { wants: [link.name] }, ofLink: {}, running: [app, spare.name] },
+  { ofApp: { requires: [link.name] }, ofLink: {}, running: [app, link.name] },
+  {
+    ofApp: { requires: [link.name] },
+    ofLink: { type: 'oneshot', starts: [{ takes: 10 }] },
+    running: [app, spare.name],
+  },
+])('after a conflict with the dependency $ofLink of a parked service with $ofApp, $running run', async scene => {
+  const node = await lateBy(200_000, {
+    file: waitsForData('services: [app, corosync, pacemaker]'),
+    enabled: [
+      { name: app, ...scene.ofApp },
+      { ...link, ...scene.ofLink },
+    ],
+    gated: [app],
+    units: [{ ...spare, conflicts: [link.name] }],
+  });
+  node.systemctl(100_000, 'start', spare.name);
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([app, link.name, spare.name])).toEqual(scene.running);
+});
+
+test('`muster up` stops an older unit that conflicts with a wanted one', async () => {
+  const units = [{ name: app, wants: [link.name] }, link, { ...spare, conflicts: [link.name] }];
+  const node = await lateBy(0, { file, units });
+  node.systemctl(1000, 'start', spare.name);
+  await node.pass(2000);
+  node.trigger = 'manual';
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([app, link.name, spare.name])).toEqual([app, link.name]);
 });

@@ -155,8 +155,8 @@ export const parkedRequestLives: readonly Life[] = [
     ofSpare: [],
   }),
   stopsConflictingUnit('a service that a unit conflicts with', { ofTunnel: [], ofSpare: ['Conflicts=tunnel.service'] }),
-  stopsConflictingUnit('a conflict with a wanted unit', {
-    ofTunnel: ['Wants=link.service'],
+  stopsConflictingUnit('a conflict with a requirement', {
+    ofTunnel: ['Requires=link.service'],
     ofSpare: ['Conflicts=link.service'],
     site: { 'link.service': oneshot({}) },
   }),

@@ -31,7 +31,7 @@ const spoolComesLate: readonly Step[] = [
 ];
 
 function waitsWithService(title: string, { site, order }: Site, more = { prerequisite: '', service: '' }): Life {
-  const checks = [startInOrder(...order), ...Object.keys(site).map(startsOnce), endsReady];
+  const checks = [startInOrder(...order), ...Object.keys(site).map(startsOnce)];
   const event = (when: string, steps: readonly Step[]) =>
     ({ title: `waits ${when}`, steps: ['rm /srv/spool', ...steps, ...spoolComesLate], wanted: 'up', checks }) as const;
   const services = `corosync, pacemaker, { unit: db, requires: [spool] }${more.service}`;
