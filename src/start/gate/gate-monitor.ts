@@ -27,7 +27,7 @@ import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failur
 import { openGate } from './parking/park-jobs.ts';
 import { keepRestartingUnitsParked } from './parking/restarting-units.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { getServiceId, listServicesWithOwnWait, recordUnitIdsOfFile } from './unit-ids.ts';
+import { getServiceId, recordUnitIdsOfFile } from './unit-ids.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
@@ -53,7 +53,7 @@ export class GateMonitor {
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #lastOperation: Promise<unknown> = Promise.resolve();
   #isLateStartPrepared = false;
-  #failureOutlook: { readonly failure: ExpectedCorosyncFailure; readonly withOwnWait: string[] } | undefined;
+  #failureOutlook: { readonly failure: ExpectedCorosyncFailure; readonly met: ReadonlySet<string> } | undefined;
   /** The file whose units the fallback knows. A reload replaces the one of the run. */
   #recordedConfig: Config | undefined;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
@@ -84,7 +84,7 @@ export class GateMonitor {
 
   set expectedFailure(failure: ExpectedCorosyncFailure | undefined) {
     // A service may provide what corosync lacks once its own wait has ended.
-    const outlook = failure && { failure, withOwnWait: listServicesWithOwnWait(this.#context) };
+    const outlook = failure && { failure, met: this.#context.progress.metPrerequisites };
     if (isDeepStrictEqual(outlook, this.#failureOutlook)) return;
     this.#failureOutlook = outlook;
     this.#parkedStarter.expectedFailure = failure;

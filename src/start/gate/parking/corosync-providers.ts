@@ -2,12 +2,12 @@
  * A service before the daemons may provide what the check of corosync.conf lacks: the ring address, a name or a key. It
  * and muster would then wait for each other, so muster starts those services if nothing but that check is unmet.
  */
-import { corosync } from '../../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
 import { ignoreAbort, timedOut, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
-import { hasQueuedStartJob, isUp, type UnitDetails } from '../../../system/systemd/systemd.ts';
+import { hasQueuedStartJob, isUp, listUnitsThatStart, type UnitDetails } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { comesBeforeDaemons } from '../../services/queued-job-order.ts';
@@ -19,11 +19,11 @@ import { findLastStartOfMuster } from '../stops/last-start.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { findHoldByOtherUnit } from '../stops/stop-requests.ts';
 import { isUpOrStarting, mayHaveBeenStopped } from '../stops/stopped-units.ts';
-import { getServiceId, listServicesWithOwnWait } from '../unit-ids.ts';
+import { getServiceId } from '../unit-ids.ts';
 import { repeatCorosyncCheck } from './expected-corosync-failure.ts';
 import { readParkedDaemons, readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { listUntried } from './premature-units.ts';
-import { hasUnitFailed } from './unit-results.ts';
+import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
 const resultPollMs: Milliseconds = 1000;
 
@@ -43,6 +43,7 @@ export class CorosyncProviders {
   readonly #context: RunContext;
   readonly #host: ProviderHost;
   #state: ProviderState = 'idle';
+  #blocker: string | undefined;
   /** The services that have had their one start of this run. */
   readonly #passed = new Set<string>();
 
@@ -58,6 +59,10 @@ export class CorosyncProviders {
   /** The starts run in the background, because a service may take long and the gate's loop must go on. */
   async startIfNeeded(): Promise<void> {
     const { stop, finished } = this.#context;
+    if (this.#state === 'blocked' && (await this.#hasBlockerRecovered())) {
+      this.#state = 'idle';
+      this.#blocker = undefined;
+    }
     if (this.#state !== 'idle' || !this.#host.isNeeded()) return;
     if ((await this.#findNext()) === undefined) return;
     this.#state = 'starting';
@@ -73,8 +78,9 @@ export class CorosyncProviders {
     const afterProviders = await findUnitsAfterUntried(await this.#findAwaitedServices(), context);
     const upToCorosync = await findParkedUnitsAlong('after', [corosync], context);
     const afterCorosync = await findParkedUnitsAlong('before', [corosync], context);
+    const lacking = await findUnitsLackingPrerequisite(context);
     return ({ unit, isLate }) => {
-      if (upToCorosync.has(unit)) return !afterProviders.has(unit);
+      if (upToCorosync.has(unit)) return !afterProviders.has(unit) && !lacking.has(unit);
       if (isLate) return false;
       if (this.areStarting && upToCorosync.size > 1 && afterCorosync.has(unit)) return false;
       return this.#state === 'blocked' || !afterProviders.has(unit);
@@ -110,7 +116,8 @@ export class CorosyncProviders {
       const hasSucceeded = await startUnlessDone(context, service, firstRunAt);
       this.#passed.add(service.unit);
       if (service.required && !hasSucceeded) {
-        this.#resumeOnceUp(service);
+        this.#blocker = service.unit;
+        context.unitStates.onChange(service.unit, this.#host.onChange);
         return 'blocked';
       }
     }
@@ -119,11 +126,11 @@ export class CorosyncProviders {
   }
 
   /** Its Restart= or an administrator may still bring the service up. */
-  #resumeOnceUp({ unit }: Service): void {
-    const resume = (): void => {
-      if (this.#state === 'blocked') this.#enter('idle');
-    };
-    this.#context.unitStates.when(unit, isUp, resume, this.#context.finished);
+  async #hasBlockerRecovered(): Promise<boolean> {
+    const { systemd } = this.#context.ports;
+    if (this.#blocker === undefined) return false;
+    const facts = await systemd.unit(this.#blocker);
+    return isUp(facts) || (await isFinishedOneshot(facts, systemd));
   }
 
   /** Resolves once the units before corosync have started, and the run has seen what they provide. */
@@ -145,7 +152,9 @@ export class CorosyncProviders {
     const isAhead = (unit: string): boolean => unit === corosync || upToCorosync.has(unit);
     const mayProvide = ({ unit }: Service): boolean =>
       comesBeforeDaemons(unit, config) || progress.unitFacts.get(unit)?.before.some(isAhead) === true;
-    return config.services.filter(service => mayProvide(service) && !this.#passed.has(service.unit));
+    const lacking = await findUnitsLackingPrerequisite(context);
+    const isOpen = ({ unit }: Service): boolean => !this.#passed.has(unit) && !lacking.has(getServiceId(context, unit));
+    return config.services.filter(service => mayProvide(service) && isOpen(service));
   }
 
   /** The order of the unit files wins over the list. If possible, that also holds for the units that a service pulls in. */
@@ -153,10 +162,8 @@ export class CorosyncProviders {
     const context = this.#context;
     const readUnit = createCachedUnitReader(context.ports.systemd);
     const remaining = await this.#findRemaining();
-    const withOwnWait = listServicesWithOwnWait(context);
-    const due = remaining.filter(({ unit }) => !withOwnWait.includes(getServiceId(context, unit)));
     const startable: Service[] = [];
-    for (const service of due) {
+    for (const service of remaining) {
       const id = getServiceId(context, service.unit);
       const waiting = await findUnitsAfterUntried(
         remaining.filter(other => other !== service),
@@ -167,8 +174,20 @@ export class CorosyncProviders {
       if (![...started].some(unit => waiting.has(unit))) return service;
       startable.push(service);
     }
-    return startable[0] ?? due[0];
+    return startable[0] ?? remaining[0];
   }
+}
+
+/** Returns the later services that lack a required prerequisite, and the units that would pull them in. */
+function findUnitsLackingPrerequisite(context: RunContext): Promise<ReadonlySet<string>> {
+  const { config, ports, progress, unitStates } = context;
+  const unmet = config.prerequisites.filter(({ name, required }) => required && !progress.metPrerequisites.has(name));
+  const waiting = listServicesAfterDaemons(config.services)
+    .filter(({ unit, requires }) => !isUp(unitStates.get(unit)) && unmet.some(({ name }) => requires.includes(name)))
+    .map(({ unit }) => getServiceId(context, unit));
+  return findReachableUnits(waiting, createCachedUnitReader(ports.systemd), facts =>
+    isUp(facts) || clusterDaemonUnits.includes(facts.name) ? [] : listUnitsThatStart(facts),
+  );
 }
 
 async function findUnitsAfterUntried(services: readonly Service[], context: RunContext): Promise<ReadonlySet<string>> {

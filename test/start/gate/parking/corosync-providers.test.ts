@@ -223,3 +223,27 @@ test.each([
   await node.run('up');
   expect(node.world.systemd.activeUnits([tunnel.name, routes.name])).toEqual([tunnel.name, routes.name]);
 });
+
+test('the next one starts once a very slow oneshot has finished', async () => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, [{ ...keys, starts: [{ takes: 320_000 }] }, tunnel]);
+  await node.run('up');
+  expect(requestsOf(node, tunnel)).toEqual([410_000]);
+});
+
+test.each([
+  { required: false, ofRoutes: {}, started: [tunnel.name, routes.name] },
+  { required: true, ofRoutes: {}, started: [routes.name] },
+  { required: true, ofRoutes: { requires: [tunnel.name] }, started: [] },
+])(
+  'if a last service lacks a prerequisite with required: $required, $started start',
+  async ({ required, ofRoutes, started }) => {
+    const prerequisites = `{ data: { path: /srv/data, required: ${required} } }`;
+    const list = 'corosync, pacemaker, { unit: tunnel, requires: [data] }, routes';
+    const node = await bootWithoutRing(`version: 1\nprerequisites: ${prerequisites}\nservices: [${list}]`, [
+      tunnel,
+      { ...routes, ...ofRoutes },
+    ]);
+    await node.run('up');
+    expect(node.world.systemd.activeUnits([tunnel.name, routes.name])).toEqual(started);
+  },
+);
