@@ -69,9 +69,12 @@ start_pending_units() { # UNITS
   stopped=
   due=$(lines_of "$1")
   [ -n "$due" ] || return 0
+  ignore_verify_jobs
   find_stops
   # This comes last, so that a silent systemd is not taken for one that knows of no stop.
-  units=$(find_pending_starts "$due") || return
+  units=$(find_pending_starts "$due")
+  was_silent=$? ignored_jobs=
+  [ "$was_silent" = 0 ] || return 1
   units=$(without "$stopped" "$units")
   [ -n "$units" ] || return 0
   printf 'requesting the parked units: %s\n' "$units"

@@ -51,6 +51,9 @@ units_in() { # UNITS PROPERTIES
   without '' "$(with_retries systemctl show --value --property="$2" -- $1 | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }')" | tr ' ' '\n'
 }
 
+# `show_each` hides these words of the form `Job=ID`.
+ignored_jobs=
+
 # Prints `UNIT NAME=VALUE...` for each unit. One call asks for all of them, because corosync may be waiting.
 show_each() { # PROPERTIES UNITS
   asked=$1
@@ -59,7 +62,10 @@ show_each() { # PROPERTIES UNITS
   [ $# -gt 0 ] || return 0
   answer=$(with_retries systemctl show --property="$asked" -- "$@") || return
   printf '%s\n\n' "$answer" | for name; do
-    while read -r line && [ -n "$line" ]; do name="$name $line"; done
+    while read -r line && [ -n "$line" ]; do
+      if has_word "$ignored_jobs" "$line"; then line=Job=; fi
+      name="$name $line"
+    done
     printf '%s\n' "$name"
   done
 }
@@ -112,6 +118,11 @@ reach() { # UNITS PROPERTIES [FILTER]
 
 queued_units() {
   with_retries systemctl list-jobs --no-legend --full | while read -r _ unit _; do printf '%s\n' "$unit"; done
+}
+
+# Requisite= gives a unit a job that does not start it. A request turns that job into a start job with the same id.
+ignore_verify_jobs() {
+  ignored_jobs=$(with_retries systemctl list-jobs --no-legend --full | sed -n 's/^ *\([0-9]*\) .* verify-active .*/Job=\1/p')
 }
 
 with_waiting_start() {

@@ -23,6 +23,7 @@ const [app, db, disk] = ['my\\x2dapp.service', 'db.service', 'srv.mount'];
 const up: Facts = { activeState: 'active', activeEnterAt: 1 };
 const wanted: Facts = { wantedBy: ['multi-user.target'] };
 const job: Facts = { job: { id: 20, type: 'start' } };
+const verified: Facts = { job: { id: 20, type: 'verify-active' } };
 const ended: Facts = { conditionAt: 5, inactiveExitAt: 5, inactiveEnterAt: 9, stateChangeAt: 9 };
 const failedAt = (conditionAt: number): Facts => ({ ...ended, activeState: 'failed', conditionAt });
 const stopOf = (unit: string, activeExitAt = 20): Units => ({ [stopMarkerName(unit)]: { activeExitAt } });
@@ -56,6 +57,8 @@ type Case = readonly [title: string, outcome: Outcome, app: Facts, others?: Unit
 const parked: readonly Case[] = [
   ['is untouched', 'starts', {}],
   ['has a job', 'stays down', job],
+  ['is only checked for a Requisite=', 'starts', verified],
+  ['was stopped, and is checked for a Requisite=', 'stays down', verified, stopOf(app)],
   ['is masked', 'stays down', { loadState: 'masked' }],
   ['is disabled', 'stays down', { unitFileState: 'disabled' }],
   ['runs', 'stays down', up],

@@ -87,7 +87,9 @@ async function findUnitsAwaitingUnpark(
   const early = units.filter(({ after }) => !after.some(unit => isDaemon(unit) && unit !== corosync));
   const isParkedAhead = (unit: string): boolean => parkable.includes(unit) && !isDaemon(unit);
   const afterParked = early.filter(({ after }) => after.some(isParkedAhead)).map(({ name }) => name);
-  return [...afterParked, ...late.filter(unit => pulledIn.has(unit))];
+  // systemd would check a Requisite= at once, and fail the request.
+  const requisites = (await Promise.all([...pulledIn].map(readUnit))).flatMap(({ requisite }) => requisite);
+  return [...afterParked, ...requisites.filter(isParkedAhead), ...late.filter(unit => pulledIn.has(unit))];
 }
 
 /** A request for corosync alone may pull in units that come after pacemaker. muster-unpark.service parks those again. */

@@ -136,7 +136,9 @@ export async function findUnitsNeedingStart(listed: readonly ParkedUnit[], syste
 
 async function needsStart(entry: ParkedUnit, systemd: Systemd): Promise<boolean> {
   const facts = await systemd.unit(entry.unit);
-  if (facts.job !== undefined || isMaskedOrNewlyDisabled(entry, facts)) return false;
+  // Requisite= gives a unit a job that does not start it.
+  const hasJob = facts.job !== undefined && facts.job.type !== 'verify-active';
+  if (hasJob || isMaskedOrNewlyDisabled(entry, facts)) return false;
   if (hasUnitFailed(facts)) return !(await wasTriedSinceClusterStart(facts, systemd));
   if (facts.activeState !== 'inactive') return false;
   if (!entry.wasQueued) return !(await isFinishedOneshot(facts, systemd));

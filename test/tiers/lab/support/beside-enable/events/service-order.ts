@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { onBoth, startInOrder, startsOnce } from '../checks.ts';
 import { boot, bootAndPark, debian11To13, defaultConfig, sanReturns, type Check, type Life } from '../life.ts';
-import { oneshot } from '../unit-texts.ts';
+import { oneshot, unitFiles } from '../unit-texts.ts';
 
 interface Site extends Required<Pick<Life, 'site'>> {
   readonly services: string;
@@ -33,6 +33,8 @@ const slow = (...unit: string[]): string => oneshot({ unit, start: 'sleep 1' });
 
 const wantedBy = (service: string, ...unit: string[]): string =>
   oneshot({ unit, install: `WantedBy=${service}.service` });
+const needsActive = (daemon: string, unit: string): Record<string, string> =>
+  unitFiles({ [`${daemon}.service.d/site.conf`]: `[Unit]\nRequisite=${unit}\nAfter=${unit}\n` });
 const guests = slow('After=pacemaker.service', 'RefuseManualStart=yes', 'RefuseManualStop=yes');
 const stillRefuses = onBoth(async node =>
   expect((await node.exec(['systemctl', 'start', 'guests'])).stderr).toContain('Operation refused'),
@@ -173,6 +175,30 @@ export const serviceOrderLives: readonly Life[] = [
     services: 'web, db, corosync, pacemaker',
     site: { 'web.service': slow('After=db.service'), 'db.service': slow() },
     order: ['db', 'web'],
+  }),
+  {
+    ...keepsOrder('a requisite of pacemaker', {
+      services: 'corosync, pacemaker',
+      site: { 'locks.service': slow('After=corosync.service') },
+      order: ['corosync', 'locks', 'pacemaker'],
+    }),
+    files: needsActive('pacemaker', 'locks.service'),
+  },
+  {
+    ...keepsOrder('a requisite of corosync', {
+      services: 'tunnel, corosync, pacemaker',
+      site: { 'tunnel.service': slow() },
+      order: ['tunnel', 'corosync'],
+    }),
+    files: needsActive('corosync', 'tunnel.service'),
+  },
+  keepsOrder('a requisite of a helper', {
+    services: 'corosync, pacemaker',
+    site: {
+      'db.service': slow('After=pacemaker.service'),
+      'exporter.service': wantedBy('pacemaker', 'Requisite=db.service', 'After=db.service'),
+    },
+    order: ['pacemaker', 'db', 'exporter'],
   }),
   keepsOrder('a lock manager that is not listed', {
     services: 'corosync, locks, pacemaker',
