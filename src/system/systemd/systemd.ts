@@ -233,8 +233,13 @@ export function isAutoRestartPending({ subState }: Pick<UnitState, 'subState'>):
  * Checks whether a start job is queued for a unit that is down. D-Bus signals omit a job's type, so a job of unknown
  * type counts as a start, because there is nothing to stop.
  */
-export function hasQueuedStartJob({ job }: UnitState): boolean {
-  return job !== undefined && job.type !== 'stop' && job.type !== 'nop';
+export function hasQueuedStartJob(unit: UnitState): boolean {
+  return hasEffectiveJob(unit) && unit.job?.type !== 'stop' && unit.job?.type !== 'nop';
+}
+
+/** Requisite= gives a unit a job that only checks its state. */
+export function hasEffectiveJob({ job }: UnitState): boolean {
+  return job !== undefined && job.type !== 'verify-active';
 }
 
 /** Returns the units that pull this one in or trigger it. */

@@ -4,7 +4,13 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  hasEffectiveJob,
+  isUp,
+  listUnitsThatStart,
+  type Systemd,
+  type UnitFacts,
+} from '../../../system/systemd/systemd.ts';
 import { startAndRepeatCrossedStops } from '../stops/crossed-stops.ts';
 import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
@@ -136,9 +142,7 @@ export async function findUnitsNeedingStart(listed: readonly ParkedUnit[], syste
 
 async function needsStart(entry: ParkedUnit, systemd: Systemd): Promise<boolean> {
   const facts = await systemd.unit(entry.unit);
-  // Requisite= gives a unit a job that does not start it.
-  const hasJob = facts.job !== undefined && facts.job.type !== 'verify-active';
-  if (hasJob || isMaskedOrNewlyDisabled(entry, facts)) return false;
+  if (hasEffectiveJob(facts) || isMaskedOrNewlyDisabled(entry, facts)) return false;
   if (hasUnitFailed(facts)) return !(await wasTriedSinceClusterStart(facts, systemd));
   if (facts.activeState !== 'inactive') return false;
   if (!entry.wasQueued) return !(await isFinishedOneshot(facts, systemd));

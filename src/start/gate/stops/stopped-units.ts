@@ -7,6 +7,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { gateUnit, musterWaitingTarget } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import {
+  hasEffectiveJob,
   hasQueuedStartJob,
   isUp,
   type Systemd,
@@ -50,7 +51,7 @@ interface StopsBeforeStart extends StoppedUnits {
 }
 
 export function isUpOrStarting(unit: UnitState): boolean {
-  if (unit.job !== undefined) return hasQueuedStartJob(unit);
+  if (hasEffectiveJob(unit)) return hasQueuedStartJob(unit);
   return isUp(unit) || unit.activeState === 'activating';
 }
 
