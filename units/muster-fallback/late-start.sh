@@ -78,7 +78,7 @@ request_beside_run() {
   start_pending_units "$with_daemons $(find_units_ahead "$(listed_daemons) $with_daemons" '' "$postponed")"
   was_refused=$?
   mark_queued 'needs|wants|follows'
-  [ -z "$postponed" ] || remove_jobs "$(waiting_last_first "$postponed")"
+  [ -z "$postponed" ] || remove_jobs "$(waiting_last_first "$(late_units_of_daemons)")"
   [ "$was_refused" = 0 ] || return 0
   # With nothing left to request, this unit must not delay pacemaker once more.
   grep -qsvE "$daemon_line| (needs|wants|follows)( enabled)?( watched)? queued\$" "$parked" || rm -f "$folder/unpark"
@@ -87,10 +87,18 @@ request_beside_run() {
 # A daemon may pull in units that wait with a service of the run. src/start/gate/parking/own-wait.ts picks those.
 late_units_of_daemons() {
   late=$(listed_with '(own|needs) late( enabled)?( watched)?')
-  [ -n "$late" ] || return 0
+  [ -n "$late" ] && has_untried_service || return 0
   for late_unit in $(only "$(requested_with "$(listed_daemons)")" "$late"); do
     if has_not_run "$late_unit"; then printf '%s\n' "$late_unit"; fi
   done
+}
+
+# After its last service, the run itself requests the late units.
+has_untried_service() {
+  for own_unit in $(without "$daemons" "$(listed_with 'own( enabled)?( watched)?')"); do
+    if has_not_run "$own_unit"; then return 0; fi
+  done
+  return 1
 }
 
 has_only_own_jobs() {

@@ -20,6 +20,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
+import { startsInItsTurn } from '../gate/parking/parked-prerequisite.ts';
 import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
 import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from '../gate/partial-start.ts';
@@ -183,7 +184,7 @@ async function startOnce(
       const cluster = await findClusterServiceNeededBy(context, facts);
       if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
       else if (context.dryRun) return 'would-start';
-      else {
+      else if (!(await startsInItsTurn(facts, context))) {
         if (facts.stopWhenUnneeded) await preventStopWhenUnneeded([facts.id], context.ports);
         isSent = true;
         return await startUnit(context, facts, prerequisite);

@@ -102,14 +102,17 @@ describe('unpark', () => {
     });
   });
 
-  test('parks a late unit again that pacemaker pulls in, unless it has run', () => {
+  test('parks a late unit again that pacemaker pulls in, unless it or the last service has run', () => {
     const [exporter, agent, shop] = ['exporter.service', 'agent.service', 'shop.service'];
-    const node = requestedNode(...[exporter, agent, shop].map(unit => `${unit} needs late`));
+    const node = requestedNode('db.service own', ...[exporter, agent, shop].map(unit => `${unit} needs late`));
     node.set(pacemaker, { Wants: `${exporter} ${agent}` });
     node.set(agent, { ConditionTimestampMonotonic: 5 });
     for (const unit of [exporter, agent, shop]) node.set(unit, queued);
     musterRuns(node);
     expect(node.run('unpark').orders).toEqual([`stop --no-block --job-mode=ignore-dependencies -- ${exporter}`]);
+    node.set(exporter, queued);
+    node.set('db.service', { ConditionTimestampMonotonic: 5 });
+    expect(node.run('unpark').orders).toEqual([]);
   });
 
   test.each([true, false])('a service overrules a conflict only if muster has recorded it: %s', isRecorded => {

@@ -87,6 +87,9 @@ const helperOf = (daemon: string): Site => ({
   order: ['db', 'exporter'],
 });
 
+const nextRunWaits = `systemctl restart --no-block muster
+  until [ "$(journalctl -b -u muster | grep -c 'san: not met')" -gt 1 ]; do sleep 0.2; done`;
+
 const dockerFirst = { wanted: 'up', checks: [startInOrder('docker', 'pacemaker'), endsReady] } as const;
 
 export const serviceWaitLives: readonly Life[] = [
@@ -109,6 +112,20 @@ export const serviceWaitLives: readonly Life[] = [
     events: [
       { title: 'keeps its order in an ordinary boot', steps: [boot], ...dockerFirst },
       { title: 'keeps its order after parking', steps: [...bootAndPark, sanReturns], ...dockerFirst },
+    ],
+  },
+  {
+    title: 'a parked unit with `start: true`',
+    ...onDummies,
+    config: `${defaultConfig}  index: { unit: index.service, start: true }\nbootWait: 3s\nservices: [corosync, pacemaker, { unit: web, requires: [index] }]\n`,
+    site: { 'index.service': slow('After=pacemaker.service'), 'web.service': slow() },
+    events: [
+      {
+        title: 'keeps its order in the next run',
+        steps: [...bootAndPark, withMuster(nextRunWaits), sanReturns],
+        wanted: 'up',
+        checks: [startInOrder('pacemaker', 'index'), endsReady],
+      },
     ],
   },
   bringsRingAddress('a ring unit after a service', 'tunnel', ringAfterTunnel),
