@@ -1,6 +1,7 @@
 /** A service after the daemons may wait for its own `requires`. The units that are ordered after it wait with it. */
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { UnitFacts } from '../../../system/systemd/systemd.ts';
+import { listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { isNeverParked, jobWaitsForAnyUnit, listWaitingJobsInOrder, type WaitingJobGraph } from '../job-graph.ts';
 
 interface QueuedUnits {
@@ -25,7 +26,16 @@ export function listUnitsWaitingWith(withOwnWait: readonly string[], units: Queu
     isNeverParked(unit) ||
     isMusterUnit(unit) ||
     starting.some(other => other === unit || jobWaitsForAnyUnit(graph, other, [unit]));
-  return listWaitingJobsInOrder(graph, waiting, cannotWait).map(({ unit }) => unit);
+  const roots = includeUnitsPullingIn(waiting, queued).filter(unit => waiting.includes(unit) || !cannotWait(unit));
+  return listWaitingJobsInOrder(graph, roots, cannotWait).map(({ unit }) => unit);
+}
+
+function includeUnitsPullingIn(units: readonly string[], queued: readonly UnitFacts[]): string[] {
+  const reached = new Set(units);
+  for (const unit of reached) {
+    for (const { name } of queued.filter(facts => listPulledInUnits(facts).includes(unit))) reached.add(name);
+  }
+  return [...reached];
 }
 
 /** Parking has to cancel the job of a unit that refuses a stop, which fails the units that require it. */

@@ -77,3 +77,16 @@ test.each<{ settings: Partial<VirtualUnit>; waits: boolean }>([
   expect((await node.run('up')).code).toBe(0);
   expect(node.startsOf(exporter.name).map(time => time >= dataAt)).toEqual([waits]);
 });
+
+test('a unit that pacemaker wants also waits behind one that pulls the service in', async () => {
+  const shop = { name: 'shop.service', after: [pacemaker], wants: [db.name], starts: [{ takes: 1000 }] };
+  const node = await lateBy(dataAt, {
+    file,
+    enabled: [db, shop],
+    units: [{ ...exporter, after: [shop.name] }],
+    gated: [db.name],
+    daemons: { pacemaker: { wants: [exporter.name] } },
+  });
+  await node.run('up');
+  expect(orderOf(node, shop.name, exporter.name)).toEqual([shop.name, exporter.name]);
+});
