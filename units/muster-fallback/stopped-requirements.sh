@@ -30,10 +30,12 @@ is_stopped_by_request_since() { # UNIT TIME
 
 possible_causes_of_stop() { # UNIT TIME
   reached=$(reach "$1" "$gets_stop_from")
-  dependencies=$(without "$1" "$reached")
   have_started=$(show_each InactiveExitTimestampMonotonic "$reached" | sed '/=0$/d; s/ .*//')
   devices=$(units_in "$reached" BindsTo,StopPropagatedFrom | grep '\.device$')
   bound="$devices $(units_in "$have_started" BindsTo,StopPropagatedFrom)"
+  group="$1 $(those_down "$(only "$(reach "$1" "$passes_stop_to")" "$reached")")"
+  [ -z "$(only "$bound" "$group")" ] || group=$1
+  dependencies=$(without "$group" "$reached")
   markers=$(stop_marker_names "$(only "$(watched_units)" "$dependencies")")
   show_each "$fact_names" "$dependencies $markers" | while read -r unit facts; do
     read_facts "$facts"

@@ -110,6 +110,8 @@ test.each<[string, Outcome, Units]>([
     'stays down',
     { ...stopOf(store), [store]: { bindsTo: [disk], after: [disk] }, [disk]: {} },
   ],
+  ['was stopped with a part that it requires', 'stays down', { ...onDisk, ...stopOf(disk, { partOf: [store] }) }],
+  ['has ended, and so stopped a bound requirement', 'starts', { ...onDisk, ...stopOf(disk, { bindsTo: [store] }) }],
   ['was stopped through another unit', 'stays down', { ...onDisk, ...stopOf(disk) }],
   ['was stopped through a unit that runs again', 'starts', { ...onDisk, [disk]: { ...up, activeExitAt: stoppedAt } }],
   ['was stopped long after another unit ended', 'stays down', { ...onDisk, [disk]: downSince(2000) }],
@@ -156,6 +158,11 @@ describe('a unit that pacemaker only wants', () => {
     ['has lost its device', [], { units: onDevice(downSince(stoppedAt - 1)) }],
     ['is automounted', [], { units: stopOf(store, { triggeredBy: ['store.automount'] }) }],
     ['was stopped through another unit', [disk], { units: { ...onDisk, ...stopOf(disk) } }],
+    [
+      'was stopped with a part that it requires',
+      [store, disk],
+      { units: { ...onDisk, ...stopOf(disk, { partOf: [store] }) } },
+    ],
     ['is part of a stopped unit', [store], { units: { ...stopOf(store, { partOf: [disk] }), ...stopOf(disk) } }],
     [
       'is part of a unit that has lost a conflict at boot',

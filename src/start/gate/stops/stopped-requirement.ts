@@ -6,7 +6,11 @@ import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { startRequestedTarget } from '../../../system/muster-units.ts';
 import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import {
+  createCachedUnitReader,
+  findReachableUnits,
+  type UnitFactsReader,
+} from '../../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import type { RunEnding } from '../../run/ending.ts';
 import { readUnitIdsOfFile } from '../unit-ids.ts';
@@ -15,6 +19,7 @@ import {
   findRequirementsOfDaemons,
   findUnitsWithStoppedMarker,
   isWatchable,
+  listStopPropagatingDependencies,
   listStopSources,
   readUnitsWithStopMarker,
   stopMarkerName,
@@ -102,16 +107,35 @@ async function mayDependencyHaveCausedStop(
   systemd: Systemd,
 ): Promise<boolean> {
   const readUnit = createCachedUnitReader(systemd);
-  const reached = await Promise.all([...(await findReachableUnits([unit], readUnit, listStopSources))].map(readUnit));
-  const dependencies = reached.filter(({ name }) => name !== unit);
+  const { dependencies, bound } = await findPossibleCausesOfStop(unit, readUnit);
   const watchedDependencies = dependencies.filter(({ name }) => watched.includes(name));
   const markers = await Promise.all(watchedDependencies.map(({ name }) => readUnit(stopMarkerName(name))));
 
-  // These cause a stop by being down, and the others only by getting a stop themselves.
-  const bound = reached.flatMap(listEffectiveBindings);
   const isCause = (other: UnitFacts): boolean =>
     bound.includes(other.name) ? !wasUpAround(other, stoppedAt) : hasStoppedAroundOrAfter(other, stoppedAt);
   return [...dependencies, ...markers].some(isCause);
+}
+
+interface PossibleCauses {
+  readonly dependencies: readonly UnitFacts[];
+  /** These cause a stop by being down, and the others only by getting a stop themselves. */
+  readonly bound: readonly string[];
+}
+
+/**
+ * Units that stop each other, such as a target and its required parts, would each blame the other. They count as one
+ * while they are down, unless a binding among them lets systemd stop them.
+ */
+export async function findPossibleCausesOfStop(unit: string, readUnit: UnitFactsReader): Promise<PossibleCauses> {
+  const reached = await Promise.all([...(await findReachableUnits([unit], readUnit, listStopSources))].map(readUnit));
+  const bound = reached.flatMap(listEffectiveBindings);
+  const group = [unit];
+  for (const { name } of reached.filter(other => !isUpOrStarting(other))) {
+    const upstream = await findReachableUnits([name], readUnit, listStopPropagatingDependencies);
+    if (upstream.has(unit)) group.push(name);
+  }
+  const itself = group.some(name => bound.includes(name)) ? [unit] : group;
+  return { dependencies: reached.filter(({ name }) => !itself.includes(name)), bound };
 }
 
 /** systemd stops only a bound unit that has started. But a stop may just have ended the wait for a missing device. */

@@ -15,12 +15,11 @@ import type { RunContext } from '../../context/run-context.ts';
 import {
   findUnitsWithStoppedMarker,
   listStopPropagatingDependencies,
-  listStopSources,
   listUnitsRequestedWith,
   stopMarkerName,
 } from './stop-markers.ts';
 import { findStopsAmong, readWaitRecords } from './stopped-dependencies.ts';
-import { hasStoppedAroundOrAfter } from './stopped-requirement.ts';
+import { findPossibleCausesOfStop, hasStoppedAroundOrAfter } from './stopped-requirement.ts';
 import { isUpOrStarting } from './stopped-units.ts';
 
 type Omission = Pick<StartLinks, 'conflicts' | 'wants'>;
@@ -59,8 +58,7 @@ export async function omitStoppedWants(
 /** The cluster must not lack a unit such as dlm because a device or the network has been away during the wait. */
 async function mayHaveStoppedWithDependency(unit: string, readUnit: UnitFactsReader): Promise<boolean> {
   const { activeExitAt: stoppedAt } = await readUnit(stopMarkerName(unit));
-  const reached = await findReachableUnits([unit], readUnit, listStopSources);
-  const dependencies = await Promise.all([...reached].filter(name => name !== unit).map(readUnit));
+  const { dependencies } = await findPossibleCausesOfStop(unit, readUnit);
   return dependencies.some(dependency => hasStoppedAroundOrAfter(dependency, stoppedAt));
 }
 

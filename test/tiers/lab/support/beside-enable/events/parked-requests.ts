@@ -130,6 +130,27 @@ const partsOfStoppedUnit: Life = {
   ],
 };
 
+const stopSuite = [...bootAndPark, 'systemctl stop suite'];
+const suiteStaysDown = {
+  wanted: 'up',
+  checks: ['suite', 'db', 'shop'].map(name => hasState(`${name}.service`, 'inactive')),
+} as const;
+
+const unitsThatStopEachOther: Life = {
+  title: 'units that stop each other',
+  ...onDummies,
+  config: `${parksSoon}services: [corosync, pacemaker, shop]\n`,
+  site: {
+    'suite.service': oneshot({ unit: ['Requires=db.service'], install: 'WantedBy=pacemaker.service' }),
+    'db.service': oneshot({ unit: ['PartOf=suite.service'] }),
+    'shop.service': afterCluster('Requires=db.service'),
+  },
+  events: [
+    { title: 'keep their stop', steps: [...stopSuite, sanReturns], ...suiteStaysDown },
+    { title: 'keep it under the fallback', steps: [...stopSuite, breakMuster], fallsBack: true, ...suiteStaysDown },
+  ],
+};
+
 const refuses = 'RefuseManualStart=yes';
 
 export const parkedRequestLives: readonly Life[] = [
@@ -137,6 +158,7 @@ export const parkedRequestLives: readonly Life[] = [
   keepsCache('such a unit of a middle service', 'corosync, shop, pacemaker'),
   keepsCache('such a unit of a last service', 'corosync, pacemaker, shop'),
   partsOfStoppedUnit,
+  unitsThatStopEachOther,
   startsWithoutReload('a unit that refuses requests', 'corosync, pacemaker', {
     'guests.service': afterCluster(refuses, 'Wants=corosync.service'),
   }),
