@@ -8,7 +8,7 @@ import {
 } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
-import { isBootRun, type RunContext } from '../../context/run-context.ts';
+import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../../context/run-context.ts';
 import { isInThisBoot } from '../parking/parked-list.ts';
 import { readStopNote, writeStopNote } from './stop-notes.ts';
 
@@ -67,11 +67,13 @@ async function recordStartByHand(time: Milliseconds, { files }: StartPorts): Pro
   await writeStopNote('by-hand', Math.floor(time * 1000), files);
 }
 
-async function findStartOfService({ ports }: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
-  const { files, systemd } = ports;
+async function findStartOfService(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
+  const { files, systemd } = context.ports;
   // The fallback starts with muster.service and outlasts a typed run, so it has the better time.
   const [fallback, kills] = await Promise.all([systemd.unit(fallbackUnit), systemd.restarts(fallbackUnit)]);
-  if (kills === 0) return fallback.activeEnterAt;
+  // The fallback ends once the cluster runs. An automatic restart of muster starts it again, which is nobody's request.
+  const mayHaveEnded = wasRestartedBySystemd(context) && getClusterStackState(context) === 'running';
+  if (kills === 0) return mayHaveEnded ? Math.min(fallback.activeEnterAt, firstRunAt) : fallback.activeEnterAt;
   // A kill has overwritten that time in systemd, so only the fallback's note still has it.
   const watchingSince = (await readStopNote('watching', files)) ?? Infinity;
   return Math.min(watchingSince / 1000, fallback.activeEnterAt, firstRunAt);

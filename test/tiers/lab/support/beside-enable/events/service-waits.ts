@@ -1,6 +1,6 @@
 /** A service may wait for its own `requires`, or start early for the ring address. The units around it keep their order. */
 import { expect } from 'vitest';
-import { endsReady, startInOrder, startsOnce } from '../checks.ts';
+import { endsReady, hasState, startInOrder, startsOnce } from '../checks.ts';
 import {
   boot,
   bootAndPark,
@@ -90,6 +90,10 @@ const helperOf = (daemon: string): Site => ({
 const nextRunWaits = `systemctl restart --no-block muster
   until [ "$(journalctl -b -u muster | grep -c 'san: not met')" -gt 1 ]; do sleep 0.2; done`;
 
+const killAfterFallback = `until systemctl -q is-active pacemaker; do sleep 0.2; done
+  systemctl stop muster-fallback
+  systemctl kill --kill-who=main --signal=KILL muster`;
+
 const dockerFirst = { wanted: 'up', checks: [startInOrder('docker', 'pacemaker'), endsReady] } as const;
 
 export const serviceWaitLives: readonly Life[] = [
@@ -125,6 +129,29 @@ export const serviceWaitLives: readonly Life[] = [
         steps: [...bootAndPark, withMuster(nextRunWaits), sanReturns],
         wanted: 'up',
         checks: [startInOrder('pacemaker', 'index'), endsReady],
+      },
+    ],
+  },
+  {
+    title: 'a stopped service behind one that waits',
+    ...onDummies,
+    config: `${defaultConfig}  spool: { path: /srv/spool }\nbootWait: 3s\nservices: [corosync, pacemaker, { unit: db, requires: [spool] }, web]\n`,
+    site: { 'db.service': slow(), 'web.service': slow() },
+    files: { '/srv/spool': '' },
+    events: [
+      {
+        title: 'stays down if muster restarts under the cluster',
+        steps: [
+          'rm /srv/spool',
+          ...bootAndPark,
+          'systemctl stop web',
+          sanReturns,
+          withMuster(killAfterFallback),
+          'touch /srv/spool',
+          waitFor('db.service'),
+        ],
+        wanted: 'up',
+        checks: [hasState('web.service', 'inactive')],
       },
     ],
   },
