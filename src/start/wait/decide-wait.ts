@@ -60,11 +60,13 @@ export interface WaitDecision {
   readonly statuses: WaitStatusByPrerequisite;
 }
 
-/**
- * muster waits up to this long for the first check of every required prerequisite before it fails. So it can report all
- * broken ones together.
- */
-export const firstChecksGraceMs: Milliseconds = 2000;
+const firstChecksGraceMs: Milliseconds = 2000;
+
+/** Returns the time until which the first results of these prerequisites are worth waiting for. */
+export function computeEndOfFirstChecks(snapshots: readonly PrerequisiteSnapshot[]): Milliseconds {
+  const unchecked = snapshots.filter(({ isSkipped, wasChecked }) => !isSkipped && !wasChecked);
+  return Math.max(...unchecked.map(({ watchedAt = -Infinity }) => watchedAt + firstChecksGraceMs));
+}
 
 export const isStillAwaited = (is?: PrerequisiteWaitStatus['is']): boolean =>
   is === 'pending' || is === 'waiting' || is === 'settling';
@@ -96,8 +98,8 @@ export function decideWait(
   const isAnyAwaited = counted.some(snapshot => isStillAwaited(getStatus(snapshot)) && !unreachable.has(snapshot.name));
 
   const broken = failed.filter(snapshot => getStatus(snapshot) === 'broken');
-  const unchecked = broken.length > 0 ? required.filter(({ isSkipped, wasChecked }) => !isSkipped && !wasChecked) : [];
-  const firstChecksUntil = Math.max(...unchecked.map(({ watchedAt = -Infinity }) => watchedAt + firstChecksGraceMs));
+  // That short wait lets muster report all broken prerequisites together.
+  const firstChecksUntil = computeEndOfFirstChecks(broken.length > 0 ? required : []);
   if (failed.length > 0 && (!isAnyAwaited || (onUnmet === 'first' && firstChecksUntil <= now))) {
     const culprits = pickCulprits(failed, broken).map(({ name }) => name);
     return { verdict: { is: broken.length > 0 ? 'broken' : 'late', names: culprits }, statuses };

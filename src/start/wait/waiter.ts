@@ -27,13 +27,7 @@ import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import type { ServiceVerifier } from '../verify/verify-services.ts';
 import { LinkCarrierWait } from './carrier-wait.ts';
-import {
-  firstChecksGraceMs,
-  hasWaitFailed,
-  isStillAwaited,
-  type WaitDecision,
-  type WaitStatusByPrerequisite,
-} from './decide-wait.ts';
+import { hasWaitFailed, isStillAwaited, type WaitDecision, type WaitStatusByPrerequisite } from './decide-wait.ts';
 import { describeBlockedStart, describeUnmet } from './failed-wait.ts';
 import { PeerStartWatcher } from './follow-peers.ts';
 import { createBlockedByJobsEnding, type JobsAheadWatcher } from './jobs-ahead.ts';
@@ -273,7 +267,16 @@ export class PrerequisiteWaiter {
   #getWakeTime(verdict: WaitDecision['verdict']): Milliseconds | undefined {
     const { ports, progress } = this.#context;
     if (verdict.is === 'waiting') return verdict.wakeAt;
-    return ports.clock.now() < progress.pausedUntil ? progress.pausedUntil : undefined;
+    const delayedUntil = Math.max(progress.pausedUntil, this.#findEndOfChecksAheadOfDaemons());
+    return ports.clock.now() < delayedUntil ? delayedUntil : undefined;
+  }
+
+  /** Whether a later service keeps its Before= on a daemon must not depend on which check is the quickest. */
+  #findEndOfChecksAheadOfDaemons(): Milliseconds {
+    const { config, progress } = this.#context;
+    const precedesDaemon = ({ unit }: Service): boolean =>
+      progress.unitFacts.get(unit)?.before.some(later => clusterDaemonUnits.includes(later)) === true;
+    return this.watchlist.findEndOfFirstChecks(this.listAwaitedBy(config.services.filter(precedesDaemon)));
   }
 
   #reportJobs(jobs: readonly string[]): void {
@@ -318,7 +321,6 @@ export class PrerequisiteWaiter {
     verifier: ServiceVerifier,
     alongside: readonly string[],
   ): Promise<RunEnding | undefined> {
-    if (this.#context.progress.hasRequestedNothing) await this.#waitForChecksAheadOfDaemons();
     const held = await this.stopRequests.checkBeforeStart();
     if (held) return held;
     this.#noteMetPrerequisites();
@@ -335,16 +337,6 @@ export class PrerequisiteWaiter {
       this.#noteMetPrerequisites();
     }
     return this.queue.hasJobFor(service.unit) ? undefined : this.#prepareRequest([service.unit, ...alongside]);
-  }
-
-  /** Whether a later service keeps its Before= on a daemon must not depend on which check is the quickest. */
-  async #waitForChecksAheadOfDaemons(): Promise<void> {
-    const { config, ports, progress } = this.#context;
-    const precedesDaemon = ({ unit }: Service): boolean =>
-      progress.unitFacts.get(unit)?.before.some(later => clusterDaemonUnits.includes(later)) === true;
-    const names = this.listAwaitedBy(config.services.filter(precedesDaemon));
-    const until = ports.clock.now() + firstChecksGraceMs;
-    while (this.watchlist.awaitsFirstCheck(names) && ports.clock.now() < until) await this.#sleep(until);
   }
 
   /** A later service whose `requires` are met may start before its turn, if the unit files order it so. */

@@ -9,6 +9,7 @@ import type { Observation } from '../../prerequisites/condition.ts';
 import { needsRunningPacemaker } from '../../prerequisites/spec.ts';
 import { getClusterStackState, type RunContext } from '../context/run-context.ts';
 import {
+  computeEndOfFirstChecks,
   computeWaitStatus,
   decideWait,
   isBrokenOrLate,
@@ -252,9 +253,10 @@ export class PrerequisiteWatchlist {
     return new Set(this.#filter(watch => names.has(watch.name) && isMet(watch)).map(({ name }) => name));
   }
 
-  awaitsFirstCheck(names: ReadonlySet<string>): boolean {
-    const begun = this.#filter(({ name, watchedAt }) => names.has(name) && watchedAt !== undefined);
-    return begun.some(watch => !watch.isSkipped && !watch.snapshot(false, false).wasChecked);
+  findEndOfFirstChecks(names: ReadonlySet<string>): Milliseconds {
+    return computeEndOfFirstChecks(
+      this.#filter(({ name }) => names.has(name)).map(watch => watch.snapshot(false, false)),
+    );
   }
 
   #filter(test: (watch: PrerequisiteWatcher) => boolean): PrerequisiteWatcher[] {

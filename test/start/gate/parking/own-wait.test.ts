@@ -90,3 +90,18 @@ test('a unit that pacemaker wants also waits behind one that pulls the service i
   await node.run('up');
   expect(orderOf(node, shop.name, exporter.name)).toEqual([shop.name, exporter.name]);
 });
+
+test('the cluster waits again for a prerequisite that is lost during the first check of a later service', async () => {
+  const prerequisites = '{ data: { path: /srv/data }, probe: { command: [/bin/probe] } }';
+  const node = await lateBy(0, {
+    file: `version: 1\nprerequisites: ${prerequisites}\nservices: [corosync, pacemaker, { unit: db, requires: [probe] }]`,
+    enabled: [{ ...db, after: [], before: [pacemaker] }],
+    gated: [db.name],
+  });
+  const { commands, files } = node.world.host;
+  commands.answer(['/bin/probe'], { exitCode: 0, takes: 1900 });
+  node.at(1500, () => void files.remove('/srv/data'));
+  node.at(dataAt, () => files.put('/srv/data'));
+  await node.run('up');
+  expect(node.startsOf(pacemaker)[0]).toBeGreaterThanOrEqual(dataAt);
+});
