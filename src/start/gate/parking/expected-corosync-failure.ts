@@ -71,21 +71,19 @@ const checkTimeoutMs: Milliseconds = 10_000;
 
 /** A unit that has waited until the jobs were parked may just have fixed the file. corosync would then really start. */
 async function isStillRejected(context: RunContext): Promise<boolean> {
-  const observation = await repeatCorosyncCheck(context);
+  const observation = await repeatCorosyncCheck(context, checkTimeoutMs);
   return observation?.reasonCode?.startsWith('conf-') === true;
 }
 
-/** Returns undefined if the check hangs. */
-export async function repeatCorosyncCheck({
-  config,
-  probes,
-  ports,
-  stop,
-}: RunContext): Promise<Observation | undefined> {
+/** Returns undefined after the timeout. Without one, the check may take as long as a start of corosync. */
+export async function repeatCorosyncCheck(
+  { config, probes, ports, stop, finished }: RunContext,
+  timeout: Milliseconds = Infinity,
+): Promise<Observation | undefined> {
   const confCheck = config.prerequisites.find(({ spec }) => spec.kind === 'corosync-config');
   if (!confCheck) return undefined;
-  using checking = createAbortScope(stop.signal);
+  using checking = createAbortScope(AbortSignal.any([stop.signal, finished]));
   const pendingCheck = probes.condition(confCheck.spec, confCheck.polling).check(checking.signal);
-  const observation = await withTimeout(pendingCheck, checkTimeoutMs, ports.clock, stop.signal);
+  const observation = await withTimeout(pendingCheck, timeout, ports.clock, stop.signal);
   return observation === timedOut ? undefined : observation;
 }

@@ -247,3 +247,16 @@ test.each([
     expect(node.world.systemd.activeUnits([tunnel.name, routes.name])).toEqual(started);
   },
 );
+
+test.each([
+  { addresses: ['10.77.0.11'], order: [corosync, follows.name] },
+  { addresses: [], order: [follows.name] },
+])('a slow `corosync -t` after their start gives $order', async ({ addresses, order }) => {
+  const node = await bootWithoutRing(`version: 1\n${services}`, [keys, slow(tunnel), slow(routes, routes), follows]);
+  node.at(91_999, () => {
+    node.world.host.commands.answer(['corosync', '-t'], { exitCode: 0, takes: 20_000 });
+    setRingAddress(node, addresses);
+  });
+  await node.run('up');
+  expect(node.started().filter(unit => order.includes(unit))).toEqual(order);
+});
