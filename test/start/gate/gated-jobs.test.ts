@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { corosync, pacemaker, resourceAgentsDepsTarget } from '../../../src/cluster/unit-names.ts';
+import { WaitingUnitTracker } from '../../../src/start/gate/parking/waiting-units.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { boot, follows, lateBy, needs, startsOfAll, stops, waitsForData } from '../gate/support/boot.ts';
 
@@ -83,4 +84,19 @@ test('corosync waits for an optional unit ahead of a parked resource-agents-deps
   const node = await lateBy(100_000, { file, enabled: [replica], units, gated: [replica.name] });
   expect((await node.run('up')).code).toBe(0);
   expect(node.startsOf(corosync)[0]).toBeGreaterThan(200_000);
+});
+
+test('a request that comes while muster prepares to park for the order keeps its jobs', async () => {
+  const locks = { name: 'locks.service' };
+  const file = waitsForData('services: [corosync, locks, pacemaker]');
+  const node = await lateBy(60_000, { file, enabled: [locks], gated: [locks.name] });
+  using preparing = vi.spyOn(WaitingUnitTracker.prototype, 'prepareParking');
+  node.at(59_000, () => {
+    preparing.mockImplementationOnce(() => {
+      node.world.systemd.administrator.start(pacemaker);
+      return node.ports.clock.sleep(100, new AbortController().signal);
+    });
+  });
+  expect((await node.run('up')).code).toBe(0);
+  expect(stops(node)).not.toContain('stop pacemaker');
 });
