@@ -6,6 +6,7 @@ park_gated_jobs() {
   mkdir -p "$folder"
   gated=$(units_in "$gate" Before | grep -v '\.target$')
   start_daemon_markers
+  [ -e "$folder/boot-waits.$boot" ] || prepare_parking
   park_stopped_jobs
   park_listed
   park_the_rest
@@ -70,7 +71,7 @@ park_the_rest() {
   queued=$(queued_units)
   listed=$(cat "$parked" 2>/dev/null)
   stop_gated "$(show_each ActiveState,Job "$gated" | sed -nE '/=active( |$)/d; /Job=[1-9]/ s/ .*//p')"
-  for unit in $(printf '%s\n' "$queued" | grep -vxE "$own_units|sbd(_remote)?[.]service"); do
+  for unit in $(printf '%s\n' "$queued" | grep -vxE "$never_listed"); do
     if has_word "$listed" "$unit" || has_job "$unit" || [ "$(property "$unit" ActiveState)" != inactive ]; then continue; fi
     if [ "$unit" != corosync-qdevice.service ] && has_word "$gated" "$unit"; then
       add_to_list "$unit" own
@@ -108,8 +109,12 @@ cancel_refusing() { # UNITS
 }
 
 add_to_list() { # UNIT ROLE
+  append_to_record "$parked" "$(describe_unit "$@")"
+}
+
+describe_unit() { # UNIT ROLE
   if [ "$(property "$1" UnitFileState)" = enabled ]; then set -- "$@" enabled; fi
-  append_to_record "$parked" "$*"
+  printf '%s\n' "$*"
 }
 
 # A job may also have left the queue because it has run meanwhile.

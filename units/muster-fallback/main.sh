@@ -29,6 +29,7 @@ handed_back='muster-unpark.service muster-once.service muster-catch-up.service m
 # A pattern for whole names, because a site may have other units that begin with muster-.
 own_units='muster(-(gate|fallback|unpark|once|catch-up|stop-order|guard))?\.service'
 own_units=$own_units'|muster-(waiting|requested|boot|stop-order|wanted|starts)\.target|parked-by-muster@.*'
+never_listed=$own_units'|sbd(_remote)?\.service'
 # In seconds.
 unable_limit=15
 silence_limit=120
@@ -52,6 +53,7 @@ follows_start=
 . ./once.sh
 . ./manual-start.sh
 . ./late-start.sh
+. ./prepare-parking.sh
 . ./gate.sh
 . ./hand-back.sh
 . ./stop-notes.sh

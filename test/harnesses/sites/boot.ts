@@ -13,6 +13,7 @@ const note = (text: string): string => `echo ${text} >>/run/trace`;
 const until = (condition: string): string => `until ${condition}; do sleep 0.2; done`;
 const hasNoJobs = '[ -z "$(systemctl list-jobs --no-legend | grep -v " muster.service ")" ]';
 const hasMusterEnded = '! systemctl is-active muster | grep -q ing && ! systemctl -q is-active muster-fallback';
+const program = '/usr/local/sbin/muster';
 const timeoutMs = 90_000;
 
 export async function bootEnabled(node: LabNode, site: Site): Promise<BootResult> {
@@ -28,6 +29,7 @@ export async function bootWithMuster(node: LabNode, site: Site): Promise<BootRes
   if (exitCode !== 0) throw new Error(`muster is not installed: ${stderr}`);
   const failsOnce = "[Service]\nRestart=no\nExecStartPre=/bin/sh -c '! mkdir /run/tried'\n";
   if (site.flakyDaemon) await node.write(`/etc/systemd/system/${site.flakyDaemon}.d/10-flaky.conf`, failsOnce);
+  if (site.parkedWithoutMuster) await node.execChecked(['chmod', '-x', program]);
   await node.poweroff();
   await node.boot();
   const spoolSteps = [
@@ -57,7 +59,7 @@ function waitSteps(site: Site): string[] {
     skip: until('muster skip san'),
     'muster-up': ': >/run/san',
     'san-and-kill': `: >/run/san; sleep ${(site.seed % 10) / 4}; ${kill}`,
-    fallback: `chmod -x "$(command -v muster)"; ${kill}`,
+    fallback: `chmod -x ${program}; ${kill}`,
     systemctl: 'systemctl start pacemaker',
     pcs: 'systemctl start corosync && systemctl start pacemaker',
   };
@@ -76,7 +78,14 @@ function waitSteps(site: Site): string[] {
     stop: `systemctl stop pacemaker; systemctl stop corosync; ${rest}`,
     down: `muster down; ${rest}`,
   };
-  const begin = [until(phase), incidents[site.incident], ...(endedBy === 'muster-up' ? takeOver : [])];
+  const withoutMuster = {
+    hold: [until(`systemctl -q is-failed muster-fallback && ${hasNoJobs}`), `chmod +x ${program}`],
+    'kill-gate': [until('systemctl -q is-failed muster'), incidents['kill-gate']],
+  };
+  const waiting = site.parkedWithoutMuster
+    ? withoutMuster[site.parkedWithoutMuster]
+    : [until(phase), incidents[site.incident]];
+  const begin = [...waiting, ...(endedBy === 'muster-up' ? takeOver : [])];
   const end = [note('provide san'), endings[endedBy]];
   if (site.stoppedBy !== 'late-stop') return [...begin, ...stopSteps(site), ...end];
   return [

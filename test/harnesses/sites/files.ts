@@ -74,7 +74,8 @@ export async function writeUnitFiles(node: LabNode, { units, stopped = '', provi
   await node.write(`${unitFolder}/rival.target`, `[Unit]\nConflicts=${getUsedName(stopped, units)}\n`);
 }
 
-export function renderConfig({ units, wait, waitingService, awaited, incident, provider }: Site): string {
+export function renderConfig(site: Site): string {
+  const { units, wait, waitingService, awaited, incident, provider } = site;
   const services = units
     .filter(({ isListed }) => isListed)
     .map(({ name, traits }) => ({
@@ -90,5 +91,6 @@ export function renderConfig({ units, wait, waitingService, awaited, incident, p
   };
   const bootWait = wait === 'parked' || provider ? '1s' : '1h';
   const deadline = incident === 'deadline' && wait !== 'none' ? '8s' : undefined;
-  return JSON.stringify({ version: 1, bootWait, deadline, prerequisites, services });
+  const fallback = site.parkedWithoutMuster === 'hold' ? 'hold' : undefined;
+  return JSON.stringify({ version: 1, bootWait, deadline, fallback, prerequisites, services });
 }

@@ -12,7 +12,8 @@ interface Boots {
 const countStarts = (unit: string, { trace }: BootResult): number =>
   trace.filter(line => line === `begin ${unit}`).length;
 
-const isHeld = ({ incident }: Site): boolean => incident === 'stop' || incident === 'down';
+const isHeld = ({ incident, parkedWithoutMuster }: Site): boolean =>
+  incident === 'stop' || incident === 'down' || parkedWithoutMuster === 'hold';
 
 /** If a required service up to pacemaker does not start, muster.yaml asks for another result than `systemctl enable`. */
 export function hasWorkingStack({ units, awaited, provider }: Site, enabled: BootResult): boolean {
@@ -69,7 +70,8 @@ function startsAsOften({ name, traits }: SiteUnit, { site, enabled, muster }: Bo
 
 function keepsOrder(unit: SiteUnit, boots: Boots): string[] {
   // systemd runs the queued jobs after a daemon when that fails. A stop of the cluster lets those units start too.
-  if (boots.site.flakyDaemon !== undefined || isHeld(boots.site)) return [];
+  if (boots.site.flakyDaemon !== undefined) return [];
+  if (isHeld(boots.site) && beginsBefore(unit, 'provide san', boots)) return [];
   const early = listEarlierServices(unit, boots).filter(other => beginsBefore(unit, `end ${other}`, boots));
   return early.map(other => `${unit.name} has started before ${other}`);
 }

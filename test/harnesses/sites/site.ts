@@ -24,6 +24,8 @@ export interface Site {
   readonly awaited?: { readonly by: string; readonly unit: string; readonly start: boolean } | undefined;
   /** The unit before corosync that brings the ring address up. */
   readonly provider?: string | undefined;
+  /** muster cannot run in this boot, so the fallback's script parks the jobs for this reason. It replaces the incident. */
+  readonly parkedWithoutMuster?: 'hold' | 'kill-gate' | undefined;
 }
 
 /** `stop` and `down` keep the cluster down until somebody starts it. */
@@ -58,7 +60,16 @@ export function generateSite(seed: number): Site {
   const incident = choose(['none', 'kill', 'kill-gate', 'reexec'] as const, random);
   const site = { seed, units, wait, endedBy, waitingService, stopped, stoppedBy, flakyDaemon, incident };
   const course = shape.isDiverse ? diversifyCourse(site, random) : site;
-  return { ...course, provider: chooseProvider(course, random) };
+  const provider = chooseProvider(course, random);
+  if (provider) return { ...course, provider };
+  const parkedWithoutMuster = chooseParkingWithoutMuster(course, random);
+  return parkedWithoutMuster ? { ...course, wait: 'parked', incident: 'none', parkedWithoutMuster } : course;
+}
+
+function chooseParkingWithoutMuster(site: Site, random: Random): Site['parkedWithoutMuster'] {
+  if (site.stopped !== undefined || site.waitingService !== undefined || below(2, random) > 0) return undefined;
+  if (site.endedBy === 'fallback') return 'kill-gate';
+  return ['systemctl', 'pcs', 'muster-up'].includes(site.endedBy) ? 'hold' : undefined;
 }
 
 /** muster starts a provider only after `bootWait`, so the jobs cannot stay queued. */
@@ -173,5 +184,8 @@ export function describeSite(site: Site): string[] {
       ' ',
     );
   };
-  return [`seed ${seed}, wait: ${wait}, incident: ${incident}, ended by: ${endedBy}`, ...units.map(describeUnit)];
+  const course = site.parkedWithoutMuster
+    ? `without muster: ${site.parkedWithoutMuster}`
+    : `wait: ${wait}, incident: ${incident}`;
+  return [`seed ${seed}, ${course}, ended by: ${endedBy}`, ...units.map(describeUnit)];
 }

@@ -33,6 +33,7 @@ const defaults = {
   InactiveExitTimestampMonotonic: 0,
   RefuseManualStart: 'no',
   RefuseManualStop: 'no',
+  RemainAfterExit: 'no',
   /** No property of systemd. Somebody starts that unit in the moment in which this one is stopped. */
   StartedMeanwhile: '',
   /** No property of systemd. Somebody stops that unit right before this one is requested. */

@@ -1,0 +1,89 @@
+/** The script lists the waiting units and writes their drop-ins if muster has not. Both have to agree. */
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { preventOneshotRerun } from '../../../src/start/gate/parking/finished-oneshots.ts';
+import { readUnitsBehindGate } from '../../../src/start/gate/queued-units.ts';
+import { gateUnit } from '../../../src/system/muster-units.ts';
+import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import { boot } from '../../start/gate/support/boot.ts';
+import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
+import { active, daemonLines, listPath, queued, stopAlone, sysinitId, waitingNode } from './support/scenes.ts';
+
+const [app, db, routes] = ['app.service', 'db.service', 'routes.service'];
+const job = { id: 20, type: 'start' };
+const oneshotDropIn = `/run/systemd/system/${routes}.d/60-muster-once.conf`;
+
+test.each<{ unit: string; facts?: Facts; role: string | undefined }>([
+  { unit: app, role: 'follows' },
+  { unit: app, facts: { partOf: [pacemaker] }, role: 'follows' },
+  { unit: app, facts: { wants: [corosync] }, role: 'wants' },
+  { unit: app, facts: { requires: [pacemaker] }, role: 'needs' },
+  { unit: app, facts: { bindsTo: [corosync] }, role: 'needs' },
+  { unit: app, facts: { requisite: [pacemaker] }, role: 'needs' },
+  { unit: app, facts: { activeState: 'active' }, role: undefined },
+  { unit: 'shop.target', role: 'follows' },
+  { unit: 'ssh-keys.service', role: 'follows' },
+  ...['graphical', 'remote-fs-pre', 'nss-user-lookup', 'machines', 'cloud-init'].map(name => ({
+    unit: `${name}.target`,
+    role: undefined,
+  })),
+  ...['sshd', 'systemd-user-sessions', 'serial-getty@ttyS0', 'dbus-broker', 'muster'].map(name => ({
+    unit: `${name}.service`,
+    role: undefined,
+  })),
+])('$unit with $facts after pacemaker gets the role $role on both sides', async ({ unit, facts, role }) => {
+  const units: Units = { [corosync]: { job }, [pacemaker]: { job, before: [unit] }, [unit]: { job, ...facts } };
+  const graph = new Map([
+    [gateUnit, [{ ...job, unit: pacemaker }]],
+    [pacemaker, [{ ...job, unit }]],
+  ]);
+  const ofMuster = await readUnitsBehindGate(graph, [], systemdOf(units) as Systemd);
+  expect(ofMuster.find(entry => entry.unit === unit)?.role).toBe(role);
+
+  const node = waitingNode();
+  showUnits(node, units);
+  node.run('gate-ended');
+  expect(node.lines(listPath)).toEqual([...daemonLines, ...(role ? [`${unit} ${role} enabled watched`] : [])]);
+});
+
+test('the list has the start order, and the jobs go in reverse', () => {
+  const node = waitingNode();
+  node.set(pacemaker, { Before: `${app} ${db}` });
+  node.set(app, { ...queued, After: db });
+  node.set(db, queued);
+  expect(node.run('gate-ended').orders).toContain(stopAlone(app, db));
+  expect(node.lines(listPath).slice(2)).toEqual([db, app].map(unit => `${unit} follows enabled watched`));
+  expect(node.lines('/run/systemd/system/muster-unpark.service.d/71-muster.conf')).toContain(`Before=${db} ${app}`);
+});
+
+test('a running unit that is bound to a daemon is listed too', () => {
+  const node = waitingNode();
+  node.set(pacemaker, { BoundBy: `${app} ${db}` });
+  node.set(app, active);
+  node.run('gate-ended');
+  expect(node.lines(listPath)).toEqual([...daemonLines, `${app} needs`]);
+});
+
+test('a oneshot gets the same condition from both sides', async () => {
+  const node = waitingNode();
+  node.set(pacemaker, { Wants: `${routes} ${db}` });
+  node.set(routes, { Type: 'oneshot' });
+  node.set(db, { Type: 'oneshot', RemainAfterExit: 'yes' });
+  expect(node.run('gate-ended').orders).toContain('daemon-reload');
+  expect(node.lines('/run/muster/once')).toEqual([routes]);
+
+  const { ports, pass } = await boot({
+    units: [{ name: routes, type: 'oneshot' }],
+    daemons: { pacemaker: { wants: [routes] } },
+  });
+  await Promise.all([preventOneshotRerun([pacemaker, routes], ports), pass(1000)]);
+  const { invocationId } = await ports.systemd.unit('sysinit.target');
+  const ofScript = node.read(oneshotDropIn)?.replace(node.root, '').replace(sysinitId, invocationId);
+  expect(ofScript).toBe(await ports.files.read(oneshotDropIn));
+});
+
+test('the script writes no drop-in once muster has waited for its first seconds', () => {
+  const node = waitingNode(`${app} follows`);
+  node.write(`/run/muster/boot-waits.${sysinitId}`, '7 3000\n');
+  expect(node.run('gate-ended').orders).not.toContain('daemon-reload');
+});

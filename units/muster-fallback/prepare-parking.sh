@@ -1,0 +1,72 @@
+# Prepares a late start if muster has not got that far, as with `fallback: hold` and a damaged program.
+
+# src/start/gate/job-graph.ts has the same units, and explains them.
+never_parked='(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|getty(-pre)?|network(-pre|-online)?'
+never_parked=$never_parked'|(local|remote)-fs(-pre)?|(remote-)?cryptsetup|swap|nss-(user-)?lookup|time-(set|sync)|rpcbind'
+never_parked=$never_parked'|machines|boot-complete|cloud-(init|config))\.target|(systemd-(user-sessions|logind)|sshd?|dropbear'
+never_parked=$never_parked'|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?)\.(service|socket)'
+
+prepare_parking() {
+  [ -e "$parked" ] || list_jobs_behind_gate
+  has_new_drop_in=
+  parkable=$(listed_with '(own|needs|wants|follows).* queued')
+  add_skip_conditions "$parkable"
+  # A request for a daemon must neither start nor check these units until all of them have their jobs again.
+  site_units=$(without "$daemons" "$parkable")
+  [ -z "$site_units" ] || write_drop_in muster-unpark.service 71-muster.conf "Before=$site_units"
+  [ -z "$has_new_drop_in" ] || systemctl daemon-reload
+}
+
+list_jobs_behind_gate() {
+  passable=$(with_waiting_start | grep -vxE "$never_parked")
+  behind=$(in_start_order "$(reach "$(those_passable "$gated")" Before those_passable)")
+  behind=$(those_not_active "$behind" | grep -vxE "$never_listed")
+  # systemd stops these units when the others lose their jobs.
+  bound=$(without "$behind" "$(units_in "$behind" BoundBy | grep -vxE "$never_listed")")
+  new_lines=$(
+    describe_waiting_units "$behind"
+    for unit in $(without "$(those_down "$bound")" "$bound"); do printf '%s needs\n' "$unit"; done
+  )
+  # muster knows the roles better, and may just have written them.
+  [ -e "$parked" ] || [ -z "$new_lines" ] || write_record "$parked" "$new_lines"
+}
+
+in_start_order() { # UNITS
+  visited=
+  for unit in $1; do print_after_earlier "$unit" "$1"; done
+}
+
+print_after_earlier() { # UNIT UNITS
+  ! has_word "$visited" "$1" || return 0
+  visited="$visited $1"
+  for earlier_unit in $(only "$2" "$(units_in "$1" After)"); do print_after_earlier "$earlier_unit" "$2"; done
+  printf '%s\n' "$1"
+}
+
+# The script cannot tell which services come after the daemons, so a unit that pulls in any service counts as `wants`.
+describe_waiting_units() { # UNITS
+  services=$(only "$gated" "$(without corosync-qdevice.service "$1")")
+  needing=$(reach "$daemons corosync-qdevice.service" RequiredBy,BoundBy,RequisiteOf)
+  wanting=$(reach "$daemons $services" "$pulled_in_by")
+  for unit in $1; do
+    role=follows
+    if has_word "$wanting" "$unit"; then role=wants; fi
+    if has_word "$needing" "$unit"; then role=needs; fi
+    if has_word "$services" "$unit"; then role=own; fi
+    printf '%s queued\n' "$(describe_unit "$unit" "$role")"
+  done
+}
+
+# src/start/gate/parking/finished-oneshots.ts writes the same files, and explains them.
+add_skip_conditions() { # WAITING_UNITS
+  pulled_in=$(units_in "$(requested_with "$1")" Wants,Requires,BindsTo | grep -vxE "$own_units")
+  for oneshot in $(show_each Type,RemainAfterExit "$pulled_in" | sed -n '/=yes/d; s/ .*=oneshot.*//p'); do
+    append_to_record "$folder/once" "$oneshot"
+    write_drop_in "$oneshot" 60-muster-once.conf "After=muster-once.service${newline}ConditionPathExists=!$folder/finished.$boot/%n"
+  done
+}
+
+write_drop_in() { # UNIT NAME LINES
+  mkdir -p "$runtime_units/$1.d" || return
+  replace_file "$runtime_units/$1.d/$2" "# Written by muster for this boot.${newline}[Unit]$newline$3" && has_new_drop_in=yes
+}
