@@ -18,7 +18,7 @@ import {
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
-import { prepareParkedRequest } from '../gate/parking/parked-request.ts';
+import { prepareUnitRequest } from '../gate/unit-request.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { listConflictingUnits, repeatStopsOfConflicts } from '../gate/stops/conflicting-unit.ts';
@@ -105,7 +105,7 @@ async function requestParkedService(
       onRequest();
       return { job };
     }
-    using parkedRequest = await prepareParkedRequest(facts, context, firstRunAt);
+    using unitRequest = await prepareUnitRequest(facts, context, firstRunAt);
     const stopped = await findStoppedDependencies(context, unit, firstRunAt);
     if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);
     const daemons = listRunningDaemons(context);
@@ -114,7 +114,7 @@ async function requestParkedService(
     stop.signal.throwIfAborted();
     onRequest();
     return await startAndRepeatCrossedStops(
-      () => parkedRequest.send(stopped.omitted),
+      () => unitRequest.send(stopped.omitted),
       { ...stopped, daemons },
       ports.systemd,
     );
@@ -198,7 +198,7 @@ async function requestServiceAgainstConflicts(
   const { ports, stop } = context;
   const daemons = listRunningDaemons(context);
   const facts = await ports.systemd.unit(request.unit);
-  using prepared = await prepareParkedRequest(facts, context, queue.bootWait.firstInvocationAt);
+  using prepared = await prepareUnitRequest(facts, context, queue.bootWait.firstInvocationAt);
   const held = await stopRequests.checkBeforeStart();
   if (held) return { held };
   stop.signal.throwIfAborted();

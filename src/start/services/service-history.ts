@@ -15,7 +15,7 @@ import {
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listRunningDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot, readParkedUnits } from '../gate/parking/parked-list.ts';
-import { prepareParkedRequest } from '../gate/parking/parked-request.ts';
+import { prepareUnitRequest } from '../gate/unit-request.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
@@ -113,11 +113,11 @@ export async function requestAheadOfTurn(
   const send = async (): Promise<JobRequestResult | undefined> => {
     // The wait for muster-catch-up.service may have lasted until somebody else's job has run the oneshot.
     if (await hasFinishedForThisStart(context, unit)) return undefined;
-    using parkedRequest = await prepareParkedRequest(facts, context, firstRunAt);
+    using unitRequest = await prepareUnitRequest(facts, context, firstRunAt);
     const stops = await findStoppedDependencies(context, unit, firstRunAt);
     if (stops.stop !== undefined) return undefined;
     await recordServiceAsQueued(facts.id, ports);
-    const start = () => parkedRequest.send([...stops.omitted, ...without]);
+    const start = () => unitRequest.send([...stops.omitted, ...without]);
     return await startAndRepeatCrossedStops(start, { ...stops, daemons: listRunningDaemons(context) }, ports.systemd);
   };
   return requestLikeBoot([unit], send, ports, stop.signal);

@@ -14,7 +14,7 @@ import { requestAheadOfTurn } from '../../services/service-history.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId, listServicesWithOwnWait, readAwaitedUnitIds } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
-import { prepareParkedRequest } from './parked-request.ts';
+import { prepareUnitRequest } from '../unit-request.ts';
 import { startParkedUnits } from './pending-starts.ts';
 
 /** This is the TimeoutStartSec= of muster-unpark.service. */
@@ -54,8 +54,8 @@ async function requestUnitAhead(
     return;
   }
 
-  using parkedRequest = await prepareParkedRequest(await ports.systemd.unit(unit), context, firstRunAt);
-  const startUnit = (): Promise<unknown> => parkedRequest.send([]);
+  using unitRequest = await prepareUnitRequest(await ports.systemd.unit(unit), context, firstRunAt);
+  const startUnit = (): Promise<unknown> => unitRequest.send([]);
   await startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
 }
 

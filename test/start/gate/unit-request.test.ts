@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../../src/cluster/unit-names.ts';
-import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { lateBy, waitsForData } from '../support/boot.ts';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { lateBy, waitsForData } from './support/boot.ts';
 
 const [tunnel, keys, spare, exporter] = ['tunnel.service', 'keys.service', 'spare.service', 'exporter.service'];
 const file = waitsForData('services: [tunnel, corosync, pacemaker]');

@@ -1,24 +1,24 @@
-/** Requests one parked unit while others stay parked. */
-import type { Milliseconds } from '../../../lib/duration.ts';
-import type { JobRequestResult, UnitFacts } from '../../../system/systemd/systemd.ts';
-import type { RunContext } from '../../context/run-context.ts';
-import { requestUnitStartWithout } from '../partial-start.ts';
-import { judgeServiceConflicts, stopConflictingUnits } from '../stops/service-conflicts.ts';
-import { retryAsDependency } from './manual-start.ts';
-import { readParkedUnits } from './parked-list.ts';
-import { findPrematureUnits } from './premature-units.ts';
+/** Requests one unit other than a daemon. The request settles its conflicts, and starts no parked unit out of order. */
+import type { Milliseconds } from '../../lib/duration.ts';
+import type { JobRequestResult, UnitFacts } from '../../system/systemd/systemd.ts';
+import type { RunContext } from '../context/run-context.ts';
+import { requestUnitStartWithout } from './partial-start.ts';
+import { judgeServiceConflicts, stopConflictingUnits } from './stops/service-conflicts.ts';
+import { retryAsDependency } from './parking/manual-start.ts';
+import { readParkedUnits } from './parking/parked-list.ts';
+import { findPrematureUnits } from './parking/premature-units.ts';
 
-interface ParkedRequest extends Disposable {
+interface UnitRequest extends Disposable {
   /** The `omitted` units must not start with the unit. */
   send(omitted: readonly string[]): Promise<JobRequestResult>;
 }
 
 /** All queries come first, so that the caller can look for stops right before the request. */
-export async function prepareParkedRequest(
+export async function prepareUnitRequest(
   unit: UnitFacts,
   context: RunContext,
   firstRunAt: Milliseconds,
-): Promise<ParkedRequest> {
+): Promise<UnitRequest> {
   const { ports, stop } = context;
   const { systemd } = ports;
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
