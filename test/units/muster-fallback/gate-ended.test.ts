@@ -94,7 +94,6 @@ test('listed jobs are parked in reverse order and before the daemons, except tho
   node.set('c.service', { JobState: 'running' });
   expect(node.run('gate-ended').orders).toEqual([
     startMarkers(corosync, pacemaker),
-    'daemon-reload',
     startMarkers(escapedMount),
     startMarkers('b.service'),
     `stop --no-block --job-mode=ignore-dependencies -- b.service ${escapedMount}`,
@@ -120,9 +119,9 @@ test('without a list, each unit that loses its job is listed, unless it has run 
   node.run('gate-ended');
   expect(node.lines(listPath)).toEqual([
     ...daemonLines,
-    `${qdevice} needs enabled watched`,
-    `${escapedMount} own enabled`,
     'app.service needs',
+    `${escapedMount} own enabled`,
+    `${qdevice} needs enabled`,
   ]);
   expect(node.has(unparkMark)).toBe(true);
 });

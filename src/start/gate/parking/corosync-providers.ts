@@ -7,7 +7,7 @@ import type { Service } from '../../../config/config.ts';
 import { ignoreAbort, timedOut, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
-import { hasQueuedStartJob, isUp, listUnitsThatStart, type UnitDetails } from '../../../system/systemd/systemd.ts';
+import { hasQueuedStartJob, isUp, type UnitDetails } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { comesBeforeDaemons } from '../../services/queued-job-order.ts';
@@ -150,11 +150,12 @@ export class CorosyncProviders {
     const { config, progress } = context;
     const upToCorosync = await findParkedUnitsAlong('after', [corosync], context);
     const isAhead = (unit: string): boolean => unit === corosync || upToCorosync.has(unit);
-    const mayProvide = ({ unit }: Service): boolean =>
-      comesBeforeDaemons(unit, config) || progress.unitFacts.get(unit)?.before.some(isAhead) === true;
     const lacking = await findUnitsLackingPrerequisite(context);
-    const isOpen = ({ unit }: Service): boolean => !this.#passed.has(unit) && !lacking.has(getServiceId(context, unit));
-    return config.services.filter(service => mayProvide(service) && isOpen(service));
+    const mayProvide = (unit: string): boolean => {
+      if (comesBeforeDaemons(unit, config)) return true;
+      return !lacking.has(getServiceId(context, unit)) && progress.unitFacts.get(unit)?.before.some(isAhead) === true;
+    };
+    return config.services.filter(({ unit }) => mayProvide(unit) && !this.#passed.has(unit));
   }
 
   /** The order of the unit files wins over the list. If possible, that also holds for the units that a service pulls in. */
@@ -178,7 +179,7 @@ export class CorosyncProviders {
   }
 }
 
-/** Returns the later services that lack a required prerequisite, and the units that would pull them in. */
+/** Returns the later services that lack a required prerequisite, and the units that require them. */
 function findUnitsLackingPrerequisite(context: RunContext): Promise<ReadonlySet<string>> {
   const { config, ports, progress, unitStates } = context;
   const unmet = config.prerequisites.filter(({ name, required }) => required && !progress.metPrerequisites.has(name));
@@ -186,7 +187,7 @@ function findUnitsLackingPrerequisite(context: RunContext): Promise<ReadonlySet<
     .filter(({ unit, requires }) => !isUp(unitStates.get(unit)) && unmet.some(({ name }) => requires.includes(name)))
     .map(({ unit }) => getServiceId(context, unit));
   return findReachableUnits(waiting, createCachedUnitReader(ports.systemd), facts =>
-    isUp(facts) || clusterDaemonUnits.includes(facts.name) ? [] : listUnitsThatStart(facts),
+    isUp(facts) || clusterDaemonUnits.includes(facts.name) ? [] : [...facts.requiredBy, ...facts.boundBy],
   );
 }
 

@@ -260,3 +260,14 @@ test.each([
   await node.run('up');
   expect(node.started().filter(unit => order.includes(unit))).toEqual(order);
 });
+
+test.each([
+  { list: 'tunnel, corosync, pacemaker', link: 'wants', active: [tunnel.name] },
+  { list: 'corosync, pacemaker, tunnel', link: 'wants', active: [tunnel.name] },
+  { list: 'tunnel, corosync, pacemaker', link: 'requires', active: [tunnel.name, keys.name] },
+])('with $list, one starts although it $link a service that lacks its prerequisite', async ({ list, link, active }) => {
+  const file = waitsForData(`services: [${list}, { unit: keys, requires: [data] }]`);
+  const node = await bootWithoutRing(file, [slow(keys), { ...tunnel, before: [corosync], [link]: [keys.name] }]);
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([tunnel.name, keys.name])).toEqual(active);
+});

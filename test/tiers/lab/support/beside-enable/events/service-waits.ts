@@ -155,6 +155,20 @@ export const serviceWaitLives: readonly Life[] = [
       },
     ],
   },
+  {
+    title: 'a ring service that wants a waiting one',
+    ...onDummies,
+    lab: { daemons: 'dummy', ring: 'late' },
+    config: `${defaultConfig}  spool: { path: /run/spool }\nbootWait: 3s\nservices: [ring, corosync, pacemaker, { unit: db, requires: [spool] }]\n`,
+    site: {
+      'db.service': slow(),
+      'ring.service': oneshot({
+        unit: ['Wants=db.service', 'Before=corosync.service'],
+        start: 'ip address replace 10.77.0.11/24 dev host0 && touch /run/spool',
+      }),
+    },
+    events: [{ title: 'starts the cluster', steps: [boot], wanted: 'up', checks: [endsReady] }],
+  },
   bringsRingAddress('a ring unit after a service', 'tunnel', ringAfterTunnel),
   bringsRingAddress('a ring service listed too early', 'ring, tunnel', ringAfterTunnel),
 ];
