@@ -1,12 +1,18 @@
 # Parks the jobs behind the gate, and opens it.
 
-# Parks what still stands behind the gate.
-park_gated_jobs() {
+# Parks what still stands behind the gate. If muster has listed nothing, the units with these roles keep their jobs,
+# because a new request could start a dependency that somebody has stopped.
+park_gated_jobs() { # [ROLES]
   may_park || return 0
   mkdir -p "$folder"
   gated=$(units_in "$gate" Before | grep -v '\.target$')
   start_daemon_markers
-  [ -e "$folder/boot-waits.$boot" ] || prepare_parking
+  if [ -e "$parked" ]; then unparked_roles=beyond; else unparked_roles="beyond ${1:-}"; fi
+  if [ ! -e "$folder/boot-waits.$boot" ]; then
+    was_requested=$(property muster-requested.target ActiveState)
+    prepare_parking
+    may_park && ! has_new_request || return 0
+  fi
   park_stopped_jobs
   park_listed
   park_the_rest
@@ -24,13 +30,17 @@ may_park() {
   [ ! -e "$folder/boot-waits.$boot" ] || ! is_active muster-requested.target
 }
 
-# Takes the jobs that muster has listed, the last one first, because a job runs as soon as the one before it is gone.
+has_new_request() {
+  [ "$was_requested" = inactive ] && is_active muster-requested.target
+}
+
+# Takes the listed jobs, the last one first, because a job runs as soon as the one before it is gone.
 park_listed() {
   last_first='' lines=''
   [ -e "$parked" ] || return 0
   waiting=$(with_waiting_start)
   while read -r unit words; do
-    if has_word "$waiting" "$unit" && ! has_word "$words" beyond; then
+    if has_word "$waiting" "$unit" && ! has_word "$unparked_roles" "${words%% *}"; then
       words=${words% queued}
       if ! has_word "$words" own && ! has_word "$words" watched && start_stop_markers "$unit"; then words="$words watched"; fi
       is_left_for_later "$unit" "$words" || last_first="$unit $last_first"
@@ -66,7 +76,7 @@ is_left_for_later() { # UNIT WORDS
   has_word "$daemons" "$1" || { has_word "$2" own && has_word "$gated" "$1"; }
 }
 
-# Takes the jobs right behind the gate and those that need them, and lists what muster has not listed.
+# Takes the jobs right behind the gate and those that need them, and adds them to the list if it lacks them.
 park_the_rest() {
   queued=$(queued_units)
   listed=$(cat "$parked" 2>/dev/null)
@@ -95,7 +105,7 @@ stop_gated() { # UNITS
   [ -z "$above" ] || systemctl stop --no-block -- $above 2>/dev/null || cancel_refusing "$above"
   rest=$(without "$above" "$needing $gated_daemons $1")
   stop_alone "$rest" || cancel_refusing "$rest"
-  [ "$was_requested" != active ] && is_active muster-requested.target || return 0
+  has_new_request || return 0
   # Those stops may have cancelled a request that has come just now.
   # shellcheck disable=SC2086
   systemctl start --no-block -- $gated_daemons
@@ -142,7 +152,7 @@ let_remaining_jobs_through() {
 # The cluster stays down. The units with these roles start, as they do on a disabled node. They stay on the list,
 # because they may fail without the cluster.
 leave_down() { # ROLES
-  park_gated_jobs
+  park_gated_jobs 'follows wants'
   open_gate
   [ -e "$parked" ] || return 0
   park_stopped_jobs
@@ -164,11 +174,18 @@ is_end_of_gate_clear() {
   has_job muster-fallback.service || ! is_active muster-fallback.service || is_active muster-requested.target
 }
 
+# A gate that is ending either parks the jobs or lets them run. A later poll shows which.
+is_gate_ending() {
+  [ "$(property "$gate" ActiveState)" = deactivating ]
+}
+
 gate_ended() {
   if was_opened_on_purpose; then return 0; fi
   # A fallback that cannot run would never start the parked jobs.
   case $(property muster-fallback.service Result) in exit-code | resources) return 0 ;; esac
   # systemd 239 calls a shutdown `starting` if the boot has not ended.
   if [ "$(systemctl is-system-running)" = stopping ] || has_job shutdown.target; then return 0; fi
-  find_parked_list && park_gated_jobs
+  find_parked_list || return
+  # After a stop of all units of muster, nobody is left to start the units that do not need the cluster.
+  if is_active muster-boot.target; then park_gated_jobs; else park_gated_jobs 'follows wants'; fi
 }

@@ -3,7 +3,7 @@
 # The copies in /run work without the files of muster, until the cluster has started or the node reboots.
 hand_back() {
   find_parked_list || return 0
-  park_gated_jobs
+  park_gated_jobs 'follows wants'
   open_gate
   if [ ! -e "$parked" ] || cluster_is is_active; then
     remove_stop_markers

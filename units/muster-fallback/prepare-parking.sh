@@ -6,29 +6,34 @@ never_parked=$never_parked'|(local|remote)-fs(-pre)?|(remote-)?cryptsetup|swap|n
 never_parked=$never_parked'|machines|boot-complete|cloud-(init|config))\.target|(systemd-(user-sessions|logind)|sshd?|dropbear'
 never_parked=$never_parked'|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?)\.(service|socket)'
 
-prepare_parking() {
+prepare_parking() (
+  query_retries=3 has_new_drop_in=''
   [ -e "$parked" ] || list_jobs_behind_gate
-  has_new_drop_in=
   parkable=$(listed_with '(own|needs|wants|follows).* queued')
   add_skip_conditions "$parkable"
   # A request for a daemon must neither start nor check these units until all of them have their jobs again.
   site_units=$(without "$daemons" "$parkable")
   [ -z "$site_units" ] || write_drop_in muster-unpark.service 71-muster.conf "Before=$site_units"
   [ -z "$has_new_drop_in" ] || systemctl daemon-reload
-}
+)
 
 list_jobs_behind_gate() {
-  passable=$(with_waiting_start | grep -vxE "$never_parked")
-  behind=$(in_start_order "$(reach "$(those_passable "$gated")" Before those_passable)")
-  behind=$(those_not_active "$behind" | grep -vxE "$never_listed")
-  # systemd stops these units when the others lose their jobs.
-  bound=$(without "$behind" "$(units_in "$behind" BoundBy | grep -vxE "$never_listed")")
-  new_lines=$(
-    describe_waiting_units "$behind"
-    for unit in $(without "$(those_down "$bound")" "$bound"); do printf '%s needs\n' "$unit"; done
-  )
+  passable=$(with_waiting_start)
+  after_gate=$(reach "$(those_passable "$gated")" Before those_passable)
+  passable=$(printf '%s\n' "$passable" | grep -vxE "$never_parked")
+  behind=$(in_start_order "$(reach "$(those_passable "$gated")" Before,RequiredBy,BoundBy those_passable)")
+  beyond=$(those_not_active "$(without "$behind" "$(those_passable "$after_gate")")" | grep -vE '^systemd-|\.target$')
+  new_lines=$(describe_waiting_units "$(those_not_active "$behind $beyond" | grep -vxE "$never_listed")" "$beyond")
   # muster knows the roles better, and may just have written them.
-  [ -e "$parked" ] || [ -z "$new_lines" ] || write_record "$parked" "$new_lines"
+  [ ! -e "$parked" ] && [ -n "$new_lines" ] || return 0
+  write_record "$parked" "$new_lines" && list_bound_units
+}
+
+# systemd stops these units when the others lose their jobs.
+list_bound_units() {
+  losing_job=$(while read -r unit role _; do has_word "$unparked_roles" "$role" || printf '%s\n' "$unit"; done <"$parked")
+  bound=$(without "$(listed_with '.*')" "$(units_in "$losing_job" BoundBy | grep -vxE "$never_listed")")
+  for unit in $(without "$(those_down "$bound")" "$bound"); do append_to_record "$parked" "$unit needs"; done
 }
 
 in_start_order() { # UNITS
@@ -43,17 +48,21 @@ print_after_earlier() { # UNIT UNITS
   printf '%s\n' "$1"
 }
 
-# The script cannot tell which services come after the daemons, so a unit that pulls in any service counts as `wants`.
-describe_waiting_units() { # UNITS
+# The script cannot tell which services come after the daemons, so each of them counts as part of the cluster.
+describe_waiting_units() { # UNITS THOSE_AFTER_BOOT_TARGETS
   services=$(only "$gated" "$(without corosync-qdevice.service "$1")")
-  needing=$(reach "$daemons corosync-qdevice.service" RequiredBy,BoundBy,RequisiteOf)
+  needing=$(reach "$daemons $services corosync-qdevice.service" RequiredBy,BoundBy,RequisiteOf)
   wanting=$(reach "$daemons $services" "$pulled_in_by")
+  marked=$(without "$services" "$1")
+  start_stop_markers "$marked" || marked=
   for unit in $1; do
-    role=follows
+    role=follows flags=queued
     if has_word "$wanting" "$unit"; then role=wants; fi
     if has_word "$needing" "$unit"; then role=needs; fi
     if has_word "$services" "$unit"; then role=own; fi
-    printf '%s queued\n' "$(describe_unit "$unit" "$role")"
+    if has_word "$2" "$unit"; then role=beyond; fi
+    if has_word "$marked" "$unit"; then flags='watched queued'; fi
+    printf '%s %s\n' "$(describe_unit "$unit" "$role")" "$flags"
   done
 }
 

@@ -1,6 +1,7 @@
 # Follows muster, and steps in if it cannot run.
 
 fall_back() { # REASON
+  if is_gate_ending; then return 0; fi
   remember_last_stop
   # No later poll corrects this decision, so it waits for systemd's answers.
   only_corosync=$(query_retries=3 && may_only_corosync_start && echo yes)
@@ -174,8 +175,7 @@ has_muster_given_up() {
 end_watch() {
   # No later poll corrects the last requests, so they wait for systemd's answers.
   query_retries=3
-  # A gate that is ending either parks the jobs or lets them run. A later poll shows which.
-  [ "$(property "$gate" ActiveState)" != deactivating ] || return 0
+  if is_gate_ending; then return 0; fi
   # Between two invocations, no process of muster learns of a request to stop.
   if was_stop_requested && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi
   if ! cluster_is is_starting_or_up; then

@@ -17,6 +17,7 @@ import {
   daemonLines,
   escapedMount,
   inactive,
+  list,
   listPath,
   queued,
   startMarkers,
@@ -94,6 +95,7 @@ test('listed jobs are parked in reverse order and before the daemons, except tho
   node.set('c.service', { JobState: 'running' });
   expect(node.run('gate-ended').orders).toEqual([
     startMarkers(corosync, pacemaker),
+    'daemon-reload',
     startMarkers(escapedMount),
     startMarkers('b.service'),
     `stop --no-block --job-mode=ignore-dependencies -- b.service ${escapedMount}`,
@@ -108,8 +110,17 @@ test('listed jobs are parked in reverse order and before the daemons, except tho
   ]);
 });
 
-test('without a list, each unit that loses its job is listed, unless it has run or comes back with corosync', () => {
+function nodeWithListedDaemons(): Machine {
   const node = waitingNode();
+  list(
+    node,
+    daemonLines.map(line => `${line} queued`),
+  );
+  return node;
+}
+
+test('each further unit that loses its job is listed, unless it has run or comes back with corosync', () => {
+  const node = nodeWithListedDaemons();
   const lost = ['app.service', 'ran.service', 'sbd.service', 'muster-guard.service'];
   for (const unit of [...lost, escapedMount, qdevice, 'other.service']) node.set(unit, queued);
   node.set('app.service', { UnitFileState: 'static' });
@@ -127,7 +138,7 @@ test('without a list, each unit that loses its job is listed, unless it has run 
 });
 
 test('only the exact names of muster and sbd stay off the list', () => {
-  const node = waitingNode();
+  const node = nodeWithListedDaemons();
   const ofTheSite = ['muster-metrics.service', 'sbd-disks.service'];
   const own = readdirSync('units').filter(name => /^muster.*\./.test(name));
   expect([...own, ...ofTheSite].filter(isMusterUnit)).toEqual(own);

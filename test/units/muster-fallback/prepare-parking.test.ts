@@ -3,11 +3,23 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { preventOneshotRerun } from '../../../src/start/gate/parking/finished-oneshots.ts';
 import { readUnitsBehindGate } from '../../../src/start/gate/queued-units.ts';
-import { gateUnit } from '../../../src/system/muster-units.ts';
+import { gateUnit, startRequestedTarget } from '../../../src/system/muster-units.ts';
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
 import { boot } from '../../start/gate/support/boot.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
-import { active, daemonLines, listPath, queued, stopAlone, sysinitId, waitingNode } from './support/scenes.ts';
+import {
+  active,
+  daemonLines,
+  daemons,
+  fallBack,
+  inactive,
+  list,
+  listPath,
+  queued,
+  stopAlone,
+  sysinitId,
+  waitingNode,
+} from './support/scenes.ts';
 
 const [app, db, routes] = ['app.service', 'db.service', 'routes.service'];
 const job = { id: 20, type: 'start' };
@@ -86,4 +98,48 @@ test('the script writes no drop-in once muster has waited for its first seconds'
   const node = waitingNode(`${app} follows`);
   node.write(`/run/muster/boot-waits.${sysinitId}`, '7 3000\n');
   expect(node.run('gate-ended').orders).not.toContain('daemon-reload');
+});
+
+test('a unit after the boot keeps its job, unless it requires a parked one', () => {
+  const node = waitingNode();
+  node.set(pacemaker, { Before: `${db} multi-user.target`, RequiredBy: db });
+  node.set('multi-user.target', { Before: `${app} ${routes}` });
+  node.set(db, { ...queued, RequiredBy: app });
+  for (const unit of [app, routes]) node.set(unit, queued);
+  node.run('gate-ended');
+  expect(node.lines(listPath).slice(2)).toEqual([
+    `${db} needs enabled watched`,
+    `${app} needs enabled watched`,
+    `${routes} beyond enabled watched queued`,
+  ]);
+});
+
+test('on a held node, the units that do not need the cluster keep their jobs', () => {
+  const node = waitingNode();
+  node.environment['MUSTER_HOLDS'] = 'always';
+  node.set(pacemaker, { Before: `${db} ${app}`, WantedBy: app });
+  for (const unit of [db, app]) node.set(unit, queued);
+  expect(fallBack(node).started).toEqual([]);
+  expect(node.lines(listPath).slice(2)).toEqual([
+    `${db} follows enabled watched queued`,
+    `${app} wants enabled watched queued`,
+  ]);
+});
+
+test.each([corosync, startRequestedTarget])('all jobs stay if %s starts during the preparation', unit => {
+  const node = waitingNode();
+  node.set(pacemaker, { Before: app });
+  node.set(app, queued);
+  node.beforeQueryOf(app, () => node.set(unit, active));
+  expect(node.run('gate-ended').orders.filter(order => order.startsWith('stop'))).toEqual([]);
+});
+
+test('the fallback starts the cluster only once an ending gate has parked it', () => {
+  const node = waitingNode();
+  node.set(gateUnit, { ActiveState: 'deactivating' });
+  node.at(25, () => {
+    for (const unit of [gateUnit, ...daemons]) node.set(unit, inactive);
+    list(node, daemonLines);
+  });
+  expect(fallBack(node).started).toEqual(daemons);
 });
