@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
+import { contractSuites } from '../../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../../harnesses/lab/lab.ts';
 import { eventually, readStatus, sh } from '../../lab/support/cluster/resource-site.ts';
 import { deploy } from '../../lab/support/site.ts';
 import { addSecondRing, cutSecondRing, secondAddress } from '../support/second-ring.ts';
 
-test.each(['bullseye', 'trixie'] as const)(
+test.each(contractSuites.filter(suite => suite === 'bullseye' || suite === 'trixie'))(
   'a dead ring is a warning on %s, and a peer that restarts is none',
   async suite => {
     await using lab = await Lab.create({ nodes: 2, suite, daemons: 'dummy-pcsd' });
