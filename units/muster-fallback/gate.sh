@@ -152,6 +152,8 @@ let_remaining_jobs_through() {
 # The cluster stays down. The units with these roles start, as they do on a disabled node. They stay on the list,
 # because they may fail without the cluster.
 leave_down() { # ROLES
+  # An unanswered query must not open the gate for the daemons.
+  query_retries=3
   park_gated_jobs 'follows wants'
   open_gate
   [ -e "$parked" ] || return 0

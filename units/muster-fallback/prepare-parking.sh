@@ -4,7 +4,7 @@
 never_parked='(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|getty(-pre)?|network(-pre|-online)?'
 never_parked=$never_parked'|(local|remote)-fs(-pre)?|(remote-)?cryptsetup|swap|nss-(user-)?lookup|time-(set|sync)|rpcbind'
 never_parked=$never_parked'|machines|boot-complete|cloud-(init|config))\.target|(systemd-(user-sessions|logind)|sshd?|dropbear'
-never_parked=$never_parked'|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?)\.(service|socket)'
+never_parked=$never_parked'|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?|muster)\.(service|socket)'
 
 prepare_parking() (
   query_retries=3 has_new_drop_in=''
@@ -21,7 +21,7 @@ list_jobs_behind_gate() {
   passable=$(with_waiting_start)
   after_gate=$(reach "$(those_passable "$gated")" Before those_passable)
   passable=$(printf '%s\n' "$passable" | grep -vxE "$never_parked")
-  behind=$(in_start_order "$(reach "$(those_passable "$gated")" Before,RequiredBy,BoundBy those_passable)")
+  behind=$(in_start_order "$(reach "$(those_passable "$gated")" Before those_passable)")
   beyond=$(those_not_active "$(without "$behind" "$(those_passable "$after_gate")")" | grep -vE '^systemd-|\.target$')
   new_lines=$(describe_waiting_units "$(those_not_active "$behind $beyond" | grep -vxE "$never_listed")" "$beyond")
   # muster knows the roles better, and may just have written them.
@@ -48,11 +48,15 @@ print_after_earlier() { # UNIT UNITS
   printf '%s\n' "$1"
 }
 
-# The script cannot tell which services come after the daemons, so each of them counts as part of the cluster.
+# src/start/gate/queued-units.ts gives the same roles.
 describe_waiting_units() { # UNITS THOSE_AFTER_BOOT_TARGETS
   services=$(only "$gated" "$(without corosync-qdevice.service "$1")")
-  needing=$(reach "$daemons $services corosync-qdevice.service" RequiredBy,BoundBy,RequisiteOf)
-  wanting=$(reach "$daemons $services" "$pulled_in_by")
+  needed="$daemons corosync-qdevice.service"
+  # A unit that kept its job would start without the service that it requires.
+  if has_word "$unparked_roles" follows; then needed="$needed $services"; fi
+  needing=$(reach "$needed" RequiredBy,BoundBy,RequisiteOf)
+  later_services=$(only "$services" "$(units_in "$cluster" Before)")
+  wanting=$(reach "$daemons $later_services" "$pulled_in_by")
   marked=$(without "$services" "$1")
   start_stop_markers "$marked" || marked=
   for unit in $1; do

@@ -10,13 +10,13 @@ export type WaitingJobGraph = ReadonlyMap<string, readonly ListedJob[]>;
  * systemd's standard boot targets (systemd.special(7)). muster never cancels their jobs or follows the ordering past
  * them, because the boot must continue through them.
  */
-const bootTargetPattern =
+export const bootTargetPattern =
   /^(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|getty(-pre)?|network(-pre|-online)?|(local|remote)-fs(-pre)?|(remote-)?cryptsetup|swap|nss-(user-)?lookup|time-(set|sync)|rpcbind|machines|boot-complete|cloud-(init|config))\.target$/;
 /**
  * The units needed for a login, whose jobs muster never cancels. One line of fstab can order them after the cluster,
  * but an administrator must still get in.
  */
-const loginUnitPattern =
+export const loginUnitPattern =
   /^(systemd-(user-sessions|logind)|sshd?|dropbear|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?|muster)\.(service|socket)$/;
 
 export const isNeverParked = (unit: string): boolean => bootTargetPattern.test(unit) || loginUnitPattern.test(unit);

@@ -1,6 +1,8 @@
 /** The script lists the waiting units and writes their drop-ins if muster has not. Both have to agree. */
+import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { bootTargetPattern, loginUnitPattern } from '../../../src/start/gate/job-graph.ts';
 import { preventOneshotRerun } from '../../../src/start/gate/parking/finished-oneshots.ts';
 import { readUnitsBehindGate } from '../../../src/start/gate/queued-units.ts';
 import { gateUnit, startRequestedTarget } from '../../../src/system/muster-units.ts';
@@ -35,14 +37,8 @@ test.each<{ unit: string; facts?: Facts; role: string | undefined }>([
   { unit: app, facts: { activeState: 'active' }, role: undefined },
   { unit: 'shop.target', role: 'follows' },
   { unit: 'ssh-keys.service', role: 'follows' },
-  ...['graphical', 'remote-fs-pre', 'nss-user-lookup', 'machines', 'cloud-init'].map(name => ({
-    unit: `${name}.target`,
-    role: undefined,
-  })),
-  ...['sshd', 'systemd-user-sessions', 'serial-getty@ttyS0', 'dbus-broker', 'muster'].map(name => ({
-    unit: `${name}.service`,
-    role: undefined,
-  })),
+  { unit: 'remote-fs.target', role: undefined },
+  { unit: 'sshd.service', role: undefined },
 ])('$unit with $facts after pacemaker gets the role $role on both sides', async ({ unit, facts, role }) => {
   const units: Units = { [corosync]: { job }, [pacemaker]: { job, before: [unit] }, [unit]: { job, ...facts } };
   const graph = new Map([
@@ -56,6 +52,27 @@ test.each<{ unit: string; facts?: Facts; role: string | undefined }>([
   showUnits(node, units);
   node.run('gate-ended');
   expect(node.lines(listPath)).toEqual([...daemonLines, ...(role ? [`${unit} ${role} enabled watched`] : [])]);
+});
+
+test('both sides never park the same units', () => {
+  const script = '. units/muster-fallback/prepare-parking.sh; printf %s "$never_parked"';
+  const ofMuster = [bootTargetPattern, loginUnitPattern].map(({ source }) => source.slice(1, -1));
+  expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).toBe(ofMuster.join('|'));
+});
+
+test.each([
+  { verb: 'gate-ended', afterPacemaker: '', role: 'follows' },
+  { verb: 'gate-ended', afterPacemaker: db, role: 'wants' },
+  { verb: 'watch', afterPacemaker: '', role: 'needs' },
+])('`$verb` parks a unit that requires a service with the role $role', ({ verb, afterPacemaker, role }) => {
+  const node = waitingNode();
+  node.environment['MUSTER_HOLDS'] = 'always';
+  node.set(gateUnit, { Before: `${corosync} ${pacemaker} ${db}` });
+  node.set(pacemaker, { Before: afterPacemaker });
+  node.set(db, { ...queued, Before: app, RequiredBy: app });
+  node.set(app, queued);
+  node.run(verb, { slowness: 5 });
+  expect(node.lines(listPath)).toContain(`${app} ${role} enabled watched`);
 });
 
 test('the list has the start order, and the jobs go in reverse', () => {
@@ -100,17 +117,16 @@ test('the script writes no drop-in once muster has waited for its first seconds'
   expect(node.run('gate-ended').orders).not.toContain('daemon-reload');
 });
 
-test('a unit after the boot keeps its job, unless it requires a parked one', () => {
+test('a unit after the boot keeps its job, and is listed for another start', () => {
   const node = waitingNode();
   node.set(pacemaker, { Before: `${db} multi-user.target`, RequiredBy: db });
-  node.set('multi-user.target', { Before: `${app} ${routes}` });
+  node.set('multi-user.target', { Before: app });
   node.set(db, { ...queued, RequiredBy: app });
-  for (const unit of [app, routes]) node.set(unit, queued);
+  node.set(app, queued);
   node.run('gate-ended');
   expect(node.lines(listPath).slice(2)).toEqual([
     `${db} needs enabled watched`,
-    `${app} needs enabled watched`,
-    `${routes} beyond enabled watched queued`,
+    `${app} beyond enabled watched queued`,
   ]);
 });
 

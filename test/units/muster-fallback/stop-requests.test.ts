@@ -143,7 +143,7 @@ describe('after a stop has reached muster-waiting.target', () => {
   test('a hold keeps even that corosync down', () => {
     const node = nodeWithStoppedStore();
     node.environment['MUSTER_HOLDS'] = 'always';
-    expect(fallBack(node).orders).toEqual([startMarkers(corosync), stopAlone(corosync), opening]);
+    expect(fallBack(node).orders).toEqual([startMarkers(corosync), 'daemon-reload', stopAlone(corosync), opening]);
   });
 
   test('a later stop of a unit that requires those daemons is not taken for a stop of the cluster', () => {
