@@ -76,14 +76,15 @@ function keepsOrder(unit: SiteUnit, boots: Boots): string[] {
   return early.map(other => `${unit.name} has started before ${other}`);
 }
 
-/** An order also holds through a target that has started. */
+/** An order also holds through a target that has started, unless it may have done so without the cluster. */
 function listEarlierServices({ dependencies }: SiteUnit, boots: Boots): string[] {
   const earlier = boots.site.units.filter(({ name }) =>
     dependencies.some(({ setting, on }) => setting === 'After' && on === name),
   );
   return earlier.flatMap(other => {
     if (!isPassive(other)) return [other.name];
-    return boots.muster.states[other.name] === 'active' ? listEarlierServices(other, boots) : [];
+    const passesOrderOn = boots.muster.states[other.name] === 'active' && !isHeld(boots.site);
+    return passesOrderOn ? listEarlierServices(other, boots) : [];
   });
 }
 
