@@ -59,6 +59,7 @@ describe_waiting_units() { # UNITS THOSE_AFTER_BOOT_TARGETS
   wanting=$(reach "$daemons $later_services" "$pulled_in_by")
   marked=$(without "$services" "$1")
   start_stop_markers "$marked" || marked=
+  for unit in $marked; do append_to_record "$folder/watched.$boot" "$unit"; done
   for unit in $1; do
     role=follows flags=queued
     if has_word "$wanting" "$unit"; then role=wants; fi

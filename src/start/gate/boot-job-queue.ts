@@ -239,6 +239,7 @@ export class BootJobQueue {
     stop.signal.throwIfAborted();
     if (this.#monitor.isGateEnding) {
       await this.#monitor.waitWhileGateIsEnding();
+      await this.#waitingUnits.load();
       return this.#openForCluster();
     }
     const gate = unitStates.get(gateUnit);

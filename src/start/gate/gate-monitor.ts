@@ -58,6 +58,7 @@ export class GateMonitor {
   #recordedConfig: Config | undefined;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
   #checkParkedAt: Milliseconds = 0;
+  #wasGateEnding = false;
 
   constructor(context: RunContext, bootWait: BootWaitTracker, waiting: WaitingUnitTracker, gatedJobs: JobsBehindGate) {
     this.#context = context;
@@ -202,6 +203,9 @@ export class GateMonitor {
 
   async #step(): Promise<void> {
     const state = this.#stateOutsideWait() ?? (await this.#advanceWait());
+    // A killed gate lists the units itself if it ends before muster has read their jobs.
+    if (this.#wasGateEnding && state.is !== 'ending') await this.#waitingUnits.load();
+    this.#wasGateEnding = state.is === 'ending';
     const action = decideGateAction(state);
     logDebug(() => `gate ${JSON.stringify(state)}: ${action}`);
     await this.#perform(action);

@@ -264,7 +264,9 @@ export class WaitingUnitTracker {
     const pulledIn = await findUnitsPulledInByDaemons(daemons, this.#ports.systemd);
     const others = pulledIn.filter(unit => !waiting.includes(unit));
     const parts = await findPartsOfCluster(waiting, this.#ports.systemd);
-    await this.#addMarkers([], [...others, ...parts]);
+    // The fallback gives markers to the units that it lists, but not to their dependencies.
+    const watched = this.#units.filter(({ isWatched }) => isWatched);
+    await this.#addMarkers(watched, [...others, ...parts]);
   }
 
   async #recordWait(): Promise<void> {

@@ -1,6 +1,7 @@
-/** muster cannot run in this boot, so the fallback's script parks jobs that nobody has listed. */
-import { startInOrder, startsOnce } from '../checks.ts';
-import { boot, defaultConfig, onDummies, withMuster, type Life } from '../life.ts';
+/** muster cannot run or has not run yet, so the fallback's script parks jobs that nobody has listed. */
+import { manualInstallPaths } from '../../../../../../src/commands/install/layout.ts';
+import { hasState, startInOrder, startsOnce } from '../checks.ts';
+import { boot, bootAndPark, defaultConfig, onDummies, sanReturns, withMuster, type Life } from '../life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import { afterCluster, until } from '../waiting-unit-steps.ts';
 import { program } from './fallback.ts';
@@ -27,7 +28,36 @@ const end = {
   checks: [startInOrder('link', 'tunnel', 'corosync', 'pacemaker', 'db', 'shop'), startsOnce('agent.service')],
 } as const;
 
+/** The gate parks the jobs only once muster runs, and muster has never seen it shut. */
+const killGateBeforeMuster = unitFiles({
+  'muster.service.d/kill.conf': `[Service]\nExecStartPre=/bin/sh -c '${until('systemctl kill --kill-who=main -s KILL muster-gate')}'\n`,
+  'muster-gate.service.d/slow.conf': `[Service]
+ExecStopPost=
+ExecStopPost=/bin/sh -c '${until('journalctl -b -u muster | grep -q "san: not met"')}'
+ExecStopPost=-/bin/sh ${manualInstallPaths.fallback} gate-ended
+`,
+});
+
 export const parkingWithoutMusterLives: readonly Life[] = [
+  {
+    title: 'a gate that is killed as muster starts',
+    ...onDummies,
+    site: { 'store.service': oneshot({}), 'shop.service': afterCluster('Wants=store.service') },
+    files: killGateBeforeMuster,
+    events: [
+      {
+        title: 'leaves muster a list on which a stop counts',
+        steps: [
+          ...bootAndPark,
+          withMuster(until('systemctl show -p Wants store | grep -q parked-by-muster')),
+          'systemctl stop store',
+          sanReturns,
+        ],
+        wanted: 'up',
+        checks: [startInOrder('pacemaker', 'shop'), hasState('store.service', 'inactive')],
+      },
+    ],
+  },
   {
     title: 'a killed gate without muster',
     ...onDummies,
