@@ -48,7 +48,7 @@ print_after_earlier() { # UNIT UNITS
   printf '%s\n' "$1"
 }
 
-# src/start/gate/queued-units.ts gives the same roles.
+# The roles follow src/start/gate/queued-units.ts. No unit is `late` here, because a prerequisite of the file may wait for it.
 describe_waiting_units() { # UNITS THOSE_AFTER_BOOT_TARGETS
   services=$(only "$gated" "$(without corosync-qdevice.service "$1")")
   needed="$daemons corosync-qdevice.service"
