@@ -25,8 +25,8 @@ export type BusCallResult =
 
 export interface BusSendOptions {
   /**
-   * True if the D-Bus call is sent at once, ahead of queued calls and regardless of the limit on unanswered calls. If
-   * the connection drops before the answer, muster repeats ordinary calls but not urgent ones.
+   * True if the D-Bus call is sent ahead of the queued ordinary calls. If the connection drops before the answer, muster
+   * repeats ordinary calls but not urgent ones.
    */
   readonly isUrgent?: boolean;
   /** The call is not sent once this signal has aborted. */
@@ -47,10 +47,10 @@ interface PendingCall extends BusSendOptions {
 
 export const systemBusSocket = '/run/dbus/system_bus_socket';
 /**
- * The most unanswered D-Bus calls at a time; further calls wait in a queue. dbus-daemon drops a client that has 128
- * replies outstanding.
+ * The most unanswered D-Bus calls at a time; further calls wait in a queue. dbus-daemon refuses a call if 128
+ * replies are outstanding.
  */
-const maxInFlight = 64;
+const maxInFlight = { ordinary: 64, urgent: 120 };
 const reconnectDelay = { first: 10, longest: 500 };
 /** The delay before muster repeats a call that found systemd off the bus, because it was re-executing itself. */
 const absentDelay: Milliseconds = 20;
@@ -67,9 +67,10 @@ export abstract class BusConnection {
   readonly #socket: string;
   readonly #timeouts: BusCallTimeouts;
   readonly #pending = new Set<PendingCall>();
-  /** The calls that wait for their answer, by serial number. */
+  /** The unanswered calls, by serial number. Those that have timed out stay, because the bus still counts them. */
   readonly #sent = new Map<number, PendingCall>();
   #queue: PendingCall[] = [];
+  #urgentQueue: PendingCall[] = [];
   #bus: MessageBus | undefined;
   #stream: Socket | undefined;
   #reconnect: NodeJS.Timeout | undefined;
@@ -120,8 +121,10 @@ export abstract class BusConnection {
     this.#pending.add(pending);
 
     if (this.#closed) this.#abandon(pending, 'closed');
-    else if (options.isUrgent && this.#bus) this.#transmit(this.#bus, pending);
-    else {
+    else if (options.isUrgent && this.#bus) {
+      this.#urgentQueue.push(pending);
+      this.#transmitFrom(this.#urgentQueue, maxInFlight.urgent);
+    } else {
       this.#queue.push(pending);
       this.#flush();
     }
@@ -158,8 +161,13 @@ export abstract class BusConnection {
   }
 
   #flush(): void {
-    while (this.#bus && this.#sent.size < maxInFlight) {
-      const pending = this.#queue.shift();
+    this.#transmitFrom(this.#urgentQueue, maxInFlight.urgent);
+    this.#transmitFrom(this.#queue, maxInFlight.ordinary);
+  }
+
+  #transmitFrom(queue: PendingCall[], limit: number): void {
+    while (this.#bus && this.#sent.size < limit) {
+      const pending = queue.shift();
       if (!pending) return;
       this.#transmit(this.#bus, pending);
     }
@@ -209,6 +217,7 @@ export abstract class BusConnection {
   }
 
   #onSystemdAbsent(pending: PendingCall, mayBeCarriedOut: boolean): void {
+    if (!this.#pending.has(pending)) return;
     const resend = () => {
       this.#queue.unshift(pending);
       this.#flush();
@@ -219,10 +228,10 @@ export abstract class BusConnection {
 
   #onConnectionLost(bus: MessageBus, reason: string): void {
     if (bus !== this.#bus) return;
-    const sent = [...this.#sent.values()];
+    const sent = [...this.#sent.values()].filter(pending => this.#pending.has(pending));
     this.#disconnect();
     this.#lastFailure = reason;
-    this.#queue.unshift(...sent.filter(({ isUrgent }) => !isUrgent));
+    this.#queue.unshift(...sent.filter(({ isUrgent }) => !isUrgent), ...this.#urgentQueue.splice(0));
     this.#reconnect = setTimeout(() => this.open(), this.#delay);
     this.#delay = Math.min(Math.max(this.#delay * 2, reconnectDelay.first), reconnectDelay.longest);
     for (const pending of sent) if (pending.isUrgent) this.#abandon(pending, 'lost');
@@ -236,13 +245,12 @@ export abstract class BusConnection {
   }
 
   #expire(pending: PendingCall, timeout: Milliseconds): void {
-    for (const [serial, sent] of this.#sent) if (sent === pending) this.#sent.delete(serial);
     this.#queue = this.#queue.filter(queued => queued !== pending);
+    this.#urgentQueue = this.#urgentQueue.filter(queued => queued !== pending);
     this.#finish(pending, {
       kind: 'timeout',
       error: this.#createTimeoutError(pending.call.member, formatDuration(timeout)),
     });
-    this.#flush();
   }
 
   #createTimeoutError(call: string, waited: string): SystemdError {

@@ -49,6 +49,9 @@ export type JobTrackerBusClient = Pick<
   'events' | 'isConnected' | 'batch' | 'send' | 'ask' | 'readUnit' | 'addMatch' | 'removeMatch'
 >;
 
+/** Each RefUnit costs systemd a match rule, and dbus-daemon drops it at 512. A job without one still has its result. */
+const maxReferences = 128;
+
 const timestamps = ['ConditionTimestampMonotonic', 'AssertTimestampMonotonic', 'StateChangeTimestampMonotonic'];
 
 const readMonotonicMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
@@ -121,7 +124,7 @@ export class SystemdJobTracker {
   /** Like `request`, for any call that may queue a job for the unit. */
   requestByCall(unit: string, request: JobCall, signal?: AbortSignal): Promise<JobRequestResult> {
     return this.#track(unit, tracked => {
-      if (!this.#referenced.has(unit)) this.#manager.addMatch(buildMatchRule(unit));
+      if (this.#needsReference(unit)) this.#manager.addMatch(buildMatchRule(unit));
       const answer = this.#send(tracked, request, signal);
       // RefUnit, which keeps the unit loaded in systemd, is sent after the start or stop request, so that it does not
       // delay that request.
@@ -270,16 +273,19 @@ export class SystemdJobTracker {
 
   /**
    * Subscribes to a unit's signals and has systemd keep it loaded (RefUnit), because only a loaded unit shows which
-   * Condition…= was unmet. muster does so only for units that it starts. Each RefUnit costs systemd a D-Bus match rule,
-   * and the bus drops a client with too many.
+   * Condition…= was unmet. muster does so only for units that it starts.
    */
   #reference(unit: string, { isListening = false } = {}): void {
-    if (this.#referenced.has(unit)) return;
+    if (!this.#needsReference(unit)) return;
     this.#referenced.add(unit);
     if (!isListening) this.#manager.addMatch(buildMatchRule(unit));
     // If D-Bus is disconnected, muster skips RefUnit, because it repeats that call for all these units when it
     // reconnects.
     if (this.#manager.isConnected) this.#manager.send(buildManagerCall('RefUnit', 's', unit));
+  }
+
+  #needsReference(unit: string): boolean {
+    return !this.#referenced.has(unit) && this.#referenced.size < maxReferences;
   }
 
   #forget(tracked: TrackedJob): void {

@@ -77,7 +77,7 @@ export class SystemdManagerClient extends BusConnection {
   }
 
   /**
-   * Sends a D-Bus call at once, ahead of queued calls. The callback `settle` gets the answer before muster handles any
+   * Sends a D-Bus call ahead of the queued queries. The callback `settle` gets the answer before muster handles any
    * signal that arrived after it.
    */
   send(call: BusCall, settle: (end: BusCallResult) => void = () => undefined, signal?: AbortSignal): void {
