@@ -123,7 +123,7 @@ export async function readUnitsBehindGate(
       isLate: late.has(unit) && (!own.has(unit) || pulledInByDaemons.has(unit)),
       wasEnabled: facts.unitFileState === 'enabled',
       comesWithDaemon: pulledInByDaemons.has(unit) && !ownDaemons.includes(unit) && !mayBeNeededEarlier(facts),
-      staysListed: pulledInEarly.has(unit) || [...pulledInEarly].some(early => delaysUnit(facts, early, graph)),
+      staysListed: pulledInEarly.has(unit) || delaysAnyUnit(facts, pulledInEarly, graph),
       followsOwnWait: afterOwnWait.includes(unit),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
       boundBy: facts.boundBy.filter(other => !inQueue.has(other) && !isMusterUnit(other)),
@@ -141,11 +141,12 @@ function isHelperOfDaemons(unit: string): boolean {
 
 const isPartOfStack = (unit: string): boolean => clusterDaemonUnits.includes(unit) || isHelperOfDaemons(unit);
 
-/** True for a unit of the site between pacemaker and the `later` one, or else right before that one. */
-function delaysUnit({ name, before }: UnitFacts, later: string, graph: WaitingJobGraph): boolean {
-  if (isPartOfStack(name)) return false;
-  if (!jobWaitsForAnyUnit(graph, later, [pacemaker])) return before.includes(later);
-  return jobWaitsForAnyUnit(graph, name, [pacemaker]) && jobWaitsForAnyUnit(graph, later, [name]);
+/** True for a unit of the site between pacemaker and one of the `later` units, or else right before that one. */
+function delaysAnyUnit({ name, before }: UnitFacts, later: ReadonlySet<string>, graph: WaitingJobGraph): boolean {
+  if (later.size === 0 || isPartOfStack(name)) return false;
+  const isAfterPacemaker = (unit: string): boolean => jobWaitsForAnyUnit(graph, unit, [pacemaker]);
+  if (!isAfterPacemaker(name)) return before.some(unit => later.has(unit) && !isAfterPacemaker(unit));
+  return listWaitingJobsInOrder(graph, [name], () => false).some(({ unit }) => later.has(unit));
 }
 
 /** True if a request for `unit` may come before that for pacemaker, and would then start its `dependency` too soon. */
