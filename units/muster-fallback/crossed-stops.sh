@@ -3,16 +3,17 @@
 # A stop of the cluster ends this script, which must not lose the stop of a unit that its last request has overruled.
 repeat_crossed_stops_and_end() {
   trap '' TERM
-  repeat_crossed_stops "$transaction"
+  repeat_crossed_stops "$transaction" "$(watched_units)"
   trap - TERM
   kill -TERM $$
 }
 
 # A unit that was stopped since `find_stops` is on its way up now. Its stop marker is down, or was started by this very request.
-repeat_crossed_stops() { # TRANSACTION
-  newly_stopped=$(stop_times | grep -vxF -e "$known_stops" | sed -n 's/^parked-by-muster@\([^ ]*\)\.target .*/\1/p')
+repeat_crossed_stops() { # TRANSACTION UNITS_TO_CHECK
+  marker_times=$(stop_times_of "$(stop_marker_names "$(only "$(watched_units)" "$2")")")
+  newly_stopped=$(without "$known_stops" "$marker_times" | tr ' ' '\n' | sed -n 's/^parked-by-muster@\(.*\)\.target=.*/\1/p')
   [ -n "$newly_stopped" ] || return 0
-  erased=$(printf '%s\n' "$1" | sed -n 's|^Enqueued .* parked-by-muster@\(.*\)\.target/start\.$|\1|p')
+  erased=$(enqueued_units "$1" | sed -n 's/^parked-by-muster@\(.*\)\.target$/\1/p')
   suspects="$(only "$erased" "$newly_stopped") $(with_stopped_marker "$newly_stopped")"
   stopping=$(with_retries systemctl list-jobs --no-legend --full | sed -nE 's/^ *[0-9]+ +([^ ]+) +stop .*/\1/p')
   # systemd itself stops such a unit if it starts before the unit that needs it has a job.
@@ -22,6 +23,10 @@ repeat_crossed_stops() { # TRANSACTION
   printf 'repeating a stop that came with the request: %s\n' "$overruled"
   # shellcheck disable=SC2086
   systemctl stop --no-block -- $overruled
+}
+
+enqueued_units() { # TRANSACTION
+  printf '%s\n' "$1" | sed -n 's|^Enqueued .* \(.*\)/start\.$|\1|p'
 }
 
 # Call this before each request. It fails if the requests only follow somebody's start of the cluster, and that has ended.

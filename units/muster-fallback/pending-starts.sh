@@ -122,11 +122,15 @@ request_start() { # JOB_MODE UNITS
   is_followed_start_in_force || return 1
   transaction=
   trap repeat_crossed_stops_and_end TERM
-  # If systemd refuses the first request, the start matters more than the stop.
-  transaction=$(send_start_through_targets "$@" || send_start "$@")
+  if [ -n "$omitted$still_refusing" ] && [ "$1" = fail ]; then
+    transaction=$(send_start_through_targets "$2")
+  else
+    transaction=$(send_start "$@")
+  fi
   request_status=$?
   printf '%s\n' "$transaction" | grep -v -e '^Enqueued ' -e '^$' >&2
-  repeat_crossed_stops "$transaction"
+  # Each unit may get a request of its own, so a check of all units would keep corosync waiting for minutes.
+  repeat_crossed_stops "$transaction" "$2 $(enqueued_units "$transaction")"
   trap - TERM
   # The failure keeps the units on the list for the next start of the cluster.
   if repeat_stop_of_followed_start "$transaction" || repeat_stop_of_cluster "$transaction"; then return 1; fi

@@ -51,18 +51,29 @@ is_stop_harmless() { # UNIT
 
 # Requests each unit through a target of its own, so that the order and the refusals are those of a plain request.
 # systemd loads a new file without a reload, so this also starts the units whose RefuseManualStart= is still set.
-send_start_through_targets() { # JOB_MODE UNITS
-  [ -n "$omitted$still_refusing" ] && [ "$1" = fail ] || return 1
+send_start_through_targets() { # UNITS
   targets=
-  for due_unit in $2; do
-    target=muster-request-$$-$(printf %s "$due_unit" | tr @ :).target
+  for due_unit in $1; do
+    target=$(request_target_name "$due_unit")
     replace_file "$runtime_units/$target" "$(request_target_text "$due_unit")"
     targets="$targets $target"
   done
-  send_start fail "$targets"
+  replies=$(send_start fail "$targets")
   send_status=$?
+  printf '%s\n' "$replies"
   for target in $targets; do rm -f "$runtime_units/$target"; done
-  return "$send_status"
+  # If systemd refuses a target, the start of that unit matters more than the stop.
+  [ "$send_status" = 0 ] || send_start fail "$(with_refused_target "$1" "$replies")"
+}
+
+with_refused_target() { # UNITS TRANSACTION
+  for due_unit in $1; do
+    has_word "$2" "$(request_target_name "$due_unit")/start." || printf '%s\n' "$due_unit"
+  done
+}
+
+request_target_name() { # UNIT
+  printf 'muster-request-%s-%s.target\n' $$ "$1" | tr @ :
 }
 
 request_target_text() { # UNIT

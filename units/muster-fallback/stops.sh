@@ -24,8 +24,13 @@ watched_units() {
 }
 
 stop_times() {
-  watched=$(watched_units)
-  show_each ActiveExitTimestampMonotonic "$watched $(stop_marker_names "$watched")"
+  watched=$(without '' "$(watched_units)")
+  stop_times_of "$watched $(stop_marker_names "$watched")"
+}
+
+# Prints `UNIT=TIME` for each unit.
+stop_times_of() { # UNITS
+  show_each ActiveExitTimestampMonotonic "$1" | sed 's/ .*=/=/'
 }
 
 # Sets `stopped` to the units that stay down, and `pulling` to those whose ordinary start would start one of them.

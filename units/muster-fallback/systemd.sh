@@ -46,7 +46,7 @@ is_in_cluster() {
 
 # Prints the units that these properties name. A name with a backslash is shown in quotes, with the backslash doubled.
 units_in() { # UNITS PROPERTIES
-  [ -n "$1" ] || return 0
+  case $1 in *[![:space:]]*) ;; *) return 0 ;; esac
   # shellcheck disable=SC2086
   without '' "$(with_retries systemctl show --value --property="$2" -- $1 | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }')" | tr ' ' '\n'
 }
@@ -103,6 +103,10 @@ those_down() { # UNITS
 
 those_not_active() { # UNITS
   show_each ActiveState "$1" | sed '/=active$/d; s/ .*//'
+}
+
+those_enabled() { # UNITS
+  show_each UnitFileState "$1" | sed -n 's/ .*=enabled$//p'
 }
 
 # Prints the units and all that the properties lead to. It enters no daemon, and only units that the filter prints.

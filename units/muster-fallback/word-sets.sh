@@ -9,9 +9,13 @@ has_word() { # TEXT WORD
 
 # Prints the other words in one line, each of them once.
 without() { # UNWANTED WORDS
-  kept=
-  for candidate in $2; do
-    has_word "$1 $kept" "$candidate" || kept="$kept $candidate"
+  kept='' all_words=$2
+  # A pattern with plain blanks is much faster than that of `has_word`, and a site may have hundreds of units.
+  # shellcheck disable=SC2086
+  set -- $1
+  unwanted=" $*"
+  for candidate in $all_words; do
+    case "$unwanted$kept " in *" $candidate "*) ;; *) kept="$kept $candidate" ;; esac
   done
   printf '%s\n' "${kept# }"
 }

@@ -59,8 +59,8 @@ _overrule_stop_of() { # UNIT
   _change "$_marker" ActiveState=active
   _change "$1" Job=901
   case $_options in *--show-transaction*) printf 'Enqueued auxiliary job 902 %s/start.\n' "$_marker" >&2 ;; esac
+  printf 'Enqueued auxiliary job 901 %s/start.\n' "$1" >&2
   [ "$1" = pacemaker.service ] || return 0
-  echo "Enqueued auxiliary job 901 $1/start." >&2
   # A crash is no stop job, so that target has stayed active.
   _load "$1"
   [ "$Result" != success ] || echo 'Enqueued auxiliary job 903 muster-requested.target/start.' >&2

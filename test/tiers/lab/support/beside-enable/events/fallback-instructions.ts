@@ -14,7 +14,7 @@ import {
 } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { until, withEnable } from '../waiting-unit-steps.ts';
+import { afterCluster, until, withEnable } from '../waiting-unit-steps.ts';
 import { conflictsOfPacemaker, mountStartsScan, runsTransientJob } from './conflict.ts';
 import { unitsWantedByDaemons } from './parked-dependencies.ts';
 import { requirementsOfPacemaker, untilMarkerIsWanted, untilStoreIsDown } from './stopped-requirement.ts';
@@ -161,6 +161,26 @@ const stoppedWants: Life = {
   ],
 };
 
+const refusedBesideStoppedWant: Life = {
+  ...damagedNode,
+  title: 'a refused unit and a damaged program',
+  site: unitsWantedByDaemons,
+  files: unitFiles({
+    'spool.service': afterCluster(),
+    'mail.service': afterCluster('Requires=spool.service'),
+  }),
+  arrange: 'systemctl enable mail',
+  events: [
+    {
+      ...holdsNothing(
+        'a unit that a daemon wants stays stopped',
+        'systemctl stop agent; rm /etc/systemd/system/spool.service; systemctl daemon-reload',
+      ),
+      checks: [neverStarts('agent.service'), neverStarts('mail.service')],
+    },
+  ],
+};
+
 const betweenDaemons = (earlier: string, wantedBy: string): string =>
   oneshot({ unit: [`After=${earlier}`, 'Before=pacemaker.service'], install: `WantedBy=${wantedBy}` });
 const checks = [startInOrder('corosync', 'locks', 'volumes', 'data', 'pacemaker'), startInOrder('volumes', 'logs')];
@@ -187,4 +207,10 @@ const partlyPulledIn: Life = {
   ],
 };
 
-export const instructionLives: readonly Life[] = [conflicts, stops, stoppedWants, partlyPulledIn];
+export const instructionLives: readonly Life[] = [
+  conflicts,
+  stops,
+  stoppedWants,
+  refusedBesideStoppedWant,
+  partlyPulledIn,
+];

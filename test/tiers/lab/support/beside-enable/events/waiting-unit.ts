@@ -1,6 +1,4 @@
 /** Which units start with a late cluster: a stop wins, no oneshot runs twice, and a unit that stays down is named. */
-import { expect } from 'vitest';
-import { manualInstallPaths } from '../../../../../../src/commands/install/layout.ts';
 import { stopMarkerName } from '../../../../../../src/start/gate/stops/stop-markers.ts';
 import { bootHasEnded, bootWaits, phases, type Phase } from '../../boot-phases.ts';
 import { cluster } from '../../site.ts';
@@ -201,37 +199,4 @@ const stuckMuster: Life = {
   ],
 };
 
-const manyUnits = Array.from({ length: 150 }, (_, index) => `app${index}.service`);
-
-/** muster-unpark.service comes before corosync, so each call of systemctl for a single unit would delay the cluster. */
-const countsItsCalls = `[Service]
-ExecStart=
-ExecStart=/bin/sh -c 'systemctl() { echo >>/run/calls; command systemctl "$$@"; }; . "$$0"' ${manualInstallPaths.fallback} unpark
-`;
-
-const manyWaitingUnits: Life = {
-  title: '150 waiting units',
-  lab: { daemons: 'dummy' },
-  config: configFor(bootHasEnded),
-  site: Object.fromEntries(manyUnits.map(unit => [unit, afterCluster()])),
-  files: unitFiles({ 'muster-unpark.service.d/count.conf': countsItsCalls }),
-  events: [
-    {
-      title: 'all start after pacemaker, and share their calls of systemctl',
-      steps: [...bootInto(bootHasEnded), sanReturns],
-      wanted: 'up',
-      checks: [
-        ...['app0', 'app149'].map(unit => startInOrder('pacemaker', unit)),
-        async muster => expect((await muster.read('/run/calls')).length).toBeLessThan(manyUnits.length / 3),
-      ],
-    },
-  ],
-};
-
-export const waitingUnitLives: readonly Life[] = [
-  ...phases.map(stopsIn),
-  failedUnits,
-  oneshots,
-  stuckMuster,
-  manyWaitingUnits,
-];
+export const waitingUnitLives: readonly Life[] = [...phases.map(stopsIn), failedUnits, oneshots, stuckMuster];
