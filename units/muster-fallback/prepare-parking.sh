@@ -26,7 +26,9 @@ list_jobs_behind_gate() {
   new_lines=$(describe_waiting_units "$(those_not_active "$behind $beyond" | grep -vxE "$never_listed")" "$beyond")
   # muster knows the roles better, and may just have written them.
   [ ! -e "$parked" ] && [ -n "$new_lines" ] || return 0
-  write_record "$parked" "$new_lines" && list_bound_units
+  write_record "$parked" "$new_lines" || return
+  true >"$folder/unclassified.$boot"
+  list_bound_units
 }
 
 # systemd stops these units when the others lose their jobs.
@@ -48,18 +50,20 @@ print_after_earlier() { # UNIT UNITS
   printf '%s\n' "$1"
 }
 
-# The roles follow src/start/gate/queued-units.ts. No unit is `late` here, because a prerequisite of the file may wait for it.
+# The roles follow src/start/gate/queued-units.ts. Only the file tells which units are `late`, so a later run adds that.
 describe_waiting_units() { # UNITS THOSE_AFTER_BOOT_TARGETS
   services=$(only "$gated" "$(without corosync-qdevice.service "$1")")
   needed="$daemons corosync-qdevice.service"
   # A unit that kept its job would start without the service that it requires.
   if has_word "$unparked_roles" follows; then needed="$needed $services"; fi
   needing=$(reach "$needed" RequiredBy,BoundBy,RequisiteOf)
-  later_services=$(only "$services" "$(units_in "$cluster" Before)")
+  later_services=$(only "$(without "$daemons" "$services")" "$(reach "$cluster" Before those_passable)")
   wanting=$(reach "$daemons $later_services" "$pulled_in_by")
-  marked=$(without "$services" "$1")
-  start_stop_markers "$marked" || marked=
-  for unit in $marked; do append_to_record "$folder/watched.$boot" "$unit"; done
+  # The cluster may need any other service, so no stop may keep that down.
+  marked=$(without "$(without "$later_services" "$services")" "$1")
+  add_stop_markers "$marked" || marked=
+  add_stop_markers "$(stoppable_dependencies "$marked")"
+  enabled=$(those_enabled "$1")
   for unit in $1; do
     role=follows flags=queued
     if has_word "$wanting" "$unit"; then role=wants; fi
@@ -67,8 +71,27 @@ describe_waiting_units() { # UNITS THOSE_AFTER_BOOT_TARGETS
     if has_word "$services" "$unit"; then role=own; fi
     if has_word "$2" "$unit"; then role=beyond; fi
     if has_word "$marked" "$unit"; then flags='watched queued'; fi
-    printf '%s %s\n' "$(describe_unit "$unit" "$role")" "$flags"
+    if has_word "$enabled" "$unit"; then flags="enabled $flags"; fi
+    printf '%s\n' "$unit $role $flags"
   done
+}
+
+add_stop_markers() { # UNITS
+  [ -n "$1" ] && start_stop_markers "$1" || return
+  append_to_record "$folder/watched.$boot" "$(printf %s "$1" | tr ' ' '\n')"
+}
+
+# src/start/gate/stops/stop-markers.ts explains why the units that systemd itself may stop get no marker.
+stoppable_dependencies() { # WAITING_UNITS
+  reached=$(reach "$1" "Wants,$gets_stop_from" those_watchable)
+  dependencies=$(show_each LoadState,StopWhenUnneeded "$(without "$1" "$reached")" | sed -n '/=yes/d; s/ .*=loaded.*//p')
+  [ -n "$dependencies" ] || return 0
+  bound=$(units_in "$(those_not_active "$reached")" BoundBy)
+  without "$(reach "$daemons $bound" "$passes_stop_to")" "$dependencies"
+}
+
+those_watchable() { # UNITS
+  printf '%s\n' "$1" | tr ' ' '\n' | grep -vxE "$never_parked|$never_listed"'|systemd-.*|-\.mount|.*\.(slice|device|scope)'
 }
 
 # src/start/gate/parking/finished-oneshots.ts writes the same files, and explains them.

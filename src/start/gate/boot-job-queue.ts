@@ -162,7 +162,7 @@ export class BootJobQueue {
     if (isGateShut(this.#context)) return false;
     const listed = await readParkedUnits(this.#context.ports);
     if (!listed.some(({ unit, wasQueued }) => unit === this.#monitor.passingUnit && !wasQueued)) return false;
-    await this.#monitor.serialize(() => this.#waitingUnits.load());
+    await this.#monitor.serialize(() => this.#gatedJobs.adoptList());
     await this.startUnitsAheadOf({ units: [service], isDue: true });
     return true;
   }
@@ -239,7 +239,7 @@ export class BootJobQueue {
     stop.signal.throwIfAborted();
     if (this.#monitor.isGateEnding) {
       await this.#monitor.waitWhileGateIsEnding();
-      await this.#waitingUnits.load();
+      await this.#gatedJobs.adoptList();
       return this.#openForCluster();
     }
     const gate = unitStates.get(gateUnit);

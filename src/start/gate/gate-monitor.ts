@@ -100,7 +100,7 @@ export class GateMonitor {
       unitStates.onChange(unit, () => this.#changes.notify());
     if (isGateShut(this.#context)) this.runInBackground(this.#gatedJobs.prefetchGraph());
     this.runInBackground(unitStates.follow([startRequestedTarget]));
-    this.runInBackground(this.serialize(() => this.#waitingUnits.load()));
+    this.runInBackground(this.serialize(() => this.#gatedJobs.adoptList()));
     this.runInBackground(this.serialize(() => repeatRequestOfKilledParking(this.#context)));
     this.runInBackground(this.#monitorGate());
   }
@@ -204,7 +204,7 @@ export class GateMonitor {
   async #step(): Promise<void> {
     const state = this.#stateOutsideWait() ?? (await this.#advanceWait());
     // A killed gate lists the units itself if it ends before muster has read their jobs.
-    if (this.#wasGateEnding && state.is !== 'ending') await this.#waitingUnits.load();
+    if (this.#wasGateEnding && state.is !== 'ending') await this.#gatedJobs.adoptList();
     this.#wasGateEnding = state.is === 'ending';
     const action = decideGateAction(state);
     logDebug(() => `gate ${JSON.stringify(state)}: ${action}`);

@@ -16,6 +16,7 @@ import { readUnitsBehindGate, type UnitQueuedBehindGate } from './queued-units.t
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
+import { classifyUnitsParkedByScript } from './parking/script-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
 import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
 
@@ -86,6 +87,12 @@ export class JobsBehindGate {
     }
     this.#graph = graph;
     return graph;
+  }
+
+  /** Loads the list that another process has written. The script cannot read muster.yaml, so this corrects its roles. */
+  async adoptList(): Promise<void> {
+    await classifyUnitsParkedByScript(this.#context, graph => this.#readQueued(graph));
+    await this.#waitingUnits.load();
   }
 
   /** Opens a gate that has shut again although muster is already starting the cluster. */

@@ -196,12 +196,15 @@ test('a request for the cluster in the moment of parking is made again', () => {
 });
 
 test.each([
-  { first: 'the cluster', clusterStopAt: 19, isRestored: true },
-  { first: 'the unit', clusterStopAt: 21, isRestored: false },
+  { first: 'the cluster', role: 'needs', clusterStopAt: 19, isRestored: true },
+  { first: 'the cluster', role: 'own', clusterStopAt: 19, isRestored: true },
+  { first: 'the unit', role: 'needs', clusterStopAt: 21, isRestored: false },
+  { first: 'the unit', role: 'own', clusterStopAt: 21, isRestored: false },
 ])(
-  'if $first stops first during parking, the stop marker starts again: $isRestored',
-  ({ clusterStopAt, isRestored }) => {
-    const node = waitingNode('app.service needs watched');
+  'if $first stops first during parking, the stop marker for $role starts again: $isRestored',
+  ({ role, clusterStopAt, isRestored }) => {
+    const node = waitingNode(`app.service ${role} watched`);
+    if (role === 'own') node.set(gateUnit, { Before: `${corosync} ${pacemaker} app.service` });
     const marker = stopMarkerName('app.service');
     node.set(pacemaker, { ...inactive, RequiredBy: 'app.service' });
     node.set(marker, { ActiveExitTimestampMonotonic: 20 });

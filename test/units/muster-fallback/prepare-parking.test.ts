@@ -5,6 +5,7 @@ import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { bootTargetPattern, loginUnitPattern } from '../../../src/start/gate/job-graph.ts';
 import { preventOneshotRerun } from '../../../src/start/gate/parking/finished-oneshots.ts';
 import { readUnitsBehindGate } from '../../../src/start/gate/queued-units.ts';
+import { findDependencies } from '../../../src/start/gate/stops/stop-markers.ts';
 import { gateUnit, startRequestedTarget } from '../../../src/system/muster-units.ts';
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
 import { boot } from '../../start/gate/support/boot.ts';
@@ -52,6 +53,39 @@ test.each<{ unit: string; facts?: Facts; role: string | undefined }>([
   showUnits(node, units);
   node.run('gate-ended');
   expect(node.lines(listPath)).toEqual([...daemonLines, ...(role ? [`${unit} ${role} enabled watched`] : [])]);
+});
+
+const up: Facts = { activeState: 'active' };
+
+test.each<[string, Facts, Units, string[]]>([
+  ['that it wants', { wants: [db] }, {}, [db]],
+  ['that it is part of', { partOf: [db] }, {}, [db]],
+  ['that it requires indirectly', { requires: [db] }, { [db]: { ...up, bindsTo: [routes] } }, [db, routes]],
+  ['that it only follows', { after: [db] }, {}, []],
+  ['that is missing', { wants: [db] }, { [db]: { loadState: 'not-found' } }, []],
+  ['that stops when unneeded', { wants: [db] }, { [db]: { ...up, stopWhenUnneeded: true } }, []],
+  ['that stops with the cluster', { wants: [db] }, { [db]: { ...up, partOf: [pacemaker] } }, []],
+  ['that is bound to its job', { wants: [db] }, { [db]: { ...up, bindsTo: [app] } }, []],
+  ['of the system', { requires: ['-.mount', 'system.slice', 'dbus.socket', 'systemd-udevd.service'] }, {}, []],
+])('for a waiting unit and one %s, both sides watch the same dependencies', async (_, ofApp, others, watched) => {
+  const waiting = { [corosync]: { job }, [pacemaker]: { job, before: [app] }, [app]: { job, ...ofApp } };
+  const units: Units = { ...waiting, [db]: up, [routes]: up, ...others };
+  expect(await findDependencies([app], systemdOf(units) as Systemd)).toEqual(watched);
+
+  const node = waitingNode();
+  showUnits(node, units);
+  node.run('gate-ended');
+  expect(node.lines(`/run/muster/watched.${sysinitId}`)).toEqual([app, ...watched]);
+});
+
+test('only a service after pacemaker gets a stop marker, and the next run is asked to classify the list', () => {
+  const node = waitingNode();
+  node.set(gateUnit, { Before: `${corosync} ${pacemaker} ${db} ${routes}` });
+  node.set(pacemaker, { Before: db });
+  for (const unit of [db, routes]) node.set(unit, queued);
+  node.run('gate-ended');
+  expect(node.lines(listPath)).toEqual([...daemonLines, `${db} own enabled watched`, `${routes} own enabled`]);
+  expect(node.has(`/run/muster/unclassified.${sysinitId}`)).toBe(true);
 });
 
 test('both sides never park the same units', () => {

@@ -24,15 +24,19 @@ function withInverses(name: string, units: Units): Facts {
   return { activeState: 'inactive', unitFileState: 'enabled', ...found, ...units[name] };
 }
 
+function showValue(key: string, value: unknown): string {
+  if (typeof value === 'boolean') return value ? 'yes' : 'no';
+  // systemctl shows times in microseconds.
+  return key.endsWith('At') ? `${Number(value) * 1000}` : [value].flat().join(' ');
+}
+
 export function showUnits(node: Machine, units: Units): void {
   for (const name of Object.keys(units)) {
     const { job, isOneshot, ...facts } = withInverses(name, units);
     node.set(name, { Job: `${job?.id ?? ''}`, JobType: job?.type ?? 'start', Type: isOneshot ? 'oneshot' : 'simple' });
     for (const [key, value] of Object.entries(facts)) {
       const property = key.replace(/^./, letter => letter.toUpperCase()).replace(/At$/, 'TimestampMonotonic');
-      // systemctl shows times in microseconds.
-      const shown = key.endsWith('At') ? `${Number(value) * 1000}` : (value as string);
-      node.set(name, { [property]: [shown].flat().join(' ') });
+      node.set(name, { [property]: showValue(key, value) });
     }
   }
 }

@@ -1,7 +1,7 @@
 /** muster cannot run or has not run yet, so the fallback's script parks jobs that nobody has listed. */
 import { manualInstallPaths } from '../../../../../../src/commands/install/layout.ts';
-import { hasState, startInOrder, startsOnce } from '../checks.ts';
-import { boot, bootAndPark, defaultConfig, onDummies, sanReturns, withMuster, type Life } from '../life.ts';
+import { activeBefore, hasState, neverStarts, startInOrder, startsOnce } from '../checks.ts';
+import { boot, bootAndPark, defaultConfig, onDummies, sanReturns, waitFor, withMuster, type Life } from '../life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import { afterCluster, until } from '../waiting-unit-steps.ts';
 import { program } from './fallback.ts';
@@ -38,7 +38,52 @@ ExecStopPost=-/bin/sh ${manualInstallPaths.fallback} gate-ended
 `,
 });
 
+const bootAndHold = [...bootWithoutMuster, withMuster(untilFailed('muster-fallback')), waitFor('multi-user.target')];
+const held = { wanted: 'up', fallsBack: true, fallbackMessage: 'the file has fallback: hold' } as const;
+
+const stopsOnHeldNode: Life = {
+  title: 'stops on a node that the fallback holds',
+  ...onDummies,
+  config: `${defaultConfig}services: [corosync, pacemaker, web]\nfallback: hold\n`,
+  site: {
+    'store.service': oneshot({}),
+    'shop.service': afterCluster('Requires=pacemaker.service', 'Wants=store.service'),
+    'db.service': afterCluster('Requires=pacemaker.service store.service'),
+    'web.service': afterCluster(),
+  },
+  events: [
+    {
+      title: 'count for a dependency and for a service of the file',
+      steps: [...bootAndHold, 'systemctl stop store web; systemctl start pacemaker'],
+      ...held,
+      checks: [startInOrder('pacemaker', 'shop'), neverStarts('db.service'), neverStarts('web.service')],
+    },
+  ],
+};
+
+const requiresAfterKilledGate: Life = {
+  title: 'a service with `requires` behind a gate that is killed as muster starts',
+  ...onDummies,
+  config: `${defaultConfig}  spool: { path: /run/spool }\nservices: [corosync, pacemaker, { unit: mail, requires: [spool] }]\n`,
+  site: {
+    'mail.service': afterCluster(),
+    'shop.service': afterCluster('Requires=mail.service', 'After=mail.service'),
+    'spool.service': oneshot({ unit: ['After=pacemaker.service'], start: 'sleep 1; touch /run/spool' }),
+  },
+  files: killGateBeforeMuster,
+  events: [
+    {
+      title: 'is not pulled in by a waiting unit',
+      steps: [...bootAndPark, sanReturns],
+      wanted: 'up',
+      checks: [activeBefore('spool', 'shop'), startInOrder('pacemaker', 'mail', 'shop')],
+    },
+  ],
+};
+
 export const parkingWithoutMusterLives: readonly Life[] = [
+  stopsOnHeldNode,
+  requiresAfterKilledGate,
   {
     title: 'a gate that is killed as muster starts',
     ...onDummies,
@@ -85,7 +130,7 @@ export const parkingWithoutMusterLives: readonly Life[] = [
         withMuster(`${untilFailed('muster-fallback')}; ${untilFailed('shop')}; systemctl start ${units}`),
       ],
       ...end,
-      fallbackMessage: 'the file has fallback: hold',
+      ...held,
     })),
   },
 ];
