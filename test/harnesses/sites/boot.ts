@@ -1,5 +1,6 @@
 /** Boots a site twice on one node: with `systemctl enable`, and then with muster. */
 import type { LabNode } from '../lab/lab-node.ts';
+import { poll } from '../lab/poll.ts';
 import { getUsedName, renderConfig, writeUnitFiles } from './files.ts';
 import type { Site } from './site.ts';
 
@@ -15,6 +16,8 @@ const hasNoJobs = '[ -z "$(systemctl list-jobs --no-legend | grep -v " muster.se
 const hasMusterEnded = '! systemctl is-active muster | grep -q ing && ! systemctl -q is-active muster-fallback';
 const program = '/usr/local/sbin/muster';
 const timeoutMs = 90_000;
+const killGate = until('systemctl kill --kill-who=main --signal=KILL muster-gate');
+const killsGate = `[Service]\nExecStartPre=-/bin/sh -c 'mkdir /run/killed && ${killGate}'\n`;
 
 export async function bootEnabled(node: LabNode, site: Site): Promise<BootResult> {
   await writeUnitFiles(node, site);
@@ -30,15 +33,52 @@ export async function bootWithMuster(node: LabNode, site: Site): Promise<BootRes
   const failsOnce = "[Service]\nRestart=no\nExecStartPre=/bin/sh -c '! mkdir /run/tried'\n";
   if (site.flakyDaemon) await node.write(`/etc/systemd/system/${site.flakyDaemon}.d/10-flaky.conf`, failsOnce);
   if (site.parkedWithoutMuster) await node.execChecked(['chmod', '-x', program]);
-  await node.poweroff();
+  if (site.prelude === 'early-kill') await node.write('/etc/systemd/system/muster.service.d/kill.conf', killsGate);
+  await (site.prelude === 'crash' ? crash(node) : node.poweroff());
   await node.boot();
+  if (site.prelude === 'soft-reboot') {
+    await playCourse(node, site);
+    await softReboot(node);
+  }
+  return playCourse(node, site);
+}
+
+/** The rejoin guard begins only with the next start of corosync. */
+async function crash(node: LabNode): Promise<void> {
+  await node.systemctl('start', 'muster-guard');
+  await node.crash();
+}
+
+/** Before systemd 254, this is an ordinary reboot. */
+async function softReboot(node: LabNode): Promise<void> {
+  const { invocationId } = await node.unit('basic.target');
+  await node.execChecked(['sh', '-c', `chmod +x ${program}; cd /run; rm -rf trace san spool tried typed`]);
+  const { stderr } = await node.exec(['systemctl', 'soft-reboot']);
+  if (stderr.includes('Unknown')) {
+    await node.poweroff();
+    await node.boot();
+  }
+  await poll('it boots again', timeoutMs, async () => {
+    const facts = await node.unit('basic.target').catch(() => undefined);
+    return facts?.activeState === 'active' && facts.invocationId !== invocationId;
+  });
+}
+
+function playCourse(node: LabNode, site: Site): Promise<BootResult> {
   const spoolSteps = [
     until(`systemctl -q is-active pacemaker && ${hasNoJobs}`),
     note('provide spool'),
     ': >/run/spool',
   ];
-  const steps = [...waitSteps(site), ...(site.waitingService ? spoolSteps : []), 'wait'];
+  const steps = [...preludeSteps(site), ...waitSteps(site), ...(site.waitingService ? spoolSteps : []), 'wait'];
   return runAndRead(node, site, [...steps, until(`${hasNoJobs} && ${hasMusterEnded} && ${hasNoJobs}`)]);
+}
+
+function preludeSteps({ prelude, wait }: Site): string[] {
+  if (prelude !== 'crash') return [];
+  const isHeld = until(`systemctl -q is-active multi-user.target && ${hasNoJobs} && ${hasMusterEnded}`);
+  if (wait === 'none') return [isHeld, note('provide san'), 'muster release'];
+  return [isHeld, 'muster release &', until('journalctl -b -u muster | grep -q "san: not met"')];
 }
 
 function stopSteps({ units, stopped, stoppedBy }: Site): string[] {

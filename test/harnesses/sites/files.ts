@@ -92,5 +92,6 @@ export function renderConfig(site: Site): string {
   const bootWait = wait === 'parked' || provider ? '1s' : '1h';
   const deadline = incident === 'deadline' && wait !== 'none' ? '8s' : undefined;
   const fallback = site.parkedWithoutMuster === 'hold' ? 'hold' : undefined;
-  return JSON.stringify({ version: 1, bootWait, deadline, fallback, prerequisites, services });
+  const rejoin = site.prelude === 'crash' ? { afterUncleanShutdown: 'hold' } : undefined;
+  return JSON.stringify({ version: 1, bootWait, deadline, fallback, rejoin, prerequisites, services });
 }

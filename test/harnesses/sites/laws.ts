@@ -12,8 +12,8 @@ interface Boots {
 const countStarts = (unit: string, { trace }: BootResult): number =>
   trace.filter(line => line === `begin ${unit}`).length;
 
-const isHeld = ({ incident, parkedWithoutMuster }: Site): boolean =>
-  incident === 'stop' || incident === 'down' || parkedWithoutMuster === 'hold';
+const isHeld = ({ incident, parkedWithoutMuster, prelude }: Site): boolean =>
+  incident === 'stop' || incident === 'down' || parkedWithoutMuster === 'hold' || prelude === 'crash';
 
 /** If a required service up to pacemaker does not start, muster.yaml asks for another result than `systemctl enable`. */
 export function hasWorkingStack({ units, awaited, provider }: Site, enabled: BootResult): boolean {

@@ -26,6 +26,11 @@ export interface Site {
   readonly provider?: string | undefined;
   /** muster cannot run in this boot, so the fallback's script parks the jobs for this reason. It replaces the incident. */
   readonly parkedWithoutMuster?: 'hold' | 'kill-gate' | undefined;
+  /**
+   * What happens before the wait. `early-kill` hits the gate as muster starts. After a `crash` the node is held until
+   * somebody releases it. A `soft-reboot` follows a first boot with the same course.
+   */
+  readonly prelude?: 'early-kill' | 'crash' | 'soft-reboot' | undefined;
 }
 
 /** `stop` and `down` keep the cluster down until somebody starts it. */
@@ -63,11 +68,25 @@ export function generateSite(seed: number): Site {
   const provider = chooseProvider(course, random);
   if (provider) return { ...course, provider };
   const parkedWithoutMuster = chooseParkingWithoutMuster(course, random);
-  return parkedWithoutMuster ? { ...course, wait: 'parked', incident: 'none', parkedWithoutMuster } : course;
+  if (parkedWithoutMuster) return { ...course, wait: 'parked', incident: 'none', parkedWithoutMuster };
+  const prelude = choosePrelude(course, shape, random);
+  return prelude ? { ...course, incident: 'none', prelude } : course;
+}
+
+function choosePrelude({ wait }: Site, { isDiverse }: Shape, random: Random): Site['prelude'] {
+  if (wait === 'queued' || below(5, random) !== 1) return undefined;
+  // The mounts and sockets of a diverse site would outlast a soft-reboot.
+  return choose(['early-kill', 'crash', isDiverse ? undefined : 'soft-reboot'] as const, random);
 }
 
 function chooseParkingWithoutMuster(site: Site, random: Random): Site['parkedWithoutMuster'] {
-  if (site.stopped !== undefined || site.waitingService !== undefined || below(2, random) > 0) return undefined;
+  // Only a run knows of `requires`, and the manual says that the script misses the stops that may concern the cluster.
+  if (site.waitingService !== undefined && site.endedBy !== 'muster-up') return undefined;
+  const stack = site.units.filter(
+    ({ name, isListed }) => isListed && !listUnitsAhead(name, site.units).includes(pacemaker),
+  );
+  if (listPulledInUnits(stack, site.units).has(site.stopped ?? '') || below(2, random) > 0) return undefined;
+  if (site.stopped !== undefined && below(3, random) < 2) return undefined;
   if (site.endedBy === 'fallback') return 'kill-gate';
   return ['systemctl', 'pcs', 'muster-up'].includes(site.endedBy) ? 'hold' : undefined;
 }
@@ -186,6 +205,6 @@ export function describeSite(site: Site): string[] {
   };
   const course = site.parkedWithoutMuster
     ? `without muster: ${site.parkedWithoutMuster}`
-    : `wait: ${wait}, incident: ${incident}`;
+    : `wait: ${wait}, incident: ${site.prelude ?? incident}`;
   return [`seed ${seed}, ${course}, ended by: ${endedBy}`, ...units.map(describeUnit)];
 }
