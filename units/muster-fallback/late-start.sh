@@ -109,6 +109,13 @@ is_anybody_requesting() {
   is_run_in_progress || is_active muster-fallback.service || has_job muster-unpark.service
 }
 
+# A timeout may have ended muster-unpark.service, or the stop of a daemon that this node does not use.
+finish_unparking() {
+  grep -qsvE "$daemon_line| beyond" "$parked" && ! is_anybody_requesting || return 0
+  # If it has finished, it has left the services of the file to a run, which may have kept them down.
+  if [ "$(property muster-unpark.service ExecMainStatus)" = 0 ]; then request 'needs|wants|follows'; else request_all; fi
+}
+
 catch_up() {
   find_parked_list || return 0
   # `pcs cluster start` requests pacemaker while this runs after corosync. systemd merges the two jobs of this unit then.
@@ -122,8 +129,7 @@ catch_up() {
     while cluster_is has_job; do sleep 1; done
   done
   follows_start=yes
-  # A stop of a daemon that this node does not use may have ended muster-unpark.service.
-  if grep -qsE ' (needs|wants|follows)' "$parked" && ! is_anybody_requesting; then request 'needs|wants|follows'; fi
+  finish_unparking
   if ! is_run_in_progress && grep -qs ' beyond' "$parked"; then
     # No order makes a web server wait for a parked mount any more, because remote-fs.target has been reached.
     wait_until 30 has_only_own_jobs

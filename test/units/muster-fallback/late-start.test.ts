@@ -283,6 +283,16 @@ describe('catch-up', () => {
     expect(node.run('catch-up').started).toEqual(['a.service']);
   });
 
+  test.each([
+    { status: 15, started: ['db.service', 'shop.service'] },
+    { status: 0, started: [] },
+  ])('requests $started if that unit has ended with the status $status', ({ status, started }) => {
+    const node = parkedNode('db.service own', 'shop.service follows late');
+    clusterRuns(node);
+    node.set('muster-unpark.service', { ExecMainStatus: status });
+    expect(node.run('catch-up').started).toEqual(started);
+  });
+
   test('requests nothing if somebody stops the cluster while it waits for that mount', () => {
     const node = startingNode();
     clusterRuns(node);

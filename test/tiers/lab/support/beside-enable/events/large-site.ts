@@ -6,7 +6,7 @@ import { startInOrder } from '../checks.ts';
 import { onDummies, sanReturns, type Check, type Life } from '../life.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { afterCluster, musterHasEnded, withEnable } from '../waiting-unit-steps.ts';
+import { afterCluster, musterHasEnded, startWithoutMuster, withEnable } from '../waiting-unit-steps.ts';
 
 const apps = Array.from({ length: 150 }, (_, index) => `app${index}.service`);
 const site = {
@@ -27,7 +27,27 @@ const sharesCalls: Check = async muster =>
 const asksLittleForEachUnit: Check = async muster =>
   expect((await muster.read('/run/calls')).match(/app0\./g)?.length).toBeLessThan(20);
 
+const timesOut: Life = {
+  title: 'a muster-unpark.service that times out',
+  ...onDummies,
+  config: `${configFor(bootHasEnded)}services: [corosync, pacemaker, db]\n`,
+  site: {
+    'db.service': afterCluster(),
+    'shop.service': afterCluster('After=db.service', 'Requires=db.service'),
+  },
+  files: unitFiles({
+    'muster-unpark.service.d/slow.conf': '[Service]\nExecStart=\nExecStart=/bin/sleep infinity\nTimeoutStartSec=1s\n',
+  }),
+  events: Object.entries({ muster: [sanReturns], hand: startWithoutMuster }).map(([starter, steps]) => ({
+    title: `leaves no unit down in a start by ${starter}`,
+    steps: [...bootInto(bootHasEnded), ...steps],
+    wanted: 'up',
+    checks: [startInOrder('pacemaker', 'db', 'shop')],
+  })),
+};
+
 export const largeSiteLives: readonly Life[] = [
+  timesOut,
   {
     title: '150 parked units',
     ...onDummies,
