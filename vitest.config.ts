@@ -28,7 +28,7 @@ const notInQuickSet = [
   'test/tiers/node/gate/random-sites.test.ts',
   'test/tiers/node/install/{deploy,executable,init,init-sites,stop-order}.test.ts',
   'test/tiers/node/prerequisites/{events,flapping-link,local-kinds,network-kinds,requires,site-needs}.test.ts',
-  'test/tiers/node/run/{bus,reload-and-skip,signals}.test.ts',
+  'test/tiers/node/run/{bus,bus-limits,reload-and-skip,signals}.test.ts',
 ];
 /** `npm run test:full` continues where its last call on the same code has ended. */
 const leftOut = isFull ? passedFiles(process.env['MUSTER_RESULTS']) : notInQuickSet;

@@ -36,20 +36,19 @@ has_new_request() {
 
 # Takes the listed jobs, the last one first, because a job runs as soon as the one before it is gone.
 park_listed() {
-  last_first='' lines='' watched_jobs=''
+  last_first='' lines=''
   [ -e "$parked" ] || return 0
   waiting=$(with_waiting_start)
   while read -r unit words; do
     if has_word "$waiting" "$unit" && ! has_word "$unparked_roles" "${words%% *}"; then
       words=${words% queued}
       if ! has_word "$words" own && ! has_word "$words" watched && start_stop_markers "$unit"; then words="$words watched"; fi
-      if has_word "$words" watched; then watched_jobs="$unit $watched_jobs"; fi
       is_left_for_later "$unit" "$words" || last_first="$unit $last_first"
     fi
     lines="$lines$unit $words
 "
   done <"$parked"
-  append_to_record "$folder/parking.$boot" "${watched_jobs% }"
+  append_to_record "$folder/parking.$boot" "$(only "$(printf %s "$lines" | sed -n 's/ .* watched$//p')" "$last_first")"
   printf %s "$lines" | save_list
   [ -n "$last_first" ] || return 0
   remove_jobs "$last_first" "$gated"
@@ -120,8 +119,12 @@ cancel_refusing() { # UNITS
 }
 
 add_to_list() { # UNIT ROLE
-  [ -z "$(those_enabled "$1")" ] || set -- "$@" enabled
-  append_to_record "$parked" "$*"
+  append_to_record "$parked" "$(describe_unit "$@")"
+}
+
+describe_unit() { # UNIT ROLE
+  if [ "$(property "$1" UnitFileState)" = enabled ]; then set -- "$@" enabled; fi
+  printf '%s\n' "$*"
 }
 
 # A job may also have left the queue because it has run meanwhile.

@@ -29,6 +29,8 @@ export interface BusSendOptions {
    * repeats ordinary calls but not urgent ones.
    */
   readonly isUrgent?: boolean;
+  /** True if nobody would learn of a timeout, as with a subscription. Such a call waits for a free slot without a limit. */
+  readonly isUnawaited?: boolean;
   /** The call is not sent once this signal has aborted. */
   readonly signal?: AbortSignal | undefined;
   /**
@@ -228,13 +230,15 @@ export abstract class BusConnection {
 
   #onConnectionLost(bus: MessageBus, reason: string): void {
     if (bus !== this.#bus) return;
-    const sent = [...this.#sent.values()].filter(pending => this.#pending.has(pending));
+    const unanswered = [...this.#sent.values(), ...this.#urgentQueue.splice(0)].filter(pending =>
+      this.#pending.has(pending),
+    );
     this.#disconnect();
     this.#lastFailure = reason;
-    this.#queue.unshift(...sent.filter(({ isUrgent }) => !isUrgent), ...this.#urgentQueue.splice(0));
+    this.#queue.unshift(...unanswered.filter(({ isUrgent }) => !isUrgent));
     this.#reconnect = setTimeout(() => this.open(), this.#delay);
     this.#delay = Math.min(Math.max(this.#delay * 2, reconnectDelay.first), reconnectDelay.longest);
-    for (const pending of sent) if (pending.isUrgent) this.#abandon(pending, 'lost');
+    for (const pending of unanswered) if (pending.isUrgent) this.#abandon(pending, 'lost');
   }
 
   #disconnect(): void {
@@ -246,7 +250,7 @@ export abstract class BusConnection {
 
   #expire(pending: PendingCall, timeout: Milliseconds): void {
     this.#queue = this.#queue.filter(queued => queued !== pending);
-    this.#urgentQueue = this.#urgentQueue.filter(queued => queued !== pending);
+    if (!pending.isUnawaited) this.#urgentQueue = this.#urgentQueue.filter(queued => queued !== pending);
     this.#finish(pending, {
       kind: 'timeout',
       error: this.#createTimeoutError(pending.call.member, formatDuration(timeout)),

@@ -102,8 +102,10 @@ export class SystemdJobTracker {
    * not do so.
    */
   expect(units: readonly string[]): void {
-    for (const unit of units) this.#expected.add(unit);
-    this.#manager.batch(() => units.filter(isUnitName).forEach(unit => this.#reference(unit)));
+    // The other half of the references stays free for requests.
+    const first = units.slice(0, maxReferences / 2);
+    for (const unit of first) this.#expected.add(unit);
+    this.#manager.batch(() => first.filter(isUnitName).forEach(unit => this.#reference(unit)));
   }
 
   /**

@@ -80,8 +80,8 @@ export class SystemdManagerClient extends BusConnection {
    * Sends a D-Bus call ahead of the queued queries. The callback `settle` gets the answer before muster handles any
    * signal that arrived after it.
    */
-  send(call: BusCall, settle: (end: BusCallResult) => void = () => undefined, signal?: AbortSignal): void {
-    this.submit(call, { isUrgent: true, signal }, settle);
+  send(call: BusCall, settle?: (end: BusCallResult) => void, signal?: AbortSignal): void {
+    this.submit(call, { isUrgent: true, isUnawaited: settle === undefined, signal }, end => settle?.(end));
   }
 
   /**

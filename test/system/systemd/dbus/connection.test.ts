@@ -35,3 +35,16 @@ test('a call that times out while muster connects does not say that the bus take
   connection.close();
   expect(settle.mock.calls).toMatchObject([[{ error: { message: expect.stringContaining('no answer yet') } }]]);
 });
+
+test('a lost connection also ends the urgent calls that wait for a slot, so no reference is sent twice', async () => {
+  const connection = new OfflineManager();
+  connection.open();
+  const send = (): Promise<string> =>
+    new Promise(resolve =>
+      connection.submit(buildManagerCall('RefUnit'), { isUrgent: true }, ({ kind }) => resolve(kind)),
+    );
+  const ends = Array.from({ length: 200 }, send);
+  await ends[0];
+  connection.close();
+  expect(new Set(await Promise.all(ends))).toEqual(new Set(['lost']));
+});

@@ -90,3 +90,11 @@ test('after a reconnect, a requested unit has one reference and a finished one h
   await endSecond();
   expect([...referenced]).toEqual([]);
 });
+
+test('many expected units leave references for requests, and many requests stay within the limit', async () => {
+  const { jobs, referenced, start } = createManager();
+  const units = Array.from({ length: 600 }, (_, index) => `app${index}.service`);
+  jobs.expect(units);
+  await Promise.all(units.toReversed().map(start));
+  expect([referenced.has('app599.service'), referenced.size]).toEqual([true, 128]);
+});
