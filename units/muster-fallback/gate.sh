@@ -71,9 +71,10 @@ remove_jobs() { # UNITS_LAST_FIRST [UNITS_AT_GATE]
   stop_alone "$batch"
 }
 
-# The services of the file go after the daemons. muster takes no stop for a request that follows that of a required unit.
+# The services that the cluster may need go after the daemons. muster takes no stop for a request that follows that of a required unit.
 is_left_for_later() { # UNIT WORDS
-  has_word "$daemons" "$1" || { has_word "$2" own && has_word "$gated" "$1"; }
+  if has_word "$daemons" "$1"; then return 0; fi
+  has_word "$2" own && ! has_word "$2" watched && has_word "$gated" "$1"
 }
 
 # Takes the jobs right behind the gate and those that need them, and adds them to the list if it lacks them.
@@ -119,12 +120,8 @@ cancel_refusing() { # UNITS
 }
 
 add_to_list() { # UNIT ROLE
-  append_to_record "$parked" "$(describe_unit "$@")"
-}
-
-describe_unit() { # UNIT ROLE
-  if [ "$(property "$1" UnitFileState)" = enabled ]; then set -- "$@" enabled; fi
-  printf '%s\n' "$*"
+  [ -z "$(those_enabled "$1")" ] || set -- "$@" enabled
+  append_to_record "$parked" "$*"
 }
 
 # A job may also have left the queue because it has run meanwhile.

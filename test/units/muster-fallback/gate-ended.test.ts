@@ -168,7 +168,16 @@ test('an ordinary stop goes only to units that cannot pass it on to a daemon', (
   ]);
 });
 
-test('a service of the file goes after the daemons, and then the job of a unit that refuses a stop is cancelled', () => {
+test('a service with a stop marker has lost its job before an ordinary stop can reach it', () => {
+  const node = waitingNode('web.service own watched');
+  node.set(gateUnit, { Before: `web.service ${corosync} ${pacemaker}` });
+  node.set(pacemaker, { RequiredBy: 'agent.service' });
+  node.set('agent.service', { ...queued, RequiredBy: 'web.service' });
+  const stops = node.run('gate-ended').orders.filter(order => order.startsWith('stop'));
+  expect(stops).toEqual([stopAlone('web.service'), 'stop --no-block -- agent.service', stopAlone(corosync, pacemaker)]);
+});
+
+test('any other service of the file goes after the daemons, and then the job of a unit that refuses a stop is cancelled', () => {
   const node = waitingNode('early.service own');
   node.set('sbd.service', { Job: '33', RefuseManualStop: 'yes' });
   node.set(gateUnit, { Before: `early.service sbd.service ${corosync} ${pacemaker}` });
