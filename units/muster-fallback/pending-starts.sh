@@ -122,10 +122,11 @@ request_start() { # JOB_MODE UNITS
   is_followed_start_in_force || return 1
   transaction=
   trap repeat_crossed_stops_and_end TERM
-  if [ -n "$omitted$still_refusing" ] && [ "$1" = fail ]; then
-    transaction=$(send_start_through_targets "$2")
-  else
+  if [ -z "$omitted$still_refusing" ] || [ "$1" != fail ]; then
     transaction=$(send_start "$@")
+  elif ! transaction=$(send_start_through_targets "$2"); then
+    # If systemd refuses a target, the start of that unit matters more than the stop.
+    transaction=$transaction$newline$(send_start fail "$(with_refused_target "$2" "$transaction")")
   fi
   request_status=$?
   printf '%s\n' "$transaction" | grep -v -e '^Enqueued ' -e '^$' >&2

@@ -58,12 +58,10 @@ send_start_through_targets() { # UNITS
     replace_file "$runtime_units/$target" "$(request_target_text "$due_unit")"
     targets="$targets $target"
   done
-  replies=$(send_start fail "$targets")
+  send_start fail "$targets"
   send_status=$?
-  printf '%s\n' "$replies"
   for target in $targets; do rm -f "$runtime_units/$target"; done
-  # If systemd refuses a target, the start of that unit matters more than the stop.
-  [ "$send_status" = 0 ] || send_start fail "$(with_refused_target "$1" "$replies")"
+  return "$send_status"
 }
 
 with_refused_target() { # UNITS TRANSACTION
