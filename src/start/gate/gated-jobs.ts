@@ -91,8 +91,10 @@ export class JobsBehindGate {
 
   /** Loads the list that another process has written. The script cannot read muster.yaml, so this corrects its roles. */
   async adoptList(): Promise<void> {
-    await classifyUnitsParkedByScript(this.#context, graph => this.#readQueued(graph));
     await this.#waitingUnits.load();
+    if (this.#waitingUnits.all.length === 0) return;
+    const hasChanged = await classifyUnitsParkedByScript(this.#context, graph => this.#readQueued(graph));
+    if (hasChanged) await this.#waitingUnits.load();
   }
 
   /** Opens a gate that has shut again although muster is already starting the cluster. */

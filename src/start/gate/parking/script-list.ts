@@ -12,12 +12,13 @@ import { readParkedUnits, resolvePerBootPath, writeParkedList, type ParkedUnit }
 
 type Classifier = (graph: WaitingJobGraph) => Promise<UnitQueuedBehindGate[]>;
 
-export async function classifyUnitsParkedByScript(context: RunContext, classify: Classifier): Promise<void> {
+/** Returns true if it has changed the list. */
+export async function classifyUnitsParkedByScript(context: RunContext, classify: Classifier): Promise<boolean> {
   const { ports } = context;
   // The script may still change the list while the gate ends, or when a daemon starts.
-  if (isGateShut(context) || getClusterStackState(context) !== 'down' || usesOtherFile(context)) return;
+  if (isGateShut(context) || getClusterStackState(context) !== 'down' || usesOtherFile(context)) return false;
   const flagPath = await resolvePerBootPath('unclassified', ports);
-  if ((await ports.files.read(flagPath).catch(logError)) === undefined) return;
+  if ((await ports.files.read(flagPath).catch(logError)) === undefined) return false;
 
   const parked = (await readParkedUnits(ports)).filter(({ role, wasQueued }) => role !== 'beyond' && !wasQueued);
   const classified = await classify(await rebuildJobGraph(parked, ports.systemd));
@@ -28,6 +29,7 @@ export async function classifyUnitsParkedByScript(context: RunContext, classify:
   };
   if (late.length > 0) await writeParkedList((await readParkedUnits(ports)).map(markLate), ports);
   await ports.files.remove(flagPath).catch(logError);
+  return late.length > 0;
 }
 
 /** Returns the jobs as they were before parking, but without their ids. */
