@@ -89,7 +89,7 @@ export class JobsBehindGate {
     return graph;
   }
 
-  /** Loads the list that another process has written. The script cannot read muster.yaml, so this corrects its roles. */
+  /** Loads the list that another process has written. If that was the fallback's script, this marks the late units. */
   async adoptList(): Promise<void> {
     await this.#waitingUnits.load();
     if (this.#waitingUnits.all.length === 0) return;

@@ -49,7 +49,7 @@ export type JobTrackerBusClient = Pick<
   'events' | 'isConnected' | 'batch' | 'send' | 'ask' | 'readUnit' | 'addMatch' | 'removeMatch'
 >;
 
-/** Each RefUnit costs systemd a match rule, and dbus-daemon drops it at 512. A job without one still has its result. */
+/** Each RefUnit costs systemd a match rule, and dbus-daemon refuses more than 512. An older systemd then leaves the bus. */
 const maxReferences = 128;
 
 const timestamps = ['ConditionTimestampMonotonic', 'AssertTimestampMonotonic', 'StateChangeTimestampMonotonic'];
