@@ -142,6 +142,7 @@ export class GateMonitor {
     const { config } = this.#context;
     if (config !== this.#recordedConfig) await recordUnitIdsOfFile(this.#context);
     this.#recordedConfig = config;
+    if (this.isStarting) await this.#waitingUnits.repeatRefusedReload();
     if (this.#isLateStartPrepared) return;
     this.#isLateStartPrepared = await this.#waitingUnits.prepareLateStart({ isStarting: this.isStarting });
   }
@@ -292,6 +293,7 @@ export class GateMonitor {
   }
 
   async #parkAll(): Promise<void> {
+    await this.#waitingUnits.repeatRefusedReload();
     await this.prepareLateStart();
     const parked = await this.#gatedJobs.parkAll(this.passingUnit);
     if (parked === undefined) return;

@@ -185,7 +185,8 @@ async function startOnce(
       if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
       else if (context.dryRun) return 'would-start';
       else if (!(await startsInItsTurn(facts, context))) {
-        if (facts.stopWhenUnneeded) await preventStopWhenUnneeded([facts.id], context.ports);
+        const hasNewWant = facts.stopWhenUnneeded && (await preventStopWhenUnneeded([facts.id], context.ports));
+        if (hasNewWant) await context.ports.systemd.reload().catch(logError);
         isSent = true;
         return await startUnit(context, facts, prerequisite);
       }

@@ -26,12 +26,12 @@ const catchUpTimeoutMs: Milliseconds = 30_000;
 const finalBootTargets: readonly string[] = ['multi-user.target', 'graphical.target'];
 
 /**
- * Adds the condition to the oneshots that a request for the `waiting` units would pull in. If /run is full, they run
- * again.
+ * Adds the condition to the oneshots that a request for the `waiting` units would pull in. Returns true if a drop-in
+ * awaits a reload.
  */
-export async function preventOneshotRerun(waiting: readonly string[], ports: OneshotPorts): Promise<void> {
+export async function preventOneshotRerun(waiting: readonly string[], ports: OneshotPorts): Promise<boolean> {
   const oneshots = await findOneshotsPulledIn(waiting, ports);
-  if (oneshots.length > 0) await addSkipConditions(oneshots, ports);
+  return oneshots.length > 0 && addSkipConditions(oneshots, ports);
 }
 
 /**
@@ -51,7 +51,7 @@ export async function runWithFinishedOneshotsSkipped<Result>(
   // A running job of muster-catch-up.service would remove the new flags.
   const catchUpJob = await systemd.follow(catchUpUnit);
   await withTimeout(catchUpJob.ended, catchUpTimeoutMs, clock, signal);
-  await addSkipConditions(oneshots, ports);
+  if (await addSkipConditions(oneshots, ports)) await systemd.reload().catch(logError);
   await systemd.startAlone(skipOneshotsUnit);
   try {
     return await request();
@@ -67,8 +67,8 @@ export function wasSkippedAsFinished({ conditions }: UnitFacts): boolean {
   );
 }
 
-async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<void> {
-  const { files, systemd } = ports;
+async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<boolean> {
+  const { files } = ports;
   const flagFolder = await resolvePerBootPath('finished', ports);
   const text = `# Written by muster for this boot.\n[Unit]\nAfter=${skipOneshotsUnit}\nConditionPathExists=!${flagFolder}/%n\n`;
   const hasCondition = ({ conditions }: UnitFacts) =>
@@ -82,8 +82,7 @@ async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotP
     files.write(listPath, `${[...names].join('\n')}\n`),
     ...unprepared.map(({ id }) => files.write(`/run/systemd/system/${id}.d/60-muster-once.conf`, text, 0o644)),
   ]);
-  // systemd refuses a reload if /run is nearly full. That must keep neither the boot nor the cluster waiting.
-  if (unprepared.length > 0) await systemd.reload().catch(logError);
+  return unprepared.length > 0;
 }
 
 async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPorts): Promise<UnitFacts[]> {

@@ -6,7 +6,6 @@ import { corosync } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
 import { hasQueuedStartJob, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { usesOtherFile, type RunContext } from '../../context/run-context.ts';
@@ -32,21 +31,21 @@ export async function findStopWhenUnneededUnits(
   return others.filter(({ stopWhenUnneeded }) => stopWhenUnneeded).map(({ id }) => id);
 }
 
-/** Makes the stop marker want the units, without starting them. If /run is full, systemd may still stop them. */
+/** Makes the stop marker want the units, without starting them. Returns true if a drop-in awaits a reload. */
 export async function preventStopWhenUnneeded(
   units: readonly string[],
   { files, systemd }: NeededPorts,
-): Promise<void> {
-  if (units.length === 0) return;
+): Promise<boolean> {
+  if (units.length === 0) return false;
   const { wants, loadState } = await systemd.unit(corosyncMarker);
-  if (loadState !== 'loaded') return;
+  if (loadState !== 'loaded') return false;
 
   const notYetWanted = units.filter(unit => !wants.includes(unit));
   const writeDropIn = (unit: string): Promise<void> =>
     files.write(`${dropInFolder}/${unit}.conf`, `# Written by muster for this boot.\n[Unit]\nWants=${unit}\n`);
   await settleAllLoggingErrors(notYetWanted.map(writeDropIn));
   await startStopMarkerUnlessUp(corosync, systemd);
-  if (notYetWanted.length > 0) await systemd.reload().catch(ignoreSystemdError);
+  return notYetWanted.length > 0;
 }
 
 /**

@@ -8,7 +8,7 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp } from '../../../system/systemd/systemd.ts';
+import { isUp, SystemdError } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
 import type { WaitingJobGraph } from '../job-graph.ts';
 import { readUnitsAfterBootTargets, toListEntry, type UnitQueuedBehindGate } from '../queued-units.ts';
@@ -68,6 +68,7 @@ export class WaitingUnitTracker {
   #graph: WaitingJobGraph = new Map();
   /** True once the wait has lasted beyond its first seconds. */
   #hasWaited = false;
+  #wasReloadRefused = false;
 
   /** A stop also counts for the dispensable services of the file. */
   constructor(ports: WaitingPorts, listDispensable: () => readonly string[]) {
@@ -167,7 +168,7 @@ export class WaitingUnitTracker {
     if (this.#units.every(({ role }) => role === 'beyond')) return false;
     await this.recordStops();
     if (isStarting) {
-      await preventOneshotRerun(this.#names, ports);
+      if (await preventOneshotRerun(this.#names, ports)) await this.#reload();
       return true;
     }
 
@@ -180,7 +181,7 @@ export class WaitingUnitTracker {
     await this.prepareParking();
     // That step may have reloaded systemd already.
     const awaitingReload = await findUnitsLackingMarkerDropIn(watched, createCachedUnitReader(ports.systemd));
-    if (awaitingReload.length > 0) await ports.systemd.reload().catch(logError);
+    if (awaitingReload.length > 0) await this.#reload();
     // After parking, a reload stops the bound units.
     await this.recordStoppedBoundUnits();
     return true;
@@ -191,9 +192,16 @@ export class WaitingUnitTracker {
     const ports = this.#ports;
     const parkable = this.#units.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
     const hasNewOrder = await writeOrderDropIns(this.#units, this.#graph, ports);
-    await preventOneshotRerun(this.#names, ports);
-    await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
-    if (hasNewOrder) await ports.systemd.reload().catch(logError);
+    const hasNewCondition = await preventOneshotRerun(this.#names, ports);
+    const hasNewWant = await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
+    if (hasNewOrder || hasNewCondition || hasNewWant) await this.#reload();
+  }
+
+  /** Call this when the drop-ins begin to matter: before parking, and before a late start. */
+  async repeatRefusedReload(): Promise<void> {
+    if (!this.#wasReloadRefused) return;
+    await this.#reload();
+    await this.recordStoppedBoundUnits();
   }
 
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
@@ -235,6 +243,17 @@ export class WaitingUnitTracker {
 
   get #names(): string[] {
     return this.#units.map(({ unit }) => unit);
+  }
+
+  /** systemd refuses a reload beyond its rate limit, or if /run is nearly full. That must not delay the boot or the cluster. */
+  async #reload(): Promise<void> {
+    try {
+      await this.#ports.systemd.reload();
+      this.#wasReloadRefused = false;
+    } catch (error) {
+      logError(error);
+      this.#wasReloadRefused = error instanceof SystemdError && !error.isTransient;
+    }
   }
 
   async #readAll(): Promise<ParkedUnit[]> {

@@ -19,15 +19,12 @@ function requiring(unit: VirtualUnit, more: Partial<VirtualUnit> = {}): BootOpti
 
 test('a finished oneshot gets a condition that only a flag of this boot fails', async () => {
   const node = await boot(requiring(route));
-  await preventOneshotRerun([corosync, pacemaker], node.ports);
+  const awaitsReload = await preventOneshotRerun([corosync, pacemaker], node.ports);
   const marks = await resolvePerBootPath('finished', node.ports);
   expect(node.stores.text('/run/systemd/system/route.service.d/60-muster-once.conf')).toContain(
     `After=muster-once.service\nConditionPathExists=!${marks}/%n\n`,
   );
-  expect([node.stores.text(list), node.world.systemd.requests.map(({ method }) => method)]).toEqual([
-    'route.service\n',
-    ['reload'],
-  ]);
+  expect([node.stores.text(list), awaitsReload]).toEqual(['route.service\n', true]);
 });
 
 test.each<[string, VirtualUnit]>([
@@ -36,8 +33,8 @@ test.each<[string, VirtualUnit]>([
   ['one that only an active unit pulls in', { name: 'up.target', wants: [route.name] }],
 ])('%s costs no reload', async (_, unit) => {
   const node = await boot(requiring(unit));
-  await preventOneshotRerun([corosync, pacemaker], node.ports);
-  expect([node.stores.names(), node.requests()]).toEqual([[], []]);
+  const awaitsReload = await preventOneshotRerun([corosync, pacemaker], node.ports);
+  expect([node.stores.names(), node.requests(), awaitsReload]).toEqual([[], [], false]);
 });
 
 test.each([
@@ -54,6 +51,22 @@ test('a refused reload keeps neither the boot nor the cluster waiting', async ()
   node.world.systemd.reload = () => Promise.reject(new SystemdError('systemd-late'));
   await node.run('up');
   expect(startsOfAll(node, [multiUser, pacemaker])).toEqual([[90_000], [200_300]]);
+});
+
+test.each([
+  { refusals: 0, times: [3000] },
+  { refusals: 1, times: [3000, 90_000] },
+  { refusals: 2, times: [3000, 90_000, 200_000] },
+])('after $refusals refusals, muster reloads at $times', async ({ refusals, times }) => {
+  const node = await lateBy(200_000, requiring(route));
+  const { clock } = node.ports;
+  const beganAt = clock.now();
+  const asked = new Set<number>();
+  const refusal = new SystemdError('systemd-refused', { purpose: 'reload its units', reason: 'rate limit' });
+  node.world.systemd.reload = () =>
+    asked.add(clock.now() - beganAt).size > refusals ? Promise.resolve() : Promise.reject(refusal);
+  await node.run('up');
+  expect([[...asked], node.startsOf(pacemaker)]).toEqual([times, [200_300]]);
 });
 
 test('a oneshot that is still queued is listed too, because it may finish before the cluster starts', async () => {

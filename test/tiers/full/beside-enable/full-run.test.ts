@@ -1,20 +1,21 @@
 /** A full /run must not make muster or its fallback forget anything about the wait. */
 import { manualInstallPaths } from '../../../../src/commands/install/layout.ts';
 import { executable } from '../../../harnesses/lab/lab-node.ts';
-import { hasState, startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { hasState, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { breakMuster, fillRun, freeRun } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
   boot,
   debian11To13,
   nothingHasStarted,
+  onDummies,
   sanReturns,
   waitFor,
   withMuster,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { bootInto, configFor } from '../../lab/support/beside-enable/phase-steps.ts';
-import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, runsOnlyOnce } from '../../lab/support/beside-enable/unit-texts.ts';
 import {
   afterCluster,
   killMuster,
@@ -22,7 +23,7 @@ import {
   until,
   withEnable,
 } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
-import { bootWaits, untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
+import { bootHasEnded, bootWaits, untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
 
 const stopInFullRun: readonly Step[] = [
   ...bootInto(bootWaits),
@@ -66,6 +67,25 @@ WantedBy=multi-user.target
 } as const;
 
 compareBesideEnable([
+  {
+    title: 'too little space for a reload',
+    ...onDummies,
+    config: configFor(bootHasEnded),
+    site: {
+      'shrink.service': oneshot({ unit: ['Before=muster.service'], start: 'mount -o remount,size=15m /run' }),
+      'db.service': oneshot({ unit: ['After=corosync.service'] }),
+      'prepare.service': oneshot({ unit: ['After=db.service'], install: 'WantedBy=pacemaker.service' }),
+      'route.service': runsOnlyOnce,
+    },
+    events: [
+      {
+        title: 'muster repeats its reload after the repair',
+        steps: [...bootInto(bootHasEnded), '! systemctl daemon-reload', 'mount -o remount,size=64m /run', sanReturns],
+        wanted: 'up',
+        checks: [startsOnce('route.service'), startInOrder('corosync', 'db', 'prepare')],
+      },
+    ],
+  },
   {
     ...fillsRunAtBoot,
     title: 'parking with a full /run',
