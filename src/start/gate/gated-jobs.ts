@@ -2,6 +2,7 @@
 import { clusterDaemonUnits, sbdUnits } from '../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { gateUnit, isMusterUnit, musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
+import { retryUntilAnswered } from '../../system/systemd/retry.ts';
 import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
@@ -91,10 +92,14 @@ export class JobsBehindGate {
 
   /** Loads the list that another process has written. If that was the fallback's script, this marks the late units. */
   async adoptList(): Promise<void> {
-    await this.#waitingUnits.load();
-    if (this.#waitingUnits.all.length === 0) return;
-    const hasChanged = await classifyUnitsParkedByScript(this.#context, graph => this.#readQueued(graph));
-    if (hasChanged) await this.#waitingUnits.load();
+    const { stop, finished } = this.#context;
+    const adopt = async (): Promise<void> => {
+      await this.#waitingUnits.load();
+      if (this.#waitingUnits.all.length === 0) return;
+      const hasChanged = await classifyUnitsParkedByScript(this.#context, graph => this.#readQueued(graph));
+      if (hasChanged) await this.#waitingUnits.load();
+    };
+    await retryUntilAnswered(adopt, AbortSignal.any([stop.signal, finished]));
   }
 
   /** Opens a gate that has shut again although muster is already starting the cluster. */

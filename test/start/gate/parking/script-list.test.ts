@@ -3,6 +3,7 @@ import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { resolvePerBootPath } from '../../../../src/start/gate/parking/parked-list.ts';
 import { stopMarkerName } from '../../../../src/start/gate/stops/stop-markers.ts';
 import { gateUnit } from '../../../../src/system/muster-units.ts';
+import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { follows, lateBy, waitsForData, type Boot } from '../support/boot.ts';
 
@@ -47,6 +48,16 @@ test('the first run marks the units that wait for a later service', async () => 
   ]);
   expect(await node.ports.files.read(flagPath)).toBeUndefined();
   expect(node.started()).toEqual(expect.arrayContaining(ofScript.map(unitOf)));
+});
+
+test('the run asks again if systemd does not answer', async () => {
+  const node = await bootAndParkLikeScript();
+  await node.ports.files.write(await resolvePerBootPath('unclassified', node.ports), '');
+  const { systemd } = node.world;
+  const readUnit = systemd.unit.bind(systemd);
+  const unanswered = new Set([exporter.name]);
+  systemd.unit = name => (unanswered.delete(name) ? Promise.reject(new SystemdError('bus-lost')) : readUnit(name));
+  expect(await readListDuringWait(node)).toContain(`${exporter.name} follows late`);
 });
 
 test('a run leaves any other list as it is', async () => {
