@@ -13,6 +13,9 @@
 set -fu
 # `muster uninstall` runs this script with the umask of a shell, and it then writes units.
 umask 022
+# DefaultEnvironment= and the kernel command line must not change the output that this script reads.
+export SYSTEMD_COLORS=0 SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_LEVEL=info
+export SYSTEMD_LOG_COLOR=0 SYSTEMD_LOG_LOCATION=0 SYSTEMD_LOG_TIME=0 SYSTEMD_LOG_TID=0
 
 # Only tests set this.
 root=${MUSTER_FALLBACK_ROOT:-}

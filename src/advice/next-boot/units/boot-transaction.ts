@@ -30,7 +30,7 @@ const script = [
   'shift',
   // It would prefer a file of the working directory to the installed unit.
   'cd /run',
-  'export SYSTEMD_UNIT_PATH=/run/stubs: SYSTEMD_LOG_TARGET=console SYSTEMD_COLORS=0 SYSTEMD_LOG_COLOR=0',
+  'export SYSTEMD_UNIT_PATH=/run/stubs: SYSTEMD_COLORS=0',
   'systemd-analyze verify --man=no --generators=yes "$@"',
 ].join('\n');
 

@@ -53,6 +53,19 @@ const buildEnvironment = (folders = programSearchPath) => ({
   HOME: userInfo().homedir,
 });
 
+/**
+ * Before version 248, the tools of systemd obey systemd.log_level= and the like on the kernel command line. systemd-run
+ * would then not say how a program has ended.
+ */
+const plainSystemdLog = {
+  SYSTEMD_LOG_TARGET: 'console',
+  SYSTEMD_LOG_LEVEL: 'info',
+  SYSTEMD_LOG_COLOR: '0',
+  SYSTEMD_LOG_LOCATION: '0',
+  SYSTEMD_LOG_TIME: '0',
+  SYSTEMD_LOG_TID: '0',
+};
+
 export const hostCommands: CommandRunner = addDebugLogging({
   async run(argv, options) {
     // The key changes with the mounts, because a program that is stuck on a detached mount may work on the new one.
@@ -168,7 +181,7 @@ async function runChild(argv: readonly string[], folders: string[], options: Run
 
   const subprocess = execa(argv[0] ?? '', argv.slice(1), {
     cwd: '/',
-    env: { ...buildEnvironment(folders), ...options.variables },
+    env: { ...buildEnvironment(folders), ...plainSystemdLog, ...options.variables },
     extendEnv: false,
     stdin: options.input === undefined ? 'ignore' : Buffer.from(options.input),
     // execa's `timeout` takes whole milliseconds only, and 0 means no limit.
@@ -310,6 +323,8 @@ export function buildSystemdRunCommand(argv: readonly string[], { unit, timeout 
     // systemd ignores SIGPIPE by default. With the signal enabled, the writer of a pipeline ends when its reader has
     // ended, as in a shell.
     'IgnoreSIGPIPE=no',
+    // A drop-in for all services may set Restart=, which would repeat a failing program for ever.
+    ...['StartLimitBurst=1', 'StartLimitIntervalSec=1d'],
   ];
   return [
     ...['systemd-run', `--unit=${unit}`, '--collect', '--pipe', '--wait'],

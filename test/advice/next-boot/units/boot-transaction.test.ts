@@ -52,10 +52,7 @@ it.each<[string, string, Setup]>([
 it.each([
   ['gets a private /tmp', 'mount -n -t tmpfs tmpfs /tmp'],
   ['cannot move processes', /in \/sys\/fs\/cgroup \S+\/systemd \S+\/unified; do\n.*remount,bind,ro/],
-  [
-    'finds the stubs and the installed units',
-    'cd /run\nexport SYSTEMD_UNIT_PATH=/run/stubs: SYSTEMD_LOG_TARGET=console SYSTEMD_COLORS=0 SYSTEMD_LOG_COLOR=0',
-  ],
+  ['finds the stubs and the installed units', 'cd /run\nexport SYSTEMD_UNIT_PATH=/run/stubs: SYSTEMD_COLORS=0'],
   [
     'builds the whole boot',
     /--man=no --generators=yes "\$@" sh srv.mount default.target corosync.service .* app.service$/,

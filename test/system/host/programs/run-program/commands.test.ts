@@ -41,8 +41,15 @@ describe('running a command', () => {
       .trim()
       .split('\n')
       .map(line => line.split('=')[0]);
-    expect(names.sort()).toEqual(['HOME', 'LANG', 'PATH']);
+    const logSettings = ['COLOR', 'LEVEL', 'LOCATION', 'TARGET', 'TID', 'TIME'].map(name => `SYSTEMD_LOG_${name}`);
+    expect(names.sort()).toEqual(['HOME', 'LANG', 'PATH', ...logSettings]);
     expect(stdout).toContain('LANG=C.UTF-8');
+  });
+
+  it('keeps the log settings from a command of the file', async () => {
+    const { stdout } = await run(['env'], { outside: true });
+    expect(stdout).toContain('LANG=C.UTF-8');
+    expect(stdout).not.toContain('SYSTEMD_');
   });
 
   it('passes no descriptor of ours on', async () => {

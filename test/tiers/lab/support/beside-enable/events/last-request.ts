@@ -137,7 +137,11 @@ export const instructionLives: readonly Life[] = [
     title: 'a request that parking has cancelled',
     lab: { daemons: 'dummy' },
     config: configFor(bootWaits),
-    files: unitFiles({ 'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }) }),
+    files: {
+      ...unitFiles({ 'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }) }),
+      // This would hide from the script which jobs its request has queued.
+      '/etc/systemd/system.conf.d/quiet.conf': '[Manager]\nDefaultEnvironment=SYSTEMD_LOG_LEVEL=err\n',
+    },
     events: [
       {
         title: 'the fallback heeds a later conflict',
