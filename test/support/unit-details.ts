@@ -40,6 +40,7 @@ export function plainUnit(name: string): UnitDetails {
     triggeredBy: [],
     dropInPaths: [],
     stopWhenUnneeded: false,
+    jobTimeoutMs: Infinity,
     refuseManualStart: false,
     refuseManualStop: false,
     inactiveExitAt: 0,

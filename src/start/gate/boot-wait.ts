@@ -14,6 +14,7 @@ import { readBootWaitRecord, writeBootWaitRecord } from '../gate/wait-record.ts'
 import type { GateState, ParkingDecisionFacts } from './decide-gate.ts';
 import { isClusterRequestedByPrerequisite } from './early-start-requests.ts';
 import { waitsForJobOutsideGate, type WaitingJobGraph } from './job-graph.ts';
+import { JobTimeouts } from './parking/job-timeouts.ts';
 import { findPrerequisitesBoundToDaemon } from './parking/stop-when-unneeded.ts';
 import { readAwaitedUnitIds } from './unit-ids.ts';
 
@@ -42,12 +43,14 @@ export class BootWaitTracker {
   /** The time at which the first invocation of muster.service began. */
   readonly firstInvocationAt: Milliseconds;
   readonly #context: RunContext;
+  readonly #jobTimeouts: JobTimeouts;
   #wait: Wait = { gateJob: 0, record: 'none', since: 0 };
   /** The time since which muster-waiting.target shows a stop. */
   #stoppedAt: Milliseconds | undefined;
 
   constructor(context: RunContext) {
     this.#context = context;
+    this.#jobTimeouts = new JobTimeouts(context.ports);
     this.firstInvocationAt = context.ports.clock.now() - (context.identity.attempt?.triedMs ?? 0);
   }
 
@@ -157,6 +160,7 @@ export class BootWaitTracker {
       hasDaemonLostJob: listConfiguredDaemons(config).some(unit => !graph.has(unit)),
       blocksNeededUnit: progress.conflictsWithQueuedJob || awaited.some(unit => graph.has(unit)),
       isPastDeadline: this.#isPastDeadline,
+      isJobTimeoutNear: await this.#jobTimeouts.isAnyNear(graph),
       isPaused: ports.clock.now() < progress.pausedUntil,
       isPastBootWait: this.#isPastBootWait,
       // This stays true for a moment longer, so that the prerequisites that depend on the unit can be met too.

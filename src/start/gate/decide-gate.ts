@@ -38,6 +38,7 @@ export interface ParkingDecisionFacts {
   /** Parking would stop a service that the cluster waits for, so that its port would never open. */
   readonly wouldStopPrerequisite: boolean;
   readonly isPastDeadline: boolean;
+  readonly isJobTimeoutNear: boolean;
   /** The node pauses after a crash. */
   readonly isPaused: boolean;
   readonly isPastBootWait: boolean;
@@ -96,6 +97,6 @@ export function decideGateAction(state: GateState): GateAction {
 function mustPark(facts: ParkingDecisionFacts): boolean {
   if (facts.isPointless || facts.hasDaemonLostJob || facts.blocksNeededUnit) return true;
   if (facts.wouldStopPrerequisite) return false;
-  if (facts.isPastDeadline || facts.isPaused) return true;
+  if (facts.isPastDeadline || facts.isPaused || facts.isJobTimeoutNear) return true;
   return facts.isPastBootWait && !facts.isDelayedByPrerequisite;
 }

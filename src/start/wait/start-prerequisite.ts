@@ -185,8 +185,7 @@ async function startOnce(
       if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
       else if (context.dryRun) return 'would-start';
       else if (!(await startsInItsTurn(facts, context))) {
-        const hasNewWant = facts.stopWhenUnneeded && (await preventStopWhenUnneeded([facts.id], context.ports));
-        if (hasNewWant) await context.ports.systemd.reload().catch(logError);
+        if (facts.stopWhenUnneeded) await keepNeeded(facts.id, context);
         isSent = true;
         return await startUnit(context, facts, prerequisite);
       }
@@ -239,4 +238,9 @@ async function waitIfBootHasRefused(
 ): Promise<boolean> {
   const blocker = await findBootJobBlockingStart(context, refusal);
   return blocker !== undefined && (await waitForBootJob(context, blocker, Infinity, signal));
+}
+
+async function keepNeeded(unit: string, { ports }: RunContext): Promise<void> {
+  const awaitsReload = await preventStopWhenUnneeded([unit], ports);
+  if (awaitsReload) await ports.systemd.reload().catch(logError);
 }

@@ -97,6 +97,7 @@ const unitFields = {
   refuseManualStart: flag('RefuseManualStart'),
   refuseManualStop: flag('RefuseManualStop'),
   stopWhenUnneeded: flag('StopWhenUnneeded'),
+  jobTimeoutMs: createTimePropertyReader('JobTimeoutUSec'),
   inactiveExitAt: createTimePropertyReader('InactiveExitTimestampMonotonic'),
   activeEnterAt: createTimePropertyReader('ActiveEnterTimestampMonotonic'),
   activeExitAt: createTimePropertyReader('ActiveExitTimestampMonotonic'),

@@ -173,6 +173,7 @@ export class FullUnit extends plain.VirtualUnitInstance {
       partOf: file.partOf ?? [],
       conflicts: file.conflicts ?? [],
       stopWhenUnneeded: file.stopWhenUnneeded ?? false,
+      jobTimeoutMs: file.jobTimeout ?? Infinity,
       unitFileState: this.unitFileState,
       loadError: this.loadProblem?.message ?? '',
       conditions: this.#conditions(),

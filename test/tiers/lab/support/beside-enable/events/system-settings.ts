@@ -1,7 +1,7 @@
 /** The kernel command line, system.conf and the drop-ins for all services also reach the units of muster. */
 import { expect } from 'vitest';
 import { executable } from '../../../../../harnesses/lab/lab-node.ts';
-import { bootWaits, untilTwoMoreHeartbeats } from '../../boot-phases.ts';
+import { bootHasEnded, bootWaits, untilTwoMoreHeartbeats } from '../../boot-phases.ts';
 import { endsReady, hasState, startInOrder, startsOnce } from '../checks.ts';
 import { breakMuster } from '../fault-steps.ts';
 import {
@@ -15,7 +15,7 @@ import {
   type Life,
   type Step,
 } from '../life.ts';
-import { bootInto } from '../phase-steps.ts';
+import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, runsOnlyOnce, unitFiles } from '../unit-texts.ts';
 import { afterCluster, until } from '../waiting-unit-steps.ts';
 
@@ -132,4 +132,30 @@ const guardsRejoin: Life = {
   ],
 };
 
-export const systemSettingLives: readonly Life[] = [...allSettings.map(lifeWith), guardsRejoin];
+const limitsJobs: Life = {
+  title: 'JobTimeoutSec=',
+  ...onDummies,
+  config: configFor(bootWaits),
+  site,
+  files: unitFiles({ 'multi-user.target.d/limit.conf': '[Unit]\nJobTimeoutSec=15min\n' }),
+  events: [
+    {
+      title: 'a long one leaves the jobs queued',
+      steps: [...bootInto(bootWaits), sanReturns],
+      wanted: 'up',
+      checks: startsAsInBoot,
+    },
+    {
+      title: 'muster parks before a short one ends',
+      steps: [
+        node => node.write('/etc/systemd/system/pacemaker.service.d/limit.conf', '[Unit]\nJobTimeoutSec=40s\n'),
+        ...bootInto(bootHasEnded),
+        sanReturns,
+      ],
+      wanted: 'up',
+      checks: startsAsInBoot,
+    },
+  ],
+};
+
+export const systemSettingLives: readonly Life[] = [...allSettings.map(lifeWith), guardsRejoin, limitsJobs];
