@@ -17,7 +17,7 @@ import { joinClauses } from '../../../lib/text/phrasing.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isAutoRestartPending, isUp, type UnitState } from '../../../system/systemd/systemd.ts';
 import { met, unmet, type Observation, type WaitingRun } from '../../condition.ts';
-import { createChangedUnitAllowance, wasTriedInVain } from '../../shared/corosync/changed-unit.ts';
+import { createChangedUnitAllowance, readUnusualProgram, wasTriedInVain } from '../../shared/corosync/changed-unit.ts';
 import {
   buildMissingRingAddressHint,
   checkRingAddresses,
@@ -124,6 +124,8 @@ function createCheck(
         `corosync.conf could not be checked, but corosync starts anyway: ${tested.reason}`,
         tested.hint,
       );
+    else if (mayStayUnproved && tested.status === 'broken')
+      observation = await allowForOtherProgram(tested, ports, signal);
     const mayCheckRing = 'links' in reading && (observation.status === 'met' || mayLackRing);
     if (mayCheckRing)
       observation = await checkRing(
@@ -133,6 +135,20 @@ function createCheck(
       );
     return mayPassUnproved ? allowForChangedUnit(observation, signal) : observation;
   };
+}
+
+/** A corosync in /opt is installed too, but muster cannot know how to test its file. */
+async function allowForOtherProgram(
+  notInstalled: Observation,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Observation> {
+  const program = await readUnusualProgram(ports, signal);
+  if (program === undefined) return notInstalled;
+  return met(
+    `corosync.conf could not be checked, because ${corosync} runs ${program}`,
+    'link the programs of the cluster into /usr/local/sbin',
+  );
 }
 
 interface TestedConf {

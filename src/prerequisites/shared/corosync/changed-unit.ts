@@ -6,7 +6,7 @@ import { basename } from 'node:path';
 import { corosync } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import type { Ports } from '../../../system/ports.ts';
+import { programSearchPath, type Ports } from '../../../system/ports.ts';
 import type { UnitFacts } from '../../../system/systemd/systemd.ts';
 import { met, type Observation, type WaitingRun } from '../../condition.ts';
 
@@ -14,6 +14,23 @@ import { met, type Observation, type WaitingRun } from '../../condition.ts';
 const graceMs: Milliseconds = 60_000;
 /** These provide nothing that the check needs. The unit of corosync itself suggests `modprobe softdog`. */
 const unrelatedPrograms = ['sleep', 'modprobe'];
+/** The units of the packages run these. SLES has the script, and a removed Debian package leaves its init script. */
+const usualPrograms = [
+  ...programSearchPath.map(folder => `${folder}/corosync`),
+  ...['/usr/share/corosync/corosync', '/etc/init.d/corosync'],
+];
+/** Each pattern matches the output of `showUnitCommand`. */
+const changes: readonly (readonly [RegExp, string])[] = [
+  [/^NetworkNamespacePath=.|^PrivateNetwork=yes|\bnetns\b|\bnsenter\b/m, 'runs in another network namespace'],
+  [/[\s=]-c\s*\//, 'may name another file with -c'],
+  [/^EnvironmentFiles?=(?!\S*\/etc\/(?:default|sysconfig)\/corosync )./m, 'has an EnvironmentFile= of its own'],
+  [/^(?:Bind(?:ReadOnly)?Paths|Root(?:Directory|Image)|RuntimeDirectory)=./m, 'gives corosync files of its own'],
+];
+const shownProperties = [
+  ...['ExecStart', 'Environment', 'EnvironmentFiles', 'NetworkNamespacePath', 'PrivateNetwork'],
+  ...['BindPaths', 'BindReadOnlyPaths', 'RootDirectory', 'RootImage', 'RuntimeDirectory'],
+];
+export const showUnitCommand = ['systemctl', 'show', `--property=${shownProperties.join(',')}`, corosync];
 const showTimeoutMs: Milliseconds = 10_000;
 
 /** True if systemd has tried to start the unit in this boot, but it has failed or was skipped each time. */
@@ -34,7 +51,8 @@ export function createChangedUnitAllowance(ports: Ports, run: WaitingRun | undef
     const mayBeLate = status === 'unmet' && (reasonCode === 'no-ring-address' || reasonCode === 'conf-lacks-name');
     lackingSince = mayBeLate ? (lackingSince ?? ports.clock.now()) : undefined;
     const hasWaitedEnough = lackingSince !== undefined && ports.clock.now() >= lackingSince + graceMs;
-    if (!hasWaitedEnough && reasonCode !== 'conf-lacks-file') return observation;
+    const isRejected = reasonCode === 'conf-lacks-file' || reasonCode === 'conf-mistake';
+    if (!hasWaitedEnough && !isRejected) return observation;
     if (!run?.mayTryCorosync()) return observation;
 
     change ??= await describeChange(ports, signal).catch(logError);
@@ -52,13 +70,23 @@ async function describeChange({ systemd, commands }: Ports, signal: AbortSignal)
   if (preStart.some(([program = '']) => !unrelatedPrograms.includes(basename(program))))
     return 'has an ExecStartPre= of its own';
 
-  const properties = '--property=ExecStart,Environment,NetworkNamespacePath,PrivateNetwork';
-  const { exitCode, stdout } = await commands.run(['systemctl', 'show', properties, corosync], {
-    timeout: showTimeoutMs,
-    signal,
-  });
+  const { exitCode, stdout } = await commands.run(showUnitCommand, { timeout: showTimeoutMs, signal });
   if (exitCode !== 0) return undefined;
-  if (/^NetworkNamespacePath=.|^PrivateNetwork=yes|\bnetns\b|\bnsenter\b/m.test(stdout))
-    return 'runs in another network namespace';
-  return /[\s=]-c\s*\//.test(stdout) ? 'may name another file with -c' : '';
+  const [, change] = changes.find(([pattern]) => pattern.test(stdout)) ?? [];
+  if (change !== undefined) return change;
+  const program = findUnusualProgram(stdout);
+  return program === undefined ? '' : `runs ${program}`;
+}
+
+/** Returns the program of corosync.service if it is a wrapper, or a corosync outside the search path. */
+export async function readUnusualProgram({ commands, files }: Ports, signal: AbortSignal): Promise<string | undefined> {
+  const { stdout } = await commands.run(showUnitCommand, { timeout: showTimeoutMs, signal });
+  const program = findUnusualProgram(stdout);
+  // Its file system may be late.
+  return program !== undefined && (await files.type(program)) !== undefined ? program : undefined;
+}
+
+function findUnusualProgram(shown: string): string | undefined {
+  const program = /^ExecStart=\{ path=(.+?) ;/m.exec(shown)?.[1];
+  return usualPrograms.includes(program ?? '') ? undefined : program;
 }

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { defaultCorosyncConfPath } from '../../../../src/cluster/corosync-conf.ts';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { showUnitCommand } from '../../../../src/prerequisites/shared/corosync/changed-unit.ts';
 import { corosyncConf } from '../../../harnesses/lab/cluster-files.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { boot, failsAtFirst, follows, type Boot } from '../../../start/gate/support/boot.ts';
@@ -14,8 +15,7 @@ async function bootWithoutRing(unit: Partial<VirtualUnit>, shown = '', file = pl
   const { files, links, commands } = node.world.host;
   files.put(defaultCorosyncConfPath, { text: corosyncConf(2) });
   links.set('eth0', { up: true, carrier: true, addresses: [] });
-  const properties = '--property=ExecStart,Environment,NetworkNamespacePath,PrivateNetwork';
-  commands.answer(['systemctl', 'show', properties, corosync], { stdout: shown });
+  commands.answer(showUnitCommand, { stdout: shown });
   return node;
 }
 
@@ -26,6 +26,9 @@ describe('without the ring address', () => {
     { change: 'a command of its own', unit: ifup, shown: '' },
     { change: 'a network namespace', unit: {}, shown: 'NetworkNamespacePath=/run/netns/ring\n' },
     { change: 'a wrapper for one', unit: {}, shown: execStart('/sbin/ip netns exec ring /usr/sbin/corosync -f') },
+    { change: 'a wrapper of the site', unit: {}, shown: execStart('/opt/site/start-corosync') },
+    { change: 'more options', unit: {}, shown: 'EnvironmentFiles=/etc/site/options (ignore_errors=no)\n' },
+    { change: 'a bind mount', unit: {}, shown: 'BindReadOnlyPaths=/srv/conf:/etc/corosync:rbind\n' },
     { change: 'another file', unit: {}, shown: 'Environment="COROSYNC_OPTIONS=-c /etc/site/corosync.conf"\n' },
   ])('a corosync with $change starts after a minute, and the boot keeps its order', async ({ unit, shown }) => {
     const node = await bootWithoutRing(unit, shown);
@@ -50,7 +53,7 @@ describe('without the ring address', () => {
       why: 'the file asks for the check',
     },
   ])('corosync keeps waiting if $why', async ({ unit, file }) => {
-    const shown = `${execStart('/usr/sbin/corosync -f $COROSYNC_OPTIONS')}Environment=\nNetworkNamespacePath=\nPrivateNetwork=no\n`;
+    const shown = `${execStart('/usr/sbin/corosync -f $COROSYNC_OPTIONS')}Environment=\nEnvironmentFiles=/etc/default/corosync (ignore_errors=yes)\nBindPaths=\nNetworkNamespacePath=\nPrivateNetwork=no\n`;
     const node = await bootWithoutRing(unit, shown, file);
     expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([124, []]);
   });
@@ -66,11 +69,26 @@ describe('without the ring address', () => {
 test.each([
   { stderr: "parser error: Can't read file: No such file or directory\n", code: 0, starts: [300] },
   { stderr: 'parser error: corosync.conf:3: Missing closing brace\n', code: 124, starts: [] },
+  { stderr: 'parser error: corosync.conf:3: Value is not a number\n', code: 0, starts: [300] },
 ])('a command of its own makes up for $stderr with exit status $code', async ({ stderr, code, starts }) => {
   const ends = code === 0 ? 'active' : { exitStatus: 8 };
   const node = await bootWithoutRing({ ...ifup, starts: [{ takes: 300, ends }] });
   node.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr });
   expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([code, starts]);
+});
+
+test.each([
+  { program: '/opt/ha/corosync', isThere: true, starts: [300] },
+  { program: '/opt/ha/corosync', isThere: false, starts: [] },
+  { program: '/etc/init.d/corosync', isThere: true, starts: [] },
+])('without corosync in the search path, $program starts at $starts', async ({ program, isThere, starts }) => {
+  const node = await bootWithoutRing({}, execStart(program));
+  const { commands, files, links } = node.world.host;
+  links.set('eth0', { up: true, carrier: true, addresses: ['10.77.0.11'] });
+  commands.answer(['corosync', '-t'], { exitCode: undefined, spawnError: 'ENOENT' });
+  if (isThere) files.put(program, { text: '' });
+  await node.run('up');
+  expect(node.startsOf(corosync)).toEqual(starts);
 });
 
 describe('without corosync.conf', () => {
