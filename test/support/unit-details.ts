@@ -57,6 +57,7 @@ export function plainService(changes: Partial<ServiceDetails> = {}): ServiceDeta
     type: 'simple',
     remainAfterExit: false,
     user: '',
+    slice: 'system.slice',
     restart: 'no',
     restarts: 0,
     mainPid: 0,

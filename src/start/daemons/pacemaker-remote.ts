@@ -130,9 +130,8 @@ async function readDaemonSocketInodes({ files, systemd }: RemotePorts): Promise<
   // which sockets pacemaker_remote owns.
   if ((await files.type('/proc/1')) === undefined) return undefined;
 
-  const pids = await listUnitProcessIds(pacemakerRemote, files);
-  // If the unit has no processes under system.slice, a drop-in may have moved it to another slice. muster then asks
-  // systemd for its main PID.
+  const pids = await listUnitProcessIds(pacemakerRemote, { files, systemd });
+  // A container may have the control groups of systemd at another path.
   if (pids.length === 0) pids.push(String((await systemd.details(pacemakerRemote)).service?.mainPid ?? 0));
 
   const pathsOf = async (pid: string): Promise<string[]> => {

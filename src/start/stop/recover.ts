@@ -68,7 +68,7 @@ export async function findUnhealthyServices(
     for (;;) {
       const result = await readiness.check(signal);
       if (result.status === 'met') return [];
-      if (await hasSuspendedProcess(unit, ports.files)) return [{ unit, reason: result.reason, stalled: true }];
+      if (await hasSuspendedProcess(unit, ports)) return [{ unit, reason: result.reason, stalled: true }];
       if (ports.clock.now() >= giveUpAt) {
         if (unit === pacemaker && (await waitsForPeers(result, ports))) return [];
         // Never restart a service that cannot be checked.

@@ -182,9 +182,9 @@ async function findPacemakerObjection(ports: Ports): Promise<string | undefined>
  */
 export async function describeLeftoverProcesses(
   { name, activeState }: UnitState,
-  { files }: Ports,
+  ports: Ports,
 ): Promise<string | undefined> {
-  if (!isManager(name) || activeState !== 'failed' || (await listUnitProcessIds(name, files)).length === 0)
+  if (!isManager(name) || activeState !== 'failed' || (await listUnitProcessIds(name, ports)).length === 0)
     return undefined;
   return `${name} failed and processes of it are left (systemctl status ${name}): resources may still run here`;
 }

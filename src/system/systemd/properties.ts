@@ -140,6 +140,7 @@ const serviceFields = {
   result: text('Result'),
   remainAfterExit: flag('RemainAfterExit'),
   user: text('User'),
+  slice: text('Slice'),
   restarts: count('NRestarts'),
   mainPid: count('MainPID'),
   /**

@@ -53,7 +53,7 @@ export interface VirtualUnitEnvironment {
   changed(unit: VirtualUnitInstance): void;
 }
 
-const blank = decodeUnitDetails('', {}, { NotifyAccess: 'none', Restart: 'no' });
+const blank = decodeUnitDetails('', {}, { NotifyAccess: 'none', Restart: 'no', Slice: 'system.slice' });
 const neverRan = { result: 'success', mainPid: 0, lastPid: 0, mainExitCode: 0, mainExitStatus: 0, restarts: 0 };
 const activeSubStates: Readonly<Record<string, string>> = {
   mount: 'mounted',

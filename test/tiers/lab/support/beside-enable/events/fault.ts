@@ -3,6 +3,7 @@ import { poll } from '../../../../../harnesses/lab/poll.ts';
 import { startNameServer } from '../../daemons.ts';
 import { cluster } from '../../site.ts';
 import { boot, start, type Event, type Life, type Step } from '../life.ts';
+import { onlyPacemakerStops } from '../node-state.ts';
 
 const oneshot = '[Service]\nType=oneshot\nRemainAfterExit=yes\n';
 
@@ -56,6 +57,20 @@ export const faultLives: readonly Life[] = [
         wanted: 'up',
       },
     ],
+  },
+  {
+    title: 'a pacemaker in a slice of its own that fails and leaves processes',
+    lab: { daemons: 'dummy' },
+    files: {
+      '/etc/systemd/system/pacemaker.service.d/site.conf': `[Service]
+Slice=ha-core.slice
+Type=notify
+Restart=no
+ExecStart=
+ExecStart=/bin/sh -c 'sleep infinity & exit 1'
+`,
+    },
+    events: [{ title: 'keeps its corosync', steps: [boot], ...onlyPacemakerStops, wanted: 'up' }],
   },
   {
     title: 'a login that fails',
