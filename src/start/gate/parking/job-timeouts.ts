@@ -16,9 +16,9 @@ export class JobTimeouts {
     const { clock, systemd } = this.#ports;
     const shortest = Math.min(...(await Promise.all([...graph.keys()].map(unit => this.#readLimit(unit)))));
     if (shortest === Infinity) return false;
-    // systemd does not tell when it has queued a job, but that was after its own start.
-    const { activeEnterAt } = await systemd.unit('init.scope');
-    return clock.now() >= activeEnterAt + shortest / 2;
+    // systemd does not tell when it has queued a job, but that was after its own start and after any soft-reboot.
+    const [manager, earlyBoot] = await Promise.all([systemd.unit('init.scope'), systemd.unit('sysinit.target')]);
+    return clock.now() >= Math.max(manager.activeEnterAt, earlyBoot.inactiveEnterAt) + shortest / 2;
   }
 
   async #readLimit(unit: string): Promise<Milliseconds> {
