@@ -293,7 +293,7 @@ export class GateMonitor {
   }
 
   async #parkAll(): Promise<void> {
-    await this.#waitingUnits.repeatRefusedReload();
+    if (this.passingUnit === undefined) await this.#waitingUnits.repeatRefusedReload();
     await this.prepareLateStart();
     const parked = await this.#gatedJobs.parkAll(this.passingUnit);
     if (parked === undefined) return;

@@ -252,7 +252,7 @@ export class WaitingUnitTracker {
       this.#wasReloadRefused = false;
     } catch (error) {
       logError(error);
-      this.#wasReloadRefused = error instanceof SystemdError && !error.isTransient;
+      this.#wasReloadRefused ||= error instanceof SystemdError && !error.isTransient;
     }
   }
 
