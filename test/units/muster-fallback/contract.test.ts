@@ -2,6 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { corosync } from '../../../src/cluster/unit-names.ts';
+import { unitFileTemplates } from '../../../src/commands/install/embedded/texts.ts';
 import type { CommandContext } from '../../../src/commands/shared/command-context.ts';
 import { acquireRunLock } from '../../../src/commands/shared/lock.ts';
 import { preventOneshotRerun } from '../../../src/start/gate/parking/finished-oneshots.ts';
@@ -12,6 +13,7 @@ import {
   type ParkedUnit,
   type ParkedUnitRole,
 } from '../../../src/start/gate/parking/parked-list.ts';
+import { unparkTimeoutMs } from '../../../src/start/gate/parking/units-ahead.ts';
 import { writeBootWaitRecord } from '../../../src/start/gate/wait-record.ts';
 import {
   createRejoinGuard,
@@ -224,4 +226,8 @@ describe('the parked list', () => {
       ...daemons.map(unit => ({ ...plain, unit, role: 'own' })),
     ]);
   });
+});
+
+test('muster waits for the unparking as long as systemd does', () => {
+  expect(unitFileTemplates[unparkUnit]).toContain(`\nTimeoutStartSec=${unparkTimeoutMs / 60_000}min\n`);
 });

@@ -17,8 +17,8 @@ import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { prepareUnitRequest } from '../unit-request.ts';
 import { startParkedUnits } from './pending-starts.ts';
 
-/** This is the TimeoutStartSec= of muster-unpark.service. */
-const unparkTimeoutMs: Milliseconds = 60_000;
+/** This is the TimeoutStartSec= of muster-unpark.service. After three minutes, the fallback would take this wait for a hang. */
+export const unparkTimeoutMs: Milliseconds = 120_000;
 
 export interface NextServices {
   readonly units: readonly string[];

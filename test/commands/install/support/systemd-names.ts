@@ -16,7 +16,7 @@ export const directives = words(`
   RestartPreventExitStatus RestartSec RestrictAddressFamilies RestrictNamespaces RestrictRealtime RestrictSUIDSGID RuntimeDirectory
   RuntimeDirectoryPreserve RuntimeMaxSec StandardOutput StartLimitIntervalSec StateDirectory StopWhenUnneeded SuccessExitStatus
   SyslogIdentifier SystemCallArchitectures SystemCallErrorNumber SystemCallFilter TimeoutStartSec TimeoutStopSec Type User WantedBy Wants
-  WorkingDirectory StartLimitBurst UnsetEnvironment DefaultEnvironment DefaultTimeoutStopSec JobTimeoutSec
+  WorkingDirectory StartLimitBurst UnsetEnvironment DefaultEnvironment DefaultTimeoutStopSec JobTimeoutSec FailureAction
 `);
 
 /** Newer ones. An older systemd warns of the line and ignores it. */

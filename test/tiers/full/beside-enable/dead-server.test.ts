@@ -1,16 +1,21 @@
 /** A dead file server holds up only the entries that need it. */
 import { expect } from 'vitest';
-import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
+import { executable, type LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { poll } from '../../../harnesses/lab/poll.ts';
+import { startInOrder } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { breakMuster } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
   boot,
+  bootAndPark,
   nothingHasStarted,
+  parksSoon,
   waitFor,
   withMuster,
   type Check,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
+import { afterCluster } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { readReport } from '../../lab/support/site.ts';
 import { entries, serverFiles, serverReturns, serverUnit } from '../support/dead-server.ts';
 
@@ -59,6 +64,24 @@ const nothingPilesUp = withMuster(async node => {
 });
 
 compareBesideEnable([
+  {
+    title: 'a search in /usr/local that hangs',
+    lab: { daemons: 'dummy' },
+    install: `${executable} install`,
+    config: parksSoon,
+    files: serverFiles,
+    site: { 'nas.service': serverUnit, 'app.service': afterCluster() },
+    events: [
+      {
+        title: 'does not hold up the fallback',
+        // The steps of the test search that folder too, so only one name hangs.
+        steps: [...bootAndPark, 'ln -s /mnt/nas/tr /usr/local/sbin/tr', breakMuster],
+        wanted: 'up',
+        fallsBack: true,
+        checks: [startInOrder('pacemaker', 'app')],
+      },
+    ],
+  },
   {
     title: 'a dead file server',
     lab: { daemons: 'dummy' },

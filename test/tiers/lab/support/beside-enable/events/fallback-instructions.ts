@@ -115,7 +115,7 @@ const stops: Life = {
       title: 'a stop right before the request of the fallback wins',
       steps: [
         ...repairAndPark,
-        withMuster(node => node.write('/usr/local/sbin/systemctl', stopsClusterBeforeRequest, 0o755)),
+        withMuster(node => node.write('/usr/sbin/systemctl', stopsClusterBeforeRequest, 0o755)),
         breakMuster,
         withEnable('stop', 'corosync'),
       ],

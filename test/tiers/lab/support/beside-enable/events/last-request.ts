@@ -159,7 +159,7 @@ export const instructionLives: readonly Life[] = [
         title: 'also one right before its own request',
         steps: [
           ...bootInto(bootWaits),
-          withMuster(node => node.write('/usr/local/sbin/systemctl', startsConflictBeforeRequest, 0o755)),
+          withMuster(node => node.write('/usr/sbin/systemctl', startsConflictBeforeRequest, 0o755)),
           withMuster(signal('STOP')),
           cancelledStart,
           withEnable('start', 'maintenance'),

@@ -179,10 +179,10 @@ function outlastsGate(title: string, command: string, ...lastSteps: Step[]): Eve
   return {
     title,
     steps: [
-      'rm -f /usr/local/sbin/systemctl',
+      'rm -f /usr/sbin/systemctl',
       ...bootWithoutSan,
       withMuster(until('ls /run/muster/boot-waits.*')),
-      withMuster(node => node.write('/usr/local/sbin/systemctl', parksLate, 0o755)),
+      withMuster(node => node.write('/usr/sbin/systemctl', parksLate, 0o755)),
       withMuster(`touch /run/pause; ${sanReturns}; ${until('systemctl is-active link | grep -q activating')}`),
       withMuster(`${command}; ${until('systemctl is-active muster-gate | grep -q deactivating')}; rm /run/pause`),
       ...lastSteps,

@@ -14,7 +14,7 @@ const storage = (name: string) =>
     install: 'WantedBy=sysinit.target',
   });
 
-const systemctlWrapper = '/usr/local/sbin/systemctl';
+const systemctlWrapper = '/usr/sbin/systemctl';
 /** systemctl fails like this during a re-exec of systemd. */
 const dropsFirstRequest = `#!/bin/sh
 case $* in start*muster-stop-order.target) if mkdir /run/dropped 2>/dev/null; then exit 1; fi ;; esac

@@ -16,7 +16,7 @@ function whileUnparking(order: string, before = 'reset-failed'): Step {
 case "$*" in *${before}*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl ${order} ;; esac
 exec /bin/systemctl "$@"
 `;
-  return withMuster(node => node.write('/usr/local/sbin/systemctl', script, 0o755));
+  return withMuster(node => node.write('/usr/sbin/systemctl', script, 0o755));
 }
 
 const stopsWhileUnparking: Life = {
@@ -34,7 +34,7 @@ const stopsWhileUnparking: Life = {
         sanReturns,
         musterHasEnded,
         withEnable('stop', 'pacemaker', 'corosync'),
-        'rm -f /usr/local/sbin/systemctl',
+        'rm -f /usr/sbin/systemctl',
       ],
       wanted: 'down',
       checks: [neverStarts('corosync.service')],
@@ -48,7 +48,7 @@ const stopsWhileUnparking: Life = {
     {
       title: 'a restart of muster in that moment cancels no job',
       steps: [
-        'rm -f /usr/local/sbin/systemctl',
+        'rm -f /usr/sbin/systemctl',
         ...bootInto(bootHasEnded),
         whileUnparking(`restart --no-block muster; ${until('journalctl -b -u muster | grep -q "interrupted after"')}`),
         sanReturns,
@@ -61,7 +61,7 @@ const stopsWhileUnparking: Life = {
 
 function rightBeforeRequest(order: string): Step[] {
   return [
-    'rm -f /usr/local/sbin/systemctl',
+    'rm -f /usr/sbin/systemctl',
     ...bootInto(bootHasEnded),
     whileUnparking(order, '--job-mode=fail*app.service'),
     sanReturns,
@@ -101,9 +101,9 @@ const stopsBeforeRequest: Life = {
     {
       title: 'it outlasts a stop of pacemaker',
       steps: [
-        'rm -f /usr/local/sbin/systemctl',
+        'rm -f /usr/sbin/systemctl',
         ...bootInto(bootHasEnded),
-        withMuster(node => node.write('/usr/local/sbin/systemctl', stopsAroundRequest, 0o755)),
+        withMuster(node => node.write('/usr/sbin/systemctl', stopsAroundRequest, 0o755)),
         sanReturns,
         musterHasEnded,
         withEnable('stop', 'db', 'pacemaker'),
@@ -122,15 +122,15 @@ const stopsBeforeRequest: Life = {
 /** Without its flag, muster-unpark.service leaves the parked units to the fallback, whose watch is about to end. */
 function asWatchEnds(order: string, start = 'start pacemaker'): Step[] {
   return [
-    'rm -f /usr/local/sbin/systemctl',
-    withMuster('ln -s /bin/systemctl /usr/local/sbin/systemctl'),
+    'rm -f /usr/sbin/systemctl',
+    withMuster('ln -s /bin/systemctl /usr/sbin/systemctl'),
     ...bootInto(bootHasEnded),
     withMuster('systemctl kill -s STOP muster-fallback; systemctl stop muster'),
-    withMuster(`rm /run/muster/unpark /usr/local/sbin/systemctl; /bin/systemctl ${start}`),
+    withMuster(`rm /run/muster/unpark /usr/sbin/systemctl; /bin/systemctl ${start}`),
     whileUnparking(order, '--job-mode=fail*app.service'),
     withMuster('systemctl kill -s CONT muster-fallback'),
     musterHasEnded,
-    withMuster('test -L /usr/local/sbin/systemctl'),
+    withMuster('test -L /usr/sbin/systemctl'),
   ];
 }
 

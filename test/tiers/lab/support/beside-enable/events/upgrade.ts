@@ -76,7 +76,7 @@ function lifeOf({ from, hasRealDaemons = false, title, events, ...rest }: Upgrad
 
 /** Kills the upgrade when it is about to enable this unit. A systemctl earlier in the PATH holds it there. */
 function killUpgradeAt(unit: string): Step {
-  const [holder, mark] = ['/usr/local/sbin/systemctl', '/root/half-way'];
+  const [holder, mark] = ['/usr/sbin/systemctl', '/root/half-way'];
   const script = `#!/bin/sh
 case "$*" in *" enable ${unit}") : >${mark} && exec sleep infinity ;; esac
 exec /bin/systemctl "$@"
