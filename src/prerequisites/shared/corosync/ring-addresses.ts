@@ -7,6 +7,7 @@ import {
   parseCorosyncConfSections,
   parseCorosyncNodes,
   readCorosyncConf,
+  type CorosyncNode,
 } from '../../../cluster/corosync-conf.ts';
 import { loopbackHostsEntryRemedy } from '../../../cluster/remedies.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../../lib/async.ts';
@@ -50,19 +51,20 @@ interface OwnRings {
 }
 
 export async function resolveLocalRingAddresses(text: string, ports: Ports, signal: AbortSignal): Promise<OwnRings> {
-  const resolveRing = async (name: string): Promise<Ring> => ({
-    name,
-    answers: await resolveHostAddresses(name, nameTimeout, ports, signal),
-  });
-
   const nodes = parseCorosyncNodes(text);
   const named = await findLocalNodeByHostname(nodes, ports);
   // If no node in corosync.conf has this host name, every node is a candidate, because corosync then finds its own by a
   // local address.
-  const candidates = await Promise.all(
-    (named ? [named] : nodes).map(node => Promise.all(node.addresses.map(resolveRing))),
-  );
+  const candidates = await resolveRings(named ? [named] : nodes, ports, signal);
   return { text, nodeCount: nodes.length, isNamed: named !== undefined, candidates };
+}
+
+function resolveRings(nodes: readonly CorosyncNode[], ports: Ports, signal: AbortSignal): Promise<Ring[][]> {
+  const resolveRing = async (name: string): Promise<Ring> => ({
+    name,
+    answers: await resolveHostAddresses(name, nameTimeout, ports, signal),
+  });
+  return Promise.all(nodes.map(node => Promise.all(node.addresses.map(resolveRing))));
 }
 
 /**
@@ -124,7 +126,9 @@ export async function checkRingAddresses(
 
   const isVersion2 = await isCorosync2(ports, signal);
   const pickAddress = createAddressPicker(text, isVersion2);
-  const own = candidates.find(rings => rings.map(pickAddress).some(isLocal));
+  // corosync 2 ignores the host name, and finds its node by a local address.
+  const possible = isVersion2 ? await resolveRings(parseCorosyncNodes(text), ports, signal) : candidates;
+  const own = possible.find(rings => rings.map(pickAddress).some(isLocal));
   if (own !== undefined && !isVersion2) return undefined;
 
   const missing = (own ?? candidates.flat()).filter(ring => !isLocal(pickAddress(ring)));

@@ -39,6 +39,14 @@ describe('corosync 2.4.5 has its ring addresses', () => {
     expect(world.commands.calls).not.toContain('corosync -v');
   });
 
+  it('as the second of two nodes whose names begin with its host name', async () => {
+    const nodes = ['a', 'b'].map(site => `node {\nname: hana1.${site}\nring0_addr: hana1.${site}\n}\n`);
+    const world = worldWith(`nodelist {\n${nodes.join('')}}\n`, ['10.77.0.12']);
+    world.network.setName('hana1.a', ['10.77.0.11']);
+    world.network.setName('hana1.b', ['10.77.0.12']);
+    expect((await look(world)).status).toBe('met');
+  });
+
   it('by a name that has an IPv6 address too, which it does not use', async () => {
     const world = worldWith(unicastByName, ['10.77.0.11']);
     world.network.setName('n1', ['fd00::11', '10.77.0.11']);
