@@ -100,7 +100,7 @@ export class ServiceStarter {
     this.service = service;
     this.attempt = context.progress.attempts.get(service.unit) ?? 0;
     // The services after an optional corosync-qdevice must not wait long for a tunnel to its server.
-    const isDispensable = service.unit === qdevice && !service.required;
+    const isDispensable = !service.required && (service.unit === qdevice || context.progress.hasGivenUpOptionalJobs);
     this.queueTime = isDispensable ? minQueueTimeMs : Math.max(context.config.deadline, minQueueTimeMs);
     this.#context = context;
     this.#waiter = waiter;

@@ -1,5 +1,6 @@
 /** Watches the jobs that systemd has queued ahead of the cluster, which delay it even if all prerequisites are met. */
 import {
+  clusterDaemonUnits,
   corosync,
   getResourceManagerUnit,
   qdevice,
@@ -18,7 +19,7 @@ import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
-import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts, type UnitState } from '../../system/systemd/systemd.ts';
 import {
   emitWarning,
   isBootRun,
@@ -119,11 +120,36 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
       const hasStarted = dispensable.size > 0 && (await startDepsTargetWithout(busy, dispensable, context));
       blockedAt ??= ports.clock.now();
-      if (!hasStarted && !(isDeadline && leaveJobsToPacemaker(context, busy, blockedAt))) return false;
+      const leavesJobs = (since: Milliseconds): boolean =>
+        leaveJobsToOptionalServices(context, busy, [...facts, ...sbdFacts]) ||
+        leaveJobsToPacemaker(context, busy, since);
+      if (!hasStarted && !(isDeadline && leavesJobs(blockedAt))) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
   };
+}
+
+/** The cluster starts without an optional service, so a job that delays only such services must not keep it down. */
+function leaveJobsToOptionalServices(
+  context: RunContext,
+  busy: readonly string[],
+  stack: readonly UnitFacts[],
+): boolean {
+  const optional = context.config.services.filter(({ required }) => !required).map(({ unit }) => unit);
+  const needed = new Set(stack.filter(({ name }) => !optional.includes(name) || clusterDaemonUnits.includes(name)));
+  for (const { after } of needed)
+    for (const earlier of stack.filter(({ id }) => after.includes(id))) needed.add(earlier);
+  const delaysOnlyOptional = (unit: string): boolean => {
+    const delayed = stack.filter(({ after }) => after.includes(unit));
+    return delayed.length > 0 && !delayed.some(service => needed.has(service));
+  };
+  if (busy.length === 0 || !busy.every(delaysOnlyOptional)) return false;
+
+  context.progress.hasGivenUpOptionalJobs = true;
+  const message = `an optional service still waits for ${formatShortList(busy)}, so the cluster may start without it`;
+  emitWarning(context, 'job-given-up', message, 'see what it waits for: systemctl list-jobs --before');
+  return true;
 }
 
 /**
