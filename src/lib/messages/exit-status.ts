@@ -42,6 +42,6 @@ export const exitStatusMeanings: readonly (readonly [status: string, meaning: st
   ['4', 'a required prerequisite or a service is broken and needs a repair'],
   ['75', 'another run is in progress'],
   ['78', 'the prerequisites file is invalid'],
-  ['124', 'a deadline passed; at boot also a broken prerequisite, so that systemd starts muster again'],
+  ['124', 'a deadline passed; at boot also any other wait that goes on, so that systemd starts muster again'],
   ['130, 143', 'interrupted by SIGINT or SIGTERM'],
 ];

@@ -2,7 +2,8 @@
  * Describes how a run ends: its outcome and its exit status.
  *
  * A required service that does not start or never becomes ready gives the outcome `failed` and exit status 1. systemd
- * does not restart muster then, unless the start of corosync was only a trial. `willSystemdRestartMuster` has the rule.
+ * does not restart muster then, unless the start of corosync was only a trial, or a later service still waits.
+ * `willSystemdRestartMuster` has the rule.
  */
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import type { ClusterObstacle } from '../../lib/messages/findings/findings.ts';
@@ -47,8 +48,8 @@ export interface RunEnding {
    */
   readonly step?: string | undefined;
   /**
-   * True if a boot goes on waiting, because a prerequisite has ended the run before any start, or a trial of corosync
-   * has failed. muster then exits with 124.
+   * True if a boot goes on waiting, because a prerequisite has ended the run before any start, a trial of corosync
+   * has failed, or a service still waits under the running daemons. muster then exits with 124.
    */
   readonly retriesAtBoot?: boolean;
   /** True if the culprit has not kept the other services from starting, so that a restart of them would not help. */

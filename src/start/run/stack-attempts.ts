@@ -25,6 +25,7 @@ import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { rollBackStartedStack } from '../stop/stop-in-order.ts';
+import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { convertErrorToEnding } from './end-run.ts';
@@ -90,6 +91,8 @@ async function retryWhileStackFails(
     const giveUp = (note = ''): RunEnding => ({
       ...ending,
       reason: joinClauses(ending.reason, attemptNote, note, objection),
+      // Another run would start the daemons that have been stopped.
+      retriesAtBoot: ending.retriesAtBoot === true && isBootWithRunningDaemons(context),
     });
     if (isLast) {
       // Begin to diagnose the failure now, because muster may stop corosync and pacemaker next.

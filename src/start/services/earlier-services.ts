@@ -1,33 +1,44 @@
 /** Decides about the services before pacemaker that are down, if the cluster has started without this run. */
-import { clusterDaemonUnits, getResourceManagerUnit } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
-import { getClusterStackState, type RunContext } from '../context/run-context.ts';
+import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import type { RunEnding } from '../run/ending.ts';
+import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { ServiceStarter } from './start-service.ts';
 
 /** systemd forgets that a oneshot has run if no other unit pulls it in. */
 type ServiceHistory = 'not-started' | 'finished' | 'maybe-finished' | 'went-down';
 
 /**
- * Marks the oneshots that must not run again. Returns a failure if a required service, such as corosync, has gone down
- * under a running pacemaker. muster starts nothing in such a cluster.
+ * Marks the oneshots that must not run again. Returns the failures of required services, such as corosync, that have gone
+ * down under a running pacemaker. muster starts nothing in such a cluster, except the services that the boot still owes a start.
  */
-export async function reviewEarlierServices(context: RunContext): Promise<RunEnding | undefined> {
+export async function reviewEarlierServices(context: RunContext): Promise<RunEnding[]> {
   const { ports } = context;
   const stack = getClusterStackState(context);
-  if (context.recover || stack === 'down') return undefined;
+  if (context.recover || stack === 'down') return [];
 
   const isRunning = stack === 'running';
+  const deferred: RunEnding[] = [];
   for (const { unit, required, evenIfHeld } of listDownBeforeLastDaemon(context)) {
     const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
     const isNeeded = required && !evenIfHeld;
-    if (history === 'went-down' && isRunning && isNeeded) return failBelowPacemaker(context, unit);
+    if (history === 'went-down' && isRunning && isNeeded) {
+      if (!isLaterServiceWaiting(context)) return [await failBelowPacemaker(context, unit)];
+      deferred.push({ ...reportWentDown(context, unit), isDeferred: true });
+    }
     if (history === 'finished' || (history === 'maybe-finished' && isRunning)) markFinished(context, unit);
   }
-  return undefined;
+  return deferred;
+}
+
+function isLaterServiceWaiting(context: RunContext): boolean {
+  if (!wasRestartedBySystemd(context) || !isBootWithRunningDaemons(context)) return false;
+  const later = listServicesAfterDaemons(context.config.services);
+  return later.some(({ unit, requires }) => requires.length > 0 && !isUp(context.unitStates.get(unit)));
 }
 
 function markFinished({ progress, emit }: RunContext, unit: string): void {
@@ -55,14 +66,18 @@ async function readHistory(unit: string, systemd: Systemd): Promise<ServiceHisto
 }
 
 async function failBelowPacemaker(context: RunContext, down: string): Promise<RunEnding> {
-  const { config, unitStates, emit, progress } = context;
+  const { config, unitStates } = context;
+  const failure = reportWentDown(context, down);
+  const manager = config.services.find(({ unit }) => unit === getResourceManagerUnit(config));
+  if (manager && isUp(unitStates.get(manager.unit))) await new ServiceStarter(context, manager).run();
+  return failure;
+}
+
+function reportWentDown({ config, unitStates, emit, progress }: RunContext, down: string): RunEnding {
   const manager = getResourceManagerUnit(config);
   const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
   progress.handled.add(down);
   emit({ type: 'service-failed', unit: down, detail, log: [] });
-
-  const managerService = config.services.find(({ unit }) => unit === manager);
-  if (managerService && isUp(unitStates.get(manager))) await new ServiceStarter(context, managerService).run();
 
   const reason = `${down} does not work, because ${detail}`;
   const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;

@@ -25,7 +25,7 @@ import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { findUnitsLostUnderCluster, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
-import { isDownWithoutRestart } from '../verify/service-failure.ts';
+import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 
 /** Why a service gets no start at its turn. */
 export type ReasonNotToStart = { readonly is: 'finished' } | { readonly is: 'stays-down'; readonly detail: string };
@@ -138,13 +138,15 @@ async function hasFinishedForThisStart(
 }
 
 /**
- * Returns a service after the daemons that has had its turn and is down again: `unit` itself, or one that somebody may
+ * Returns a service that has had its turn and is down again: `unit` itself, or one that somebody may
  * have stopped and that would start with `unit`.
  */
 async function findLostServiceStartedWith(context: RunContext, unit: string): Promise<string | undefined> {
   const { config, progress, unitStates, ports } = context;
   if (!isBootRun(context)) return undefined;
-  const down = listServicesAfterDaemons(config.services)
+  const later = listServicesAfterDaemons(config.services);
+  const down = config.services
+    .filter(service => later.includes(service) || (service.required && isBootWithRunningDaemons(context)))
     .filter(service => wasRestartedBySystemd(context) || progress.handled.has(service.unit))
     .filter(service => !isUp(unitStates.get(service.unit)))
     .map(service => getServiceId(context, service.unit));

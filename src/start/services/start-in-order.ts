@@ -17,12 +17,13 @@ import { findUnmetRequiredPrerequisites } from '../context/probes.ts';
 import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import {
   createUnitFailureEnding,
+  isRetriedAtBoot,
   restartClusterCommand,
   suggestCheckCommand,
   type FailedService,
   type RunEnding,
 } from '../run/ending.ts';
-import { failsAlone, isBootWithRunningDaemons } from '../verify/service-failure.ts';
+import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
@@ -63,14 +64,19 @@ export class ServiceStartSequence implements Disposable {
   async start(): Promise<RunEnding | undefined> {
     const context = this.#context;
     const waiter = this.#waiter;
-    const stackFailure = await reviewEarlierServices(context);
+    const earlierFailures = await reviewEarlierServices(context);
+    const stackFailure = earlierFailures.find(({ isDeferred }) => !isDeferred);
     if (stackFailure) {
       await waiter.queue.letThrough(getResourceManagerUnit(context.config));
       return stackFailure;
     }
+    for (const failure of earlierFailures) this.#results.defer(failure);
+    const services = context.config.services.filter(
+      ({ unit }) => !earlierFailures.some(({ culprit }) => culprit === unit),
+    );
 
     if (CorosyncPacemakerJointStart.isPossible(context)) this.#joint = new CorosyncPacemakerJointStart(context, waiter);
-    const failure = await this.#startUntilFailure(this.#joint?.order ?? context.config.services);
+    const failure = await this.#startUntilFailure(this.#joint?.order ?? services);
     if (failure && leavesCorosyncAlone(context)) return failure;
 
     this.#verifyPrevious();
@@ -226,6 +232,10 @@ class StartResults {
     return this.#addFailure(service, { unit, detail, ending }, undefined);
   }
 
+  defer(failure: RunEnding): void {
+    this.#deferredFailure ??= { ...failure, isDeferred: true };
+  }
+
   #addFinished(service: Service, detail: string): void {
     this.#context.progress.finished.add(service.unit);
     this.#waiter.dropUnneededWatches(service);
@@ -242,7 +252,7 @@ class StartResults {
     const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
     if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit)) return failure.ending;
     if (!sparesNextServices(this.#context, service, failure, notLoaded !== undefined)) return failure.ending;
-    this.#deferredFailure ??= { ...(notLoaded ?? failure.ending), isDeferred: true };
+    this.defer(notLoaded ?? failure.ending);
     return undefined;
   }
 
@@ -253,10 +263,13 @@ class StartResults {
 
     // If one service has failed its readiness check and another did not start, report the first. It may be the reason
     // why the later one did not start. But a boot has to go on waiting for a service that is only late.
+    const retriesAtBoot =
+      startFailure !== undefined && isRetriedAtBoot(startFailure) && isBootWithRunningDaemons(context);
+    const later = listServicesAfterDaemons(context.config.services).map(({ unit }) => unit);
     const isDecisive = ({ unit }: FailedService): boolean =>
-      required.includes(unit) && (startFailure?.outcome !== 'late' || !failsAlone(context, unit));
+      required.includes(unit) && !(retriesAtBoot && later.includes(unit));
     const failure = failed.find(isDecisive)?.ending ?? startFailure ?? this.#deferredFailure;
-    if (failure) return adaptAdviceToRunningCluster(context, failure);
+    if (failure) return adaptAdviceToRunningCluster(context, { retriesAtBoot, ...failure });
     return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
   }
 }

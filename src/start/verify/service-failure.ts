@@ -34,8 +34,13 @@ export function isBootWithRunningDaemons(context: RunContext): boolean {
 
 /** True if a failure of this service is no reason to end the wait of a later one. */
 export function failsAlone(context: RunContext, unit: string): boolean {
-  const isAfterDaemons = listServicesAfterDaemons(context.config.services).some(service => service.unit === unit);
-  return isAfterDaemons && isBootWithRunningDaemons(context);
+  if (!isBootWithRunningDaemons(context)) return false;
+  const { services, stack } = context.config;
+  if (listServicesAfterDaemons(services).some(service => service.unit === unit)) return true;
+  // The daemons keep running, unless the file asks for a stop of the stack that this run has started.
+  const asksForStop = stack.attempts > 1 || stack.onFailure === 'stop';
+  const isOwnStack = listConfiguredDaemons(context.config).every(daemon => context.progress.attempts.has(daemon));
+  return !asksForStop || !isOwnStack;
 }
 
 /**

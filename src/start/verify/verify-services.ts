@@ -10,7 +10,7 @@
  * 3. By default the stack has one attempt, and muster leaves corosync and pacemaker running. `stack.attempts` and
  *    `stack.onFailure` change that (src/start/run/stack-attempts.ts).
  * 4. The run ends with the outcome `failed`, exit status 1 and a diagnosis of the cause (src/start/run/ending.ts).
- * 5. systemd does not restart muster, because muster.service lists status 1 in RestartPreventExitStatus=.
+ * 5. systemd does not restart muster, unless a later service still waits for its `requires`.
  */
 import { getUnitInvocation, readFinalUnitLog } from '../../cluster/logs/unit-log.ts';
 import { corosync, pacemaker } from '../../cluster/unit-names.ts';

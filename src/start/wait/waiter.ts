@@ -25,6 +25,7 @@ import {
 } from '../run/apply-config.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
+import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import type { ServiceVerifier } from '../verify/verify-services.ts';
 import { LinkCarrierWait } from './carrier-wait.ts';
 import { hasWaitFailed, isStillAwaited, type WaitDecision, type WaitStatusByPrerequisite } from './decide-wait.ts';
@@ -374,7 +375,7 @@ export class PrerequisiteWaiter {
           const reason = `${unit} was not started: ${ending.reason}`;
           progress.handled.add(unit);
           emit({ type: 'service-skipped', unit, cause: 'requires', detail: reason });
-          return { ...ending, reason, culprit: unit };
+          return { ...ending, reason, culprit: unit, retriesAtBoot: isBootWithRunningDaemons(this.#context) };
         }
 
         if (verdict.is === 'holds') {
@@ -384,8 +385,10 @@ export class PrerequisiteWaiter {
           return undefined;
         }
 
-        if (await verifier.hasFailed())
-          return createUnitFailureEnding(unit, `${unit} was not started: a service before it does not work`);
+        if (await verifier.hasFailed()) {
+          const ending = createUnitFailureEnding(unit, `${unit} was not started: a service before it does not work`);
+          return { ...ending, retriesAtBoot: isBootWithRunningDaemons(this.#context) };
+        }
         this.#reportWait(unit, awaited, statuses);
         wokenAt = await this.#sleep(verdict.wakeAt);
       }

@@ -1,5 +1,6 @@
 /** A service that fails, or that corosync cannot do without, costs no more than on an enabled node. */
-import { hasState, laterByAtMost, startInOrder, startsOnce } from '../checks.ts';
+import { untilTwoMoreHeartbeats } from '../../boot-phases.ts';
+import { endsReady, hasState, laterByAtMost, startInOrder, startsOnce } from '../checks.ts';
 import {
   boot,
   bootAndPark,
@@ -44,7 +45,63 @@ services: [corosync, pacemaker, setup, { unit: agent, requires: [spool] }]
 `;
 const secondRunWaits = withMuster(until('[ "$(systemctl show -P NRestarts muster)" -gt 0 ]'));
 
+const spoolComesInSecondRun = [
+  withMuster(until('systemctl -q is-failed muster || [ "$(systemctl show -P NRestarts muster)" -gt 0 ]')),
+  withMuster(untilTwoMoreHeartbeats),
+  'touch /run/spool',
+];
+const withAgent = { 'agent.service': afterCluster() };
+const setupComesFirst = waitsForSpool.replace('corosync, pacemaker, setup', 'setup, corosync, pacemaker');
+
+function outlastsUnreadyDaemon(stack: string): Life {
+  const config = waitsForSpool.replace('pacemaker, setup', '{ unit: pacemaker, readyTimeout: 2s }');
+  return comesUp(
+    `a wait beyond readyTimeout with ${stack}`,
+    { config: `${config}stack: { ${stack} }\n`, site: withAgent },
+    {
+      steps: ['ln -s /bin/false /usr/local/sbin/crm_mon', boot, ...spoolComesInSecondRun],
+      checks: [startInOrder('pacemaker', 'agent'), hasState('muster.service', 'failed')],
+    },
+  );
+}
+
 export const failingServiceLives: readonly Life[] = [
+  ...['attempts: 1', 'attempts: 2'].map(outlastsUnreadyDaemon),
+  comesUp(
+    'a wait for a broken prerequisite',
+    {
+      config: waitsForSpool.replace('path: /run/spool', 'command: [check-spool]').replace('setup, ', ''),
+      site: withAgent,
+    },
+    { steps: [boot, ...spoolComesInSecondRun, 'ln -s /bin/true /usr/bin/check-spool'], checks: [endsReady] },
+  ),
+  comesUp(
+    'a wait after a first service has ended',
+    { config: setupComesFirst, site: { ...withAgent, 'setup.service': runs.replace('infinity', '1') } },
+    { steps: [boot, ...spoolComesInSecondRun], checks: [startsOnce('setup.service')] },
+  ),
+  comesUp(
+    'a wait after a stop of a first service',
+    {
+      config: setupComesFirst,
+      site: { 'agent.service': afterCluster('Requires=setup.service'), 'setup.service': runs },
+    },
+    {
+      steps: [boot, waitFor('pacemaker.service'), 'systemctl stop setup', 'touch /run/spool'],
+      checks: [hasState('setup.service', 'inactive')],
+    },
+  ),
+  comesUp(
+    'an optional service behind an endless job',
+    {
+      config: `${defaultConfig}deadline: 5s\nservices: [{ unit: setup, required: false, startTimeout: 3s }, corosync, pacemaker]\n`,
+      site: {
+        'peer.service': oneshot({ start: until('test -e /run/peer') }),
+        'setup.service': oneshot({ unit: ['After=peer.service'] }),
+      },
+    },
+    { steps: [boot, waitFor('pacemaker.service'), 'touch /run/peer'] },
+  ),
   comesUp(
     'a first service that Restart= brings up',
     {
