@@ -184,6 +184,6 @@ export interface WaitingRun {
   startOnce(unit: UnitToStart): void;
   /** True if the unit is on the list of those that start with the cluster. */
   isParked(unit: string): Promise<boolean>;
-  /** True if the run is going to start corosync, and a failure of that start would do no harm. */
+  /** True if the run is going to start corosync. */
   mayTryCorosync(): boolean;
 }

@@ -47,6 +47,9 @@ export const fallbackReasonPath = `${musterRunFolder}/fallback`;
  * crashes, then does not count that stop as a clean shutdown.
  */
 export const ownStopFlagPath = `${musterRunFolder}/own-stop`;
+
+/** Has the last time at which corosync became active, in microseconds. Until that changes, units/muster-guard counts no crash. */
+export const trialFlagPath = `${musterRunFolder}/trial`;
 /** This folder has the notes by which later runs and the fallback judge a stop of the cluster. */
 export const stopNotesFolder = `${musterRunFolder}/stops`;
 /** Version 0.4.0 and its fallback write here up to which time no stop counts. They may run on after an upgrade. */

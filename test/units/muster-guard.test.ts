@@ -1,6 +1,6 @@
 /** units/muster-guard itself, as a shell runs it: killed at each command, and with the power gone at each. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import {
@@ -9,105 +9,7 @@ import {
   type VolatileFolder,
 } from '../start/rejoin/crash-records/support/volatile-folder.ts';
 import { temporaryFolder } from '../system/host/support/temporary-folder.ts';
-
-const program = join(import.meta.dirname, '../../units/muster-guard');
-const inOrder = 'ActiveState=inactive\nResult=success\nExecMainStatus=0\n';
-
-interface Call {
-  readonly argv: readonly string[];
-  /** The folder right before it. */
-  readonly before: FolderContent;
-}
-
-interface Machine {
-  readonly folder: string;
-  /** The path of muster's note that a stop is its own. */
-  readonly ownStop: string;
-  /** Exit status of the program; null: killed. */
-  run(verb: string, options?: { readonly killAt?: number; readonly fails?: string }): number | null;
-  /** What it called, in order. */
-  calls(): Call[];
-  content(): FolderContent;
-  states(unit: string, text: string): void;
-  readonly said: string;
-}
-
-/** A node's folder of marks, and the programs that the guard calls, each of which tells of itself first. */
-function machine(initial: FolderContent = {}): Machine {
-  const root = temporaryFolder();
-  const [folder, programs, log] = [join(root, 'lib/muster/guard'), join(root, 'bin'), join(root, 'calls')];
-  mkdirSync(folder, { recursive: true });
-  mkdirSync(programs);
-  const ownStop = join(root, 'own-stop');
-  for (const [name, text] of Object.entries(initial)) writeFileSync(join(folder, name), text);
-  const state = (unit: string) => join(root, unit);
-  for (const unit of ['corosync.service', 'pacemaker.service']) writeFileSync(state(unit), inOrder);
-  for (const name of ['mkdir', 'mv', 'rm', 'sync', 'systemctl']) {
-    const systemctl = `if [ "$4" = --value ]; then sed -n "s/^\${2#*=}=//p"; else cat; fi <"${root}/$3"`;
-    const standIns: Readonly<Record<string, string>> = { sync: ':', systemctl };
-    const real = standIns[name] ?? `/bin/${name} "$@"`;
-    const path = join(programs, name);
-    writeFileSync(
-      path,
-      `#!/bin/sh
-PATH=/usr/bin:/bin
-echo x >>'${log}'
-n=$(wc -l <'${log}')
-mkdir -p '${root}'/call-$n
-cp '${folder}'/* '${root}'/call-$n 2>/dev/null
-printf '%s\\n' ${name} "$@" >'${root}'/argv-$n
-[ "$n" = "$KILL_AT" ] && kill -KILL $PPID && exit 1
-[ '${name}' = "$FAILS" ] && exit 1
-${real}
-`,
-    );
-    chmodSync(path, 0o755);
-  }
-  const contentOf = (path: string) =>
-    Object.fromEntries(
-      readdirSync(path)
-        .filter(name => name !== 'crashes')
-        .map(name => [name, readFileSync(join(path, name), 'utf8')]),
-    );
-  let said = '';
-  return {
-    folder,
-    ownStop,
-    get said() {
-      return said;
-    },
-    run(verb, { killAt = 0, fails = '' } = {}) {
-      const path = `${programs}:/usr/bin:/bin`;
-      const env = {
-        PATH: path,
-        MUSTER_GUARD_FOLDER: folder,
-        MUSTER_GUARD_OWN_STOP: ownStop,
-        INVOCATION_ID: 'run-2',
-        KILL_AT: `${killAt}`,
-        FAILS: fails,
-      };
-      const { status, stderr } = spawnSync('/bin/sh', [program, verb], { env, encoding: 'utf8', timeout: 10_000 });
-      said = stderr;
-      return status;
-    },
-    calls: () => {
-      const numbers = existsSync(log)
-        ? readFileSync(log, 'utf8')
-            .trim()
-            .split('\n')
-            .map((_, i) => i + 1)
-        : [];
-      return numbers.map(n => ({
-        argv: readFileSync(join(root, `argv-${n}`), 'utf8')
-          .trim()
-          .split('\n'),
-        before: contentOf(join(root, `call-${n}`)),
-      }));
-    },
-    content: () => contentOf(folder),
-    states: (unit, text) => writeFileSync(state(unit), text),
-  };
-}
+import { inOrder, machine, program, type Machine } from './support/guard-machine.ts';
 
 /** Does to the model what the program did to the disk; `cut` is called after each step. */
 function replay(node: Machine, model: VolatileFolder, cut: () => void): void {
@@ -218,6 +120,7 @@ describe('after the daemons', () => {
     ['pacemaker ended with 100', 'pacemaker', 'ActiveState=inactive\nResult=success\nExecMainStatus=100\n'],
     ['pacemaker still stops', 'pacemaker', 'ActiveState=deactivating\nResult=success\nExecMainStatus=0\n'],
     ['pacemaker ran into its time limit', 'pacemaker', 'ActiveState=failed\nResult=timeout\nExecMainStatus=0\n'],
+    ['pacemaker has outlived its wrapper', 'pacemaker', `${inOrder.replace('=0', '=15')}ControlGroup=/pacemaker\n`],
     ['systemd says nothing of it', 'pacemaker', ''],
   ])('leaves the mark when %s', (_, unit, text) => {
     const node = machine(unclean);
@@ -248,6 +151,37 @@ describe('after the daemons', () => {
     node.run('running');
     node.states('muster-guard.service', 'InactiveExitTimestampMonotonic=2000\n');
     node.states('corosync.service', `${inOrder}InactiveEnterTimestampMonotonic=${downSince}\n`);
+    expect([node.run('clean'), node.content()]).toEqual([0, after]);
+  });
+
+  it.each([15, 143])('takes the status %i of a wrapper for a proper stop', status => {
+    const node = machine(unclean);
+    node.states('corosync.service', inOrder.replace('=0', `=${status}`));
+    expect([node.run('clean'), node.content()]).toEqual([0, stopped]);
+  });
+
+  it.each([
+    { what: 'a failed trial is no crash', isTrial: true, activeAt: 0, before: stopped, after: { clean: 'run-2\n' } },
+    { what: 'a failed trial keeps an earlier crash', isTrial: true, activeAt: 0, before: unclean, after: unclean },
+    {
+      what: 'a death after a trial is a crash',
+      isTrial: true,
+      activeAt: 9,
+      before: stopped,
+      after: { running: 'run-2\n' },
+    },
+    {
+      what: 'any other failed start is a crash',
+      isTrial: false,
+      activeAt: 0,
+      before: stopped,
+      after: { running: 'run-2\n' },
+    },
+  ])('$what', ({ isTrial, activeAt, before, after }) => {
+    const node = machine(before);
+    if (isTrial) writeFileSync(join(node.ownStop, '../trial'), '0\n');
+    node.run('running');
+    node.states('corosync.service', `ActiveState=failed\nActiveEnterTimestampMonotonic=${activeAt}\n`);
     expect([node.run('clean'), node.content()]).toEqual([0, after]);
   });
 

@@ -7,7 +7,7 @@ import { timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
-import { ownStopFlagPath } from '../../system/muster-units.ts';
+import { ownStopFlagPath, trialFlagPath } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import {
   isInactive,
@@ -205,4 +205,10 @@ async function startGuard(context: RunContext): Promise<string | undefined> {
   if (ended === timedOut) return 'it does not finish';
   const hasFinished = await waitUntilMarkerWritten(context, ended.unit);
   return hasFinished ? undefined : `it could not write its record: journalctl -b -u ${rejoinGuardUnit}`;
+}
+
+/** Call this before muster starts a corosync whose check has not passed. A failure of that start is then no crash. */
+export async function recordTrialForGuard({ ports, progress }: RunContext): Promise<void> {
+  const activeAt = progress.unitFacts.get(corosync)?.activeEnterAt ?? 0;
+  await ports.files.write(trialFlagPath, `${Math.round(activeAt * 1000)}\n`).catch(logError);
 }

@@ -6,6 +6,7 @@ import { SystemdError } from '../../system/systemd/systemd.ts';
 import { emitWarning, getClusterStackState, type RunContext } from '../context/run-context.ts';
 import { warnIfMetRightAfterParking } from '../gate/delayed-unit-findings.ts';
 import { findHoldByOtherUnit } from '../gate/stops/stop-requests.ts';
+import { recordTrialForGuard } from '../rejoin/rejoin-guard.ts';
 import type { RunDiagnostics } from '../run/diagnostics.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { classifyOutsideStartTime } from '../run/outside-start.ts';
@@ -50,6 +51,7 @@ async function confirmStart(context: RunContext, waiter: PrerequisiteWaiter): Pr
   const { queue } = waiter;
   warnOfUnverified(context, waiter);
   if (context.dryRun) return { is: 'ended', ending: describeDryRun(context, waiter) };
+  if (context.progress.isCorosyncOnTrial) await recordTrialForGuard(context);
   if (waiter.missing.size === 0) warnIfMetRightAfterParking(context, queue.bootDelay);
 
   const [disabled, byOtherUnit] = await Promise.all([

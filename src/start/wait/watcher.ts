@@ -11,7 +11,7 @@ import {
 } from '../../prerequisites/condition.ts';
 import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
-import { isRejoinGuardConfigured } from '../rejoin/crash-records.ts';
+import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import type { PrerequisiteSnapshot, PrerequisiteWaitStatus } from './decide-wait.ts';
 import {
   repeatPrerequisiteAction,
@@ -82,9 +82,7 @@ export class PrerequisiteWatcher {
     const run: WaitingRun = {
       startOnce: unit => void this.#startOnDemand(unit).catch(ignoreAbort(this.#end.signal)),
       isParked: async id => (await readParkedUnits(context.ports)).some(({ unit }) => unit === id),
-      // The rejoin guard would count the failure as a crash.
-      mayTryCorosync: () =>
-        !context.dryRun && !isRejoinGuardConfigured(context.config.rejoin) && getClusterStackState(context) === 'down',
+      mayTryCorosync: () => !context.dryRun && getClusterStackState(context) === 'down',
     };
     this.#condition = context.probes.condition(spec, { ...polling, startsAgain, run });
   }
@@ -203,9 +201,9 @@ export class PrerequisiteWatcher {
     const { ports, progress, wakeup } = this.#context;
     const seen = this.#latchOptionalFailure(observed);
     // After systemd has restarted muster, a broken required prerequisite counts as merely unmet, because an
-    // administrator may repair it. That ends once a service is requested.
-    const mayBeRepaired =
-      this.prerequisite.required && wasRestartedBySystemd(this.#context) && progress.hasRequestedNothing;
+    // administrator may repair it. That does not hold while the cluster starts.
+    const canWait = progress.hasRequestedNothing || isBootWithRunningDaemons(this.#context);
+    const mayBeRepaired = this.prerequisite.required && wasRestartedBySystemd(this.#context) && canWait;
     const status = seen.status === 'broken' && mayBeRepaired ? 'unmet' : seen.status;
     const hasCarrierChanged = seen.missingCarrier !== this.observation.missingCarrier;
     const hasChanged = status !== this.observation.status || hasCarrierChanged || this.#latest.at === -Infinity;

@@ -145,10 +145,8 @@ async function allowForOtherProgram(
 ): Promise<Observation> {
   const program = await readUnusualProgram(ports, signal);
   if (program === undefined) return notInstalled;
-  return met(
-    `corosync.conf could not be checked, because ${corosync} runs ${program}`,
-    'link the programs of the cluster into /usr/local/sbin',
-  );
+  // A hint would make the start a trial, which the boot would repeat without end.
+  return met(`corosync.conf could not be checked, because ${corosync} runs ${program}`);
 }
 
 interface TestedConf {

@@ -7,6 +7,7 @@ import { corosync } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { programSearchPath, type Ports } from '../../../system/ports.ts';
+import { readDaemonEnvironmentFile } from '../../../system/systemd/environment-file.ts';
 import type { UnitFacts } from '../../../system/systemd/systemd.ts';
 import { met, type Observation, type WaitingRun } from '../../condition.ts';
 
@@ -23,9 +24,15 @@ const usualPrograms = [
 const changes: readonly (readonly [RegExp, string])[] = [
   [/^NetworkNamespacePath=.|^PrivateNetwork=yes|\bnetns\b|\bnsenter\b/m, 'runs in another network namespace'],
   [/[\s=]-c\s*\//, 'may name another file with -c'],
-  [/^EnvironmentFiles?=(?!\S*\/etc\/(?:default|sysconfig)\/corosync )./m, 'has an EnvironmentFile= of its own'],
-  [/^(?:Bind(?:ReadOnly)?Paths|Root(?:Directory|Image)|RuntimeDirectory)=./m, 'gives corosync files of its own'],
 ];
+/** These bring no address, so they must not end the wait for one. */
+const changesOfFiles: typeof changes = [
+  [/^EnvironmentFiles?=(?!\S*\/etc\/(?:default|sysconfig)\/corosync )./m, 'has an EnvironmentFile= of its own'],
+  // systemd 239 shows `[unprintable]` even for an empty list.
+  [/^(?:Bind(?:ReadOnly)?Paths|Root(?:Directory|Image)|RuntimeDirectory)=[^[\n]/m, 'gives corosync files of its own'],
+];
+/** corosync 2 takes its paths from these variables. */
+const pathVariable = /\bCOROSYNC_(?:MAIN_CONFIG_FILE|TOTEM_AUTHKEY_FILE|RUN_DIR)\b/;
 const shownProperties = [
   ...['ExecStart', 'Environment', 'EnvironmentFiles', 'NetworkNamespacePath', 'PrivateNetwork'],
   ...['BindPaths', 'BindReadOnlyPaths', 'RootDirectory', 'RootImage', 'RuntimeDirectory'],
@@ -38,12 +45,13 @@ export function wasTriedInVain({ conditionAt, inactiveExitAt, activeEnterAt }: U
   return (conditionAt > 0 || inactiveExitAt > 0) && activeEnterAt === 0;
 }
 
+type Lack = 'file' | 'address';
+
 export type ChangedUnitAllowance = (observation: Observation, signal: AbortSignal) => Promise<Observation>;
 
 /** Returns a function that lets an unmet check pass if the unit may make up for it. Only corosync can prove that. */
 export function createChangedUnitAllowance(ports: Ports, run: WaitingRun | undefined): ChangedUnitAllowance {
-  /** It is empty for the unit of the package. */
-  let change: string | undefined;
+  const knownChanges = new Map<Lack, string | undefined>();
   let lackingSince: Milliseconds | undefined;
 
   return async (observation, signal) => {
@@ -55,7 +63,9 @@ export function createChangedUnitAllowance(ports: Ports, run: WaitingRun | undef
     if (!hasWaitedEnough && !isRejected) return observation;
     if (!run?.mayTryCorosync()) return observation;
 
-    change ??= await describeChange(ports, signal).catch(logError);
+    const lack = isRejected ? 'file' : 'address';
+    const change = knownChanges.get(lack) ?? (await describeUnitChange(lack, ports, signal).catch(logError));
+    knownChanges.set(lack, change);
     if (!change) return observation;
     return met(
       `corosync starts anyway, because ${corosync} ${change}: ${reason}`,
@@ -64,16 +74,24 @@ export function createChangedUnitAllowance(ports: Ports, run: WaitingRun | undef
   };
 }
 
-/** Returns undefined if systemd gives no answer. */
-async function describeChange({ systemd, commands }: Ports, signal: AbortSignal): Promise<string | undefined> {
+/** Returns an empty text for the unit of the package, and undefined if systemd gives no answer. */
+export async function describeUnitChange(
+  lack: Lack,
+  { systemd, commands, files }: Ports,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   const preStart = (await systemd.settings(corosync))?.execStartPre ?? [];
   if (preStart.some(([program = '']) => !unrelatedPrograms.includes(basename(program))))
     return 'has an ExecStartPre= of its own';
 
   const { exitCode, stdout } = await commands.run(showUnitCommand, { timeout: showTimeoutMs, signal });
   if (exitCode !== 0) return undefined;
-  const [, change] = changes.find(([pattern]) => pattern.test(stdout)) ?? [];
+  const relevant = lack === 'file' ? [...changes, ...changesOfFiles] : changes;
+  const [, change] = relevant.find(([pattern]) => pattern.test(stdout)) ?? [];
   if (change !== undefined) return change;
+  const { values } = await readDaemonEnvironmentFile('corosync', files);
+  const variable = pathVariable.exec([stdout, ...values.keys()].join('\n'))?.[0];
+  if (variable !== undefined) return `sets ${variable}`;
   const program = findUnusualProgram(stdout);
   return program === undefined ? '' : `runs ${program}`;
 }

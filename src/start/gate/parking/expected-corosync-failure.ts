@@ -5,6 +5,8 @@
 import { corosync } from '../../../cluster/unit-names.ts';
 import type { Prerequisite } from '../../../config/config.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../../lib/async.ts';
+import { logError } from '../../../lib/debug-log.ts';
+import { describeUnitChange } from '../../../prerequisites/shared/corosync/changed-unit.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import type { Observation } from '../../../prerequisites/condition.ts';
 import { getClusterStackState, isBootRun, type RunContext } from '../../context/run-context.ts';
@@ -61,6 +63,9 @@ export async function startCorosyncToExposeFailure(context: RunContext): Promise
   if (conditionAt > 0 || job !== undefined || getClusterStackState(context) !== 'down') return;
   // systemd's own restart would pull the guard in after all.
   if (service?.restart !== 'no' && isRejoinGuardConfigured(config.rejoin)) return;
+
+  // A changed unit may make up for the file, and corosync would then run without its dependencies.
+  if (await describeUnitChange('file', ports, stop.signal).catch(logError)) return;
 
   if (!(await isStillRejected(context))) return;
   stop.signal.throwIfAborted();

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { defaultCorosyncConfPath } from '../../../../src/cluster/corosync-conf.ts';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { showUnitCommand } from '../../../../src/prerequisites/shared/corosync/changed-unit.ts';
+import { trialFlagPath } from '../../../../src/system/muster-units.ts';
 import { corosyncConf } from '../../../harnesses/lab/cluster-files.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { boot, failsAtFirst, follows, type Boot } from '../../../start/gate/support/boot.ts';
@@ -27,8 +28,7 @@ describe('without the ring address', () => {
     { change: 'a network namespace', unit: {}, shown: 'NetworkNamespacePath=/run/netns/ring\n' },
     { change: 'a wrapper for one', unit: {}, shown: execStart('/sbin/ip netns exec ring /usr/sbin/corosync -f') },
     { change: 'a wrapper of the site', unit: {}, shown: execStart('/opt/site/start-corosync') },
-    { change: 'more options', unit: {}, shown: 'EnvironmentFiles=/etc/site/options (ignore_errors=no)\n' },
-    { change: 'a bind mount', unit: {}, shown: 'BindReadOnlyPaths=/srv/conf:/etc/corosync:rbind\n' },
+    { change: 'a path for corosync 2', unit: {}, shown: 'Environment=COROSYNC_MAIN_CONFIG_FILE=/srv/conf\n' },
     { change: 'another file', unit: {}, shown: 'Environment="COROSYNC_OPTIONS=-c /etc/site/corosync.conf"\n' },
   ])('a corosync with $change starts after a minute, and the boot keeps its order', async ({ unit, shown }) => {
     const node = await bootWithoutRing(unit, shown);
@@ -46,16 +46,21 @@ describe('without the ring address', () => {
     { unit: {}, file: plain, why: 'its unit is that of the package' },
     { unit: { execStartPre: [['/bin/sleep', '10']] }, file: plain, why: 'it only sleeps first' },
     { unit: { execStartPre: [['/sbin/modprobe', 'softdog']] }, file: plain, why: 'it only loads a module' },
-    { unit: ifup, file: `${plain}rejoin: { afterUncleanShutdown: hold }`, why: 'a failure would hold the node' },
     {
       unit: ifup,
       file: `${plain}prerequisites: { conf: { corosync-config: valid } }`,
       why: 'the file asks for the check',
     },
   ])('corosync keeps waiting if $why', async ({ unit, file }) => {
-    const shown = `${execStart('/usr/sbin/corosync -f $COROSYNC_OPTIONS')}Environment=\nEnvironmentFiles=/etc/default/corosync (ignore_errors=yes)\nBindPaths=\nNetworkNamespacePath=\nPrivateNetwork=no\n`;
+    const shown = `${execStart('/usr/sbin/corosync -f $COROSYNC_OPTIONS')}Environment=\nRuntimeDirectory=corosync\nNetworkNamespacePath=\nPrivateNetwork=no\n`;
     const node = await bootWithoutRing(unit, shown, file);
     expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([124, []]);
+  });
+
+  test('the rejoin guard learns that the start is a trial', async () => {
+    const node = await bootWithoutRing(ifup, '', `${plain}rejoin: { afterUncleanShutdown: hold }`);
+    await node.run('up');
+    expect([node.startsOf(corosync).length, node.stores.text(trialFlagPath)]).toEqual([1, '0\n']);
   });
 
   test('after a failed start, muster waits for the address and tries again', async () => {
@@ -91,6 +96,15 @@ test.each([
   expect(node.startsOf(corosync)).toEqual(starts);
 });
 
+test('a corosync in /opt that fails gets its attempts, and no more', async () => {
+  const node = await bootWithoutRing({ starts: [{ ends: { exitStatus: 8 } }] }, execStart('/opt/corosync'));
+  const { commands, files, links } = node.world.host;
+  links.set('eth0', { up: true, carrier: true, addresses: ['10.77.0.11'] });
+  commands.answer(['corosync', '-t'], { exitCode: undefined, spawnError: 'ENOENT' });
+  files.put('/opt/corosync', { text: '' });
+  expect(await node.run('up')).toMatchObject({ code: 1, err: expect.stringContaining('3 attempts') as unknown });
+});
+
 describe('without corosync.conf', () => {
   const noFile = { exitCode: 8, stderr: "parser error: Can't read file: No such file or directory\n" };
 
@@ -115,6 +129,23 @@ describe('without corosync.conf', () => {
     node.at(300_000, () => commands.answer(['corosync', '-t'], { exitCode: 0 }));
     expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
     expect(node.startsOf(corosync)[0]).toBeGreaterThanOrEqual(300_000);
+  });
+
+  test.each([
+    { shown: 'EnvironmentFiles=/etc/site/options (ignore_errors=no)\n', isTried: true },
+    { shown: 'BindReadOnlyPaths=/srv/conf:/etc/corosync:rbind\n', isTried: true },
+    { shown: 'EnvironmentFiles=/etc/sysconfig/corosync (ignore_errors=yes)\n', isTried: false },
+    { shown: 'BindPaths=[unprintable]\nRootDirectory=\nRootImage=\n', isTried: false },
+  ])('$shown gets a trial: $isTried', async ({ shown, isTried }) => {
+    const node = await bootWithoutRing({}, shown);
+    node.world.host.commands.answer(['corosync', '-t'], noFile);
+    expect((await node.run('up')).err.includes('finding unproved')).toBe(isTried);
+  });
+
+  test('a changed unit gets no start at all if the file asks for the check', async () => {
+    const node = await bootWithoutRing(ifup, '', `${plain}prerequisites: { conf: { corosync-config: valid } }`);
+    node.world.host.commands.answer(['corosync', '-t'], noFile);
+    expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([124, []]);
   });
 
   test.each([

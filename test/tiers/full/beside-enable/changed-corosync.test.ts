@@ -1,17 +1,21 @@
 /** The unit of corosync makes up for what `corosync -t` lacks on the host, so the implicit check must not hold the node. */
 import { startInOrder } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, debian11To13, type Event } from '../../lab/support/beside-enable/life.ts';
-import { afterCluster } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { boot, debian11To13, withMuster, type Event, type Step } from '../../lab/support/beside-enable/life.ts';
+import { afterCluster, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
 
 const conf = '/etc/corosync/corosync.conf';
 const copyConf = `/bin/cp /srv/conf/corosync.conf ${conf}`;
 
+function changeUnit(...lines: readonly string[]): Step {
+  return node => node.write('/etc/systemd/system/corosync.service.d/site.conf', ['[Service]', ...lines, ''].join('\n'));
+}
+
 function bootWith(title: string, script: string, ...lines: readonly string[]): Event {
-  const dropIn = ['[Service]', ...lines, ''].join('\n');
   return {
     title,
-    steps: [node => node.write('/etc/systemd/system/corosync.service.d/site.conf', dropIn), script, boot],
+    steps: [changeUnit(...lines), script, boot],
     wanted: 'up',
     checks: [startInOrder('corosync', 'pacemaker', 'app')],
   };
@@ -19,10 +23,16 @@ function bootWith(title: string, script: string, ...lines: readonly string[]): E
 
 compareBesideEnable([
   {
+    title: 'daemons that die of the signal that stops them, as a wrapper does',
+    lab: { daemons: 'dummy' },
+    config: 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n',
+    events: [{ title: 'a reboot is no crash', steps: ['systemctl start pacemaker', boot], wanted: 'up' }],
+  },
+  {
     title: 'a changed corosync.service',
     suites: debian11To13,
     lab: { daemons: 'dummy-pcsd' },
-    config: 'version: 1\n',
+    config: 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n',
     site: { 'app.service': afterCluster() },
     files: { '/srv/options': 'COROSYNC_OPTIONS="-c /srv/conf/corosync.conf"\n' },
     arrange: 'cp -a /etc/corosync /srv/conf',
@@ -36,6 +46,20 @@ compareBesideEnable([
         `ExecStart=/bin/sh -ec '${copyConf}; exec corosync -f'`,
       ),
       bootWith('a command fills in a template', `echo 'totem {' >${conf}`, `ExecStartPre=${copyConf}`),
+      {
+        title: 'a failed trial holds no node',
+        steps: [
+          changeUnit('ExecStartPre=/bin/true'),
+          `echo 'totem {' >${conf}`,
+          boot,
+          until('systemctl -q is-failed corosync'),
+          withMuster('systemctl restart --no-block muster'),
+          withMuster(untilTwoMoreHeartbeats),
+          copyConf,
+          withEnable('start', 'pacemaker'),
+        ],
+        wanted: 'up',
+      },
       bootWith(
         'the daemon is in /opt',
         'mkdir /opt/ha; mv /usr/sbin/corosync /opt/ha',
