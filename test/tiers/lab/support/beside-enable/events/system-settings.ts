@@ -57,6 +57,13 @@ const allSettings: readonly Settings[] = [
     title: 'Restart= for all services',
     files: unitFiles({ 'service.d/restart.conf': '[Service]\nRestart=on-failure\nRestartSec=3s\n' }),
   },
+  {
+    title: 'a slow Restart= with the exemption of the manual',
+    files: unitFiles({
+      'service.d/restart.conf': '[Service]\nRestart=on-failure\nRestartSec=15s\n',
+      'muster-look-.service.d/restart.conf': '',
+    }),
+  },
 ];
 
 const config = `version: 1
