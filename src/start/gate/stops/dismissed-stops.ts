@@ -36,3 +36,8 @@ export async function dismissOwnStopsUntil(time: Milliseconds, files: FileSystem
   const isRecorded = await dismissStopsUntil(time, files, { mayBeParking: true });
   if (isRecorded) await removeStopNote('stopping', files);
 }
+
+/** Lets the latest stop count again, also for later runs and the fallback. */
+export async function revokeDismissal(files: FileSystemPort): Promise<void> {
+  await removeStopNote('dismissed', files);
+}

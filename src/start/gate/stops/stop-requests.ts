@@ -34,7 +34,7 @@ import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
 import { readParkedDaemons } from '../parking/parked-list.ts';
 import { findHoldByConflictingUnit } from './conflicting-unit.ts';
 import { findDeadRequirement } from './dead-requirement.ts';
-import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil } from './dismissed-stops.ts';
+import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil, revokeDismissal } from './dismissed-stops.ts';
 import { recordStartIfTyped } from './last-start.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
 import { StopOriginTracker } from './stop-sources.ts';
@@ -239,9 +239,10 @@ export class StopRequestWatcher implements Disposable {
     const { unitStates } = this.#context;
     const evaluateStop = async () => {
       // `systemctl restart corosync` also stops the target for a moment.
-      const { unit } = await this.#waitForJobOfTarget();
-      if (isInactiveWithoutJob(unit)) await this.#holdOrDismiss();
-      else await this.#dismissStop();
+      let { unit } = await this.#waitForJobOfTarget();
+      while (unit.job) ({ unit } = await this.#waitForJobOfTarget());
+      if (isUp(unit)) await this.#dismissStop();
+      else await this.#holdOrDismiss();
     };
 
     let wasUp = wasUpAtFirst;
@@ -338,6 +339,9 @@ export class StopRequestWatcher implements Disposable {
     } else if (await wasMusterStartedAfterStop(target, ports.systemd)) {
       await dismissStopsUntil(target.activeExitAt, ports.files);
     } else {
+      // Each start of muster.service requests the target. A stop that cancels this request leaves no time of its own.
+      const hasLostStartJob = !wasUpAtFirst && isBootRun(this.#context) && progress.hasRequestedNothing;
+      if (hasLostStartJob) await revokeDismissal(ports.files);
       await this.#evaluation;
       await this.#holdOrDismiss();
     }

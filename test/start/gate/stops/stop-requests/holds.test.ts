@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../../../../src/cluster/unit-names.ts';
+import { stopNotePath } from '../../../../../src/start/gate/stops/stop-notes.ts';
 import {
   fallbackUnit,
   gateUnit,
@@ -257,6 +258,14 @@ describe('before muster runs', () => {
     node.systemctl(1000, 'start', musterWaitingTarget);
     await node.pass(2000);
     expect((await node.run('up')).code).toBe(0);
+  });
+
+  test('a stop counts if it has cancelled the start of the target after a dismissed stop', async () => {
+    const node = await lateBy(5000);
+    node.systemctl(500, 'stop', pacemaker);
+    node.stores.put(stopNotePath('dismissed', 500_000), '');
+    await node.pass(2000);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
   });
 
   test('a later start of corosync does not leave corosync alone', async () => {

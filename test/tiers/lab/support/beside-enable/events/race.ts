@@ -11,6 +11,7 @@ import {
   withMuster,
   type Event,
   type Life,
+  type Step,
 } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import {
@@ -235,4 +236,57 @@ const whileOpening: Life = {
   ],
 };
 
-export const raceLives: readonly Life[] = [whileParking, whileUnparking, whileRetrying, beforeMusterRuns, whileOpening];
+/** Restarts muster while it judges the stop of `first`, and stops `second` before the old run has ended. */
+function restartBetweenStops(first: string, second: string): Step[] {
+  return [
+    ...bootAndPark,
+    `${pause}; systemctl stop ${first}`,
+    withMuster(until('systemctl show -P SubState muster | grep -qx stop-post')),
+    `systemctl stop --no-block ${second}; ${resume}`,
+    withMuster(until(hasBegunTwice)),
+    sanReturns,
+  ];
+}
+
+const restartAtQuery = interruptAt('Get /org/freedesktop/systemd1/unit/muster_2dwaiting', restartMuster, 'reply');
+const restartAtDismissal = interruptAt('StartUnit muster-waiting.target', restartMuster);
+
+const whileRestarting: Life = {
+  ...relayedLife,
+  title: 'a second stop while muster restarts',
+  files: {
+    ...files,
+    ...unitFiles({
+      'muster.service.d/pause.conf': `[Service]\nExecStopPost=/bin/sh -c '${until('[ ! -e /srv/pause ]')}'\n`,
+    }),
+  },
+  events: [
+    {
+      title: 'counts after a stop of the cluster',
+      steps: [restartAtQuery, ...restartBetweenStops('pacemaker', 'pacemaker corosync')],
+      wanted: 'down',
+      checks: [isHeld],
+    },
+    {
+      title: 'counts after a stop of an unused daemon',
+      steps: [restartAtDismissal, ...restartBetweenStops('pacemaker_remote', 'pacemaker corosync')],
+      wanted: 'down',
+      checks: [isHeld],
+    },
+    {
+      title: 'does not count for an unused daemon',
+      steps: [restartAtDismissal, ...restartBetweenStops('pacemaker_remote', 'pacemaker_remote')],
+      wanted: 'up',
+      checks: [allAreUp],
+    },
+  ],
+};
+
+export const raceLives: readonly Life[] = [
+  whileParking,
+  whileUnparking,
+  whileRetrying,
+  beforeMusterRuns,
+  whileOpening,
+  whileRestarting,
+];
