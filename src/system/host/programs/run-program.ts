@@ -50,7 +50,8 @@ interface RunOptions extends CommandOptions {
 const buildEnvironment = (folders = programSearchPath) => ({
   PATH: folders.join(':'),
   LANG: 'C.UTF-8',
-  HOME: userInfo().homedir,
+  // systemd assumes this folder for root too. A lookup would freeze all of muster while sssd or LDAP hangs.
+  HOME: process.geteuid?.() === 0 ? '/root' : userInfo().homedir,
 });
 
 /**
