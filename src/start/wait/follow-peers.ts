@@ -2,7 +2,7 @@
  * With `stack.followPeers`, muster ends the wait for optional prerequisites before peers that have started fence this
  * node.
  */
-import { parseQuorumOptions, readCorosyncConf } from '../../cluster/corosync-conf.ts';
+import { parseCorosyncNodes, parseQuorumOptions, readCorosyncConf } from '../../cluster/corosync-conf.ts';
 import { readCib } from '../../cluster/pacemaker/cib.ts';
 import { fencesLateNodes, getMaxStartDelayWithoutFencing } from '../../cluster/pacemaker/startup-fencing.ts';
 import { pacemaker } from '../../cluster/unit-names.ts';
@@ -84,13 +84,13 @@ function gainsByGivingUp(awaited: readonly Prerequisite[], statuses: WaitStatusB
 }
 
 /**
- * Reports after each probe whether this node must start to avoid being fenced, until `signal` aborts. Returns at once if
- * the cluster never fences a node for being late.
+ * Reports after each probe whether this node must start to avoid being fenced, until `signal` aborts. Returns if the
+ * cluster never fences a node for being late.
  */
 async function watchPeers(ports: Ports, setDue: (isDue: boolean) => void, signal: AbortSignal): Promise<void> {
   const { clock, files } = ports;
   const began = clock.now();
-  const conf = (await readCorosyncConf(files).catch(logError)) ?? '';
+  const conf = await waitForConfWithPeers(ports, signal);
   const cib = await readCib(files).catch(logError);
   if (!fencesLateNodes(parseQuorumOptions(conf), cib)) return;
 
@@ -116,5 +116,14 @@ async function watchPeers(ports: Ports, setDue: (isDue: boolean) => void, signal
     if (isDue) await clock.sleep(Math.max(0, remainingMs), signal);
     setDue(isDue);
     await clock.sleep(answers.every(answer => answer === 'unknown') ? intervalWithoutRingMs : probeIntervalMs, signal);
+  }
+}
+
+/** corosync.conf may be on late storage, or cloud-init may still replace the file of the package. */
+async function waitForConfWithPeers({ clock, files }: Ports, signal: AbortSignal): Promise<string> {
+  for (;;) {
+    const conf = (await readCorosyncConf(files).catch(logError)) ?? '';
+    if (parseCorosyncNodes(conf).length > 1) return conf;
+    await clock.sleep(probeIntervalMs, signal);
   }
 }

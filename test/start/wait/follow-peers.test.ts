@@ -86,6 +86,15 @@ describe('followPeers', () => {
       comes: startsAt(2, 'degraded'),
     },
     {
+      ...site(corosyncConf(1)),
+      title: 'follows a peer of a corosync.conf that comes late',
+      happens: {
+        '2s': ({ host }) => host.files.put(defaultCorosyncConfPath, { text: corosyncConf(3) }),
+        '1s': startsOn(n2),
+      },
+      comes: startsAt(5, 'degraded'),
+    },
+    {
       ...site(corosyncConf(3), { 'dc-deadtime': '8s' }),
       title: 'starts sooner with a short dc-deadtime',
       happens: peerStarts,
