@@ -72,6 +72,7 @@ those_passable() { # UNITS
 # the list until the cluster is up, because that run may end and a stop of the cluster may then take their jobs.
 request_beside_run() {
   [ -e "$parked" ] || return 0
+  restart_failed_sockets
   park_stopped_jobs
   with_daemons=$(listed_with '(needs|wants|follows)( enabled)?( watched)?( queued)?')
   postponed=$(late_units_of_daemons)

@@ -89,5 +89,6 @@ add_queued() { # UNITS
 
 # The units beyond a target of the boot are left to `catch_up`, because no order would make them wait for the daemons.
 request_all() {
+  restart_failed_sockets
   request '(own|needs|wants|follows)( late)?'
 }

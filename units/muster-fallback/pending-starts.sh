@@ -64,6 +64,12 @@ start_pending() { # PATTERN
   start_pending_units "$(listed_with "($1)")"
 }
 
+# src/start/gate/parking/triggers.ts lists these units. They come first, because a socket refuses to start after its service.
+restart_failed_sockets() {
+  sockets=$(grep -s '\.socket beyond' "$parked") || return 0
+  start_pending_units "$(find_pending_starts "$sockets")"
+}
+
 # Requests these units in the order of the list. Sets `stopped`.
 start_pending_units() { # UNITS
   stopped=
@@ -82,9 +88,10 @@ start_pending_units() { # UNITS
   # A queued unit that has run before, or that nothing pulls in, would get no further start.
   unstarted=$(show_each InactiveExitTimestampMonotonic "$units" | sed -n 's/ .*=0$//p')
   add_queued "$(only "$unstarted" "$(listed_with 'enabled watched')")"
-  # A unit that has failed again and again would be refused for its start limit.
+  # A unit that has failed again and again would be refused for its start limit, and that fails its trigger too.
+  triggered=$(units_in "$(printf %s "$units" | tr ' ' '\n' | grep -E '\.(socket|path|automount)$')" Triggers)
   # shellcheck disable=SC2086
-  systemctl reset-failed -- $units 2>/dev/null
+  systemctl reset-failed -- $units $triggered 2>/dev/null
   while_oneshots_are_skipped while_manual_start_is_allowed start_units "$units"
 }
 

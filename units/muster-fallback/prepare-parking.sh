@@ -22,7 +22,7 @@ list_jobs_behind_gate() {
   after_gate=$(reach "$(those_passable "$gated")" Before those_passable)
   passable=$(printf '%s\n' "$passable" | grep -vxE "$never_parked")
   behind=$(in_start_order "$(reach "$(those_passable "$gated")" Before those_passable)")
-  beyond=$(those_not_active "$(without "$behind" "$(those_passable "$after_gate")")" | grep -vE '^systemd-|\.target$')
+  beyond=$(those_not_active "$(without "$behind" "$(those_passable "$after_gate")")" | omit_parts_of_systemd | grep -v '\.target$')
   new_lines=$(describe_waiting_units "$(those_not_active "$behind $beyond" | grep -vxE "$never_listed")" "$beyond")
   # muster knows the roles better, and may just have written them.
   [ ! -e "$parked" ] && [ -n "$new_lines" ] || return 0
@@ -91,7 +91,11 @@ stoppable_dependencies() { # WAITING_UNITS
 }
 
 those_watchable() { # UNITS
-  printf '%s\n' "$1" | tr ' ' '\n' | grep -vxE "$never_parked|$never_listed"'|systemd-.*|-\.mount|.*\.(slice|device|scope)'
+  printf '%s\n' "$1" | tr ' ' '\n' | grep -vxE "$never_parked|$never_listed"'|-\.mount|.*\.(slice|device|scope)' | omit_parts_of_systemd
+}
+
+omit_parts_of_systemd() {
+  sed -e '/^systemd-nspawn@/b' -e '/^systemd-/d'
 }
 
 # src/start/gate/parking/finished-oneshots.ts writes the same files, and explains them.

@@ -4,6 +4,7 @@
  * and those units start with the cluster. This file has the steps that a run calls, and gate-monitor.ts has the loop.
  */
 import { clusterDaemonUnits, listServicesAfterDaemons, type ServiceUnitList } from '../../cluster/unit-names.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { gateUnit } from '../../system/muster-units.ts';
 import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
 import {
@@ -26,7 +27,9 @@ import { cancelGateJob } from './parking/park-jobs.ts';
 import { readParkedUnits } from './parking/parked-list.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
+import { isTrigger } from './parking/triggers.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
+import { unwatchTransientUnits } from './stops/transient-units.ts';
 import { getServiceId, listDispensableServices, recordServicesWithOwnWait } from './unit-ids.ts';
 
 /**
@@ -81,7 +84,9 @@ export class BootJobQueue {
   /** Describes the wait of the boot, if it has lasted beyond its first seconds. */
   get bootDelay(): BootDelaySummary | undefined {
     if (!this.bootWait.isListening) return undefined;
-    const delayed = this.#waitingUnits.all.filter(({ role }) => role === 'beyond').map(({ unit }) => unit);
+    const delayed = this.#waitingUnits.all
+      .filter(({ unit, role }) => role === 'beyond' && !isTrigger(unit))
+      .map(({ unit }) => unit);
     return { delayed, parkedAt: this.#gatedJobs.parkedAt };
   }
 
@@ -189,6 +194,12 @@ export class BootJobQueue {
    */
   async finishWithoutCluster(ending: RunEnding): Promise<void> {
     if (this.#isInUse) await this.#monitor.finishWithoutCluster(ending);
+  }
+
+  /** Call this when the last attempt has succeeded. An error here must not change that outcome. */
+  async finishWithCluster(): Promise<void> {
+    if (!this.#waitingUnits.all.some(({ isWatched }) => isWatched)) return;
+    await this.#monitor.serialize(() => unwatchTransientUnits(this.#context.ports)).catch(logError);
   }
 
   /** Starts all units that still wait for the cluster. Call this after the last service of muster.yaml has started. */

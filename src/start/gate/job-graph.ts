@@ -21,9 +21,12 @@ export const loginUnitPattern =
 
 export const isNeverParked = (unit: string): boolean => bootTargetPattern.test(unit) || loginUnitPattern.test(unit);
 
+/** A container belongs to the site, although systemd provides its unit. */
+export const isPartOfSystemd = (unit: string): boolean => /^systemd-(?!nspawn@)/.test(unit);
+
 /** False for targets, logins, and the units of systemd and muster. */
 export function isSiteUnit(unit: string): boolean {
-  return !isNeverParked(unit) && !isMusterUnit(unit) && !/^systemd-|\.target$/.test(unit);
+  return !isNeverParked(unit) && !isMusterUnit(unit) && !isPartOfSystemd(unit) && !unit.endsWith('.target');
 }
 
 /**

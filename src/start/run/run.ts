@@ -39,5 +39,6 @@ export async function runStartup(request: StartupRunOptions): Promise<RunResult>
     return ending;
   });
 
+  if (isSuccessfulEnding(lastEnding)) await queue.finishWithCluster();
   return await endRun(activeRun, lastEnding);
 }

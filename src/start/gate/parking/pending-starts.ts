@@ -18,6 +18,7 @@ import { retryAsDependency, runWithManualStartAllowed } from './manual-start.ts'
 import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';
 import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 import { findPrematureUnits } from './premature-units.ts';
+import { isTrigger, resetTriggeredUnit } from './triggers.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
 type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
@@ -92,6 +93,7 @@ export async function requestPendingStarts(
 
     // A unit that has failed again and again would be refused for its start limit.
     if (facts.activeState === 'failed') await systemd.resetFailed(unit);
+    if (isTrigger(unit)) await resetTriggeredUnit(facts, systemd);
     const premature = pullsAllIn ? [] : await findPrematureUnits(facts, pending, systemd);
     const startsAlone = omitsCluster || pulling.has(unit) || premature.length > 0;
     const start = startsAlone ? await prepareStartAlone(facts, systemd) : () => startPlainly(unit);

@@ -44,6 +44,7 @@ import {
 import { findUnitsNeedingStart, requestPendingStarts } from './pending-starts.ts';
 import { readUnitsOfSharedMounts } from './shared-mounts.ts';
 import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
+import { readActiveTriggers } from './triggers.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
@@ -172,7 +173,7 @@ export class WaitingUnitTracker {
       return true;
     }
 
-    await this.#addUnitsOfSharedMounts();
+    await this.#addUnitsThatMayFail();
     await this.#watchFurtherDependencies();
     await this.#recordWait();
     const watched = await readUnitsWithStopMarker(this.#units, ports);
@@ -266,9 +267,12 @@ export class WaitingUnitTracker {
     await writeParkedList(replaceParkedEntries(await this.#readAll(), entries), this.#ports);
   }
 
-  async #addUnitsOfSharedMounts(): Promise<void> {
+  /** These units have no job behind the gate, but they may fail because the cluster is late. */
+  async #addUnitsThatMayFail(): Promise<void> {
     if (this.#graph.size === 0) return;
-    const found = (await readUnitsOfSharedMounts(this.#ports)).filter(({ unit }) => !this.#graph.has(unit));
+    const mounts = await readUnitsOfSharedMounts(this.#ports);
+    const triggers = await readActiveTriggers(this.#units, this.#ports.systemd);
+    const found = [...mounts, ...triggers].filter(({ unit }) => !this.#graph.has(unit));
     if (found.length === 0) return;
     const watched = await this.#addMarkers(found);
     const entries = found.map(entry => ({ ...entry, isWatched: watched.includes(entry.unit) }));

@@ -16,7 +16,7 @@ import {
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
-import { isNeverParked } from '../job-graph.ts';
+import { isNeverParked, isPartOfSystemd } from '../job-graph.ts';
 import { resolvePerBootPath, type ParkedUnit } from '../parking/parked-list.ts';
 
 type MarkerPorts = Pick<Ports, 'files' | 'systemd'>;
@@ -28,6 +28,8 @@ export const secondStopMarkerName = (unit: string): string => stopMarkerName(sto
 
 /** This target has the BindsTo= of a running unit, so it ends whenever systemd stops that unit for a lost job. */
 export const bindsToMarkerName = (unit: string): string => stopMarkerName(`bound-like-${unit}`);
+
+export const markerDropInPath = (unit: string): string => `/run/systemd/system/${unit}.d/70-muster.conf`;
 
 /** The first version of systemd with OnSuccess=. An older one would warn of that line at each reload. */
 const minVersionForOnSuccess = 249;
@@ -96,9 +98,12 @@ export async function addStopMarkers(
   );
   const added = [...addedWaiting, ...addedDependencies];
   const all = [...watched, ...added];
-  if (added.length > 0)
-    await ports.files.write(await resolvePerBootPath('watched', ports), `${all.join('\n')}\n`).catch(logError);
+  if (added.length > 0) await writeUnitsWithStopMarker(all, ports);
   return all;
+}
+
+export async function writeUnitsWithStopMarker(units: readonly string[], ports: MarkerPorts): Promise<void> {
+  await ports.files.write(await resolvePerBootPath('watched', ports), `${units.join('\n')}\n`).catch(logError);
 }
 
 export async function removeStopMarkers(listed: readonly ParkedUnit[], ports: MarkerPorts): Promise<void> {
@@ -121,10 +126,7 @@ export async function writeStopMarkerDropIns(
   if (watched.length === 0) return;
   const readUnit = createCachedUnitReader(systemd);
   const writeDropIn = (unit: string, ...settings: string[]): Promise<void> =>
-    files.write(
-      `/run/systemd/system/${unit}.d/70-muster.conf`,
-      `# Written by muster for this boot.\n[Unit]\n${settings.join('\n')}\n`,
-    );
+    files.write(markerDropInPath(unit), `# Written by muster for this boot.\n[Unit]\n${settings.join('\n')}\n`);
 
   await startStopMarkerUnlessUp(musterWaitingTarget, systemd);
   const version = await systemd.version();
@@ -266,7 +268,7 @@ async function findStoppableUnits(
  */
 type StopCause = 'request' | 'cluster' | 'systemd';
 
-async function keepThoseStoppedBy(
+export async function keepThoseStoppedBy(
   cause: StopCause,
   units: readonly string[],
   readUnit: UnitFactsReader,
@@ -298,7 +300,7 @@ async function isBoundToJob(unit: string, readUnit: UnitFactsReader): Promise<bo
 const isDaemon = (unit: string): boolean => clusterDaemonUnits.includes(unit);
 
 export function isWatchable(unit: string): boolean {
-  return canPropagateStop(unit) && !isNeverParked(unit) && !unit.startsWith('systemd-');
+  return canPropagateStop(unit) && !isNeverParked(unit) && !isPartOfSystemd(unit);
 }
 
 /** A boot target counts, because remote-fs.target passes on the stop of a mount that requires the cluster. */
