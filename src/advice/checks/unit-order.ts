@@ -26,14 +26,14 @@ export async function findUnitsOrderedAfter(
   const orders = await Promise.all(
     earlierUnits.map(first => walkBreadthFirst([first], level => Promise.all(level.map(next)))),
   );
-  const down = await readFactsOfInactiveUnits(units, node);
+  const [down, idOf] = await Promise.all([readFactsOfInactiveUnits(units, node), readIds(units, node)]);
 
   for (const unit of units) {
     for (const order of orders) {
       // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' Before=. Check its
       // own After= too.
       const before = down.get(unit)?.after.find(other => order.has(other));
-      const chain = order.get(unit) ?? order.get(before ?? '')?.concat(unit);
+      const chain = order.get(unit) ?? order.get(idOf(unit)) ?? order.get(before ?? '')?.concat(unit);
       if (chain && chain.length < (found.get(unit)?.length ?? Infinity)) found.set(unit, chain);
     }
   }
@@ -68,11 +68,20 @@ export async function findUnitsThatStopAfter(
     });
     return Promise.all(beyond);
   };
-  const chains = await walkBreadthFirst([unit], next, found => units.every(name => found.has(name)));
+  const idOf = await readIds(units, node);
+  const chains = await walkBreadthFirst([unit], next, found => units.every(name => found.has(idOf(name))));
 
   // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' After=. Check its own
   // Before= too.
-  const others = units.filter(name => !chains.has(name));
+  const others = units.filter(name => !chains.has(idOf(name)));
   const down = await readFactsOfInactiveUnits(others, node);
-  return new Set(units.filter(name => chains.has(name) || down.get(name)?.before.some(other => passed.has(other))));
+  return new Set(
+    units.filter(name => !others.includes(name) || down.get(name)?.before.some(other => passed.has(other))),
+  );
+}
+
+/** systemd names each unit by its id, but muster.yaml may use an alias. */
+async function readIds(units: readonly string[], node: NodeFacts): Promise<(unit: string) => string> {
+  const states = await node.states(units);
+  return unit => states.get(unit)?.id ?? unit;
 }
