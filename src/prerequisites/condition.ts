@@ -72,6 +72,8 @@ export interface Condition {
    * read-only remount may come late, or a slow `corosync -t` may still be running.
    */
   readonly catchUp?: (() => Promise<unknown>) | undefined;
+  /** Makes the watcher of a polled prerequisite check without its pause. Resolves once it has reported the new result. */
+  readonly recheck?: (() => Promise<unknown>) | undefined;
   /**
    * The units with `start: true`, which muster starts when it begins to wait for this prerequisite. The check itself
    * starts nothing.

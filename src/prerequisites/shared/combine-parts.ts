@@ -102,6 +102,7 @@ export function joinFirstFew(texts: readonly string[], separator = '; '): string
  */
 export function combineConditions(parts: readonly Condition[], combine: Combine, clock: Clock): Condition {
   const catchUps = parts.flatMap(({ catchUp }) => catchUp ?? []);
+  const rechecks = parts.flatMap(({ recheck }) => recheck ?? []);
   const freshFors = parts.flatMap(({ freshFor }) => freshFor ?? []);
 
   return {
@@ -125,6 +126,7 @@ export function combineConditions(parts: readonly Condition[], combine: Combine,
       );
     },
     catchUp: catchUps.length === 0 ? undefined : () => Promise.all(catchUps.map(catchUp => catchUp())),
+    recheck: rechecks.length === 0 ? undefined : () => Promise.all(rechecks.map(recheck => recheck())),
     freshFor: freshFors.length === 0 ? undefined : Math.min(...freshFors),
     starts: parts.flatMap(({ starts }) => starts ?? []),
     actions: parts.flatMap(({ actions }) => actions ?? []),

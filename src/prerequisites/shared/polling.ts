@@ -50,6 +50,8 @@ export function definePolledKind<Settings>({ poll, ...kind }: PolledKind<Setting
  * muster waits for at most this many such checks, so that constant events cannot block the start.
  */
 const maxCatchUpRounds = 5;
+/** After this time muster waits for no further round, because a dead name server makes each one slow. */
+const maxCatchUpMs: Milliseconds = 5000;
 /**
  * muster abandons a polled check this long after its `tryTimeout`, so that the check can first report the timeout in
  * its own words.
@@ -63,17 +65,18 @@ export function createPollingCondition(poll: PolledCheck, polling: PollingSchedu
    * and has reported the result.
    */
   let latestRecheck = Promise.resolve(undefined);
+  const planPoll = () => ({ wakeUp: new AbortController(), reported: Promise.withResolvers<undefined>() });
+  let next = planPoll();
+
+  /** If a check is running, another one follows, because the running one may have seen the old state. */
+  function recheck(): Promise<undefined> {
+    latestRecheck = next.reported.promise;
+    next.wakeUp.abort();
+    return latestRecheck;
+  }
 
   async function watch(report: ObservationListener, signal: AbortSignal): Promise<void> {
-    const planPoll = () => ({ wakeUp: new AbortController(), reported: Promise.withResolvers<undefined>() });
-    let next = planPoll();
-
-    // If an event arrives while a check runs, another check must follow, because the running one may have seen the old
-    // state.
-    poll.subscribe?.(() => {
-      latestRecheck = next.reported.promise;
-      next.wakeUp.abort();
-    }, signal);
+    poll.subscribe?.(() => void recheck(), signal);
 
     for (let pollCount = 0; !signal.aborted;) {
       const { reported } = next;
@@ -95,10 +98,12 @@ export function createPollingCondition(poll: PolledCheck, polling: PollingSchedu
    * Waits until a check that began after the latest event has reported, because an earlier "met" may no longer be true.
    */
   async function catchUp(): Promise<void> {
+    const giveUpAt = ports.clock.now() + maxCatchUpMs;
     let awaited: Promise<undefined> | undefined;
     for (let round = 0; round < maxCatchUpRounds && awaited !== latestRecheck; round += 1) {
       awaited = latestRecheck;
       await awaited;
+      if (ports.clock.now() >= giveUpAt) return;
     }
   }
 
@@ -107,6 +112,7 @@ export function createPollingCondition(poll: PolledCheck, polling: PollingSchedu
     watch: (report, signal) => void watch(report, signal).catch(ignoreAbort(signal)),
     freshFor,
     catchUp: poll.subscribe && catchUp,
+    recheck,
   };
 }
 

@@ -89,7 +89,7 @@ export class GateMonitor {
     if (isDeepStrictEqual(outlook, this.#failureOutlook)) return;
     this.#failureOutlook = outlook;
     this.#parkedStarter.expectedFailure = failure;
-    this.#bootWait.hasConfMistake = failure?.mayBeLate === false;
+    this.#bootWait.hasConfMistake = failure?.isConfirmed === true && !failure.mayBeLate;
     this.#requestParkedCheck();
   }
 

@@ -177,7 +177,7 @@ async function preflight(context: RunContext): Promise<RunEnding | undefined> {
   for (const facts of allFacts) progress.unitFacts.set(facts.name, facts);
 
   if (getClusterStackState(context) === 'running' || configOmitsGatedDaemons(context)) return undefined;
-  const unusable = findUnloadableServiceEnding(config, progress.unitFacts);
+  const unusable = findUnloadableServiceEnding(context, progress.unitFacts);
   if (unusable) return unusable;
 
   const later = listServicesAfterDaemons(config.services);

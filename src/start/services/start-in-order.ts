@@ -30,7 +30,7 @@ import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { findReasonNotToStart, type ReasonNotToStart } from './service-history.ts';
 import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
-import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
+import { createEndingIfUnitNotLoaded, mayAppearDuringWait } from './unusable-service.ts';
 
 /**
  * Starts each service as soon as the one before is active, and verifies all of them at the same time. The verification
@@ -124,14 +124,17 @@ export class ServiceStartSequence implements Disposable {
     const isSettled = reason?.is === 'stays-down' || !mustWait;
     if (reason && isSettled) return this.#results.addUnstarted(service, reason);
 
-    const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
+    const findLoadFailure = () => createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
+    const mayAppear = mustWait && mayAppearDuringWait(context, context.unitStates.get(service.unit));
+    const isHopeless = findLoadFailure() !== undefined && !mayAppear;
     if (mustWait) this.#verifyPrevious();
     const alongside = this.#joint && service.unit === corosync ? [pacemaker] : [];
-    const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);
+    const blocked = isHopeless ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);
     if (blocked) return blocked;
     const newReason = mustWait ? await findReason() : undefined;
     if (newReason) return this.#results.addUnstarted(service, newReason);
 
+    const notLoaded = findLoadFailure();
     const start = new ServiceStarter(context, service, waiter, this.#joint);
     const starting = start.run();
     this.#verifyPrevious(starting);

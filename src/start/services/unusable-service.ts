@@ -1,8 +1,8 @@
 /** Finds services that cannot start because their units are masked, missing or invalid. */
-import { listServicesAfterDaemons } from '../../cluster/unit-names.ts';
-import type { Config } from '../../config/config.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import { explainUnitNotLoaded } from '../../system/systemd/down-reasons.ts';
 import type { UnitState } from '../../system/systemd/systemd.ts';
+import { configOmitsGatedDaemons, isBootRun, type RunContext } from '../context/run-context.ts';
 import type { UnitStateCache } from '../context/unit-state-cache.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 
@@ -11,15 +11,32 @@ import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
  * after pacemaker does not count, because the cluster can do without it.
  */
 export function findUnloadableServiceEnding(
-  { services }: Config,
+  context: RunContext,
   states: Pick<UnitStateCache, 'get'>,
+  { isWaitOver = false } = {},
 ): RunEnding | undefined {
+  const { services } = context.config;
   const later = listServicesAfterDaemons(services);
-  for (const { unit, required } of services.filter(service => !later.includes(service))) {
-    const ending = required && createEndingIfUnitNotLoaded(unit, states.get(unit));
+  for (const { unit } of services.filter(service => service.required && !later.includes(service))) {
+    if (!isWaitOver && mayAppearDuringWait(context, states.get(unit))) continue;
+    const ending = createEndingIfUnitNotLoaded(unit, states.get(unit));
     if (ending) return ending;
   }
   return undefined;
+}
+
+/** cloud-init or a late file system may bring a unit of the site while the boot waits. */
+export function mayAppearDuringWait(context: RunContext, state: UnitState | undefined): boolean {
+  return isBootRun(context) && state?.loadState === 'not-found' && !clusterDaemonUnits.includes(state.name);
+}
+
+/** Reads the services again that were missing when the run began. Returns the ending if the cluster still lacks one. */
+export async function reviewMissingServices(context: RunContext): Promise<RunEnding | undefined> {
+  const { ports, progress } = context;
+  const missing = [...progress.unitFacts.values()].filter(facts => mayAppearDuringWait(context, facts));
+  if (missing.length === 0 || configOmitsGatedDaemons(context)) return undefined;
+  for (const { name } of missing) progress.unitFacts.set(name, await ports.systemd.unit(name));
+  return findUnloadableServiceEnding(context, progress.unitFacts, { isWaitOver: true });
 }
 
 /** Says what is wrong with a unit that systemd has not loaded, and how to repair it. */

@@ -60,12 +60,13 @@ export interface WaitDecision {
   readonly statuses: WaitStatusByPrerequisite;
 }
 
-const firstChecksGraceMs: Milliseconds = 2000;
+/** The cluster waits this long for a check of a prerequisite that only a later service requires. */
+export const checkGraceMs: Milliseconds = 2000;
 
 /** Returns the time until which the first results of these prerequisites are worth waiting for. */
 export function computeEndOfFirstChecks(snapshots: readonly PrerequisiteSnapshot[]): Milliseconds {
   const unchecked = snapshots.filter(({ isSkipped, wasChecked }) => !isSkipped && !wasChecked);
-  return Math.max(...unchecked.map(({ watchedAt = -Infinity }) => watchedAt + firstChecksGraceMs));
+  return Math.max(...unchecked.map(({ watchedAt = -Infinity }) => watchedAt + checkGraceMs));
 }
 
 export const isStillAwaited = (is?: PrerequisiteWaitStatus['is']): boolean =>

@@ -123,8 +123,8 @@ async function startAfterFailures(
 }
 
 /**
- * Resolves when the unit has failed, or an isolate has stopped it. A restarted muster.service may last long, so
- * there it also resolves after each deadline, as a restart would. That repeats a start that systemd has refused or
+ * Resolves when the unit has failed or appeared, or an isolate has stopped it. A restarted muster.service may last long,
+ * so there it also resolves after each deadline, as a restart would. That repeats a start that systemd has refused or
  * somebody has cancelled.
  */
 async function waitUntilStartIsDue(
@@ -144,6 +144,9 @@ async function waitUntilStartIsDue(
     if (await hasIsolatedSince(context, requestedAt)) due.resolve(state);
   };
   unitStates.when(unit, isInactive, state => void checkForIsolate(state).catch(logError), listening.signal);
+  const resolveWhenLoaded = (): void =>
+    unitStates.when(unit, state => state.loadState === 'loaded', due.resolve, listening.signal);
+  unitStates.when(unit, state => state.loadState === 'not-found', resolveWhenLoaded, listening.signal);
   // A cancelled job means that somebody has stopped the unit, although a oneshot then shows as failed.
   if (end?.result !== 'canceled') {
     const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !isAutoRestartPending(state);

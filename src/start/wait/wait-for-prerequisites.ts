@@ -10,6 +10,7 @@ import { recordTrialForGuard } from '../rejoin/rejoin-guard.ts';
 import type { RunDiagnostics } from '../run/diagnostics.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { classifyOutsideStartTime } from '../run/outside-start.ts';
+import { reviewMissingServices } from '../services/unusable-service.ts';
 import { listSkippedPrerequisites } from '../services/start-in-order.ts';
 import { findHoldForDisabledCluster } from './disabled-cluster.ts';
 import { watchJobsAhead } from './jobs-ahead.ts';
@@ -51,6 +52,8 @@ async function confirmStart(context: RunContext, waiter: PrerequisiteWaiter): Pr
   const { queue } = waiter;
   warnOfUnverified(context, waiter);
   if (context.dryRun) return { is: 'ended', ending: describeDryRun(context, waiter) };
+  const unusable = await reviewMissingServices(context);
+  if (unusable) return { is: 'ended', ending: unusable };
   if (context.progress.isCorosyncOnTrial) await recordTrialForGuard(context);
   if (waiter.missing.size === 0) warnIfMetRightAfterParking(context, queue.bootDelay);
 

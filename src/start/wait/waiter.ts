@@ -15,7 +15,7 @@ import {
 } from '../context/run-context.ts';
 import type { OutsideStartTime } from '../events/run-event.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { predictCorosyncFailure } from '../gate/parking/expected-corosync-failure.ts';
+import { CorosyncFailurePredictor } from '../gate/parking/expected-corosync-failure.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import {
   applyReloadedConfig,
@@ -79,6 +79,7 @@ export class PrerequisiteWaiter {
   readonly #context: RunContext;
   readonly #peers: PeerStartWatcher;
   readonly #carrier: LinkCarrierWait;
+  readonly #failurePredictor: CorosyncFailurePredictor;
   readonly #requirements: StoppedRequirementWait;
   /**
    * Set once the first wait for prerequisites has succeeded. A retry of corosync reuses its watcher of blocking systemd
@@ -105,6 +106,7 @@ export class PrerequisiteWaiter {
     this.watchlist = new PrerequisiteWatchlist(context);
     this.#peers = new PeerStartWatcher(context);
     this.#carrier = new LinkCarrierWait(context, this.watchlist);
+    this.#failurePredictor = new CorosyncFailurePredictor(context, this.watchlist);
     this.#requirements = new StoppedRequirementWait(context, queue);
   }
 
@@ -168,7 +170,7 @@ export class PrerequisiteWaiter {
       if (interruption) return interruption;
 
       const deadlineAt = this.#renewDeadlineIfDue(began);
-      const { verdict, statuses } = this.#advanceWait(prerequisites, deadlineAt);
+      const { verdict, statuses } = this.#advanceWait(prerequisites, jobsAhead, deadlineAt);
       if (hasWaitFailed(verdict))
         return { is: 'ended', ending: describeBlockedStart(context, this.watchlist, { verdict, statuses }) };
       const wakeAt = this.#getWakeTime(verdict);
@@ -199,7 +201,7 @@ export class PrerequisiteWaiter {
       }
 
       // A repeated check or a new request may change the decision.
-      const hasRechecked = await this.watchlist.refresh(wokenAt, awaited);
+      const hasRechecked = await this.watchlist.refresh(wokenAt, awaited, this.#listAwaitedAheadOfDaemons());
       if (hasRechecked || context.adminRequests.queue.length > 0) continue;
 
       this.#finishWait(jobsAhead, all, statuses, deadlineAt);
@@ -236,13 +238,12 @@ export class PrerequisiteWaiter {
 
   /** Returns a result if somebody has started, masked or stopped the cluster's units, so that waiting is pointless. */
   #findResultFromUnits(): WaitForPrerequisitesResult | undefined {
-    const { config, unitStates } = this.#context;
     const stack = this.queue.bootWait.isRequested ? 'starting' : getClusterStackState(this.#context);
     if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };
 
     const unusable = configOmitsGatedDaemons(this.#context)
       ? undefined
-      : findUnloadableServiceEnding(config, unitStates);
+      : findUnloadableServiceEnding(this.#context, this.#context.unitStates);
     const hopeless = unusable ?? this.stopRequests.hold;
     if (hopeless) return { is: 'ended', ending: hopeless };
     return undefined;
@@ -252,12 +253,16 @@ export class PrerequisiteWaiter {
    * Decides whether the prerequisites allow corosync to start. While some are unmet, it may also probe the peers'
    * corosync, start units that muster has postponed, and report the wait.
    */
-  #advanceWait({ awaited, lastFirst, optional }: ClusterPrerequisites, deadlineAt: Milliseconds): WaitDecision {
+  #advanceWait(
+    { awaited, lastFirst, optional }: ClusterPrerequisites,
+    jobsAhead: JobsAheadWatcher,
+    deadlineAt: Milliseconds,
+  ): WaitDecision {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
     this.#peers.watchIf(optional.some(({ name }) => isStillAwaited(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
     this.#lacksRequired = lastFirst.some(({ name, required }) => required && isStillAwaited(statuses.get(name)?.is));
-    const failure = predictCorosyncFailure(lastFirst, statuses, this.watchlist);
+    const failure = this.#failurePredictor.predict(lastFirst, statuses, () => jobsAhead.listBlockingJobs().length > 0);
     if (failure) this.#noteMetPrerequisites();
     this.queue.expectedFailure = failure;
     if (verdict.is === 'waiting' && this.#firstWait) this.#reportWait(corosync, awaited, statuses);
@@ -268,16 +273,17 @@ export class PrerequisiteWaiter {
   #getWakeTime(verdict: WaitDecision['verdict']): Milliseconds | undefined {
     const { ports, progress } = this.#context;
     if (verdict.is === 'waiting') return verdict.wakeAt;
-    const delayedUntil = Math.max(progress.pausedUntil, this.#findEndOfChecksAheadOfDaemons());
+    const endOfChecks = this.watchlist.findEndOfFirstChecks(this.#listAwaitedAheadOfDaemons());
+    const delayedUntil = Math.max(progress.pausedUntil, endOfChecks);
     return ports.clock.now() < delayedUntil ? delayedUntil : undefined;
   }
 
-  /** Whether a later service keeps its Before= on a daemon must not depend on which check is the quickest. */
-  #findEndOfChecksAheadOfDaemons(): Milliseconds {
+  /** Whether a later service keeps its Before= on a daemon must not depend on the timing of its checks. */
+  #listAwaitedAheadOfDaemons(): ReadonlySet<string> {
     const { config, progress } = this.#context;
     const precedesDaemon = ({ unit }: Service): boolean =>
       progress.unitFacts.get(unit)?.before.some(later => clusterDaemonUnits.includes(later)) === true;
-    return this.watchlist.findEndOfFirstChecks(this.listAwaitedBy(config.services.filter(precedesDaemon)));
+    return this.listAwaitedBy(config.services.filter(precedesDaemon));
   }
 
   #reportJobs(jobs: readonly string[]): void {

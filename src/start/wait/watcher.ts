@@ -52,6 +52,7 @@ export class PrerequisiteWatcher {
   #latest = { observation: notCheckedYetObservation, at: -Infinity };
   #reported = { observation: notCheckedYetObservation, at: -Infinity };
   #caughtUpAt = -Infinity;
+  #recheckedAt = -Infinity;
   #metSince: Milliseconds | undefined;
   #firstMetAt: Milliseconds | undefined;
   /** The last reason why the prerequisite was not met. */
@@ -205,8 +206,9 @@ export class PrerequisiteWatcher {
     const canWait = progress.hasRequestedNothing || isBootWithRunningDaemons(this.#context);
     const mayBeRepaired = this.prerequisite.required && wasRestartedBySystemd(this.#context) && canWait;
     const status = seen.status === 'broken' && mayBeRepaired ? 'unmet' : seen.status;
-    const hasCarrierChanged = seen.missingCarrier !== this.observation.missingCarrier;
-    const hasChanged = status !== this.observation.status || hasCarrierChanged || this.#latest.at === -Infinity;
+    const { missingCarrier, reasonCode } = this.observation;
+    const hasOtherCause = seen.missingCarrier !== missingCarrier || seen.reasonCode !== reasonCode;
+    const hasChanged = status !== this.observation.status || hasOtherCause || this.#latest.at === -Infinity;
 
     this.#latest = { observation: { ...seen, status }, at };
     if (status === 'met') {
@@ -220,7 +222,7 @@ export class PrerequisiteWatcher {
     }
     this.reportObservation();
 
-    // Wake the waiting loop only if the status has changed. Many prerequisites give a new reason text at every check.
+    // A new reason text alone does not wake the waiting loop, because many prerequisites give one at every check.
     if (!hasChanged) return;
     this.#onChange(this);
     wakeup.notify();
@@ -275,6 +277,17 @@ export class PrerequisiteWatcher {
     this.#caughtUpAt = ports.clock.now();
     if (catchUp) await untilAborted(catchUp(), stop.signal);
     if (this.#isStale()) this.#observe(await this.#condition.check(stop.signal));
+  }
+
+  /** True if the prerequisite is polled, and muster has neither found it met nor checked it since that time. */
+  mayBeMetSince(since: Milliseconds): boolean {
+    if (this.isOver || this.#latest.at === -Infinity || this.observation.status === 'met') return false;
+    return this.#condition.recheck !== undefined && Math.max(this.#latest.at, this.#recheckedAt) < since;
+  }
+
+  async recheck(): Promise<void> {
+    this.#recheckedAt = this.#context.ports.clock.now();
+    await this.#condition.recheck?.();
   }
 
   #isStale(): boolean {

@@ -4,11 +4,13 @@
  */
 import { getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Prerequisite } from '../../config/config.ts';
+import { withTimeout } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Observation } from '../../prerequisites/condition.ts';
 import { needsRunningPacemaker } from '../../prerequisites/spec.ts';
 import { getClusterStackState, type RunContext } from '../context/run-context.ts';
 import {
+  checkGraceMs,
   computeEndOfFirstChecks,
   computeWaitStatus,
   decideWait,
@@ -170,13 +172,18 @@ export class PrerequisiteWatchlist {
   }
 
   /**
-   * Just before a start, checks the met prerequisites again whose results may be outdated, in parallel. Returns true if
-   * it checked any, and the caller must then decide again.
+   * Just before a start, repeats the checks that may be outdated: the met ones of `awaited`, and the unmet ones of
+   * `wanted`. Returns true if it checked any, and the caller must then decide again.
    */
-  async refresh(since: Milliseconds, awaited: ReadonlySet<string>): Promise<boolean> {
+  async refresh(since: Milliseconds, awaited: ReadonlySet<string>, wanted?: ReadonlySet<string>): Promise<boolean> {
+    const { ports, stop } = this.#context;
     const again = this.#filter(watch => awaited.has(watch.name) && watch.needsRefresh(since));
-    await Promise.all(again.map(watch => watch.refresh()));
-    return again.length > 0;
+    const unmet = this.#filter(watch => wanted?.has(watch.name) === true && watch.mayBeMetSince(since));
+    await Promise.all([
+      ...again.map(watch => watch.refresh()),
+      ...unmet.map(watch => withTimeout(watch.recheck(), checkGraceMs, ports.clock, stop.signal)),
+    ]);
+    return again.length + unmet.length > 0;
   }
 
   /**
@@ -239,6 +246,11 @@ export class PrerequisiteWatchlist {
   /** Stops checking all prerequisites, without reporting anything. */
   stopAll(): void {
     PrerequisiteWatcher.end(this.#watches.values());
+  }
+
+  /** Resolves once this prerequisite has a result that is newer than the call. */
+  async recheck(name: string): Promise<void> {
+    await this.#watches.get(name)?.recheck();
   }
 
   getObservation(name: string): Observation {

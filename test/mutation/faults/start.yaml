@@ -84,7 +84,7 @@ src/start/wait/waiter.ts:
   test: test/start/wait/waiter/waiting.test.ts
   no-fresh-look:
     means: corosync is started on the word of a poll that is a minute old
-    code: await this.watchlist.refresh(wokenAt, awaited); if (hasRechecked || context.
+    code: await this.watchlist.refresh(wokenAt, awaited, this.#listAwaitedAheadOfDaemons()); if (hasRechecked || context.
     becomes: false; if (context.
   refresh-not-judged-again:
     means: what the fresh look found is not heard, because nobody judges again

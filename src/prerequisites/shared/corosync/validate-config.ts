@@ -91,6 +91,8 @@ const missingFolders = [
 ];
 
 const badName = /failed to parse \w+ address '(?![\d.]+')/;
+/** Until DNS or sssd answers, the node's own name may give a link-local address, and a user of uidgid.d is unknown. */
+const lateNameService = /have different IP families|is not found in \/etc\/(?:passwd|group)/;
 
 interface ErrorOutput {
   readonly message: string;
@@ -130,7 +132,7 @@ function buildMkdirHint(folder: string, isFromLog: boolean): string {
 }
 
 function classifyError(message: string, conf: CorosyncConfFile): ReasonCode {
-  if (badName.test(message)) return 'conf-lacks-name';
+  if (badName.test(message) || lateNameService.test(message)) return 'conf-lacks-name';
   return conf.text === '' || message.includes('No such file') ? 'conf-lacks-file' : 'conf-mistake';
 }
 

@@ -28,6 +28,7 @@ export class ParkedUnitStarter {
     this.#providers = new CorosyncProviders(context, {
       bootWait,
       isNeeded: () => this.#areProvidersNeeded,
+      isFailureConfirmed: () => this.#isFailureConfirmed,
       startOtherUnits: () => loop.serialize(() => this.#startOtherUnits()),
       onChange: loop.onDue,
     });
@@ -49,7 +50,7 @@ export class ParkedUnitStarter {
     if (this.#isFailureExpected && !isPaused) {
       await this.#providers.startIfNeeded();
       const isSureToFail = this.expectedFailure?.isRejected === true && !this.#providers.areStarting;
-      if (isSureToFail) await startCorosyncToExposeFailure(this.#context);
+      if (isSureToFail && this.#isFailureConfirmed) await startCorosyncToExposeFailure(this.#context);
     }
     await this.#startOtherUnits();
   }
@@ -73,6 +74,10 @@ export class ParkedUnitStarter {
   get #areProvidersNeeded(): boolean {
     if (!this.#isFailureExpected || !this.#context.progress.hasRequestedNothing) return false;
     return this.expectedFailure?.isOnlyCause === true;
+  }
+
+  get #isFailureConfirmed(): boolean {
+    return this.expectedFailure?.isConfirmed === true;
   }
 
   get #isFailureExpected(): boolean {

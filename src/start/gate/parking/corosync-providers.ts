@@ -30,6 +30,7 @@ const resultPollMs: Milliseconds = 1000;
 interface ProviderHost {
   readonly bootWait: BootWaitTracker;
   readonly isNeeded: () => boolean;
+  readonly isFailureConfirmed: () => boolean;
   /** Requests the other parked units that can start by now, because the next service may be ordered after them. */
   readonly startOtherUnits: () => Promise<void>;
   /** Is called when more services or other units may start. */
@@ -82,7 +83,8 @@ export class CorosyncProviders {
     return ({ unit, isLate }) => {
       if (upToCorosync.has(unit)) return !afterProviders.has(unit) && !lacking.has(unit);
       if (isLate) return false;
-      if (this.areStarting && upToCorosync.size > 1 && afterCorosync.has(unit)) return false;
+      const mayCorosyncStart = !this.#host.isFailureConfirmed() || (this.areStarting && upToCorosync.size > 1);
+      if (mayCorosyncStart && afterCorosync.has(unit)) return false;
       return this.#state === 'blocked' || !afterProviders.has(unit);
     };
   }

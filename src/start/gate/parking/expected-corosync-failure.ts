@@ -6,9 +6,10 @@ import { corosync } from '../../../cluster/unit-names.ts';
 import type { Prerequisite } from '../../../config/config.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
-import { describeUnitChange } from '../../../prerequisites/shared/corosync/changed-unit.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import type { ReasonCode } from '../../../lib/reason-code.ts';
 import type { Observation } from '../../../prerequisites/condition.ts';
+import { describeUnitChange } from '../../../prerequisites/shared/corosync/changed-unit.ts';
 import { getClusterStackState, isBootRun, type RunContext } from '../../context/run-context.ts';
 import { isRejoinGuardConfigured } from '../../rejoin/crash-records.ts';
 import { isStillAwaited, type WaitStatusByPrerequisite } from '../../wait/decide-wait.ts';
@@ -24,32 +25,69 @@ export interface ExpectedCorosyncFailure {
   readonly mayBeLate: boolean;
   /** True if the cluster waits for nothing but the check of corosync.conf. */
   readonly isOnlyCause: boolean;
+  /**
+   * True if the check has failed again since the last job ahead ended and the last prerequisite was met. Either may have
+   * brought the key or a name.
+   */
+  readonly isConfirmed: boolean;
 }
 
-/**
- * Says why corosync could not start anyway. Returns undefined if it could, or if a missing prerequisite may fix that.
- */
-export function predictCorosyncFailure(
-  awaited: readonly Prerequisite[],
-  statuses: WaitStatusByPrerequisite,
-  watchlist: PrerequisiteWatchlist,
-): ExpectedCorosyncFailure | undefined {
-  // A prerequisite no longer delays the start if it is skipped, or if it is optional and muster has given up on it.
-  const isMissing = ({ name, required }: Prerequisite) => {
-    const state = statuses.get(name)?.is;
-    return required ? state !== 'holds' && state !== 'skipped' : isStillAwaited(state);
-  };
-  const confCheck = awaited.find(({ spec }) => spec.kind === 'corosync-config');
-  if (!confCheck || !isMissing(confCheck)) return undefined;
+export class CorosyncFailurePredictor {
+  readonly #context: RunContext;
+  readonly #watchlist: PrerequisiteWatchlist;
+  /** The latest repeated check, and how many prerequisites were met when muster asked for it. */
+  #recheck: { readonly of: Prerequisite; readonly metCount: number; isDone: boolean } | undefined;
 
-  const { status, reasonCode } = watchlist.getObservation(confCheck.name);
-  if (status !== 'unmet' && status !== 'broken') return undefined;
-  const isOnlyCause = !awaited.some(other => other !== confCheck && isMissing(other));
-  if (reasonCode === 'conf-mistake') return { isRejected: true, mayBeLate: false, isOnlyCause };
-  if (reasonCode === 'no-ring-address') return { isRejected: false, mayBeLate: true, isOnlyCause };
+  constructor(context: RunContext, watchlist: PrerequisiteWatchlist) {
+    this.#context = context;
+    this.#watchlist = watchlist;
+  }
+
+  /** Says why corosync could not start anyway. Returns undefined if it could, or if a missing prerequisite may fix that. */
+  predict(
+    awaited: readonly Prerequisite[],
+    statuses: WaitStatusByPrerequisite,
+    hasJobsAhead: () => boolean,
+  ): ExpectedCorosyncFailure | undefined {
+    // A prerequisite no longer delays the start if it is skipped, or if it is optional and muster has given up on it.
+    const isMissing = ({ name, required }: Prerequisite) => {
+      const state = statuses.get(name)?.is;
+      return required ? state !== 'holds' && state !== 'skipped' : isStillAwaited(state);
+    };
+    const confCheck = awaited.find(({ spec }) => spec.kind === 'corosync-config');
+    if (!confCheck || !isMissing(confCheck)) return undefined;
+
+    const { status, reasonCode } = this.#watchlist.getObservation(confCheck.name);
+    if (status !== 'unmet' && status !== 'broken') return undefined;
+
+    const metCount = awaited.filter(({ name }) => statuses.get(name)?.is === 'holds').length;
+    if (hasJobsAhead()) this.#recheck = undefined;
+    else this.#recheckIfOutdated(confCheck, metCount);
+    const isOnlyCause = !awaited.some(other => other !== confCheck && isMissing(other));
+    const cause = classifyCause(reasonCode, isOnlyCause);
+    return cause && { ...cause, isOnlyCause, isConfirmed: this.#recheck?.isDone === true };
+  }
+
+  #recheckIfOutdated(confCheck: Prerequisite, metCount: number): void {
+    if (this.#recheck?.of === confCheck && this.#recheck.metCount === metCount) return;
+    const recheck = { of: confCheck, metCount, isDone: false };
+    this.#recheck = recheck;
+    void this.#watchlist.recheck(confCheck.name).then(() => {
+      recheck.isDone = true;
+      this.#context.wakeup.notify();
+    });
+  }
+}
+
+function classifyCause(
+  reasonCode: ReasonCode | undefined,
+  isOnlyCause: boolean,
+): Pick<ExpectedCorosyncFailure, 'isRejected' | 'mayBeLate'> | undefined {
+  if (reasonCode === 'conf-mistake') return { isRejected: true, mayBeLate: false };
+  if (reasonCode === 'no-ring-address') return { isRejected: false, mayBeLate: true };
   if (!isOnlyCause) return undefined;
-  if (reasonCode === 'conf-lacks-name') return { isRejected: true, mayBeLate: true, isOnlyCause };
-  return { isRejected: reasonCode === 'conf-lacks-file', mayBeLate: false, isOnlyCause };
+  if (reasonCode === 'conf-lacks-name') return { isRejected: true, mayBeLate: true };
+  return { isRejected: reasonCode === 'conf-lacks-file', mayBeLate: false };
 }
 
 /**

@@ -114,6 +114,22 @@ describe('polling', () => {
     abort.abort();
   });
 
+  it('waits for only one slow check while events keep coming', async () => {
+    const world = createWorld();
+    const { poll } = counting(world, () => met, 30_000);
+    const condition = createPollingCondition(
+      { ...poll, tryTimeout: 90_000, subscribe: () => undefined },
+      polling,
+      world,
+    );
+    const { abort } = await record(condition, world);
+    for (const time of [30_100, 40_000, 70_000]) world.clock.schedule(time, () => void condition.recheck?.());
+    await world.clock.advance(31_000);
+    await world.clock.run(condition.catchUp?.() ?? Promise.reject(new Error('catchUp is missing')));
+    abort.abort();
+    expect(world.clock.now()).toBe(60_100);
+  });
+
   it.each([
     [0, 1, 1000],
     [2, 1, 3000],

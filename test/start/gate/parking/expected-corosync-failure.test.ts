@@ -113,3 +113,49 @@ test('`muster up` by hand does not start corosync to fail', async () => {
   await node.run('up');
   expect(startRequests(node)).toEqual([]);
 });
+
+describe('an old result of the check lets no unit start ahead of the cluster', () => {
+  const startsWell = { starts: [{ takes: 300 }] };
+  const repair = (node: Boot): void => node.world.host.commands.answer(['corosync', '-t'], { exitCode: 0 });
+  const listOrder = (node: Boot): string[] => node.started().filter(unit => [pacemaker, follows.name].includes(unit));
+
+  test.each([
+    { stderr: noFile, at: 41_000 },
+    { stderr: noFile, at: 200_000 },
+    { stderr: noName, at: 200_000 },
+    { stderr: 'parse error in config: Nodes for link 0 have different IP families', at: 41_000 },
+    { stderr: "The 'monitor' user is not found in /etc/passwd, please read the documentation.", at: 41_000 },
+  ])('if a prerequisite ends $stderr after $at ms', async ({ stderr, at }) => {
+    const node = await rejecting(stderr, waitsForData(), startsWell);
+    node.at(at, () => repair(node));
+    node.at(at, () => node.world.host.files.put('/srv/data', { text: '' }));
+    expect([(await node.run('up')).code, listOrder(node)]).toEqual([0, [pacemaker, follows.name]]);
+    expect(node.startsOf(corosync)[0]).toBeLessThan(at + 1000);
+  });
+
+  test.each([41_000, 45_000, 120_000])('if a job ahead of corosync brings the key after %i ms', async takes => {
+    const key: VirtualUnit = { name: 'key.service', type: 'oneshot', before: [corosync], starts: [{ takes }] };
+    const node = await boot({ file: plain, enabled: [follows, key] });
+    node.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr: noFile });
+    node.at(takes - 1, () => repair(node));
+    expect([(await node.run('up')).code, listOrder(node)]).toEqual([0, [pacemaker, follows.name]]);
+    expect(node.startsOf(corosync)[0]).toBeLessThan(takes + 1000);
+  });
+
+  test('if such a job outlasts the deadline', async () => {
+    const key: VirtualUnit = { name: 'key.service', type: 'oneshot', before: [corosync], starts: [{ takes: 45_000 }] };
+    const node = await boot({ file: `${plain}deadline: 30s`, enabled: [follows, key] });
+    node.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr: noFile });
+    node.at(44_999, () => repair(node));
+    expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
+    expect(listOrder(node)).toEqual([pacemaker, follows.name]);
+    expect(node.startsOf(corosync)[0]).toBeGreaterThan(45_000);
+  });
+
+  test('if only a late name remains of a mistake', async () => {
+    const node = await rejecting(mistake, plain, startsWell);
+    node.at(500, () => node.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr: noName }));
+    node.at(30_000, () => repair(node));
+    expect([(await node.run('up')).code, listOrder(node)]).toEqual([0, [pacemaker, follows.name]]);
+  });
+});

@@ -6,10 +6,14 @@ import { neverStarts, onBoth, startInOrder, startsOnce } from '../checks.ts';
 import { boot, nothingHasStarted, sanReturns, waitFor, withMuster, type Life } from '../life.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, runsOnlyOnce, unitFiles, usesClusterAfter } from '../unit-texts.ts';
+import { until } from '../waiting-unit-steps.ts';
 
 const conf = '/etc/corosync/corosync.conf';
 const app = { 'app.service': usesClusterAfter('pacemaker.service') };
 const inOrder = startInOrder('corosync', 'pacemaker', 'app');
+const countingCorosync = '#!/bin/sh\n/usr/sbin/corosync "$@"\nstatus=$?\necho >>/run/checks\nexit $status\n';
+/** The pause before the next `corosync -t` is longest then. */
+const untilCheckFailsAgain = `rm /run/checks; ${until('[ -e /run/checks ]')}`;
 
 export const lateStartLives: readonly Life[] = [
   {
@@ -74,6 +78,28 @@ export const lateStartLives: readonly Life[] = [
         ],
         wanted: 'up',
         checks: [inOrder],
+      },
+    ],
+  },
+  {
+    title: 'a folder of corosync that comes with the SAN',
+    lab: { daemons: 'dummy' },
+    config: configFor(bootHasEnded),
+    site: app,
+    files: { '/usr/local/sbin/corosync': countingCorosync },
+    arrange: 'chmod +x /usr/local/sbin/corosync',
+    events: [
+      {
+        title: 'the units after the cluster keep waiting',
+        steps: [
+          withMuster(`printf 'logging {\\nto_logfile: yes\\nlogfile: /srv/san/corosync.log\\n}\\n' >>${conf}`),
+          ...bootInto(bootHasEnded),
+          withMuster(untilTwoMoreHeartbeats),
+          withMuster(untilCheckFailsAgain),
+          'mkdir /srv/san',
+        ],
+        wanted: 'up',
+        checks: [startsOnce('app.service'), inOrder],
       },
     ],
   },
