@@ -23,17 +23,18 @@ export async function findUnitsOrderedAfter(
   // Search forwards along Before=, which reaches few units. Searching backwards along After= would visit nearly every
   // unit of the boot.
   const next = async (name: string) => (await node.order(name, 'before')).filter(other => !shutdownTarget.test(other));
+  const [roots, idOf] = await Promise.all([Promise.all(earlierUnits.map(node.unit)), readIds(units, node)]);
   const orders = await Promise.all(
-    earlierUnits.map(first => walkBreadthFirst([first], level => Promise.all(level.map(next)))),
+    roots.map(({ id }) => walkBreadthFirst([id], level => Promise.all(level.map(next)))),
   );
-  const [down, idOf] = await Promise.all([readFactsOfInactiveUnits(units, node), readIds(units, node)]);
+  const down = await readFactsOfInactiveUnits(units, node);
 
   for (const unit of units) {
     for (const order of orders) {
       // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' Before=. Check its
       // own After= too.
       const before = down.get(unit)?.after.find(other => order.has(other));
-      const chain = order.get(unit) ?? order.get(idOf(unit)) ?? order.get(before ?? '')?.concat(unit);
+      const chain = order.get(idOf(unit)) ?? order.get(before ?? '')?.concat(unit);
       if (chain && chain.length < (found.get(unit)?.length ?? Infinity)) found.set(unit, chain);
     }
   }
@@ -80,7 +81,7 @@ export async function findUnitsThatStopAfter(
   );
 }
 
-/** systemd names each unit by its id, but muster.yaml may use an alias. */
+/** systemd names each unit by its id, but muster.yaml and the CIB may use an alias. */
 async function readIds(units: readonly string[], node: NodeFacts): Promise<(unit: string) => string> {
   const states = await node.states(units);
   return unit => states.get(unit)?.id ?? unit;

@@ -1,7 +1,13 @@
 /** Works out which units systemd has to stop after pacemaker, and checks whether it does. */
-import { pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import {
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+  pacemaker,
+  pacemakerRemote,
+} from '../../cluster/unit-names.ts';
 import { listUnitsToStopAfterPacemaker } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { DependencyPathsByUnit } from '../../lib/graph.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { generatedDropInPath, musterServiceUnit, stopOrderTarget, stopOrderUnit } from '../../system/muster-units.ts';
@@ -17,7 +23,11 @@ import { adviseRemovingOrdering, describeUnloadableUnit, readUnitsStartedByPacem
  * The list may be older than muster.yaml.
  */
 export async function readInstalledStopOrder(files: Pick<FileSystemPort, 'read'>): Promise<string[]> {
-  const text = await files.read(generatedDropInPath(stopOrderTarget)).catch(logError);
+  return await readGeneratedOrder(stopOrderTarget, files);
+}
+
+async function readGeneratedOrder(unit: string, files: Pick<FileSystemPort, 'read'>): Promise<string[]> {
+  const text = await files.read(generatedDropInPath(unit)).catch(logError);
   return text?.match(/(?<=^After=)\S+/gm) ?? [];
 }
 
@@ -87,12 +97,36 @@ export async function findUnitsToStopAfterPacemaker(node: NodeFacts): Promise<st
  */
 export async function checkInstalledStopOrder(node: NodeFacts): Promise<Finding[]> {
   const wrong = await findUnitsAfterCluster(await readInstalledStopOrder(node.files), node);
-  return [...wrong.keys()].map(unit => ({
+  const messages = [...wrong.keys()].map(
+    unit =>
+      `${unit} is in muster's stop order, but starts only with the cluster or after it. If muster cannot correct that when pacemaker stops, the two wait for each other`,
+  );
+  return [...messages, ...(await describeCyclesThroughResources(node))].map(message => ({
     code: 'stop-order',
     severity: 'warning',
-    message: `${unit} is in muster's stop order, but starts only with the cluster or after it. If muster cannot correct that when pacemaker stops, the two wait for each other`,
+    message,
     remedy: 'write the stop order again: muster plan --fix',
   }));
+}
+
+/** A resource may be newer than the drop-in that orders a service after pacemaker. */
+async function describeCyclesThroughResources(node: NodeFacts): Promise<string[]> {
+  const manager = getResourceManagerUnit(node.config);
+  return await flatMapAsync(listServicesAfterDaemons(node.config.services), async ({ unit }) => {
+    if (!(await readGeneratedOrder(unit, node.files)).includes(manager)) return [];
+    const resource = await findResourceOrderedAfter(unit, node);
+    if (resource === undefined) return [];
+    return [
+      `muster stops ${unit} before pacemaker, but the resource ${resource} needs the opposite order. At shutdown, systemd may skip the stop of pacemaker`,
+    ];
+  });
+}
+
+/** pacemaker gives its resources Before=pacemaker.service. With After= on pacemaker, this service would close a cycle. */
+export async function findResourceOrderedAfter(service: string, node: NodeFacts): Promise<string | undefined> {
+  const resources = (await readUnitsStartedByPacemaker(node)).filter(isUnitName);
+  const [resource] = (await findUnitsOrderedAfter([service], resources, node)).keys();
+  return resource;
 }
 
 /**
@@ -101,7 +135,8 @@ export async function checkInstalledStopOrder(node: NodeFacts): Promise<Finding[
  */
 async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts): Promise<DependencyPathsByUnit> {
   const resources = units.length === 0 ? [] : (await readUnitsStartedByPacemaker(node)).filter(isUnitName);
-  const withNfs = resources.includes('nfs-server.service') ? nfsHelpers : [];
+  const states = await node.states(resources);
+  const withNfs = [...states.values()].some(({ id }) => id === 'nfs-server.service') ? nfsHelpers : [];
   return findUnitsOrderedAfter(
     [musterServiceUnit, 'multi-user.target', ...node.services, ...resources, ...withNfs],
     units,

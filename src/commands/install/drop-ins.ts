@@ -5,7 +5,7 @@
  */
 import { createNodeFacts, type NodeFacts } from '../../advice/checks/node-facts.ts';
 import { findUnitsOrderedAfter } from '../../advice/checks/unit-order.ts';
-import { findUnitsToStopAfterPacemaker } from '../../advice/file/stop-order.ts';
+import { findResourceOrderedAfter, findUnitsToStopAfterPacemaker } from '../../advice/file/stop-order.ts';
 import {
   clusterDaemonUnits,
   corosync,
@@ -134,12 +134,24 @@ async function orderLaterServices(gated: readonly string[], node: NodeFacts): Pr
   for (const unit of later) {
     // If the unit files already order two services the other way round than `services:` does, keep their order. Adding
     // the opposite After= would make a cycle.
-    const behind = await includeServicesOrderedAfter([unit], planned, node);
+    const behind = await includeServicesOrderedAfter(
+      [unit, ...(await findFutureSuccessors(unit, node))],
+      planned,
+      node,
+    );
     const after = [...planned.keys()].filter(other => !behind.includes(other));
     dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: renderSection('Unit', 'After', after) });
     planned.set(unit, after);
   }
   return dropIns;
+}
+
+/** Returns the units that come after this service once somebody enables it, or once pacemaker starts a resource. */
+async function findFutureSuccessors(unit: string, node: NodeFacts): Promise<string[]> {
+  const isAfterBoot = (await findUnitsOrderedAfter(['multi-user.target'], [unit], node)).has(unit);
+  const successors = isAfterBoot ? [] : ['multi-user.target'];
+  if (await findResourceOrderedAfter(unit, node)) successors.push(getResourceManagerUnit(node.config));
+  return successors;
 }
 
 /**

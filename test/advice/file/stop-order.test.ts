@@ -86,3 +86,22 @@ test('a masked mount in stopAfterPacemaker is reported as masked, whatever its o
   const found = await checkStopAfterPacemaker(facts(units, {}, 'stopAfterPacemaker: [srv.mount]'));
   expect(found.map(({ message }) => message)).toEqual([expect.stringMatching(/^srv\.mount, .* masked/)]);
 });
+
+test.each([
+  { resource: 'mysql', id: 'mariadb.service', listed: 'mariadb' },
+  { resource: 'nfs-kernel-server', id: 'nfs-server.service', listed: 'rpc-statd' },
+])('$listed leaves the order if the CIB has the alias $resource', async ({ resource, id, listed }) => {
+  const content = { [cibPath]: cib(primitive('one', `systemd:${resource}`)) };
+  const aliased = facts({ [`${resource}.service`]: { id } }, content, `stopAfterPacemaker: [${listed}]`);
+  expect(await findUnitsToStopAfterPacemaker(aliased)).toEqual([]);
+});
+
+test.each([
+  { order: 'After=pacemaker.service', count: 1 },
+  { order: 'After=agent.service', count: 0 },
+])('a later service with $order ahead of a resource gives $count warnings', async ({ order, count }) => {
+  const content = { [cibPath]: cib(primitive('web', 'systemd:web')), [generatedDropInPath('docker.service')]: order };
+  const units = { 'docker.service': {}, 'web.service': { after: ['docker.service'], forgotten: true } };
+  const found = await checkInstalledStopOrder(facts(units, content, 'services: [corosync, pacemaker, docker]'));
+  expect(found).toHaveLength(count);
+});

@@ -1,10 +1,8 @@
 /** Unusual kinds of units get through a wait as they get through a slow start of corosync. */
-import { hasState, startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { hasState } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
-  boot,
   bootAndPark,
-  defaultConfig,
   onDummies,
   parksSoon,
   sanReturns,
@@ -108,28 +106,6 @@ compareBesideEnable([
         title: 'starts, and so does the cluster',
         steps: [...bootAndPark, provideAgent, withEnable('start', 'agent'), sanReturns, waitFor('agent.service')],
         wanted: 'up',
-      },
-    ],
-  },
-  {
-    ...onDummies,
-    title: 'an alias in the file, which lists it against the order of the units',
-    config: `${defaultConfig}services: [corosync, pacemaker, mysql, keys]\n`,
-    site: {
-      'mariadb.service': oneshot({ install: 'WantedBy=multi-user.target\nAlias=mysql.service' }),
-      'keys.service': oneshot({ unit: ['Before=mariadb.service'] }),
-    },
-    events: [
-      {
-        title: 'makes no cycle',
-        steps: [
-          'systemctl start mariadb',
-          withMuster('muster install'),
-          boot,
-          '! journalctl -b | grep "ordering cycle"',
-        ],
-        wanted: 'up',
-        checks: [startInOrder('keys', 'mariadb')],
       },
     ],
   },

@@ -1,0 +1,96 @@
+/** The order that muster writes for the services after pacemaker closes no cycle, at boot or at shutdown. */
+import { startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import {
+  boot,
+  debian11To13,
+  defaultConfig,
+  onDummies,
+  waitFor,
+  withMuster,
+} from '../../lab/support/beside-enable/life.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+/** The journal of a container begins too late for a cycle at boot. */
+const nextBootHasNoCycle = '! systemd-analyze verify --man=no multi-user.target 2>&1 | grep "ordering cycle"';
+const shutdownHadNoCycle = 'journalctl -b -1 >/run/last-boot; ! grep "ordering cycle" /run/last-boot';
+const bootCompletely = [boot, waitFor('pacemaker.service'), withMuster(waitFor('muster.service'))];
+const setRoleOfWeb = (role: string): string => `crm_resource --resource web --meta -p target-role -v ${role}`;
+const stoppedWeb = `<primitive id="web" class="systemd" type="web"><meta_attributes id="web-meta">
+<nvpair id="web-role" name="target-role" value="Stopped"/></meta_attributes></primitive>`;
+
+compareBesideEnable([
+  {
+    ...onDummies,
+    title: 'an alias in the file, which lists it against the order of the units',
+    config: `${defaultConfig}services: [corosync, pacemaker, mysql, keys]\n`,
+    site: {
+      'mariadb.service': oneshot({ install: 'WantedBy=multi-user.target\nAlias=mysql.service' }),
+      'keys.service': oneshot({ unit: ['Before=mariadb.service'] }),
+    },
+    events: [
+      {
+        title: 'makes no cycle',
+        steps: ['systemctl start mariadb', withMuster('muster install'), nextBootHasNoCycle, ...bootCompletely],
+        wanted: 'up',
+        checks: [startInOrder('keys', 'mariadb')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'services that change after the installation',
+    config: `${defaultConfig}services: [corosync, pacemaker, tunnel, report, agent]\n`,
+    site: { 'tunnel.service': oneshot({}), 'report.service': oneshot({ unit: ['After=multi-user.target'] }) },
+    files: unitFiles({ 'agent.service': oneshot({}) }),
+    events: [
+      {
+        title: 'one is enabled behind a service after multi-user.target',
+        steps: ['systemctl enable agent', nextBootHasNoCycle, ...bootCompletely],
+        wanted: 'up',
+      },
+      {
+        title: 'one gets Before= on corosync',
+        steps: [
+          node => node.write('/etc/systemd/system/tunnel.service.d/order.conf', '[Unit]\nBefore=corosync.service\n'),
+          'systemctl daemon-reload',
+          ...bootCompletely,
+        ],
+        wanted: 'up',
+        checks: [startInOrder('tunnel', 'corosync')],
+      },
+    ],
+  },
+  {
+    title: 'a resource that is ordered after a later service',
+    suites: debian11To13,
+    lab: { daemons: 'dummy-pcsd' },
+    config: `${defaultConfig}services: [corosync, pacemaker, docker]\n`,
+    site: { 'docker.service': oneshot({}) },
+    files: unitFiles({ 'web.service': oneshot({ unit: ['Requires=docker.service', 'After=docker.service'] }) }),
+    events: [
+      {
+        title: 'muster warns of the new resource',
+        steps: [
+          ...bootCompletely,
+          until(`cibadmin --create --scope resources --xml-text '${stoppedWeb}'`),
+          until('grep -q web-role /var/lib/pacemaker/cib/cib.xml'),
+          withMuster('muster plan | tr -s " \\n" " " | grep "the resource web.service needs the opposite order"'),
+        ],
+        wanted: 'up',
+      },
+      {
+        title: 'after a boot, it makes no cycle at shutdown',
+        steps: [
+          ...bootCompletely,
+          until(setRoleOfWeb('Started')),
+          waitFor('web.service'),
+          ...bootCompletely,
+          shutdownHadNoCycle,
+        ],
+        wanted: 'up',
+      },
+    ],
+  },
+]);
