@@ -14,7 +14,13 @@ import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { findUnmetRequiredPrerequisites } from '../context/probes.ts';
-import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import {
+  configOmitsGatedDaemons,
+  getClusterStackState,
+  isBootRun,
+  listServiceUnits,
+  type RunContext,
+} from '../context/run-context.ts';
 import {
   createUnitFailureEnding,
   isRetriedAtBoot,
@@ -30,7 +36,7 @@ import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { findReasonNotToStart, type ReasonNotToStart } from './service-history.ts';
 import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
-import { createEndingIfUnitNotLoaded, mayAppearDuringWait } from './unusable-service.ts';
+import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
 
 /**
  * Starts each service as soon as the one before is active, and verifies all of them at the same time. The verification
@@ -124,17 +130,14 @@ export class ServiceStartSequence implements Disposable {
     const isSettled = reason?.is === 'stays-down' || !mustWait;
     if (reason && isSettled) return this.#results.addUnstarted(service, reason);
 
-    const findLoadFailure = () => createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
-    const mayAppear = mustWait && mayAppearDuringWait(context, context.unitStates.get(service.unit));
-    const isHopeless = findLoadFailure() !== undefined && !mayAppear;
+    const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
     if (mustWait) this.#verifyPrevious();
     const alongside = this.#joint && service.unit === corosync ? [pacemaker] : [];
-    const blocked = isHopeless ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);
+    const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);
     if (blocked) return blocked;
     const newReason = mustWait ? await findReason() : undefined;
     if (newReason) return this.#results.addUnstarted(service, newReason);
 
-    const notLoaded = findLoadFailure();
     const start = new ServiceStarter(context, service, waiter, this.#joint);
     const starting = start.run();
     this.#verifyPrevious(starting);
@@ -187,6 +190,7 @@ class StartResults {
   readonly unverified: ServiceStarter[] = [];
   readonly #context: RunContext;
   readonly #waiter: PrerequisiteWaiter;
+  readonly #isStartedElsewhere: boolean;
   /** The optional services that did not start. */
   readonly #failedOptional: FailedService[] = [];
   /** The failure of the first required service that has not kept the others from starting. */
@@ -195,6 +199,7 @@ class StartResults {
   constructor(context: RunContext, waiter: PrerequisiteWaiter) {
     this.#context = context;
     this.#waiter = waiter;
+    this.#isStartedElsewhere = waiter.queue.bootWait.isRequested || getClusterStackState(context) !== 'down';
   }
 
   get hasFailures(): boolean {
@@ -254,9 +259,18 @@ class StartResults {
     // Without a stop marker, a request for the next service could overrule the stop that has cancelled this one.
     const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
     if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit)) return failure.ending;
-    if (!sparesNextServices(this.#context, service, failure, notLoaded !== undefined)) return failure.ending;
+    const isNotLoaded = notLoaded !== undefined;
+    const isSpared = sparesNextServices(this.#context, service, failure, isNotLoaded);
+    if (!isSpared && !this.#isOverruled(failure, isNotLoaded)) return failure.ending;
     this.defer(notLoaded ?? failure.ending);
     return undefined;
+  }
+
+  /** True if somebody else brings the cluster up in spite of this service. Only this run can start the later ones. */
+  #isOverruled({ unit, ending }: FailedService, isNotLoaded: boolean): boolean {
+    if (!this.#isStartedElsewhere || !isBootRun(this.#context) || clusterDaemonUnits.includes(unit)) return false;
+    if (isNotLoaded) return true;
+    return ending.outcome === 'failed' && getClusterStackState(this.#context) === 'starting';
   }
 
   /** Returns the run's result, based on which services have started and which have passed their readiness checks. */

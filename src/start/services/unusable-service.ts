@@ -26,7 +26,7 @@ export function findUnloadableServiceEnding(
 }
 
 /** cloud-init or a late file system may bring a unit of the site while the boot waits. */
-export function mayAppearDuringWait(context: RunContext, state: UnitState | undefined): boolean {
+function mayAppearDuringWait(context: RunContext, state: UnitState | undefined): boolean {
   return isBootRun(context) && state?.loadState === 'not-found' && !clusterDaemonUnits.includes(state.name);
 }
 

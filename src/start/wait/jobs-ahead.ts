@@ -9,7 +9,6 @@ import {
 } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import {
-  listAwaitedUnits,
   listPrerequisiteUnits,
   listUnitsToStopAfterPacemaker,
   type PrerequisiteUnit,
@@ -31,6 +30,7 @@ import {
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { readParkedDaemons, readUnitsThatWaited } from '../gate/parking/parked-list.ts';
+import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from '../services/start-job.ts';
 
@@ -47,6 +47,8 @@ const pulledInTargets = ['network-online.target', resourceAgentsDepsTarget];
 export interface JobsAheadWatcher {
   /** Returns the systemd jobs that the cluster still has to wait for, such as `time-sync.target/start`. */
   listBlockingJobs(): string[];
+  /** False if the jobs delay only pacemaker. Such a job may itself wait for corosync. */
+  readonly delaysCorosync: () => boolean;
   /** Asks systemd about those jobs every few seconds until `sleep` ends, so that no cached job keeps the node down. */
   recheckDuring<Result>(sleep: Promise<Result>): Promise<Result>;
   /**
@@ -90,7 +92,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
   const isDepsTargetWaiting = ahead.has(resourceAgentsDepsTarget) && (await waitsWithDaemons(context, heldBack));
   if (isDepsTargetWaiting) {
     // The job of the target shows nothing then, but muster must be able to give up a prerequisite's unit ahead of it.
-    const awaited = listAwaitedUnits(config, { beforeCorosync: true });
+    const awaited = await readAwaitedUnitIds(context, { beforeCorosync: true });
     const earlier = await ports.systemd.order(resourceAgentsDepsTarget, 'after');
     for (const unit of earlier.filter(name => awaited.has(name))) ahead.add(unit);
     await unitStates.follow([...ahead]);
@@ -111,9 +113,11 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
       ...[...ahead].flatMap(describeJob),
       ...[...mayBeStopping].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     ],
+    delaysCorosync: () =>
+      listUnitsAheadOfCorosync(context).some(unit => ahead.has(unit) && describeJob(unit).length > 0),
     recheckDuring: createJobRechecker(context, [...ahead, ...mayBeStopping], starting),
     async giveUp(isDeadline) {
-      const dispensable = listDispensableUnits(context, isDeadline);
+      const dispensable = await readDispensableUnits(context, isDeadline);
       // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in
       // After=. systemd would delay that service anyway.
       for (const unit of after) dispensable.delete(unit);
@@ -157,17 +161,22 @@ function leaveJobsToOptionalServices(
  * starts beside such jobs, as on an enabled node, once they have blocked a further run of the boot for long.
  */
 function leaveJobsToPacemaker(context: RunContext, busy: readonly string[], blockedAt: Milliseconds): boolean {
-  const { config, progress, ports } = context;
+  const { config, ports } = context;
   const hasWaitedLong = wasRestartedBySystemd(context) && ports.clock.now() - blockedAt >= config.deadline / 2;
   const services = listServiceUnits(config);
   if (busy.length === 0 || !hasWaitedLong || !services.includes(corosync)) return false;
-  const upToCorosync = services.slice(0, services.indexOf(corosync) + 1);
-  const aheadOfCorosync = upToCorosync.flatMap(unit => progress.unitFacts.get(unit)?.after ?? []);
+  const aheadOfCorosync = listUnitsAheadOfCorosync(context);
   if (busy.some(unit => aheadOfCorosync.includes(unit))) return false;
 
   const message = `pacemaker still waits for ${formatShortList(busy)}, which may need corosync, so corosync starts alone`;
   emitWarning(context, 'job-given-up', message, 'see what it waits for: systemctl list-jobs --before');
   return true;
+}
+
+function listUnitsAheadOfCorosync({ config, progress }: RunContext): string[] {
+  const services = listServiceUnits(config);
+  const upToCorosync = services.slice(0, services.indexOf(corosync) + 1);
+  return upToCorosync.flatMap(unit => progress.unitFacts.get(unit)?.after ?? []);
 }
 
 /**
@@ -220,16 +229,20 @@ function createJobRechecker(
   };
 }
 
-function listDispensableUnits({ config, progress }: RunContext, isDeadline: boolean): Set<string> {
+async function readDispensableUnits(
+  { config, progress, ports }: RunContext,
+  isDeadline: boolean,
+): Promise<Set<string>> {
   const named = listPrerequisiteUnits(config);
   const isSkipped = ({ prerequisite }: PrerequisiteUnit) => progress.skippedPrerequisites.has(prerequisite.name);
   const skipped = named.filter(isSkipped).map(({ unit }) => unit);
-  const units = new Set(isDeadline ? listUnitsToStopAfterPacemaker(config) : skipped);
-  for (const entry of named) {
-    const isNeeded = entry.prerequisite.required && !entry.alternative && !isSkipped(entry);
-    if (isNeeded) units.delete(entry.unit);
-  }
-  return units;
+  const candidates = isDeadline ? listUnitsToStopAfterPacemaker(config) : skipped;
+  if (candidates.length === 0) return new Set();
+
+  const readIds = async (units: readonly string[]) => (await ports.systemd.list(units)).map(({ id }) => id);
+  const needed = named.filter(entry => entry.prerequisite.required && !entry.alternative && !isSkipped(entry));
+  const neededIds = await readIds(needed.map(({ unit }) => unit));
+  return new Set((await readIds(candidates)).filter(id => !neededIds.includes(id)));
 }
 
 /**

@@ -3,7 +3,7 @@
  * such as an iSCSI login.
  */
 import { listResourceSystemdUnits, readCib } from '../../cluster/pacemaker/cib.ts';
-import { createAbortScope, ignoreAbort, untilAborted, withTimeout } from '../../lib/async.ts';
+import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { PrerequisiteAction, UnitToStart } from '../../prerequisites/condition.ts';
@@ -113,14 +113,17 @@ async function startAfterFailures(
     const requestedAt = context.ports.clock.now();
     const ended = job?.ended.catch(logError);
     const end = ended && (await untilAborted(ended, signal));
-    await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
+    const due = await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
-    do await context.ports.clock.sleep(pause, signal);
-    while (!prerequisite.isAwaited());
+    if (due === 'after-pause') await context.ports.clock.sleep(pause, signal);
+    while (!prerequisite.isAwaited()) await context.ports.clock.sleep(pause, signal);
     const started = await startOnce(context, toStart, prerequisite);
     job = started === 'would-start' ? undefined : started;
   }
 }
+
+/** A unit that has just appeared gets no pause, because a later request could undo somebody's stop. */
+type StartTime = 'now' | 'after-pause';
 
 /**
  * Resolves when the unit has failed or appeared, or an isolate has stopped it. A restarted muster.service may last long,
@@ -132,27 +135,34 @@ async function waitUntilStartIsDue(
   unit: string,
   { requestedAt, end }: { readonly requestedAt: Milliseconds; readonly end: FinishedJob | undefined },
   signal: AbortSignal,
-): Promise<void> {
+): Promise<StartTime> {
   // A unit whose device never appeared stays `inactive`, so only its job shows the failure.
-  if (end?.result === 'dependency' || end?.result === 'timeout') return;
+  if (end?.result === 'dependency' || end?.result === 'timeout') return 'after-pause';
 
   const { unitStates, config, ports } = context;
   using listening = createAbortScope(signal);
-  const due = Promise.withResolvers<UnitState>();
+  const due = Promise.withResolvers<StartTime>();
   unitStates.follow([unit]).catch(logError);
-  const checkForIsolate = async (state: UnitState): Promise<void> => {
-    if (await hasIsolatedSince(context, requestedAt)) due.resolve(state);
+  const checkForIsolate = async (): Promise<void> => {
+    if (await hasIsolatedSince(context, requestedAt)) due.resolve('after-pause');
   };
-  unitStates.when(unit, isInactive, state => void checkForIsolate(state).catch(logError), listening.signal);
+  unitStates.when(unit, isInactive, () => void checkForIsolate().catch(logError), listening.signal);
   const resolveWhenLoaded = (): void =>
-    unitStates.when(unit, state => state.loadState === 'loaded', due.resolve, listening.signal);
+    unitStates.when(
+      unit,
+      state => state.loadState === 'loaded',
+      () => due.resolve('now'),
+      listening.signal,
+    );
   unitStates.when(unit, state => state.loadState === 'not-found', resolveWhenLoaded, listening.signal);
   // A cancelled job means that somebody has stopped the unit, although a oneshot then shows as failed.
   if (end?.result !== 'canceled') {
     const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !isAutoRestartPending(state);
-    unitStates.when(unit, hasFailed, due.resolve, listening.signal);
+    unitStates.when(unit, hasFailed, () => due.resolve('after-pause'), listening.signal);
   }
-  await withTimeout(due.promise, wasRestartedBySystemd(context) ? config.deadline : Infinity, ports.clock, signal);
+  const limit = wasRestartedBySystemd(context) ? config.deadline : Infinity;
+  const time = await withTimeout(due.promise, limit, ports.clock, signal);
+  return time === timedOut ? 'after-pause' : time;
 }
 
 /**

@@ -262,7 +262,7 @@ export class PrerequisiteWaiter {
     this.#peers.watchIf(optional.some(({ name }) => isStillAwaited(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
     this.#lacksRequired = lastFirst.some(({ name, required }) => required && isStillAwaited(statuses.get(name)?.is));
-    const failure = this.#failurePredictor.predict(lastFirst, statuses, () => jobsAhead.listBlockingJobs().length > 0);
+    const failure = this.#failurePredictor.predict(lastFirst, statuses, jobsAhead.delaysCorosync);
     if (failure) this.#noteMetPrerequisites();
     this.queue.expectedFailure = failure;
     if (verdict.is === 'waiting' && this.#firstWait) this.#reportWait(corosync, awaited, statuses);

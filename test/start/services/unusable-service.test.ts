@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import { boot, dataComes, waitsForData, type Boot } from '../gate/support/boot.ts';
+import { boot, dataComes, failsAtFirst, follows, waitsForData, type Boot } from '../gate/support/boot.ts';
 
 const app = 'app.service';
 const appFirst = waitsForData('services: [app, corosync, pacemaker]');
@@ -25,7 +25,6 @@ test('a masked service after pacemaker does not keep the cluster down', async ()
 describe('a unit that is missing when the boot begins', () => {
   test.each([
     { as: 'an earlier service', file: appFirst },
-    { as: 'a later service', file: waitsForData('services: [corosync, pacemaker, { unit: app, requires: [data] }]') },
     { as: 'a prerequisite', file: 'version: 1\nprerequisites: { app: { unit: app.service, start: true } }' },
   ])('starts as $as if it appears during the wait', async ({ file }) => {
     const node = await bootWithApp('not-found', file);
@@ -35,7 +34,7 @@ describe('a unit that is missing when the boot begins', () => {
     });
     const { code } = await node.run('up');
     expect(code === 124 ? (await node.run('up')).code : code).toBe(0);
-    expect(node.startsOf(app)[0]).toBeLessThan(30_000);
+    expect(node.startsOf(app)[0]).toBeLessThan(22_000);
   });
 
   test('ends the run before corosync starts if it does not appear', async () => {
@@ -51,4 +50,15 @@ describe('a unit that is missing when the boot begins', () => {
     await node.pass(10_000);
     expect([node.startsOf(corosync).length, node.world.systemd.activeUnits([pacemaker])]).toEqual([1, [pacemaker]]);
   });
+});
+
+test.each([
+  { what: 'is missing', unit: { name: app, loadState: 'not-found' } },
+  { what: 'fails', unit: { name: app, ...failsAtFirst } },
+] as const)('after a start by hand, a later service starts although an earlier one $what', async ({ unit }) => {
+  const file = waitsForData('services: [{ unit: app, attempts: 1 }, corosync, pacemaker, follows]');
+  const node = await boot({ file, units: [unit], enabled: [follows], gated: [follows.name] });
+  node.systemctl(100_000, 'start', pacemaker);
+  expect((await node.run('up')).code).not.toBe(0);
+  expect(node.startsOf(follows.name)).toHaveLength(1);
 });

@@ -55,6 +55,7 @@ test.each<{ unit: string; facts?: Facts; role: string | undefined }>([
   expect(node.lines(listPath)).toEqual([...daemonLines, ...(role ? [`${unit} ${role} enabled watched`] : [])]);
 });
 
+const container = 'systemd-nspawn@db.service';
 const up: Facts = { activeState: 'active' };
 
 test.each<[string, Facts, Units, string[]]>([
@@ -66,6 +67,7 @@ test.each<[string, Facts, Units, string[]]>([
   ['that stops when unneeded', { wants: [db] }, { [db]: { ...up, stopWhenUnneeded: true } }, []],
   ['that stops with the cluster', { wants: [db] }, { [db]: { ...up, partOf: [pacemaker] } }, []],
   ['that is bound to its job', { wants: [db] }, { [db]: { ...up, bindsTo: [app] } }, []],
+  ['that is a container', { requires: [container] }, { [container]: up }, [container]],
   ['of the system', { requires: ['-.mount', 'system.slice', 'dbus.socket', 'systemd-udevd.service'] }, {}, []],
 ])('for a waiting unit and one %s, both sides watch the same dependencies', async (_, ofApp, others, watched) => {
   const waiting = { [corosync]: { job }, [pacemaker]: { job, before: [app] }, [app]: { job, ...ofApp } };

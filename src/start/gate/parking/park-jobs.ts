@@ -163,7 +163,9 @@ export async function keepClusterDown(
 ): Promise<void> {
   const graph = await readJobsBehindGate(ports.systemd);
   if (graph.size === 0) return;
-  const queued = await readUnitsBehindGate(graph, services, ports.systemd);
+  const states = await ports.systemd.list(services.map(({ unit }) => unit));
+  const servicesById = services.map((service, index) => ({ ...service, unit: states[index]?.id ?? service.unit }));
+  const queued = await readUnitsBehindGate(graph, servicesById, ports.systemd);
   const roles = isBrief ? ['own', 'needs', 'wants'] : ['own', 'needs'];
   const toPark = queued.filter(({ role, comesWithDaemon }) => comesWithDaemon || roles.includes(role));
   await parkQueuedUnits(toPark, ports);

@@ -159,3 +159,17 @@ describe('an old result of the check lets no unit start ahead of the cluster', (
     expect([(await node.run('up')).code, listOrder(node)]).toEqual([0, [pacemaker, follows.name]]);
   });
 });
+
+test('an endless job that delays only pacemaker does not keep the other units waiting for a broken corosync', async () => {
+  const quorum: VirtualUnit = {
+    name: 'quorum.service',
+    type: 'oneshot',
+    before: [pacemaker],
+    starts: [{ ends: 'never' }],
+  };
+  const daemons = { corosync: { starts: [{ ends: { exitStatus: 8 } }] } };
+  const node = await boot({ file: plain, daemons, enabled: [follows, quorum] });
+  node.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr: mistake });
+  await node.run('up');
+  expect([startRequests(node), node.startsOf(follows.name)]).toEqual([[600_000], [600_000]]);
+});

@@ -188,3 +188,12 @@ test.each(['app, corosync, pacemaker', 'corosync, pacemaker, app'])(
     expect(node.startsOf(app.name)[0]).toBeLessThan(5000);
   },
 );
+
+test('a service that the file names by an alias stays down with the cluster', async () => {
+  const mariadb = { name: 'mariadb.service', aliases: ['mysql.service'] };
+  const node = await boot({ enabled: [mariadb], gated: [mariadb.name] });
+  const withAlias = [...services, { unit: 'mysql.service', evenIfHeld: false }];
+  await node.world.host.clock.run(keepClusterDown(withAlias, node.ports));
+  await node.pass(5000);
+  expect(node.startsOf(mariadb.name)).toEqual([]);
+});

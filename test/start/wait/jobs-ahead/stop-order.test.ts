@@ -8,7 +8,7 @@ import { bringsUp } from '../../support/stories.ts';
 const stopAfterPacemaker = ['sap.service'];
 const target: VirtualUnit = { name: 'resource-agents-deps.target', initially: 'active', after: stopAfterPacemaker };
 const order: VirtualUnit = { name: stopOrderTarget, after: stopAfterPacemaker, before: ['pacemaker.service'] };
-const sap: VirtualUnit = { name: 'sap.service', type: 'oneshot', timeoutStart: Infinity };
+const sap: VirtualUnit = { name: 'sap.service', aliases: ['erp.service'], type: 'oneshot', timeoutStart: Infinity };
 const starting = (takes: number): VirtualUnit => ({ ...sap, initially: 'starting', starts: [{ takes }] });
 
 describe('a unit that is only in the stop order', () => {
@@ -29,6 +29,7 @@ describe('a unit that the site has ordered before resource-agents-deps.target', 
 
   test.each<[string, Partial<Schedule>, number | undefined]>([
     ['is given up at the deadline', { stopAfterPacemaker }, 600_000],
+    ['also under an alias', { stopAfterPacemaker: ['erp.service'] }, 600_000],
     ['also if it is optional', { needs: optional }, 600_000],
     ['also if a later service waits for it', { stopAfterPacemaker, daemons: { pcsd: { after } } }, 600_000],
     ['is given up at once if it is skipped', { needs: optional, without: ['sap'] }, 0],
