@@ -117,6 +117,13 @@ finish_unparking() {
   if [ "$(property muster-unpark.service ExecMainStatus)" = 0 ]; then request 'needs|wants|follows'; else request_all; fi
 }
 
+# A run does this itself. src/start/gate/parking/stop-when-unneeded.ts explains the marker.
+allow_stop_when_unneeded() {
+  corosync_marker=parked-by-muster@corosync.service.target
+  [ -d "$runtime_units/$corosync_marker.d" ] && ! is_anybody_requesting || return 0
+  is_any_in_file "$(units_in "$corosync_marker" Wants)" || stop_alone "$corosync_marker"
+}
+
 catch_up() {
   find_parked_list || return 0
   # `pcs cluster start` requests pacemaker while this runs after corosync. systemd merges the two jobs of this unit then.
@@ -138,6 +145,7 @@ catch_up() {
     if cluster_is is_active; then request beyond; fi
   fi
   remove_marks
+  allow_stop_when_unneeded
   # A later restart of the cluster runs the oneshots, as on any node. But the watcher may still have units to request.
   [ ! -e "$folder/unpark" ] || mv -f "$folder/once" "$folder/once.$boot" 2>/dev/null
   rm -f "$folder/once"

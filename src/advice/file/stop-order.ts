@@ -1,5 +1,7 @@
 /** Works out which units systemd has to stop after pacemaker, and checks whether it does. */
+import { listResourceSystemdUnits, readCib, type CibResource } from '../../cluster/pacemaker/cib.ts';
 import {
+  clusterDaemonUnits,
   getResourceManagerUnit,
   listServicesAfterDaemons,
   pacemaker,
@@ -8,11 +10,12 @@ import {
 import { listUnitsToStopAfterPacemaker } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
-import type { DependencyPathsByUnit } from '../../lib/graph.ts';
+import { walkBreadthFirst, type DependencyPathsByUnit } from '../../lib/graph.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { generatedDropInPath, musterServiceUnit, stopOrderTarget, stopOrderUnit } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import type { UnitState } from '../../system/systemd/systemd.ts';
+import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../system/systemd/unit-name.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
 import { findUnitsOrderedAfter, findUnitsThatStopAfter } from '../checks/unit-order.ts';
@@ -26,7 +29,7 @@ export async function readInstalledStopOrder(files: Pick<FileSystemPort, 'read'>
   return await readGeneratedOrder(stopOrderTarget, files);
 }
 
-async function readGeneratedOrder(unit: string, files: Pick<FileSystemPort, 'read'>): Promise<string[]> {
+export async function readGeneratedOrder(unit: string, files: Pick<FileSystemPort, 'read'>): Promise<string[]> {
   const text = await files.read(generatedDropInPath(unit)).catch(logError);
   return text?.match(/(?<=^After=)\S+/gm) ?? [];
 }
@@ -36,6 +39,9 @@ async function readGeneratedOrder(unit: string, files: Pick<FileSystemPort, 'rea
  * stop after pacemaker.
  */
 const nfsHelpers = ['nfs-mountd', 'nfs-idmapd', 'nfsdcld', 'rpc-statd', 'rpc-gssd'].map(name => `${name}.service`);
+
+/** These unmount file systems, remove multipath maps and log out of iSCSI targets when they stop. */
+const storageTeardownUnits = ['blk-availability.service', 'iscsi-shutdown.service'];
 
 /** Finds storage and network units that systemd could stop while pacemaker still stops its resources. */
 export async function checkStopOrder(node: NodeFacts): Promise<Finding[]> {
@@ -91,6 +97,13 @@ export async function findUnitsToStopAfterPacemaker(node: NodeFacts): Promise<st
   return units.filter(unit => !later.has(unit));
 }
 
+/** Returns the installed teardown units, except one that starts after the cluster or after a resource such as iscsid. */
+export async function findTeardownToStopAfterPacemaker(node: NodeFacts): Promise<string[]> {
+  const installed = [...(await node.states(storageTeardownUnits)).values()].filter(canRun).map(({ name }) => name);
+  const later = await findUnitsAfterCluster(installed, node);
+  return installed.filter(unit => !later.has(unit));
+}
+
 /**
  * Reports units that muster's drop-in stops after pacemaker, but that have since become cluster resources or start
  * after the cluster. At shutdown, such a unit and pacemaker would wait for each other.
@@ -124,9 +137,24 @@ async function describeCyclesThroughResources(node: NodeFacts): Promise<string[]
 
 /** pacemaker gives its resources Before=pacemaker.service. With After= on pacemaker, this service would close a cycle. */
 export async function findResourceOrderedAfter(service: string, node: NodeFacts): Promise<string | undefined> {
-  const resources = (await readUnitsStartedByPacemaker(node)).filter(isUnitName);
-  const [resource] = (await findUnitsOrderedAfter([service], resources, node)).keys();
-  return resource;
+  const resources = (await readCib(node.files).catch(logError))?.resources ?? [];
+  // systemd has not loaded a stopped resource, nor the units that only this resource pulls in.
+  const listStartedAhead = async (name: string): Promise<string[]> => {
+    const unit = await node.unit(name);
+    return isUp(unit) ? [] : listPulledInUnits(unit).filter(other => unit.after.includes(other));
+  };
+  const paths = await walkBreadthFirst(resources.flatMap(listUnitsOrderedBeforePacemaker), level =>
+    Promise.all(level.map(listStartedAhead)),
+  );
+  const [found] = (await findUnitsOrderedAfter([service], [...paths.keys()], node)).keys();
+  const [root = ''] = paths.get(found ?? '') ?? [];
+  return resources.find(resource => listUnitsOrderedBeforePacemaker(resource).includes(root))?.id;
+}
+
+/** The agent VirtualDomain writes such an order for libvirtd. */
+function listUnitsOrderedBeforePacemaker(resource: CibResource): string[] {
+  if (resource.agent === 'ocf:heartbeat:VirtualDomain') return ['libvirtd.service'];
+  return listResourceSystemdUnits(resource).filter(isUnitName);
 }
 
 /**
@@ -137,11 +165,15 @@ async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts):
   const resources = units.length === 0 ? [] : (await readUnitsStartedByPacemaker(node)).filter(isUnitName);
   const states = await node.states(resources);
   const withNfs = [...states.values()].some(({ id }) => id === 'nfs-server.service') ? nfsHelpers : [];
-  return findUnitsOrderedAfter(
-    [musterServiceUnit, 'multi-user.target', ...node.services, ...resources, ...withNfs],
-    units,
-    node,
-  );
+  const cluster = [musterServiceUnit, 'multi-user.target', ...resources, ...withNfs];
+  // The teardown may come after a service of the file, such as iscsid, and still before the daemons.
+  const daemons = node.services.filter(unit => clusterDaemonUnits.includes(unit));
+  const teardown = units.filter(unit => storageTeardownUnits.includes(unit));
+  const others = units.filter(unit => !teardown.includes(unit));
+  return new Map([
+    ...(await findUnitsOrderedAfter([...node.services, ...cluster], others, node)),
+    ...(await findUnitsOrderedAfter([...daemons, ...cluster], teardown, node)),
+  ]);
 }
 
 /** True if systemd has loaded the unit, or if it is a mount, which can be active without a unit file. */

@@ -5,7 +5,12 @@
  */
 import { createNodeFacts, type NodeFacts } from '../../advice/checks/node-facts.ts';
 import { findUnitsOrderedAfter } from '../../advice/checks/unit-order.ts';
-import { findResourceOrderedAfter, findUnitsToStopAfterPacemaker } from '../../advice/file/stop-order.ts';
+import {
+  findResourceOrderedAfter,
+  findTeardownToStopAfterPacemaker,
+  findUnitsToStopAfterPacemaker,
+  readGeneratedOrder,
+} from '../../advice/file/stop-order.ts';
 import {
   clusterDaemonUnits,
   corosync,
@@ -45,11 +50,14 @@ const head = '# muster writes this file from /etc/muster/muster.yaml. Put lines 
 
 export async function generateDropIns(node: NodeFacts): Promise<GeneratedUnitDropIn[]> {
   const [gated, stopLater] = await Promise.all([findServicesToGate(node), findUnitsToStopAfterPacemaker(node)]);
-  const gate = renderSection('Unit', 'Before', gated);
+  const teardown = await findTeardownToStopAfterPacemaker(node);
+  const masked = await readOrderOfMaskedServices(node);
+  const gate = renderSection('Unit', 'Before', [...gated, ...masked.map(({ unit }) => unit)]);
   return [
     { unit: gateUnit, what: 'the other services wait for muster too', lines: gate },
-    ...generateDropInsOffline(node.config, stopLater),
+    ...generateDropInsOffline(node.config, [...new Set([...stopLater, ...teardown])]),
     ...(await orderLaterServices(gated, node)),
+    ...masked,
   ];
 }
 
@@ -140,10 +148,25 @@ async function orderLaterServices(gated: readonly string[], node: NodeFacts): Pr
       node,
     );
     const after = [...planned.keys()].filter(other => !behind.includes(other));
-    dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: renderSection('Unit', 'After', after) });
+    dropIns.push(createOrderDropIn(unit, after));
     planned.set(unit, after);
   }
   return dropIns;
+}
+
+function createOrderDropIn(unit: string, after: readonly string[]): GeneratedUnitDropIn {
+  return { unit, what: `${unit} stops before the cluster`, lines: renderSection('Unit', 'After', after) };
+}
+
+/** systemd shows no order of a masked unit. So a service that is masked for maintenance keeps its place behind the cluster. */
+async function readOrderOfMaskedServices(node: NodeFacts): Promise<GeneratedUnitDropIn[]> {
+  const gateLines = (await node.files.read(generatedDropInPath(gateUnit)))?.split('\n') ?? [];
+  const wereGated = node.services.filter(unit => gateLines.includes(`Before=${unit}`));
+  const later = listServicesAfterDaemons(node.config.services).map(({ unit }) => unit);
+  return await flatMapAsync(wereGated, async unit => {
+    if ((await node.unit(unit)).loadState !== 'masked') return [];
+    return [createOrderDropIn(unit, later.includes(unit) ? await readGeneratedOrder(unit, node.files) : [])];
+  });
 }
 
 /** Returns the units that come after this service once somebody enables it, or once pacemaker starts a resource. */

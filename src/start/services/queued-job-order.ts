@@ -1,4 +1,5 @@
 /** Keeps the boot's queued jobs in the order of muster.yaml, and parks as few as systemd's own ordering allows. */
+import { listResourceSystemdUnits, readCib } from '../../cluster/pacemaker/cib.ts';
 import {
   clusterDaemonUnits,
   corosync,
@@ -7,9 +8,12 @@ import {
   qdevice,
 } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { gateUnit, isMusterUnit } from '../../system/muster-units.ts';
+import type { Ports } from '../../system/ports.ts';
 import { isUp, type Systemd, type UnitCondition, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
+import { isUnitName } from '../../system/systemd/unit-name.ts';
 import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import {
   isNeverParked,
@@ -108,10 +112,23 @@ export async function findLaterServicesToPark(context: RunContext, graph: Waitin
     listPulledInUnits(facts).filter(unit => graph.has(unit) && !isMusterUnit(unit) && !isNeverParked(unit));
   const staying = [...(await findReachableUnits(earlier, createCachedUnitReader(context.ports.systemd), listQueued))];
   const isAwaited = (id: string): boolean => staying.some(unit => jobWaitsForAnyUnit(graph, unit, [id]));
-  return later
+  const withOwnWait = listServicesWithOwnWait(context);
+  const toPark = later
     .slice(first)
-    .filter(({ id }) => listServicesWithOwnWait(context).includes(id) || !isAwaited(id))
-    .map(({ id }) => id);
+    .map(({ id }) => id)
+    .filter(id => withOwnWait.includes(id) || !isAwaited(id));
+  const unordered = toPark.filter(id => !withOwnWait.includes(id) && !jobWaitsForAnyUnit(graph, id, [pacemaker]));
+  const aheadOfResources = await findUnitsAheadOfResources(unordered, context.ports);
+  return toPark.filter(id => !aheadOfResources.includes(id));
+}
+
+/** A `systemd:` resource waits for such a unit only while that has a job. */
+async function findUnitsAheadOfResources(units: readonly string[], { files, systemd }: Ports): Promise<string[]> {
+  if (units.length === 0) return [];
+  const cib = await readCib(files).catch(logError);
+  const resources = (cib?.resources ?? []).flatMap(listResourceSystemdUnits).filter(isUnitName);
+  const orders = await Promise.all(resources.map(resource => systemd.order(resource, 'after')));
+  return units.filter(unit => orders.some(after => after.includes(unit)));
 }
 
 /** Returns the services from the first daemon to the last. pacemaker does not wait for an optional corosync-qdevice. */

@@ -47,7 +47,7 @@ const pulledInTargets = ['network-online.target', resourceAgentsDepsTarget];
 export interface JobsAheadWatcher {
   /** Returns the systemd jobs that the cluster still has to wait for, such as `time-sync.target/start`. */
   listBlockingJobs(): string[];
-  /** False if the jobs delay only pacemaker. Such a job may itself wait for corosync. */
+  /** True if corosync would wait for one of those jobs without muster too. */
   readonly delaysCorosync: () => boolean;
   /** Asks systemd about those jobs every few seconds until `sleep` ends, so that no cached job keeps the node down. */
   recheckDuring<Result>(sleep: Promise<Result>): Promise<Result>;
@@ -161,11 +161,12 @@ function leaveJobsToOptionalServices(
  * starts beside such jobs, as on an enabled node, once they have blocked a further run of the boot for long.
  */
 function leaveJobsToPacemaker(context: RunContext, busy: readonly string[], blockedAt: Milliseconds): boolean {
-  const { config, ports } = context;
+  const { config, progress, ports } = context;
   const hasWaitedLong = wasRestartedBySystemd(context) && ports.clock.now() - blockedAt >= config.deadline / 2;
   const services = listServiceUnits(config);
   if (busy.length === 0 || !hasWaitedLong || !services.includes(corosync)) return false;
-  const aheadOfCorosync = listUnitsAheadOfCorosync(context);
+  const upToCorosync = services.slice(0, services.indexOf(corosync) + 1);
+  const aheadOfCorosync = upToCorosync.flatMap(unit => progress.unitFacts.get(unit)?.after ?? []);
   if (busy.some(unit => aheadOfCorosync.includes(unit))) return false;
 
   const message = `pacemaker still waits for ${formatShortList(busy)}, which may need corosync, so corosync starts alone`;
@@ -173,10 +174,13 @@ function leaveJobsToPacemaker(context: RunContext, busy: readonly string[], bloc
   return true;
 }
 
-function listUnitsAheadOfCorosync({ config, progress }: RunContext): string[] {
-  const services = listServiceUnits(config);
-  const upToCorosync = services.slice(0, services.indexOf(corosync) + 1);
-  return upToCorosync.flatMap(unit => progress.unitFacts.get(unit)?.after ?? []);
+/** Returns the units that systemd orders before corosync, directly or through services of the file. */
+function listUnitsAheadOfCorosync({ progress }: RunContext): string[] {
+  const services = [...progress.unitFacts.values()];
+  const ahead = new Set([corosync]);
+  for (const unit of ahead)
+    for (const earlier of services.find(({ id }) => id === unit)?.after ?? []) ahead.add(earlier);
+  return [...ahead];
 }
 
 /**

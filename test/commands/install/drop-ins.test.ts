@@ -16,9 +16,13 @@ const storage = config('prerequisites: { store: { unit: store } }');
 const stopOrder = generatedDropInPath('muster-stop-order.target');
 
 /** By unit, the settings of each drop-in that needs a file, except that of the guard. */
-async function written(file: string, units: Record<string, FakeUnit> = {}): Promise<Record<string, string>> {
+async function written(
+  file: string,
+  units: Record<string, FakeUnit> = {},
+  content: Record<string, string> = {},
+): Promise<Record<string, string>> {
   const dropIns = await generateDropIns(
-    createNodeFacts(config(file), { systemd: fakeSystemd(node(units)), files: files({}) }),
+    createNodeFacts(config(file), { systemd: fakeSystemd(node(units)), files: files(content) }),
   );
   const filled = dropIns.filter(({ unit, lines }) => lines.length > 0 && unit !== rejoinGuardUnit);
   return Object.fromEntries(
@@ -238,4 +242,40 @@ describe('plan --fix on a node without muster install', () => {
     );
     expect(JSON.stringify(testNode.record())).not.toContain(earlierStopOrder);
   });
+});
+
+test.each([
+  { agent: 'systemd:web', service: 'docker' },
+  { agent: 'ocf:heartbeat:VirtualDomain', service: 'libvirtd' },
+])('$service gets no order after pacemaker beside a resource $agent', async ({ agent, service }) => {
+  const units = {
+    [`${service}.service`]: usual,
+    'db.service': { after: ['docker.service'], forgotten: true },
+    'web.service': { requires: ['db.service'], after: ['db.service'], forgotten: true },
+  };
+  const content = { [cibPath]: cib(primitive('one', agent)) };
+  expect(await written(`services: [corosync, pacemaker, ${service}]`, units, content)).toEqual({
+    'muster-gate.service': `Before=${service}`,
+  });
+});
+
+test.each([
+  { agent: 'systemd:web', order: 'After=blk-availability' },
+  { agent: 'systemd:iscsid', order: undefined },
+])('beside a resource $agent, the stop order is $order', async ({ agent, order }) => {
+  const units = { 'blk-availability.service': { after: ['iscsid.service', 'multipathd.service'] } };
+  const dropIns = await written('services: [multipathd, corosync, pacemaker]', units, {
+    [cibPath]: cib(primitive('one', agent)),
+  });
+  expect(dropIns['muster-stop-order.target']).toBe(order);
+});
+
+test('a masked service keeps its lines', async () => {
+  const content = {
+    [generatedDropInPath('muster-gate.service')]: '[Unit]\nBefore=app.service\n',
+    [generatedDropInPath('app.service')]: '[Unit]\nAfter=pacemaker.service\n',
+  };
+  expect(
+    await written('services: [corosync, pacemaker, app]', { 'app.service': { loadState: 'masked' } }, content),
+  ).toEqual({ 'muster-gate.service': 'Before=app', 'app.service': 'After=pacemaker' });
 });

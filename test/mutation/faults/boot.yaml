@@ -227,8 +227,8 @@ src/start/services/queued-job-order.ts:
   test: test/start/services/queued-job-order.test.ts
   only-first-later-parked:
     means: a later service overtakes one that waits
-    code: .slice(first) .filter
-    becomes: .slice(first, first + 1) .filter
+    code: .slice(first) .map
+    becomes: .slice(first, first + 1) .map
   optional-qdevice-parks-all:
     means: an optional corosync-qdevice makes muster park the boot
     code: required || unit !== qdevice

@@ -1,7 +1,9 @@
 /** Whole boots in which the file lists more services than the daemons. */
 import { describe, expect, test } from 'vitest';
+import { cibPath } from '../../../src/cluster/pacemaker/cib.ts';
 import { corosync, pacemaker, pcsd, qdevice } from '../../../src/cluster/unit-names.ts';
 import { gateUnit } from '../../../src/system/muster-units.ts';
+import { cib, primitive } from '../../advice/support/cib.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import {
   afterBoot,
@@ -156,4 +158,18 @@ describe('a corosync with a condition of its own', () => {
     machine.world.host.commands.answer(asked, { exitCode: 1 });
     expect([(await machine.run('up')).code, machine.startsOf(pacemaker)]).toEqual([1, []]);
   });
+});
+
+test('a later service keeps its job if a resource is ordered after it', async () => {
+  const [slow, docker, web] = ['slow.service', 'docker.service', 'web.service'];
+  const node = await boot({
+    file: 'version: 1\nservices: [corosync, pacemaker, slow, docker]',
+    enabled: [{ name: slow, after: [pacemaker], starts: [{ takes: 40_000 }] }, { name: docker }],
+    units: [{ name: web, after: [docker] }],
+    gated: [slow, docker],
+  });
+  node.world.host.files.put(cibPath, { text: cib(primitive('web', 'systemd:web')) });
+  node.systemctl(10_000, 'start', web);
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.started().filter(unit => unit === docker || unit === web)).toEqual([docker, web]);
 });

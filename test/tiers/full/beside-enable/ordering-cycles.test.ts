@@ -68,7 +68,10 @@ compareBesideEnable([
     lab: { daemons: 'dummy-pcsd' },
     config: `${defaultConfig}services: [corosync, pacemaker, docker]\n`,
     site: { 'docker.service': oneshot({}) },
-    files: unitFiles({ 'web.service': oneshot({ unit: ['Requires=docker.service', 'After=docker.service'] }) }),
+    files: unitFiles({
+      'web.service': oneshot({ unit: ['Requires=db.service', 'After=db.service'] }),
+      'db.service': oneshot({ unit: ['Requires=docker.service', 'After=docker.service'] }),
+    }),
     events: [
       {
         title: 'muster warns of the new resource',
@@ -76,7 +79,7 @@ compareBesideEnable([
           ...bootCompletely,
           until(`cibadmin --create --scope resources --xml-text '${stoppedWeb}'`),
           until('grep -q web-role /var/lib/pacemaker/cib/cib.xml'),
-          withMuster('muster plan | tr -s " \\n" " " | grep "the resource web.service needs the opposite order"'),
+          withMuster('muster plan | tr -s " \\n" " " | grep "the resource web needs the opposite order"'),
         ],
         wanted: 'up',
       },

@@ -77,6 +77,21 @@ compareBesideEnable([
   },
   {
     ...onDummies,
+    title: 'a helper with StopWhenUnneeded=',
+    config: parksSoon,
+    site: { 'app.service': afterCluster('Requires=helper.service') },
+    files: unitFiles({ 'helper.service': oneshot({ unit: ['StopWhenUnneeded=yes'] }) }),
+    events: [
+      {
+        title: 'stops with its user after a start by hand',
+        steps: [...bootAndPark, ...startWithoutMuster, waitFor('app.service'), 'systemctl stop app'],
+        wanted: 'up',
+        checks: [hasState('helper.service', 'inactive')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
     title: 'a transient unit that has waited',
     config: parksSoon,
     site: { 'app.service': afterCluster(), 'starter.service': oneshot({ start: runTransient }) },

@@ -1,7 +1,7 @@
 /** What the stop order must do at a power-off, and must not do to a boot. */
 import { expect } from 'vitest';
 import { waitsFor } from '../checks.ts';
-import { boot, debian11To13, defaultConfig, waitFor, withMuster, type Life, type Step } from '../life.ts';
+import { boot, debian11To13, defaultConfig, waitFor, withMuster, type Event, type Life, type Step } from '../life.ts';
 import { oneshot } from '../unit-texts.ts';
 
 const log = '/srv/stops';
@@ -37,6 +37,23 @@ const resourceHasStopped: Step = async node => {
   );
   expect(results).toEqual([expect.stringMatching(/n1: (?:0 \()?ok/i)]);
 };
+
+const dbBecomesResource: readonly Event[] = [
+  { title: 'a boot', steps: [boot], wanted: 'up' },
+  {
+    title: 'a power-off and a boot',
+    steps: [
+      'until cibadmin --query >/dev/null; do sleep 0.2; done',
+      `cibadmin --create --scope resources --xml-text '<primitive id="db" class="systemd" type="db"/>'`,
+      'until crm_resource --locate --resource db 2>&1 | grep -q "running on"; do sleep 0.2; done',
+      powerOff,
+      resourceHasStopped,
+      powerOn,
+      waitFor('db.service'),
+    ],
+    wanted: 'up',
+  },
+];
 
 export const stopOrderLives: readonly Life[] = [
   {
@@ -97,21 +114,14 @@ export const stopOrderLives: readonly Life[] = [
     lab: { daemons: 'dummy-pcsd' },
     files: { '/etc/systemd/system/db.service': '[Service]\nExecStart=/bin/sleep infinity\n' },
     config: `${defaultConfig}stopAfterPacemaker: [db]\n`,
-    events: [
-      { title: 'a boot', steps: [boot], wanted: 'up' },
-      {
-        title: 'a power-off and a boot',
-        steps: [
-          'until cibadmin --query >/dev/null; do sleep 0.2; done',
-          `cibadmin --create --scope resources --xml-text '<primitive id="db" class="systemd" type="db"/>'`,
-          'until crm_resource --locate --resource db 2>&1 | grep -q "running on"; do sleep 0.2; done',
-          powerOff,
-          resourceHasStopped,
-          powerOn,
-          waitFor('db.service'),
-        ],
-        wanted: 'up',
-      },
-    ],
+    events: dbBecomesResource,
+  },
+  {
+    title: 'a resource ahead of blk-availability, as iscsid is',
+    suites: debian11To13,
+    lab: { daemons: 'dummy-pcsd' },
+    site: { 'blk-availability.service': oneshot({ unit: ['After=db.service'] }) },
+    files: { '/etc/systemd/system/db.service': '[Service]\nExecStart=/bin/sleep infinity\n' },
+    events: dbBecomesResource,
   },
 ];
