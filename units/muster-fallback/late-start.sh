@@ -119,7 +119,7 @@ finish_unparking() {
 
 # A run does this itself. src/start/gate/parking/stop-when-unneeded.ts explains the marker.
 allow_stop_when_unneeded() {
-  corosync_marker=parked-by-muster@corosync.service.target
+  corosync_marker='parked-by-muster@corosync.service.target'
   [ -d "$runtime_units/$corosync_marker.d" ] && ! is_anybody_requesting || return 0
   is_any_in_file "$(units_in "$corosync_marker" Wants)" || stop_alone "$corosync_marker"
 }

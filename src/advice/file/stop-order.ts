@@ -1,5 +1,5 @@
 /** Works out which units systemd has to stop after pacemaker, and checks whether it does. */
-import { listResourceSystemdUnits, readCib, type CibResource } from '../../cluster/pacemaker/cib.ts';
+import { findUnitsOfResources } from '../../cluster/pacemaker/resource-units.ts';
 import {
   clusterDaemonUnits,
   getResourceManagerUnit,
@@ -10,12 +10,11 @@ import {
 import { listUnitsToStopAfterPacemaker } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
-import { walkBreadthFirst, type DependencyPathsByUnit } from '../../lib/graph.ts';
+import type { DependencyPathsByUnit } from '../../lib/graph.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { generatedDropInPath, musterServiceUnit, stopOrderTarget, stopOrderUnit } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
-import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
+import type { UnitState } from '../../system/systemd/systemd.ts';
 import { isUnitName } from '../../system/systemd/unit-name.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
 import { findUnitsOrderedAfter, findUnitsThatStopAfter } from '../checks/unit-order.ts';
@@ -45,17 +44,18 @@ const storageTeardownUnits = ['blk-availability.service', 'iscsi-shutdown.servic
 
 /** Finds storage and network units that systemd could stop while pacemaker still stops its resources. */
 export async function checkStopOrder(node: NodeFacts): Promise<Finding[]> {
-  const units = listUnitsToStopAfterPacemaker(node.config);
+  const isInForce = (await node.unit(stopOrderUnit)).unitFileState === 'enabled';
+  const teardown = isInForce ? await findTeardownToStopAfterPacemaker(node) : [];
+  const units = [...listUnitsToStopAfterPacemaker(node.config), ...teardown];
   const manager = node.services.find(unit => unit === pacemaker || unit === pacemakerRemote);
   if (units.length === 0 || manager === undefined) return [];
 
   const safe = await findUnitsThatStopAfter(manager, units, node);
-  const isInForce = (await node.unit(stopOrderUnit)).unitFileState === 'enabled';
   const written = isInForce ? await readInstalledStopOrder(node.files) : [];
   const exposed = units.filter(unit => !safe.has(unit) && !written.includes(unit));
   if (exposed.length === 0) return [];
 
-  const ordered = await findUnitsToStopAfterPacemaker(node);
+  const ordered = [...(await findUnitsToStopAfterPacemaker(node)), ...teardown];
   const states = await node.states(exposed.filter(unit => ordered.includes(unit)));
   // Report a unit only once if it is listed under two names, such as iscsi.service and open-iscsi.service on Debian.
   const distinct = [...states.values()].filter(({ name, id }) => name === id || !states.has(id));
@@ -135,26 +135,12 @@ async function describeCyclesThroughResources(node: NodeFacts): Promise<string[]
   });
 }
 
-/** pacemaker gives its resources Before=pacemaker.service. With After= on pacemaker, this service would close a cycle. */
+/** Returns the id of a resource through which this service would close a cycle, if it had After= on pacemaker. */
 export async function findResourceOrderedAfter(service: string, node: NodeFacts): Promise<string | undefined> {
-  const resources = (await readCib(node.files).catch(logError))?.resources ?? [];
-  // systemd has not loaded a stopped resource, nor the units that only this resource pulls in.
-  const listStartedAhead = async (name: string): Promise<string[]> => {
-    const unit = await node.unit(name);
-    return isUp(unit) ? [] : listPulledInUnits(unit).filter(other => unit.after.includes(other));
-  };
-  const paths = await walkBreadthFirst(resources.flatMap(listUnitsOrderedBeforePacemaker), level =>
-    Promise.all(level.map(listStartedAhead)),
-  );
-  const [found] = (await findUnitsOrderedAfter([service], [...paths.keys()], node)).keys();
-  const [root = ''] = paths.get(found ?? '') ?? [];
-  return resources.find(resource => listUnitsOrderedBeforePacemaker(resource).includes(root))?.id;
-}
-
-/** The agent VirtualDomain writes such an order for libvirtd. */
-function listUnitsOrderedBeforePacemaker(resource: CibResource): string[] {
-  if (resource.agent === 'ocf:heartbeat:VirtualDomain') return ['libvirtd.service'];
-  return listResourceSystemdUnits(resource).filter(isUnitName);
+  const cib = await node.cib().catch(logError);
+  const resourceByUnit = await findUnitsOfResources(cib?.resources ?? [], node.unit);
+  const [unit = ''] = (await findUnitsOrderedAfter([service], [...resourceByUnit.keys()], node)).keys();
+  return resourceByUnit.get(unit);
 }
 
 /**

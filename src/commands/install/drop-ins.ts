@@ -169,11 +169,14 @@ async function readOrderOfMaskedServices(node: NodeFacts): Promise<GeneratedUnit
   });
 }
 
-/** Returns the units that come after this service once somebody enables it, or once pacemaker starts a resource. */
+/** Returns the units that come after this service once it is enabled, the stop order is written, or a resource runs. */
 async function findFutureSuccessors(unit: string, node: NodeFacts): Promise<string[]> {
   const isAfterBoot = (await findUnitsOrderedAfter(['multi-user.target'], [unit], node)).has(unit);
   const successors = isAfterBoot ? [] : ['multi-user.target'];
-  if (await findResourceOrderedAfter(unit, node)) successors.push(getResourceManagerUnit(node.config));
+  const teardown = await findTeardownToStopAfterPacemaker(node);
+  const precedesStopOrder = (await findUnitsOrderedAfter([unit], teardown, node)).size > 0;
+  if (precedesStopOrder || (await findResourceOrderedAfter(unit, node)))
+    successors.push(getResourceManagerUnit(node.config));
   return successors;
 }
 

@@ -1,5 +1,6 @@
 /** Keeps the boot's queued jobs in the order of muster.yaml, and parks as few as systemd's own ordering allows. */
-import { listResourceSystemdUnits, readCib } from '../../cluster/pacemaker/cib.ts';
+import { readCib } from '../../cluster/pacemaker/cib.ts';
+import { findUnitsOfResources } from '../../cluster/pacemaker/resource-units.ts';
 import {
   clusterDaemonUnits,
   corosync,
@@ -13,7 +14,6 @@ import { gateUnit, isMusterUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isUp, type Systemd, type UnitCondition, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
-import { isUnitName } from '../../system/systemd/unit-name.ts';
 import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import {
   isNeverParked,
@@ -122,13 +122,14 @@ export async function findLaterServicesToPark(context: RunContext, graph: Waitin
   return toPark.filter(id => !aheadOfResources.includes(id));
 }
 
-/** A `systemd:` resource waits for such a unit only while that has a job. */
+/** A resource waits for such a unit only while that has a job. */
 async function findUnitsAheadOfResources(units: readonly string[], { files, systemd }: Ports): Promise<string[]> {
   if (units.length === 0) return [];
   const cib = await readCib(files).catch(logError);
-  const resources = (cib?.resources ?? []).flatMap(listResourceSystemdUnits).filter(isUnitName);
-  const orders = await Promise.all(resources.map(resource => systemd.order(resource, 'after')));
-  return units.filter(unit => orders.some(after => after.includes(unit)));
+  const readUnit = createCachedUnitReader(systemd);
+  const ofResources = await findUnitsOfResources(cib?.resources ?? [], readUnit);
+  const facts = await Promise.all([...ofResources.keys()].map(readUnit));
+  return units.filter(unit => facts.some(({ id, after }) => id === unit || after.includes(unit)));
 }
 
 /** Returns the services from the first daemon to the last. pacemaker does not wait for an optional corosync-qdevice. */

@@ -105,3 +105,9 @@ test.each([
   const found = await checkInstalledStopOrder(facts(units, content, 'services: [corosync, pacemaker, docker]'));
   expect(found).toHaveLength(count);
 });
+
+test('blk-availability is reported if it is newer than the stop order', async () => {
+  const units = { [stopOrderUnit]: { unitFileState: 'enabled' }, 'blk-availability.service': store };
+  const found = await checkStopOrder(facts(units, written));
+  expect(found.map(({ message }) => message)).toEqual([expect.stringContaining('may stop blk-availability.service')]);
+});

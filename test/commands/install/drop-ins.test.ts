@@ -279,3 +279,11 @@ test('a masked service keeps its lines', async () => {
     await written('services: [corosync, pacemaker, app]', { 'app.service': { loadState: 'masked' } }, content),
   ).toEqual({ 'muster-gate.service': 'Before=app', 'app.service': 'After=pacemaker' });
 });
+
+test('a later service ahead of blk-availability gets no order after pacemaker', async () => {
+  const units = { 'rbdmap.service': usual, 'blk-availability.service': { after: ['rbdmap.service'] } };
+  expect(await written('services: [corosync, pacemaker, rbdmap]', units)).toEqual({
+    'muster-gate.service': 'Before=rbdmap',
+    'muster-stop-order.target': 'After=blk-availability',
+  });
+});

@@ -2,6 +2,7 @@
  * Installs muster on a node that may be off, with the steps of `muster install` itself. A node has no systemd then, so
  * every service counts as an ordinary one without an order of its own. test/tiers/node/install/deploy.test.ts compares the two.
  */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createNodeFacts, type NodeFactsPorts } from '../../../../src/advice/checks/node-facts.ts';
 import { corosync } from '../../../../src/cluster/unit-names.ts';
@@ -44,7 +45,9 @@ export async function unpack(node: LabNode): Promise<void> {
 export async function installAtBoot(node: LabNode): Promise<void> {
   const context = { files: filesOf(node), commands: systemctlOf(node), printProgress: () => undefined, dryRun: false };
   const config = await configOf(node, context.files);
-  const dropIns = await generateDropIns(createNodeFacts(config, { files: context.files, systemd: ordinaryUnits }));
+  const dropIns = await generateDropIns(
+    createNodeFacts(config, { files: context.files, systemd: ordinaryUnitsOf(node) }),
+  );
   const options = { record: emptyInstallRecord, dropIns, unitFiles: createOfflineUnitEnabler(context) };
   const { steps, changes } = await planBootTakeover(config, options, context);
   const [, end] = planInstallRecordWrites(context.files, emptyInstallRecord, changes);
@@ -61,12 +64,16 @@ async function configOf(node: LabNode, files: FileSystemPort): Promise<Config> {
   return read(await node.read(configPath)) ?? read('version: 1\n')!;
 }
 
-const ordinaryUnits: NodeFactsPorts['systemd'] = {
-  unit: name => Promise.resolve(decodeUnit(name, { LoadState: 'loaded', After: ['basic.target'] })),
-  list: names => Promise.resolve(names.map(name => decodeUnit(name, { LoadState: 'loaded' }))),
-  settings: () => Promise.resolve(undefined),
-  order: () => Promise.resolve([]),
-};
+function ordinaryUnitsOf({ root }: LabNode): NodeFactsPorts['systemd'] {
+  const loadStateOf = (name: string): string =>
+    ['etc', 'lib'].some(folder => existsSync(join(root, folder, 'systemd/system', name))) ? 'loaded' : 'not-found';
+  return {
+    unit: name => Promise.resolve(decodeUnit(name, { LoadState: 'loaded', After: ['basic.target'] })),
+    list: names => Promise.resolve(names.map(name => decodeUnit(name, { LoadState: loadStateOf(name) }))),
+    settings: () => Promise.resolve(undefined),
+    order: () => Promise.resolve([]),
+  };
+}
 
 function filesOf({ root }: LabNode): FileSystemPort {
   const onDisk = Object.entries(hostFiles).map(([name, method]) => [

@@ -1,0 +1,28 @@
+/** Finds the units that systemd orders before pacemaker while a resource runs on this node. */
+import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { findReachableUnits, listPulledInUnits, type UnitFactsReader } from '../../system/systemd/unit-graph.ts';
+import { isUnitName } from '../../system/systemd/unit-name.ts';
+import { listResourceSystemdUnits, type CibResource } from './cib.ts';
+
+/** Maps each such unit to the id of a resource. It includes those that systemd loads only with their resource. */
+export async function findUnitsOfResources(
+  resources: readonly CibResource[],
+  readUnit: UnitFactsReader,
+): Promise<ReadonlyMap<string, string>> {
+  const resourceByUnit = new Map<string, string>();
+  for (const resource of resources) {
+    const units = await findReachableUnits(listOrderedUnits(resource), readUnit, listUnitsStartedAhead);
+    for (const unit of units) resourceByUnit.set(unit, resource.id);
+  }
+  return resourceByUnit;
+}
+
+/** pacemaker gives a `systemd:` resource Before= on itself, and the agent VirtualDomain writes that order for libvirtd. */
+function listOrderedUnits(resource: CibResource): string[] {
+  if (resource.agent === 'ocf:heartbeat:VirtualDomain') return ['libvirtd.service'];
+  return listResourceSystemdUnits(resource).filter(isUnitName);
+}
+
+function listUnitsStartedAhead(unit: UnitFacts): string[] {
+  return isUp(unit) ? [] : listPulledInUnits(unit).filter(other => unit.after.includes(other));
+}
