@@ -77,7 +77,7 @@ export const configFileFindings = {
     'To start the cluster without it after that time, add `required: false`. Otherwise remove `timeout`.',
   ),
   'stop-order': defineWarningFinding(
-    'At shutdown, systemd may stop a unit or mount of the file while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already. A resource, or a unit that starts after the cluster, cannot also stop after it.',
+    'At shutdown, systemd may stop a unit or mount of the file while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already. A resource, or a unit that starts after the cluster, cannot also stop after it. A service that a resource is ordered after cannot stop before pacemaker.',
     'Run `muster plan --fix` or `muster install`. They write `After=` lines for muster-stop-order.target, as each run of muster does.',
   ),
   'taken-literally': defineWarningFinding(
