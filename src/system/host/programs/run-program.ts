@@ -43,6 +43,14 @@ interface RunOptions extends CommandOptions {
   readonly line?: TextListener;
 }
 
+let homeFolder: string | undefined;
+
+/** muster looks the user up only once, because each lookup blocks the whole process while sssd or LDAP is slow. */
+function getHomeFolder(): string {
+  homeFolder ??= userInfo().homedir;
+  return homeFolder;
+}
+
 /**
  * Returns the environment variables for every program that muster runs. None is inherited from muster, because a check
  * must give the same answer by hand and at boot.
@@ -50,8 +58,7 @@ interface RunOptions extends CommandOptions {
 const buildEnvironment = (folders = programSearchPath) => ({
   PATH: folders.join(':'),
   LANG: 'C.UTF-8',
-  // systemd assumes this folder for root too. A lookup would freeze all of muster while sssd or LDAP hangs.
-  HOME: process.geteuid?.() === 0 ? '/root' : userInfo().homedir,
+  HOME: getHomeFolder(),
 });
 
 /**
