@@ -203,7 +203,10 @@ async function resolveName({ name, type, server }: DnsQuery, signal: AbortSignal
     }
   });
 
-  const all = (await untilAborted(Promise.all(tries), signal).catch(ignoreAbort(signal))) ?? [silentServer];
+  // A server may drop the query for one type, and the answer for the other one still counts.
+  const all = await Promise.all(
+    tries.map(async query => (await untilAborted(query, signal).catch(ignoreAbort(signal))) ?? silentServer),
+  );
   resolver.cancel();
   const answers = all.flatMap(result => ('answers' in result ? result.answers : []));
   return answers.length > 0 ? { answers } : (all.find(result => 'reason' in result) ?? { answers });

@@ -49,6 +49,12 @@ describe('resolving by a name server', () => {
     expect(answer).toEqual({ answers: ['["hello"]'] });
   });
 
+  it('takes the IPv4 address from a server that drops queries for AAAA', async () => {
+    const isForAaaa = (query: Buffer): boolean => query.readUInt16BE(query.indexOf(0, 12) + 1) === 28;
+    const server = await nameServer(zone, '127.0.0.1', isForAaaa);
+    expect(await resolve({ name: 'four.example.com', server }, 2000)).toEqual({ answers: ['10.9.0.5'] });
+  });
+
   it('says what is wrong', async () => {
     const server = await nameServer(zone);
     expect(await resolve({ name: 'other.example.com', server })).toMatchObject({ reasonCode: 'unknown-name' });
