@@ -33,7 +33,8 @@ const assignment =
 export function parseEnvironmentFile(text: string): ReadonlyMap<string, string> {
   const found = [...text.replaceAll('\r', '\n').matchAll(assignment)];
   const all = found.map(([, name = '', quoted = '', rest = '']) => [name, parseValue(quoted, rest)] as const);
-  return new Map(all.filter(([, value]) => value !== ''));
+  // The last assignment wins, even if it is empty.
+  return new Map([...new Map(all)].filter(([, value]) => value !== ''));
 }
 
 function parseValue(quoted: string, rest: string): string {

@@ -18,6 +18,7 @@ test.each<[string, Record<string, string>]>([
   ['A=\nexport B=1\nC\nD="two\nlines"\n', { D: 'two\nlines' }],
   ['A=1\r\nB=a\\\r\nb\r\nC=3\r\n', { A: '1', B: 'a', C: '3' }],
   ['A=1\nA=2\n', { A: '2' }],
+  ['A=1\nA=""\n', {}],
 ])('%j', async (text, values) => {
   expect(await read(text)).toEqual({ file: '/etc/sysconfig/sbd', values: new Map(Object.entries(values)) });
 });
