@@ -16,6 +16,7 @@ import {
   configOmitsGatedDaemons,
   getClusterStackState,
   isBootRun,
+  listConfiguredDaemons,
   listServiceUnits,
   type RunContext,
 } from '../context/run-context.ts';
@@ -98,6 +99,7 @@ async function retryWhileStackFails(
       // Begin to diagnose the failure now, because muster may stop corosync and pacemaker next.
       void diagnostics.diagnose(ending);
       if (onFailure === 'leave') return giveUp();
+      if (await isWaitingForPeers(context)) return giveUp('left as it is: its peers need this node for their quorum');
     }
 
     const rollBack = () => rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
@@ -192,6 +194,11 @@ async function preflight(context: RunContext): Promise<RunEnding | undefined> {
     if (failure) return { outcome: 'held', reason: `${name} ${failure.fact}`, advice: failure.remedy, culprit: name };
   }
   return undefined;
+}
+
+async function isWaitingForPeers({ config, probes, stop, unitStates }: RunContext): Promise<boolean> {
+  const areDaemonsUp = listConfiguredDaemons(config).every(daemon => isUp(unitStates.get(daemon)));
+  return areDaemonsUp && (await probes.waitsForAll(stop.signal));
 }
 
 /** Returns why restarting corosync and pacemaker is pointless, or undefined if it may help. */

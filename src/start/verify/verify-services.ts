@@ -205,7 +205,7 @@ export class ServiceVerifier {
     try {
       const failure = await this.#waitUntilWorking(check, signal);
       if (!failure) {
-        if (unit === corosync) unitStates.when(unit, isDownWithoutRestart, onCorosyncDown, this.#abandoned);
+        if (unit === corosync) this.#whenConfirmedDown(check, onCorosyncDown);
         const hasLeftStandby = unit === pacemaker && (await leaveStandbyIfConfigured(this.#context, signal));
         if (hasLeftStandby) this.#reportCluster({ standby: false });
         check.result = { is: 'ready' };
@@ -387,6 +387,18 @@ export class ServiceVerifier {
     if (!isDownWithoutRestart(unitStates.get(unit))) return undefined;
     const details = await ports.systemd.details(unit);
     return isDownWithoutRestart(details) ? describeServiceExit(details) : undefined;
+  }
+
+  #whenConfirmedDown(check: ServiceCheck, listener: () => void): void {
+    const confirm = async (): Promise<void> => {
+      if (await this.#confirmDown(check)) listener();
+    };
+    this.#context.unitStates.when(
+      check.unit,
+      isDownWithoutRestart,
+      () => void confirm().catch(logError),
+      this.#abandoned,
+    );
   }
 
   /** Waits for `duration`, and then checks each ready service again. Ends early if one goes down. */

@@ -137,6 +137,11 @@ describe('it is not started again, and why is said', () => {
       { cluster: { quorate: false, waitForAll: true }, stack: { requireQuorum: true } },
       /not started again: without quorum it only waits for its peers/,
     ),
+    left(
+      'while it only waits for its peers, even with onFailure: stop',
+      { cluster: { quorate: false, waitForAll: true }, stack: { requireQuorum: true, onFailure: 'stop' } },
+      /left as it is: its peers need this node/,
+    ),
     left('when the rest would lose quorum', { cluster: { members: 2, quorum: 2 } }, /left as it is: .* loses quorum/),
     left('while fencing is pending', { cluster: { toBeFenced: ['n2'] } }, /left as it is: fencing of n2 is pending/),
     left(

@@ -16,6 +16,12 @@ describe('a service that goes down after it was ready, and that systemd starts a
       tells: ['service-ready pacemaker 2.3s', 'service-observed pacemaker 4.3s', 'service-ready pacemaker 7.3s'],
     },
     {
+      title: 'corosync, while pacemaker still joins',
+      cluster: { joins: 9000 },
+      daemons: { corosync: { restartAfter: 100, starts: [{ takes: 300, dies: { after: 4000, exitStatus: 1 } }, {}] } },
+      comes: [...starts, '13.8s ready 0'],
+    },
+    {
       title: 'pcsd, a moment before the end: it is waited for',
       cluster: { joins: 9000 },
       daemons: { pcsd: { restartAfter: 3000, starts: [{ takes: 300, dies: { after: 8500, exitStatus: 1 } }, {}] } },
