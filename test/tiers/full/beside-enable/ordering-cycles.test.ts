@@ -8,6 +8,7 @@ import {
   onDummies,
   waitFor,
   withMuster,
+  type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
@@ -20,7 +21,37 @@ const setRoleOfWeb = (role: string): string => `crm_resource --resource web --me
 const stoppedWeb = `<primitive id="web" class="systemd" type="web"><meta_attributes id="web-meta">
 <nvpair id="web-role" name="target-role" value="Stopped"/></meta_attributes></primitive>`;
 
+const stoppedGuest = stoppedWeb.replace(
+  'class="systemd" type="web"',
+  'class="ocf" provider="heartbeat" type="VirtualDomain"',
+);
+/** The agent writes this order when it starts a guest. */
+const orderLikeVirtualDomain: Step = node =>
+  node.write('/run/systemd/system/resource-agents-deps.target.d/libvirt.conf', '[Unit]\nAfter=libvirtd.service\n');
+
 compareBesideEnable([
+  {
+    title: 'libvirtd after pacemaker, beside a VirtualDomain',
+    lab: { daemons: 'dummy-pcsd' },
+    config: `${defaultConfig}services: [corosync, pacemaker, libvirtd]\n`,
+    site: { 'libvirtd.service': oneshot({}) },
+    events: [
+      {
+        title: 'makes no cycle at shutdown',
+        steps: [
+          ...bootCompletely,
+          until(`cibadmin --create --scope resources --xml-text '${stoppedGuest}'`),
+          until('grep -q web-role /var/lib/pacemaker/cib/cib.xml'),
+          ...bootCompletely,
+          orderLikeVirtualDomain,
+          'systemctl daemon-reload; systemctl is-active resource-agents-deps.target',
+          ...bootCompletely,
+          shutdownHadNoCycle,
+        ],
+        wanted: 'up',
+      },
+    ],
+  },
   {
     ...onDummies,
     title: 'an alias in the file, which lists it against the order of the units',

@@ -1,4 +1,5 @@
 /** Three nodes boot, and the storage comes on only two of them. */
+import { rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { knownCib } from '../../../harnesses/lab/cluster-files.ts';
 import { suites, type Suite } from '../../../harnesses/lab/debian-tree.ts';
@@ -9,6 +10,7 @@ import { pickSuitesForTurn } from '../../../harnesses/lab/turns.ts';
 import { fenceDevice, installFenceAgent, timesAsked } from '../../lab/support/cluster/fence-agent.ts';
 import { awaitBootRun, clusterWasNeverStarted, deploy } from '../../lab/support/site.ts';
 
+const confPath = '/etc/corosync/corosync.conf';
 const cib = knownCib(3)
   .replace('name="stonith-enabled" value="false"', 'name="stonith-enabled" value="true"')
   .replace('<resources/>', `<resources>${fenceDevice('n3')}</resources>`);
@@ -62,7 +64,7 @@ describe.each(pickSuitesForTurn(suites))('the third node of %s', suite => {
     expect(await fencings(lab)).toBe(0);
   });
 
-  it('does not wait if it boots after its peers', async () => {
+  it.for(['present', 'late'])('does not wait if it boots after its peers, with a %s corosync.conf', async conf => {
     await using lab = await threeNodes(suite, file(true, '8s'));
     const peers = [lab.node('n1'), lab.node('n2')];
     await Promise.all(peers.map(node => node.boot()));
@@ -70,9 +72,16 @@ describe.each(pickSuitesForTurn(suites))('the third node of %s', suite => {
     for (const node of peers) await awaitJournal(node, ': ready at');
 
     const n3 = lab.node('n3');
+    const text = await n3.read(confPath);
+    if (conf === 'late') await rm(await n3.path(confPath));
     await n3.boot();
-    await awaitJournal(n3, 'clock: not met ');
-    expect(await n3.journal()).toMatch(/clock: not met before this node had to follow its peers/);
+    if (conf === 'late') {
+      await awaitJournal(n3, 'clock: not met ');
+      await n3.write(confPath, text);
+    }
+    const name = conf === 'late' ? 'san' : 'clock';
+    await awaitJournal(n3, `${name}: not met `);
+    expect(await n3.journal()).toContain(`${name}: not met before this node had to follow its peers`);
   });
 
   it('waits for its storage if its ring address comes after the default route', async () => {
