@@ -8,6 +8,7 @@
 #   unpark      muster-unpark.service: requests the parked units when somebody starts the cluster.
 #   catch-up    muster-catch-up.service: starts again what has failed after a boot that ended without the cluster.
 #   hand-back   the removal of muster: leaves in /run all that the parked units need to start with the cluster.
+#   before-stop muster-stop-order.service: starts `follow-stop`, which keeps muster's orders from blocking a resource.
 #
 # The files of src/start/gate explain what muster writes for this script. Tests hold both sides to it.
 set -fu
@@ -67,6 +68,7 @@ follows_start=
 . ./stopped-wants.sh
 . ./holds.sh
 . ./watch.sh
+. ./resource-stops.sh
 
 case ${1:-} in
   watch) watch ;;
@@ -75,5 +77,7 @@ case ${1:-} in
   unpark) unpark ;;
   catch-up) catch_up ;;
   hand-back) hand_back ;;
-  *) echo '<3>usage: muster-fallback watch|gate-ended|once|unpark|catch-up|hand-back' >&2 && exit 2 ;;
+  before-stop) before_stop ;;
+  follow-stop) follow_stop "$2" "$3" ;;
+  *) echo '<3>usage: muster-fallback watch|gate-ended|once|unpark|catch-up|hand-back|before-stop' >&2 && exit 2 ;;
 esac

@@ -1,5 +1,5 @@
 /** Works out which units systemd has to stop after pacemaker, and checks whether it does. */
-import { findUnitsOfResources } from '../../cluster/pacemaker/resource-units.ts';
+import { findUnitsOfResources, readRunningResourceUnits } from '../../cluster/pacemaker/resource-units.ts';
 import {
   clusterDaemonUnits,
   getResourceManagerUnit,
@@ -130,7 +130,7 @@ async function describeCyclesThroughResources(node: NodeFacts): Promise<string[]
     const resource = await findResourceOrderedAfter(unit, node);
     if (resource === undefined) return [];
     return [
-      `muster stops ${unit} before pacemaker, but the resource ${resource} needs the opposite order. At shutdown, systemd may skip the stop of pacemaker`,
+      `muster stops ${unit} before pacemaker, but the resource ${resource} needs the opposite order. At shutdown, they may stop out of order`,
     ];
   });
 }
@@ -148,7 +148,7 @@ export async function findResourceOrderedAfter(service: string, node: NodeFacts)
  * resource were ordered that way, its stop and pacemaker's would wait for each other, and the node would be fenced.
  */
 async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts): Promise<DependencyPathsByUnit> {
-  const resources = units.length === 0 ? [] : (await readUnitsStartedByPacemaker(node)).filter(isUnitName);
+  const resources = units.length === 0 ? [] : (await readResourceUnits(node)).filter(isUnitName);
   const states = await node.states(resources);
   const withNfs = [...states.values()].some(({ id }) => id === 'nfs-server.service') ? nfsHelpers : [];
   const cluster = [musterServiceUnit, 'multi-user.target', ...resources, ...withNfs];
@@ -160,6 +160,11 @@ async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts):
     ...(await findUnitsOrderedAfter([...node.services, ...cluster], others, node)),
     ...(await findUnitsOrderedAfter([...daemons, ...cluster], teardown, node)),
   ]);
+}
+
+async function readResourceUnits(node: NodeFacts): Promise<string[]> {
+  const running = node.services.includes(pacemakerRemote) ? await readRunningResourceUnits(node.files) : [];
+  return [...(await readUnitsStartedByPacemaker(node)), ...running];
 }
 
 /** True if systemd has loaded the unit, or if it is a mount, which can be active without a unit file. */

@@ -1,4 +1,7 @@
 /** Finds the units that systemd orders before pacemaker while a resource runs on this node. */
+import { logError } from '../../lib/debug-log.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import type { FileSystemPort } from '../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { findReachableUnits, listPulledInUnits, type UnitFactsReader } from '../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../system/systemd/unit-name.ts';
@@ -25,4 +28,13 @@ function listOrderedUnits(resource: CibResource): string[] {
 
 function listUnitsStartedAhead(unit: UnitFacts): string[] {
   return isUp(unit) ? [] : listPulledInUnits(unit).filter(other => unit.after.includes(other));
+}
+
+/** pacemaker gives a unit this drop-in while it runs as a resource. A remote node has no CIB, and so no other sign. */
+export async function readRunningResourceUnits(files: Pick<FileSystemPort, 'list' | 'read'>): Promise<string[]> {
+  const folders = ((await files.list('/run/systemd/system')) ?? []).filter(name => name.endsWith('.d'));
+  return await flatMapAsync(folders, async folder => {
+    const dropIn = await files.read(`/run/systemd/system/${folder}/50-pacemaker.conf`).catch(logError);
+    return dropIn === undefined ? [] : [folder.slice(0, -'.d'.length)];
+  });
 }

@@ -36,6 +36,7 @@ import {
 } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
+import { requeueDroppedStops } from './dropped-stops.ts';
 import { manualInstallPaths } from './layout.ts';
 import { planDaemonReload, runInstallSteps, type InstallContext, type InstallStep } from './steps/steps.ts';
 
@@ -249,6 +250,17 @@ export async function areDropInsManaged(files: FileSystemPort): Promise<boolean>
  * InstallError.
  */
 export async function refreshDropIns(config: Config, context: InstallContext): Promise<void> {
+  const hasChanged = await rewriteDropIns(config, context);
+  const requeued = context.dryRun ? [] : await requeueDroppedStops(context.systemd);
+  if (requeued.length > 0)
+    context.printProgress(`queued the stop jobs that systemd had dropped: ${requeued.join(' ')}`);
+  // systemd does not tell muster's old lines from those of the site, so they may have ruled out an order.
+  if (hasChanged) await rewriteDropIns(config, context);
+  await startStopOrderUnitIfNeeded(config, context);
+}
+
+/** Returns true if it has changed a file. */
+async function rewriteDropIns(config: Config, context: InstallContext): Promise<boolean> {
   // After `muster plan --fix` alone, the node has no guard.
   const hasGuard =
     (await context.files.entry(`${manualInstallPaths.unitFolder}/${corosync}.wants/${rejoinGuardUnit}`)) !== undefined;
@@ -256,6 +268,7 @@ export async function refreshDropIns(config: Config, context: InstallContext): P
     ({ unit }) => hasGuard || unit !== rejoinGuardUnit,
   );
   const steps = await planDropInSteps(dropIns, context.files);
-  await runInstallSteps(steps.length > 0 ? [...steps, planDaemonReload(context)] : [], context);
-  await startStopOrderUnitIfNeeded(config, context);
+  if (steps.length === 0) return false;
+  await runInstallSteps([...steps, planDaemonReload(context)], context);
+  return !context.dryRun;
 }

@@ -35,9 +35,7 @@ const distributionRuntime = '/usr/bin/node';
  * muster.service comes after the files that it needs. Throws InstallError.
  */
 export async function listProgramFilesToInstall(context: InstallContext): Promise<FileToInstall[]> {
-  const scripts = Object.entries(unitShellScripts).map(([name, text]) =>
-    buildTextFileToInstall(getScriptInstallPath(name), 'a script of the units', text, 0o755),
-  );
+  const scripts = Object.keys(unitShellScripts).map(buildScriptToInstall);
   // Write muster.service last, because it may already be enabled, and a reboot half-way must find the other units that
   // it needs.
 
@@ -189,4 +187,13 @@ export async function addUnrecordedFiles(record: InstallRecord, files: FileSyste
  */
 export function listSystemConfigFilesToInstall({ services }: Pick<Config, 'services'>): FileToInstall[] {
   return [presets, needrestart, ...(services.some(({ unit }) => unit === pcsd) ? [pcsdRuby] : [])];
+}
+
+export function buildScriptToInstall(name: string): FileToInstall {
+  return buildTextFileToInstall(
+    getScriptInstallPath(name),
+    'a script of the units',
+    unitShellScripts[name] ?? '',
+    0o755,
+  );
 }

@@ -26,7 +26,12 @@ import type { FileSystemPort } from '../../system/ports.ts';
 import { generateDropIns, refreshDropIns, startStopOrderUnitIfNeeded } from './drop-ins.ts';
 import { planLegacyStopOrderRemoval } from './earlier-versions.ts';
 import { exampleConfigText, unitFileTemplates } from './embedded/texts.ts';
-import { addUnrecordedFiles, buildUnitFileToInstall, listProgramFilesToInstall } from './files.ts';
+import {
+  addUnrecordedFiles,
+  buildScriptToInstall,
+  buildUnitFileToInstall,
+  listProgramFilesToInstall,
+} from './files.ts';
 import {
   configPath,
   detectInstallPaths,
@@ -201,7 +206,8 @@ export async function installStopOrderDropIns(config: Config, context: InstallCo
     (await findUnitsToStopAfterPacemaker(createNodeFacts(config, context))).length > 0
   ) {
     const record = (await readInstallRecord(files)) ?? emptyInstallRecord;
-    const missing = loadState === 'not-found' ? [stopOrderTarget, stopOrderUnit].map(buildUnitFileToInstall) : [];
+    const units = [stopOrderTarget, stopOrderUnit].map(buildUnitFileToInstall);
+    const missing = loadState === 'not-found' ? [buildScriptToInstall('muster-fallback'), ...units] : [];
     const changes = await Promise.all(missing.map(file => planFileWrite(files, file, record)));
     const [begin, end] = planInstallRecordWrites(files, record, changes);
     const enabling = planEnableOrDisable('enable', stopOrderUnit, createOnlineUnitEnabler(context));

@@ -74,7 +74,8 @@ export function files(
     type: path => Promise.resolve().then((): FileType | undefined => (at(path) === undefined ? undefined : 'file')),
     list: folder => {
       const below = Object.keys(content).filter(path => path.startsWith(`${folder}/`));
-      return Promise.resolve(below.length > 0 ? below.map(path => path.slice(folder.length + 1)) : undefined);
+      const names = new Set(below.map(path => path.slice(folder.length + 1).replace(/\/.*/, '')));
+      return Promise.resolve(names.size > 0 ? [...names] : undefined);
     },
     entry: path =>
       Promise.resolve().then(() =>

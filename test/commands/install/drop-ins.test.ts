@@ -177,6 +177,7 @@ describe('plan --fix on a node without muster install', () => {
     const testNode = machine();
     const before = testNode.disk();
     expect(await testNode.fix(storage)).toEqual([
+      'write /etc/systemd/muster-fallback (a script of the units)',
       `write ${unitFolder}/muster-stop-order.target (a unit of muster)`,
       `write ${unitFolder}/muster-stop-order.service (a unit of muster)`,
       'enable muster-stop-order.service',
@@ -286,4 +287,11 @@ test('a later service ahead of blk-availability gets no order after pacemaker', 
     'muster-gate.service': 'Before=rbdmap',
     'muster-stop-order.target': 'After=blk-availability',
   });
+});
+
+test('a remote node leaves a running resource out of the stop order', async () => {
+  const content = { '/run/systemd/system/db.service.d/50-pacemaker.conf': '[Unit]\n' };
+  const units = { 'db.service': usual, 'login.service': usual };
+  const dropIns = await written('services: [pacemaker_remote]\nstopAfterPacemaker: [db, login]', units, content);
+  expect(dropIns['muster-stop-order.target']).toBe('After=login');
 });

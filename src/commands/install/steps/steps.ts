@@ -14,7 +14,8 @@ import { installRecordPath, manPageFolder, replacedFilesBackupFolder } from '../
 import { describePlannedChange, type InstallChange } from './changes.ts';
 
 export interface InstallContext {
-  readonly systemd: NodeFactsPorts['systemd'] & Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload' | 'start'>;
+  readonly systemd: NodeFactsPorts['systemd'] &
+    Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload' | 'start' | 'stop'>;
   readonly files: FileSystemPort;
   readonly commands: CommandRunner;
   readonly program: RunningProgramFiles;

@@ -48,8 +48,8 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     if (unitFileState === 'enabled' && isLinked(unit)) tree.put(`${unitFolder}/multi-user.target.wants/${unit}`, '');
   }
   const systemd = withLinks(fakeSystemd(units), tree);
-  const start = (unit: string) => {
-    systemd.calls.push(`start ${unit}`);
+  const request = (verb: string) => (unit: string) => {
+    systemd.calls.push(`${verb} ${unit}`);
     return Promise.resolve(undefined as never);
   };
   tree.put('/opt/muster/muster.mjs', 'the program, version 1');
@@ -68,7 +68,8 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     manPages: () => Promise.resolve({ command: '.TH MUSTER 8\n', file: '.TH MUSTER.YAML 5\n' }),
     systemd: {
       ...systemd,
-      start,
+      start: request('start'),
+      stop: request('stop'),
       enable: names =>
         Promise.resolve()
           .then(() => killed(`enable ${names.join(' ')}`))

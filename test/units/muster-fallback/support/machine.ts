@@ -40,6 +40,7 @@ const defaults = {
   StoppedMeanwhile: '',
   StopWhenUnneeded: 'no',
   FragmentPath: '',
+  DropInPaths: '',
   Type: 'simple',
   After: '',
   Before: '',
@@ -174,7 +175,7 @@ export class Machine {
       STAND_IN_SECONDS: `${seconds}`,
       STAND_IN_SLOWNESS: `${slowness}`,
     };
-    const argv = ['-c', `. ${quoted(standIns)}; . "$0"`, program, verb];
+    const argv = ['-c', `. ${quoted(standIns)}; . "$0"`, program, ...verb.split(' ')];
     const { status, stdout, stderr } = spawnSync('/bin/sh', argv, { env, encoding: 'utf8', timeout: 60_000 });
     const complaint = stderr.replace(/^<\d>.*\n/gm, '') + (this.read('/stand-ins/unknown') ?? '');
     if (status === null || complaint !== '') throw new Error(`muster-fallback ${verb}: ${complaint || 'killed'}`);

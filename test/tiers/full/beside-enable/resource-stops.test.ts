@@ -1,0 +1,119 @@
+/** No order of muster makes the stop of a resource fail, because that would get the node fenced. */
+import { expect } from 'vitest';
+import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import {
+  boot,
+  debian11To13,
+  defaultConfig,
+  onDummies,
+  waitFor,
+  withMuster,
+  type Event,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const log = '/srv/stops';
+const note = (text: string): string => `echo ${text} >>${log}`;
+const bootCompletely = [boot, waitFor('pacemaker.service'), withMuster(waitFor('muster.service'))];
+const web = `--xml-text '<primitive id="web" class="systemd" type="web"/>'`;
+const createWeb = until(`cibadmin --create --scope resources ${web}`);
+const webRuns = until('crm_resource --locate --resource web 2>&1 | grep -q "running on"');
+/** The stand-in for pacemaker_remote uses this drop-in as the real one does. */
+const ofPacemaker = '/run/systemd/system/web.service.d/50-pacemaker.conf';
+const onPacemaker = { suites: debian11To13, lab: { daemons: 'dummy-pcsd' } } as const;
+
+const readLog = async (node: LabNode): Promise<string[]> => (await node.read(log)).trim().split('\n');
+const orderIsBack = withMuster(until('systemctl show -P After proxy | grep -q pacemaker.service'));
+
+/** The request of the resource gives up after 15 s, so that a blocked one does not hang the node. */
+function stopWith(title: string, request: string, steps: readonly Step[]): Event {
+  const hasNotBlocked: Step = async node =>
+    expect((await readLog(node)).filter(line => line.startsWith('web'))).toEqual(['web-stops']);
+  const arrange = `echo 'timeout 15 systemctl ${request}; [ $? != 124 ] || ${note('web-is-blocked')}' >/srv/request; : >${log}`;
+  return { title, steps: [webRuns, arrange, ...steps, hasNotBlocked, orderIsBack], wanted: 'up' };
+}
+
+const stopsHaveKeptOrder: Step = async (node, way) => {
+  const stops = await readLog(node);
+  expect(stops.toSorted()).toEqual(['docker', 'login', 'pacemaker', 'web']);
+  expect(stops.indexOf('web')).toBeLessThan(stops.indexOf('docker'));
+  if (way === 'muster') expect(stops.indexOf('pacemaker')).toBeLessThan(stops.indexOf('login'));
+};
+
+/** systemd picks the job that it drops at random, so the test has several rounds. */
+const rebootWithNewResource = (round: number): Event => ({
+  title: `a reboot skips no stop, round ${round}`,
+  steps: [
+    withMuster('muster install --refresh; systemctl show -P After docker | grep -q pacemaker.service'),
+    createWeb,
+    webRuns,
+    `: >${log}`,
+    ...bootCompletely,
+    withMuster('journalctl -b -1 | grep "deleted to break ordering cycle"'),
+    stopsHaveKeptOrder,
+    webRuns,
+    `cibadmin --delete ${web}`,
+    until('! systemctl -q is-active web && ! grep -q \'primitive id="web"\' /var/lib/pacemaker/cib/cib.xml'),
+  ],
+  wanted: 'up',
+});
+
+compareBesideEnable([
+  {
+    ...onPacemaker,
+    title: 'a resource that requests a later service',
+    config: `${defaultConfig}services: [corosync, pacemaker, proxy]\n`,
+    site: { 'proxy.service': `${oneshot({ stop: 'sleep 2' })}[Service]\nExecReload=/bin/true\n` },
+    files: unitFiles({ 'web.service': oneshot({ stop: `sh /srv/request; ${note('web-stops')}` }) }),
+    events: [
+      { title: 'a boot', steps: [...bootCompletely, createWeb], wanted: 'up' },
+      stopWith('a reload at a stop of the cluster', 'reload proxy', [
+        'systemctl stop corosync; systemctl start pacemaker',
+      ]),
+      stopWith('a restart at a restart of pacemaker', 'restart proxy', ['systemctl restart pacemaker']),
+      stopWith('a reload at a reboot', 'reload proxy', bootCompletely),
+    ],
+  },
+  {
+    ...onPacemaker,
+    title: 'a new resource that needs a later service',
+    config: `${defaultConfig}  login: { unit: login.service }\nservices: [corosync, pacemaker, docker]\n`,
+    site: { 'docker.service': oneshot({ stop: note('docker') }), 'login.service': oneshot({ stop: note('login') }) },
+    files: unitFiles({
+      'web.service': oneshot({ unit: ['Requires=docker.service', 'After=docker.service'], stop: note('web') }),
+      'pacemaker.service.d/note.conf': `[Service]\nExecStopPost=/bin/sh -c '${note('pacemaker')}'\n`,
+    }),
+    events: [{ title: 'a boot', steps: bootCompletely, wanted: 'up' }, ...[1, 2, 3, 4].map(rebootWithNewResource)],
+  },
+  {
+    ...onDummies,
+    title: 'a resource of a remote node in the stop order',
+    units: ['pacemaker_remote.service'],
+    config: `${defaultConfig}services: [{ unit: pacemaker_remote, ready: { path: /srv/san } }]\nstopAfterPacemaker: [web]\n`,
+    files: {
+      ...unitFiles({
+        'web.service': oneshot({ stop: note('web') }),
+        'pacemaker_remote.service': oneshot({ stop: 'sh /srv/stop-web' }),
+      }),
+      '/srv/stop-web': `rm -f ${ofPacemaker}; systemctl daemon-reload; timeout 15 systemctl stop web || ${note('blocked')}`,
+    },
+    events: [
+      {
+        title: 'stops at a reboot',
+        steps: [
+          boot,
+          waitFor('pacemaker_remote.service'),
+          withMuster(waitFor('muster.service')),
+          node => node.write(ofPacemaker, '[Unit]\nBefore=pacemaker_remote.service\n'),
+          'systemctl daemon-reload; systemctl start web',
+          boot,
+          async node => expect(await readLog(node)).toEqual(['web']),
+        ],
+        wanted: 'up',
+      },
+    ],
+  },
+]);
