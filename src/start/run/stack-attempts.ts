@@ -105,11 +105,7 @@ async function retryWhileStackFails(
     const rollBack = () => rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
     const { stuck, stopped } = await parkServicesStoppedBy(rollBack, context.ports);
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
-    // If DLM (the kernel's cluster lock manager) still has a lockspace after the stop, starting the cluster again would
-    // reboot the node. So muster retries in that case only at boot.
-    const wouldReset =
-      !isLast && !isBootRun(context) && (await findAbandonedDlmLockspace(context.ports.files)) !== undefined;
-    if (isLast || wouldReset) return giveUp(stopped ? 'the stack was stopped' : '');
+    if (isLast || (await wouldRetryResetNode(context))) return giveUp(stopped ? 'the stack was stopped' : '');
 
     if (await stopRequests.checkForHold()) return giveUp(stoppedMeanwhile);
     stop.signal.throwIfAborted();
@@ -194,6 +190,14 @@ async function preflight(context: RunContext): Promise<RunEnding | undefined> {
     if (failure) return { outcome: 'held', reason: `${name} ${failure.fact}`, advice: failure.remedy, culprit: name };
   }
   return undefined;
+}
+
+/**
+ * If DLM (the kernel's cluster lock manager) still has a lockspace after the stop, starting the cluster again would
+ * reboot the node. So muster retries in that case only at boot.
+ */
+async function wouldRetryResetNode(context: RunContext): Promise<boolean> {
+  return !isBootRun(context) && (await findAbandonedDlmLockspace(context.ports.files)) !== undefined;
 }
 
 async function isWaitingForPeers({ config, probes, stop, unitStates }: RunContext): Promise<boolean> {
