@@ -35,6 +35,8 @@ export async function readRunningResourceUnits(files: Pick<FileSystemPort, 'list
   const folders = ((await files.list('/run/systemd/system')) ?? []).filter(name => name.endsWith('.d'));
   return await flatMapAsync(folders, async folder => {
     const dropIn = await files.read(`/run/systemd/system/${folder}/50-pacemaker.conf`).catch(logError);
-    return dropIn === undefined ? [] : [folder.slice(0, -'.d'.length)];
+    if (dropIn === undefined) return [];
+    // pacemaker 2 appends .service even to a name that has a suffix.
+    return [folder.slice(0, -'.d'.length).replace(/(\.(?:service|socket|mount|timer|path))\.service$/, '$1')];
   });
 }

@@ -35,7 +35,7 @@ import {
   unparkUnit,
 } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import { isUp } from '../../system/systemd/systemd.ts';
+import { hasQueuedStartJob, isUp } from '../../system/systemd/systemd.ts';
 import { requeueDroppedStops } from './dropped-stops.ts';
 import { manualInstallPaths } from './layout.ts';
 import { planDaemonReload, runInstallSteps, type InstallContext, type InstallStep } from './steps/steps.ts';
@@ -251,9 +251,14 @@ export async function areDropInsManaged(files: FileSystemPort): Promise<boolean>
  */
 export async function refreshDropIns(config: Config, context: InstallContext): Promise<void> {
   const hasChanged = await rewriteDropIns(config, context);
-  const requeued = context.dryRun ? [] : await requeueDroppedStops(context.systemd);
-  if (requeued.length > 0)
-    context.printProgress(`queued the stop jobs that systemd had dropped: ${requeued.join(' ')}`);
+  const isShutdown = (await context.systemd.list(['shutdown.target'])).some(hasQueuedStartJob);
+  if (isShutdown && !context.dryRun) {
+    const requeued = await requeueDroppedStops(context.systemd);
+    if (requeued.length > 0)
+      context.printProgress(`queued the stop jobs that systemd had dropped: ${requeued.join(' ')}`);
+    return;
+  }
+
   // systemd does not tell muster's old lines from those of the site, so they may have ruled out an order.
   if (hasChanged) await rewriteDropIns(config, context);
   await startStopOrderUnitIfNeeded(config, context);

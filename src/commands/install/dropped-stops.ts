@@ -1,7 +1,7 @@
 /** Completes a shutdown from which systemd has dropped stop jobs to break an ordering cycle. */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
-import { stopOrderTarget } from '../../system/muster-units.ts';
-import { isUp, type Systemd } from '../../system/systemd/systemd.ts';
+import { stopOrderTarget, stopOrderUnit } from '../../system/muster-units.ts';
+import { hasQueuedStartJob, isUpWithoutJob, type Systemd, type UnitFacts } from '../../system/systemd/systemd.ts';
 
 /** Every ordinary service requires this target, so systemd drops its stop along with that of any service. */
 const sysinitTarget = 'sysinit.target';
@@ -9,7 +9,6 @@ const sysinitTarget = 'sysinit.target';
 /** Call this once the cycle is gone. Returns the units that have a stop job again. */
 export async function requeueDroppedStops(systemd: Pick<Systemd, 'unit' | 'list' | 'stop'>): Promise<string[]> {
   const dropped = await findDroppedStops(systemd);
-  // Without a cycle, only what has come since the shutdown began lacks a job, such as the mount of a stop script.
   if (!dropped.includes(sysinitTarget) && !dropped.includes(stopOrderTarget)) return [];
 
   // This queues the stops of all services in one transaction. systemd refuses it if the site has a cycle of its own.
@@ -22,11 +21,14 @@ export async function requeueDroppedStops(systemd: Pick<Systemd, 'unit' | 'list'
 }
 
 async function findDroppedStops(systemd: Pick<Systemd, 'unit' | 'list'>): Promise<string[]> {
-  const targets = await systemd.list(['shutdown.target', 'umount.target']);
-  const queued = await Promise.all(
-    targets.filter(({ job }) => job?.type === 'start').map(({ name }) => systemd.unit(name)),
-  );
-  if (queued.length === 0) return [];
-  const units = await systemd.list([...new Set(queued.flatMap(({ conflictedBy }) => conflictedBy))]);
-  return units.filter(unit => isUp(unit) && unit.job === undefined).map(({ name }) => name);
+  const readUnit = (unit: string): Promise<UnitFacts> => systemd.unit(unit);
+  const targets = await Promise.all(['shutdown.target', 'umount.target'].map(readUnit));
+  const conflicting = targets.filter(hasQueuedStartJob).flatMap(({ conflictedBy }) => conflictedBy);
+  if (conflicting.length === 0) return [];
+
+  const running = (await systemd.list([...new Set(conflicting)])).filter(isUpWithoutJob);
+  const facts = await Promise.all(running.map(({ name }) => readUnit(name)));
+  // A unit that is newer than the shutdown never had a job. A stop script may just have mounted it.
+  const shutdownAt = (await readUnit(stopOrderUnit)).activeExitAt;
+  return facts.filter(({ activeEnterAt }) => activeEnterAt < shutdownAt).map(({ name }) => name);
 }

@@ -289,8 +289,8 @@ test('a later service ahead of blk-availability gets no order after pacemaker', 
   });
 });
 
-test('a remote node leaves a running resource out of the stop order', async () => {
-  const content = { '/run/systemd/system/db.service.d/50-pacemaker.conf': '[Unit]\n' };
+test.each(['db', 'db.service'])('a remote node leaves a running systemd:%s out of the stop order', async name => {
+  const content = { [`/run/systemd/system/${name}.service.d/50-pacemaker.conf`]: '[Unit]\n' };
   const units = { 'db.service': usual, 'login.service': usual };
   const dropIns = await written('services: [pacemaker_remote]\nstopAfterPacemaker: [db, login]', units, content);
   expect(dropIns['muster-stop-order.target']).toBe('After=login');

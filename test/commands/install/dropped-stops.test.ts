@@ -11,14 +11,21 @@ test.for([
   { when: 'outside a shutdown', dropped: all, isShutdown: false, requests: [] },
   { when: 'after a cycle', dropped: all, requests: [sysinit, pacemaker, mount] },
   { when: 'beside a cycle of the site', dropped: all, refused: sysinit, requests: [sysinit, pacemaker] },
-  { when: 'with a mount that is newer than the shutdown', dropped: [mount], requests: [] },
-])('$when, muster stops $requests', async ({ dropped, isShutdown = true, refused, requests }) => {
+  { when: 'with a mount that is newer than the shutdown', dropped: all, newer: mount, requests: [sysinit, pacemaker] },
+  { when: 'without a cycle', dropped: [mount], requests: [] },
+])('$when, muster stops $requests', async ({ dropped, isShutdown = true, refused, newer, requests }) => {
   const job = isShutdown ? { id: 1, type: 'start' } : undefined;
   const stopping: FakeUnit = { activeState: 'active', job: { id: 2, type: 'stop' } };
   const units: Record<string, FakeUnit> = {
     'shutdown.target': { job, conflictedBy: [pacemaker, sysinit] },
+    'muster-stop-order.service': { activeExitAt: 100 },
     'umount.target': { job, conflictedBy: [mount] },
-    ...Object.fromEntries(all.map(unit => [unit, dropped.includes(unit) ? { activeState: 'active' } : stopping])),
+    ...Object.fromEntries(
+      all.map(unit => [
+        unit,
+        dropped.includes(unit) ? { activeState: 'active', activeEnterAt: unit === newer ? 101 : 1 } : stopping,
+      ]),
+    ),
   };
   const stopped: string[] = [];
   const stop = (unit: string): Promise<JobRequestResult> => {

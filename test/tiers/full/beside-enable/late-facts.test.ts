@@ -147,8 +147,9 @@ compareBesideEnable([
   },
   {
     ...onDummies,
-    title: 'options of corosync that a later line empties',
-    files: { '/etc/default/corosync': 'COROSYNC_OPTIONS="-c /srv/gone.conf"\nCOROSYNC_OPTIONS=\n' },
-    events: [{ title: 'do not count', steps: [boot], wanted: 'up', checks: [endsReady] }],
+    title: 'a disk of sbd that a later line removes',
+    config: `${defaultConfig}  fence: { sbd: disks }\n`,
+    files: { '/etc/default/sbd': 'SBD_DEVICE=/dev/gone\nSBD_DEVICE=""\n' },
+    events: [{ title: 'does not count', steps: [boot], wanted: 'up', checks: [endsReady] }],
   },
 ]);

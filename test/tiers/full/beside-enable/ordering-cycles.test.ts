@@ -35,6 +35,8 @@ compareBesideEnable([
     lab: { daemons: 'dummy-pcsd' },
     config: `${defaultConfig}services: [corosync, pacemaker, libvirtd]\n`,
     site: { 'libvirtd.service': oneshot({}) },
+    // The real agent fails without a hypervisor.
+    arrange: 'cd /usr/lib/ocf/resource.d/heartbeat; cp Dummy VirtualDomain',
     events: [
       {
         title: 'makes no cycle at shutdown',

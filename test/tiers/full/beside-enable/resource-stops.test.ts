@@ -20,7 +20,7 @@ const note = (text: string): string => `echo ${text} >>${log}`;
 const bootCompletely = [boot, waitFor('pacemaker.service'), withMuster(waitFor('muster.service'))];
 const web = `--xml-text '<primitive id="web" class="systemd" type="web"/>'`;
 const createWeb = until(`cibadmin --create --scope resources ${web}`);
-const webRuns = until('crm_resource --locate --resource web 2>&1 | grep -q "running on"');
+const webRuns = until('systemctl -q is-active web && crm_resource --locate --resource web 2>&1 | grep -q "running on"');
 /** The stand-in for pacemaker_remote uses this drop-in as the real one does. */
 const ofPacemaker = '/run/systemd/system/web.service.d/50-pacemaker.conf';
 const onPacemaker = { suites: debian11To13, lab: { daemons: 'dummy-pcsd' } } as const;
