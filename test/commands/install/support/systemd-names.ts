@@ -55,7 +55,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   `),
   'systemd-analyze': words('security verify --generators --man'),
   'systemd-cat': words('--identifier --priority'),
-  'systemd-run': words('--collect --description --pipe --property --unit --wait'),
+  'systemd-run': words('--collect --description --no-block --pipe --property --quiet --unit --wait'),
   timedatectl: words('show timesync-status --property --value'),
 };
 

@@ -28,12 +28,12 @@ const onPacemaker = { suites: debian11To13, lab: { daemons: 'dummy-pcsd' } } as 
 const readLog = async (node: LabNode): Promise<string[]> => (await node.read(log)).trim().split('\n');
 const orderIsBack = withMuster(until('systemctl show -P After proxy | grep -q pacemaker.service'));
 
+const hasNotBlocked: Step = async node => expect(await readLog(node)).toEqual(['web-stops']);
+
 /** The request of the resource gives up after 15 s, so that a blocked one does not hang the node. */
-function stopWith(title: string, request: string, steps: readonly Step[]): Event {
-  const hasNotBlocked: Step = async node =>
-    expect((await readLog(node)).filter(line => line.startsWith('web'))).toEqual(['web-stops']);
+function stopWith(title: string, request: string, steps: readonly Step[], check = hasNotBlocked): Event {
   const arrange = `echo 'timeout 15 systemctl ${request}; [ $? != 124 ] || ${note('web-is-blocked')}' >/srv/request; : >${log}`;
-  return { title, steps: [webRuns, arrange, ...steps, hasNotBlocked, orderIsBack], wanted: 'up' };
+  return { title, steps: [webRuns, arrange, ...steps, check, orderIsBack], wanted: 'up' };
 }
 
 const stopsHaveKeptOrder: Step = async (node, way) => {
@@ -66,7 +66,7 @@ compareBesideEnable([
     ...onPacemaker,
     title: 'a resource that requests a later service',
     config: `${defaultConfig}services: [corosync, pacemaker, proxy]\n`,
-    site: { 'proxy.service': `${oneshot({ stop: 'sleep 2' })}[Service]\nExecReload=/bin/true\n` },
+    site: { 'proxy.service': `${oneshot({})}[Service]\nExecReload=/bin/true\n` },
     files: unitFiles({ 'web.service': oneshot({ stop: `sh /srv/request; ${note('web-stops')}` }) }),
     events: [
       { title: 'a boot', steps: [...bootCompletely, createWeb], wanted: 'up' },
@@ -74,7 +74,8 @@ compareBesideEnable([
         'systemctl stop corosync; systemctl start pacemaker',
       ]),
       stopWith('a restart at a restart of pacemaker', 'restart proxy', ['systemctl restart pacemaker']),
-      stopWith('a reload at a reboot', 'reload proxy', bootCompletely),
+      // The other node blocks only if the service has stopped by then, and that is a race.
+      stopWith('a reload at a reboot', 'reload proxy', bootCompletely, withMuster(hasNotBlocked)),
     ],
   },
   {
