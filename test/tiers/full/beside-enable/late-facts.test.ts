@@ -149,6 +149,7 @@ compareBesideEnable([
     ...onDummies,
     title: 'a disk of sbd that a later line removes',
     config: `${defaultConfig}  fence: { sbd: disks }\n`,
+    site: { 'sbd.service': oneshot({ install: 'RequiredBy=corosync.service' }) },
     files: { '/etc/default/sbd': 'SBD_DEVICE=/dev/gone\nSBD_DEVICE=""\n' },
     events: [{ title: 'does not count', steps: [boot], wanted: 'up', checks: [endsReady] }],
   },
