@@ -1,6 +1,6 @@
 /** Finds prerequisites that can be met only after the cluster has started, and so would block its start. */
 import { matchNodeToHostname, parseCorosyncNodes, readCorosyncConf } from '../../cluster/corosync-conf.ts';
-import { fstabPath, parseFstab, parseMountServers } from '../../cluster/storage/fstab.ts';
+import { readFstab, parseMountServers } from '../../cluster/storage/fstab.ts';
 import { clusterDaemonUnits, corosync, pacemaker, pcsd, qdevice, sbdUnits } from '../../cluster/unit-names.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
@@ -88,7 +88,7 @@ async function listContactedHosts(spec: ConditionSpec, { files }: NodeFacts): Pr
 
   const unit = kind === 'unit' ? settings.unit : mountUnitName(settings.mount);
   if (!unit?.endsWith('.mount')) return [];
-  const lines = parseFstab((await files.read(fstabPath)) ?? '').filter(line => line.unit === unit);
+  const lines = (await readFstab(files)).filter(line => line.unit === unit);
   return lines.flatMap(parseMountServers).map(({ host }) => host);
 }
 

@@ -1,5 +1,5 @@
 /** Finds lines of /etc/fstab that need the cluster, because a long wait lets the units after them run without them. */
-import { fstabPath, isAutomount, isNoauto, parseFstab } from '../../cluster/storage/fstab.ts';
+import { fstabPath, isAutomount, isNoauto, readFstab } from '../../cluster/storage/fstab.ts';
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
@@ -12,9 +12,7 @@ import { findUnitsOrderedAfter } from '../checks/unit-order.ts';
 const remoteFs = 'remote-fs.target';
 
 export async function checkMountsThatNeedCluster(node: NodeFacts): Promise<Finding[]> {
-  const lines = parseFstab((await node.files.read(fstabPath)) ?? '').filter(
-    line => !isNoauto(line) && !isAutomount(line),
-  );
+  const lines = (await readFstab(node.files)).filter(line => !isNoauto(line) && !isAutomount(line));
   const daemons = node.services.filter(unit => clusterDaemonUnits.includes(unit));
   const ways = await findUnitsOrderedAfter(
     daemons,

@@ -25,9 +25,10 @@ export function explainWhyClusterOwnsMount(mount: FstabEntry, cluster: ClusterHo
   return undefined;
 }
 
-function providesMount(provided: ProvidedByResource, { path, source, type, unit = '' }: FstabEntry): boolean {
-  if (provided.units.includes(unit) || isPathProvidedBy(path, provided) || isPathProvidedBy(source, provided))
-    return true;
+function providesMount(provided: ProvidedByResource, mount: FstabEntry): boolean {
+  const { path, linkedPath = path, source, type, unit = '' } = mount;
+  if (provided.units.includes(unit)) return true;
+  if ([path, linkedPath, source].some(named => isPathProvidedBy(named, provided))) return true;
   const { agent, parameters } = provided.by;
   return type === 'zfs' && agent.endsWith(':ZFS') && source.split('/')[0] === parameters.get('pool');
 }

@@ -1,6 +1,6 @@
 /** Finds the configured mounts that hold a path. It never looks into them, because a dead mount would block. */
 import { dirname, resolve } from 'node:path';
-import { fstabPath, parseFstab, type FstabEntry } from '../../cluster/storage/fstab.ts';
+import { readFstab, type FstabEntry } from '../../cluster/storage/fstab.ts';
 import { readMountTable } from '../../cluster/storage/mount-table.ts';
 import { logErrorAndUse } from '../../lib/debug-log.ts';
 import {
@@ -28,7 +28,7 @@ export async function readMountUnitSettings(unit: string, node: NodeFacts): Prom
 }
 
 function fstabLines(node: NodeFacts): Promise<FstabEntry[]> {
-  return node.cached('fstab lines', async () => parseFstab((await node.files.read(fstabPath)) ?? ''));
+  return node.cached('fstab lines', () => readFstab(node.files));
 }
 
 /** Maps each mount point to its unit. */

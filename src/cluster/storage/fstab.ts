@@ -1,15 +1,47 @@
 /** Parses /etc/fstab, and finds the device or the servers in the source of a mount. */
 import { unescapeOctal } from '../../lib/text/octal-escapes.ts';
-import { mountUnitName, simplifyPath } from '../../system/systemd/unit-name.ts';
+import { logError } from '../../lib/debug-log.ts';
+import type { FileSystemPort } from '../../system/ports.ts';
+import { mountUnitName, simplifyPath, unitNameToPath } from '../../system/systemd/unit-name.ts';
 
 export const fstabPath = '/etc/fstab';
 
 export interface FstabEntry {
   readonly source: string;
   readonly path: string;
+  /** The path as the line has it, if that leads to `path` through a symbolic link. */
+  readonly linkedPath?: string;
   readonly type: string;
   readonly options: readonly string[];
   readonly unit: string | undefined;
+}
+
+type FstabFiles = Pick<FileSystemPort, 'read' | 'list'>;
+
+const generatedUnitsFolder = '/run/systemd/generator';
+
+export async function readFstab(files: FstabFiles): Promise<FstabEntry[]> {
+  return await resolveMountPoints(parseFstab((await files.read(fstabPath)) ?? ''), files);
+}
+
+/**
+ * systemd resolves the symbolic links in a mount point, and notes the original path in the unit that it generates. muster
+ * reads that note, because the path itself may hang.
+ */
+export async function resolveMountPoints(lines: readonly FstabEntry[], files: FstabFiles): Promise<FstabEntry[]> {
+  if (lines.length === 0) return [];
+  const expected = new Set(lines.map(({ unit }) => unit));
+  const generated = (await files.list(generatedUnitsFolder).catch(logError)) ?? [];
+  const unitByLinkedPath = new Map<string | undefined, string>();
+  for (const unit of generated.filter(name => name.endsWith('.mount') && !expected.has(name))) {
+    const text = await files.read(`${generatedUnitsFolder}/${unit}`).catch(logError);
+    const linkedPath = /^# Canonicalized from (.+)/m.exec(text ?? '')?.[1];
+    if (linkedPath !== undefined) unitByLinkedPath.set(simplifyPath(linkedPath), unit);
+  }
+  return lines.map(line => {
+    const unit = unitByLinkedPath.get(line.path);
+    return unit === undefined ? line : { ...line, unit, path: unitNameToPath(unit), linkedPath: line.path };
+  });
 }
 
 export function parseFstab(text: string): FstabEntry[] {

@@ -19,6 +19,8 @@ import {
   parseFstab,
   parseMountServers,
   type FileServerAddress,
+  resolveMountPoints,
+  type FstabEntry,
 } from '../../cluster/storage/fstab.ts';
 import { readAutoLoginIscsiTargets, type IscsiTarget } from '../../cluster/storage/iscsi.ts';
 import { pacemaker } from '../../cluster/unit-names.ts';
@@ -46,7 +48,7 @@ export interface NodeInventory {
   readonly cib: Cib | undefined;
   readonly provided: readonly ProvidedByResource[];
   readonly needs: readonly UnitNeededByResources[];
-  readonly fstab: string;
+  readonly fstab: readonly FstabEntry[];
   /** The texts of DRBD's resource files. */
   readonly drbd: readonly string[];
   /** The iSCSI targets that this node logs in to at boot. */
@@ -135,7 +137,7 @@ export async function collectNodeInventory(ports: InventoryPorts, signal: AbortS
     hasAuthkey: await isThere(pacemakerAuthkeyPath),
     hosts: (await read('/etc/hosts')) ?? '',
     cib: await orNoteUnreadable(cibPath, readCib(files)),
-    fstab: (await read(fstabPath)) ?? '',
+    fstab: await resolveMountPoints(parseFstab((await read(fstabPath)) ?? ''), files),
     drbd: (await readAll(drbdConfigFolder, '.res')).map(({ text }) => text),
     iscsiTargets: (await orNoteUnreadable('the records of iSCSI targets', readAutoLoginIscsiTargets(files))) ?? [],
     sbd: await readDaemonEnvironmentFile('sbd', { read }),
@@ -190,7 +192,7 @@ async function resolveServers(
     return agent.endsWith(':iscsi') && value('portal') ? parseIscsiPortal(value('portal')) : [];
   });
 
-  const servers = [...parseFstab(fstab).flatMap(parseMountServers), ...ofResources].map(({ host }) => host);
+  const servers = [...fstab.flatMap(parseMountServers), ...ofResources].map(({ host }) => host);
   const names = [...new Set([...servers, ...iscsiTargets.flatMap(target => target.hosts)])];
   const resolve = async (name: string) =>
     [name, await resolveHostWithDnsFallback(name, hosts, network, signal)] as const;

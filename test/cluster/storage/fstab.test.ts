@@ -1,5 +1,12 @@
 import { expect, it } from 'vitest';
-import { getMountSourceDevice, isNoauto, parseFstab, parseMountServers } from '../../../src/cluster/storage/fstab.ts';
+import {
+  getMountSourceDevice,
+  isNoauto,
+  parseFstab,
+  parseMountServers,
+  readFstab,
+} from '../../../src/cluster/storage/fstab.ts';
+import { files } from '../../advice/support/node.ts';
 
 it('reads the lines that mount something, also with the line ends of Windows', () => {
   const text = '# comment\r\n\r\nUUID=1 none swap sw\r\n/dev/sdb\t/srv/my\\040data/ xfs noauto,auto 0 0\r\n';
@@ -30,4 +37,16 @@ it.each<[string, string, string[]]>([
   ['tank/db', 'zfs', []],
 ])('the servers of %s (%s) are %j', (source, type, servers) => {
   expect(parseMountServers({ source, type }).map(({ host, port = '' }) => `${host} ${port}`.trim())).toEqual(servers);
+});
+
+it('gives a mount point behind a symbolic link the path and unit that systemd uses', async () => {
+  const node = files({
+    '/etc/fstab': '/dev/sdb /data xfs\n/dev/sdc /new xfs\n',
+    '/run/systemd/generator/srv-data.mount': '[Mount]\n# Canonicalized from /data\nWhere=/srv/data\n',
+    '/run/systemd/generator/old.mount': '[Mount]\nWhere=/old\n',
+  });
+  expect(await readFstab(node)).toMatchObject([
+    { path: '/srv/data', unit: 'srv-data.mount', linkedPath: '/data' },
+    { path: '/new', unit: 'new.mount' },
+  ]);
 });

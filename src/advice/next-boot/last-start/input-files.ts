@@ -1,7 +1,9 @@
 /** Lists the files that a start reads, each with the part of it that no check covers. */
 import { dirname } from 'node:path';
 import { findCorosyncConfPath, parseCorosyncConfSections, readCorosyncConf } from '../../../cluster/corosync-conf.ts';
-import { fstabPath } from '../../../cluster/storage/fstab.ts';
+import { logError } from '../../../lib/debug-log.ts';
+import { mountUnitName } from '../../../system/systemd/unit-name.ts';
+import { fstabPath, readFstab } from '../../../cluster/storage/fstab.ts';
 import { corosync, findLastClusterDaemon } from '../../../cluster/unit-names.ts';
 import { listAwaitedUnits } from '../../../config/prerequisite-units.ts';
 import { flatMapAsync } from '../../../lib/flat-map-async.ts';
@@ -100,6 +102,7 @@ export async function listStartInputFiles(node: NodeFacts): Promise<StartInputFi
   const keys = await listFilesRecursively(['/etc/pacemaker/authkey', '/etc/corosync/qdevice'], node.files);
   const daemonInputs = [...keys, ...stateFolders].map(path => ({ path, reader, unchecked: String }));
   const logInputs = logs.filter(isLiteralAbsolutePath).map(log => ({ path: dirname(log), unchecked: nothing }));
+  const awaited = await readAwaitedUnitsWithLinks(node);
   return [
     ...(await listCorosyncInputs(node)),
     ...(await listUnitsNeededAtBoot(node)).flatMap(listUnitInputs),
@@ -107,9 +110,16 @@ export async function listStartInputFiles(node: NodeFacts): Promise<StartInputFi
     ...daemonInputs,
     ...logInputs,
     ...bootInputs,
-    { path: fstabPath, unchecked: text => extractUncheckedFstabEntries(text, listAwaitedUnits(node.config)) },
+    { path: fstabPath, unchecked: text => extractUncheckedFstabEntries(text, awaited) },
     ...(await listMusterDropIns(node)),
   ];
+}
+
+/** A line of /etc/fstab may name an awaited mount through a symbolic link. */
+async function readAwaitedUnitsWithLinks({ config, files }: NodeFacts): Promise<Set<string>> {
+  const awaited = listAwaitedUnits(config);
+  const lines = ((await readFstab(files).catch(logError)) ?? []).filter(({ unit = '' }) => awaited.has(unit));
+  return new Set([...awaited, ...lines.flatMap(({ path, linkedPath = path }) => mountUnitName(linkedPath) ?? [])]);
 }
 
 /** Leaves out the drop-ins that `muster install` writes. */

@@ -7,7 +7,7 @@ import {
   getMountSourceDevice,
   isAutomount,
   isNoauto,
-  parseFstab,
+  readFstab,
   parseMountServers,
   type FstabEntry,
 } from '../../../cluster/storage/fstab.ts';
@@ -51,7 +51,14 @@ export async function forecastMount(
   const unit = await node.unit(mountUnitName(path) ?? '');
   if (unit.loadState === 'masked') return (await forecastUnitLoadFailure(unit, node)) ?? metAfterReboot;
 
-  const line = (await readCachedFstab(node)).find(entry => entry.path === path);
+  const lines = await readCachedFstab(node);
+  const linked = lines.find(({ linkedPath }) => linkedPath === path);
+  if (linked) {
+    const reason = `${path} leads through a symbolic link, so systemd mounts ${linked.path} instead`;
+    return lostAfterReboot('mount-not-at-boot', reason, `let the prerequisite wait for ${linked.path}`);
+  }
+
+  const line = lines.find(entry => entry.path === path);
   const origin = await findOrigin(unit, node);
   if (origin === 'unit' && (line === undefined || unit.fragmentPath.startsWith(etcSystemdUnitFolder)))
     return forecastUnit(unit.name, node);
@@ -161,7 +168,7 @@ function matchesFstabEntry(current: MountTableEntry, line: FstabEntry): boolean 
 }
 
 export function readCachedFstab(node: PrerequisiteForecastContext): Promise<FstabEntry[]> {
-  return node.cached('fstab', async () => parseFstab((await node.ports.files.read(fstabPath)) ?? ''));
+  return node.cached('fstab', () => readFstab(node.ports.files));
 }
 
 async function forecastWithoutFstabEntry(

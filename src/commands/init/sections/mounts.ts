@@ -4,7 +4,6 @@ import {
   fstabPath,
   isAutomount,
   isNoauto,
-  parseFstab,
   parseMountServers,
   type FstabEntry,
 } from '../../../cluster/storage/fstab.ts';
@@ -35,7 +34,7 @@ const virtual = new Set(['swap', 'tmpfs', 'proc', 'sysfs', 'devpts', 'devtmpfs',
 const onAccess = 'systemd mounts it at the first access';
 
 export function proposeFstabSection(inventory: NodeInventory): ProposedConfigSection {
-  const mounts = parseFstab(inventory.fstab).filter(
+  const mounts = inventory.fstab.filter(
     mount => mount.unit && !virtual.has(mount.type) && !isMountedBeforeMuster(mount),
   );
   const checked = mounts.map(mount => ({ mount, because: findReasonToOmitMount(mount, inventory) }));

@@ -5,7 +5,7 @@ import { isPathProvidedBy } from '../../../advice/cluster/provided-by-resources.
 import { isSleepCommand } from '../../../advice/file/delays.ts';
 import { dockerUnitName, usesDocker } from '../../../advice/resource-needs/dependencies.ts';
 import { cibPath, type CibResource } from '../../../cluster/pacemaker/cib.ts';
-import { parseFstab, type FstabEntry } from '../../../cluster/storage/fstab.ts';
+import { type FstabEntry } from '../../../cluster/storage/fstab.ts';
 import { clusterSoftwareUnits, timeSyncDaemonUnits } from '../../../cluster/unit-names.ts';
 import { removeQuotes, splitQuotedWords } from '../../../lib/text/quoted-words.ts';
 import { generatedDropInPath, isMusterUnit } from '../../../system/muster-units.ts';
@@ -46,7 +46,7 @@ export function proposeSectionFromDropIns(
   inventory: NodeInventory,
   onDemand: readonly string[],
 ): ProposedConfigSection {
-  const mounts = parseFstab(inventory.fstab);
+  const mounts = inventory.fstab;
   const settings = inventory.dropIns.flatMap(({ unit, path, text }) => {
     const isOwn = isWrittenByMuster(text) || path === generatedDropInPath(unit);
     const lines = isOwn ? [] : text.replaceAll('\\\n', ' ').split('\n');
@@ -115,7 +115,8 @@ function listNamedUnits(key: string, values: readonly string[], mounts: readonly
   if (!ordering.has(key)) return [];
   if (!key.endsWith('MountsFor')) return values.map(name => addDefaultUnitSuffix(name));
   const under = values.flatMap(value => simplifyPath(value) ?? []);
-  const found = mounts.filter(({ path }) => path !== '/' && under.some(needed => `${needed}/`.startsWith(`${path}/`)));
+  const isNeeded = (path: string): boolean => path !== '/' && under.some(needed => `${needed}/`.startsWith(`${path}/`));
+  const found = mounts.filter(({ path, linkedPath = path }) => isNeeded(path) || isNeeded(linkedPath));
   return found.flatMap(({ unit }) => unit ?? []);
 }
 

@@ -2,7 +2,7 @@
  * The volume of a GFS2 or OCFS2 file system may appear only with the cluster. Its mount then waits for the cluster
  * without any order, and systemd gives it up after 90 s.
  */
-import { fstabPath, parseFstab } from '../../../cluster/storage/fstab.ts';
+import { readFstab } from '../../../cluster/storage/fstab.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, type Systemd } from '../../../system/systemd/systemd.ts';
@@ -15,7 +15,7 @@ export async function readUnitsOfSharedMounts({
   files,
   systemd,
 }: Pick<Ports, 'files' | 'systemd'>): Promise<ParkedUnit[]> {
-  const lines = parseFstab((await files.read(fstabPath).catch(logError)) ?? '');
+  const lines = (await readFstab(files).catch(logError)) ?? [];
   const mounts = lines.filter(({ type }) => type === 'gfs2' || type === 'ocfs2').flatMap(({ unit }) => unit ?? []);
   const queued: string[] = [];
   for (const mount of mounts) {

@@ -17,6 +17,10 @@ function besideGoneDisk(options: string): Setup {
 }
 
 const usualLine = withLine('/dev/sdb /data xfs defaults');
+const linkedLine = (from: string, unit: string): Setup => {
+  const setup = withLine(`/dev/sdb ${from} xfs defaults`);
+  return { ...setup, files: { ...setup.files, [`/run/systemd/generator/${unit}`]: `# Canonicalized from ${from}\n` } };
+};
 const noauto = withLine('/dev/sdb /data xfs noauto');
 const unit = (changes: object): Setup => ({ units: { 'data.mount': { ...mounted, ...changes } } });
 const mountScript: Setup = {
@@ -33,6 +37,8 @@ it.each<[string, string, Setup]>([
   ['in fstab', 'starts', usualLine],
   ['in fstab, and asked for as a unit', 'starts', { ...usualLine, it: 'unit: data.mount' }],
   ['in fstab, and unmounted', 'starts', { ...usualLine, ...unit({ activeState: 'inactive', activeExitAt: 9 }) }],
+  ['in fstab through a link', 'starts', linkedLine('/link', 'data.mount')],
+  ['in fstab, but itself a link', 'mount-not-at-boot', { ...linkedLine('/data', 'real.mount'), units: {} }],
   ['in fstab, and failed', 'unmet-now', { ...usualLine, ...unit({ activeState: 'failed' }) }],
   ['from a disk that does not exist', 'mount-not-at-boot', withLine('UUID=0af1 /data xfs defaults')],
   [

@@ -3,9 +3,9 @@ import { cibPath } from '../../../../src/cluster/pacemaker/cib.ts';
 import { primitive } from '../../../advice/support/cib.ts';
 import { quickCib } from '../../../harnesses/lab/cluster-files.ts';
 import { placeCib } from '../../../harnesses/lab/lab.ts';
-import { laterByAtMost } from '../../lab/support/beside-enable/checks.ts';
+import { endsReady, laterByAtMost } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, withMuster, type Step } from '../../lab/support/beside-enable/life.ts';
+import { boot, onDummies, waitFor, withMuster, type Step } from '../../lab/support/beside-enable/life.ts';
 import { cluster } from '../../lab/support/site.ts';
 
 const conf = '/etc/corosync/corosync.conf';
@@ -59,6 +59,25 @@ compareBesideEnable([
         steps: [mountOfOwnAddress, init, boot],
         wanted: 'up',
         checks: soon,
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a mount point behind a symbolic link',
+    arrange: 'mkdir -p /srv/disk /srv/data; ln -s /srv/data /data; echo /srv/disk /data none bind,nofail >/etc/fstab',
+    events: [
+      {
+        title: 'delays nothing',
+        steps: [
+          boot,
+          waitFor('srv-data.mount'),
+          init,
+          withMuster('grep "mount: /srv/data" /etc/muster/muster.yaml'),
+          boot,
+        ],
+        wanted: 'up',
+        checks: [...soon, endsReady],
       },
     ],
   },
