@@ -8,13 +8,23 @@ overrides=$root/run/systemd/system.control
 
 # pacemaker stops only once this has ended, so a transient unit follows that stop.
 before_stop() {
-  has_own_orders || return 0
+  has_own_orders || [ -e "$root/etc/systemd/system/muster-stop-order.target.d/60-muster.conf" ] || return 0
   read_jobs && [ -n "$cluster_job" ] || return 0
+  # The stop of an unused daemon reaches this unit too, but the running daemon still needs it.
+  if cluster_is is_active_without_job; then
+    systemctl start --no-block muster-stop-order.service
+    return
+  fi
+  has_own_orders || return 0
   systemd-run --quiet --no-block --collect --unit="muster-look-stop-$$" \
     --description='Requests of resources that stop (muster)' \
     --property=DefaultDependencies=no --property=IgnoreOnIsolate=yes --property=SyslogIdentifier=muster-stop-order \
     --property=UnsetEnvironment=POSIXLY_CORRECT --setenv="PATH=$PATH" \
     /bin/sh "$0" follow-stop "$cluster_job" "$(jobs_that_keep_order)"
+}
+
+is_active_without_job() { # UNIT
+  ! has_job "$1" && is_active "$1"
 }
 
 has_own_orders() {

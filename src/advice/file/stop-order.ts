@@ -130,7 +130,7 @@ async function describeCyclesThroughResources(node: NodeFacts): Promise<string[]
     const resource = await findResourceOrderedAfter(unit, node);
     if (resource === undefined) return [];
     return [
-      `muster stops ${unit} before pacemaker, but the resource ${resource} needs the opposite order. At shutdown, they may stop out of order`,
+      `muster stops ${unit} before pacemaker, but the resource ${resource} needs the opposite order. At shutdown, they may stop out of order, and systemd may skip the stop of pacemaker`,
     ];
   });
 }

@@ -36,9 +36,16 @@ import {
 } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import { hasQueuedStartJob, isUp } from '../../system/systemd/systemd.ts';
+import { planRemovalOfOverrides, redirectToOverrides } from './drop-in-overrides.ts';
 import { requeueDroppedStops } from './dropped-stops.ts';
 import { manualInstallPaths } from './layout.ts';
-import { planDaemonReload, runInstallSteps, type InstallContext, type InstallStep } from './steps/steps.ts';
+import {
+  InstallError,
+  planDaemonReload,
+  runInstallSteps,
+  type InstallContext,
+  type InstallStep,
+} from './steps/steps.ts';
 
 export interface GeneratedUnitDropIn {
   readonly unit: string;
@@ -224,7 +231,7 @@ export async function planDropInSteps(
     };
     return [{ change: { verb: 'remove', object: path }, run }];
   });
-  return [...removing, ...writing];
+  return [...(await planRemovalOfOverrides(files)), ...removing, ...writing];
 }
 
 /**
@@ -250,18 +257,29 @@ export async function areDropInsManaged(files: FileSystemPort): Promise<boolean>
  * InstallError.
  */
 export async function refreshDropIns(config: Config, context: InstallContext): Promise<void> {
-  const hasChanged = await rewriteDropIns(config, context);
-  const isShutdown = (await context.systemd.list(['shutdown.target'])).some(hasQueuedStartJob);
-  if (isShutdown && !context.dryRun) {
-    const requeued = await requeueDroppedStops(context.systemd);
-    if (requeued.length > 0)
-      context.printProgress(`queued the stop jobs that systemd had dropped: ${requeued.join(' ')}`);
-    return;
-  }
+  const hasChanged = await rewriteOrOverrideDropIns(config, context);
+  if (await isShutdown(context)) return await requeueDroppedStops(context);
 
   // systemd does not tell muster's old lines from those of the site, so they may have ruled out an order.
   if (hasChanged) await rewriteDropIns(config, context);
   await startStopOrderUnitIfNeeded(config, context);
+}
+
+async function isShutdown({ systemd, dryRun }: InstallContext): Promise<boolean> {
+  return !dryRun && (await systemd.list(['shutdown.target'])).some(hasQueuedStartJob);
+}
+
+async function rewriteOrOverrideDropIns(config: Config, context: InstallContext): Promise<boolean> {
+  try {
+    return await rewriteDropIns(config, context);
+  } catch (error) {
+    if (!(error instanceof InstallError) || !(await isShutdown(context))) throw error;
+    context.printProgress(error.message);
+    const files = redirectToOverrides(context.files);
+    const hasChanged = await rewriteDropIns(config, { ...context, files, printProgress: () => undefined });
+    if (hasChanged) context.printProgress('corrected the order in /run instead, only for this shutdown');
+    return hasChanged;
+  }
 }
 
 /** Returns true if it has changed a file. */

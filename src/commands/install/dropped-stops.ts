@@ -6,10 +6,15 @@ import { hasQueuedStartJob, isUpWithoutJob, type Systemd, type UnitFacts } from 
 /** Every ordinary service requires this target, so systemd drops its stop along with that of any service. */
 const sysinitTarget = 'sysinit.target';
 
-/** Call this once the cycle is gone. Returns the units that have a stop job again. */
-export async function requeueDroppedStops(systemd: Pick<Systemd, 'unit' | 'list' | 'stop'>): Promise<string[]> {
+interface RequeueContext {
+  readonly systemd: Pick<Systemd, 'unit' | 'list' | 'stop'>;
+  readonly printProgress: (line: string) => void;
+}
+
+/** systemd refuses a stop that would close the cycle again. */
+export async function requeueDroppedStops({ systemd, printProgress }: RequeueContext): Promise<void> {
   const dropped = await findDroppedStops(systemd);
-  if (!dropped.includes(sysinitTarget) && !dropped.includes(stopOrderTarget)) return [];
+  if (!dropped.includes(sysinitTarget) && !dropped.includes(stopOrderTarget)) return;
 
   // This queues the stops of all services in one transaction. systemd refuses it if the site has a cycle of its own.
   const isRefused = dropped.includes(sysinitTarget) && 'refused' in (await systemd.stop(sysinitTarget));
@@ -17,7 +22,9 @@ export async function requeueDroppedStops(systemd: Pick<Systemd, 'unit' | 'list'
     if (!isRefused || clusterDaemonUnits.includes(unit)) await systemd.stop(unit);
   }
   const left = await findDroppedStops(systemd);
-  return dropped.filter(unit => !left.includes(unit));
+  const requeued = dropped.filter(unit => !left.includes(unit));
+  if (requeued.length > 0) printProgress(`queued the stop jobs that systemd had dropped: ${requeued.join(' ')}`);
+  if (left.length > 0) printProgress(`an ordering cycle leaves these units without a stop job: ${left.join(' ')}`);
 }
 
 async function findDroppedStops(systemd: Pick<Systemd, 'unit' | 'list'>): Promise<string[]> {

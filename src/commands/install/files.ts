@@ -190,10 +190,7 @@ export function listSystemConfigFilesToInstall({ services }: Pick<Config, 'servi
 }
 
 export function buildScriptToInstall(name: string): FileToInstall {
-  return buildTextFileToInstall(
-    getScriptInstallPath(name),
-    'a script of the units',
-    unitShellScripts[name] ?? '',
-    0o755,
-  );
+  const text = unitShellScripts[name];
+  if (text === undefined) throw new Error(`muster has no script ${name}`);
+  return buildTextFileToInstall(getScriptInstallPath(name), 'a script of the units', text, 0o755);
 }

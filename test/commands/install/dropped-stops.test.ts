@@ -34,7 +34,10 @@ test.for([
     return Promise.resolve((unit === refused ? { refused: {} } : { job: {} }) as JobRequestResult);
   };
 
-  const requeued = await requeueDroppedStops({ ...fakeSystemd(units), stop });
+  const lines: string[] = [];
+  const listAfter = (words: string): string[] => lines.flatMap(line => line.split(words)[1]?.split(' ') ?? []);
+  await requeueDroppedStops({ systemd: { ...fakeSystemd(units), stop }, printProgress: line => lines.push(line) });
   expect(stopped).toEqual(requests);
-  expect(requeued.toSorted()).toEqual(requests.filter(unit => unit !== refused).toSorted());
+  expect(listAfter('without a stop job: ')).toEqual(refused ? [sysinit, mount] : []);
+  expect(listAfter('had dropped: ').toSorted()).toEqual(requests.filter(unit => unit !== refused).toSorted());
 });

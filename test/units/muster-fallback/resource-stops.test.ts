@@ -81,3 +81,14 @@ test.for([
 test('a node without orders of muster asks systemd nothing', () => {
   expect(stoppingNode().run('before-stop')).toMatchObject({ said: '', calls: [] });
 });
+
+test.for([
+  { stop: 'only an unused daemon', Job: '', orders: ['start --no-block muster-stop-order.service'] },
+  { stop: 'both daemons', Job: '11', orders: [] },
+])('after a stop of $stop, the script requests $orders', ({ Job, orders }) => {
+  const node = new Machine();
+  node.write('/etc/systemd/system/muster-stop-order.target.d/60-muster.conf', '[Unit]\nAfter=san.service\n');
+  node.set('pacemaker_remote.service', { Job: '10', JobType: 'stop' });
+  node.set(pacemaker, { ActiveState: 'active', Job, JobType: 'stop' });
+  expect(node.run('before-stop').orders).toEqual(orders);
+});

@@ -45,7 +45,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   busctl: words('call list'),
   coredumpctl: words('info'),
   journalctl: words(`
-    -p -t -1 -b -e -k -u --boot --dmesg --grep --identifier --lines --list-boots --no-pager --output --quiet --since --unit --until --vacuum-size
+    -p -t -1 -b -e -k -u --boot --dmesg --grep --identifier --lines --list-boots --no-pager --output --output-fields --quiet --since --unit --until --vacuum-size
   `),
   systemctl: words(`
     cancel cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs

@@ -96,6 +96,24 @@ compareBesideEnable([
     ],
   },
   {
+    ...onDummies,
+    title: 'two services that change places in the file',
+    config: `${defaultConfig}services: [corosync, pacemaker, app, db]\n`,
+    site: { 'app.service': oneshot({}), 'db.service': oneshot({}) },
+    events: [
+      {
+        title: 'have their new order after one refresh',
+        steps: [
+          withMuster('sed -i "s/app, db/db, app/" /etc/muster/muster.yaml; muster install --refresh'),
+          withMuster('systemctl show -P After app | grep db.service'),
+          nextBootHasNoCycle,
+          ...bootCompletely,
+        ],
+        wanted: 'up',
+      },
+    ],
+  },
+  {
     title: 'a resource that is ordered after a later service',
     suites: debian11To13,
     lab: { daemons: 'dummy-pcsd' },

@@ -4,12 +4,16 @@ import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
+  bootAndPark,
   debian11To13,
   defaultConfig,
   onDummies,
+  parksSoon,
+  sanReturns,
   waitFor,
   withMuster,
   type Event,
+  type Life,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
@@ -21,8 +25,6 @@ const bootCompletely = [boot, waitFor('pacemaker.service'), withMuster(waitFor('
 const web = `--xml-text '<primitive id="web" class="systemd" type="web"/>'`;
 const createWeb = until(`cibadmin --create --scope resources ${web}`);
 const webRuns = until('systemctl -q is-active web && crm_resource --locate --resource web 2>&1 | grep -q "running on"');
-/** The stand-in for pacemaker_remote uses this drop-in as the real one does. */
-const ofPacemaker = '/run/systemd/system/web.service.d/50-pacemaker.conf';
 const onPacemaker = { suites: debian11To13, lab: { daemons: 'dummy-pcsd' } } as const;
 
 const readLog = async (node: LabNode): Promise<string[]> => (await node.read(log)).trim().split('\n');
@@ -44,12 +46,13 @@ const stopsHaveKeptOrder: Step = async (node, way) => {
 };
 
 /** systemd picks the job that it drops at random, so the test has several rounds. */
-const rebootWithNewResource = (round: number): Event => ({
-  title: `a reboot skips no stop, round ${round}`,
+const rebootWithNewResource = (title: string, ...steps: Step[]): Event => ({
+  title,
   steps: [
     withMuster('muster install --refresh; systemctl show -P After docker | grep -q pacemaker.service'),
     createWeb,
     webRuns,
+    ...steps,
     `: >${log}`,
     ...bootCompletely,
     withMuster('journalctl -b -1 | grep "deleted to break ordering cycle"'),
@@ -60,6 +63,39 @@ const rebootWithNewResource = (round: number): Event => ({
   ],
   wanted: 'up',
 });
+
+function remoteResourceInStopOrder(unit: string, text: string): Life {
+  // The stand-in for pacemaker_remote uses this drop-in as the real one does.
+  const ofPacemaker = `/run/systemd/system/${unit}.d/50-pacemaker.conf`;
+  return {
+    ...onDummies,
+    title: `the resource ${unit} of a remote node`,
+    units: ['pacemaker_remote.service'],
+    config: `${defaultConfig}services: [{ unit: pacemaker_remote, ready: { path: /srv/san } }]\nstopAfterPacemaker: [${unit}]\n`,
+    files: {
+      ...unitFiles({
+        [unit]: text,
+        'pacemaker_remote.service': oneshot({ stop: 'sh /srv/stop-web' }),
+      }),
+      '/srv/stop-web': `rm -f ${ofPacemaker}; systemctl daemon-reload; timeout 15 systemctl stop ${unit} || ${note('blocked')}`,
+    },
+    events: [
+      {
+        title: 'stops at a reboot',
+        steps: [
+          boot,
+          waitFor('pacemaker_remote.service'),
+          withMuster(waitFor('muster.service')),
+          node => node.write(ofPacemaker, '[Unit]\nBefore=pacemaker_remote.service\n'),
+          `systemctl daemon-reload; systemctl start ${unit}`,
+          boot,
+          async node => expect(await readLog(node)).toEqual(['web']),
+        ],
+        wanted: 'up',
+      },
+    ],
+  };
+}
 
 compareBesideEnable([
   {
@@ -87,34 +123,41 @@ compareBesideEnable([
       'web.service': oneshot({ unit: ['Requires=docker.service', 'After=docker.service'], stop: note('web') }),
       'pacemaker.service.d/note.conf': `[Service]\nExecStopPost=/bin/sh -c '${note('pacemaker')}'\n`,
     }),
-    events: [{ title: 'a boot', steps: bootCompletely, wanted: 'up' }, ...[1, 2, 3, 4].map(rebootWithNewResource)],
-  },
-  {
-    ...onDummies,
-    title: 'a resource of a remote node in the stop order',
-    units: ['pacemaker_remote.service'],
-    config: `${defaultConfig}services: [{ unit: pacemaker_remote, ready: { path: /srv/san } }]\nstopAfterPacemaker: [web]\n`,
-    files: {
-      ...unitFiles({
-        'web.service': oneshot({ stop: note('web') }),
-        'pacemaker_remote.service': oneshot({ stop: 'sh /srv/stop-web' }),
-      }),
-      '/srv/stop-web': `rm -f ${ofPacemaker}; systemctl daemon-reload; timeout 15 systemctl stop web || ${note('blocked')}`,
-    },
     events: [
+      { title: 'a boot', steps: bootCompletely, wanted: 'up' },
+      ...[1, 2, 3, 4].map(round => rebootWithNewResource(`a reboot skips no stop, round ${round}`)),
       {
-        title: 'stops at a reboot',
-        steps: [
-          boot,
-          waitFor('pacemaker_remote.service'),
-          withMuster(waitFor('muster.service')),
-          node => node.write(ofPacemaker, '[Unit]\nBefore=pacemaker_remote.service\n'),
-          'systemctl daemon-reload; systemctl start web',
-          boot,
-          async node => expect(await readLog(node)).toEqual(['web']),
-        ],
+        title: 'a stop of the unused pacemaker_remote',
+        steps: ['systemctl stop pacemaker_remote', withMuster(waitFor('muster-stop-order.service'))],
         wanted: 'up',
       },
+      rebootWithNewResource('and a reboot after it'),
+      ...[1, 2, 3, 4].map(round =>
+        rebootWithNewResource(
+          `also with a read-only /etc, round ${round}`,
+          'mount -o bind,ro /etc/systemd /etc/systemd',
+        ),
+      ),
     ],
   },
+  {
+    ...onPacemaker,
+    title: 'a resource that requests a unit that was parked',
+    config: parksSoon,
+    site: {
+      'proxy.service': `${oneshot({ unit: ['After=corosync.service multi-user.target'] })}[Service]\nExecReload=/bin/true\n`,
+    },
+    files: unitFiles({ 'web.service': oneshot({ stop: `sh /srv/request; ${note('web-stops')}` }) }),
+    events: [
+      { title: 'a late boot', steps: [...bootAndPark, sanReturns, orderIsBack, createWeb], wanted: 'up' },
+      stopWith('a reload at a stop of pacemaker', 'reload proxy', [
+        'systemctl stop pacemaker; systemctl start pacemaker',
+      ]),
+    ],
+  },
+  remoteResourceInStopOrder('web.service', oneshot({ stop: note('web') })),
+  remoteResourceInStopOrder(
+    'web.socket',
+    `[Unit]\nDefaultDependencies=no\nConflicts=shutdown.target\n[Socket]\nListenStream=/run/web\nAccept=yes\nExecStopPost=/bin/sh -c '${note('web')}'\n`,
+  ),
 ]);
