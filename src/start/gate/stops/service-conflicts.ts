@@ -76,7 +76,7 @@ function isRunning(unit: UnitFacts): boolean {
   return isUpWithoutJob(unit) || (unit.activeState === 'activating' && unit.job?.type !== 'stop');
 }
 
-function listRequirementsStartedWith(unit: UnitFacts): string[] {
+export function listRequirementsStartedWith(unit: UnitFacts): string[] {
   return listUnitsStartedWith(unit).filter(name => unit.requires.includes(name) || unit.bindsTo.includes(name));
 }
 

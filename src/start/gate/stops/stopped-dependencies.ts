@@ -10,6 +10,8 @@ import {
   readUnitsThatWaited,
   type ParkedUnit,
 } from '../parking/parked-list.ts';
+import { hasUnitFailed } from '../parking/unit-results.ts';
+import { listRequirementsStartedWith } from './service-conflicts.ts';
 import { getServiceId, listDispensableServices, readUnitIdsOfFile } from '../unit-ids.ts';
 import { findUnitsOfOwnStart, listConflictingUnits } from './conflicting-unit.ts';
 import { findLastStartOfMuster, wasStartedByHand } from './last-start.ts';
@@ -56,7 +58,7 @@ export async function findStoppedDependencies(
 ): Promise<StoppedDependencies> {
   const id = getServiceId(context, unit);
   if (!listDispensableServices(context).includes(id)) return noStops;
-  const conflict = await findConflictDuringTypedRun(id, context, firstRunAt);
+  const conflict = await findConflictWithoutMarkers(unit, context, firstRunAt);
   if (conflict) return { omitted: [id], stop: conflict, unstopped: [] };
   const records = await readWaitRecords(context, firstRunAt);
   if (records === undefined) return noStops;
@@ -67,17 +69,31 @@ export async function findStoppedDependencies(
   return { ...(await findEffectsOfStops(id, stops, systemd)), unstopped };
 }
 
-/** Outside a boot, a service has no stop marker. */
-async function findConflictDuringTypedRun(
-  unit: string,
+/** Outside a boot, a service has no stop marker. Nor has it one between two attempts, unless the boot has waited. */
+async function findConflictWithoutMarkers(
+  service: string,
   context: RunContext,
   firstRunAt: Milliseconds,
 ): Promise<Stop | undefined> {
-  if (isBootRun(context)) return undefined;
-  const facts = await context.ports.systemd.unit(unit);
-  if (isUpOrStarting(facts)) return undefined;
-  const conflicting = await findStartedConflictingUnit(facts, firstRunAt, context);
-  return conflicting === undefined ? undefined : { unit, conflicting };
+  const readUnit = createCachedUnitReader(context.ports.systemd);
+  const id = getServiceId(context, service);
+  let since = firstRunAt;
+  if (isBootRun(context)) {
+    if (!context.progress.attempts.has(service) || !hasUnitFailed(await readUnit(id))) return undefined;
+    since = Math.max(firstRunAt, (await readUnit(id)).inactiveExitAt);
+  }
+
+  for (const unit of await findReachableUnits([id], readUnit, listRequirementsIfDown)) {
+    const facts = await readUnit(unit);
+    if (isUpOrStarting(facts)) continue;
+    const conflicting = await findStartedConflictingUnit(facts, since, context);
+    if (conflicting !== undefined) return { unit, conflicting };
+  }
+  return undefined;
+}
+
+function listRequirementsIfDown(facts: UnitFacts): string[] {
+  return isUpOrStarting(facts) ? [] : listRequirementsStartedWith(facts);
 }
 
 export async function findStopsAmong(

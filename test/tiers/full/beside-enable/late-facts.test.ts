@@ -1,5 +1,5 @@
 /** What changes during the boot counts, although muster has seen something else at first. */
-import { endsReady, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { endsReady, hasState, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
@@ -11,6 +11,7 @@ import {
   waitFor,
   withMuster,
 } from '../../lab/support/beside-enable/life.ts';
+import { typeMusterUp } from '../../lab/support/beside-enable/phase-steps.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../../lab/support/beside-enable/unit-texts.ts';
 import { until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
@@ -142,6 +143,39 @@ compareBesideEnable([
         ],
         wanted: 'up',
         checks: [endsReady],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a conflict without a stop marker',
+    config: `${defaultConfig}services: [corosync, pacemaker, { unit: app, attempts: 2, backoff: { initial: 10s } }]\n`,
+    site: { 'app.service': oneshot({ unit: ['Requires=db.service', 'After=db.service'], start: '! rm /srv/flaky' }) },
+    files: unitFiles({
+      'db.service': oneshot({}),
+      'spare.service': oneshot({ unit: ['Conflicts=app.service'] }),
+      'backup.service': oneshot({ unit: ['Conflicts=db.service'] }),
+    }),
+    events: [
+      {
+        title: 'ends the attempts of a service',
+        steps: ['touch /srv/flaky', boot, until('systemctl -q is-failed app'), 'systemctl start spare'],
+        wanted: 'up',
+        checks: [startsOnce('app.service'), hasState('spare.service', 'active')],
+      },
+      {
+        title: 'keeps a requirement down in a typed run',
+        steps: [
+          boot,
+          withMuster(waitFor('muster.service')),
+          withMuster('muster down; systemctl stop db; rm /srv/san'),
+          typeMusterUp(),
+          'systemctl start backup',
+          sanReturns,
+          withMuster(until(`grep -q '"outcome": *"' /run/muster/state.json && systemctl -q is-active pacemaker`)),
+        ],
+        wanted: 'up',
+        checks: [hasState('db.service', 'inactive'), hasState('backup.service', 'active')],
       },
     ],
   },
