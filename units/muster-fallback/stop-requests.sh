@@ -101,12 +101,13 @@ record_overruled_stops() {
 # A start of muster.service begins the watch, and overrules earlier stops. A restart after a kill overrules nothing.
 overrule_stops_before_watch() {
   kills=$(property muster-fallback.service NRestarts) || return 1
+  watched_since=$(property muster-fallback.service ActiveEnterTimestampMonotonic) || return 1
   read_note overruled
   if [ "$kills" != 0 ] && [ -n "$note" ]; then
     overruled_until=$note
+    write_note restarted "$watched_since"
     return 0
   fi
-  watched_since=$(property muster-fallback.service ActiveEnterTimestampMonotonic) || return 1
   write_note watching "$watched_since"
   overrule_until "$watched_since"
 }
@@ -124,9 +125,10 @@ overrule_own_stops() {
 # A start by hand overrules earlier stops. The note also tells muster, whose run may crash before it has judged them.
 overrule_stops_before_invocation() {
   [ "$invocation" != "$overruling_invocation" ] || return 0
-  was_started_by_hand || return 0
+  [ "$invocation" != "$earlier" ] && [ "$restarts" = 0 ] || return 0
   read_facts "$(show_each "$fact_names" muster-waiting.target)"
   [ "$active_state" = active ] || return 0
+  [ "$active_exit" = 0 ] || was_started_by_hand || return 0
   # An automatic restart may have started the target since the last question about muster.
   [ "$(property muster.service NRestarts)" = 0 ] || return 0
   overruling_invocation=$invocation
@@ -134,9 +136,13 @@ overrule_stops_before_invocation() {
   write_note dismissed "$active_exit"
 }
 
-# A count of restarts that has only now fallen to 0 proves nothing, because `systemctl reset-failed` clears it too.
+# `systemctl reset-failed` clears the count of restarts too. So without the journal, that count must have been 0 before.
 was_started_by_hand() {
-  [ "$invocation" != "$earlier" ] && [ "$restarts" = 0 ] && [ "$earlier_restarts" = 0 ]
+  case $(logged_start) in
+    by-hand) true ;;
+    restart) false ;;
+    *) [ "$earlier_restarts" = 0 ] ;;
+  esac
 }
 
 overrule_until() { # TIME

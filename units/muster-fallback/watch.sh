@@ -71,7 +71,7 @@ read_muster_state() {
   fi
 }
 
-# An invocation that ends cleanly says so in its last heartbeat. After `ended`, systemd starts no other by itself.
+# An invocation that ends cleanly says so in its last heartbeat. After `ended`, only a kill makes systemd start another.
 count_ended_invocation() {
   case $heartbeat in
     "again "*" $earlier") crashes=0 ;;
@@ -199,6 +199,9 @@ watch() {
   restarts=0 overruled_until='' overruling_invocation=''
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
   rm -f "$folder/fallback"
+  # A later watch asks at once whether it has followed a kill, because `systemctl reset-failed` erases the answer.
+  read_note overruled
+  [ -z "$note" ] || overrule_stops_before_watch
   measure_step
   while true; do
     # The next poll repeats a query, and the time limits count on short polls.

@@ -5,6 +5,7 @@ import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { isInThisBoot } from '../gate/parking/parked-list.ts';
+import { hasUnitFailed } from '../gate/parking/unit-results.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { ServiceStarter } from './start-service.ts';
@@ -61,7 +62,7 @@ async function readHistory(unit: string, systemd: Systemd): Promise<ServiceHisto
 
   const hasRun = await isInThisBoot(inactiveExitAt, systemd);
   if (service?.type !== 'oneshot' || service.remainAfterExit) return hasRun ? 'went-down' : 'not-started';
-  if (hasRun) return 'finished';
+  if (hasRun) return hasUnitFailed(details) ? 'went-down' : 'finished';
   return listUnitsThatStart(details).length === 0 ? 'maybe-finished' : 'not-started';
 }
 

@@ -22,6 +22,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { listUnitProcessIds } from '../daemons/unit-processes.ts';
+import { hasUnitFailed } from '../gate/parking/unit-results.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { isRejoinGuardConfigured } from '../rejoin/crash-records.ts';
 import { queryLocalResources } from './stop-objections.ts';
@@ -180,12 +181,9 @@ async function findPacemakerObjection(ports: Ports): Promise<string | undefined>
  * Returns a reason if a failed pacemaker is not surely down. systemd leaves its processes alone (KillMode=process,
  * SendSIGKILL=no).
  */
-export async function describeLeftoverProcesses(
-  { name, activeState }: UnitState,
-  ports: Ports,
-): Promise<string | undefined> {
-  if (!isManager(name) || activeState !== 'failed' || (await listUnitProcessIds(name, ports)).length === 0)
-    return undefined;
+export async function describeLeftoverProcesses({ name }: UnitState, ports: Ports): Promise<string | undefined> {
+  if (!isManager(name) || !hasUnitFailed(await ports.systemd.unit(name))) return undefined;
+  if ((await listUnitProcessIds(name, ports)).length === 0) return undefined;
   return `${name} failed and processes of it are left (systemctl status ${name}): resources may still run here`;
 }
 

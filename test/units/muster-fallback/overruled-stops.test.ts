@@ -4,11 +4,12 @@ import { readDismissedUntil } from '../../../src/start/gate/stops/dismissed-stop
 import { wasMusterStartedAfterStop } from '../../../src/start/gate/stops/overruled-stop.ts';
 import { fallbackUnit, musterServiceUnit, musterWaitingTarget } from '../../../src/system/muster-units.ts';
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import { formatLoggedStarts, journalWith, type LoggedStart } from '../../start/gate/support/logged-starts.ts';
 import { showUnits, systemdOf, type Facts } from './support/both-sides.ts';
 import { filesOf } from './support/muster-side.ts';
 import { parkedNode } from './support/scenes.ts';
 
-type Step = 'stop' | 'crash' | 'restart' | 'reset-failed' | 'kill fallback';
+type Step = 'stop' | 'crash' | 'crash and reset' | 'restart' | 'reset-failed' | 'kill fallback';
 
 /** What systemd remembers of a node on which no invocation of muster lives long enough to judge a stop. */
 interface Traces {
@@ -36,10 +37,11 @@ function applyStep(traces: Traces, step: Step, at: number): Traces {
       return { ...traces, target: { ...traces.target, activeState: 'inactive', activeExitAt: at } };
     case 'crash':
       return { ...traces, target, invokedAt: at, restarts: traces.restarts + 1 };
+    case 'crash and reset':
     case 'restart':
       return { ...traces, target, invokedAt: at, restarts: 0 };
     case 'reset-failed':
-      return { ...traces, restarts: 0 };
+      return { ...traces, restarts: 0, fallbackKills: 0 };
     case 'kill fallback':
       return { ...traces, fallbackStartedAt: at, fallbackKills: traces.fallbackKills + 1 };
   }
@@ -48,13 +50,21 @@ function applyStep(traces: Traces, step: Step, at: number): Traces {
 function toUnits({ target, invokedAt, fallbackStartedAt }: Traces): Record<string, Facts> {
   return {
     [musterWaitingTarget]: target,
-    [musterServiceUnit]: { activeState: 'activating', inactiveEnterAt: invokedAt, inactiveExitAt: invokedAt },
+    [musterServiceUnit]: {
+      activeState: 'activating',
+      invocationId: `at-${invokedAt}`,
+      inactiveEnterAt: invokedAt,
+      inactiveExitAt: invokedAt,
+    },
     [fallbackUnit]: { activeState: 'active', activeEnterAt: fallbackStartedAt },
   };
 }
 
 /** The fallback watches all steps. muster then finds their traces, and the notes of the fallback. */
-async function doesStopCount(steps: readonly Step[]): Promise<{ forMuster: boolean; forFallback: boolean }> {
+async function doesStopCount(
+  steps: readonly Step[],
+  { hasJournal = true } = {},
+): Promise<{ forMuster: boolean; forFallback: boolean }> {
   const node = parkedNode();
   const show = (traces: Traces): void => {
     showUnits(node, toUnits(traces));
@@ -64,12 +74,18 @@ async function doesStopCount(steps: readonly Step[]): Promise<{ forMuster: boole
 
   let traces = afterBoot;
   let second = 0;
+  const starts: LoggedStart[] = [{ at: afterBoot.invokedAt }];
   show(traces);
   for (const [index, step] of steps.entries()) {
+    const isCrash = step.startsWith('crash');
     traces = applyStep(traces, step, (index + 1) * secondsPerStep * 1000);
+    if (hasJournal && (isCrash || step === 'restart')) starts.push({ at: traces.invokedAt, isRestart: isCrash });
     second += secondsPerStep;
     const now = traces;
-    node.at(second, () => show(now));
+    node.at(second, () => {
+      show(now);
+      node.write('/stand-ins/journal', formatLoggedStarts(starts).trim().split('\n\n').slice(-2).join('\n\n'));
+    });
     if (step !== 'kill fallback') continue;
     node.run('watch', { seconds: second });
     second = 0;
@@ -80,7 +96,8 @@ async function doesStopCount(steps: readonly Step[]): Promise<{ forMuster: boole
   systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? traces.fallbackKills : traces.restarts);
   const target = await systemd.unit(musterWaitingTarget);
   const isDismissed = target.activeExitAt <= (await readDismissedUntil(filesOf(node)));
-  return { forMuster: !isDismissed && !(await wasMusterStartedAfterStop(target, systemd)), forFallback };
+  const ports = { systemd, files: filesOf(node), commands: journalWith(starts) };
+  return { forMuster: !isDismissed && !(await wasMusterStartedAfterStop(target, ports)), forFallback };
 }
 
 test.each<[Step[], boolean]>([
@@ -99,6 +116,17 @@ test.each<[Step[], boolean]>([
   [['stop', 'restart', 'crash', 'kill fallback', 'crash'], false],
   [['stop', 'kill fallback', 'restart'], false],
 ])('after %j, muster and its fallback agree that the stop counts: %s', async (steps, counts) => {
+  for (const hasJournal of [true, false])
+    expect(await doesStopCount(steps, { hasJournal })).toEqual({ forMuster: counts, forFallback: counts });
+});
+
+test.each<[Step[], boolean]>([
+  [['stop', 'crash and reset'], true],
+  [['stop', 'crash and reset', 'kill fallback'], true],
+  [['stop', 'crash', 'reset-failed'], true],
+  [['stop', 'crash', 'kill fallback', 'crash', 'reset-failed'], true],
+  [['stop', 'crash', 'restart'], false],
+])('after %j, the journal tells both whether the stop counts: %s', async (steps, counts) => {
   expect(await doesStopCount(steps)).toEqual({ forMuster: counts, forFallback: counts });
 });
 
@@ -116,6 +144,9 @@ test('a restarted fallback dismisses no stop if muster restarts between two of i
 });
 
 // Both steps clear the count of restarts, and leave no other trace. docs/boot.md names this limit.
-test.each<Step>(['restart', 'reset-failed'])('after a crash, only muster takes `%s` for a start', async step => {
-  expect(await doesStopCount(['stop', 'crash', step])).toEqual({ forMuster: false, forFallback: true });
+test.each<Step>(['restart', 'reset-failed'])('without a journal, only muster takes `%s` for a start', async step => {
+  expect(await doesStopCount(['stop', 'crash', step], { hasJournal: false })).toEqual({
+    forMuster: false,
+    forFallback: true,
+  });
 });

@@ -23,15 +23,16 @@ export async function judgeIdleServiceAndRecordStop(
   { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
   run: WaitingRun | undefined,
 ): Promise<UnitObservation | undefined> {
+  const sockets = listActivatingSockets(service);
+  // A stop may end in a failure, which `systemctl reset-failed` later turns into an idle service.
+  if (run && context.wasStopped && sockets.length > 0 && isInactive(service)) await recordStop(service, files);
   if (!isIdle(service)) return undefined;
   if (run && (await isStoppedByParking(service, systemd, run))) {
     const remedy = `to keep it running during a wait, replace its BindsTo= with PartOf=: systemctl edit --full ${shellQuote(service.name)}`;
     return met(`${service.name} has run. It is bound to the waiting cluster, and starts again with it`, remedy);
   }
 
-  const sockets = listActivatingSockets(service);
   if (sockets.length === 0) return undefined;
-  if (run && context.wasStopped) await recordStop(service, files);
   const wasStopped = context.wasStopped || (await isStopRecorded(service, files));
   return { ...judgeOnDemand(service, { ...context, wasStopped }), dependsOn: sockets };
 }

@@ -7,7 +7,7 @@ import {
   startRequestedTarget,
 } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp } from '../../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../../context/run-context.ts';
 import { isInThisBoot } from '../parking/parked-list.ts';
 import { readStopNote, writeStopNote } from './stop-notes.ts';
@@ -70,11 +70,21 @@ async function recordStartByHand(time: Milliseconds, { files }: StartPorts): Pro
 async function findStartOfService(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
   const { files, systemd } = context.ports;
   // The fallback starts with muster.service and outlasts a typed run, so it has the better time.
-  const [fallback, kills] = await Promise.all([systemd.unit(fallbackUnit), systemd.restarts(fallbackUnit)]);
+  const fallback = await systemd.unit(fallbackUnit);
   // The fallback ends once the cluster runs. An automatic restart of muster starts it again, which is nobody's request.
   const mayHaveEnded = wasRestartedBySystemd(context) && getClusterStackState(context) === 'running';
-  if (kills === 0) return mayHaveEnded ? Math.min(fallback.activeEnterAt, firstRunAt) : fallback.activeEnterAt;
+  if (!(await wasFallbackRestarted(fallback, context.ports)))
+    return mayHaveEnded ? Math.min(fallback.activeEnterAt, firstRunAt) : fallback.activeEnterAt;
   // A kill has overwritten that time in systemd, so only the fallback's note still has it.
   const watchingSince = (await readStopNote('watching', files)) ?? Infinity;
   return Math.min(watchingSince / 1000, fallback.activeEnterAt, firstRunAt);
+}
+
+/** True if the last start of the fallback has followed a kill. Only its note outlasts `systemctl reset-failed`. */
+export async function wasFallbackRestarted(fallback: UnitFacts, { files, systemd }: StartPorts): Promise<boolean> {
+  const [kills, note = -Infinity] = await Promise.all([
+    systemd.restarts(fallbackUnit),
+    readStopNote('restarted', files),
+  ]);
+  return kills > 0 || note / 1000 >= fallback.activeEnterAt;
 }

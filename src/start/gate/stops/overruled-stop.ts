@@ -4,16 +4,23 @@
  */
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { fallbackUnit, musterServiceUnit } from '../../../system/muster-units.ts';
-import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import type { Ports } from '../../../system/ports.ts';
+import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { wasFallbackRestarted } from './last-start.ts';
+import { readLoggedRestarts } from './logged-restarts.ts';
 
 /** A service is inactive for less than this during a restart, because its `RestartSec=` counts as starting. */
 const maxRestartGapMs: Milliseconds = 1000;
 
 /** True if somebody has started muster.service by hand since this target last stopped. */
-export async function wasMusterStartedAfterStop(target: UnitFacts, systemd: Systemd): Promise<boolean> {
+export async function wasMusterStartedAfterStop(
+  target: UnitFacts,
+  ports: Pick<Ports, 'commands' | 'files' | 'systemd'>,
+): Promise<boolean> {
+  const { systemd } = ports;
   if (!isUp(target)) return false;
-  const restarts = await systemd.restarts(musterServiceUnit);
-  if (restarts === 0) return true;
+  const restarts = (await systemd.restarts(musterServiceUnit)) || (await readLoggedRestarts(ports))?.count;
+  if (restarts === undefined) return true;
 
   const { inactiveEnterAt, inactiveExitAt } = await systemd.unit(musterServiceUnit);
   // The count can outlast a stop during RestartSec=. So it does not prove an automatic restart.
@@ -24,6 +31,6 @@ export async function wasMusterStartedAfterStop(target: UnitFacts, systemd: Syst
   if (!hasThisInvocationStartedTarget && wasPreviousStartByHand) return true;
 
   // The fallback ends soon after a stop, and starts with the next start of muster.service.
-  const [fallback, fallbackRestarts] = await Promise.all([systemd.unit(fallbackUnit), systemd.restarts(fallbackUnit)]);
-  return fallbackRestarts === 0 && fallback.activeEnterAt > target.activeExitAt;
+  const fallback = await systemd.unit(fallbackUnit);
+  return fallback.activeEnterAt > target.activeExitAt && !(await wasFallbackRestarted(fallback, ports));
 }

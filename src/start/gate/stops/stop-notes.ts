@@ -15,7 +15,9 @@ type StopNoteName =
   /** At this time somebody has started muster.service anew, or has typed `muster up` while the boot waited. */
   | 'by-hand'
   /** A start of muster.service has started the fallback at this time. A restart after a kill does not change it. */
-  | 'watching';
+  | 'watching'
+  /** At this time systemd has restarted the fallback after a kill. */
+  | 'restarted';
 
 export const stopNotePath = (name: StopNoteName, value: number): string => `${stopNotesFolder}/${name}.${value}`;
 

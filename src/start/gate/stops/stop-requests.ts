@@ -336,7 +336,7 @@ export class StopRequestWatcher implements Disposable {
     const isJudged = !progress.hasRequestedNothing && isUp(target);
     if (isJudged || target.activeExitAt <= countsAfter) {
       if (!wasUpAtFirst) await this.#dismissOwnStop();
-    } else if (await wasMusterStartedAfterStop(target, ports.systemd)) {
+    } else if (await wasMusterStartedAfterStop(target, ports)) {
       await dismissStopsUntil(target.activeExitAt, ports.files);
     } else {
       // Each start of muster.service requests the target. A stop that cancels this request leaves no time of its own.

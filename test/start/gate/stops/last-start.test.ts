@@ -96,3 +96,14 @@ test('a repeated boot, as after `systemctl rescue`, is no start by hand', async 
   expect((await node.run('up')).code).toBe(0);
   expect(node.world.systemd.activeUnits([rival.name])).toEqual([rival.name]);
 });
+
+test('a conflict outlasts a kill of the fallback whose count of restarts is cleared', async () => {
+  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  node.systemctl(100_000, 'start', rival.name);
+  node.systemctl(110_000, 'start', fallbackUnit);
+  node.at(120_000, async () => {
+    const { activeEnterAt } = await node.ports.systemd.unit(fallbackUnit);
+    await writeStopNote('restarted', activeEnterAt * 1000, node.ports.files);
+  });
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+});

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import { wasMusterStartedAfterStop } from '../../../../src/start/gate/stops/overruled-stop.ts';
 import { fallbackUnit, musterServiceUnit, musterWaitingTarget } from '../../../../src/system/muster-units.ts';
 import type { Systemd } from '../../../../src/system/systemd/systemd.ts';
+import { files } from '../../../advice/support/node.ts';
+import { journalWith } from '../support/logged-starts.ts';
 import { systemdOf } from '../../../units/muster-fallback/support/both-sides.ts';
 
 interface History {
@@ -37,5 +39,6 @@ test.each<[string, boolean, History]>([
     [fallbackUnit]: { activeEnterAt: fallbackStart },
   }) as Systemd;
   systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? fallbackKills : restarts);
-  expect(await wasMusterStartedAfterStop(await systemd.unit(musterWaitingTarget), systemd)).toBe(isOverruled);
+  const ports = { systemd, files: files({}), commands: journalWith([]) };
+  expect(await wasMusterStartedAfterStop(await systemd.unit(musterWaitingTarget), ports)).toBe(isOverruled);
 });

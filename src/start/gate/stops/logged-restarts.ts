@@ -1,0 +1,45 @@
+/**
+ * Asks the journal whether systemd itself has restarted muster.service. systemd also counts those restarts, but
+ * `systemctl reset-failed` clears its count. units/muster-fallback/last-start.sh reads the same entries.
+ */
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { musterServiceUnit } from '../../../system/muster-units.ts';
+import type { Ports } from '../../../system/ports.ts';
+
+export interface LoggedRestarts {
+  readonly count: number;
+  /** Each start after this time was an automatic restart. */
+  readonly since: Milliseconds;
+}
+
+export const restartScheduledId = '5eb03494b6584870a536b337290809b3';
+export const unitStartingId = '7d4958e842da4a758f6c1cdc7b36dcc5';
+
+const command = [
+  ...['journalctl', '--boot', '--quiet', '--no-pager', '--lines=20', '--output=export'],
+  '--output-fields=MESSAGE_ID,INVOCATION_ID',
+  ...['_PID=1', `UNIT=${musterServiceUnit}`, `MESSAGE_ID=${restartScheduledId}`, `MESSAGE_ID=${unitStartingId}`],
+];
+
+/** Returns undefined unless the journal proves that the current invocation is an automatic restart. */
+export async function readLoggedRestarts({
+  commands,
+  systemd,
+}: Pick<Ports, 'commands' | 'systemd'>): Promise<LoggedRestarts | undefined> {
+  const { stdout } = await commands.run(command, { timeout: 3000, signal: new AbortController().signal });
+  const entries = stdout.trim().split('\n\n');
+  const read = (index: number, field: string): string | undefined =>
+    new RegExp(`^${field}=(.+)`, 'm').exec(entries[index] ?? '')?.[1];
+  const isRestart = (index: number): boolean =>
+    read(index, 'MESSAGE_ID') === unitStartingId && read(index - 1, 'MESSAGE_ID') === restartScheduledId;
+
+  const last = entries.length - 1;
+  let first = last;
+  while (isRestart(first)) first -= 2;
+  if (first === last) return undefined;
+
+  // A journal that lags behind still ends with an earlier invocation.
+  const { invocationId } = await systemd.unit(musterServiceUnit);
+  if (read(last, 'INVOCATION_ID') !== invocationId) return undefined;
+  return { count: (last - first) / 2, since: Number(read(Math.max(first, 0), '__MONOTONIC_TIMESTAMP')) / 1000 };
+}

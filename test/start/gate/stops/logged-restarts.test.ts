@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { readLoggedRestarts } from '../../../../src/start/gate/stops/logged-restarts.ts';
+import { musterServiceUnit } from '../../../../src/system/muster-units.ts';
+import type { Systemd } from '../../../../src/system/systemd/systemd.ts';
+import { systemdOf } from '../../../units/muster-fallback/support/both-sides.ts';
+import { journalWith, type LoggedStart } from '../support/logged-starts.ts';
+
+const restart = (at: number): LoggedStart => ({ at, isRestart: true });
+
+test.for([
+  { has: 'nothing', starts: [] },
+  { has: 'a start by hand after a restart', starts: [{ at: 1 }, restart(5), { at: 9 }] },
+  { has: 'only earlier invocations', starts: [{ at: 1 }, restart(5)] },
+  { has: 'two restarts', starts: [{ at: 1 }, restart(5), restart(9)], found: { count: 2, since: 1 } },
+  {
+    has: 'a restart after a start by hand',
+    starts: [restart(3), { at: 5 }, restart(9)],
+    found: { count: 1, since: 5 },
+  },
+  { has: 'lost the first start', starts: [restart(5), restart(9)], found: { count: 2, since: 5 } },
+])('a journal that has $has proves $found', async ({ starts, found }) => {
+  const systemd = systemdOf({ [musterServiceUnit]: { invocationId: 'at-9' } }) as Systemd;
+  expect(await readLoggedRestarts({ systemd, commands: journalWith(starts) })).toEqual(found);
+});
