@@ -69,6 +69,26 @@ export async function recordFinishedRun(
   return report;
 }
 
+/** Records a run whose process died after its end, and returns the exit status of that run. */
+export async function completeEndedRun(
+  context: RecordRunContext,
+  report: Report,
+  file: LoadedRunConfig,
+  ports: Ports,
+): Promise<number> {
+  context.system.writeHeartbeat('ended');
+  const { outcome, reason, advice } = report;
+  const message = `muster died after its run had ended (${outcome}), and does not repeat it; see: muster status`;
+  context.printProgress(message);
+  await context.system.notify?.([`STATUS=${message}`]);
+  if (outcome !== null) await alertConsole(context, { outcome, reason, advice });
+  if (report.exitCode === 0) await removeLoginMessage(ports);
+  // The same error may have ended the last process, and another crash would only bring the next restart.
+  await saveReportAndFile(context, report, context.usesBootFile ? file.toKeep : undefined).catch(logError);
+  await refreshDropInsAfterRun(context, ports);
+  return report.exitCode ?? 1;
+}
+
 /** The journal gets no text report, because the run has already logged the same facts line by line. */
 export function printRunReport(
   context: Pick<CommandContext, 'console' | 'print'>,
@@ -86,7 +106,7 @@ export function printRunReport(
  */
 async function alertConsole(
   { atBoot, system }: Pick<CommandContext, 'system' | 'atBoot'>,
-  { outcome, reason, advice }: RunResult,
+  { outcome, reason, advice }: Pick<RunResult, 'outcome' | 'reason' | 'advice'>,
 ): Promise<void> {
   if (!atBoot || !needsAdministrator.has(outcome)) return;
   for (const line of [`muster: ${outcome}: ${reason}`, ...formatAdviceForLog(advice)])

@@ -11,9 +11,12 @@ import { summarizeBoot } from '../../report/boot/boot-summary.ts';
 import { startedWithoutMusterText } from '../../report/boot/wait-ending.ts';
 import type { StateFileContent } from '../../report/files/state-file.ts';
 import type { BootRunsSummary, MusterRestartInfo, RunIdentity } from '../../start/events/run-event.ts';
+import { readLoggedRestarts } from '../../start/gate/stops/logged-restarts.ts';
+import { heartbeatPath } from '../../system/heartbeat-file.ts';
 import { readStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { exitCodeForSystemdRestart } from '../../start/run/ending.ts';
 import type { Ports } from '../../system/ports.ts';
+import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import { readRunStateFile } from '../shared/latest-run.ts';
 
@@ -29,12 +32,13 @@ interface PreviousRunFacts {
   readonly finalRunEndedAt: Milliseconds | undefined;
 }
 
+const ignoreNotice = (): void => undefined;
+
 export async function readPreviousRun(
   context: PreviousRunContext,
   ports: Ports,
   dryRun: boolean,
 ): Promise<PreviousRunFacts> {
-  const ignoreNotice = () => undefined;
   const changesCluster = !dryRun && context.bus === 'system';
   const [state, stoppingPid] = await Promise.all([
     dryRun ? undefined : readRunStateFile(context, ignoreNotice),
@@ -52,6 +56,26 @@ export async function readPreviousRun(
   const isFinal = !invocation && stateAtBoot?.report.bootId === identity.bootId;
   const finalRunEndedAt = isFinal ? stateAtBoot.writtenAtMs : undefined;
   return { identity, stopsCountAfter, restartedAfter: invocation && state?.report, finalRunEndedAt };
+}
+
+/**
+ * Returns the report of a run that had already ended when its process died, if systemd has restarted muster for that
+ * alone. A new run would repeat what that one gave up, and start what somebody has stopped since.
+ */
+export async function findRunThatEndedBeforeKill(
+  context: PreviousRunContext,
+  ports: Ports,
+): Promise<StateFileContent['report'] | undefined> {
+  if (!context.atBoot) return undefined;
+  const heartbeat = await ports.files.read(heartbeatPath).catch(logError);
+  if (!heartbeat?.startsWith('ended ')) return undefined;
+
+  const state = await readRunStateFile(context, ignoreNotice);
+  if (state?.report.trigger !== 'boot' || state.report.outcome === 'interrupted') return undefined;
+  if (countInvocation(state, context)) return undefined;
+
+  const restarts = await readLoggedRestarts(ports).catch(ignoreSystemdError);
+  return restarts && restarts.since < state.writtenAtMs ? state.report : undefined;
 }
 
 /**

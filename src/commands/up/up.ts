@@ -12,8 +12,9 @@ import { loadConfigOrLastValid, type LoadedRunConfig, type LoadForRunContext } f
 import { createMisplacedOptionError, createNeedsRootError } from '../shared/usage-errors.ts';
 import { getSkipRequestPath } from '../skip/skip-requests.ts';
 import type { VerbOptions } from '../verbs.ts';
-import { printRunReport, recordFinishedRun } from './after-run.ts';
+import { completeEndedRun, printRunReport, recordFinishedRun } from './after-run.ts';
 import { reportStartupError, stopMusterIfClusterDisabled } from './boot-run.ts';
+import { findRunThatEndedBeforeKill } from './previous-run.ts';
 import { recoverHungServices, type RecoverContext, type ServiceRecoveryResult } from './recover.ts';
 import { waitStartAndVerify } from './wait-start-verify.ts';
 
@@ -46,6 +47,9 @@ function bringNodeUp(context: UpContext): Promise<number> {
     await context.expectSystemd(ports);
     // Somebody may have corrected the file while another run held the lock.
     if (lock?.waited) file = await loadFile(context, without);
+
+    const ended = dryRun ? undefined : await findRunThatEndedBeforeKill(context, ports);
+    if (ended) return await completeEndedRun(context, ended, file, ports);
 
     const recovery = options.recover ? await recoverFirst(context, options, file.config) : {};
     if (recovery.exitCode !== undefined) return recovery.exitCode;

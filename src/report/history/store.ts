@@ -1,6 +1,7 @@
 /**
  * Stores the runs of this boot and of earlier ones. Each boot has one file, `<boot id>.json`, in muster's own folder.
  */
+import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod/mini';
 import type { MessageCodeAndValues } from '../../lib/messages/catalogue.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
@@ -57,6 +58,7 @@ export async function appendRunToHistory(history: RunHistoryStore, report: Repor
   // The new run is appended, so that a retry or a manual `muster up` does not replace the first run of the boot. The
   // earlier runs are not validated here, because validating twenty large reports takes 100 MB of memory.
   const earlier = (await readUnvalidatedRecord(history, name))?.runs ?? [];
+  if (isDeepStrictEqual(earlier.at(-1), report)) return true;
   const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-maxStoredRunsPerBoot) };
 
   try {

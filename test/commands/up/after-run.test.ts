@@ -1,4 +1,9 @@
 import { expect, test } from 'vitest';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { heartbeatPath } from '../../../src/system/heartbeat-file.ts';
+import { musterServiceUnit } from '../../../src/system/muster-units.ts';
+import { failsAtFirst, lateBy, waitsForData } from '../../start/gate/support/boot.ts';
+import { formatLoggedStarts } from '../../start/gate/support/logged-starts.ts';
 import { bootId, node, type NodeOptions } from '../support/node.ts';
 
 async function toldAtBoot(options: NodeOptions) {
@@ -32,3 +37,29 @@ test.each<[string, NodeOptions]>([
 ])('a boot %s writes nothing on the console', async (_, options) => {
   expect(await toldAtBoot(options)).toEqual([]);
 });
+
+const restart = { at: 900_000, isRestart: true };
+
+test.for([
+  { after: 'a kill', starts: [restart], runsAgain: false },
+  { after: 'a start by hand', starts: [{ at: 900_000 }], runsAgain: true },
+  { after: 'a start by hand that crashed at once', starts: [{ at: 800_000 }, restart], runsAgain: true },
+  { after: 'a kill before the last heartbeat', starts: [restart], heartbeat: 'alive', runsAgain: true },
+])(
+  'after a failed run and $after, muster runs again: $runsAgain',
+  async ({ starts, heartbeat = 'ended', runsAgain }) => {
+    const machine = await lateBy(5000, {
+      file: waitsForData('services: [{ unit: corosync, attempts: 1 }, pacemaker]'),
+      daemons: { corosync: failsAtFirst },
+    });
+    expect((await machine.run('up')).code).toBe(1);
+    const { invocationId } = await machine.ports.systemd.unit(musterServiceUnit);
+    const stdout = formatLoggedStarts([{ at: 0 }, ...starts]).replace('at-900000', invocationId);
+    machine.world.journal = stdout;
+    await machine.ports.files.write(heartbeatPath, `${heartbeat} 9 at-0\n`);
+
+    const { code, err } = await machine.run('up');
+    expect(err.includes('had ended (failed), and does not repeat it')).toBe(!runsAgain);
+    expect([code, machine.world.systemd.activeUnits([pacemaker])]).toEqual(runsAgain ? [0, [pacemaker]] : [1, []]);
+  },
+);
