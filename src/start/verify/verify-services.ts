@@ -21,6 +21,7 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { ClusterObstacle, Finding } from '../../lib/messages/findings/findings.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import { formatUnitState } from '../../system/systemd/down-reasons.ts';
+import { ignoreSystemdError, retryUntilAnswered } from '../../system/systemd/retry.ts';
 import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
 import { selectReadinessCheck } from '../context/probes.ts';
 import type { RunContext } from '../context/run-context.ts';
@@ -396,7 +397,7 @@ export class ServiceVerifier {
     this.#context.unitStates.when(
       check.unit,
       isDownWithoutRestart,
-      () => void confirm().catch(logError),
+      () => void retryUntilAnswered(confirm, this.#abandoned).catch(ignoreSystemdError),
       this.#abandoned,
     );
   }
