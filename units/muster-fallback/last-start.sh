@@ -17,18 +17,28 @@ time_of_request() {
 
 # muster writes this note too, but only if its program can run.
 record_start_by_hand() {
-  [ "$(logged_start)" != restart ] || return 0
+  read_logged_starts
+  [ -z "$is_logged_restart" ] || return 0
   started_at=$(property muster.service InactiveExitTimestampMonotonic) && write_note by-hand "$started_at"
 }
 
-# Prints how the current invocation of muster.service began, if the journal proves it: `restart` or `by-hand`.
-logged_start() {
-  scheduled=MESSAGE_ID=5eb03494b6584870a536b337290809b3 starting=MESSAGE_ID=7d4958e842da4a758f6c1cdc7b36dcc5
-  entries=$(timeout 3 journalctl --boot --quiet --lines=2 --output=export --output-fields=MESSAGE_ID,INVOCATION_ID \
-    _PID=1 UNIT=muster.service "$scheduled" "$starting" 2>/dev/null)
-  has_word "$entries" "INVOCATION_ID=$invocation" || return 0
-  case $entries in
-    *"$scheduled"*"$starting"*) echo restart ;;
-    *"$starting"*"$starting"*) echo by-hand ;;
-  esac
+# Sets `logged_by_hand_at` to the time of the last start of muster.service by hand, or to 0. Sets `is_logged_restart` if
+# systemd itself has started the current invocation.
+read_logged_starts() {
+  scheduled_entry=MESSAGE_ID=5eb03494b6584870a536b337290809b3 starting_entry=MESSAGE_ID=7d4958e842da4a758f6c1cdc7b36dcc5
+  logged=$(timeout 3 journalctl --boot --quiet --lines=20 --output=export --output-fields=MESSAGE_ID,INVOCATION_ID \
+    _PID=1 UNIT=muster.service "$scheduled_entry" "$starting_entry" 2>/dev/null)
+  logged_by_hand_at=0 is_logged_restart='' previous_entry=''
+  for logged_field in $logged; do
+    case $logged_field in
+      __MONOTONIC_TIMESTAMP=*) logged_at=${logged_field#*=} ;;
+      "$scheduled_entry") previous_entry=scheduled is_logged_restart=yes ;;
+      "$starting_entry")
+        [ "$previous_entry" != starting ] || logged_by_hand_at=$logged_at is_logged_restart=''
+        previous_entry=starting
+        ;;
+    esac
+  done
+  # A journal that lags behind still ends with an earlier invocation.
+  has_word "$logged" "INVOCATION_ID=$invocation" || is_logged_restart=''
 }

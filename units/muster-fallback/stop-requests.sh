@@ -124,25 +124,21 @@ overrule_own_stops() {
 
 # A start by hand overrules earlier stops. The note also tells muster, whose run may crash before it has judged them.
 overrule_stops_before_invocation() {
-  [ "$invocation" != "$overruling_invocation" ] || return 0
-  [ "$invocation" != "$earlier" ] && [ "$restarts" = 0 ] || return 0
+  [ "$invocation" != "$earlier" ] || return 0
   read_facts "$(show_each "$fact_names" muster-waiting.target)"
-  [ "$active_state" = active ] || return 0
-  [ "$active_exit" = 0 ] || was_started_by_hand || return 0
-  # An automatic restart may have started the target since the last question about muster.
-  [ "$(property muster.service NRestarts)" = 0 ] || return 0
-  overruling_invocation=$invocation
+  [ "$active_state" = active ] && [ "$active_exit" != 0 ] || return 0
+  was_started_by_hand || return 0
   overrule_until "$active_exit"
   write_note dismissed "$active_exit"
 }
 
-# `systemctl reset-failed` clears the count of restarts too. So without the journal, that count must have been 0 before.
 was_started_by_hand() {
-  case $(logged_start) in
-    by-hand) true ;;
-    restart) false ;;
-    *) [ "$earlier_restarts" = 0 ] ;;
-  esac
+  read_logged_starts
+  [ "$logged_by_hand_at" = 0 ] || [ "$logged_by_hand_at" -lt "$active_enter" ] || return 0
+  # A count of restarts that has only now fallen to 0 proves nothing, because `systemctl reset-failed` clears it too.
+  [ -z "$is_logged_restart" ] && [ "$restarts" = 0 ] && [ "$earlier_restarts" = 0 ] || return 1
+  # An automatic restart may have started the target since the last question about muster.
+  [ "$(property muster.service NRestarts)" = 0 ]
 }
 
 overrule_until() { # TIME

@@ -196,7 +196,7 @@ end_watch() {
 watch() {
   state='' heartbeat='' last_heartbeat='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
   listens='' is_request_old='' unanswered=0 pause=1 quiet_polls=0
-  restarts=0 overruled_until='' overruling_invocation=''
+  restarts=0 overruled_until=''
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
   rm -f "$folder/fallback"
   # A later watch asks at once whether it has followed a kill, because `systemctl reset-failed` erases the answer.

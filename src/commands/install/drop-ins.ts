@@ -258,7 +258,10 @@ export async function areDropInsManaged(files: FileSystemPort): Promise<boolean>
  */
 export async function refreshDropIns(config: Config, context: InstallContext): Promise<void> {
   const hasChanged = await rewriteOrOverrideDropIns(config, context);
-  if (await isShutdown(context)) return await requeueDroppedStops(context);
+  if (await isShutdown(context)) {
+    await requeueDroppedStops(context);
+    return;
+  }
 
   // systemd does not tell muster's old lines from those of the site, so they may have ruled out an order.
   if (hasChanged) await rewriteDropIns(config, context);
@@ -277,7 +280,7 @@ async function rewriteOrOverrideDropIns(config: Config, context: InstallContext)
     context.printProgress(error.message);
     const files = redirectToOverrides(context.files);
     const hasChanged = await rewriteDropIns(config, { ...context, files, printProgress: () => undefined });
-    if (hasChanged) context.printProgress('corrected the order in /run instead, only for this shutdown');
+    if (hasChanged) context.printProgress('corrected the order in /run instead');
     return hasChanged;
   }
 }

@@ -75,7 +75,8 @@ export async function findRunThatEndedBeforeKill(
   if (countInvocation(state, context)) return undefined;
 
   const restarts = await readLoggedRestarts(ports).catch(ignoreSystemdError);
-  return restarts && restarts.since < state.writtenAtMs ? state.report : undefined;
+  if (restarts === undefined || restarts.count === 0) return undefined;
+  return restarts.since < state.writtenAtMs ? state.report : undefined;
 }
 
 /**

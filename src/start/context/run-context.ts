@@ -17,6 +17,7 @@ import type { RunState } from '../events/run-state.ts';
 import type { RejoinGuard } from '../rejoin/crash-records.ts';
 import type { AdminRequestQueue } from './admin-requests.ts';
 import type { ChangeNotifier } from './change-notifier.ts';
+import { EarlierRuns } from './earlier-runs.ts';
 import type { RunProbes } from './probes.ts';
 import type { RunStopController } from './stop-controller.ts';
 import type { UnitStateCache } from './unit-state-cache.ts';
@@ -89,6 +90,7 @@ export interface RunContext extends RunSettings {
 
 /** Records what a run has read and done so far. */
 export class RunProgress {
+  readonly earlierRuns = new EarlierRuns();
   /** The units of the services, as systemd described them before the wait. */
   readonly unitFacts = new Map<string, UnitFacts>();
   /** The ids of the prerequisites' units, as far as the gate has asked for them. */

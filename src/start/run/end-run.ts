@@ -36,6 +36,7 @@ export async function endRun(activeRun: ActiveRun, startEnding: RunEnding): Prom
 
   await ensureRejoinGuardIsRunning(context).catch(ignoreStopOrLostBus);
   await clearGuardWaitingRecord(context);
+  await context.progress.earlierRuns.flush();
   const [findings] = await Promise.all([diagnostics.checkSetUp(), publisher?.publishOutcome(context, ending.outcome)]);
   return reportResult(context, mentionObstacles(ending), findings);
 }
@@ -57,7 +58,7 @@ async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEn
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without
   // muster.
   if (!ending.lostSystemd) await queue.finishWithoutCluster(ending).catch(ignoreStopOrLostBus);
-  await startClusterIndependentServices(context).catch(ignoreStopOrLostBus);
+  await startClusterIndependentServices(context, queue.bootWait.firstInvocationAt).catch(ignoreStopOrLostBus);
 
   const diagnosed = { ...ending, ...(await diagnosing) };
   const lockspace = context.progress.hasRequestedNothing

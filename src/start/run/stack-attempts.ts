@@ -4,7 +4,14 @@
  * again, and `stack.onFailure: stop` also stops it after the last attempt.
  */
 import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
-import { corosync, listServicesAfterDaemons, pacemaker, pacemakerRemote, qdevice } from '../../cluster/unit-names.ts';
+import {
+  corosync,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+  pacemaker,
+  pacemakerRemote,
+  qdevice,
+} from '../../cluster/unit-names.ts';
 import { untilAborted } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { joinClauses } from '../../lib/text/phrasing.ts';
@@ -18,6 +25,7 @@ import {
   isBootRun,
   listConfiguredDaemons,
   listServiceUnits,
+  wasRestartedBySystemd,
   type RunContext,
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
@@ -26,11 +34,11 @@ import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { rollBackStartedStack } from '../stop/stop-in-order.ts';
-import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
+import { describeServiceExit, isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { convertErrorToEnding } from './end-run.ts';
-import type { RunEnding } from './ending.ts';
+import { createUnitFailureEnding, type RunEnding } from './ending.ts';
 
 /**
  * The cluster daemons. A retry stops and starts the services of muster.yaml up to the last of these, but not pcsd or
@@ -171,11 +179,13 @@ async function preflight(context: RunContext): Promise<RunEnding | undefined> {
   // query, which costs 10 ms and many D-Bus signals. It would also forget that pacemaker ended with exit status 100.
   if (!context.dryRun) ports.systemd.expectStarts(units);
   const reading = Promise.all(units.map(unit => ports.systemd.unit(unit)));
-  const [allFacts] = await Promise.all([reading, unitStates.follow([gateUnit, ...units])]);
+  const opening = isBootRun(context) && progress.earlierRuns.open(ports.files, wasRestartedBySystemd(context));
+  const [allFacts] = await Promise.all([reading, opening, unitStates.follow([gateUnit, ...units])]);
   for (const facts of allFacts) progress.unitFacts.set(facts.name, facts);
 
   if (getClusterStackState(context) === 'running' || configOmitsGatedDaemons(context)) return undefined;
-  const unusable = findUnloadableServiceEnding(context, progress.unitFacts);
+  const unusable =
+    findUnloadableServiceEnding(context, progress.unitFacts) ?? (await findFatalExitBetweenRuns(context));
   if (unusable) return unusable;
 
   const later = listServicesAfterDaemons(config.services);
@@ -190,6 +200,18 @@ async function preflight(context: RunContext): Promise<RunEnding | undefined> {
     if (failure) return { outcome: 'held', reason: `${name} ${failure.fact}`, advice: failure.remedy, culprit: name };
   }
   return undefined;
+}
+
+/** pacemaker exits with 100 in order to stay down, also while no run watches it. */
+async function findFatalExitBetweenRuns(context: RunContext): Promise<RunEnding | undefined> {
+  const { config, identity, ports, progress } = context;
+  const unit = getResourceManagerUnit(config);
+  const facts = progress.unitFacts.get(unit);
+  if (!wasRestartedBySystemd(context) || facts === undefined || !isDownWithoutRestart(facts)) return undefined;
+  if (facts.inactiveEnterAt <= ports.clock.now() - (identity.attempt?.triedMs ?? 0)) return undefined;
+  const { detail, reasonCode } = describeServiceExit(await ports.systemd.details(unit));
+  if (reasonCode !== 'ended-for-good') return undefined;
+  return { ...createUnitFailureEnding(unit, `${unit} does not work, because ${detail}`), reasonCode };
 }
 
 /**

@@ -20,15 +20,20 @@ import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
-import { findLastStartByHand } from '../gate/stops/last-start.ts';
+import { findLastStartByHand, findLastStartOfMuster } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
-import { findUnitsLostUnderCluster, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
+import { findUnitsLostUnderCluster, mayHaveBeenStopped, wasStoppedWithCluster } from '../gate/stops/stopped-units.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 
 /** Why a service gets no start at its turn. */
 export type ReasonNotToStart = { readonly is: 'finished' } | { readonly is: 'stays-down'; readonly detail: string };
+
+export const failedEarlier = {
+  is: 'stays-down',
+  detail: 'it has failed all its attempts earlier in this boot',
+} as const;
 
 /** Call this when the turn of a service comes, and again after it has waited for its prerequisites. */
 export async function findReasonNotToStart(
@@ -38,10 +43,13 @@ export async function findReasonNotToStart(
 ): Promise<ReasonNotToStart | undefined> {
   const { progress, unitStates } = context;
   // Another attempt of the whole stack runs the oneshots again.
-  const isNew = !clusterDaemonUnits.includes(unit) && !evenIfHeld && !progress.attempts.has(unit);
+  const isNew = !clusterDaemonUnits.includes(unit) && !progress.attempts.has(unit);
   if (!isNew || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
 
-  if (await hasFinishedBeforeTurn(context, unit, firstRunAt)) return { is: 'finished' };
+  if (progress.earlierRuns.have('finished', unit) || (await hasFinishedBeforeTurn(context, unit, firstRunAt)))
+    return { is: 'finished' };
+  if (progress.earlierRuns.have('failed', unit) && isBootWithRunningDaemons(context)) return failedEarlier;
+  if (evenIfHeld) return await findStopOfIndependentService(context, unit, firstRunAt);
 
   const stop = await describeStopOfService(context, unit, firstRunAt);
   if (stop !== undefined) return { is: 'stays-down', detail: stop };
@@ -50,6 +58,21 @@ export async function findReasonNotToStart(
   if (lost === undefined) return undefined;
   const subject = lost === getServiceId(context, unit) ? 'it' : `it would start ${lost} too, which`;
   return { is: 'stays-down', detail: `${subject} has gone down since the cluster started` };
+}
+
+/** Such a service does not wait behind the gate, so it has no stop marker. Parking may have stopped a bound one. */
+async function findStopOfIndependentService(
+  context: RunContext,
+  unit: string,
+  firstRunAt: Milliseconds,
+): Promise<ReasonNotToStart | undefined> {
+  const { systemd } = context.ports;
+  const details = await systemd.details(unit);
+  const { activeExitAt, inactiveExitAt, bindsTo, id } = details;
+  if (activeExitAt <= inactiveExitAt || bindsTo.length > 0 || !mayHaveBeenStopped(details)) return undefined;
+  if (activeExitAt <= (await findLastStartOfMuster(context, firstRunAt))) return undefined;
+  if (await wasStoppedWithCluster(id, systemd)) return undefined;
+  return { is: 'stays-down', detail: 'it has been stopped since muster started' };
 }
 
 /** A start of muster by hand repeats the oneshots that have run before it. */
@@ -146,7 +169,7 @@ async function findLostServiceStartedWith(context: RunContext, unit: string): Pr
   if (!isBootRun(context)) return undefined;
   const later = listServicesAfterDaemons(config.services);
   const down = config.services
-    .filter(service => later.includes(service) || (service.required && isBootWithRunningDaemons(context)))
+    .filter(service => later.includes(service) || isBootWithRunningDaemons(context))
     .filter(service => wasRestartedBySystemd(context) || progress.handled.has(service.unit))
     .filter(service => !isUp(unitStates.get(service.unit)))
     .map(service => getServiceId(context, service.unit));

@@ -10,6 +10,7 @@ import {
 } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
@@ -29,12 +30,12 @@ import {
   type FailedService,
   type RunEnding,
 } from '../run/ending.ts';
-import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
+import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
-import { findReasonNotToStart, type ReasonNotToStart } from './service-history.ts';
+import { failedEarlier, findReasonNotToStart, type ReasonNotToStart } from './service-history.ts';
 import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
 import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
 
@@ -245,7 +246,11 @@ class StartResults {
   }
 
   #addFinished(service: Service, detail: string): void {
-    this.#context.progress.finished.add(service.unit);
+    const { config, progress } = this.#context;
+    progress.finished.add(service.unit);
+    // Another attempt of the stack has to run the services before the daemons again.
+    if (listServicesAfterDaemons(config.services).includes(service))
+      progress.earlierRuns.record('finished', service.unit);
     this.#waiter.dropUnneededWatches(service);
     this.#context.emit({ type: 'service-ready', unit: service.unit, detail });
   }
@@ -310,7 +315,7 @@ function sparesNextServices(
  * Starts and checks the services that must run even if the cluster does not. One is pcsd, through which an
  * administrator manages the node.
  */
-export async function startClusterIndependentServices(context: RunContext): Promise<void> {
+export async function startClusterIndependentServices(context: RunContext, firstRunAt: Milliseconds): Promise<void> {
   const { config, progress, emit, probes, stop } = context;
   if (context.dryRun) return;
 
@@ -319,6 +324,8 @@ export async function startClusterIndependentServices(context: RunContext): Prom
   for (const service of config.services) {
     const { unit, evenIfHeld, requires } = service;
     if (!evenIfHeld || progress.handled.has(unit)) continue;
+
+    if (isBootRun(context) && (await reportIfSettled(context, service, firstRunAt))) continue;
 
     const names = requires.filter(name => !progress.skippedPrerequisites.has(name));
     const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));
@@ -332,9 +339,25 @@ export async function startClusterIndependentServices(context: RunContext): Prom
 
     const start = new ServiceStarter(context, service);
     const result = await start.run();
-    if (result.is !== 'failed') verification.begin(service, undefined, start);
+    if (result.is === 'active') verification.begin(service, undefined, start);
+    if (result.is !== 'finished') continue;
+    progress.earlierRuns.record('finished', unit);
+    emit({ type: 'service-ready', unit, detail: 'finished' });
   }
   await verification.finish(0);
+}
+
+/** Returns true if a service has finished, has failed or has been stopped, so that it gets no start before its turn. */
+async function reportIfSettled(context: RunContext, service: Service, firstRunAt: Milliseconds): Promise<boolean> {
+  const { progress, unitStates, emit } = context;
+  const { unit } = service;
+  const hasFailed = progress.earlierRuns.have('failed-early', unit) && isDownWithoutRestart(unitStates.get(unit));
+  const reason = hasFailed ? failedEarlier : await findReasonNotToStart(context, service, firstRunAt);
+  if (reason === undefined) return false;
+  progress.handled.add(unit);
+  if (reason.is === 'finished') emit({ type: 'service-ready', unit, detail: 'finished earlier in this boot' });
+  else emit({ type: 'service-failed', unit, detail: reason.detail, log: [] });
+  return true;
 }
 
 /**

@@ -197,6 +197,8 @@ export class ServiceStarter {
       result === 'late'
         ? describeEndlessRestarts(unit, detail)
         : describeFailedStart(unit, failure, this.#retryBlocker);
+    if (ending.outcome === 'failed' && this.#attemptsMade >= this.service.attempts)
+      progress.earlierRuns.record(this.#waiter ? 'failed' : 'failed-early', unit);
     return { is: 'failed', failure: { unit, detail, ending, satisfiesSystemd } };
   }
 

@@ -314,7 +314,8 @@ export class PrerequisiteWaiter {
 
   /** True if the service waits for prerequisites of its own when its turn comes. */
   mustWaitBefore(service: Service): boolean {
-    const { config, unitStates } = this.#context;
+    const { config, unitStates, progress } = this.#context;
+    if (progress.earlierRuns.have('finished', service.unit)) return false;
     const isBehind = listServicesAfterDaemons(config.services).includes(service);
     return isBehind && service.requires.length > 0 && !isUp(unitStates.get(service.unit));
   }

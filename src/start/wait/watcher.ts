@@ -12,7 +12,7 @@ import {
 import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
-import type { PrerequisiteSnapshot, PrerequisiteWaitStatus } from './decide-wait.ts';
+import { checkGraceMs, type PrerequisiteSnapshot, type PrerequisiteWaitStatus } from './decide-wait.ts';
 import {
   repeatPrerequisiteAction,
   startPrerequisiteUnit,
@@ -96,8 +96,21 @@ export class PrerequisiteWatcher {
     return this.#end.signal.aborted || this.isSkipped;
   }
 
+  /** An optional prerequisite that an earlier run has given up gets only the time for a check. */
+  get #timeout(): Milliseconds | undefined {
+    const { required, timeout } = this.prerequisite;
+    if (required || !this.#context.progress.earlierRuns.have('given-up', this.#keyOfWait)) return timeout;
+    return Math.min(timeout ?? Infinity, checkGraceMs);
+  }
+
+  /** A new `timeout` in the file begins a new wait. */
+  get #keyOfWait(): string {
+    return `${this.name} ${this.prerequisite.timeout ?? 'deadline'}`;
+  }
+
   snapshot(awaited: boolean, mustStart: boolean): PrerequisiteSnapshot {
-    const { name, required, after, timeout, stable } = this.prerequisite;
+    const { name, required, after, stable } = this.prerequisite;
+    const timeout = this.#timeout;
     const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt: this.#firstMetAt };
     const { status } = this.observation;
     const wasChecked = this.#latest.at !== -Infinity;
@@ -258,7 +271,16 @@ export class PrerequisiteWatcher {
     if (before === 'holds') emit({ type: 'prerequisite-lost', name, reason: lossReason });
     if (waitStatus.is === 'holds') emit({ type: 'prerequisite-met', name });
     if (waitStatus.is === 'broken') emit({ type: 'prerequisite-broken', name, reason });
-    if (waitStatus.is === 'late') emit({ type: 'prerequisite-late', name, limit: waitStatus.limit });
+    if (waitStatus.is === 'late') this.#reportLate(waitStatus.limit);
+  }
+
+  #reportLate(limit: 'timeout' | 'deadline' | 'peers'): void {
+    const { emit, progress } = this.#context;
+    const { name, required, timeout } = this.prerequisite;
+    const isEarlierDeadline = limit === 'timeout' && timeout === undefined;
+    emit({ type: 'prerequisite-late', name, limit: isEarlierDeadline ? 'deadline' : limit });
+    const hasHadItsTime = limit !== 'peers' && this.watchedAt !== undefined;
+    if (!required && hasHadItsTime) progress.earlierRuns.record('given-up', this.#keyOfWait);
   }
 
   /**

@@ -427,7 +427,7 @@ src/start/run/end-run.ts:
   test: test/start/services/start-service/outlast-stops.test.ts
   pcsd-forgotten:
     means: a node whose cluster does not come up cannot be looked after either
-    code: await startClusterIndependentServices(context).catch(ignoreStopOrLostBus);
+    code: await startClusterIndependentServices(context, queue.bootWait.firstInvocationAt).catch(ignoreStopOrLostBus);
     becomes: ''
   lone-corosync-forgotten:
     test: test/start/stop/lone-corosync/lone-corosync.test.ts

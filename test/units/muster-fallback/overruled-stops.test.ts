@@ -9,7 +9,14 @@ import { showUnits, systemdOf, type Facts } from './support/both-sides.ts';
 import { filesOf } from './support/muster-side.ts';
 import { parkedNode } from './support/scenes.ts';
 
-type Step = 'stop' | 'crash' | 'crash and reset' | 'restart' | 'reset-failed' | 'kill fallback';
+type Step =
+  | 'stop'
+  | 'crash'
+  | 'crash and reset'
+  | 'restart'
+  | 'restart in RestartSec'
+  | 'reset-failed'
+  | 'kill fallback';
 
 /** What systemd remembers of a node on which no invocation of muster lives long enough to judge a stop. */
 interface Traces {
@@ -40,6 +47,8 @@ function applyStep(traces: Traces, step: Step, at: number): Traces {
     case 'crash and reset':
     case 'restart':
       return { ...traces, target, invokedAt: at, restarts: 0 };
+    case 'restart in RestartSec':
+      return { ...traces, target, invokedAt: at };
     case 'reset-failed':
       return { ...traces, restarts: 0, fallbackKills: 0 };
     case 'kill fallback':
@@ -79,12 +88,13 @@ async function doesStopCount(
   for (const [index, step] of steps.entries()) {
     const isCrash = step.startsWith('crash');
     traces = applyStep(traces, step, (index + 1) * secondsPerStep * 1000);
-    if (hasJournal && (isCrash || step === 'restart')) starts.push({ at: traces.invokedAt, isRestart: isCrash });
+    if (hasJournal && (isCrash || step.startsWith('restart')))
+      starts.push({ at: traces.invokedAt, isRestart: isCrash });
     second += secondsPerStep;
     const now = traces;
     node.at(second, () => {
       show(now);
-      node.write('/stand-ins/journal', formatLoggedStarts(starts).trim().split('\n\n').slice(-2).join('\n\n'));
+      node.write('/stand-ins/journal', formatLoggedStarts(starts));
     });
     if (step !== 'kill fallback') continue;
     node.run('watch', { seconds: second });
@@ -126,6 +136,7 @@ test.each<[Step[], boolean]>([
   [['stop', 'crash', 'reset-failed'], true],
   [['stop', 'crash', 'kill fallback', 'crash', 'reset-failed'], true],
   [['stop', 'crash', 'restart'], false],
+  [['stop', 'crash', 'crash', 'restart in RestartSec'], false],
 ])('after %j, the journal tells both whether the stop counts: %s', async (steps, counts) => {
   expect(await doesStopCount(steps)).toEqual({ forMuster: counts, forFallback: counts });
 });

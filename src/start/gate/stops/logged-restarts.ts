@@ -10,6 +10,8 @@ export interface LoggedRestarts {
   readonly count: number;
   /** Each start after this time was an automatic restart. */
   readonly since: Milliseconds;
+  /** True if somebody has started muster.service anew at that time. */
+  readonly followsStartByHand: boolean;
 }
 
 export const restartScheduledId = '5eb03494b6584870a536b337290809b3';
@@ -21,7 +23,7 @@ const command = [
   ...['_PID=1', `UNIT=${musterServiceUnit}`, `MESSAGE_ID=${restartScheduledId}`, `MESSAGE_ID=${unitStartingId}`],
 ];
 
-/** Returns undefined unless the journal proves that the current invocation is an automatic restart. */
+/** Returns undefined unless the journal ends with the start of the current invocation. */
 export async function readLoggedRestarts({
   commands,
   systemd,
@@ -30,16 +32,20 @@ export async function readLoggedRestarts({
   const entries = stdout.trim().split('\n\n');
   const read = (index: number, field: string): string | undefined =>
     new RegExp(`^${field}=(.+)`, 'm').exec(entries[index] ?? '')?.[1];
-  const isRestart = (index: number): boolean =>
-    read(index, 'MESSAGE_ID') === unitStartingId && read(index - 1, 'MESSAGE_ID') === restartScheduledId;
+  const isStart = (index: number): boolean => read(index, 'MESSAGE_ID') === unitStartingId;
+  const isRestart = (index: number): boolean => isStart(index) && read(index - 1, 'MESSAGE_ID') === restartScheduledId;
 
   const last = entries.length - 1;
+  if (!isStart(last)) return undefined;
   let first = last;
   while (isRestart(first)) first -= 2;
-  if (first === last) return undefined;
 
   // A journal that lags behind still ends with an earlier invocation.
   const { invocationId } = await systemd.unit(musterServiceUnit);
   if (read(last, 'INVOCATION_ID') !== invocationId) return undefined;
-  return { count: (last - first) / 2, since: Number(read(Math.max(first, 0), '__MONOTONIC_TIMESTAMP')) / 1000 };
+  return {
+    count: (last - first) / 2,
+    since: Number(read(Math.max(first, 0), '__MONOTONIC_TIMESTAMP')) / 1000,
+    followsStartByHand: isStart(first) && isStart(first - 1),
+  };
 }

@@ -19,8 +19,10 @@ export async function wasMusterStartedAfterStop(
 ): Promise<boolean> {
   const { systemd } = ports;
   if (!isUp(target)) return false;
-  const restarts = (await systemd.restarts(musterServiceUnit)) || (await readLoggedRestarts(ports))?.count;
-  if (restarts === undefined) return true;
+  const [counted, logged] = await Promise.all([systemd.restarts(musterServiceUnit), readLoggedRestarts(ports)]);
+  if (logged?.followsStartByHand && logged.since >= target.activeEnterAt) return true;
+  const restarts = Math.max(counted, logged?.count ?? 0);
+  if (restarts === 0) return true;
 
   const { inactiveEnterAt, inactiveExitAt } = await systemd.unit(musterServiceUnit);
   // The count can outlast a stop during RestartSec=. So it does not prove an automatic restart.

@@ -77,17 +77,17 @@ async function findConflictWithoutMarkers(
 ): Promise<Stop | undefined> {
   const readUnit = createCachedUnitReader(context.ports.systemd);
   const id = getServiceId(context, service);
-  let since = firstRunAt;
-  if (isBootRun(context)) {
-    if (!context.progress.attempts.has(service) || !hasUnitFailed(await readUnit(id))) return undefined;
-    since = Math.max(firstRunAt, (await readUnit(id)).inactiveExitAt);
-  }
+  if (isBootRun(context) && !context.progress.attempts.has(service)) return undefined;
+  const needed = await Promise.all(
+    [...(await findReachableUnits([id], readUnit, listRequirementsIfDown))].map(readUnit),
+  );
+  const failedStartAt = Math.min(...needed.filter(hasUnitFailed).map(({ inactiveExitAt }) => inactiveExitAt));
+  const since = isBootRun(context) ? Math.max(firstRunAt, failedStartAt) : firstRunAt;
+  if (since === Infinity) return undefined;
 
-  for (const unit of await findReachableUnits([id], readUnit, listRequirementsIfDown)) {
-    const facts = await readUnit(unit);
-    if (isUpOrStarting(facts)) continue;
+  for (const facts of needed.filter(unit => !isUpOrStarting(unit))) {
     const conflicting = await findStartedConflictingUnit(facts, since, context);
-    if (conflicting !== undefined) return { unit, conflicting };
+    if (conflicting !== undefined) return { unit: facts.name, conflicting };
   }
   return undefined;
 }

@@ -66,18 +66,18 @@ compareBesideEnable([
   },
   {
     ...onDummies,
-    title: 'a restart by hand, which clears the count too',
+    title: 'a restart by hand between crashes',
     config: parksSoon,
-    files: unitFiles({
-      'muster.service.d/crash.conf': '[Service]\nExecStartPre=/bin/sh -c "[ ! -e /run/crash ] || kill -9 $$$$"\n',
-    }),
     events: [
       {
         title: 'undoes a stop for the fallback',
         steps: [
           ...stopUnseen,
-          withMuster(`touch /run/crash; ${kill} muster; ${until('[ "$(systemctl show -P NRestarts muster)" -ge 7 ]')}`),
-          withMuster(`rm /run/crash; ${cutShort}; systemctl restart --no-block muster`),
+          withMuster(`${cutShort}; ${kill} muster`),
+          // systemd would merge the request with an automatic restart, so it comes right after one.
+          withMuster(
+            `${until('[ "$(systemctl show -P NRestarts muster)" -ge 7 ]')}; systemctl restart --no-block muster`,
+          ),
           withEnable('start', 'pacemaker'),
           musterHasEnded,
           repairMuster,

@@ -1,0 +1,56 @@
+/** Carries results from one run of muster.service to the next, so that a restart repeats no wait and no job. */
+import { logError } from '../../lib/debug-log.ts';
+import { musterRunFolder } from '../../system/muster-units.ts';
+import type { FileSystemPort } from '../../system/ports.ts';
+
+type Result =
+  /** The time of an optional prerequisite is over. */
+  | 'given-up'
+  /** A oneshot has had its turn, and has succeeded. */
+  | 'finished'
+  /** A service has failed all its attempts. */
+  | 'failed'
+  /** A service with `evenIfHeld` has failed before its turn, at which it gets new attempts. */
+  | 'failed-early';
+
+const path = `${musterRunFolder}/results`;
+
+/** Until `open` is called, as in a typed run, this knows nothing and keeps nothing. */
+export class EarlierRuns {
+  #files: Pick<FileSystemPort, 'write'> | undefined;
+  #earlier: ReadonlySet<string> = new Set();
+  readonly #added = new Set<string>();
+  #isWriteQueued = false;
+  #writing: Promise<void> = Promise.resolve();
+
+  /** Only an automatic restart continues the earlier runs. */
+  async open(files: Pick<FileSystemPort, 'read' | 'write' | 'remove'>, isRestart: boolean): Promise<void> {
+    const text = await files.read(path).catch(logError);
+    this.#files = files;
+    if (text === undefined) return;
+    if (isRestart) this.#earlier = new Set(text.split('\n'));
+    else await files.remove(path).catch(logError);
+  }
+
+  have(result: Result, name: string): boolean {
+    return this.#earlier.has(`${result} ${name}`);
+  }
+
+  /** The result counts from the next run on. */
+  record(result: Result, name: string): void {
+    if (this.#files === undefined || this.have(result, name)) return;
+    this.#added.add(`${result} ${name}`);
+    if (this.#isWriteQueued) return;
+    this.#isWriteQueued = true;
+    this.#writing = this.#writing.then(() => this.#write());
+  }
+
+  flush(): Promise<void> {
+    return this.#writing;
+  }
+
+  async #write(): Promise<void> {
+    this.#isWriteQueued = false;
+    await this.#files?.write(path, [...this.#earlier, ...this.#added].join('\n')).catch(logError);
+  }
+}
