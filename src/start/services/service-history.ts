@@ -46,8 +46,11 @@ export async function findReasonNotToStart(
   const isNew = !clusterDaemonUnits.includes(unit) && !progress.attempts.has(unit);
   if (!isNew || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
 
-  if (progress.earlierRuns.have('finished', unit) || (await hasFinishedBeforeTurn(context, unit, firstRunAt)))
-    return { is: 'finished' };
+  if (progress.earlierRuns.have('finished', unit)) {
+    const hasFailedSince = unitStates.get(unit)?.activeState === 'failed';
+    return hasFailedSince ? { is: 'stays-down', detail: 'it has run again and failed' } : { is: 'finished' };
+  }
+  if (await hasFinishedBeforeTurn(context, unit, firstRunAt)) return { is: 'finished' };
   if (progress.earlierRuns.have('failed', unit) && isBootWithRunningDaemons(context)) return failedEarlier;
   if (evenIfHeld) return await findStopOfIndependentService(context, unit, firstRunAt);
 
@@ -72,7 +75,7 @@ async function findStopOfIndependentService(
   if (activeExitAt <= inactiveExitAt || bindsTo.length > 0 || !mayHaveBeenStopped(details)) return undefined;
   if (activeExitAt <= (await findLastStartOfMuster(context, firstRunAt))) return undefined;
   if (await wasStoppedWithCluster(id, systemd)) return undefined;
-  return { is: 'stays-down', detail: 'it has been stopped since muster started' };
+  return { is: 'stays-down', detail: 'it has gone down during the wait, and somebody may have stopped it' };
 }
 
 /** A start of muster by hand repeats the oneshots that have run before it. */

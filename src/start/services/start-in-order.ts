@@ -352,7 +352,9 @@ async function reportIfSettled(context: RunContext, service: Service, firstRunAt
   const { progress, unitStates, emit } = context;
   const { unit } = service;
   const hasFailed = progress.earlierRuns.have('failed-early', unit) && isDownWithoutRestart(unitStates.get(unit));
-  const reason = hasFailed ? failedEarlier : await findReasonNotToStart(context, service, firstRunAt);
+  // A daemon such as pcsd may work later, and another start of it repeats no job.
+  const isFailedJob = hasFailed && (await context.ports.systemd.settings(unit))?.type === 'oneshot';
+  const reason = isFailedJob ? failedEarlier : await findReasonNotToStart(context, service, firstRunAt);
   if (reason === undefined) return false;
   progress.handled.add(unit);
   if (reason.is === 'finished') emit({ type: 'service-ready', unit, detail: 'finished earlier in this boot' });

@@ -275,12 +275,14 @@ export class PrerequisiteWatcher {
   }
 
   #reportLate(limit: 'timeout' | 'deadline' | 'peers'): void {
-    const { emit, progress } = this.#context;
+    const { config, emit, progress } = this.#context;
     const { name, required, timeout } = this.prerequisite;
     const isEarlierDeadline = limit === 'timeout' && timeout === undefined;
     emit({ type: 'prerequisite-late', name, limit: isEarlierDeadline ? 'deadline' : limit });
-    const hasHadItsTime = limit !== 'peers' && this.watchedAt !== undefined;
-    if (!required && hasHadItsTime) progress.earlierRuns.record('given-up', this.#keyOfWait);
+    if (required || this.watchedAt === undefined) return;
+    // The deadline may cut a wait short that began late. The next run has room for its whole `timeout`.
+    const ownLimit = (timeout ?? Infinity) < config.deadline ? 'timeout' : 'deadline';
+    if (limit === ownLimit) progress.earlierRuns.record('given-up', this.#keyOfWait);
   }
 
   /**

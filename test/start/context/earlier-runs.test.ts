@@ -113,3 +113,25 @@ test('a pacemaker that exits with 100 between two runs stays down', async () => 
   await node.pass(10_000);
   expect([await runAsService(node), node.startsOf(pacemaker).length]).toEqual([1, 1]);
 });
+
+test('an optional prerequisite whose wait began just before the deadline keeps its timeout', async () => {
+  const clock = 'clock: { path: /srv/clock, required: false, timeout: 5min, after: [data] }';
+  const node = await lateBy(590_000, { file: fileWith(`${data}, ${clock}, key: { path: /srv/key }`) });
+  node.at(610_000, () => node.world.host.files.put('/srv/key'));
+  node.at(650_000, () => node.world.host.files.put('/srv/clock'));
+  expect([await runAsService(node), node.startsOf(pacemaker)]).toEqual([0, [650_300]]);
+});
+
+test('a finished job fails the run if somebody has repeated it in vain', async () => {
+  const unit: VirtualUnit = { ...job, starts: [{ takes: 100 }, { ends: { exitStatus: 1 } }] };
+  const node = await lateBy(700_000, { file: beforeAgent('corosync, pacemaker, job'), units: [agent, unit] });
+  node.systemctl(300_000, 'start', job.name);
+  expect([await runAsService(node), countRequests(node, 'job')]).toEqual([1, 1]);
+});
+
+test('a failed pcsd gets new attempts while the cluster waits', async () => {
+  const failure = { ends: { exitStatus: 1 } };
+  const node = await lateBy(5_000_000, { daemons: { pcsd: { starts: [failure, failure, failure, failure, {}] } } });
+  await runAsService(node);
+  expect(node.startsOf(pcsd)[0]).toBeLessThan(2_000_000);
+});

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { failsAtFirst, lateBy, waitsForData, type Boot } from '../support/boot.ts';
+import { boot, failsAtFirst, lateBy, waitsForData, type Boot } from '../support/boot.ts';
 
 const [db, shop] = ['db.service', 'shop.service'];
 const requiresDb: Partial<VirtualUnit> = { requires: [db] };
@@ -210,3 +210,21 @@ test.each([
     'start sidecar',
   ]);
 });
+
+test.for(['app.service', 'db.service'])(
+  'in a boot without a wait, a conflict ends the attempts after %s has failed',
+  async failing => {
+    const units = [
+      { name: 'app.service', requires: ['db.service'], after: ['db.service'] },
+      { name: 'db.service' },
+      { name: 'spare.service', conflicts: [failing] },
+    ];
+    const node = await boot({
+      file: 'version: 1\nservices: [corosync, pacemaker, { unit: app, backoff: { initial: 20s } }]\n',
+      units: units.map(unit => (unit.name === failing ? { ...unit, ...failsAtFirst } : unit)),
+    });
+    node.systemctl(5000, 'start', 'spare.service');
+    await node.run('up');
+    expect(node.world.systemd.activeUnits([pacemaker, failing, 'spare.service'])).toEqual([pacemaker, 'spare.service']);
+  },
+);

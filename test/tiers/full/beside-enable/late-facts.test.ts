@@ -159,7 +159,13 @@ compareBesideEnable([
     events: [
       {
         title: 'ends the attempts of a service',
-        steps: ['touch /srv/flaky', boot, until('systemctl -q is-failed app'), 'systemctl start spare'],
+        steps: [
+          withMuster('systemctl disable app'),
+          'touch /srv/flaky',
+          boot,
+          until('systemctl -q is-failed app'),
+          'systemctl start spare',
+        ],
         wanted: 'up',
         checks: [startsOnce('app.service'), hasState('spare.service', 'active')],
       },
