@@ -6,6 +6,8 @@ import type { FileSystemPort } from '../../system/ports.ts';
 type Result =
   /** The time of an optional prerequisite is over. */
   | 'given-up'
+  /** The deadline has come before the `timeout` of an optional prerequisite. */
+  | 'cut-short'
   /** A oneshot has had its turn, and has succeeded. */
   | 'finished'
   /** A service has failed all its attempts. */

@@ -71,16 +71,13 @@ export function buildRunPlan(config: Config): RunPlan {
 const minDeadlineMs: Milliseconds = 600_000;
 
 /**
- * If systemd has restarted muster, this drops the timeouts of corosync's required prerequisites and raises a short
+ * If systemd has restarted muster, this drops the timeouts of the required prerequisites and raises a short
  * deadline. Those limits only keep the boot short, and it has continued by then.
  */
 export function relaxTimeoutsAfterRestart(config: Config, run: RunSettings): Config {
   if (!wasRestartedBySystemd(run)) return config;
-  const ofLaterServices = findDeferredPrerequisites(config);
   const prerequisites = config.prerequisites.map(prerequisite =>
-    prerequisite.required && !ofLaterServices.has(prerequisite.name)
-      ? { ...prerequisite, timeout: undefined }
-      : prerequisite,
+    prerequisite.required ? { ...prerequisite, timeout: undefined } : prerequisite,
   );
   return { ...config, deadline: Math.max(config.deadline, minDeadlineMs), prerequisites };
 }

@@ -193,3 +193,16 @@ export function computeWaitStatus(
   const limit = Math.min(ownLimit, deadlineAt);
   return metSince === Infinity ? { is: 'waiting', until: limit } : { is: 'settling', until: Math.min(stableAt, limit) };
 }
+
+/** True if a required prerequisite needs more time. Only the deadline ends an optional one without a `timeout` before it. */
+export function needsLongerDeadline(
+  prerequisites: readonly Pick<PrerequisiteSnapshot, 'name' | 'required' | 'timeout'>[],
+  statuses: WaitStatusByPrerequisite,
+): boolean {
+  const lacksRequired = prerequisites.some(({ name, required }) => required && isStillAwaited(statuses.get(name)?.is));
+  const isChecked = (name: string): boolean => ['waiting', 'settling'].includes(statuses.get(name)?.is ?? '');
+  return (
+    lacksRequired &&
+    prerequisites.some(({ name, required, timeout }) => isChecked(name) && (required || timeout !== undefined))
+  );
+}

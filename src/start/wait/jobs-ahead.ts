@@ -124,22 +124,37 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
       const hasStarted = dispensable.size > 0 && (await startDepsTargetWithout(busy, dispensable, context));
       blockedAt ??= ports.clock.now();
-      const leavesJobs = (since: Milliseconds): boolean =>
-        leaveJobsToOptionalServices(context, busy, [...facts, ...sbdFacts]) ||
-        leaveJobsToPacemaker(context, busy, since);
-      if (!hasStarted && !(isDeadline && leavesJobs(blockedAt))) return false;
+      if (!hasStarted && !(isDeadline && leaveJobs(context, busy, [...facts, ...sbdFacts], blockedAt))) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
   };
 }
 
-/** The cluster starts without an optional service, so a job that delays only such services must not keep it down. */
-function leaveJobsToOptionalServices(
+/** Returns true if the cluster starts beside all these jobs. */
+function leaveJobs(
   context: RunContext,
   busy: readonly string[],
   stack: readonly UnitFacts[],
+  blockedAt: Milliseconds,
 ): boolean {
+  const ofOptional = listJobsOfOptionalServices(context, busy, stack);
+  const others = busy.filter(unit => !ofOptional.includes(unit));
+  if (ofOptional.length === 0) return leaveJobsToPacemaker(context, others, blockedAt);
+  if (others.length > 0 && !leaveJobsToPacemaker(context, others, blockedAt)) return false;
+
+  context.progress.hasGivenUpOptionalJobs = true;
+  const message = `an optional service still waits for ${formatShortList(ofOptional)}, so the cluster may start without it`;
+  emitWarning(context, 'job-given-up', message, 'see what it waits for: systemctl list-jobs --before');
+  return true;
+}
+
+/** The cluster starts without an optional service, so a job that delays only such services must not keep it down. */
+function listJobsOfOptionalServices(
+  context: RunContext,
+  busy: readonly string[],
+  stack: readonly UnitFacts[],
+): string[] {
   const optional = context.config.services.filter(({ required }) => !required).map(({ unit }) => unit);
   const needed = new Set(stack.filter(({ name }) => !optional.includes(name) || clusterDaemonUnits.includes(name)));
   for (const { after } of needed)
@@ -148,12 +163,7 @@ function leaveJobsToOptionalServices(
     const delayed = stack.filter(({ after }) => after.includes(unit));
     return delayed.length > 0 && !delayed.some(service => needed.has(service));
   };
-  if (busy.length === 0 || !busy.every(delaysOnlyOptional)) return false;
-
-  context.progress.hasGivenUpOptionalJobs = true;
-  const message = `an optional service still waits for ${formatShortList(busy)}, so the cluster may start without it`;
-  emitWarning(context, 'job-given-up', message, 'see what it waits for: systemctl list-jobs --before');
-  return true;
+  return busy.filter(delaysOnlyOptional);
 }
 
 /**

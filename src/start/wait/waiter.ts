@@ -28,7 +28,13 @@ import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import type { ServiceVerifier } from '../verify/verify-services.ts';
 import { LinkCarrierWait } from './carrier-wait.ts';
-import { hasWaitFailed, isStillAwaited, type WaitDecision, type WaitStatusByPrerequisite } from './decide-wait.ts';
+import {
+  hasWaitFailed,
+  isStillAwaited,
+  needsLongerDeadline,
+  type WaitDecision,
+  type WaitStatusByPrerequisite,
+} from './decide-wait.ts';
 import { describeBlockedStart, describeUnmet } from './failed-wait.ts';
 import { PeerStartWatcher } from './follow-peers.ts';
 import { createBlockedByJobsEnding, type JobsAheadWatcher } from './jobs-ahead.ts';
@@ -93,7 +99,7 @@ export class PrerequisiteWaiter {
   #waitedMs: Milliseconds = 0;
   /** The time by which this run has extended its deadline. */
   #renewedBy: Milliseconds = 0;
-  #lacksRequired = false;
+  #needsLongerDeadline = false;
   /** The unmet prerequisites that were last reported, so that the same list is not reported twice. */
   #reportedNames = '';
   /** The blocking systemd jobs that were last reported, so that the same list is not reported twice. */
@@ -169,7 +175,7 @@ export class PrerequisiteWaiter {
       const interruption = this.#applyAdminRequests() ?? this.#findResultFromUnits();
       if (interruption) return interruption;
 
-      const deadlineAt = this.#renewDeadlineIfDue(began);
+      const deadlineAt = this.#renewDeadlineIfDue(began + config.deadline + this.#renewedBy - this.#waitedMs);
       const { verdict, statuses } = this.#advanceWait(prerequisites, jobsAhead, deadlineAt);
       if (hasWaitFailed(verdict))
         return { is: 'ended', ending: describeBlockedStart(context, this.watchlist, { verdict, statuses }) };
@@ -222,14 +228,13 @@ export class PrerequisiteWaiter {
   }
 
   /**
-   * Returns the time at which the wait that `began` then ends. In a long wait at boot the deadline begins anew, because
-   * systemd logs six lines for each restart of muster.service.
+   * Returns the time at which the wait ends. In a long wait at boot the deadline begins anew, because
+   * systemd logs six lines for each restart of muster.service, and each `stable` time would begin again.
    */
-  #renewDeadlineIfDue(began: Milliseconds): Milliseconds {
+  #renewDeadlineIfDue(deadlineAt: Milliseconds): Milliseconds {
     const { config, ports, emit } = this.#context;
-    const deadlineAt = began + config.deadline + this.#renewedBy - this.#waitedMs;
     const isRenewed =
-      this.#lacksRequired && ports.clock.now() >= deadlineAt && mayRenewDeadline(this.#context, this.#renewedBy);
+      this.#needsLongerDeadline && ports.clock.now() >= deadlineAt && mayRenewDeadline(this.#context, this.#renewedBy);
     if (!isRenewed) return deadlineAt;
     this.#renewedBy += config.deadline;
     emit({ type: 'deadline-renewed' });
@@ -261,7 +266,7 @@ export class PrerequisiteWaiter {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
     this.#peers.watchIf(optional.some(({ name }) => isStillAwaited(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
-    this.#lacksRequired = lastFirst.some(({ name, required }) => required && isStillAwaited(statuses.get(name)?.is));
+    this.#needsLongerDeadline = needsLongerDeadline(lastFirst, statuses);
     const failure = this.#failurePredictor.predict(lastFirst, statuses, jobsAhead.delaysCorosync);
     if (failure) this.#noteMetPrerequisites();
     this.queue.expectedFailure = failure;
@@ -366,7 +371,9 @@ export class PrerequisiteWaiter {
     const { config, ports, unitStates, adminRequests, progress, emit } = this.#context;
     const awaited = new Set(requires);
     let wokenAt = ports.clock.now();
-    const deadlineAt = wokenAt + config.deadline;
+    let deadlineAt = wokenAt + config.deadline;
+    const names = this.listAwaitedBy([service]);
+    const required = config.prerequisites.filter(entry => entry.required && names.has(entry.name));
     this.#reportedNames = '';
     adminRequests.acceptOnly(['skip']);
 
@@ -376,7 +383,10 @@ export class PrerequisiteWaiter {
         // Somebody else has started the service meanwhile, so stop waiting for its prerequisites.
         if (isUp(unitStates.get(unit))) return undefined;
 
+        deadlineAt = this.#renewDeadlineIfDue(deadlineAt);
         const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited);
+        // Only a new run reads the file again and notices a stop of this service, so a missing prerequisite is no reason.
+        this.#needsLongerDeadline = required.some(({ name }) => statuses.get(name)?.is === 'settling');
         if (hasWaitFailed(verdict)) {
           const ending = describeUnmet(this.#context, this.watchlist, { verdict, statuses });
           const reason = `${unit} was not started: ${ending.reason}`;

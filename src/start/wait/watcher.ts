@@ -63,6 +63,7 @@ export class PrerequisiteWatcher {
    */
   #failure: Observation | undefined;
   #isChecking = false;
+  #hasHeld = false;
   /** The latest result from before the wait. */
   #earlyResult: { readonly seen: Observation; readonly at: Milliseconds } | undefined;
 
@@ -111,7 +112,10 @@ export class PrerequisiteWatcher {
   snapshot(awaited: boolean, mustStart: boolean): PrerequisiteSnapshot {
     const { name, required, after, stable } = this.prerequisite;
     const timeout = this.#timeout;
-    const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt: this.#firstMetAt };
+    // An optional prerequisite that only flaps must not escape its timeout.
+    const isFlapping = !required && stable > 0 && !this.#hasHeld;
+    const firstMetAt = isFlapping ? this.#metSince : this.#firstMetAt;
+    const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt };
     const { status } = this.observation;
     const wasChecked = this.#latest.at !== -Infinity;
     const waiting = { awaited, isSkipped: this.isSkipped, isCutShort: mustStart && awaited && !required };
@@ -264,6 +268,7 @@ export class PrerequisiteWatcher {
     const { emit } = this.#context;
     const { status, reason } = this.observation;
     this.reportedStatus = waitStatus.is;
+    this.#hasHeld ||= waitStatus.is === 'holds';
 
     // A prerequisite with `stable` may fail briefly and be met again before muster reports the loss. In that case,
     // report the reason for the brief failure.
@@ -279,10 +284,11 @@ export class PrerequisiteWatcher {
     const { name, required, timeout } = this.prerequisite;
     const isEarlierDeadline = limit === 'timeout' && timeout === undefined;
     emit({ type: 'prerequisite-late', name, limit: isEarlierDeadline ? 'deadline' : limit });
-    if (required || this.watchedAt === undefined) return;
-    // The deadline may cut a wait short that began late. The next run has room for its whole `timeout`.
-    const ownLimit = (timeout ?? Infinity) < config.deadline ? 'timeout' : 'deadline';
-    if (limit === ownLimit) progress.earlierRuns.record('given-up', this.#keyOfWait);
+    if (required || this.watchedAt === undefined || limit === 'peers') return;
+    // The deadline may cut a wait short that began late. It then gets one more run for its `timeout`.
+    const isCutShort = limit === 'deadline' && (timeout ?? Infinity) < config.deadline;
+    const getsAnotherRun = isCutShort && !progress.earlierRuns.have('cut-short', this.#keyOfWait);
+    progress.earlierRuns.record(getsAnotherRun ? 'cut-short' : 'given-up', this.#keyOfWait);
   }
 
   /**

@@ -1,6 +1,6 @@
 /** systemd restarts muster at each deadline. The boot must go on as if it were one run. */
 import { describe, expect, test } from 'vitest';
-import { pacemaker, pcsd, qdevice } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker, pcsd, qdevice } from '../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { lateBy, type Boot } from '../gate/support/boot.ts';
 
@@ -134,4 +134,69 @@ test('a failed pcsd gets new attempts while the cluster waits', async () => {
   const node = await lateBy(5_000_000, { daemons: { pcsd: { starts: [failure, failure, failure, failure, {}] } } });
   await runAsService(node);
   expect(node.startsOf(pcsd)[0]).toBeLessThan(2_000_000);
+});
+
+describe('a wait whose required prerequisites are there comes to an end', () => {
+  const dataWith = (fields: string): string => `data: { path: /srv/data, ${fields} }`;
+
+  test('after an optional one that flaps', async () => {
+    const link = 'link: { path: /srv/link, required: false, stable: 30s, timeout: 1min }';
+    const node = await lateBy(1000, { file: fileWith(`${link}, ${dataWith('after: [link]')}`) });
+    for (let time = 5000; time < 100_000; time += 20_000) {
+      node.at(time, () => node.world.host.files.put('/srv/link'));
+      node.at(time + 10_000, () => node.world.host.files.remove('/srv/link'));
+    }
+    expect([await runAsService(node), node.startsOf(pacemaker)]).toEqual([0, [60_300]]);
+  });
+
+  test('although the timeout of an optional one fits into no run', async () => {
+    const spool = 'spool: { path: /srv/never, required: false, timeout: 29min, after: [first] }';
+    const file = fileWith(`first: { path: /srv/data, stable: 2min }, ${spool}, ${dataWith('after: [spool]')}`);
+    expect(await runAsService(await lateBy(1000, { file: `${file}deadline: 30min\n` }))).toBe(0);
+  });
+
+  test('within one deadline after a correction of the file', async () => {
+    const services = 'corosync, pacemaker';
+    const node = await lateBy(1000, { file: beforeAgent(services, 'data: { path: /srv/typo }'), units: [agent] });
+    node.at(2_000_000, () => node.world.host.files.put('/etc/muster/muster.yaml', { text: beforeAgent(services) }));
+    await runAsService(node);
+    expect(node.startsOf(agent.name)[0]).toBeLessThan(2_600_000);
+  });
+
+  test('at the next deadline, if only an optional one delays it', async () => {
+    const chain =
+      'spool: { path: /srv/never, required: false, after: [data] }, key: { path: /srv/data, after: [spool] }';
+    const node = await lateBy(1_900_000, { file: fileWith(`${data}, ${chain}`) });
+    await runAsService(node);
+    expect(node.startsOf(pacemaker)[0]).toBeLessThan(2_500_000);
+  });
+
+  test.for([
+    'data: { command: [/bin/slow], timeout: 5s }',
+    dataWith('stable: 15min'),
+    `first: { path: /srv/data, stable: 5min }, ${dataWith('stable: 6min, after: [first]')}`,
+    `first: { path: /srv/data, stable: 2min }, spool: { path: /srv/never, required: false, timeout: 9min, after: [first] }, ${dataWith('after: [spool]')}`,
+  ])('for a later service that requires %s', async entries => {
+    const names = entries.match(/\w+(?=: \{)/g)?.join();
+    const node = await lateBy(1000, {
+      file: fileWith(entries, `corosync, pacemaker, { unit: agent, requires: [${names}] }`),
+      units: [agent],
+    });
+    node.world.host.commands.answer(['/bin/slow'], { takes: 8000 });
+    expect([await runAsService(node), node.startsOf(agent.name).length]).toEqual([0, 1]);
+  });
+
+  test('if one job hangs before an optional service, and another before pacemaker', async () => {
+    const hangs = { type: 'oneshot', timeoutStart: Infinity, starts: [{ ends: 'never' }] } as const;
+    const node = await lateBy(1000, {
+      file: fileWith(data, '{ unit: job, required: false }, corosync, pacemaker'),
+      units: [{ ...job, after: ['tunnel.service'] }],
+      enabled: [
+        { name: 'tunnel.service', ...hangs },
+        { name: 'quorum.service', before: [pacemaker], ...hangs },
+      ],
+    });
+    await runAsService(node);
+    expect(node.startsOf(corosync)[0]).toBeLessThan(1_300_000);
+  });
 });

@@ -31,6 +31,24 @@ compareBesideEnable([
   },
   {
     ...onDummies,
+    title: 'an optional prerequisite that flaps',
+    config:
+      'version: 1\nprerequisites:\n  link: { path: /run/link, required: false, stable: 1min, timeout: 5s }\n  san: { path: /srv/san, after: [link] }\n',
+    site: {
+      'link.service':
+        "[Service]\nExecStart=/bin/sh -c 'while sleep 1; do rm /run/link || touch /run/link; done'\n[Install]\nWantedBy=multi-user.target\n",
+    },
+    events: [{ title: 'keeps its timeout', steps: [boot], wanted: 'up', checks: [laterByAtMost(7)] }],
+  },
+  {
+    ...onDummies,
+    title: 'a check that outlasts its timeout',
+    config: `version: 1\nprerequisites:\n  san: { command: [/bin/sleep, '8'], timeout: 1s }\nservices: [corosync, pacemaker, ${agent}]\n`,
+    site: { 'agent.service': afterCluster() },
+    events: [{ title: 'lets its service start', steps: [boot, waitFor('agent.service')], wanted: 'up' }],
+  },
+  {
+    ...onDummies,
     title: 'services that run without the cluster',
     config: `${defaultConfig}${shortRuns}services: [corosync, pacemaker, pcsd, { unit: notify, evenIfHeld: true }]\n`,
     site: { 'notify.service': job('/bin/true') },
@@ -75,7 +93,14 @@ compareBesideEnable([
     events: [
       {
         title: 'a stop of qdevice holds',
-        steps: [...bootLate, waitFor('pacemaker.service'), 'systemctl stop corosync-qdevice', nextRunWaits, sanReturns],
+        steps: [
+          ...bootLate,
+          waitFor('pacemaker.service'),
+          withMuster(until('journalctl -b -u muster | grep -q "qdevice.service: ready"')),
+          'systemctl stop corosync-qdevice',
+          nextRunWaits,
+          sanReturns,
+        ],
         wanted: 'up',
         checks: [startsOnce('corosync-qdevice.service')],
       },

@@ -41,6 +41,9 @@ function duringStartOf(unit: string, trigger: string, command: Step): Step[] {
   ];
 }
 
+/** The job of the boot may start that unit before its turn. A stop in that moment rightly ends the run as held. */
+const musterAwaitsLater = until('journalctl -b -u muster | grep -q "later.service: "');
+
 const bootWithSan: Step[] = [sanReturns, boot, waitFor('app.service'), withMuster(waitFor('muster.service'))];
 
 export const stopDuringStartLives: readonly Life[] = [
@@ -209,7 +212,10 @@ export const stopDuringStartLives: readonly Life[] = [
       },
       {
         title: 'somebody stops the cluster and starts it again while muster is busy',
-        steps: [...bootWithoutSan, ...duringStartOf('later', sanReturns, `${stopCluster}; systemctl start pacemaker`)],
+        steps: [
+          ...bootWithoutSan,
+          ...duringStartOf('later', `${sanReturns}; ${musterAwaitsLater}`, `${stopCluster}; systemctl start pacemaker`),
+        ],
         wanted: 'up',
         checks: [endsReady],
       },
