@@ -99,7 +99,7 @@ test('a prerequisite that was met in the first invocation keeps the length of it
 });
 
 test('the timeout of an optional prerequisite ends the wait if it comes last', async () => {
-  const boot = stuckBoot('', '  data: { path: /srv/data, required: false, timeout: 20s }\n');
+  const boot = stuckBoot('', '  data: { path: /srv/data, required: false, timeout: 20s, after: [san] }\n');
   await boot.run('up');
   openSan(boot);
   await boot.run('up');
