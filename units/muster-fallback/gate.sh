@@ -61,14 +61,22 @@ remove_jobs() { # UNITS_LAST_FIRST [UNITS_AT_GATE]
   batch=
   for queued_unit in $1; do
     if has_word "$refusing_stop" "$queued_unit"; then
-      stop_alone "$batch"
+      stop_queued "$batch"
       batch=
       cancel_refusing "$queued_unit"
     else
       batch="$batch $queued_unit"
     fi
   done
-  stop_alone "$batch"
+  stop_queued "$batch"
+}
+
+# A re-exec of systemd cuts the command short. The remaining jobs would run as soon as those before them are gone.
+stop_queued() { # UNITS
+  stop_alone "$1" && return
+  stop_status=$?
+  [ "$stop_status" = 1 ] || return "$stop_status"
+  stop_alone "$(only "$(with_waiting_start)" "$1")"
 }
 
 # The services that the cluster may need go after the daemons. muster takes no stop for a request that follows that of a required unit.
@@ -105,7 +113,7 @@ stop_gated() { # UNITS
   # shellcheck disable=SC2086
   [ -z "$above" ] || systemctl stop --no-block -- $above 2>/dev/null || cancel_refusing "$above"
   rest=$(without "$above" "$needing $gated_daemons $1")
-  stop_alone "$rest" || cancel_refusing "$rest"
+  stop_queued "$rest" || cancel_refusing "$rest"
   has_new_request || return 0
   # Those stops may have cancelled a request that has come just now.
   # shellcheck disable=SC2086

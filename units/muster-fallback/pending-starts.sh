@@ -45,6 +45,13 @@ is_finished_oneshot() {
   [ "$active_enter" = 0 ] && ! has_failed && is_in_this_boot "$inactive_enter"
 }
 
+those_finished_oneshots() { # UNITS
+  show_each "$fact_names" "$1" | while read -r described_unit; do
+    read_facts "$described_unit"
+    if is_finished_oneshot; then printf '%s\n' "${described_unit%% *}"; fi
+  done
+}
+
 has_tried_with_cluster() { # UNIT WORDS
   [ "$condition_at" != 0 ] || return 1
   for awaited in $(awaited_daemons "$@"); do
@@ -101,7 +108,8 @@ start_units() { # UNITS
     [ "$(stop_times)" != "$known_stops" ] || break
     find_stops
   done
-  set -- "$(without "$stopped" "$1")"
+  # A run of muster may have requested the same units meanwhile.
+  set -- "$(without "$stopped $(those_finished_oneshots "$1")" "$1")"
   [ -n "$1" ] || return 0
   # Without other services, the list lacks the units that pacemaker pulls in.
   # So the daemons go first, because a listed unit waits only for a unit that has a job.

@@ -121,6 +121,11 @@ export class Machine {
     this.#schedule(unit, step);
   }
 
+  /** Makes them happen right before the first such command of systemctl. */
+  beforeCommand(verb: 'stop' | 'reset-failed', step: () => void): void {
+    this.#schedule(verb, step);
+  }
+
   set(unit: string, properties: Properties): void {
     this.#units.add(unit);
     const [path, text] = [this.#prepare(`/stand-ins/units/${unit}`), assignments(properties)];

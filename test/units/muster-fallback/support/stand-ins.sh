@@ -83,6 +83,7 @@ _unknown() { # WHAT
 
 systemctl() {
   printf '%s systemctl %s\n' "$_second" "$*" >>"$_state/calls"
+  if [ -e "$_state/steps/$1" ]; then . "$_state/steps/$1" && rm "$_state/steps/$1"; fi
   [ ! -e "$_state/systemd-is-deaf" ] || return 1
   _verb='' _units='' _options='' _names=''
   for _word; do
