@@ -58,7 +58,7 @@ stop_overruled_units() { # UNITS
   stopped_anyway=$(units_in "$1" Conflicts)
   for overruled_unit in $(without "$(those_down "$candidates")" "$candidates"); do
     if ! has_word "$stopped_anyway" "$overruled_unit" && would_stop_harm_file "$overruled_unit"; then continue; fi
-    find_conflicting_unit "$(time_of_request)" || systemctl stop --no-block -- "$overruled_unit"
+    find_conflicting_unit "$(time_of_request)" || with_retries systemctl stop --no-block -- "$overruled_unit"
   done
 }
 
@@ -81,7 +81,7 @@ may_overrule() { # UNIT SERVICE
 stop_rivals() { # UNIT
   rivals=$(without "$daemons" "$(conflicting_units "$1")")
   for loser in $(without "$(those_down "$rivals")" "$rivals"); do
-    would_stop_harm_file "$loser" || is_needed_by_daemon "$loser" || systemctl stop --no-block -- "$loser"
+    would_stop_harm_file "$loser" || is_needed_by_daemon "$loser" || with_retries systemctl stop --no-block -- "$loser"
   done
 }
 

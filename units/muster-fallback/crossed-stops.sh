@@ -22,7 +22,7 @@ repeat_crossed_stops() { # TRANSACTION UNITS_TO_CHECK
   [ -n "$overruled" ] || return 0
   printf 'repeating a stop that came with the request: %s\n' "$overruled"
   # shellcheck disable=SC2086
-  systemctl stop --no-block -- $overruled
+  with_retries systemctl stop --no-block -- $overruled
 }
 
 enqueued_units() { # TRANSACTION
@@ -48,6 +48,6 @@ repeat_stop_of_followed_start() { # TRANSACTION
   [ -n "$restarted" ] || return 1
   printf 'repeating a stop that came with the request: %s\n' "$restarted"
   # shellcheck disable=SC2086
-  systemctl stop --no-block -- $restarted
+  with_retries systemctl stop --no-block -- $restarted
   return 0
 }

@@ -71,12 +71,15 @@ remove_jobs() { # UNITS_LAST_FIRST [UNITS_AT_GATE]
   stop_queued "$batch"
 }
 
-# A re-exec of systemd cuts the command short. The remaining jobs would run as soon as those before them are gone.
+# A retry leaves out the units that no longer wait, because somebody may have started them meanwhile.
 stop_queued() { # UNITS
-  stop_alone "$1" && return
-  stop_status=$?
-  [ "$stop_status" = 1 ] || return "$stop_status"
-  stop_alone "$(only "$(with_waiting_start)" "$1")"
+  to_stop=$1
+  for stops_left in 2 1 0; do
+    stop_alone "$to_stop"
+    stop_status=$?
+    may_retry "$stop_status" "$stops_left" || return "$stop_status"
+    to_stop=$(only "$(with_waiting_start)" "$to_stop")
+  done
 }
 
 # The services that the cluster may need go after the daemons. muster takes no stop for a request that follows that of a required unit.
@@ -111,19 +114,19 @@ stop_gated() { # UNITS
   was_requested=$(property muster-requested.target ActiveState)
   may_park || return 0
   # shellcheck disable=SC2086
-  [ -z "$above" ] || systemctl stop --no-block -- $above 2>/dev/null || cancel_refusing "$above"
+  [ -z "$above" ] || with_retries systemctl stop --no-block -- $above 2>/dev/null || cancel_refusing "$above"
   rest=$(without "$above" "$needing $gated_daemons $1")
   stop_queued "$rest" || cancel_refusing "$rest"
   has_new_request || return 0
   # Those stops may have cancelled a request that has come just now.
   # shellcheck disable=SC2086
-  systemctl start --no-block -- $gated_daemons
+  with_retries systemctl start --no-block -- $gated_daemons
 }
 
 # Some units refuse a stop, as sbd does. A cancelled job fails those that require it, so they must be gone by now.
 cancel_refusing() { # UNITS
   for refusing_job in $(show_each Job,RefuseManualStop "$1" | sed -n '/=yes/ s/.* Job=\([1-9][0-9]*\).*/\1/p'); do
-    systemctl cancel "$refusing_job"
+    with_retries systemctl cancel "$refusing_job"
   done
 }
 
@@ -139,7 +142,7 @@ has_not_run() { # UNIT
 
 # The stop of the target tells `gate_ended` that this is meant.
 open_gate() {
-  systemctl stop --no-block --job-mode=ignore-dependencies muster-boot.target "$gate" 2>/dev/null
+  with_retries systemctl stop --no-block --job-mode=ignore-dependencies muster-boot.target "$gate" 2>/dev/null
 }
 
 let_through() {
@@ -157,8 +160,6 @@ let_remaining_jobs_through() {
 # The cluster stays down. The units with these roles start, as they do on a disabled node. They stay on the list,
 # because they may fail without the cluster.
 leave_down() { # ROLES
-  # An unanswered query must not open the gate for the daemons.
-  query_retries=3
   park_gated_jobs 'follows wants'
   open_gate
   [ -e "$parked" ] || return 0

@@ -16,7 +16,7 @@ hand_back() {
     printf '[Unit]\nWants=muster-unpark.service\n' >"$runtime_units/$daemon.d/80-muster.conf"
   done
   for unit in $handed_back; do
-    text=$(systemctl cat "$unit") || continue
+    text=$(with_retries systemctl cat "$unit") || continue
     printf '%s\n' "$text" | sed "s|/bin/sh [^ ]*/muster-fallback |/bin/sh $folder/muster-fallback |" >"$runtime_units/$unit"
   done
   # Without its file, a waiting run would get the default start timeout of 90 s, and systemd would end it.
@@ -34,9 +34,9 @@ remove_handed_back() {
   for unit in $handed_back muster.service; do rm -f "$runtime_units/$unit"; done
   rm -f "$folder/muster-fallback"
   remove_stop_markers
-  systemctl daemon-reload
+  with_retries systemctl daemon-reload
   if is_active muster.service && [ "$(property muster.service LoadState)" = not-found ]; then
-    systemctl stop --no-block --job-mode=ignore-dependencies muster.service
+    with_retries systemctl stop --no-block --job-mode=ignore-dependencies muster.service
   fi
 }
 
@@ -48,5 +48,5 @@ remove_stop_markers() {
   # That file lacks the units that an earlier version has parked, and those from before a soft-reboot.
   find "$runtime_units" \( -name '7[01]-muster.conf' -o -name zz-muster.conf \) -delete 2>/dev/null
   # The end of a stop marker starts its second one.
-  for _ in first second; do systemctl stop --job-mode=ignore-dependencies "$(stop_marker_names '*')"; done
+  for _ in first second; do with_retries systemctl stop --job-mode=ignore-dependencies "$(stop_marker_names '*')"; done
 }

@@ -42,7 +42,7 @@ park_again() { # UNITS_IN_START_ORDER
   bound=$(without "$1" "$(units_in "$1" BoundBy)")
   [ -z "$(without "$(those_down "$bound")" "$bound")" ] || return 0
   last_first=$(waiting_last_first "$1")
-  cluster_is is_up_or_queued || stop_alone "$last_first"
+  cluster_is is_up_or_queued || stop_queued "$last_first"
 }
 
 waiting_last_first() { # UNITS_IN_START_ORDER
@@ -121,7 +121,7 @@ finish_unparking() {
 allow_stop_when_unneeded() {
   corosync_marker='parked-by-muster@corosync.service.target'
   [ -d "$runtime_units/$corosync_marker.d" ] && ! is_anybody_requesting || return 0
-  is_any_in_file "$(units_in "$corosync_marker" Wants)" || stop_alone "$corosync_marker"
+  is_any_in_file "$(units_in "$corosync_marker" Wants)" || with_retries stop_alone "$corosync_marker"
 }
 
 catch_up() {

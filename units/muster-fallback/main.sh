@@ -38,9 +38,10 @@ never_listed=$own_units'|sbd(_remote)?\.service'
 unable_limit=15
 silence_limit=120
 unanswered_limit=15
+# systemd gives its generators that long.
+reexec_limit=90
 # Invocations in a row that sent heartbeats and then died.
 crash_limit=5
-query_retries=3
 stop_before_decision=
 # The units that start without their dependencies, because they would pull in a cluster that has to stay down.
 wanting_cluster=

@@ -7,10 +7,10 @@ while_manual_start_is_allowed() { # COMMAND UNITS
     printf '# Written by muster for one request.\n[Unit]\nRefuseManualStart=no\n' >"$runtime_units/$refusing_unit.d/zz-muster.conf"
   done
   still_refusing=
-  [ -z "$refusing" ] || systemctl daemon-reload || still_refusing=$refusing
+  [ -z "$refusing" ] || with_retries systemctl daemon-reload || still_refusing=$refusing
   "$@"
   command_status=$?
   for refusing_unit in $refusing; do rm -f "$runtime_units/$refusing_unit.d/zz-muster.conf"; done
-  [ -z "$refusing" ] || systemctl daemon-reload
+  [ -z "$refusing" ] || with_retries systemctl daemon-reload
   return "$command_status"
 }

@@ -26,7 +26,7 @@ while_oneshots_are_skipped() { # COMMAND...
   mark_finished
   "$@"
   status=$?
-  [ ! -e "$folder/once" ] || systemctl start --no-block --job-mode=fail muster-catch-up.service
+  [ ! -e "$folder/once" ] || with_retries systemctl start --no-block --job-mode=fail muster-catch-up.service
   return "$status"
 }
 

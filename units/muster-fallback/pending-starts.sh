@@ -98,7 +98,7 @@ start_pending_units() { # UNITS
   # A unit that has failed again and again would be refused for its start limit, and that fails its trigger too.
   triggered=$(units_in "$(printf %s "$units" | tr ' ' '\n' | grep -E '\.(socket|path|automount)$')" Triggers)
   # shellcheck disable=SC2086
-  systemctl reset-failed -- $units $triggered 2>/dev/null
+  with_retries systemctl reset-failed -- $units $triggered 2>/dev/null
   while_oneshots_are_skipped while_manual_start_is_allowed start_units "$units"
 }
 
@@ -153,9 +153,20 @@ request_start() { # JOB_MODE UNITS
   return "$request_status"
 }
 
+# Prints the transaction. A retry leaves out the units that have got their job, because they may have run by then.
 send_start() { # JOB_MODE UNITS
-  # shellcheck disable=SC2086
-  systemctl start --no-block --show-transaction --job-mode="$1" -- $2 2>&1
+  to_start=$2
+  for starts_left in 2 1 0; do
+    # shellcheck disable=SC2086
+    start_reply=$(systemctl start --no-block --show-transaction --job-mode="$1" -- $to_start 2>&1)
+    start_status=$?
+    may_retry "$start_status" "$starts_left" || break
+    printf '%s\n' "$start_reply" | grep '^Enqueued '
+    to_start=$(without "$(enqueued_units "$start_reply") $(those_finished_oneshots "$to_start")" "$to_start")
+    [ -n "$to_start" ] || return 0
+  done
+  printf '%s\n' "$start_reply"
+  return "$start_status"
 }
 
 has_requirements() { # UNIT

@@ -7,14 +7,14 @@ never_parked=$never_parked'|machines|boot-complete|cloud-(init|config))\.target|
 never_parked=$never_parked'|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?|muster)\.(service|socket)'
 
 prepare_parking() (
-  query_retries=3 has_new_drop_in=''
+  has_new_drop_in=
   [ -e "$parked" ] || list_jobs_behind_gate
   parkable=$(listed_with '(own|needs|wants|follows).* queued')
   add_skip_conditions "$parkable"
   # A request for a daemon must neither start nor check these units until all of them have their jobs again.
   site_units=$(without "$daemons" "$parkable")
   [ -z "$site_units" ] || write_drop_in muster-unpark.service 71-muster.conf "Before=$site_units"
-  [ -z "$has_new_drop_in" ] || systemctl daemon-reload
+  [ -z "$has_new_drop_in" ] || with_retries systemctl daemon-reload
 )
 
 list_jobs_behind_gate() {

@@ -12,11 +12,11 @@ before_stop() {
   read_jobs && [ -n "$cluster_job" ] || return 0
   # The stop of an unused daemon reaches this unit too, but the running daemon still needs it.
   if cluster_is is_active_without_job; then
-    systemctl start --no-block muster-stop-order.service
+    with_retries systemctl start --no-block muster-stop-order.service
     return
   fi
   has_own_orders || return 0
-  systemd-run --quiet --no-block --collect --unit="muster-look-stop-$$" \
+  with_retries systemd-run --quiet --no-block --collect --unit="muster-look-stop-$$" \
     --description='Requests of resources that stop (muster)' \
     --property=DefaultDependencies=no --property=IgnoreOnIsolate=yes --property=SyslogIdentifier=muster-stop-order \
     --property=UnsetEnvironment=POSIXLY_CORRECT --setenv="PATH=$PATH" \
@@ -85,7 +85,7 @@ unblock() { # JOB_ID
   [ -n "$drop_ins" ] || return 0
   # At shutdown, muster's order has stopped the unit first. Its reload would wait for basic.target, only to fail.
   if [ "$type" = reload ] && has_word 'inactive failed' "$(property "$unit" ActiveState)"; then
-    systemctl cancel "$id"
+    with_retries systemctl cancel "$id"
     return
   fi
   for drop_in in $drop_ins; do mask_drop_in "$drop_in"; done
@@ -116,5 +116,5 @@ restore_orders() {
   [ -n "$masks" ] || return 0
   # shellcheck disable=SC2086
   rm -f $masks
-  systemctl daemon-reload
+  with_retries systemctl daemon-reload
 }

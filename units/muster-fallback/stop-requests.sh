@@ -67,7 +67,7 @@ is_last_stop_in_force() {
 remember_last_stop() {
   # The script never stops a daemon that ran before its request.
   if is_in_cluster; then return; fi
-  stop_before_decision=$(query_retries=3 && property muster-waiting.target ActiveExitTimestampMonotonic)
+  stop_before_decision=$(property muster-waiting.target ActiveExitTimestampMonotonic)
 }
 
 # Stops the daemons if this request has overruled a stop or a conflict, and fails otherwise. The request starts
@@ -83,12 +83,12 @@ repeat_stop_of_cluster() { # TRANSACTION
   is_active muster-requested.target || return 1
   echo 'repeating a stop of the cluster that came with the request'
   # shellcheck disable=SC2046
-  systemctl stop --no-block -- $(listed_daemons)
+  with_retries systemctl stop --no-block -- $(listed_daemons)
   return 0
 }
 
 has_stop_come_since_decision() {
-  latest_stop=$(query_retries=3 && property muster-waiting.target ActiveExitTimestampMonotonic) || return 1
+  latest_stop=$(property muster-waiting.target ActiveExitTimestampMonotonic) || return 1
   [ "$latest_stop" != "$stop_before_decision" ] && ! has_stop_spared_daemons
 }
 

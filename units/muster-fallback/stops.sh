@@ -10,7 +10,7 @@ stop_marker_names() { # UNITS
 # The job mode keeps them from waiting for a stop of muster-waiting.target, which may wait for this script.
 start_stop_markers() { # UNITS
   # shellcheck disable=SC2046
-  [ -z "$1" ] || systemctl start --job-mode=ignore-dependencies $(stop_marker_names "$1")
+  [ -z "$1" ] || with_retries systemctl start --job-mode=ignore-dependencies $(stop_marker_names "$1")
 }
 
 with_stopped_marker() { # UNITS
@@ -101,8 +101,6 @@ park_jobless_units() {
 settle_stops_during_parking() (
   [ -e "$folder/parking.$boot" ] || return 0
   being_parked=$(cat "$folder/parking.$boot")
-  # No later poll corrects this decision, so it waits for systemd's answers.
-  query_retries=3
   with_job=$(queued_units | sed 's/^parked-by-muster@\(.*\)\.target$/\1/')
   still_queued=$(only "$with_job" "$being_parked")
   reached=$(with_stopped_marker "$being_parked")
@@ -152,7 +150,7 @@ restore_stop_markers() { # UNITS
   restored=$(without "$(with_second_stop "$1")" "$1")
   start_stop_markers "$restored"
   start_status=$?
-  stop_alone "$(stop_marker_names "$(with_second_stop "$restored")")"
+  with_retries stop_alone "$(stop_marker_names "$(with_second_stop "$restored")")"
   return "$start_status"
 }
 

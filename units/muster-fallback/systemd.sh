@@ -1,16 +1,36 @@
 # Asks systemd about units and jobs.
 
-# Repeats a query that systemd has not answered, as during a re-exec. Only that gives the status 1.
+# Repeats a command that systemd may not have answered, as during a re-exec. A second run of it must do no harm.
 with_retries() { # COMMAND...
-  retries_left=$query_retries
-  while true; do
+  for retries_left in 2 1 0; do
     reply=$("$@")
     reply_status=$?
-    if [ "$reply_status" != 1 ] || [ $((retries_left -= 1)) -lt 0 ]; then break; fi
-    sleep 1
+    may_retry "$reply_status" "$retries_left" || break
   done
   [ -z "$reply" ] || printf '%s\n' "$reply"
   return "$reply_status"
+}
+
+# A lost connection gives the status 1. So do a few refusals, whose retries follow at once and fail too.
+may_retry() { # STATUS RETRIES_LEFT
+  [ "$1" = 1 ] && [ "$2" != 0 ] && wait_for_systemd
+}
+
+wait_for_systemd() (
+  read_uptime
+  give_up_at=$((now + reexec_limit * 100))
+  until systemctl show --property=Version >/dev/null 2>&1; do
+    read_uptime
+    [ "$now" -lt "$give_up_at" ] || return 1
+    sleep 1
+  done
+)
+
+# Sets `now`, in hundredths of a second.
+read_uptime() {
+  read -r uptime _ <"$root/proc/uptime"
+  # The 1 keeps the shell from reading 08 as an octal number.
+  now=$((${uptime%.*} * 100 + 1${uptime#*.} - 100))
 }
 
 property() { # UNIT NAME

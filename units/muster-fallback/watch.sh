@@ -3,11 +3,10 @@
 fall_back() { # REASON
   if is_gate_ending; then return 0; fi
   remember_last_stop
-  # No later poll corrects this decision, so it waits for systemd's answers.
-  only_corosync=$(query_retries=3 && may_only_corosync_start && echo yes)
-  left_down=$(query_retries=3 && why_left_down)
+  only_corosync=$(may_only_corosync_start && echo yes)
+  left_down=$(why_left_down)
   # Each further invocation of muster would start this unit again, and hide its failure.
-  [ "$(property muster.service ActiveState)" != activating ] || systemctl stop --no-block muster.service
+  [ "$(property muster.service ActiveState)" != activating ] || with_retries systemctl stop --no-block muster.service
   if [ -n "$left_down" ]; then
     message="$1, and the cluster stays down on this node because $left_down"
     leave_down follows
@@ -38,7 +37,7 @@ read_heartbeat() {
 
 # Sets `state`: ended, pausing, queued, running or unable.
 read_muster_state() {
-  shown=$(systemctl show --property=ActiveState,InvocationID,Job,MainPID,NRestarts muster.service) || return 1
+  shown=$(with_retries systemctl show --property=ActiveState,InvocationID,Job,MainPID,NRestarts muster.service) || return 1
   earlier=$invocation earlier_restarts=$restarts job='' has_died=''
   for line in $shown; do
     case $line in
@@ -83,15 +82,13 @@ count_ended_invocation() {
 
 # If only the gate's job runs, muster's own job waits for the gate, and would wait for ever.
 is_other_job_running() {
-  systemctl list-jobs --no-legend --full | grep -vF -e " $gate " -e ' muster.service ' | grep -q ' running *$'
+  with_retries systemctl list-jobs --no-legend --full | grep -vF -e " $gate " -e ' muster.service ' | grep -q ' running *$'
 }
 
 # Sets `step` to the hundredths of a second since the last call.
 # Time in which systemd itself hangs does not count against muster.
 measure_step() {
-  read -r uptime _ <"$root/proc/uptime"
-  # The 1 keeps the shell from reading 08 as an octal number.
-  now=$((${uptime%.*} * 100 + 1${uptime#*.} - 100))
+  read_uptime
   step=$((now - ${last_tick:-$now}))
   last_tick=$now
   [ "$step" -le $(((pause + 4) * 100)) ] || step=$(((pause + 4) * 100))
@@ -114,7 +111,7 @@ is_alive() {
   [ "$state" = running ] && [ "$heartbeat" != "${heartbeat#alive }" ] && [ -d "$root/proc/$pid" ] && [ "$silent" -lt 1000 ]
 }
 
-# Fails if systemd does not answer, as during a re-exec. To end the watch then would open the gate.
+# Fails if systemd does not answer. To end the watch then would open the gate.
 poll() {
   [ -n "$parked" ] || find_parked_list || return 1
   gate_job=$(property "$gate" Job) || return 1
@@ -173,8 +170,6 @@ has_muster_given_up() {
 }
 
 end_watch() {
-  # No later poll corrects the last requests, so they wait for systemd's answers.
-  query_retries=3
   if is_gate_ending; then return 0; fi
   # Between two invocations, no process of muster learns of a request to stop.
   if was_stop_requested && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi
@@ -204,8 +199,6 @@ watch() {
   [ -z "$note" ] || overrule_stops_before_watch
   measure_step
   while true; do
-    # The next poll repeats a query, and the time limits count on short polls.
-    query_retries=0
     # Each pause costs a process. A young invocation gets short ones, so that no crash goes uncounted.
     if [ "$quiet_polls" -ge 20 ]; then pause=5; else pause=1; fi
     sleep "$pause"

@@ -62,7 +62,12 @@ const defaults = {
   WantedBy: '',
 };
 export type Properties = Partial<typeof defaults>;
-export type Trouble = 'systemd-is-deaf' | 'disk-hangs' | 'node-shuts-down' | 'starts-are-refused';
+export type Trouble =
+  | 'systemd-is-deaf'
+  | 'first-tries-are-lost'
+  | 'disk-hangs'
+  | 'node-shuts-down'
+  | 'starts-are-refused';
 
 export interface RunOptions {
   /** The length of the scenario. */
@@ -122,7 +127,7 @@ export class Machine {
   }
 
   /** Makes them happen right before the first such command of systemctl. */
-  beforeCommand(verb: 'stop' | 'reset-failed', step: () => void): void {
+  beforeCommand(verb: 'start' | 'stop' | 'reset-failed', step: () => void): void {
     this.#schedule(verb, step);
   }
 

@@ -2,7 +2,12 @@
 # The stand-ins for systemctl, journalctl, sleep and timeout. They are functions, because a process for each call would be slow.
 # They share the shell with the script, so their own names begin with an underscore.
 _state=$MUSTER_FALLBACK_ROOT/stand-ins
-_second=0
+
+# The time is in a file, because a subshell may sleep too.
+_read_second() {
+  IFS=. read -r _second _rest <"$MUSTER_FALLBACK_ROOT/proc/uptime"
+  _second=$((_second - 100))
+}
 
 # A unit is a file of assignments, of which the last one counts.
 _load() { # UNIT
@@ -37,6 +42,8 @@ _start() { # UNIT
   _file=$MUSTER_FALLBACK_ROOT/run/systemd/system/$1
   [ ! -f "$_file" ] || cat "$_file" >>"$_state/written-units"
   _load "$1"
+  [ "$LoadState" != bad-setting ] || return 1
+  case $_options in *--show-transaction*) printf 'Enqueued anchor job 900 %s/start.\n' "$1" >&2 ;; esac
   [ -z "$StoppedMeanwhile" ] || _overrule_stop_of "$StoppedMeanwhile"
   case $1 in *.target) _change "$1" ActiveState=active ;; *) _change "$1" Job=900 ;; esac
   case $1 in corosync.service | pacemaker.service) _request_cluster ;; esac
@@ -81,7 +88,16 @@ _unknown() { # WHAT
   printf 'the stand-in does not know %s\n' "$1" >>"$_state/unknown"
 }
 
+# Of the calls with one verb, every other one is lost. The question whether systemd is back gets its answer.
+_is_lost() { # WORD...
+  [ -e "$_state/first-tries-are-lost" ] && [ "${2:-}" != --property=Version ] || return 1
+  if [ -s "$_state/lost.$1" ]; then true >"$_state/lost.$1" && return 1; fi
+  echo yes >"$_state/lost.$1"
+}
+
 systemctl() {
+  if _is_lost "$@"; then return 1; fi
+  _read_second
   printf '%s systemctl %s\n' "$_second" "$*" >>"$_state/calls"
   if [ -e "$_state/steps/$1" ]; then . "$_state/steps/$1" && rm "$_state/steps/$1"; fi
   [ ! -e "$_state/systemd-is-deaf" ] || return 1
@@ -93,7 +109,7 @@ systemctl() {
       *) if [ -z "$_verb" ]; then _verb=$_word; else _units="$_units $_word"; fi ;;
     esac
   done
-  [ "$_verb" != start ] || [ ! -e "$_state/starts-are-refused" ] || return 1
+  [ "$_verb" != start ] || [ ! -e "$_state/starts-are-refused" ] || return 4
   case $_verb in
     list-jobs) _list_jobs ;;
     is-system-running) if [ -e "$_state/node-shuts-down" ]; then echo stopping; else echo starting; fi ;;
@@ -127,6 +143,7 @@ journalctl() {
 
 # Plays the steps of the seconds that pass, and ends the script when the scenario is over.
 sleep() { # SECONDS
+  _read_second
   printf '%s sleep %s\n' "$_second" "$1" >>"$_state/calls"
   _wake=$((_second + $1 * STAND_IN_SLOWNESS))
   while [ "$_second" -lt "$_wake" ]; do
