@@ -13,7 +13,7 @@ import {
   type ParkedUnit,
   type ParkedUnitRole,
 } from '../../../src/start/gate/parking/parked-list.ts';
-import { unparkTimeoutMs } from '../../../src/start/gate/parking/units-ahead.ts';
+import { unparkTimeoutMs } from '../../../src/start/gate/parking/pending-starts.ts';
 import { writeBootWaitRecord } from '../../../src/start/gate/wait-record.ts';
 import {
   createRejoinGuard,

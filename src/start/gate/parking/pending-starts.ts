@@ -3,6 +3,9 @@
  * units/muster-fallback/pending-starts.sh has the same rules.
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
+import { withTimeout } from '../../../lib/async.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import {
   hasEffectiveJob,
@@ -23,6 +26,17 @@ import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
 type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 type StopReader = Awaited<ReturnType<typeof createStopReader>>;
+
+/** This is the TimeoutStartSec= of muster-unpark.service. After three minutes, the fallback would take this wait for a hang. */
+export const unparkTimeoutMs: Milliseconds = 120_000;
+
+/** After somebody's request for a daemon, muster-unpark.service lists a unit as queued before it has requested it. */
+export async function waitForUnparking({ systemd, clock }: PendingStartPorts, signal: AbortSignal): Promise<void> {
+  const [unpark] = await systemd.list([unparkUnit]);
+  if (unpark?.activeState !== 'activating') return;
+  const job = await systemd.follow(unparkUnit);
+  await withTimeout(job.ended, unparkTimeoutMs, clock, signal);
+}
 
 interface EarlyStarts extends Pick<PendingStarts, 'daemons' | 'startUnit'> {
   readonly isDue: (parked: ParkedUnit) => boolean;

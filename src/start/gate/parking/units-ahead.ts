@@ -4,9 +4,7 @@
  */
 import { clusterDaemonUnits, resourceAgentsDepsTarget } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
-import { withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { unparkUnit } from '../../../system/muster-units.ts';
 import { isUp, listUnitsThatStart, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { listRunningDaemons, type RunContext } from '../../context/run-context.ts';
@@ -15,10 +13,7 @@ import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId, listServicesWithOwnWait, readAwaitedUnitIds } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { prepareUnitRequest } from '../unit-request.ts';
-import { startParkedUnits } from './pending-starts.ts';
-
-/** This is the TimeoutStartSec= of muster-unpark.service. After three minutes, the fallback would take this wait for a hang. */
-export const unparkTimeoutMs: Milliseconds = 120_000;
+import { startParkedUnits, waitForUnparking } from './pending-starts.ts';
 
 export interface NextServices {
   readonly units: readonly string[];
@@ -33,11 +28,11 @@ export async function startParkedUnitsAheadOf(
   context: RunContext,
   firstRunAt: Milliseconds,
 ): Promise<void> {
-  await waitForUnparking(context);
+  await waitForUnparking(context.ports, context.stop.signal);
   const daemons = listRunningDaemons(context);
   for (const { unit } of await findUnitsAhead(next, context)) {
     await requestUnitAhead(unit, daemons, context, firstRunAt);
-    await waitForUnparking(context);
+    await waitForUnparking(context.ports, context.stop.signal);
   }
 }
 
@@ -57,14 +52,6 @@ async function requestUnitAhead(
   using unitRequest = await prepareUnitRequest(await ports.systemd.unit(unit), context, firstRunAt);
   const startUnit = (): Promise<unknown> => unitRequest.send([]);
   await startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
-}
-
-/** After somebody's request for a daemon, muster-unpark.service lists a unit as queued before it has requested it. */
-async function waitForUnparking({ ports: { systemd, clock }, stop }: RunContext): Promise<void> {
-  const [unpark] = await systemd.list([unparkUnit]);
-  if (unpark?.activeState !== 'activating') return;
-  const job = await systemd.follow(unparkUnit);
-  await withTimeout(job.ended, unparkTimeoutMs, clock, stop.signal);
 }
 
 /** Returns them in start order, without those that come after a unit that cannot start yet. */

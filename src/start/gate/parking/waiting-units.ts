@@ -41,7 +41,7 @@ import {
   writeParkedListAndUnparkFlag,
   type ParkedUnit,
 } from './parked-list.ts';
-import { findUnitsNeedingStart, requestPendingStarts } from './pending-starts.ts';
+import { findUnitsNeedingStart, requestPendingStarts, waitForUnparking } from './pending-starts.ts';
 import { readUnitsOfSharedMounts } from './shared-mounts.ts';
 import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
 import { readActiveTriggers } from './triggers.ts';
@@ -217,6 +217,7 @@ export class WaitingUnitTracker {
     const ports = this.#ports;
     await this.load();
     if (this.#units.length === 0) return;
+    if (this.#units.some(({ role }) => role !== 'own')) await waitForUnparking(ports, signal);
     await this.recordStops({ hasStoppedStack });
     // With the cluster, systemd has also stopped the units that need it.
     const markParkedIfStopped = (entry: ParkedUnit) =>
