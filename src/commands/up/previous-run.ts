@@ -40,14 +40,15 @@ export async function readPreviousRun(
   dryRun: boolean,
 ): Promise<PreviousRunFacts> {
   const changesCluster = !dryRun && context.bus === 'system';
-  const [state, stoppingPid] = await Promise.all([
+  const [state, stoppingPid, cutOffPid] = await Promise.all([
     dryRun ? undefined : readRunStateFile(context, ignoreNotice),
     changesCluster ? readStopNote('stopping', ports.files) : undefined,
+    context.atBoot ? readStopNote('cut-off', ports.files) : undefined,
   ]);
   const stateAtBoot = context.atBoot ? state : undefined;
   const invocation = countInvocation(stateAtBoot, context);
   const earlier = await summariseEarlierRuns(state, context, ports);
-  const stopsCountAfter = findTimeAfterWhichStopsCount(stateAtBoot, stoppingPid, context);
+  const stopsCountAfter = findTimeAfterWhichStopsCount(stateAtBoot, { stoppingPid, cutOffPid }, context);
   const identity = {
     ...context.system.identity(),
     ...(invocation && { attempt: invocation }),
@@ -130,19 +131,25 @@ async function summariseEarlierRuns(
   return hasJoined ? { ...(summariseUntil(writtenAtMs) ?? boot), isOver: true } : boot;
 }
 
+/** The processes that have left a stop note of that name. */
+interface NotedProcesses {
+  readonly stoppingPid?: number | undefined;
+  readonly cutOffPid?: number | undefined;
+}
+
 /**
  * Returns the latest time at which an earlier run may itself have stopped corosync. For a run that stopped nothing, that
- * is its start, unless an earlier stop may still count. `stoppingPid` has left a note of its own stop.
+ * is its start, unless an earlier stop may still count.
  */
 export function findTimeAfterWhichStopsCount(
   state: StateFileContent | undefined,
-  stoppingPid: number | undefined,
+  { stoppingPid, cutOffPid }: NotedProcesses,
   context: Pick<CommandContext, 'system' | 'host'>,
 ): Milliseconds {
   const hasNote = stoppingPid !== undefined;
   // Without the state file of that process, as in a typed run or after a full /run, nothing says when it stopped.
   if (hasNote && stoppingPid !== state?.pid) return context.host.clock.now();
-  if (state === undefined) return 0;
+  if (state === undefined || (!hasNote && cutOffPid === state.pid)) return 0;
 
   const { report, writtenAtMs } = state;
   const retriedMs = findLastRetryOfSuccessfulRun(state);

@@ -2,10 +2,11 @@
 import type { Config } from '../../config/config.ts';
 import { timedOut, withTimeout } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import type { JobRequestResult, UnitFacts } from '../../system/systemd/systemd.ts';
+import { isUp, type JobRequestResult, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { listServiceUnits, type RunContext } from '../context/run-context.ts';
-import { classifyStartJobResult, requestUnitStart } from '../services/start-job.ts';
+import { requestUnitStart } from '../services/start-job.ts';
 import { runWithManualStartAllowed } from './parking/manual-start.ts';
+import { isStartJobDone } from './parking/unit-results.ts';
 import { planPartialStart, type PartialStartPlan, type PlannedRequest } from './partial-start-plan.ts';
 import { isUpOrStarting } from './stops/stopped-units.ts';
 
@@ -118,7 +119,7 @@ async function findEarlyFailures(
   const hasFailed = async (result: JobRequestResult): Promise<boolean> => {
     if ('refused' in result) return true;
     const end = await withTimeout(result.job.ended, earlyFailureMs, ports.clock, signal);
-    return end !== timedOut && end.result !== 'done' && classifyStartJobResult(end).is !== 'active';
+    return end !== timedOut && !isStartJobDone(end) && !isUp(end.unit);
   };
   const awaited = [...results].filter(([name]) => waiting.some(unit => isAwaitedBy(unit, name)));
   const haveFailed = await Promise.all(awaited.map(([, result]) => hasFailed(result)));

@@ -27,6 +27,7 @@ import { ChangeNotifier } from '../context/change-notifier.ts';
 import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { wasSkippedAsFinished } from '../gate/parking/finished-oneshots.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
+import { isStartJobDone } from '../gate/parking/unit-results.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
 import { mayExceedStartLimit, readStartLimit, startGraceMs } from './start-limit.ts';
@@ -76,9 +77,9 @@ export function classifyStartJobResult(end: FinishedJob): { readonly is: 'active
   // A oneshot without RemainAfterExit= never stays active, although it has done its work.
   const hasSucceeded = service?.type === 'oneshot' && service.result === 'success';
   const hasRun = hasSucceeded && (conditionResult || wasSkippedAsFinished(end.unit));
-  if (isUp(end.unit) || (end.result === 'done' && activeState === 'inactive' && hasRun)) return { is: 'active' };
+  const satisfiesSystemd = isStartJobDone(end) && activeState === 'inactive';
+  if (isUp(end.unit) || (satisfiesSystemd && hasRun)) return { is: 'active' };
   const { code, fact } = explainFailedStartJob(end);
-  const satisfiesSystemd = end.result === 'done' && activeState === 'inactive';
   if (!unretryableCodes.includes(code)) return { is: 'failed', detail: `it ${fact}`, satisfiesSystemd };
   const failure = createUnretryableFailure(`it ${fact}`, code === 'nocluster' ? 'held' : 'failed');
   if (code === 'ended-for-good' || code === 'start-cancelled') return { ...failure, reasonCode: code };

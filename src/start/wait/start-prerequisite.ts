@@ -185,8 +185,8 @@ async function startOnce(
   prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
 ): Promise<SystemdJob | 'would-start' | undefined> {
   const { note, signal } = prerequisite;
+  let triedBeforeRequestAt: Milliseconds = Infinity;
   for (;;) {
-    let isSent = false;
     try {
       const { status } = await check(signal);
       // Start nothing if the prerequisite is met. A dry run also returns here if a start cannot help, for example with
@@ -194,20 +194,20 @@ async function startOnce(
       if (status === 'met' || (context.dryRun && status === 'broken')) return undefined;
 
       const facts = await context.ports.systemd.unit(unit);
+      // systemd may have carried out a request without a reply, and the unit must not run twice.
+      if (facts.conditionAt > triedBeforeRequestAt) return undefined;
       const cluster = await findClusterServiceNeededBy(context, facts);
       if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
       else if (context.dryRun) return 'would-start';
       else if (!(await startsInItsTurn(facts, context))) {
         if (facts.stopWhenUnneeded) await keepNeeded(facts.id, context);
-        isSent = true;
+        triedBeforeRequestAt = facts.conditionAt;
         return await startUnit(context, facts, prerequisite);
       }
     } catch (error) {
       if (signal.aborted || error instanceof RunStoppedError) return undefined;
       if (!(error instanceof SystemdError)) throw error;
-      // After a temporary D-Bus error, repeat a query. Repeat a start request only if it never reached systemd, because
-      // it may have been carried out.
-      if (isSent ? error.code === 'bus-silent' : error.isTransient) continue;
+      if (error.isTransient) continue;
       note(`muster could not start ${unit}: ${error.message}`);
     }
     return undefined;

@@ -81,7 +81,9 @@ describe('stops count only after those that muster may have made', () => {
       pid: 401,
       writtenAtMs: 9000,
     };
-    expect(findTimeAfterWhichStopsCount(state as unknown as StateFileContent, note, caller)).toBe(time);
+    expect(findTimeAfterWhichStopsCount(state as unknown as StateFileContent, { stoppingPid: note }, caller)).toBe(
+      time,
+    );
   });
 
   test.each([
@@ -94,11 +96,11 @@ describe('stops count only after those that muster may have made', () => {
   ])('a typed run that ended %s after %i attempts gives %i', (outcome, length, time) => {
     const attempts = Array.from({ length }, (_, index) => ({ requestedMs: index * 1000 }));
     const services = [{ unit: 'corosync.service', attempts }];
-    const state = { report: { trigger: 'manual', outcome, durationMs: 5000, services }, writtenAtMs: 9000 };
-    expect(findTimeAfterWhichStopsCount(state as unknown as StateFileContent, undefined, caller)).toBe(time);
+    const state = { report: { trigger: 'manual', outcome, durationMs: 5000, services }, pid: 401, writtenAtMs: 9000 };
+    expect(findTimeAfterWhichStopsCount(state as unknown as StateFileContent, {}, caller)).toBe(time);
   });
 
   test('a note counts without a state file too', () => {
-    expect(findTimeAfterWhichStopsCount(undefined, 401, caller)).toBe(20_000);
+    expect(findTimeAfterWhichStopsCount(undefined, { stoppingPid: 401 }, caller)).toBe(20_000);
   });
 });

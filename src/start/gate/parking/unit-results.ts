@@ -1,5 +1,5 @@
 /** Reads from the times of a unit how its last start has ended. */
-import type { Systemd, UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, type FinishedJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { isInThisBoot } from './parked-list.ts';
 
 /** Also true after `systemctl reset-failed`, which shows as a change of state after the unit went down. */
@@ -13,4 +13,13 @@ export async function isFinishedOneshot(facts: UnitFacts, systemd: Systemd): Pro
   if (facts.activeState !== 'inactive' || hasUnitFailed(facts)) return false;
   if (facts.activeEnterAt > 0 || !(await isInThisBoot(facts.inactiveEnterAt, systemd))) return false;
   return (await systemd.settings(facts.name))?.type === 'oneshot';
+}
+
+/** muster misses the result of a job that ends while D-Bus is away. The unit then shows whether it has run or was skipped. */
+export function isStartJobDone({ result, unit }: FinishedJob): boolean {
+  if (result !== 'lost') return result === 'done';
+  if (isUp(unit)) return true;
+  if (unit.activeState !== 'inactive' || unit.conditionAt === 0) return false;
+  if (!unit.conditionResult) return true;
+  return unit.assertResult && unit.activeEnterAt === 0 && !hasUnitFailed(unit);
 }

@@ -12,6 +12,8 @@ type StopNoteName =
   | 'dismissed'
   /** This process of muster.service has itself stopped a daemon, and no run has dismissed that stop yet. */
   | 'stopping'
+  /** This process of muster.service has lost systemd, so it has not judged the last stops of its run. */
+  | 'cut-off'
   /** At this time somebody has started muster.service anew, or has typed `muster up` while the boot waited. */
   | 'by-hand'
   /** A start of muster.service has started the fallback at this time. A restart after a kill does not change it. */

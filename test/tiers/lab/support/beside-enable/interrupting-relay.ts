@@ -1,7 +1,7 @@
 /**
- * Runs on a node, between muster and D-Bus: interrupting-relay.ts call|reply|call-then-kill METHOD UNIT_PREFIX COMMAND. It
- * holds muster's first such call, or the reply to it, back until the shell command has ended. With `call-then-kill`,
- * muster is killed before it hears of the command or of the reply.
+ * Runs on a node, between muster and D-Bus: interrupting-relay.ts call|reply|call-then-kill|drop METHOD UNIT_PREFIX COMMAND.
+ * It holds muster's first such call, or the reply to it, back until the shell command has ended. With `call-then-kill`,
+ * muster is killed before it hears of the command or of the reply. With `drop`, the call never arrives.
  */
 import { exec, execSync } from 'node:child_process';
 import { connect, createServer } from 'node:net';
@@ -28,7 +28,7 @@ const server = createServer(muster => {
     } else if (isAwaited) {
       execSync(command);
       // The call of a muster that the command has killed must not arrive.
-      if (command.includes('KILL')) return;
+      if (held === 'drop' || command.includes('KILL')) return;
     }
     bus.write(bytes);
   });

@@ -47,7 +47,11 @@ export const relayedLife = {
 } as const;
 
 /** In the next boot, the command runs right before muster's first such call, or before muster gets the reply. */
-export function interruptAt(call: string, command: string, held: 'call' | 'reply' | 'call-then-kill' = 'call'): Step {
+export function interruptAt(
+  call: string,
+  command: string,
+  held: 'call' | 'reply' | 'call-then-kill' | 'drop' = 'call',
+): Step {
   const unit = `[Service]\nExecStart=/opt/muster-src/bin/node /opt/relay.mts ${held} ${call} "${command}"\n`;
   return withMuster(node => node.write('/etc/systemd/system/relay.service', unit));
 }

@@ -1,0 +1,65 @@
+/** D-Bus is away in the middle of a boot, while systemd goes on with its jobs. */
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import type { Milliseconds } from '../../../../src/lib/duration.ts';
+import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
+import { boot, type Boot } from '../../gate/support/boot.ts';
+
+function loseBus(node: Boot, from: Milliseconds, until: Milliseconds): void {
+  node.at(from, () => node.world.systemd.loseBus());
+  node.at(until, () => node.world.systemd.restoreBus());
+}
+
+test('a oneshot that finishes meanwhile does not run again', async () => {
+  const starts = [{ takes: 5000 }, { takes: 10, ends: { exitStatus: 1 } }];
+  const node = await boot({
+    file: 'version: 1\nservices: [route, corosync, pacemaker]\n',
+    enabled: [{ name: 'route.service', type: 'oneshot', before: [corosync], starts }],
+    gated: ['route.service'],
+  });
+  loseBus(node, 1000, 11_000);
+  expect((await node.run('up')).code).toBe(0);
+});
+
+async function timeOutBetweenDaemons(stopped: readonly string[]): Promise<Boot> {
+  const node = await boot({
+    file: 'version: 1\nservices: [corosync, middle, pacemaker]\n',
+    enabled: [{ name: 'middle.service', starts: [{ takes: 5000 }] }],
+    gated: ['middle.service'],
+  });
+  loseBus(node, 2000, 45_000);
+  node.systemctl(44_000, 'stop', ...stopped);
+  expect((await node.run('up')).code).toBe(124);
+  await node.pass(1000);
+  return node;
+}
+
+test('a timeout between the daemons leaves corosync to the next run', async () => {
+  const node = await timeOutBetweenDaemons([]);
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(corosync)).toHaveLength(1);
+});
+
+test('a stop of the cluster before the end of such a run holds the next one', async () => {
+  const node = await timeOutBetweenDaemons([corosync]);
+  expect((await node.run('up')).code).toBe(3);
+  expect(node.startsOf(pacemaker)).toEqual([]);
+});
+
+test.each([true, false])('a prerequisite gets one start if a request times out and has arrived: %s', async arrives => {
+  const node = await boot({
+    file: 'version: 1\nprerequisites: { store: { unit: store.service, start: true } }\n',
+    units: [{ name: 'store.service', starts: [{ takes: 500 }] }],
+  });
+  const { systemd } = node.world;
+  const start = systemd.start.bind(systemd);
+  systemd.start = async (unit, signal) => {
+    if (unit !== 'store.service') return start(unit, signal);
+    systemd.start = start;
+    if (arrives) await start(unit, signal);
+    await node.ports.clock.sleep(100, new AbortController().signal);
+    throw new SystemdError('systemd-silent', { call: 'StartUnit', socket: 'the bus', waited: '25s' });
+  };
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.requests().filter(request => request.includes('start store'))).toHaveLength(1);
+});
