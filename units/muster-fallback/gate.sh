@@ -117,10 +117,14 @@ stop_gated() { # UNITS
   [ -z "$above" ] || with_retries systemctl stop --no-block -- $above 2>/dev/null || cancel_refusing "$above"
   rest=$(without "$above" "$needing $gated_daemons $1")
   stop_queued "$rest" || cancel_refusing "$rest"
+  with_retries repeat_new_request "$gated_daemons"
+}
+
+# The stops of parking may have cancelled a request that has come just then.
+repeat_new_request() { # DAEMONS
   has_new_request || return 0
-  # Those stops may have cancelled a request that has come just now.
   # shellcheck disable=SC2086
-  with_retries systemctl start --no-block -- $gated_daemons
+  systemctl start --no-block -- $1
 }
 
 # Some units refuse a stop, as sbd does. A cancelled job fails those that require it, so they must be gone by now.
