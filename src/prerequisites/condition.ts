@@ -186,6 +186,9 @@ export interface WaitingRun {
   startOnce(unit: UnitToStart): void;
   /** True if the unit is on the list of those that start with the cluster. */
   isParked(unit: string): Promise<boolean>;
+  /** True if a run of this boot has called `recordFinish` for the unit. */
+  hasSeenFinish(unit: string): boolean;
+  recordFinish(unit: string): void;
   /** True if the run is going to start corosync. */
   mayTryCorosync(): boolean;
 }

@@ -10,6 +10,10 @@ type Result =
   | 'cut-short'
   /** A oneshot has had its turn, and has succeeded. */
   | 'finished'
+  /** A unit has run and succeeded. systemd forgets that if no other unit refers to it. */
+  | 'ran'
+  /** The rejoin guard has let a run start corosync. */
+  | 'admitted'
   /** A service has failed all its attempts. */
   | 'failed'
   /** A service with `evenIfHeld` has failed before its turn, at which it gets new attempts. */
@@ -38,9 +42,14 @@ export class EarlierRuns {
     return this.#earlier.has(`${result} ${name}`);
   }
 
+  /** Unlike `have`, this also knows the results of the present run. */
+  isRecorded(result: Result, name: string): boolean {
+    return this.have(result, name) || this.#added.has(`${result} ${name}`);
+  }
+
   /** The result counts from the next run on. */
   record(result: Result, name: string): void {
-    if (this.#files === undefined || this.have(result, name)) return;
+    if (this.#files === undefined || this.isRecorded(result, name)) return;
     this.#added.add(`${result} ${name}`);
     if (this.#isWriteQueued) return;
     this.#isWriteQueued = true;

@@ -7,6 +7,7 @@ import { timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
+import { wasTriedInVain } from '../../prerequisites/shared/corosync/changed-unit.ts';
 import { ownStopFlagPath, trialFlagPath } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import {
@@ -68,7 +69,7 @@ export async function enforceRejoinGuard(context: RunContext): Promise<RunEnding
   const { rejoin } = context.config;
   if (!guard || !isRejoinGuardConfigured(rejoin) || getClusterStackState(context) !== 'down') return undefined;
   const hasSettled = await waitUntilGuardSettles(context);
-  if (!hasSettled || getClusterStackState(context) !== 'down') return undefined;
+  if (!hasSettled || hasStartBegun(context)) return undefined;
 
   const unit = { isLeftUp: isUpWithoutJob(context.unitStates.get(rejoinGuardUnit)) };
   const answer = await withTimeout(
@@ -102,6 +103,14 @@ export async function enforceRejoinGuard(context: RunContext): Promise<RunEnding
     context.emit({ type: 'stack-paused', delay });
   }
   return undefined;
+}
+
+/** A failed attempt of corosync leaves the marker of a crash. That must not cost the next run its further attempts. */
+function hasStartBegun(context: RunContext): boolean {
+  if (getClusterStackState(context) !== 'down') return true;
+  const { earlierRuns, unitFacts } = context.progress;
+  const facts = unitFacts.get(corosync);
+  return earlierRuns.have('admitted', corosync) && facts !== undefined && wasTriedInVain(facts);
 }
 
 /**
@@ -207,8 +216,12 @@ async function startGuard(context: RunContext): Promise<string | undefined> {
   return hasFinished ? undefined : `it could not write its record: journalctl -b -u ${rejoinGuardUnit}`;
 }
 
-/** Call this before muster starts a corosync whose check has not passed. A failure of that start is then no crash. */
-export async function recordTrialForGuard({ ports, progress }: RunContext): Promise<void> {
+/** Call this at the end of the wait. If the check of corosync has not passed, a failure of its start is no crash. */
+export async function recordStartForGuard({ config, ports, progress }: RunContext): Promise<void> {
+  if (!progress.isCorosyncOnTrial) {
+    if (isRejoinGuardConfigured(config.rejoin)) progress.earlierRuns.record('admitted', corosync);
+    return;
+  }
   const activeAt = progress.unitFacts.get(corosync)?.activeEnterAt ?? 0;
   await ports.files.write(trialFlagPath, `${Math.round(activeAt * 1000)}\n`).catch(logError);
 }

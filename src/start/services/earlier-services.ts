@@ -1,5 +1,5 @@
 /** Decides about the services before pacemaker that are down, if the cluster has started without this run. */
-import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
@@ -23,23 +23,18 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
   if (context.recover || stack === 'down') return [];
 
   const isRunning = stack === 'running';
+  const continuesBoot = wasRestartedBySystemd(context) && isBootWithRunningDaemons(context);
   const deferred: RunEnding[] = [];
   for (const { unit, required, evenIfHeld } of listDownBeforeLastDaemon(context)) {
     const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
     const isNeeded = required && !evenIfHeld;
     if (history === 'went-down' && isRunning && isNeeded) {
-      if (!isLaterServiceWaiting(context)) return [await failBelowPacemaker(context, unit)];
+      if (!continuesBoot) return [await failBelowPacemaker(context, unit)];
       deferred.push({ ...reportWentDown(context, unit), isDeferred: true });
     }
     if (history === 'finished' || (history === 'maybe-finished' && isRunning)) markFinished(context, unit);
   }
   return deferred;
-}
-
-function isLaterServiceWaiting(context: RunContext): boolean {
-  if (!wasRestartedBySystemd(context) || !isBootWithRunningDaemons(context)) return false;
-  const later = listServicesAfterDaemons(context.config.services);
-  return later.some(({ unit, requires }) => requires.length > 0 && !isUp(context.unitStates.get(unit)));
 }
 
 function markFinished({ progress, emit }: RunContext, unit: string): void {

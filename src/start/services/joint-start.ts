@@ -8,7 +8,7 @@ import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/sy
 import { getClusterStackState, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { listCorosyncUnitConditions } from './queued-job-order.ts';
 import { requestServiceStart, type BootGate, type ServiceRequestResult } from './request-service.ts';
-import { findInactiveDependencies } from './start-job.ts';
+import { inferJobResult } from './start-job.ts';
 
 /**
  * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
@@ -161,14 +161,4 @@ export class CorosyncPacemakerJointStart {
     progress.handled.add(pacemaker);
     emit({ type: 'service-requested', unit: pacemaker, attempt: (progress.attempts.get(pacemaker) ?? 0) + 1 });
   }
-}
-
-/**
- * Infers the result of corosync's start job from the states of the units. muster misses the real result if corosync or
- * sbd exits at once.
- */
-async function inferJobResult(context: RunContext, end: FinishedJob): Promise<string> {
-  if (end.unit.activeState === 'failed') return 'failed';
-  const down = isUp(end.unit) ? [] : await findInactiveDependencies(context, end);
-  return down.some(({ activeState }) => activeState === 'failed') ? 'dependency' : end.result;
 }

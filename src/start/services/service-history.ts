@@ -160,6 +160,7 @@ async function hasFinishedForThisStart(
   if (service?.type !== 'oneshot' || service.remainAfterExit || service.result !== 'success') return false;
   if (activeState !== 'inactive' || job !== undefined || hasUnitFailed(details)) return false;
   const daemonStops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
+  if (inactiveExitAt === 0) return progress.earlierRuns.have('ran', unit) && daemonStops.every(time => time === 0);
   return inactiveExitAt > Math.max(since, ...daemonStops) && (await isInThisBoot(inactiveExitAt, ports.systemd));
 }
 

@@ -249,8 +249,8 @@ class StartResults {
     const { config, progress } = this.#context;
     progress.finished.add(service.unit);
     // Another attempt of the stack has to run the services before the daemons again.
-    if (listServicesAfterDaemons(config.services).includes(service))
-      progress.earlierRuns.record('finished', service.unit);
+    const isAfterDaemons = listServicesAfterDaemons(config.services).includes(service);
+    progress.earlierRuns.record(isAfterDaemons ? 'finished' : 'ran', service.unit);
     this.#waiter.dropUnneededWatches(service);
     this.#context.emit({ type: 'service-ready', unit: service.unit, detail });
   }

@@ -105,6 +105,13 @@ export async function findInactiveDependencies({ ports }: RunContext, { unit }: 
   return states.filter(state => !isUp(state));
 }
 
+/** Infers a `lost` result from the states of the units. muster misses the real one if a unit exits at once, or D-Bus is away. */
+export async function inferJobResult(context: RunContext, end: FinishedJob): Promise<string> {
+  if (end.unit.activeState === 'failed') return 'failed';
+  const down = isUp(end.unit) ? [] : await findInactiveDependencies(context, end);
+  return down.some(({ activeState }) => activeState === 'failed') ? 'dependency' : end.result;
+}
+
 /** If a service's start job stays in systemd's queue for this long, muster reports which other jobs it waits for. */
 const queueNoticeMs: Milliseconds = 1000;
 /**

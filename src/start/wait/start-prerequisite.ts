@@ -28,6 +28,7 @@ import {
   classifyRefusedStart,
   classifyStartJobResult,
   findStoppingUnitBlockingStart,
+  inferJobResult,
   waitUntilUnitHasNoJob,
 } from '../services/start-job.ts';
 
@@ -136,8 +137,9 @@ async function waitUntilStartIsDue(
   { requestedAt, end }: { readonly requestedAt: Milliseconds; readonly end: FinishedJob | undefined },
   signal: AbortSignal,
 ): Promise<StartTime> {
+  const result = end?.result === 'lost' ? await inferJobResult(context, end) : end?.result;
   // A unit whose device never appeared stays `inactive`, so only its job shows the failure.
-  if (end?.result === 'dependency' || end?.result === 'timeout') return 'after-pause';
+  if (result === 'dependency' || result === 'timeout') return 'after-pause';
 
   const { unitStates, config, ports } = context;
   using listening = createAbortScope(signal);
@@ -156,7 +158,7 @@ async function waitUntilStartIsDue(
     );
   unitStates.when(unit, state => state.loadState === 'not-found', resolveWhenLoaded, listening.signal);
   // A cancelled job means that somebody has stopped the unit, although a oneshot then shows as failed.
-  if (end?.result !== 'canceled') {
+  if (result !== 'canceled') {
     const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !isAutoRestartPending(state);
     unitStates.when(unit, hasFailed, () => due.resolve('after-pause'), listening.signal);
   }

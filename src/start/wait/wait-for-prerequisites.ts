@@ -6,7 +6,7 @@ import { SystemdError } from '../../system/systemd/systemd.ts';
 import { emitWarning, getClusterStackState, type RunContext } from '../context/run-context.ts';
 import { warnIfMetRightAfterParking } from '../gate/delayed-unit-findings.ts';
 import { findHoldByOtherUnit } from '../gate/stops/stop-requests.ts';
-import { recordTrialForGuard } from '../rejoin/rejoin-guard.ts';
+import { recordStartForGuard } from '../rejoin/rejoin-guard.ts';
 import type { RunDiagnostics } from '../run/diagnostics.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { classifyOutsideStartTime } from '../run/outside-start.ts';
@@ -54,7 +54,7 @@ async function confirmStart(context: RunContext, waiter: PrerequisiteWaiter): Pr
   if (context.dryRun) return { is: 'ended', ending: describeDryRun(context, waiter) };
   const unusable = await reviewMissingServices(context);
   if (unusable) return { is: 'ended', ending: unusable };
-  if (context.progress.isCorosyncOnTrial) await recordTrialForGuard(context);
+  await recordStartForGuard(context);
   if (waiter.missing.size === 0) warnIfMetRightAfterParking(context, queue.bootDelay);
 
   const [disabled, byOtherUnit] = await Promise.all([

@@ -84,6 +84,8 @@ export class PrerequisiteWatcher {
     const run: WaitingRun = {
       startOnce: unit => void this.#startOnDemand(unit).catch(ignoreAbort(this.#end.signal)),
       isParked: async id => (await readParkedUnits(context.ports)).some(({ unit }) => unit === id),
+      hasSeenFinish: unit => context.progress.earlierRuns.isRecorded('ran', unit),
+      recordFinish: unit => context.progress.earlierRuns.record('ran', unit),
       mayTryCorosync: () => !context.dryRun && getClusterStackState(context) === 'down',
     };
     this.#condition = context.probes.condition(spec, { ...polling, startsAgain, run });

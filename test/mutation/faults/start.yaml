@@ -41,7 +41,7 @@ src/start/services/start-job.ts:
   done-counts-as-active:
     test: test/start/services/start-job/job-verdict.test.ts
     means: a service that systemd skipped for an unmet condition counts as started
-    code: (end.result === 'done' && activeState === 'inactive' && hasRun)
+    code: (satisfiesSystemd && hasRun)
     becomes: end.result === 'done'
   cancelled-is-tried-again:
     test: test/start/services/start-job/job-verdict.test.ts

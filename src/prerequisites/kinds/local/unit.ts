@@ -102,14 +102,16 @@ export const unitKind = defineEventDrivenKind({
     const isInOperation = state === 'active' && isNegated !== true;
     const conditionWith = (rules: UnitConditionRules): Condition =>
       createUnitCondition(unit, isInOperation ? withServiceRules(rules, ports, run) : rules, ports);
-    const beforeStart = createUnitRules(state, true);
+    const createRules = (isStartPending = false): UnitConditionRules =>
+      withRecordedFinish(createUnitRules(state, isStartPending), run);
+    const beforeStart = createRules(true);
     const toStart: UnitToStart = { unit, check: signal => createUnitCondition(unit, beforeStart, ports).check(signal) };
 
     if (start !== true) {
-      const condition = conditionWith(createUnitRules(state));
+      const condition = conditionWith(createRules());
       return run ? withFirstStart(condition, toStart, run) : condition;
     }
-    const afterStart = withManualStartHint(createUnitRules(state));
+    const afterStart = withManualStartHint(createRules());
     const condition = conditionWith(startsAgain ? withRestartByMuster(afterStart) : afterStart);
     return { ...condition, check: signal => conditionWith(beforeStart).check(signal), starts: [toStart] };
   },
@@ -127,6 +129,19 @@ function withServiceRules(rules: UnitConditionRules, ports: Ports, run: WaitingR
       const observation = await rules.byDetails(details, context);
       if (observation.status !== 'unmet') return observation;
       return (await judgeIdleServiceAndRecordStop(details, context, ports, run)) ?? observation;
+    },
+  };
+}
+
+/** systemd unloads a finished unit that nothing refers to. A later run would wait for it again, or repeat its job. */
+function withRecordedFinish(rules: UnitConditionRules, run: WaitingRun | undefined): UnitConditionRules {
+  if (run === undefined) return rules;
+  return {
+    ...rules,
+    byDetails(details, context) {
+      if (hasFinished(details, context, 'finished')) run.recordFinish(details.name);
+      const isForgotten = details.inactiveEnterAt === 0 && run.hasSeenFinish(details.name);
+      return rules.byDetails(details, { ...context, ran: context.ran || isForgotten });
     },
   };
 }
@@ -150,7 +165,7 @@ function withFirstStart(condition: Condition, toStart: UnitToStart, run: Waiting
  * Returns the functions that judge a unit against the `state:` of its prerequisite. `isStartPending` is true if muster
  * will start the unit, but has not done so yet.
  */
-function createUnitRules(wanted: WantedState, isStartPending = false): UnitConditionRules {
+function createUnitRules(wanted: WantedState, isStartPending: boolean): UnitConditionRules {
   if (wanted === 'inactive') return { byState: judgeInactiveByState, byDetails: observeInactive };
   return {
     byState(state) {

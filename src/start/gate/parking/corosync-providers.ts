@@ -23,7 +23,7 @@ import { getServiceId } from '../unit-ids.ts';
 import { repeatCorosyncCheck } from './expected-corosync-failure.ts';
 import { readParkedDaemons, readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { listUntried } from './premature-units.ts';
-import { hasUnitFailed, isStartJobDone, isFinishedOneshot } from './unit-results.ts';
+import { hasUnitFailed, isFinishedOneshot, isStartJobDone } from './unit-results.ts';
 
 const resultPollMs: Milliseconds = 1000;
 
@@ -230,5 +230,7 @@ async function startUnlessDone(context: RunContext, service: Service, firstRunAt
   // The service may itself wait for what another unit provides.
   const { limit } = await readStartLimit(context, service);
   const end = await withTimeout(request.job.ended, limit, context.ports.clock, context.finished);
-  return end !== timedOut && isStartJobDone(end);
+  if (end === timedOut) return false;
+  if (await isFinishedOneshot(end.unit, context.ports.systemd)) context.progress.earlierRuns.record('ran', unit);
+  return isStartJobDone(end);
 }

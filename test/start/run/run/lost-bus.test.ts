@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { Milliseconds } from '../../../../src/lib/duration.ts';
 import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
-import { boot, type Boot } from '../../gate/support/boot.ts';
+import { boot, failsAtFirst, type Boot } from '../../gate/support/boot.ts';
 
 function loseBus(node: Boot, from: Milliseconds, until: Milliseconds): void {
   node.at(from, () => node.world.systemd.loseBus());
@@ -62,4 +62,16 @@ test.each([true, false])('a prerequisite gets one start if a request times out a
   };
   expect((await node.run('up')).code).toBe(0);
   expect(node.requests().filter(request => request.includes('start store'))).toHaveLength(1);
+});
+
+test('a prerequisite whose requirement fails meanwhile gets another start in the same run', async () => {
+  const node = await boot({
+    file: 'version: 1\nprerequisites: { store: { unit: store.service, start: true } }\n',
+    units: [
+      { name: 'disk.service', ...failsAtFirst },
+      { name: 'store.service', requires: ['disk.service'], after: ['disk.service'] },
+    ],
+  });
+  loseBus(node, 5, 10_000);
+  expect((await node.run('up')).code).toBe(0);
 });
