@@ -155,7 +155,9 @@ request_start() { # JOB_MODE UNITS
 
 # Prints the transaction. A retry leaves out the units that have got their job, because they may have run by then.
 send_start() { # JOB_MODE UNITS
-  to_start=$2
+  to_start=$2 start_reply=''
+  # A stop of the cluster ends this subshell too, and `repeat_crossed_stops_and_end` needs the jobs that exist by then.
+  trap 'printf "%s\n" "$start_reply"; exit 143' TERM
   for starts_left in 2 1 0; do
     # shellcheck disable=SC2086
     start_reply=$(systemctl start --no-block --show-transaction --job-mode="$1" -- $to_start 2>&1)

@@ -1,8 +1,19 @@
 /** Something changes between a decision of the script and its command. */
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
 import type { Machine } from './support/machine.ts';
-import { clusterRuns, ended, fallBack, musterEnds, parkedNode, stopAlone, waitingNode } from './support/scenes.ts';
+import {
+  active,
+  clusterRuns,
+  ended,
+  fallBack,
+  musterEnds,
+  parkedNode,
+  stopAlone,
+  sysinitId,
+  waitingNode,
+} from './support/scenes.ts';
 
 test('a stop that a re-exec has cut short is repeated before the daemons lose their jobs', () => {
   const node = waitingNode('app.service follows enabled watched', 'shop.service follows enabled watched');
@@ -31,6 +42,30 @@ test('the fallback starts the cluster after a re-exec of a minute', () => {
   node.at(80, () => node.end('systemd-is-deaf'));
   const { calls } = node.run('watch', { seconds: 100, slowness: 5 });
   expect(calls.filter(({ command }) => command.startsWith('systemctl start'))).toMatchObject([{ at: 80 }]);
+});
+
+test('a retry after a re-exec leaves out what has got its job or has finished meanwhile', () => {
+  const node = parkedNode('app.service follows', 'import.service follows', 'shop.service follows');
+  clusterRuns(node);
+  node.set('app.service', { RequestEndsWith: 're-exec' });
+  node.at(1, () => {
+    node.set('import.service', ended);
+    node.end('systemd-is-deaf');
+  });
+  expect(node.run('unpark').started).toEqual(['app.service', 'import.service', 'shop.service', 'shop.service']);
+});
+
+test.each(['re-exec', 'SIGTERM'] as const)('a crossed stop is repeated although a %s ends the request', cause => {
+  const node = parkedNode('app.service needs enabled watched', 'shop.service needs enabled');
+  node.write(`/run/muster/watched.${sysinitId}`, 'app.service\ndb.service\n');
+  clusterRuns(node);
+  for (const unit of ['db.service', stopMarkerName('app.service'), stopMarkerName('db.service')])
+    node.set(unit, active);
+  node.set('app.service', { StoppedMeanwhile: 'db.service', RequestEndsWith: cause });
+  node.at(1, () => node.end('systemd-is-deaf'));
+  const { status, orders } = node.run('unpark');
+  expect(status).toBe(cause === 'SIGTERM' ? 'terminated' : 0);
+  expect(orders.filter(order => order.startsWith('stop --no-block --'))).toEqual(['stop --no-block -- db.service']);
 });
 
 test('the removal ends even if systemd never answers', () => {

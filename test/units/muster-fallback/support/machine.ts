@@ -38,6 +38,8 @@ const defaults = {
   StartedMeanwhile: '',
   /** No property of systemd. Somebody stops that unit right before this one is requested. */
   StoppedMeanwhile: '',
+  /** No property of systemd. What ends the `systemctl start` that has just requested this unit. */
+  RequestEndsWith: '' as '' | 're-exec' | 'SIGTERM',
   StopWhenUnneeded: 'no',
   FragmentPath: '',
   DropInPaths: '',
@@ -83,7 +85,7 @@ export interface Call {
 }
 
 export interface Run {
-  readonly status: number | 'still runs';
+  readonly status: number | 'still runs' | 'terminated';
   /** The second of the scenario in which the script has ended. */
   readonly at: number;
   readonly said: string;
@@ -127,7 +129,7 @@ export class Machine {
   }
 
   /** Makes them happen right before the first such command of systemctl. */
-  beforeCommand(verb: 'start' | 'stop' | 'reset-failed', step: () => void): void {
+  beforeCommand(verb: 'stop' | 'reset-failed', step: () => void): void {
     this.#schedule(verb, step);
   }
 
@@ -186,9 +188,11 @@ export class Machine {
       STAND_IN_SLOWNESS: `${slowness}`,
     };
     const argv = ['-c', `. ${quoted(standIns)}; . "$0"`, program, ...verb.split(' ')];
-    const { status, stdout, stderr } = spawnSync('/bin/sh', argv, { env, encoding: 'utf8', timeout: 60_000 });
-    const complaint = stderr.replace(/^<\d>.*\n/gm, '') + (this.read('/stand-ins/unknown') ?? '');
-    if (status === null || complaint !== '') throw new Error(`muster-fallback ${verb}: ${complaint || 'killed'}`);
+    // The script gets a process group of its own, because systemd's SIGTERM reaches all its processes.
+    const options = { env, encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL', detached: true } as const;
+    const { status, signal, stdout, stderr } = spawnSync('/bin/sh', argv, options);
+    const complaint = stderr.replace(/^(<\d>.*|Terminated)\n/gm, '') + (this.read('/stand-ins/unknown') ?? '');
+    if (signal === 'SIGKILL' || complaint !== '') throw new Error(`muster-fallback ${verb}: ${complaint || 'killed'}`);
 
     const calls = this.lines('/stand-ins/calls').map(line => ({
       at: parseInt(line),
@@ -201,7 +205,7 @@ export class Machine {
     );
     const starts = orders.filter(order => order.startsWith('start '));
     return {
-      status: status === scenarioOver ? 'still runs' : status,
+      status: status === scenarioOver ? 'still runs' : (status ?? 'terminated'),
       at: parseInt(this.read('/proc/uptime') ?? '') - 100,
       said: stdout + stderr,
       calls,

@@ -49,6 +49,13 @@ _start() { # UNIT
   case $1 in corosync.service | pacemaker.service) _request_cluster ;; esac
 }
 
+_is_cut_off_after() { # UNIT
+  _load "$1"
+  [ "$_verb" = start ] && [ -n "$RequestEndsWith" ] || return 1
+  _change "$1" RequestEndsWith=
+  if [ "$RequestEndsWith" = SIGTERM ]; then kill -TERM -$$; else true >"$_state/systemd-is-deaf"; fi
+}
+
 # A daemon pulls this target in, but systemd queues no job for an active one.
 _request_cluster() {
   _load muster-requested.target
@@ -122,7 +129,10 @@ systemctl() {
     cat) cat "$MUSTER_FALLBACK_ROOT/etc/systemd/system/${_units# }" 2>/dev/null ;;
     start | stop)
       _status=0
-      for _unit in $_units; do "_$_verb" "$_unit" || _status=$?; done
+      for _unit in $_units; do
+        "_$_verb" "$_unit" || _status=$?
+        if _is_cut_off_after "$_unit"; then return 1; fi
+      done
       return "$_status"
       ;;
     is-active)
