@@ -162,7 +162,8 @@ export async function waitForStartJob(context: RunContext, start: StartAttempt, 
     return { result: 'queue-timeout', unit: current, timeout: createUnretryableFailure(detail, 'late') };
   }
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
-  return waitWhileRunning(context, start, job);
+  const end = await waitWhileRunning(context, start, job);
+  return end.result === 'lost' ? { ...end, result: await inferJobResult(context, end) } : end;
 }
 
 async function waitWhileRunning(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {
