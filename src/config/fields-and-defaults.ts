@@ -86,7 +86,7 @@ const validatedSeparately = field(z.unknown());
 
 const stack = z.strictObject({
   stopLoneCorosync: flag(
-    'if pacemaker does not start, stop the corosync that this run started, because a node without pacemaker should not vote',
+    'if pacemaker does not start, stop the corosync that muster started, because a node without pacemaker should not vote',
     configDefaults.stack.stopLoneCorosync,
   ),
   requireQuorum: flag(

@@ -189,6 +189,7 @@ export interface WaitingRun {
   /** True if a run of this boot has called `recordFinish` for the unit. */
   hasSeenFinish(unit: string): boolean;
   recordFinish(unit: string): void;
+  forgetFinish(unit: string): void;
   /** True if the run is going to start corosync. */
   mayTryCorosync(): boolean;
 }

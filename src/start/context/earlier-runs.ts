@@ -14,6 +14,8 @@ type Result =
   | 'ran'
   /** The rejoin guard has let a run start corosync. */
   | 'admitted'
+  /** A run has ended its wait, and has gone on to start corosync. */
+  | 'requested'
   /** A service has failed all its attempts. */
   | 'failed'
   /** A service with `evenIfHeld` has failed before its turn, at which it gets new attempts. */
@@ -24,7 +26,7 @@ const path = `${musterRunFolder}/results`;
 /** Until `open` is called, as in a typed run, this knows nothing and keeps nothing. */
 export class EarlierRuns {
   #files: Pick<FileSystemPort, 'write'> | undefined;
-  #earlier: ReadonlySet<string> = new Set();
+  #earlier = new Set<string>();
   readonly #added = new Set<string>();
   #isWriteQueued = false;
   #writing: Promise<void> = Promise.resolve();
@@ -51,13 +53,24 @@ export class EarlierRuns {
   record(result: Result, name: string): void {
     if (this.#files === undefined || this.isRecorded(result, name)) return;
     this.#added.add(`${result} ${name}`);
-    if (this.#isWriteQueued) return;
-    this.#isWriteQueued = true;
-    this.#writing = this.#writing.then(() => this.#write());
+    this.#queueWrite();
+  }
+
+  forget(result: Result, name: string): void {
+    if (!this.isRecorded(result, name)) return;
+    this.#earlier.delete(`${result} ${name}`);
+    this.#added.delete(`${result} ${name}`);
+    this.#queueWrite();
   }
 
   flush(): Promise<void> {
     return this.#writing;
+  }
+
+  #queueWrite(): void {
+    if (this.#isWriteQueued) return;
+    this.#isWriteQueued = true;
+    this.#writing = this.#writing.then(() => this.#write());
   }
 
   async #write(): Promise<void> {

@@ -3,7 +3,7 @@ import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatLabelledList, joinClauses, maxListedNames } from '../../lib/text/phrasing.ts';
 import { SystemdError } from '../../system/systemd/systemd.ts';
-import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { findRemedyForUnmeetablePrerequisite, type ServiceSkipCause } from '../events/run-event.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
@@ -52,8 +52,8 @@ async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEn
     context.emit({ type: 'run-held', reason, advice: composeAdvice(context, ending), ...(step && { step }) });
 
   const diagnosing = diagnostics.diagnose(ending);
-  // The next run or the fallback continues a start that has lost systemd.
-  const isCutOff = ending.lostSystemd === true && isBootRun(context);
+  // The next run continues a start that has lost systemd.
+  const isCutOff = ending.lostSystemd === true && willSystemdRestartMuster(context, ending);
   if (isCutOff) await writeStopNote('cut-off', context.identity.pid, context.ports.files);
   const isHandedOver = isCutOff || (outcome === 'interrupted' && (await isRestartQueued(context)));
   if (!ending.keepsCorosync && !isHandedOver) await stopLoneCorosync(context, outcome).catch(ignoreStopOrLostBus);

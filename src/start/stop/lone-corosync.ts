@@ -8,6 +8,7 @@ import { isAutoRestartPending, isInactive, isUp, type UnitState } from '../../sy
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { RunOutcome } from '../events/run-event.ts';
 import { isSiteUnit } from '../gate/job-graph.ts';
+import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
 import {
   describeLeftoverProcesses,
@@ -18,15 +19,15 @@ import {
 } from './stop-in-order.ts';
 
 /**
- * Stops the corosync that this run has started if pacemaker is down, because such a node must not vote. Does nothing if
+ * Stops the corosync that muster has started if pacemaker is down, because such a node must not vote. Does nothing if
  * pacemaker has worked before, because resources may still run and peers might fence the node. Also does nothing during
  * a shutdown.
  */
 export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome): Promise<void> {
   const { config, progress, emit, stop } = context;
   const listsPacemaker = listServiceUnits(config).includes(pacemaker);
-  if (!listsPacemaker || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown)
-    return;
+  if (!listsPacemaker || progress.ready.has(pacemaker) || stop.shuttingDown) return;
+  if (!progress.requested.has(corosync) && !(await hasInheritedCorosync(context))) return;
 
   // Query systemd instead of the cached states, because the D-Bus signal about a new start of pacemaker may not have
   // arrived yet.
@@ -37,6 +38,14 @@ export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome)
   const reason = leftAlone ?? (await stopCorosync(context, corosyncState, outcome));
   if (reason === undefined) progress.stopped.add(corosync);
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
+}
+
+/** True if an earlier run of this boot was killed or lost systemd between the starts of corosync and pacemaker. */
+async function hasInheritedCorosync({ progress, ports }: RunContext): Promise<boolean> {
+  const { earlierRuns, unitFacts } = progress;
+  const [corosyncFacts, pacemakerFacts] = [unitFacts.get(corosync), unitFacts.get(pacemaker)];
+  if (!earlierRuns.have('requested', corosync) || !corosyncFacts || !pacemakerFacts) return false;
+  return mayVote(corosyncFacts) && !(await isInThisBoot(pacemakerFacts.activeEnterAt, ports.systemd));
 }
 
 async function findReasonToLeaveCorosync(

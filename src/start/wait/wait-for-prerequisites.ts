@@ -1,4 +1,5 @@
 /** The first step of a run: waits until the cluster may start. */
+import { corosync } from '../../cluster/unit-names.ts';
 import { timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
@@ -62,7 +63,9 @@ async function confirmStart(context: RunContext, waiter: PrerequisiteWaiter): Pr
     findHoldByOtherUnit(context, queue.parkedDaemons, queue.bootWait.firstInvocationAt),
   ]);
   const hold = disabled ?? byOtherUnit;
-  return hold ? { is: 'ended', ending: hold } : { is: 'met' };
+  if (hold) return { is: 'ended', ending: hold };
+  context.progress.earlierRuns.record('requested', corosync);
+  return { is: 'met' };
 }
 
 /**

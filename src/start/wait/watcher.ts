@@ -86,6 +86,7 @@ export class PrerequisiteWatcher {
       isParked: async id => (await readParkedUnits(context.ports)).some(({ unit }) => unit === id),
       hasSeenFinish: unit => context.progress.earlierRuns.isRecorded('ran', unit),
       recordFinish: unit => context.progress.earlierRuns.record('ran', unit),
+      forgetFinish: unit => context.progress.earlierRuns.forget('ran', unit),
       mayTryCorosync: () => !context.dryRun && getClusterStackState(context) === 'down',
     };
     this.#condition = context.probes.condition(spec, { ...polling, startsAgain, run });

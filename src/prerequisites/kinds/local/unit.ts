@@ -140,6 +140,7 @@ function withRecordedFinish(rules: UnitConditionRules, run: WaitingRun | undefin
     ...rules,
     byDetails(details, context) {
       if (hasFinished(details, context, 'finished')) run.recordFinish(details.name);
+      else if (context.failures === 'seen') run.forgetFinish(details.name);
       const isForgotten = details.inactiveEnterAt === 0 && run.hasSeenFinish(details.name);
       return rules.byDetails(details, { ...context, ran: context.ran || isForgotten });
     },

@@ -21,10 +21,29 @@ test('a oneshot that finishes meanwhile does not run again', async () => {
   expect((await node.run('up')).code).toBe(0);
 });
 
-async function timeOutBetweenDaemons(stopped: readonly string[]): Promise<Boot> {
+test('a oneshot whose requirement fails meanwhile has not finished, although it has run for an earlier start', async () => {
+  const disk = 'disk.service';
+  const node = await boot({
+    file: 'version: 1\nservices: [route, corosync, pacemaker]\n',
+    enabled: [{ name: 'route.service', type: 'oneshot', before: [corosync], requires: [disk], after: [disk] }],
+    gated: ['route.service'],
+    units: [{ name: disk, type: 'oneshot', starts: [{ takes: 10 }, { takes: 3000, ends: { exitStatus: 1 } }] }],
+  });
+  expect((await node.run('up')).code).toBe(0);
+  node.world.systemd.administrator.stop(corosync);
+  await node.pass(20_000);
+
+  node.trigger = 'manual';
+  const now = node.ports.clock.now();
+  loseBus(node, now + 1000, now + 8000);
+  expect((await node.run('up')).code).toBe(1);
+  expect(node.startsOf(corosync)).toHaveLength(1);
+});
+
+async function timeOutBetweenDaemons(stopped: readonly string[], exitStatus?: number): Promise<Boot> {
   const node = await boot({
     file: 'version: 1\nservices: [corosync, middle, pacemaker]\n',
-    enabled: [{ name: 'middle.service', starts: [{ takes: 5000 }] }],
+    enabled: [{ name: 'middle.service', starts: [{ takes: 5000, ...(exitStatus && { ends: { exitStatus } }) }] }],
     gated: ['middle.service'],
   });
   loseBus(node, 2000, 45_000);
@@ -38,6 +57,28 @@ test('a timeout between the daemons leaves corosync to the next run', async () =
   const node = await timeOutBetweenDaemons([]);
   expect((await node.run('up')).code).toBe(0);
   expect(node.startsOf(corosync)).toHaveLength(1);
+});
+
+test('the next run stops that corosync if pacemaker cannot start', async () => {
+  const node = await timeOutBetweenDaemons([], 1);
+  expect((await node.run('up')).code).toBe(1);
+  expect(await node.ports.systemd.list([corosync])).toMatchObject([{ activeState: 'inactive' }]);
+});
+
+test('a run after which no other follows stops its lone corosync itself', async () => {
+  const node = await boot({
+    file: 'version: 1\nservices: [corosync, middle, pacemaker]\n',
+    units: [{ name: 'middle.service' }],
+  });
+  const { systemd } = node.world;
+  const start = systemd.start.bind(systemd);
+  systemd.start = (unit, signal) =>
+    unit === 'middle.service'
+      ? Promise.reject(new SystemdError('systemd-refused', { purpose: `start ${unit}`, reason: 'Out of memory' }))
+      : start(unit, signal);
+  expect((await node.run('up')).code).toBe(1);
+  expect(node.startsOf(corosync)).toHaveLength(1);
+  expect(await systemd.list([corosync])).toMatchObject([{ activeState: 'inactive' }]);
 });
 
 test('a stop of the cluster before the end of such a run holds the next one', async () => {

@@ -5,7 +5,9 @@ import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts'
 import {
   boot,
   bootAndPark,
+  bootWithoutSan,
   defaultConfig,
+  nothingHasStarted,
   onDummies,
   parksSoon,
   sanReturns,
@@ -16,6 +18,7 @@ import {
 import { bootLate, kill } from '../../lab/support/beside-enable/relayed-life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
 
 /** No unit refers to this one, so systemd unloads it. A second run fails. */
 const route = unitFiles({
@@ -25,6 +28,7 @@ const routeRanOnce: Check = async muster => expect(await muster.read('/run/runs'
 const nextRunHasBegun = until(`grep -q '"number": *2' /run/muster/state.json`);
 const isIn = (unit: string, state: string): string =>
   until(`[ "$(systemctl show -P ActiveState ${unit})" = ${state} ]`);
+const musterSeesFailure = until('journalctl -b -u muster | grep -q "route.service.*nothing starts it again"');
 const awaitsMark = until('[ -e /run/go-on ] || ! [ -d /run/muster ]');
 const restartAndGoOn = withMuster(`${kill} muster; ${nextRunHasBegun}; touch /run/go-on`);
 
@@ -40,6 +44,48 @@ compareBesideEnable([
         steps: [...bootLate, withMuster(nextRunHasBegun), sanReturns, waitFor('pacemaker.service')],
         wanted: 'up',
         checks: [routeRanOnce, endsReady],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a finished prerequisite that runs again and fails',
+    config: `${defaultConfig}  route: { unit: route, state: finished }\n`,
+    files: route,
+    events: [
+      {
+        title: 'is not met after reset-failed',
+        steps: [
+          ...bootWithoutSan,
+          withMuster(`systemctl start route; ${until('grep -qs "^ran route" /run/muster/results')}`),
+          withMuster(`! systemctl start route; ${musterSeesFailure}; systemctl reset-failed route`),
+          sanReturns,
+          withMuster(untilTwoMoreHeartbeats),
+          nothingHasStarted,
+          withMuster('rmdir /run/route; systemctl start route'),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a kill between the daemons',
+    config: 'version: 1\nservices: [corosync, { unit: middle, attempts: 1 }, pacemaker]\n',
+    site: {
+      'middle.service': oneshot({
+        unit: ['After=corosync.service', 'Before=pacemaker.service'],
+        start: `${awaitsMark}; false`,
+        install: 'RequiredBy=pacemaker.service',
+      }),
+    },
+    events: [
+      {
+        title: 'leaves no lone corosync if pacemaker cannot start',
+        steps: [boot, withMuster(isIn('middle', 'activating')), restartAndGoOn],
+        wanted: 'down',
+        plain: 'alone',
       },
     ],
   },
