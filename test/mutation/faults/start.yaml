@@ -328,8 +328,8 @@ src/start/stop/lone-corosync.ts:
   found-corosync-stopped:
     test: test/start/run/outside-start.test.ts
     means: muster stops a corosync that somebody else started
-    code: if (!listsPacemaker || !progress.requested.has(corosync) ||
-    becomes: if (!listsPacemaker ||
+    code: if (!progress.requested.has(corosync) && !(await hasInheritedCorosync(context))) return;
+    becomes: ''
   stop-amid-shutdown:
     means: a request of ours comes between systemd and its shutdown
     code: progress.ready.has(pacemaker) || stop.shuttingDown

@@ -65,6 +65,16 @@ test('the next run stops that corosync if pacemaker cannot start', async () => {
   expect(await node.ports.systemd.list([corosync])).toMatchObject([{ activeState: 'inactive' }]);
 });
 
+test('the next run leaves that corosync if pacemaker has been active meanwhile', async () => {
+  const node = await timeOutBetweenDaemons([], 1);
+  node.world.systemd.administrator.start(pacemaker);
+  await node.pass(10_000);
+  node.world.systemd.administrator.stop(pacemaker);
+  await node.pass(10_000);
+  expect((await node.run('up')).code).toBe(3);
+  expect(await node.ports.systemd.list([corosync])).toMatchObject([{ activeState: 'active' }]);
+});
+
 test('a run after which no other follows stops its lone corosync itself', async () => {
   const node = await boot({
     file: 'version: 1\nservices: [corosync, middle, pacemaker]\n',

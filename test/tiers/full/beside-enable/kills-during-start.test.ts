@@ -1,6 +1,6 @@
 /** systemd restarts muster in the middle of its work. The next run must know what systemd has forgotten, and go on. */
 import { expect } from 'vitest';
-import { endsReady, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { endsHeld, endsReady, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
@@ -141,6 +141,26 @@ compareBesideEnable([
         steps: [boot, isIn('corosync', 'failed'), restartAndGoOn, withEnable('start', 'pacemaker')],
         wanted: 'up',
         checks: [endsReady],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a crash of corosync between two runs',
+    config: 'version: 1\nrejoin: { afterUncleanShutdown: hold }\nservices: [corosync, slow, pacemaker]\n',
+    files: unitFiles({ 'slow.service': oneshot({ start: awaitsMark }) }),
+    events: [
+      {
+        title: 'holds the node',
+        steps: [
+          boot,
+          withMuster(`${isIn('slow', 'activating')}; systemctl kill --kill-who=main -s STOP muster`),
+          withMuster(`${kill} corosync; ${isIn('corosync', 'failed')}`),
+          restartAndGoOn,
+          withEnable('stop', 'pacemaker', 'corosync'),
+        ],
+        wanted: 'down',
+        checks: [endsHeld],
       },
     ],
   },
