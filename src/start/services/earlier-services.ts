@@ -2,9 +2,8 @@
 import { clusterDaemonUnits, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
-import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
+import { isInThisBoot, isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
-import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/unit-results.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';

@@ -5,8 +5,10 @@
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
+import { readLoggedEnd } from '../../system/systemd/logged-end.ts';
 import {
   hasQueuedStartJob,
+  isInThisBoot,
   isUp,
   type JobRequestResult,
   type SystemdJob,
@@ -14,7 +16,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listRunningDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
-import { isInThisBoot, readParkedUnits } from '../gate/parking/parked-list.ts';
+import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { prepareUnitRequest } from '../gate/unit-request.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.ts';
@@ -150,18 +152,21 @@ export async function requestAheadOfTurn(
 }
 
 /** True for a oneshot that has succeeded since that time, and since the cluster last ran. */
-async function hasFinishedForThisStart(
-  { ports, progress }: RunContext,
-  unit: string,
-  since: Milliseconds = 0,
-): Promise<boolean> {
+async function hasFinishedForThisStart(context: RunContext, unit: string, since: Milliseconds = 0): Promise<boolean> {
+  const { ports, progress, stop } = context;
   const details = await ports.systemd.details(unit);
   const { activeState, job, service, inactiveExitAt } = details;
   if (service?.type !== 'oneshot' || service.remainAfterExit || service.result !== 'success') return false;
   if (activeState !== 'inactive' || job !== undefined || hasUnitFailed(details)) return false;
   const daemonStops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
-  if (inactiveExitAt === 0) return progress.earlierRuns.have('ran', unit) && daemonStops.every(time => time === 0);
-  return inactiveExitAt > Math.max(since, ...daemonStops) && (await isInThisBoot(inactiveExitAt, ports.systemd));
+  const notBefore = Math.max(since, ...daemonStops);
+  if (inactiveExitAt > 0) return inactiveExitAt > notBefore && (await isInThisBoot(inactiveExitAt, ports.systemd));
+
+  // An earlier run may have started the oneshot, which systemd has unloaded since.
+  if (!wasRestartedBySystemd(context)) return false;
+  const end = await readLoggedEnd(details.id, ports, stop.signal);
+  if (end) return end.hasSucceeded && end.at > notBefore;
+  return progress.earlierRuns.have('ran', unit) && daemonStops.every(time => time === 0);
 }
 
 /**

@@ -4,11 +4,10 @@ import { clusterDaemonUnits, corosync, pacemaker, qdevice, sbdUnits } from '../.
 import { timedOut, withTimeout } from '../../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
-import { isAutoRestartPending, isInactive, isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import { isAutoRestartPending, isInactive, isInThisBoot, isUp, type UnitState } from '../../system/systemd/systemd.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { RunOutcome } from '../events/run-event.ts';
 import { isSiteUnit } from '../gate/job-graph.ts';
-import { isInThisBoot } from '../gate/parking/parked-list.ts';
 import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
 import {
   describeLeftoverProcesses,

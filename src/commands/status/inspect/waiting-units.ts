@@ -5,19 +5,14 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import type { ClusterObstacle } from '../../../lib/messages/findings/findings.ts';
 import { formatShortList } from '../../../lib/text/phrasing.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
-import {
-  isInThisBoot,
-  readParkedUnits,
-  readUnitsThatWaited,
-  type ParkedUnit,
-} from '../../../start/gate/parking/parked-list.ts';
+import { readParkedUnits, readUnitsThatWaited, type ParkedUnit } from '../../../start/gate/parking/parked-list.ts';
 import { findUnitsNeedingStart, isMaskedOrNewlyDisabled } from '../../../start/gate/parking/pending-starts.ts';
 import { hasUnitFailed } from '../../../start/gate/parking/unit-results.ts';
 import { classifyBoundUnitStops } from '../../../start/gate/stops/bound-units.ts';
 import { findDeliberatelyStoppedUnits } from '../../../start/gate/stops/stopped-units.ts';
 import { catchUpUnit, musterRunFolder } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isInactive, isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInactive, isInThisBoot, isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 
 export interface UnitWaitingForCluster {
   readonly unit: string;

@@ -39,13 +39,10 @@ import {
   defineTextField,
   unitNameSchemaPattern,
 } from '../../shared/fields.ts';
+import { hasFinished, withForgottenFinish } from '../../shared/unit/finished-service.ts';
 import { judgeIdleServiceAndRecordStop } from '../../shared/unit/idle-service.ts';
 import { checkUptimeAfterCrash, mayServiceHaveCrashed } from '../../shared/unit/restarted-service.ts';
-import {
-  createUnitCondition,
-  type UnitConditionContext,
-  type UnitConditionRules,
-} from '../../shared/unit/unit-condition.ts';
+import { createUnitCondition, type UnitConditionRules } from '../../shared/unit/unit-condition.ts';
 
 /** The schema of a unit name in muster.yaml. It appends `.service` to a name without a suffix. */
 export const unitNameSchema = defineTextField({
@@ -102,8 +99,11 @@ export const unitKind = defineEventDrivenKind({
     const isInOperation = state === 'active' && isNegated !== true;
     const conditionWith = (rules: UnitConditionRules): Condition =>
       createUnitCondition(unit, isInOperation ? withServiceRules(rules, ports, run) : rules, ports);
-    const createRules = (isStartPending = false): UnitConditionRules =>
-      withRecordedFinish(createUnitRules(state, isStartPending), run);
+    const createRules = (isStartPending = false): UnitConditionRules => {
+      const rules = createUnitRules(state, isStartPending);
+      // Under `not:`, a forgotten run would only keep the node down.
+      return state === 'inactive' || isNegated === true ? rules : withForgottenFinish(rules, state, ports, run);
+    };
     const beforeStart = createRules(true);
     const toStart: UnitToStart = { unit, check: signal => createUnitCondition(unit, beforeStart, ports).check(signal) };
 
@@ -129,20 +129,6 @@ function withServiceRules(rules: UnitConditionRules, ports: Ports, run: WaitingR
       const observation = await rules.byDetails(details, context);
       if (observation.status !== 'unmet') return observation;
       return (await judgeIdleServiceAndRecordStop(details, context, ports, run)) ?? observation;
-    },
-  };
-}
-
-/** systemd unloads a finished unit that nothing refers to. A later run would wait for it again, or repeat its job. */
-function withRecordedFinish(rules: UnitConditionRules, run: WaitingRun | undefined): UnitConditionRules {
-  if (run === undefined) return rules;
-  return {
-    ...rules,
-    byDetails(details, context) {
-      if (hasFinished(details, context, 'finished')) run.recordFinish(details.name);
-      else if (context.failures === 'seen') run.forgetFinish(details.name);
-      const isForgotten = details.inactiveEnterAt === 0 && run.hasSeenFinish(details.name);
-      return rules.byDetails(details, { ...context, ran: context.ran || isForgotten });
     },
   };
 }
@@ -269,18 +255,6 @@ function judgeMissingUnit(state: UnitState): Observation | undefined {
 function judgeLoadFailure(unit: UnitState & { readonly loadError?: string }, alias = ''): Observation | undefined {
   const problem = explainUnitNotLoaded(unit.name, unit);
   return problem && broken(`${unit.name} ${problem.fact}`, alias + problem.remedy);
-}
-
-function hasFinished(
-  { service, ...unit }: UnitDetails,
-  { ran }: UnitConditionContext,
-  wanted: 'active' | 'finished',
-): boolean {
-  if (!service || unit.activeState !== 'inactive' || service.result !== 'success') return false;
-  const isOneshot = service.type === 'oneshot' && !service.remainAfterExit;
-  const wasReset = unit.stateChangeAt > unit.inactiveEnterAt;
-  const hasRun = ran || (unit.inactiveEnterAt > 0 && !wasReset);
-  return hasRun && (isOneshot || wanted === 'finished');
 }
 
 function explainDown(details: UnitDetails, starterUnits: readonly string[]): Observation {

@@ -50,6 +50,7 @@ export interface UnitConditionContext extends UnitHistory {
    * failed.
    */
   readonly blockers: readonly UnitState[];
+  readonly signal: AbortSignal;
 }
 
 export function createUnitCondition(unit: string, rules: UnitConditionRules, ports: Ports): Condition {
@@ -68,7 +69,7 @@ export function createUnitCondition(unit: string, rules: UnitConditionRules, por
     const [triggers, needed] = await Promise.all([listStates([...triggeredBy, ...upheldBy]), listStates(storageUnits)]);
     const starters = triggers.filter(({ activeState }) => activeState === 'active').map(({ id }) => id);
     const blockers = needed.filter(state => (isDeviceUnit(state) ? !isUp(state) : state.activeState === 'failed'));
-    const observation = await rules.byDetails(details, { ...history, starters, blockers });
+    const observation = await rules.byDetails(details, { ...history, starters, blockers, signal });
 
     const hasFailed =
       observation.status !== 'met' && (details.activeState === 'failed' || isAutoRestartPending(details));

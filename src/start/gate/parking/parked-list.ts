@@ -4,7 +4,6 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
-import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterRunFolder } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 
@@ -60,11 +59,6 @@ export async function resolvePerBootPath(name: string, { systemd }: ListPorts): 
   const id = bootIds.get(systemd) ?? (await systemd.unit('sysinit.target')).invocationId;
   if (id !== '') bootIds.set(systemd, id);
   return `${musterRunFolder}/${name}.${id}`;
-}
-
-/** A unit keeps its times through a soft-reboot, so only those count that follow the last stop of sysinit.target. */
-export async function isInThisBoot(time: Milliseconds, systemd: ListPorts['systemd']): Promise<boolean> {
-  return time > 0 && time > (await systemd.unit('sysinit.target')).inactiveEnterAt;
 }
 
 export function readParkedUnits(ports: ListPorts): Promise<ParkedUnit[]> {

@@ -9,6 +9,7 @@ import { unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import {
   hasEffectiveJob,
+  isInThisBoot,
   isUp,
   listUnitsThatStart,
   type Systemd,
@@ -19,7 +20,7 @@ import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
 import { retryAsDependency, runWithManualStartAllowed } from './manual-start.ts';
 import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';
-import { isInThisBoot, readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
+import { readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 import { findPrematureUnits } from './premature-units.ts';
 import { isTrigger, resetTriggeredUnit } from './triggers.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';

@@ -1,9 +1,9 @@
 /** A request also starts the units that it pulls in. systemd does not let those wait for a unit that is still parked. */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
-import { isInactiveWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInactiveWithoutJob, isInThisBoot, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
-import { isInThisBoot, type ParkedUnit } from './parked-list.ts';
+import { type ParkedUnit } from './parked-list.ts';
 
 /** Returns the `listed` units that a request for this one would start out of order, although it can start before them. */
 export async function findPrematureUnits(

@@ -1,6 +1,5 @@
 /** Reads from the times of a unit how its last start has ended. */
-import { isUp, type FinishedJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { isInThisBoot } from './parked-list.ts';
+import { isInThisBoot, isUp, type FinishedJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 
 /** Also true after `systemctl reset-failed`, which shows as a change of state after the unit went down. */
 export function hasUnitFailed({ activeState, inactiveEnterAt, stateChangeAt }: UnitFacts): boolean {

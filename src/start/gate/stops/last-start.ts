@@ -7,9 +7,8 @@ import {
   startRequestedTarget,
 } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInThisBoot, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../../context/run-context.ts';
-import { isInThisBoot } from '../parking/parked-list.ts';
 import { readStopNote, writeStopNote } from './stop-notes.ts';
 
 type StartPorts = Pick<Ports, 'files' | 'systemd'>;

@@ -4,10 +4,16 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isInactiveWithoutJob, isUpWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  isInactiveWithoutJob,
+  isInThisBoot,
+  isUpWithoutJob,
+  type Systemd,
+  type UnitFacts,
+} from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
-import { isIndispensable, isInThisBoot, readParkedUnits } from '../parking/parked-list.ts';
+import { isIndispensable, readParkedUnits } from '../parking/parked-list.ts';
 import { hasUnitFailed, isFinishedOneshot } from '../parking/unit-results.ts';
 import { listDispensableServices, listServicesById } from '../unit-ids.ts';
 import { listConflictingUnits } from './conflicting-unit.ts';

@@ -1,15 +1,9 @@
 /** A request for a service of muster.yaml would overrule a stop of that service, or of a unit that it pulls in. */
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { hasQueuedStartJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { hasQueuedStartJob, isInThisBoot, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
-import {
-  isInThisBoot,
-  mergeParkedLists,
-  readParkedUnits,
-  readUnitsThatWaited,
-  type ParkedUnit,
-} from '../parking/parked-list.ts';
+import { mergeParkedLists, readParkedUnits, readUnitsThatWaited, type ParkedUnit } from '../parking/parked-list.ts';
 import { hasUnitFailed } from '../parking/unit-results.ts';
 import { listRequirementsStartedWith } from './service-conflicts.ts';
 import { getServiceId, listDispensableServices, readUnitIdsOfFile } from '../unit-ids.ts';

@@ -9,6 +9,7 @@ import type { Ports } from '../../../system/ports.ts';
 import {
   hasEffectiveJob,
   hasQueuedStartJob,
+  isInThisBoot,
   isUp,
   type Systemd,
   type UnitDetails,
@@ -21,7 +22,7 @@ import {
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
-import { isIndispensable, isInThisBoot, readUnitsThatWaited, type ParkedUnit } from '../parking/parked-list.ts';
+import { isIndispensable, readUnitsThatWaited, type ParkedUnit } from '../parking/parked-list.ts';
 import { sameStopWindowMs } from './dead-requirement.ts';
 import {
   findUnitsWithStoppedMarker,

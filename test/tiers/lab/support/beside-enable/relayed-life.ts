@@ -17,9 +17,10 @@ import {
 } from './life.ts';
 import { onlyPacemakerStops } from './node-state.ts';
 import { oneshot, unitFiles } from './unit-texts.ts';
-import { afterCluster, withEnable } from './waiting-unit-steps.ts';
+import { afterCluster, until, withEnable } from './waiting-unit-steps.ts';
 
 export const kill = 'systemctl kill --kill-who=main -s KILL';
+export const nextRunHasBegun = until(`grep -q '"number": *2' /run/muster/state.json`);
 export const bootLate: readonly Step[] = ['rm -f /srv/san', boot];
 export const sanAfterParking: readonly Step[] = [...bootAndPark, sanReturns];
 

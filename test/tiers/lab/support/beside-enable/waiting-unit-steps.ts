@@ -4,6 +4,8 @@ import { withMuster, type Check, type Step } from './life.ts';
 import { oneshot } from './unit-texts.ts';
 
 export const until = (condition: string): string => `until ${condition}; do sleep 0.2; done`;
+export const isIn = (unit: string, state: string): string =>
+  until(`[ "$(systemctl show -P ActiveState ${unit})" = ${state} ]`);
 export const afterCluster = (...lines: string[]): string => oneshot({ unit: ['After=pacemaker.service', ...lines] });
 export const killMuster = withMuster('systemctl kill -s KILL muster');
 export const musterHasEnded = withMuster(until('! systemctl -q is-active muster-fallback'));

@@ -1,0 +1,48 @@
+/** Decides whether a service has finished, also after systemd has unloaded it because no other unit refers to it. */
+import type { Ports } from '../../../system/ports.ts';
+import { readLoggedEnd } from '../../../system/systemd/logged-end.ts';
+import type { UnitDetails } from '../../../system/systemd/systemd.ts';
+import type { WaitingRun } from '../../condition.ts';
+import type { UnitConditionContext, UnitConditionRules } from './unit-condition.ts';
+
+type Wanted = 'active' | 'finished';
+
+export function hasFinished(
+  { service, ...unit }: UnitDetails,
+  { ran }: Pick<UnitConditionContext, 'ran'>,
+  wanted: Wanted,
+): boolean {
+  if (!service || unit.activeState !== 'inactive' || service.result !== 'success') return false;
+  const isOneshot = service.type === 'oneshot' && !service.remainAfterExit;
+  const wasReset = unit.stateChangeAt > unit.inactiveEnterAt;
+  const hasRun = ran || (unit.inactiveEnterAt > 0 && !wasReset);
+  return hasRun && (isOneshot || wanted === 'finished');
+}
+
+/**
+ * Keeps muster from waiting for a forgotten unit again, and from repeating its job. The record of the run stands in if
+ * the journal lacks systemd's entries, as with a log level above `info`.
+ */
+export function withForgottenFinish(
+  rules: UnitConditionRules,
+  wanted: Wanted,
+  ports: Ports,
+  run: WaitingRun | undefined,
+): UnitConditionRules {
+  async function hasRunUnseen(details: UnitDetails, signal: AbortSignal): Promise<boolean> {
+    const mayBeForgotten = details.inactiveEnterAt === 0 && hasFinished(details, { ran: true }, wanted);
+    if (!mayBeForgotten) return false;
+    const end = await readLoggedEnd(details.id, ports, signal);
+    return end ? end.hasSucceeded : run?.hasSeenFinish(details.name) === true;
+  }
+
+  return {
+    ...rules,
+    async byDetails(details, context) {
+      if (hasFinished(details, context, 'finished')) run?.recordFinish(details.name);
+      else if (context.failures === 'seen') run?.forgetFinish(details.name);
+      const ran = context.ran || (await hasRunUnseen(details, context.signal));
+      return rules.byDetails(details, { ...context, ran });
+    },
+  };
+}
