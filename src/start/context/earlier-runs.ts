@@ -14,7 +14,7 @@ type Result =
   | 'ran'
   /** The rejoin guard has let a run start corosync. */
   | 'admitted'
-  /** A run has ended its wait, and has gone on to start corosync. */
+  /** A run has let corosync start, and it has not gone down since. */
   | 'requested'
   /** A service has failed all its attempts. */
   | 'failed'

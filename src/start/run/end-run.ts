@@ -3,9 +3,10 @@ import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatLabelledList, joinClauses, maxListedNames } from '../../lib/text/phrasing.ts';
 import { SystemdError } from '../../system/systemd/systemd.ts';
-import { listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { findRemedyForUnmeetablePrerequisite, type ServiceSkipCause } from '../events/run-event.ts';
+import { readParkedDaemons } from '../gate/parking/parked-list.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { clearGuardWaitingRecord, ensureRejoinGuardIsRunning } from '../rejoin/rejoin-guard.ts';
 import { startClusterIndependentServices } from '../services/start-in-order.ts';
@@ -55,8 +56,7 @@ async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEn
   // The next run continues a start that has lost systemd.
   const isCutOff = ending.lostSystemd === true && willSystemdRestartMuster(context, ending);
   if (isCutOff) await writeStopNote('cut-off', context.identity.pid, context.ports.files);
-  const isHandedOver = isCutOff || (outcome === 'interrupted' && (await isRestartQueued(context)));
-  if (!ending.keepsCorosync && !isHandedOver) await stopLoneCorosync(context, outcome).catch(ignoreStopOrLostBus);
+  else await stopCorosyncUnlessHandedOver(context, ending).catch(ignoreStopOrLostBus);
   if (outcome === 'interrupted') return describeInterruption(context);
 
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without
@@ -75,6 +75,14 @@ async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEn
     advice: lockspace.remedy,
     rerunCommand: undefined,
   };
+}
+
+async function stopCorosyncUnlessHandedOver(context: RunContext, ending: RunEnding): Promise<void> {
+  const { outcome, keepsCorosync, lostSystemd } = ending;
+  if (keepsCorosync || (outcome === 'interrupted' && (await isRestartQueued(context)))) return;
+  // The fallback starts the parked daemons if muster cannot go on, but it would take a stop for somebody's request.
+  if (lostSystemd && isBootRun(context) && (await readParkedDaemons(context.ports)).length > 0) return;
+  await stopLoneCorosync(context, outcome);
 }
 
 function reportSkippedServices(context: RunContext, ending: RunEnding): void {

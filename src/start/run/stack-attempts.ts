@@ -33,6 +33,7 @@ import { parkServicesStoppedBy } from '../gate/parking/watched-services.ts';
 import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
+import { disownCorosyncWheneverDown } from '../stop/lone-corosync.ts';
 import { rollBackStartedStack } from '../stop/stop-in-order.ts';
 import { describeServiceExit, isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
@@ -63,6 +64,7 @@ export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps
 
     queue.startMonitoring();
     stopGuardWheneverUnneeded(context);
+    disownCorosyncWheneverDown(context);
     const held = await untilAborted(enforceRejoinGuard(context), context.stop.signal);
     if (held) return held;
 

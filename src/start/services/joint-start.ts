@@ -91,6 +91,7 @@ export class CorosyncPacemakerJointStart {
       onRequest();
     };
 
+    const requestedAt = ports.clock.now();
     const request = await requestServiceStart(this.#context, { unit: pacemaker, onRequest: recordRequest }, this.#gate);
     // The open gate has let corosync's job run, and the run must stop a corosync that stays alone.
     if ('held' in request && openedFor === 'prerequisites') progress.requested.add(corosync);
@@ -104,7 +105,10 @@ export class CorosyncPacemakerJointStart {
     const isStillQueued = job.id !== 0;
     if (isStillQueued) return { job };
 
-    const ended = job.ended.then(async end => ({ ...end, result: await inferJobResult(this.#context, end) }));
+    const ended = job.ended.then(async end => ({
+      ...end,
+      result: await inferJobResult(this.#context, end, requestedAt),
+    }));
     ended.catch(logError);
     return { job: { ...job, ended } };
   }

@@ -106,9 +106,14 @@ export async function findInactiveDependencies({ ports }: RunContext, { unit }: 
 }
 
 /** Infers a `lost` result from the states of the units. muster misses the real one if a unit exits at once, or D-Bus is away. */
-export async function inferJobResult(context: RunContext, end: FinishedJob): Promise<string> {
+export async function inferJobResult(
+  context: RunContext,
+  end: FinishedJob,
+  requestedAt: Milliseconds,
+): Promise<string> {
   if (end.unit.activeState === 'failed') return 'failed';
-  const down = isUp(end.unit) ? [] : await findInactiveDependencies(context, end);
+  const hasRun = isUp(end.unit) || end.unit.inactiveEnterAt > requestedAt;
+  const down = hasRun ? [] : await findInactiveDependencies(context, end);
   return down.some(({ activeState }) => activeState === 'failed') ? 'dependency' : end.result;
 }
 
@@ -147,7 +152,12 @@ type JobOutcome = FinishedJob & { readonly timeout?: StartFailure };
  * Waits for a start job that muster has requested. The start timeout counts from when the job leaves systemd's queue. A
  * job that is queued too long stays there for the next run. If muster is told to stop, it cancels only a queued job.
  */
-export async function waitForStartJob(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {
+export async function waitForStartJob(
+  context: RunContext,
+  start: StartAttempt,
+  job: SystemdJob,
+  requestedAt: Milliseconds,
+): Promise<JobOutcome> {
   const { clock, systemd } = context.ports;
   const { unit } = start.service;
   const began = clock.now();
@@ -163,7 +173,7 @@ export async function waitForStartJob(context: RunContext, start: StartAttempt, 
   }
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
   const end = await waitWhileRunning(context, start, job);
-  return end.result === 'lost' ? { ...end, result: await inferJobResult(context, end) } : end;
+  return end.result === 'lost' ? { ...end, result: await inferJobResult(context, end, requestedAt) } : end;
 }
 
 async function waitWhileRunning(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {

@@ -270,8 +270,9 @@ export class ServiceStarter {
     this.#attemptsMade += 1;
 
     const wasGateShut = isGateShut(context);
+    const requestedAt = ports.clock.now();
     const job = await this.#request(joint);
-    const end = await waitForStartJob(context, this, job);
+    const end = await waitForStartJob(context, this, job, requestedAt);
     if (end.result === 'canceled') await throwIfShuttingDown(context);
     const verdict = end.timeout ?? classifyStartJobResult(end);
     if (verdict.is === 'active') return this.#succeed(end, joint);
@@ -383,6 +384,7 @@ export class ServiceStarter {
     progress.attempts.set(unit, this.attempt);
     progress.requested.add(unit);
     progress.handled.add(unit);
+    if (unit === corosync && this.#joint?.joined !== true) progress.earlierRuns.record('requested', corosync);
   }
 
   /**

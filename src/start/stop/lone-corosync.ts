@@ -4,7 +4,14 @@ import { clusterDaemonUnits, corosync, pacemaker, qdevice, sbdUnits } from '../.
 import { timedOut, withTimeout } from '../../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
-import { isAutoRestartPending, isInactive, isInThisBoot, isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import {
+  isAutoRestartPending,
+  isInactive,
+  isInactiveWithoutJob,
+  isInThisBoot,
+  isUp,
+  type UnitState,
+} from '../../system/systemd/systemd.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { RunOutcome } from '../events/run-event.ts';
 import { isSiteUnit } from '../gate/job-graph.ts';
@@ -39,12 +46,16 @@ export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome)
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
 }
 
+/** Once muster's corosync has gone down, a later start of it is somebody else's. */
+export function disownCorosyncWheneverDown({ unitStates, progress, finished }: RunContext): void {
+  unitStates.when(corosync, isInactiveWithoutJob, () => progress.earlierRuns.forget('requested', corosync), finished);
+}
+
 /** True if an earlier run of this boot was killed or lost systemd between the starts of corosync and pacemaker. */
 async function hasInheritedCorosync({ progress, ports }: RunContext): Promise<boolean> {
-  const { earlierRuns, unitFacts } = progress;
-  const [corosyncFacts, pacemakerFacts] = [unitFacts.get(corosync), unitFacts.get(pacemaker)];
-  if (!earlierRuns.have('requested', corosync) || !corosyncFacts || !pacemakerFacts) return false;
-  return mayVote(corosyncFacts) && !(await isInThisBoot(pacemakerFacts.activeEnterAt, ports.systemd));
+  const pacemakerFacts = progress.unitFacts.get(pacemaker);
+  if (!progress.earlierRuns.have('requested', corosync) || !pacemakerFacts) return false;
+  return !(await isInThisBoot(pacemakerFacts.activeEnterAt, ports.systemd));
 }
 
 async function findReasonToLeaveCorosync(

@@ -40,6 +40,20 @@ test('a oneshot whose requirement fails meanwhile has not finished, although it 
   expect(node.startsOf(corosync)).toHaveLength(1);
 });
 
+test('a oneshot does not run again if its requirement fails after it', async () => {
+  const disk = 'disk.service';
+  const starts = [{ takes: 5000 }, { takes: 10, ends: { exitStatus: 1 } }];
+  const node = await boot({
+    file: 'version: 1\nservices: [route, corosync, pacemaker]\n',
+    enabled: [{ name: 'route.service', type: 'oneshot', before: [corosync], requires: [disk], after: [disk], starts }],
+    gated: ['route.service'],
+    units: [{ name: disk }],
+  });
+  loseBus(node, 1000, 11_000);
+  node.at(8000, () => node.world.systemd.kill(disk, { signal: 9 }));
+  expect((await node.run('up')).code).toBe(0);
+});
+
 async function timeOutBetweenDaemons(stopped: readonly string[], exitStatus?: number): Promise<Boot> {
   const node = await boot({
     file: 'version: 1\nservices: [corosync, middle, pacemaker]\n',
@@ -75,21 +89,28 @@ test('the next run leaves that corosync if pacemaker has been active meanwhile',
   expect(await node.ports.systemd.list([corosync])).toMatchObject([{ activeState: 'active' }]);
 });
 
-test('a run after which no other follows stops its lone corosync itself', async () => {
-  const node = await boot({
-    file: 'version: 1\nservices: [corosync, middle, pacemaker]\n',
-    units: [{ name: 'middle.service' }],
-  });
-  const { systemd } = node.world;
-  const start = systemd.start.bind(systemd);
-  systemd.start = (unit, signal) =>
-    unit === 'middle.service'
-      ? Promise.reject(new SystemdError('systemd-refused', { purpose: `start ${unit}`, reason: 'Out of memory' }))
-      : start(unit, signal);
-  expect((await node.run('up')).code).toBe(1);
-  expect(node.startsOf(corosync)).toHaveLength(1);
-  expect(await systemd.list([corosync])).toMatchObject([{ activeState: 'inactive' }]);
-});
+test.for([
+  { trigger: 'boot', corosyncEnds: 'active' },
+  { trigger: 'manual', corosyncEnds: 'inactive' },
+] as const)(
+  'after a lasting error of systemd, a $trigger run leaves corosync $corosyncEnds',
+  async ({ trigger, corosyncEnds }) => {
+    const node = await boot({
+      file: 'version: 1\nservices: [corosync, middle, pacemaker]\n',
+      units: [{ name: 'middle.service' }],
+    });
+    const { systemd } = node.world;
+    const start = systemd.start.bind(systemd);
+    systemd.start = (unit, signal) =>
+      unit === 'middle.service'
+        ? Promise.reject(new SystemdError('systemd-refused', { purpose: `start ${unit}`, reason: 'Out of memory' }))
+        : start(unit, signal);
+    node.trigger = trigger;
+    expect((await node.run('up')).code).toBe(1);
+    expect(node.startsOf(corosync)).toHaveLength(1);
+    expect(await systemd.list([corosync])).toMatchObject([{ activeState: corosyncEnds }]);
+  },
+);
 
 test('a stop of the cluster before the end of such a run holds the next one', async () => {
   const node = await timeOutBetweenDaemons([corosync]);
