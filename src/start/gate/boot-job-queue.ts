@@ -219,9 +219,9 @@ export class BootJobQueue {
     });
   }
 
-  /** Resolves once the steps that have begun are finished. The heartbeat stops if that takes too long. */
-  whenIdle(): Promise<unknown> {
-    return this.#monitor.whenIdle();
+  /** Resolves once the steps that have begun are finished, and no longer fail. The heartbeat stops if that takes too long. */
+  whenWorking(): Promise<unknown> {
+    return this.#monitor.whenWorking();
   }
 
   get #isInUse(): boolean {

@@ -52,6 +52,8 @@ export class GateMonitor {
   readonly #parkedStarter: ParkedUnitStarter;
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #lastOperation: Promise<unknown> = Promise.resolve();
+  /** Set while the steps of the loop fail. */
+  #recovery: PromiseWithResolvers<void> | undefined;
   #isLateStartPrepared = false;
   #failureOutlook: { readonly failure: ExpectedCorosyncFailure; readonly met: ReadonlySet<string> } | undefined;
   /** The file whose units the fallback knows. A reload replaces the one of the run. */
@@ -171,8 +173,8 @@ export class GateMonitor {
     work.catch(ignoreSystemdError).catch(ignoreAbort(this.#runSignal));
   }
 
-  whenIdle(): Promise<unknown> {
-    return this.#lastOperation;
+  whenWorking(): Promise<unknown> {
+    return Promise.all([this.#lastOperation, this.#recovery?.promise]);
   }
 
   /** Aborts when the run is told to stop or is over. */
@@ -193,8 +195,11 @@ export class GateMonitor {
     for (;;) {
       try {
         await this.serialize(() => this.#step().finally(() => this.#gatedJobs.dropPrefetchedGraph()));
+        this.#recovery?.resolve();
+        this.#recovery = undefined;
       } catch (error) {
         ignoreSystemdError(error);
+        this.#recovery ??= Promise.withResolvers();
         this.#checkParkedAt = clock.now() + pollIntervalMs;
       }
       const wakeAt = isGateShut(this.#context) ? clock.now() + pollIntervalMs : this.#checkParkedAt;

@@ -55,7 +55,7 @@ export function beginRun({ sinks, onBegin, without, ...request }: StartupRunOpti
   stopRunOnShutdown(context);
 
   const diagnostics = new RunDiagnostics(context);
-  request.watchGate?.(() => queue.whenIdle());
+  request.watchGate?.(() => queue.whenWorking());
   return { context, diagnostics, queue, publisher, [Symbol.dispose]: () => finished.abort() };
 }
 

@@ -4,6 +4,7 @@ import { corosync, pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
 import { isGateShut, type RunContext } from '../../../src/start/context/run-context.ts';
 import { GateMonitor } from '../../../src/start/gate/gate-monitor.ts';
 import { gateUnit, musterRunFolder, musterServiceUnit } from '../../../src/system/muster-units.ts';
+import { SystemdError } from '../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import {
   boot,
@@ -153,4 +154,15 @@ test('a gate that has ended is open, although its last signal so far shows the j
   const unused = undefined as never;
   await new GateMonitor(context, unused, unused, unused).waitWhileGateIsEnding();
   expect(isGateShut(context)).toBe(false);
+});
+
+test('the heartbeats stop while each step of the gate fails, and return with the first good one', async () => {
+  const node = await lateBy(200_000, { file: waitsForData('bootWait: 1h\n') });
+  const { systemd } = node.world;
+  const jobsAfter = systemd.jobsAfter.bind(systemd);
+  const refusal = new SystemdError('systemd-refused', { purpose: 'list jobs', reason: 'Access denied' });
+  node.at(10_000, () => (systemd.jobsAfter = () => Promise.reject(refusal)));
+  node.at(150_000, () => (systemd.jobsAfter = jobsAfter));
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.signs.slice(node.signs.indexOf('73s alive')).slice(0, 2)).toEqual(['73s alive', '153s alive']);
 });

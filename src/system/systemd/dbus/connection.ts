@@ -47,6 +47,7 @@ interface PendingCall extends BusSendOptions {
   resend?: NodeJS.Timeout;
 }
 
+export const busName = 'org.freedesktop.DBus';
 export const systemBusSocket = '/run/dbus/system_bus_socket';
 /**
  * The most unanswered D-Bus calls at a time; further calls wait in a queue. dbus-daemon refuses a call if 128
@@ -207,7 +208,8 @@ export abstract class BusConnection {
 
     if (type !== MessageType.ERROR) this.#finish(pending, { kind: 'reply', sender, body });
     else if (systemdAbsentPattern.test(errorName))
-      this.#onSystemdAbsent(pending, /\.(NoReply|Disconnected)$/.test(errorName));
+      this.#onUndelivered(pending, /\.(NoReply|Disconnected)$/.test(errorName));
+    else if (isOverQuota(pending.call, sender, errorName)) this.#onUndelivered(pending, false);
     else {
       const refused = {
         error: shortenBusErrorName(errorName),
@@ -218,7 +220,7 @@ export abstract class BusConnection {
     this.#flush();
   }
 
-  #onSystemdAbsent(pending: PendingCall, mayBeCarriedOut: boolean): void {
+  #onUndelivered(pending: PendingCall, mayBeCarriedOut: boolean): void {
     if (!this.#pending.has(pending)) return;
     const resend = () => {
       this.#queue.unshift(pending);
@@ -283,6 +285,11 @@ export abstract class BusConnection {
 /** Wraps a value whose type the signature of the call leaves open. */
 export function toVariant(signature: string, value: unknown): unknown {
   return new Variant(signature, value);
+}
+
+/** True if the bus has had no room for a call to another program. All programs of a user share its quota in dbus-broker. */
+function isOverQuota({ destination }: BusCall, sender: string, errorName: string): boolean {
+  return sender === busName && destination !== busName && /\.(LimitsExceeded|NoMemory)$/.test(errorName);
 }
 
 /** The debug log gets no reply, because the properties of a unit may hold passwords. */

@@ -3,11 +3,17 @@ import { EventEmitter } from 'node:events';
 import { unwrapVariants, type BusProperties } from '../properties.ts';
 import { SystemdError } from '../systemd.ts';
 import { parseUnitType, unitBusObjectPath } from '../unit-name.ts';
-import { BusConnection, type BusCall, type BusCallResult, type BusSendOptions, type BusSignal } from './connection.ts';
+import {
+  BusConnection,
+  busName,
+  type BusCall,
+  type BusCallResult,
+  type BusSendOptions,
+  type BusSignal,
+} from './connection.ts';
 
 const systemdName = 'org.freedesktop.systemd1';
 export const managerObjectPath = '/org/freedesktop/systemd1';
-const busName = 'org.freedesktop.DBus';
 const busPath = '/org/freedesktop/DBus';
 
 export const dbusInterfaces = {
