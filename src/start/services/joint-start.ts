@@ -8,7 +8,7 @@ import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/sy
 import { getClusterStackState, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { listCorosyncUnitConditions } from './queued-job-order.ts';
 import { requestServiceStart, type BootGate, type ServiceRequestResult } from './request-service.ts';
-import { inferJobResult } from './start-job.ts';
+import { inferJobEnd } from './start-job.ts';
 
 /**
  * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
@@ -105,10 +105,7 @@ export class CorosyncPacemakerJointStart {
     const isStillQueued = job.id !== 0;
     if (isStillQueued) return { job };
 
-    const ended = job.ended.then(async end => ({
-      ...end,
-      result: await inferJobResult(this.#context, end, requestedAt),
-    }));
+    const ended = job.ended.then(end => inferJobEnd(this.#context, end, requestedAt));
     ended.catch(logError);
     return { job: { ...job, ended } };
   }

@@ -5,7 +5,7 @@
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { readLoggedEnd } from '../../system/systemd/logged-end.ts';
+import { readLoggedFinish } from '../../system/systemd/logged-finish.ts';
 import {
   hasQueuedStartJob,
   isInThisBoot,
@@ -163,10 +163,8 @@ async function hasFinishedForThisStart(context: RunContext, unit: string, since:
   if (inactiveExitAt > 0) return inactiveExitAt > notBefore && (await isInThisBoot(inactiveExitAt, ports.systemd));
 
   // An earlier run may have started the oneshot, which systemd has unloaded since.
-  if (!wasRestartedBySystemd(context)) return false;
-  const end = await readLoggedEnd(details.id, ports, stop.signal);
-  if (end) return end.hasSucceeded && end.at > notBefore;
-  return progress.earlierRuns.have('ran', unit) && daemonStops.every(time => time === 0);
+  if (progress.earlierRuns.have('ran', unit) && daemonStops.every(time => time === 0)) return true;
+  return wasRestartedBySystemd(context) && (await readLoggedFinish(details.id, ports, stop.signal)) > notBefore;
 }
 
 /**

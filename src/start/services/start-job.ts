@@ -13,6 +13,7 @@ import {
   parseConflictingJob,
   type UnitDownCode,
 } from '../../system/systemd/down-reasons.ts';
+import { readLoggedFinish } from '../../system/systemd/logged-finish.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactive,
@@ -106,15 +107,22 @@ export async function findInactiveDependencies({ ports }: RunContext, { unit }: 
 }
 
 /** Infers a `lost` result from the states of the units. muster misses the real one if a unit exits at once, or D-Bus is away. */
-export async function inferJobResult(
+export async function inferJobEnd(
   context: RunContext,
   end: FinishedJob,
   requestedAt: Milliseconds,
-): Promise<string> {
-  if (end.unit.activeState === 'failed') return 'failed';
-  const hasRun = isUp(end.unit) || end.unit.inactiveEnterAt > requestedAt;
-  const down = hasRun ? [] : await findInactiveDependencies(context, end);
-  return down.some(({ activeState }) => activeState === 'failed') ? 'dependency' : end.result;
+): Promise<FinishedJob> {
+  const { unit } = end;
+  if (unit.activeState === 'failed') return { result: 'failed', unit };
+  if (isUp(unit) || unit.inactiveEnterAt > requestedAt) return end;
+
+  // Without its connection, muster cannot keep a unit loaded.
+  const mayBeForgotten = unit.inactiveEnterAt === 0 && unit.service?.type === 'oneshot';
+  if (mayBeForgotten && (await readLoggedFinish(unit.id, context.ports, context.stop.signal)) > requestedAt)
+    return { result: 'done', unit: { ...unit, conditionResult: true } };
+
+  const down = await findInactiveDependencies(context, end);
+  return down.some(({ activeState }) => activeState === 'failed') ? { result: 'dependency', unit } : end;
 }
 
 /** If a service's start job stays in systemd's queue for this long, muster reports which other jobs it waits for. */
@@ -173,7 +181,7 @@ export async function waitForStartJob(
   }
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
   const end = await waitWhileRunning(context, start, job);
-  return end.result === 'lost' ? { ...end, result: await inferJobResult(context, end, requestedAt) } : end;
+  return end.result === 'lost' ? inferJobEnd(context, end, requestedAt) : end;
 }
 
 async function waitWhileRunning(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {

@@ -28,7 +28,7 @@ import {
   classifyRefusedStart,
   classifyStartJobResult,
   findStoppingUnitBlockingStart,
-  inferJobResult,
+  inferJobEnd,
   waitUntilUnitHasNoJob,
 } from '../services/start-job.ts';
 
@@ -137,7 +137,7 @@ async function waitUntilStartIsDue(
   { requestedAt, end }: { readonly requestedAt: Milliseconds; readonly end: FinishedJob | undefined },
   signal: AbortSignal,
 ): Promise<StartTime> {
-  const result = end?.result === 'lost' ? await inferJobResult(context, end, requestedAt) : end?.result;
+  const result = end?.result === 'lost' ? (await inferJobEnd(context, end, requestedAt)).result : end?.result;
   // A unit whose device never appeared stays `inactive`, so only its job shows the failure.
   if (result === 'dependency' || result === 'timeout') return 'after-pause';
 

@@ -19,12 +19,15 @@ src/prerequisites/kinds/storage/mount.ts:
     code: 'if (isUp(state)) return met('
     becomes: "if (state.activeState !== 'inactive') return met("
 
-src/prerequisites/kinds/local/unit.ts:
+src/prerequisites/shared/unit/finished-service.ts:
   test: test/prerequisites/kinds/local/unit.test.ts
   skipped-is-finished:
     means: a unit that failed or was skipped counts as one that has done its work
     code: "unit.activeState !== 'inactive' || service.result !== 'success'"
     becomes: "unit.activeState === 'active'"
+
+src/prerequisites/kinds/local/unit.ts:
+  test: test/prerequisites/kinds/local/unit.test.ts
   restarting-is-stopped:
     means: a unit that systemd is about to start again counts as stopped
     code: if (isAutoRestartPending(state)) return unmet(`${name} is down, and systemd starts it again`);

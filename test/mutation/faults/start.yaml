@@ -432,7 +432,7 @@ src/start/run/end-run.ts:
   lone-corosync-forgotten:
     test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: a node without pacemaker goes on voting after a failed run
-    code: await stopLoneCorosync(context, outcome).catch(ignoreStopOrLostBus);
+    code: await stopLoneCorosync(context, outcome);
     becomes: ''
   findings-not-awaited:
     test: test/start/run/diagnostics/set-up-checks.test.ts

@@ -1,6 +1,6 @@
 /** Decides whether a service has finished, also after systemd has unloaded it because no other unit refers to it. */
 import type { Ports } from '../../../system/ports.ts';
-import { readLoggedEnd } from '../../../system/systemd/logged-end.ts';
+import { readLoggedFinish } from '../../../system/systemd/logged-finish.ts';
 import type { UnitDetails } from '../../../system/systemd/systemd.ts';
 import type { WaitingRun } from '../../condition.ts';
 import type { UnitConditionContext, UnitConditionRules } from './unit-condition.ts';
@@ -20,8 +20,8 @@ export function hasFinished(
 }
 
 /**
- * Keeps muster from waiting for a forgotten unit again, and from repeating its job. The record of the run stands in if
- * the journal lacks systemd's entries, as with a log level above `info`.
+ * Keeps muster from waiting for a forgotten unit again, and from repeating its job. The record of the run comes first,
+ * because the journal has no success if the log level is above `info`.
  */
 export function withForgottenFinish(
   rules: UnitConditionRules,
@@ -32,8 +32,7 @@ export function withForgottenFinish(
   async function hasRunUnseen(details: UnitDetails, signal: AbortSignal): Promise<boolean> {
     const mayBeForgotten = details.inactiveEnterAt === 0 && hasFinished(details, { ran: true }, wanted);
     if (!mayBeForgotten) return false;
-    const end = await readLoggedEnd(details.id, ports, signal);
-    return end ? end.hasSucceeded : run?.hasSeenFinish(details.name) === true;
+    return run?.hasSeenFinish(details.name) === true || (await readLoggedFinish(details.id, ports, signal)) > 0;
   }
 
   return {

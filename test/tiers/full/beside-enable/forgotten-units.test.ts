@@ -1,6 +1,6 @@
 /** systemd unloads a finished oneshot that no unit refers to. muster must neither wait for it again nor repeat it. */
 import { expect } from 'vitest';
-import { endsReady } from '../../lab/support/beside-enable/checks.ts';
+import { endsReady, hasState } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
@@ -27,6 +27,7 @@ function routeWith(line = ''): Record<string, string> {
 
 const routeRanOnce: Check = async muster => expect(await muster.read('/run/runs')).toBe('run\n');
 const routeIsUnloaded = until('[ -z "$(systemctl list-units --all --no-legend route.service)" ]');
+const routeIsRecorded = until('grep -qs "^ran route" /run/muster/results');
 const awaitsMark = until('[ -e /run/go-on ] || ! [ -d /run/muster ]');
 const freezeMuster = 'systemctl kill --kill-who=main -s STOP muster';
 const awaitsRoute = `${defaultConfig}  route: { unit: route, state: finished }\n`;
@@ -72,15 +73,28 @@ function livesWith(journal: string, files: Record<string, string>): Life[] {
     },
     {
       ...onDummies,
-      title: `a second run that fails, ${journal}`,
+      title: `a second run of a prerequisite, ${journal}`,
       config: awaitsRoute,
       files,
       events: [
         {
-          title: 'leaves the prerequisite unmet after reset-failed',
+          title: 'counts after a kill if only the first has failed',
           steps: [
             ...bootWithoutSan,
-            withMuster(`systemctl start route; ${until('grep -qs "^ran route" /run/muster/results')}`),
+            withMuster(`mkdir /run/route; systemctl start route || rmdir /run/route; ${nextRunHasBegun}`),
+            withMuster(untilTwoMoreHeartbeats),
+            withMuster(`systemctl start route; ${routeIsRecorded}`),
+            withMuster(`${routeIsUnloaded}; ${kill} muster; ${until(`grep -q '"number": *3' /run/muster/state.json`)}`),
+            sanReturns,
+          ],
+          wanted: 'up',
+          checks: [endsReady],
+        },
+        {
+          title: 'counts if it fails, even after reset-failed',
+          steps: [
+            ...bootWithoutSan,
+            withMuster(`systemctl start route; ${routeIsRecorded}`),
             withMuster('! systemctl start route'),
             withMuster(until('journalctl -b -u muster | grep -q "route.service.*nothing starts it again"')),
             withMuster('systemctl reset-failed route'),
@@ -137,6 +151,20 @@ compareBesideEnable([
           withMuster('rm /run/skip; systemctl start route'),
         ],
         wanted: 'up',
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a prerequisite whose work a stop has undone',
+    config: 'version: 1\nprerequisites:\n  store: { unit: store, state: finished, start: true }\n',
+    files: unitFiles({ 'store.service': oneshot({ unit: ['DefaultDependencies=no'] }) }),
+    events: [
+      {
+        title: 'starts again',
+        steps: [boot, withMuster(`${isIn('muster', 'active')}; muster down; systemctl stop store; muster up`)],
+        wanted: 'up',
+        checks: [hasState('store.service', 'active')],
       },
     ],
   },

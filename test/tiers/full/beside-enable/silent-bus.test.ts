@@ -122,7 +122,6 @@ compareBesideEnable([
       ...unitFiles({
         'route.service': routeOnDisk(`echo run >>/run/runs; ${awaitsSilence}`),
         'disk.service': '[Service]\nExecStart=/bin/sleep infinity\n',
-        'muster.service.d/keep-route.conf': '[Unit]\nJoinsNamespaceOf=route.service\n',
       }),
     },
     events: [
