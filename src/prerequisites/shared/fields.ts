@@ -143,7 +143,7 @@ export function joinFirstItems(items: readonly string[], maxLength: number): str
 // validation is stricter, and it alone decides.
 
 const characters = String.raw`[A-Za-z0-9:_.\\@-]`;
-const noTemplate = String.raw`(?!.*@(\.service)?$)`;
+const noTemplate = String.raw`(?![^@]*@(\.service)?$)`;
 const otherTypes = unitTypes.filter(type => type !== 'service').join('|');
 
 /**

@@ -52,7 +52,7 @@ export class GateMonitor {
   readonly #parkedStarter: ParkedUnitStarter;
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #lastOperation: Promise<unknown> = Promise.resolve();
-  /** Set while the steps of the loop fail. */
+  /** Set while the steps of the loop fail and a service waits for them. */
   #recovery: PromiseWithResolvers<void> | undefined;
   #isLateStartPrepared = false;
   #failureOutlook: { readonly failure: ExpectedCorosyncFailure; readonly met: ReadonlySet<string> } | undefined;
@@ -195,16 +195,21 @@ export class GateMonitor {
     for (;;) {
       try {
         await this.serialize(() => this.#step().finally(() => this.#gatedJobs.dropPrefetchedGraph()));
-        this.#recovery?.resolve();
-        this.#recovery = undefined;
+        this.#markFailing(false);
       } catch (error) {
         ignoreSystemdError(error);
-        this.#recovery ??= Promise.withResolvers();
+        // A failure during the wait must not bring the fallback, which would drop the prerequisites.
+        this.#markFailing(this.phase.is === 'passing');
         this.#checkParkedAt = clock.now() + pollIntervalMs;
       }
       const wakeAt = isGateShut(this.#context) ? clock.now() + pollIntervalMs : this.#checkParkedAt;
       await this.#changes.waitForChange(clock, wakeAt, signal);
     }
+  }
+
+  #markFailing(isFailing: boolean): void {
+    if (!isFailing) this.#recovery?.resolve();
+    this.#recovery = isFailing ? (this.#recovery ?? Promise.withResolvers()) : undefined;
   }
 
   async #step(): Promise<void> {

@@ -18,6 +18,7 @@ import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactive,
   isUp,
+  SystemdError,
   type FinishedJob,
   type JobRequestResult,
   type SystemdJob,
@@ -97,6 +98,12 @@ export function classifyRefusedStart(unit: string, refusal: SystemdRefusal): Sta
     `it ${fact}`,
     code === 'unit-masked' || code === 'unit-missing' ? 'broken' : 'failed',
   );
+}
+
+/** Such a refusal says nothing about the unit. The error ends the run, so that the fallback starts the cluster. */
+export function throwIfDenied(unit: string, { error, message }: SystemdRefusal): void {
+  if (error !== 'AccessDenied') return;
+  throw new SystemdError('systemd-refused', { purpose: `start ${unit}`, reason: `${message} (${error})` });
 }
 
 /** Returns the dependencies that are down. systemd says only that a dependency did not start, but not which one. */

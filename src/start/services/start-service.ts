@@ -15,6 +15,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import {
   getClusterStackState,
+  isBootRun,
   isGateShut,
   listServiceUnits,
   wasRestartedBySystemd,
@@ -37,6 +38,7 @@ import {
   createUnretryableFailure,
   findInactiveDependencies,
   findStoppingUnitBlockingStart,
+  throwIfDenied,
   waitForStartJob,
   waitUntilUnitHasNoJob,
   type StartFailure,
@@ -358,6 +360,7 @@ export class ServiceStarter {
     try {
       while ('refused' in request) {
         progress.requested.delete(unit);
+        if (this.service.required && isBootRun(this.#context)) throwIfDenied(unit, request.refused);
         const failure = await this.#waitForBlockingStop(request.refused);
         const pacemakerNote = joint && `systemd starts it only together with ${pacemaker}`;
         if (failure) this.#fail('refused', { ...failure, detail: joinClauses(failure.detail, pacemakerNote) }, []);

@@ -25,5 +25,5 @@ export async function readLoggedFinish(
   const result = await commands.run(command, { timeout: 3000, signal }).catch(logError);
   if (!result?.stdout.includes(`MESSAGE_ID=${endMessageIds.success}`)) return 0;
   const at = Number(/^__MONOTONIC_TIMESTAMP=(\d+)/m.exec(result.stdout)?.[1]) / 1000;
-  return (await isInThisBoot(at, systemd)) ? at : 0;
+  return (await isInThisBoot(at, systemd).catch(logError)) ? at : 0;
 }

@@ -34,7 +34,8 @@ export function addDefaultUnitSuffix(name: string): string {
  */
 export function isUnitName(name: string): boolean {
   const prefix = name.slice(0, name.lastIndexOf('.'));
-  const hasValidPrefix = /^[\w:.\\-][\w:.\\@-]*$/.test(prefix) && !prefix.endsWith('@');
+  // The instance begins after the first `@`, and may contain more of them.
+  const hasValidPrefix = /^[\w:.\\-]+(@[\w:.\\@-]+)?$/.test(prefix);
   return hasValidPrefix && parseUnitType(name) !== undefined && name.length <= maxNameLength;
 }
 

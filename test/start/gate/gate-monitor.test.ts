@@ -1,6 +1,7 @@
 /** Whole runs of muster.service in a boot whose gate is shut. Nothing plays muster-unpark.service or the fallback here. */
 import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
+import type { Milliseconds } from '../../../src/lib/duration.ts';
 import { isGateShut, type RunContext } from '../../../src/start/context/run-context.ts';
 import { GateMonitor } from '../../../src/start/gate/gate-monitor.ts';
 import { gateUnit, musterRunFolder, musterServiceUnit } from '../../../src/system/muster-units.ts';
@@ -156,13 +157,30 @@ test('a gate that has ended is open, although its last signal so far shows the j
   expect(isGateShut(context)).toBe(false);
 });
 
-test('the heartbeats stop while each step of the gate fails, and return with the first good one', async () => {
-  const node = await lateBy(200_000, { file: waitsForData('bootWait: 1h\n') });
-  const { systemd } = node.world;
-  const jobsAfter = systemd.jobsAfter.bind(systemd);
-  const refusal = new SystemdError('systemd-refused', { purpose: 'list jobs', reason: 'Access denied' });
-  node.at(10_000, () => (systemd.jobsAfter = () => Promise.reject(refusal)));
-  node.at(150_000, () => (systemd.jobsAfter = jobsAfter));
-  expect((await node.run('up')).code).toBe(0);
-  expect(node.signs.slice(node.signs.indexOf('73s alive')).slice(0, 2)).toEqual(['73s alive', '153s alive']);
+describe('if each step of the gate fails for minutes', () => {
+  async function signsWithDataAt(time: Milliseconds): Promise<readonly string[]> {
+    const node = await lateBy(time, {
+      file: waitsForData('bootWait: 1h\nservices: [early, corosync, pacemaker]\n'),
+      enabled: [{ name: 'early.service', before: [corosync] }],
+      gated: ['early.service'],
+    });
+    const { systemd } = node.world;
+    const [jobsBefore, jobsAfter] = [systemd.jobsBefore.bind(systemd), systemd.jobsAfter.bind(systemd)];
+    const refuse = (): Promise<never> =>
+      Promise.reject(new SystemdError('systemd-refused', { purpose: 'list jobs', reason: 'Access denied' }));
+    node.at(5000, () => Object.assign(systemd, { jobsBefore: refuse }, time > 150_000 && { jobsAfter: refuse }));
+    node.at(150_000, () => Object.assign(systemd, { jobsBefore, jobsAfter }));
+    expect((await node.run('up')).code).toBe(0);
+    return node.signs;
+  }
+
+  test('the heartbeats stop once a service waits for it', async () => {
+    const signs = await signsWithDataAt(10_000);
+    expect(signs).toContain('68s alive');
+    expect(signs).not.toContain('98s alive');
+  });
+
+  test('they go on while a prerequisite is missing', async () => {
+    expect(await signsWithDataAt(200_000)).toContain('98s alive');
+  });
 });

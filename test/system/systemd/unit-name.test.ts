@@ -29,3 +29,7 @@ test('simplifies a path, but refuses one with `..`', () => {
   expect(simplifyPath('//srv/./data/')).toBe('/srv/data');
   expect(simplifyPath('/srv/../data')).toBeUndefined();
 });
+
+test('an instance may end in @, as systemd-escape allows', () => {
+  expect(isUnitName('mail@root@.service')).toBe(true);
+});

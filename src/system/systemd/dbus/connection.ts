@@ -44,7 +44,6 @@ interface PendingCall extends BusSendOptions {
   readonly settle: (end: BusCallResult) => void;
   readonly logEnd: (result: string) => void;
   readonly expiry: NodeJS.Timeout;
-  resend?: NodeJS.Timeout;
 }
 
 export const busName = 'org.freedesktop.DBus';
@@ -55,8 +54,8 @@ export const systemBusSocket = '/run/dbus/system_bus_socket';
  */
 const maxInFlight = { ordinary: 64, urgent: 120 };
 const reconnectDelay = { first: 10, longest: 500 };
-/** The delay before muster repeats a call that found systemd off the bus, because it was re-executing itself. */
-const absentDelay: Milliseconds = 20;
+/** The delay before muster repeats a call that the bus could not deliver, as while systemd re-executes itself. */
+const resendDelay: Milliseconds = 20;
 /** These errors mean that the bus works, but systemd is not on it or has left it without answering the call. */
 const systemdAbsentPattern =
   /^org\.freedesktop\.DBus\.Error\.(NoReply|Disconnected|ServiceUnknown|NameHasNoOwner|Spawn\..*)$/;
@@ -74,6 +73,9 @@ export abstract class BusConnection {
   readonly #sent = new Map<number, PendingCall>();
   #queue: PendingCall[] = [];
   #urgentQueue: PendingCall[] = [];
+  /** The calls that the bus could not deliver. They keep their slots until muster sends them again. */
+  #undelivered: PendingCall[] = [];
+  #resend: NodeJS.Timeout | undefined;
   #bus: MessageBus | undefined;
   #stream: Socket | undefined;
   #reconnect: NodeJS.Timeout | undefined;
@@ -169,7 +171,7 @@ export abstract class BusConnection {
   }
 
   #transmitFrom(queue: PendingCall[], limit: number): void {
-    while (this.#bus && this.#sent.size < limit) {
+    while (this.#bus && this.#sent.size + this.#undelivered.length < limit) {
       const pending = queue.shift();
       if (!pending) return;
       this.#transmit(this.#bus, pending);
@@ -221,18 +223,21 @@ export abstract class BusConnection {
   }
 
   #onUndelivered(pending: PendingCall, mayBeCarriedOut: boolean): void {
-    if (!this.#pending.has(pending)) return;
-    const resend = () => {
-      this.#queue.unshift(pending);
-      this.#flush();
-    };
-    if (pending.isUrgent && mayBeCarriedOut) this.#abandon(pending, 'lost');
-    else pending.resend = setTimeout(resend, absentDelay);
+    if (pending.isUrgent && mayBeCarriedOut) return this.#abandon(pending, 'lost');
+    if (this.#undelivered.length === 0) this.#resend = setTimeout(() => this.#resendUndelivered(), resendDelay);
+    this.#undelivered.push(pending);
+  }
+
+  #resendUndelivered(): void {
+    const calls = this.#undelivered.splice(0).filter(pending => this.#pending.has(pending));
+    this.#urgentQueue.unshift(...calls.filter(({ isUrgent }) => isUrgent));
+    this.#queue.unshift(...calls.filter(({ isUrgent }) => !isUrgent));
+    this.#flush();
   }
 
   #onConnectionLost(bus: MessageBus, reason: string): void {
     if (bus !== this.#bus) return;
-    const unanswered = [...this.#sent.values(), ...this.#urgentQueue.splice(0)].filter(pending =>
+    const unanswered = [...this.#undelivered, ...this.#sent.values(), ...this.#urgentQueue.splice(0)].filter(pending =>
       this.#pending.has(pending),
     );
     this.#disconnect();
@@ -248,6 +253,8 @@ export abstract class BusConnection {
     this.#stream = undefined;
     this.#bus = undefined;
     this.#sent.clear();
+    clearTimeout(this.#resend);
+    this.#undelivered = [];
   }
 
   #expire(pending: PendingCall, timeout: Milliseconds): void {
@@ -275,7 +282,6 @@ export abstract class BusConnection {
 
   #finish(pending: PendingCall, end: BusCallResult): void {
     clearTimeout(pending.expiry);
-    clearTimeout(pending.resend);
     if (!this.#pending.delete(pending)) return;
     pending.logEnd(end.kind === 'error' ? `refused (${end.refused.error})` : end.kind);
     pending.settle(end);

@@ -120,9 +120,7 @@ export class SystemdJobTracker {
   ): Promise<JobRequestResult> {
     if (!isUnitName(unit)) return { refused: { error: 'InvalidArgs', message: `"${unit}" is not the name of a unit` } };
     const call = buildManagerCall(method, 'ss', unit, mode);
-    const answer = await this.requestByCall(unit, { call, findJobId: ([path]) => parseJobPath(path) }, signal);
-    if (method === 'StartUnit' && 'refused' in answer) throwIfDenied(unit, answer.refused);
-    return answer;
+    return this.requestByCall(unit, { call, findJobId: ([path]) => parseJobPath(path) }, signal);
   }
 
   /** Like `request`, for any call that may queue a job for the unit. */
@@ -321,10 +319,4 @@ function parseJobPath(jobPath: unknown): number {
     typeof jobPath === 'string' && jobPath.startsWith(managerObjectPath) ? Number(jobPath.split('/').at(-1)) : NaN;
   if (Number.isInteger(id)) return id;
   throw new SystemdError('systemd-strange', { answer: `${String(jobPath)}, which is not the path of a job` });
-}
-
-/** Such a refusal says nothing about the unit. The error ends the run, so that at boot the fallback starts the cluster. */
-function throwIfDenied(unit: string, { error, message }: SystemdRefusal): void {
-  if (error !== 'AccessDenied') return;
-  throw new SystemdError('systemd-refused', { purpose: `start ${unit}`, reason: `${message} (${error})` });
 }

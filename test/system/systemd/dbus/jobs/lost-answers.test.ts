@@ -98,9 +98,3 @@ test.each([
     expect(requests).toHaveLength(count);
   },
 );
-
-test('a start that muster is not allowed to request is an error, and no verdict on the unit', async () => {
-  const refused = { error: 'AccessDenied', message: 'Rejected send message' };
-  const { start } = createManager([{ kind: 'error', sender: 'org.freedesktop.DBus', refused }]);
-  await expect(start()).rejects.toMatchObject({ code: 'systemd-refused', isTransient: false });
-});

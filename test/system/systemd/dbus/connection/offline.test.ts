@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { buildManagerCall } from '../../../../src/system/systemd/dbus/manager.ts';
-import { OfflineManager } from '../support/offline-manager.ts';
+import { buildManagerCall } from '../../../../../src/system/systemd/dbus/manager.ts';
+import { OfflineManager } from '../../support/offline-manager.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
 afterEach(() => vi.useRealTimers());
