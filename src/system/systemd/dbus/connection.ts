@@ -223,7 +223,10 @@ export abstract class BusConnection {
   }
 
   #onUndelivered(pending: PendingCall, mayBeCarriedOut: boolean): void {
-    if (pending.isUrgent && mayBeCarriedOut) return this.#abandon(pending, 'lost');
+    if (pending.isUrgent && mayBeCarriedOut) {
+      this.#abandon(pending, 'lost');
+      return;
+    }
     if (this.#undelivered.length === 0) this.#resend = setTimeout(() => this.#resendUndelivered(), resendDelay);
     this.#undelivered.push(pending);
   }
