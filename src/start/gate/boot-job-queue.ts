@@ -219,7 +219,7 @@ export class BootJobQueue {
     });
   }
 
-  /** Resolves once the steps that have begun are finished, and no longer fail. The heartbeat stops if that takes too long. */
+  /** Implements `GateLivenessProbe`. The heartbeat stops if this takes too long. */
   whenWorking(): Promise<unknown> {
     return this.#monitor.whenWorking();
   }
