@@ -76,6 +76,8 @@ export abstract class BusConnection {
   /** The calls that the bus could not deliver. They keep their slots until muster sends them again. */
   #undelivered: PendingCall[] = [];
   #resend: NodeJS.Timeout | undefined;
+  /** Once the bus has had no room, the calls go out one at a time, so that none overtakes a refused one. */
+  #isOverQuota = false;
   #bus: MessageBus | undefined;
   #stream: Socket | undefined;
   #reconnect: NodeJS.Timeout | undefined;
@@ -171,7 +173,8 @@ export abstract class BusConnection {
   }
 
   #transmitFrom(queue: PendingCall[], limit: number): void {
-    while (this.#bus && this.#sent.size + this.#undelivered.length < limit) {
+    const slots = this.#isOverQuota ? 1 : limit;
+    while (this.#bus && this.#sent.size + this.#undelivered.length < slots) {
       const pending = queue.shift();
       if (!pending) return;
       this.#transmit(this.#bus, pending);
@@ -211,8 +214,10 @@ export abstract class BusConnection {
     if (type !== MessageType.ERROR) this.#finish(pending, { kind: 'reply', sender, body });
     else if (systemdAbsentPattern.test(errorName))
       this.#onUndelivered(pending, /\.(NoReply|Disconnected)$/.test(errorName));
-    else if (isOverQuota(pending.call, sender, errorName)) this.#onUndelivered(pending, false);
-    else {
+    else if (isOverQuota(pending.call, sender, errorName)) {
+      this.#isOverQuota = true;
+      this.#onUndelivered(pending, false);
+    } else {
       const refused = {
         error: shortenBusErrorName(errorName),
         message: typeof body[0] === 'string' ? body[0] : errorName,
@@ -258,6 +263,7 @@ export abstract class BusConnection {
     this.#sent.clear();
     clearTimeout(this.#resend);
     this.#undelivered = [];
+    this.#isOverQuota = false;
   }
 
   #expire(pending: PendingCall, timeout: Milliseconds): void {

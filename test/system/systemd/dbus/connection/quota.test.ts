@@ -62,6 +62,15 @@ test('a call is repeated until the bus has room', async () => {
   expect(await end).toBe('reply');
 });
 
+test('no later call overtakes a refused one', async () => {
+  void submit('UnrefUnit', true);
+  await vi.advanceTimersByTimeAsync(1);
+  FakeBus.refuser = undefined;
+  void submit('RefUnit', true);
+  await vi.advanceTimersByTimeAsync(100);
+  expect(FakeBus.attempts).toEqual(['UnrefUnit', 'UnrefUnit', 'RefUnit']);
+});
+
 test('a limit of systemd itself stays a refusal', async () => {
   FakeBus.refuser = ':1.1';
   expect(await submit('Reload')).toBe('error');
