@@ -1,5 +1,5 @@
 /** systemd unloads a unit that nothing refers to, and forgets that it has run. Its journal entries still say so. */
-import { logError } from '../../lib/debug-log.ts';
+import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { isInThisBoot } from './systemd.ts';
@@ -25,5 +25,7 @@ export async function readLoggedFinish(
   const result = await commands.run(command, { timeout: 3000, signal }).catch(logError);
   if (!result?.stdout.includes(`MESSAGE_ID=${endMessageIds.success}`)) return 0;
   const at = Number(/^__MONOTONIC_TIMESTAMP=(\d+)/m.exec(result.stdout)?.[1]) / 1000;
-  return (await isInThisBoot(at, systemd).catch(logError)) ? at : 0;
+  // Only a soft-reboot leaves older entries, so in doubt the job does not run again.
+  const isRecent = await isInThisBoot(at, systemd).catch(logErrorAndUse(true));
+  return isRecent ? at : 0;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readLoggedFinish } from '../../../src/system/systemd/logged-finish.ts';
-import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import { SystemdError, type Systemd } from '../../../src/system/systemd/systemd.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
 import { systemdOf } from '../../units/muster-fallback/support/both-sides.ts';
@@ -19,4 +19,10 @@ test.for([
   const systemd = systemdOf({ 'sysinit.target': { inactiveEnterAt: softRebootAt } }) as Systemd;
   const commands = createVirtualCommands(createVirtualClock(), () => ({ stdout }));
   expect(await readLoggedFinish('route.service', { systemd, commands }, new AbortController().signal)).toEqual(found);
+});
+
+test('a success counts if systemd does not say when the boot began', async () => {
+  const systemd = { unit: () => Promise.reject(new SystemdError('bus-lost')) } as unknown as Systemd;
+  const commands = createVirtualCommands(createVirtualClock(), () => ({ stdout: formatLoggedEnd('success', 9) }));
+  expect(await readLoggedFinish('route.service', { systemd, commands }, new AbortController().signal)).toEqual(9);
 });
