@@ -12,6 +12,7 @@ import {
 import type { Machine, Properties } from './support/machine.ts';
 import {
   active,
+  clusterRuns,
   daemonLines,
   daemons,
   fallBack,
@@ -58,6 +59,14 @@ describe('without a hold', () => {
     expect(fallBack(node).said).toContain(`<2>${message}; see: journalctl -b -u muster\n`);
     expect(node.read('/dev/console')).toContain(`muster: ${message}`);
     expect([node.lines(fallbackReasonPath), node.has(loginMessage)]).toEqual([[message], false]);
+  });
+
+  test('the message does not name the cluster if that ran already', () => {
+    const node = parkedNode('a.service needs');
+    clusterRuns(node);
+    const { said, started } = fallBack(node);
+    expect(said).toContain('so systemd has started the remaining units;');
+    expect(started).toEqual(['a.service']);
   });
 
   test('muster.service is stopped, and that stop does not keep the cluster down', () => {
