@@ -32,6 +32,8 @@ import { getServiceId, recordUnitIdsOfFile } from './unit-ids.ts';
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
 const endingGatePollMs: Milliseconds = 20;
+/** A few steps may fail because a job has just ended or systemd is busy. So many in a row show a lasting fault. */
+const maxFailedSteps = 10;
 
 export type OpenedFor = 'prerequisites' | 'request';
 
@@ -52,8 +54,6 @@ export class GateMonitor {
   readonly #parkedStarter: ParkedUnitStarter;
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #lastOperation: Promise<unknown> = Promise.resolve();
-  /** Set while the steps of the loop fail and a service waits for them. */
-  #recovery: PromiseWithResolvers<void> | undefined;
   #isLateStartPrepared = false;
   #failureOutlook: { readonly failure: ExpectedCorosyncFailure; readonly met: ReadonlySet<string> } | undefined;
   /** The file whose units the fallback knows. A reload replaces the one of the run. */
@@ -174,7 +174,7 @@ export class GateMonitor {
   }
 
   whenWorking(): Promise<unknown> {
-    return Promise.all([this.#lastOperation, this.#recovery?.promise]);
+    return this.#lastOperation;
   }
 
   /** Aborts when the run is told to stop or is over. */
@@ -191,25 +191,29 @@ export class GateMonitor {
   async #monitorGate(): Promise<never> {
     const { clock } = this.#context.ports;
     const signal = this.#runSignal;
+    let failedSteps = 0;
 
     for (;;) {
       try {
         await this.serialize(() => this.#step().finally(() => this.#gatedJobs.dropPrefetchedGraph()));
-        this.#markFailing(false);
+        failedSteps = 0;
       } catch (error) {
         ignoreSystemdError(error);
-        // A failure during the wait must not bring the fallback, which would drop the prerequisites.
-        this.#markFailing(this.phase.is === 'passing');
+        failedSteps += 1;
         this.#checkParkedAt = clock.now() + pollIntervalMs;
       }
+      if (failedSteps >= maxFailedSteps) await this.serialize(() => this.#leaveParkingToGateIfDue());
       const wakeAt = isGateShut(this.#context) ? clock.now() + pollIntervalMs : this.#checkParkedAt;
       await this.#changes.waitForChange(clock, wakeAt, signal);
     }
   }
 
-  #markFailing(isFailing: boolean): void {
-    if (!isFailing) this.#recovery?.resolve();
-    this.#recovery = isFailing ? (this.#recovery ?? Promise.withResolvers()) : undefined;
+  /** The script of the gate parks the jobs if that unit ends unasked. Neither the script nor systemctl needs D-Bus. */
+  async #leaveParkingToGateIfDue(): Promise<void> {
+    const { clock, commands } = this.#context.ports;
+    const isDue = this.phase.is === 'passing' || clock.now() >= this.#bootWait.parkingDueAt;
+    if (!isDue || this.isStarting || !isGateShut(this.#context) || this.isGateEnding) return;
+    await commands.run(['systemctl', 'stop', '--no-block', gateUnit], { timeout: 25_000, signal: this.#runSignal });
   }
 
   async #step(): Promise<void> {

@@ -18,7 +18,7 @@ const intervalMs: Milliseconds = 5000;
 /** One step of the gate may take this long, because it may park hundreds of units on a busy machine. */
 const gateStepTimeoutMs: Milliseconds = 60_000;
 
-/** Resolves once the gate's loop has finished the steps that it has begun. If a service waits for it, one must succeed. */
+/** Resolves once the gate's loop has finished the steps that it has begun. */
 export type GateLivenessProbe = () => Promise<unknown>;
 
 interface RunProbes {

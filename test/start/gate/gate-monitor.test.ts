@@ -157,30 +157,47 @@ test('a gate that has ended is open, although its last signal so far shows the j
   expect(isGateShut(context)).toBe(false);
 });
 
-describe('if each step of the gate fails for minutes', () => {
-  async function signsWithDataAt(time: Milliseconds): Promise<readonly string[]> {
-    const node = await lateBy(time, {
-      file: waitsForData('bootWait: 1h\nservices: [early, corosync, pacemaker]\n'),
+describe('if each step of the gate fails', () => {
+  const stopGate = ['systemctl', 'stop', '--no-block', gateUnit];
+
+  /** Returns when muster has first asked the gate to end. */
+  async function findStopOfGate(file: string, dataAt: Milliseconds): Promise<Milliseconds | undefined> {
+    const node = await lateBy(dataAt, {
+      file: waitsForData(`${file}\nservices: [early, corosync, pacemaker]\n`),
       enabled: [{ name: 'early.service', before: [corosync] }],
       gated: ['early.service'],
     });
-    const { systemd } = node.world;
-    const [jobsBefore, jobsAfter] = [systemd.jobsBefore.bind(systemd), systemd.jobsAfter.bind(systemd)];
-    const refuse = (): Promise<never> =>
-      Promise.reject(new SystemdError('systemd-refused', { purpose: 'list jobs', reason: 'Access denied' }));
-    node.at(5000, () => Object.assign(systemd, { jobsBefore: refuse }, time > 150_000 && { jobsAfter: refuse }));
-    node.at(150_000, () => Object.assign(systemd, { jobsBefore, jobsAfter }));
+    const { systemd, host } = node.world;
+    const jobsAfter = systemd.jobsAfter.bind(systemd);
+    const refusal = new SystemdError('systemd-refused', { purpose: 'list jobs', reason: 'Access denied' });
+    node.at(5000, () => Object.assign(systemd, { jobsAfter: () => Promise.reject(refusal) }));
+    node.at(50_000, () => Object.assign(systemd, { jobsAfter }));
+    let stoppedAt: Milliseconds | undefined;
+    host.commands.answer(stopGate, () => {
+      stoppedAt ??= host.clock.now();
+      return {};
+    });
     expect((await node.run('up')).code).toBe(0);
-    return node.signs;
+    expect(node.signs).toContain('48s alive');
+    return stoppedAt;
   }
 
-  test('the heartbeats stop once a service waits for it', async () => {
-    const signs = await signsWithDataAt(10_000);
-    expect(signs).toContain('68s alive');
-    expect(signs).not.toContain('98s alive');
+  test('the gate has to park the jobs once a service waits to pass', async () => {
+    expect(await findStopOfGate('bootWait: 1h', 20_000)).toBe(20_000);
   });
 
-  test('they go on while a prerequisite is missing', async () => {
-    expect(await signsWithDataAt(200_000)).toContain('98s alive');
+  test('the gate has to park them after `bootWait`', async () => {
+    expect(await findStopOfGate('bootWait: 30s', 60_000)).toBe(30_000);
   });
+
+  test('a fault that ends before then changes nothing', async () => {
+    expect(await findStopOfGate('bootWait: 1h', 60_000)).toBeUndefined();
+  });
+});
+
+test('the boot ends after `bootWait` although systemd refuses every stop', async () => {
+  const node = await lateBy(10_000, { file: parksSoon, enabled: site });
+  node.world.systemd.stopAlone = () => Promise.resolve({ error: 'AccessDenied', message: 'Access denied' });
+  expect((await node.run('up')).code).toBe(0);
+  expect(startsOfAll(node, [multiUser, pacemaker])).toEqual([[3000], [10_300]]);
 });

@@ -135,13 +135,14 @@ async function waitForStopJobs(units: readonly UnitQueuedBehindGate[], { systemd
   }
 }
 
-/**
- * Stops muster-gate.service, so that the jobs waiting for it can run. The request to systemd is sent before this
- * function returns its promise.
- */
+/** Stops muster-gate.service, so that the jobs waiting for it can run. */
 export async function openGate({ systemd }: ParkingPorts): Promise<void> {
   // Stop muster-boot.target first, because the gate parks the jobs if it ends while that target is active.
-  await Promise.all([systemd.stopAlone(musterBootTarget), systemd.stopAlone(gateUnit)]);
+  await systemd.stopAlone(musterBootTarget);
+  const refusal = await systemd.stopAlone(gateUnit);
+  if (refusal === undefined) return;
+  const [gate] = await systemd.list([gateUnit]);
+  if (gate?.job?.type === 'start') await systemd.cancel(gate.job.id);
 }
 
 /**

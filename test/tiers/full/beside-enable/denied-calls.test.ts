@@ -36,7 +36,11 @@ function deny(method: string): Step {
   return configureBus(`<policy user="root">${rule}</policy>`);
 }
 
-function promptAndLate(title: string, fault: Step, end: Pick<Event, 'checks' | 'fallsBack'>): Event[] {
+function promptAndLate(
+  title: string,
+  fault: Step,
+  end: Pick<Event, 'checks' | 'fallsBack' | 'fallbackMessage'>,
+): Event[] {
   const isUp = waitFor('agent.service');
   return [
     { title: `${title}, in a prompt boot`, steps: [fault, sanReturns, boot, isUp], wanted: 'up', ...end },
@@ -53,15 +57,14 @@ compareBesideEnable([
     title: 'a refused call',
     events: [
       ...promptAndLate('a tight quota', quota, withoutHelp),
-      ...['EnqueueUnitJob', 'RefUnit'].flatMap(method => promptAndLate(method, deny(method), withoutHelp)),
-      ...promptAndLate('StartUnit', deny('StartUnit'), { checks: [inOrder], fallsBack: true }),
-      {
-        title: 'GetJobBefore, which only the gate needs',
-        steps: [deny('GetJobBefore'), sanReturns, boot, waitFor('agent.service', 230_000)],
-        wanted: 'up',
-        fallsBack: true,
+      ...['EnqueueUnitJob', 'RefUnit', 'StopUnit', 'CancelJob', 'GetJobBefore'].flatMap(method =>
+        promptAndLate(method, deny(method), withoutHelp),
+      ),
+      ...promptAndLate('StartUnit', deny('StartUnit'), {
         checks: [inOrder],
-      },
+        fallsBack: true,
+        fallbackMessage: 'so systemd has started',
+      }),
     ],
   },
 ]);
