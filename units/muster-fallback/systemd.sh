@@ -68,7 +68,12 @@ is_in_cluster() {
 units_in() { # UNITS PROPERTIES
   case $1 in *[![:space:]]*) ;; *) return 0 ;; esac
   # shellcheck disable=SC2086
-  without '' "$(with_retries systemctl show --value --property="$2" -- $1 | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }')" | tr ' ' '\n'
+  named_units=$(with_retries systemctl show --value --property="$2" -- $1)
+  case $named_units in
+    *'"'*) named_units=$(printf %s "$named_units" | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }') ;;
+  esac
+  # shellcheck disable=SC2046
+  printf '%s\n' $(without '' "$named_units")
 }
 
 # `show_each` hides these words of the form `Job=ID`.
