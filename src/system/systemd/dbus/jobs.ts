@@ -77,6 +77,8 @@ export class SystemdJobTracker {
    * systemd before 251 loop endlessly.
    */
   readonly #referenced = new Set<string>();
+  /** The units whose UnrefUnit has not succeeded yet. The bus may refuse that call, so a new RefUnit waits for it. */
+  readonly #releasing = new Set<string>();
   /**
    * The results of ended jobs, by job id, kept while muster still waits for systemd to say which job id a request got.
    */
@@ -235,6 +237,7 @@ export class SystemdJobTracker {
    * After a reconnect it first subscribes to the units again, and has systemd keep them loaded.
    */
   #renew(rulesLost: boolean): void {
+    if (rulesLost) this.#releasing.clear();
     for (const unit of rulesLost ? [...this.#referenced] : []) {
       this.#referenced.delete(unit);
       this.#reference(unit);
@@ -283,7 +286,21 @@ export class SystemdJobTracker {
     if (!isListening) this.#manager.addMatch(buildMatchRule(unit));
     // If D-Bus is disconnected, muster skips RefUnit, because it repeats that call for all these units when it
     // reconnects.
-    if (this.#manager.isConnected) this.#manager.send(buildManagerCall('RefUnit', 's', unit));
+    if (this.#manager.isConnected && !this.#releasing.has(unit)) this.#sendReference(unit);
+  }
+
+  #sendReference(unit: string): void {
+    this.#manager.send(buildManagerCall('RefUnit', 's', unit));
+  }
+
+  #release(unit: string): void {
+    if (!this.#manager.isConnected || this.#releasing.has(unit)) return;
+    this.#releasing.add(unit);
+    this.#manager.send(buildManagerCall('UnrefUnit', 's', unit), end => {
+      if (end.kind !== 'reply') return;
+      this.#releasing.delete(unit);
+      if (this.#referenced.has(unit)) this.#sendReference(unit);
+    });
   }
 
   #needsReference(unit: string): boolean {
@@ -297,7 +314,7 @@ export class SystemdJobTracker {
     if (isWanted || !this.#referenced.delete(unit)) return;
     this.#manager.batch(() => {
       this.#manager.removeMatch(buildMatchRule(unit));
-      if (this.#manager.isConnected) this.#manager.send(buildManagerCall('UnrefUnit', 's', unit));
+      this.#release(unit);
     });
   }
 }

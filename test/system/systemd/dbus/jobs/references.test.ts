@@ -9,6 +9,7 @@ import type { SystemdManagerEvents } from '../../../../../src/system/systemd/dbu
 function createManager() {
   const referenced = new Set<string>();
   let lastId = 0;
+  let heldCalls: (() => void)[] | undefined;
   const answers: Readonly<Record<string, (unit: string) => readonly unknown[]>> = {
     StartUnit: () => [`/org/freedesktop/systemd1/job/${(lastId += 1)}`],
     Get: () => [{ value: [lastId, ''] }],
@@ -29,7 +30,10 @@ function createManager() {
     addMatch: () => undefined,
     removeMatch: () => undefined,
     send({ member, body }: BusCall, settle: (end: BusCallResult) => void = () => undefined) {
-      settle({ kind: 'reply', sender: ':1.0', body: answers[member]?.(String(body[0])) ?? [] });
+      const deliver = (): void =>
+        settle({ kind: 'reply', sender: ':1.0', body: answers[member]?.(String(body[0])) ?? [] });
+      if (member === 'UnrefUnit' && heldCalls) heldCalls.push(deliver);
+      else deliver();
     },
     ask: () => Promise.reject(new Error('these tests follow no job of others')),
     readUnit: () => Promise.resolve([{}, {}]),
@@ -48,6 +52,11 @@ function createManager() {
         // The reference goes right after.
         await new Promise(resolve => process.nextTick(resolve));
       };
+    },
+    /** Lets later calls overtake each UnrefUnit, until the returned function is called. */
+    delayReleases: () => {
+      heldCalls = [];
+      return () => heldCalls?.splice(0).forEach(deliver => deliver());
     },
     loseConnection: () => {
       manager.isConnected = false;
@@ -76,6 +85,16 @@ test('a unit that is expected while a request for it is under way stays referenc
   jobs.expect(['store.service']);
   jobs.expect(['store.service']);
   await end();
+  expect([...referenced]).toEqual(['store.service']);
+});
+
+test('a new reference waits until the bus has taken the release of the old one', async () => {
+  const { referenced, start, delayReleases } = createManager();
+  const deliverReleases = delayReleases();
+  const endFirst = await start('store.service');
+  await endFirst();
+  await start('store.service');
+  deliverReleases();
   expect([...referenced]).toEqual(['store.service']);
 });
 
