@@ -92,7 +92,9 @@ is_left_for_later() { # UNIT WORDS
 park_the_rest() {
   queued=$(queued_units)
   listed=$(cat "$parked" 2>/dev/null)
-  stop_gated "$(show_each ActiveState,Job "$gated" | sed -nE '/=active( |$)/d; /Job=[1-9]/ s/ .*//p')"
+  # A service before the daemons may have passed the gate already, and a stop would kill it.
+  held_back=$(without "$(without "$daemons" "$(with_start_job running)")" "$gated")
+  stop_gated "$(show_each ActiveState,Job "$held_back" | sed -nE '/=active( |$)/d; /Job=[1-9]/ s/ .*//p')"
   for unit in $(printf '%s\n' "$queued" | grep -vxE "$never_listed"); do
     if has_word "$listed" "$unit" || has_job "$unit" || [ "$(property "$unit" ActiveState)" != inactive ]; then continue; fi
     if [ "$unit" != corosync-qdevice.service ] && has_word "$gated" "$unit"; then

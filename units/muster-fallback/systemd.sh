@@ -154,10 +154,14 @@ ignore_verify_jobs() {
   ignored_jobs=$(with_retries systemctl list-jobs --no-legend --full | sed -n 's/^ *\([0-9]*\) .* verify-active .*/Job=\1/p')
 }
 
-with_waiting_start() {
+with_start_job() { # STATE
   with_retries systemctl list-jobs --no-legend --full | while read -r _ unit type job_state _; do
-    [ "$type $job_state" != 'start waiting' ] || printf '%s\n' "$unit"
+    [ "$type $job_state" != "start $1" ] || printf '%s\n' "$unit"
   done
+}
+
+with_waiting_start() {
+  with_start_job waiting
 }
 
 # Prints the type and the state of the unit's job.

@@ -110,6 +110,14 @@ test('listed jobs are parked in reverse order and before the daemons, except tho
   ]);
 });
 
+test('a service that has passed the gate goes on starting', () => {
+  const node = waitingNode('early.service own');
+  node.set('early.service', { ActiveState: 'activating', JobState: 'running' });
+  node.set(gateUnit, { Before: `early.service ${corosync} ${pacemaker}` });
+  const stops = node.run('gate-ended').orders.filter(order => order.startsWith('stop'));
+  expect(stops).toEqual([stopAlone(corosync, pacemaker)]);
+});
+
 function nodeWithListedDaemons(): Machine {
   const node = waitingNode();
   list(

@@ -9,6 +9,7 @@ import {
   sanReturns,
   waitFor,
   withMuster,
+  type Check,
   type Event,
   type Life,
   type Step,
@@ -212,6 +213,9 @@ const killGateAndWait = [
   'until systemctl is-active muster-gate | grep -q deactivating; do sleep 0.1; done',
 ].join('; ');
 
+const wasGateKilled: Check = async muster =>
+  expect(await muster.journal('muster-gate.service')).toContain('status=9/KILL');
+
 const whileOpening: Life = {
   ...relayedLife,
   title: 'a kill of the gate just as muster opens it',
@@ -228,10 +232,28 @@ const whileOpening: Life = {
         sanReturns,
       ],
       wanted: 'up',
-      checks: [
-        allAreUp,
-        async muster => expect(await muster.journal('muster-gate.service')).toContain('status=9/KILL'),
-      ],
+      checks: [allAreUp, wasGateKilled],
+    },
+  ],
+};
+
+const whilePassing: Life = {
+  ...relayedLife,
+  title: 'a kill of the gate while a service before corosync starts',
+  site: {
+    ...site,
+    'early.service': oneshot({
+      unit: ['Before=corosync.service'],
+      start: `systemctl kill --kill-who=main -s 9 muster-gate || exit 0; ${until('! systemctl list-jobs | grep -q muster-gate')}`,
+    }),
+  },
+  config: `${defaultConfig}services: [early, corosync, pacemaker]\n`,
+  events: [
+    {
+      title: 'does not stop that service',
+      steps: [noInterruption, ...bootWithoutSan, sanReturns],
+      wanted: 'up',
+      checks: [allAreUp, wasGateKilled, startInOrder('early', 'corosync')],
     },
   ],
 };
@@ -288,5 +310,6 @@ export const raceLives: readonly Life[] = [
   whileRetrying,
   beforeMusterRuns,
   whileOpening,
+  whilePassing,
   whileRestarting,
 ];
