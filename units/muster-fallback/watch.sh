@@ -189,13 +189,8 @@ end_watch() {
   exit 0
 }
 
-# A muster that hangs after the end of its run has made its decision, and that decision holds.
-handle_silence() {
-  if [ "$word" = ended ]; then end_watch; else fall_back "muster has sent no heartbeat for $((silence_limit / 60))min"; fi
-}
-
 watch() {
-  state='' heartbeat='' last_heartbeat='' word='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
+  state='' heartbeat='' last_heartbeat='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
   listens='' is_request_old='' unanswered=0 pause=1 quiet_polls=0
   restarts=0 overruled_until=''
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
@@ -219,7 +214,7 @@ watch() {
     # `muster up` and `muster release` stop the unit and start it again, so one poll is no proof.
     if [ "$state" = ended ] && [ "$before" = ended ]; then end_watch; fi
     if [ "$state" = unable ] && [ "${unable:-0}" -ge $((unable_limit * 100)) ]; then fall_back "muster could not run for ${unable_limit}s"; fi
-    if [ "$silent" -ge $((silence_limit * 100)) ]; then handle_silence; fi
+    if [ "$silent" -ge $((silence_limit * 100)) ]; then fall_back "muster has sent no heartbeat for $((silence_limit / 60))min"; fi
     if [ "$crashes" -ge "$crash_limit" ]; then fall_back "muster has crashed $crash_limit times in a row"; fi
   done
 }

@@ -70,12 +70,6 @@ describe('silence', () => {
     expect(run.said).toContain('no heartbeat for 2min');
   });
 
-  test('a muster that hangs after it has given up leaves the cluster down', () => {
-    const node = parkedNode();
-    musterLives(node, 3, 'ended');
-    expect(node.run('watch', long)).toMatchObject({ status: 0, at: 125, started: [] });
-  });
-
   test('no limit runs while muster waits for another job, such as a file system check', () => {
     const node = parkedNode();
     node.set(musterServiceUnit, { ...inactive, ...queued });
