@@ -211,9 +211,13 @@ export class GateMonitor {
   /** The script of the gate parks the jobs if that unit ends unasked. Neither the script nor systemctl needs D-Bus. */
   async #leaveParkingToGateIfDue(): Promise<void> {
     const { clock, commands } = this.#context.ports;
-    const isDue = this.phase.is === 'passing' || clock.now() >= this.#bootWait.parkingDueAt;
+    const isPassing = this.phase.is === 'passing';
+    const isDue = isPassing || clock.now() >= this.#bootWait.parkingDueAt;
     if (!isDue || this.isStarting || !isGateShut(this.#context) || this.isGateEnding) return;
-    await commands.run(['systemctl', 'stop', '--no-block', gateUnit], { timeout: 25_000, signal: this.#runSignal });
+    const argv = ['systemctl', 'stop', '--no-block', gateUnit];
+    const { exitCode, stderr } = await commands.run(argv, { timeout: 25_000, signal: this.#runSignal });
+    // Repeated crashes bring the fallback, whereas heartbeats would keep the service waiting for ever.
+    if (exitCode !== 0 && isPassing) throw new Error(`could not stop ${gateUnit}: ${stderr}`);
   }
 
   async #step(): Promise<void> {

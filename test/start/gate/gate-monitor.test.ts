@@ -158,12 +158,14 @@ test('a gate that has ended is open, although its last signal so far shows the j
 });
 
 describe('if each step of the gate fails', () => {
-  const stopGate = ['systemctl', 'stop', '--no-block', gateUnit];
-
-  /** Returns when muster has first asked the gate to end. */
-  async function findStopOfGate(file: string, dataAt: Milliseconds): Promise<Milliseconds | undefined> {
+  /** The steps fail from second 5 to 50. `stoppedAt` is when muster has first asked the gate to end. */
+  async function play(
+    bootWait: string,
+    dataAt: Milliseconds,
+    exitCode = 0,
+  ): Promise<{ code: number; stoppedAt: Milliseconds | undefined }> {
     const node = await lateBy(dataAt, {
-      file: waitsForData(`${file}\nservices: [early, corosync, pacemaker]\n`),
+      file: waitsForData(`bootWait: ${bootWait}\ndeadline: 70s\nservices: [early, corosync, pacemaker]\n`),
       enabled: [{ name: 'early.service', before: [corosync] }],
       gated: ['early.service'],
     });
@@ -172,26 +174,33 @@ describe('if each step of the gate fails', () => {
     const refusal = new SystemdError('systemd-refused', { purpose: 'list jobs', reason: 'Access denied' });
     node.at(5000, () => Object.assign(systemd, { jobsAfter: () => Promise.reject(refusal) }));
     node.at(50_000, () => Object.assign(systemd, { jobsAfter }));
+    node.at(100_000, () => node.world.signal('SIGTERM'));
     let stoppedAt: Milliseconds | undefined;
-    host.commands.answer(stopGate, () => {
+    host.commands.answer(['systemctl', 'stop', '--no-block', gateUnit], () => {
       stoppedAt ??= host.clock.now();
-      return {};
+      return { exitCode };
     });
-    expect((await node.run('up')).code).toBe(0);
+    const { code } = await node.run('up');
     expect(node.signs).toContain('48s alive');
-    return stoppedAt;
+    return { code, stoppedAt };
   }
 
   test('the gate has to park the jobs once a service waits to pass', async () => {
-    expect(await findStopOfGate('bootWait: 1h', 20_000)).toBe(20_000);
+    expect(await play('1h', 20_000)).toEqual({ code: 0, stoppedAt: 20_000 });
   });
 
   test('the gate has to park them after `bootWait`', async () => {
-    expect(await findStopOfGate('bootWait: 30s', 60_000)).toBe(30_000);
+    expect(await play('30s', 60_000)).toEqual({ code: 0, stoppedAt: 30_000 });
   });
 
   test('a fault that ends before then changes nothing', async () => {
-    expect(await findStopOfGate('bootWait: 1h', 60_000)).toBeUndefined();
+    expect(await play('1h', 60_000)).toEqual({ code: 0, stoppedAt: undefined });
+  });
+
+  test('muster crashes if systemctl fails too while a service waits, so that the fallback comes', async () => {
+    const unhandled = new Promise(resolve => process.once('unhandledRejection', resolve));
+    await play('1h', 20_000, 1);
+    expect(String(await unhandled)).toContain(`could not stop ${gateUnit}`);
   });
 });
 
