@@ -237,23 +237,42 @@ const whileOpening: Life = {
   ],
 };
 
+const whenEarlyStarts =
+  (command: string): Step =>
+  node =>
+    node.write('/srv/command', command);
+
 const whilePassing: Life = {
   ...relayedLife,
-  title: 'a kill of the gate while a service before corosync starts',
+  title: 'an end of the gate while a service before corosync starts',
   site: {
     ...site,
-    'early.service': oneshot({
-      unit: ['Before=corosync.service'],
-      start: `systemctl kill --kill-who=main -s 9 muster-gate || exit 0; ${until('! systemctl list-jobs | grep -q muster-gate')}`,
-    }),
+    'early.service': oneshot({ unit: ['Before=corosync.service'], start: 'sh /srv/command || true' }),
+    'second.service': oneshot({ unit: ['After=early.service', 'Before=corosync.service'] }),
   },
-  config: `${defaultConfig}services: [early, corosync, pacemaker]\n`,
+  config: `${defaultConfig}services: [early, second, corosync, pacemaker]\n`,
   events: [
     {
       title: 'does not stop that service',
-      steps: [noInterruption, ...bootWithoutSan, sanReturns],
+      steps: [
+        whenEarlyStarts(`${kill} muster-gate && ${until('! systemctl list-jobs | grep -q muster-gate')}`),
+        noInterruption,
+        ...bootWithoutSan,
+        sanReturns,
+      ],
       wanted: 'up',
-      checks: [allAreUp, wasGateKilled, startInOrder('early', 'corosync')],
+      checks: [allAreUp, wasGateKilled, startInOrder('early', 'second', 'corosync')],
+    },
+    {
+      title: 'does not cancel the next service if the gate restarts',
+      steps: [
+        whenEarlyStarts('systemctl restart --no-block muster-fallback'),
+        noInterruption,
+        ...bootWithoutSan,
+        sanReturns,
+      ],
+      wanted: 'up',
+      checks: [allAreUp, startInOrder('early', 'second', 'corosync')],
     },
   ],
 };
