@@ -194,6 +194,8 @@ is_gate_ending() {
 }
 
 gate_ended() {
+  # A restart keeps the gate's job, so the jobs behind it go on waiting.
+  case $(job_of "$gate") in 'restart '*) return 0 ;; esac
   if was_opened_on_purpose; then return 0; fi
   # A fallback that cannot run would never start the parked jobs.
   case $(property muster-fallback.service Result) in exit-code | resources) return 0 ;; esac

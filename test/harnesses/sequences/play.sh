@@ -73,6 +73,8 @@ act_by_other_command() { # ACTION
     'stop corosync') ask stop muster && act 'stop corosync' ;;
     'stop pacemaker') stop_through_other_unit ;;
     'restart muster') take_over_wait || act 'restart muster' ;;
+    'kill watcher') ask try-restart --no-block muster-fallback ;;
+    'kill gate') ask try-restart --no-block muster-gate ;;
     'reload systemd')
       if systemctl --quiet is-failed app; then note reset app; fi
       ask reset-failed

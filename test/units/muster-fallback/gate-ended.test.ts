@@ -29,6 +29,7 @@ import {
 
 test.each<[string, (node: Machine) => void]>([
   ['muster has opened the gate', node => node.set(musterBootTarget, inactive)],
+  ['the gate only restarts', node => node.set(gateUnit, { JobType: 'restart' })],
   ['the fallback has failed', node => node.set(fallbackUnit, { Result: 'exit-code' })],
   ['the fallback cannot start', node => node.set(fallbackUnit, { Result: 'resources' })],
   ['the node shuts down', node => node.begin('node-shuts-down')],

@@ -237,42 +237,51 @@ const whileOpening: Life = {
   ],
 };
 
-const whenEarlyStarts =
-  (command: string): Step =>
-  node =>
-    node.write('/srv/command', command);
+/** Boots, and runs the command as a part of that unit's start. */
+function bootWithCommandIn(unit: 'early' | 'corosync', command: string): Step[] {
+  return [
+    'rm -f /srv/*.sh',
+    node => node.write(`/srv/${unit}.sh`, command),
+    noInterruption,
+    ...bootWithoutSan,
+    sanReturns,
+  ];
+}
 
-const whilePassing: Life = {
+const gateHasNoJob = until('! systemctl list-jobs | grep -q muster-gate');
+const earlyServicesComeFirst = startInOrder('early', 'second', 'corosync');
+
+const whileStarting: Life = {
   ...relayedLife,
-  title: 'an end of the gate while a service before corosync starts',
+  title: 'an end of the gate during the start',
   site: {
     ...site,
-    'early.service': oneshot({ unit: ['Before=corosync.service'], start: 'sh /srv/command || true' }),
+    'early.service': oneshot({ unit: ['Before=corosync.service'], start: 'sh /srv/early.sh || true' }),
     'second.service': oneshot({ unit: ['After=early.service', 'Before=corosync.service'] }),
+  },
+  files: {
+    ...files,
+    ...unitFiles({ 'corosync.service.d/command.conf': '[Service]\nExecStartPre=-/bin/sh /srv/corosync.sh\n' }),
   },
   config: `${defaultConfig}services: [early, second, corosync, pacemaker]\n`,
   events: [
     {
-      title: 'does not stop that service',
-      steps: [
-        whenEarlyStarts(`${kill} muster-gate && ${until('! systemctl list-jobs | grep -q muster-gate')}`),
-        noInterruption,
-        ...bootWithoutSan,
-        sanReturns,
-      ],
+      title: 'does not stop a service that has passed it',
+      steps: bootWithCommandIn('early', `${kill} muster-gate && ${gateHasNoJob}`),
       wanted: 'up',
-      checks: [allAreUp, wasGateKilled, startInOrder('early', 'second', 'corosync')],
+      checks: [allAreUp, wasGateKilled, earlyServicesComeFirst],
     },
     {
-      title: 'does not cancel the next service if the gate restarts',
-      steps: [
-        whenEarlyStarts('systemctl restart --no-block muster-fallback'),
-        noInterruption,
-        ...bootWithoutSan,
-        sanReturns,
-      ],
+      title: 'does not cancel the next service if it is a restart',
+      steps: bootWithCommandIn('early', 'systemctl try-restart --no-block muster-fallback'),
       wanted: 'up',
-      checks: [allAreUp, startInOrder('early', 'second', 'corosync')],
+      checks: [allAreUp, earlyServicesComeFirst],
+    },
+    {
+      title: 'does not cancel corosync if it is a restart',
+      steps: bootWithCommandIn('corosync', `systemctl try-restart --no-block muster-gate && ${gateHasNoJob}`),
+      wanted: 'up',
+      checks: [allAreUp, earlyServicesComeFirst],
     },
   ],
 };
@@ -329,6 +338,6 @@ export const raceLives: readonly Life[] = [
   whileRetrying,
   beforeMusterRuns,
   whileOpening,
-  whilePassing,
+  whileStarting,
   whileRestarting,
 ];
