@@ -98,12 +98,12 @@ record_overruled_stops() {
   overrule_own_stops && overrule_stops_before_invocation
 }
 
-# A start of muster.service begins the watch, and overrules earlier stops. A restart after a kill overrules nothing.
+# A start of muster.service begins the watch, and overrules earlier stops. A restart of the watch alone overrules nothing.
 overrule_stops_before_watch() {
   kills=$(property muster-fallback.service NRestarts) || return 1
   watched_since=$(property muster-fallback.service ActiveEnterTimestampMonotonic) || return 1
   read_note overruled
-  if [ "$kills" != 0 ] && [ -n "$note" ]; then
+  if [ -n "$note" ] && { [ "$kills" != 0 ] || has_muster_outlasted_watch; }; then
     overruled_until=$note
     write_note restarted "$watched_since"
     return 0
@@ -111,6 +111,13 @@ overrule_stops_before_watch() {
   write_note watching "$watched_since"
   overrule_until "$watched_since"
 }
+
+# A restart by hand counts as no kill. But it finds a muster that has been running long enough to send a heartbeat.
+has_muster_outlasted_watch() (
+  read_heartbeat
+  [ "${heartbeat%% *}" = alive ] && [ "$(property muster.service MainPID)" != 0 ] || return 1
+  [ "${heartbeat##* }" = "$(property muster.service InvocationID)" ]
+)
 
 # Once a process of muster has stopped a daemon, any stop may be its own until that process has ended.
 overrule_own_stops() {

@@ -166,6 +166,20 @@ test.each<[HeartbeatStatus, boolean]>([
   },
 );
 
+test.each([
+  { attempt: 1, overrules: false },
+  { attempt: 2, overrules: true },
+])('a new watch beside invocation $attempt of muster overrules a conflict: $overrules', ({ attempt, overrules }) => {
+  const node = nodeOf({ facts: newer, declarer: 'the unit' });
+  musterRuns(node);
+  writeHeartbeat(node, 'alive');
+  node.run('watch', { seconds: 2 });
+  musterRuns(node, attempt);
+  node.set(fallbackUnit, { ActiveEnterTimestampMonotonic: 90_000_000 });
+  node.at(3, () => node.set(musterServiceUnit, { ActiveState: 'failed', MainPID: 0 }));
+  expect(fallBack(node).started.includes(pacemaker)).toBe(overrules);
+});
+
 const stopOfRival = `stop --no-block -- ${rival}`;
 
 test.each(declarers)(

@@ -74,12 +74,12 @@ async function findStartOfService(context: RunContext, firstRunAt: Milliseconds)
   const mayHaveEnded = wasRestartedBySystemd(context) && getClusterStackState(context) === 'running';
   if (!(await wasFallbackRestarted(fallback, context.ports)))
     return mayHaveEnded ? Math.min(fallback.activeEnterAt, firstRunAt) : fallback.activeEnterAt;
-  // A kill has overwritten that time in systemd, so only the fallback's note still has it.
+  // The restart has overwritten that time in systemd, so only the fallback's note still has it.
   const watchingSince = (await readStopNote('watching', files)) ?? Infinity;
   return Math.min(watchingSince / 1000, fallback.activeEnterAt, firstRunAt);
 }
 
-/** True if the last start of the fallback has followed a kill. Only its note outlasts `systemctl reset-failed`. */
+/** True if the last start of the fallback was a restart, by hand or after a kill. Only its note outlasts `systemctl reset-failed`. */
 export async function wasFallbackRestarted(fallback: UnitFacts, { files, systemd }: StartPorts): Promise<boolean> {
   const [kills, note = -Infinity] = await Promise.all([
     systemd.restarts(fallbackUnit),

@@ -18,7 +18,7 @@ type StopNoteName =
   | 'by-hand'
   /** A start of muster.service has started the fallback at this time. A restart after a kill does not change it. */
   | 'watching'
-  /** At this time systemd has restarted the fallback after a kill. */
+  /** At this time the fallback has restarted, by hand or after a kill. */
   | 'restarted';
 
 export const stopNotePath = (name: StopNoteName, value: number): string => `${stopNotesFolder}/${name}.${value}`;

@@ -16,6 +16,9 @@ const app = usesClusterAfter('pacemaker.service');
 const killFallbackIfRunning = withMuster(
   `systemctl kill --kill-who=main -s KILL muster-fallback || exit 0; ${until('systemctl show -P NRestarts muster-fallback | grep -qx 1')}`,
 );
+const restartFallbackIfRunning = withMuster(
+  `${until('grep -q "^alive\\|^ended" /run/muster/life')}; systemctl try-restart muster-fallback`,
+);
 
 const signal = (name: string): string => `systemctl kill --kill-who=main -s ${name} muster`;
 /** The fallback starts one sleep before each poll, and grants a request at its second poll. */
@@ -104,7 +107,13 @@ function instructionsIn(phase: Phase): Life {
         checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
       },
       {
-        title: 'the same during a typed muster up',
+        title: 'such a start, a restart of the fallback, and then the SAN',
+        steps: [...bootInto(phase), 'systemctl start maintenance', restartFallbackIfRunning, sanReturns],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
+      },
+      {
+        title: 'a kill of the fallback during a typed muster up',
         steps: [...bootInto(phase), typeMusterUp(), 'systemctl start maintenance', killFallbackIfRunning, sanReturns],
         ...onlyPacemakerStops,
         checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
