@@ -116,6 +116,8 @@ overrule_stops_before_watch() {
 has_muster_outlasted_watch() (
   read_heartbeat
   [ "${heartbeat%% *}" = alive ] && [ "$(property muster.service MainPID)" != 0 ] || return 1
+  # A process that hangs in its stop keeps its id, although somebody may have requested a new one.
+  [ "$(property muster.service ActiveState)" = activating ] || return 1
   [ "${heartbeat##* }" = "$(property muster.service InvocationID)" ]
 )
 

@@ -164,7 +164,7 @@ export class BootJobQueue {
     // The signal about the gate may still be on its way.
     await this.#context.unitStates.refresh([gateUnit]);
     await this.#monitor.waitWhileGateIsEnding();
-    // Only the list shows the parking, because the gate may have shut again.
+    if (isGateShut(this.#context)) return false;
     const listed = await readParkedUnits(this.#context.ports);
     if (!listed.some(({ unit, wasQueued }) => unit === this.#monitor.passingUnit && !wasQueued)) return false;
     await this.#monitor.serialize(() => this.#gatedJobs.adoptList());

@@ -167,14 +167,16 @@ test.each<[HeartbeatStatus, boolean]>([
 );
 
 test.each([
-  { attempt: 1, overrules: false },
-  { attempt: 2, overrules: true },
-])('a new watch beside invocation $attempt of muster overrules a conflict: $overrules', ({ attempt, overrules }) => {
+  { muster: 'the same muster', attempt: 1, ActiveState: 'activating', overrules: false },
+  { muster: 'a muster that stops', attempt: 1, ActiveState: 'deactivating', overrules: true },
+  { muster: 'a new muster', attempt: 2, ActiveState: 'activating', overrules: true },
+])('a new watch beside $muster overrules a conflict: $overrules', ({ attempt, ActiveState, overrules }) => {
   const node = nodeOf({ facts: newer, declarer: 'the unit' });
   musterRuns(node);
   writeHeartbeat(node, 'alive');
   node.run('watch', { seconds: 2 });
   musterRuns(node, attempt);
+  node.set(musterServiceUnit, { ActiveState });
   node.set(fallbackUnit, { ActiveEnterTimestampMonotonic: 90_000_000 });
   node.at(3, () => node.set(musterServiceUnit, { ActiveState: 'failed', MainPID: 0 }));
   expect(fallBack(node).started.includes(pacemaker)).toBe(overrules);

@@ -297,7 +297,7 @@ export class SystemdJobTracker {
     if (!this.#manager.isConnected || this.#releasing.has(unit)) return;
     this.#releasing.add(unit);
     this.#manager.send(buildManagerCall('UnrefUnit', 's', unit), end => {
-      if (end.kind !== 'reply') return;
+      if (!provesRelease(end)) return;
       this.#releasing.delete(unit);
       if (this.#referenced.has(unit)) this.#sendReference(unit);
     });
@@ -325,6 +325,12 @@ export class SystemdJobTracker {
  */
 function buildMatchRule(unit: string): string {
   return `${signalMatchRules.properties},path='${unitBusObjectPath(unit)}'`;
+}
+
+/** These errors of UnrefUnit mean that the earlier RefUnit has failed too. */
+function provesRelease(end: BusCallResult): boolean {
+  if (end.kind === 'error') return ['NotReferenced', 'NoSuchUnit', 'UnitMasked'].includes(end.refused.error);
+  return end.kind === 'reply';
 }
 
 function decodeJobId(variant: unknown): number | undefined {

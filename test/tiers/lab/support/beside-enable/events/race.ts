@@ -6,6 +6,7 @@ import {
   bootAndPark,
   bootWithoutSan,
   defaultConfig,
+  nothingHasStarted,
   sanReturns,
   waitFor,
   withMuster,
@@ -249,11 +250,13 @@ function bootWithCommandIn(unit: 'early' | 'corosync', command: string): Step[] 
 }
 
 const gateHasNoJob = until('! systemctl list-jobs | grep -q muster-gate');
+const gateRun = 'systemctl show -P InvocationID muster-gate';
+const restartGate = `old=$(${gateRun}); systemctl try-restart --no-block muster-gate; ${until(`[ "$(${gateRun})" != "$old" ]`)}`;
 const earlyServicesComeFirst = startInOrder('early', 'second', 'corosync');
 
 const whileStarting: Life = {
   ...relayedLife,
-  title: 'an end of the gate during the start',
+  title: 'an end of the gate',
   site: {
     ...site,
     'early.service': oneshot({ unit: ['Before=corosync.service'], start: 'sh /srv/early.sh || true' }),
@@ -274,6 +277,19 @@ const whileStarting: Life = {
     {
       title: 'does not cancel the next service if it is a restart',
       steps: bootWithCommandIn('early', 'systemctl try-restart --no-block muster-fallback'),
+      wanted: 'up',
+      checks: [allAreUp, earlyServicesComeFirst],
+    },
+    {
+      title: 'does not drop the prerequisites after many restarts',
+      steps: [
+        'rm -f /srv/*.sh',
+        noInterruption,
+        ...bootWithoutSan,
+        withMuster(`for turn in $(seq 7); do ${restartGate}; done`),
+        nothingHasStarted,
+        sanReturns,
+      ],
       wanted: 'up',
       checks: [allAreUp, earlyServicesComeFirst],
     },
