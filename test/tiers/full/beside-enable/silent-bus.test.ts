@@ -60,7 +60,13 @@ function refusalBetweenDaemons(order: readonly string[]): Life {
     site: { 'middle.service': oneshot({ unit: order }) },
     files: { '/opt/deny.conf': denial, ...unitFiles({ 'corosync.service.d/deny.conf': deny }) },
     events: [
-      { title: 'keeps no daemon down', steps: [boot, waitFor('pacemaker.service')], wanted: 'up', fallsBack: true },
+      {
+        title: 'keeps no daemon down',
+        steps: [boot, waitFor('pacemaker.service')],
+        wanted: 'up',
+        fallsBack: true,
+        fallbackMessage: 'so systemd has started the remaining units',
+      },
     ],
   };
 }

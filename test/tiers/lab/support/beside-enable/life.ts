@@ -25,7 +25,7 @@ export interface Event {
   readonly plain?: 'up' | 'down' | 'alone';
   /** systemd has to step in for muster, and loudly. In every other event it must not. */
   readonly fallsBack?: true;
-  /** What the fallback tells the administrator, if it does not start the cluster. */
+  /** What the fallback tells the administrator, if it does not start the whole cluster. */
   readonly fallbackMessage?: string;
   /** muster still waits at the end, so its node is at rest without it. */
   readonly keepsWaiting?: true;
