@@ -1,0 +1,113 @@
+/** Somebody kills or restarts the gate while muster lets the services through it. */
+import { expect } from 'vitest';
+import { startInOrder } from '../checks.ts';
+import {
+  bootWithoutSan,
+  defaultConfig,
+  nothingHasStarted,
+  sanReturns,
+  waitFor,
+  withMuster,
+  type Check,
+  type Life,
+  type Step,
+} from '../life.ts';
+import { allAreUp, bootLate, files, interruptAt, kill, relayedLife, site } from '../relayed-life.ts';
+import { oneshot, unitFiles } from '../unit-texts.ts';
+import { afterCluster, until } from '../waiting-unit-steps.ts';
+
+const noInterruption = interruptAt('None none', 'true');
+const killGateAndWait = [
+  'systemctl kill --kill-who=main -s 9 muster-gate',
+  'until systemctl is-active muster-gate | grep -q deactivating; do sleep 0.1; done',
+].join('; ');
+
+const wasGateKilled: Check = async muster =>
+  expect(await muster.journal('muster-gate.service')).toContain('status=9/KILL');
+
+const whileOpening: Life = {
+  ...relayedLife,
+  title: 'a kill of the gate just as muster opens it',
+  site: { ...site, 'late.service': afterCluster() },
+  // muster parks this later service right before it opens the gate.
+  config: `${defaultConfig}services: [corosync, pacemaker, { unit: late.service, requires: [san] }]\n`,
+  events: [
+    {
+      title: 'does not keep the cluster down',
+      steps: [
+        interruptAt('StopUnit late.service', killGateAndWait),
+        ...bootLate,
+        waitFor('behind.service'),
+        sanReturns,
+      ],
+      wanted: 'up',
+      checks: [allAreUp, wasGateKilled],
+    },
+  ],
+};
+
+/** Boots, and runs the command as a part of that unit's start. */
+function bootWithCommandIn(unit: 'early' | 'corosync', command: string): Step[] {
+  return [
+    'rm -f /srv/*.sh',
+    node => node.write(`/srv/${unit}.sh`, command),
+    noInterruption,
+    ...bootWithoutSan,
+    sanReturns,
+  ];
+}
+
+const gateHasNoJob = until('! systemctl list-jobs | grep -q muster-gate');
+const gateRun = 'systemctl show -P InvocationID muster-gate';
+const restartGate = `old=$(${gateRun}); systemctl try-restart --no-block muster-gate; ${until(`[ "$(${gateRun})" != "$old" ]`)}`;
+const earlyServicesComeFirst = startInOrder('early', 'second', 'corosync');
+
+const whileStarting: Life = {
+  ...relayedLife,
+  title: 'an end of the gate',
+  site: {
+    ...site,
+    'early.service': oneshot({ unit: ['Before=corosync.service'], start: 'sh /srv/early.sh || true' }),
+    'second.service': oneshot({ unit: ['After=early.service', 'Before=corosync.service'] }),
+  },
+  files: {
+    ...files,
+    ...unitFiles({ 'corosync.service.d/command.conf': '[Service]\nExecStartPre=-/bin/sh /srv/corosync.sh\n' }),
+  },
+  config: `${defaultConfig}services: [early, second, corosync, pacemaker]\n`,
+  events: [
+    {
+      title: 'does not stop a service that has passed it',
+      steps: bootWithCommandIn('early', `${kill} muster-gate && ${gateHasNoJob}`),
+      wanted: 'up',
+      checks: [allAreUp, wasGateKilled, earlyServicesComeFirst],
+    },
+    {
+      title: 'does not cancel the next service if it is a restart',
+      steps: bootWithCommandIn('early', 'systemctl try-restart --no-block muster-fallback'),
+      wanted: 'up',
+      checks: [allAreUp, earlyServicesComeFirst],
+    },
+    {
+      title: 'does not drop the prerequisites after many restarts',
+      steps: [
+        'rm -f /srv/*.sh',
+        noInterruption,
+        ...bootWithoutSan,
+        withMuster(`for turn in $(seq 7); do ${restartGate}; done`),
+        nothingHasStarted,
+        sanReturns,
+      ],
+      wanted: 'up',
+      checks: [allAreUp, earlyServicesComeFirst],
+    },
+    {
+      title: 'does not cancel corosync if it is a restart',
+      steps: bootWithCommandIn('corosync', `systemctl try-restart --no-block muster-gate && ${gateHasNoJob}`),
+      wanted: 'up',
+      checks: [allAreUp, earlyServicesComeFirst],
+    },
+  ],
+};
+
+export const gateEndLives: readonly Life[] = [whileOpening, whileStarting];
