@@ -16,7 +16,7 @@ type StopNoteName =
   | 'cut-off'
   /** At this time somebody has started muster.service anew, or has typed `muster up` while the boot waited. */
   | 'by-hand'
-  /** A start of muster.service has started the fallback at this time. A restart after a kill does not change it. */
+  /** A start of muster.service has started the fallback at this time. A restart of the fallback does not change it. */
   | 'watching'
   /** At this time the fallback has restarted, by hand or after a kill. */
   | 'restarted';
