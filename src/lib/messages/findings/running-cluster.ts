@@ -11,7 +11,7 @@ export const runningClusterFindings = {
     'Free some space. Then run the commands in the finding, because pacemaker does not write again by itself.',
   ),
   'fell-back': defineWarningFinding(
-    'muster could not run for 15s, sent no heartbeat for 2min, or crashed five times in a row. Its program may be damaged, D-Bus may be down, or its file may be invalid without a last valid one. systemd has started the enabled cluster without waiting for any prerequisite, unless this node is held.',
+    'muster could not run for 15s, sent no heartbeat for 2min, or crashed five times in a row. Its program may be damaged, D-Bus may be down, or its file may be invalid without a last valid one. systemd has started the enabled cluster, or the rest of it, without waiting for any prerequisite. It does not if this node is held.',
     'Read `journalctl -b -u muster -u muster-fallback`, and repair what it names. Then run `systemctl restart muster`, which leaves running services alone and ends this warning.',
   ),
   'fencing-pending': defineWarningFinding(

@@ -141,6 +141,7 @@ export async function openGate({ systemd }: ParkingPorts): Promise<void> {
   await systemd.stopAlone(musterBootTarget);
   const refusal = await systemd.stopAlone(gateUnit);
   if (refusal === undefined) return;
+  // A policy may deny the stop, and a cancelled job lets the others run too.
   const [gate] = await systemd.list([gateUnit]);
   if (gate?.job?.type === 'start') await systemd.cancel(gate.job.id);
 }

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { serviceStartGraceMs } from '../../../../src/advice/next-boot/prerequisites/units.ts';
 import type { NextBootVerdict } from '../../../../src/report/next-boot-verdict.ts';
-import { isFull } from '../../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { Lab } from '../../../harnesses/lab/lab.ts';
 import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
@@ -59,9 +58,7 @@ async function comesBack(node: LabNode): Promise<boolean> {
   return (await poll('the boot is decided', minTimeoutMs, decide, 500)) === 'up';
 }
 
-const chosen = <Row extends Change>(rows: readonly Row[]): Row[] => rows.filter(({ quick }) => isFull || quick);
-
-describe.runIf(isFull)('a harmless change raises no alarm', () => {
+describe('a harmless change raises no alarm', () => {
   it.each(harmless)('$title', async change => {
     const { nextBoot, check, cameBack, after } = await play(change, '2min');
     expect(cameBack, after).toBe(true);
@@ -71,7 +68,7 @@ describe.runIf(isFull)('a harmless change raises no alarm', () => {
 });
 
 describe('a harmful change is never called safe', () => {
-  it.each(chosen(harmful))('$title', async change => {
+  it.each(harmful)('$title', async change => {
     const { nextBoot, check, cameBack, after } = await play(change, '3s');
     expect(cameBack, after).toBe(false);
     expect(nextBoot.outcome).not.toBe('starts');

@@ -9,8 +9,6 @@ export interface Change {
   readonly isOfDaemons?: true;
   /** The node stays down in some boots only, so it reboots up to this many times; default 1. */
   readonly boots?: number;
-  /** In the quick set too. */
-  readonly quick?: true;
 }
 
 export interface HarmfulChange extends Change {
@@ -87,7 +85,6 @@ export const harmful: readonly HarmfulChange[] = [
     title: 'a new mount is not in fstab',
     script: `${mountByHand}; ${require('mount: /srv/more')}`,
     code: 'mount-not-at-boot',
-    quick: true,
   },
   { title: 'a line of fstab is removed', script: ': >/etc/fstab', code: 'mount-not-at-boot' },
   {
