@@ -5,10 +5,12 @@
  */
 import { clusterDaemonUnits, corosync, pacemaker } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import { musterWaitingTarget } from '../../../system/muster-units.ts';
 import {
   hasQueuedStartJob,
   isInactive,
   isUp,
+  isUpWithoutJob,
   type UnitFacts,
   type UnitState,
 } from '../../../system/systemd/systemd.ts';
@@ -39,7 +41,7 @@ export class StopOriginTracker {
   #daemons: readonly string[] = [];
   /** For each of those daemons, the units whose stop systemd passes on to it. */
   readonly #sourcesByDaemon = new Map<string, ReadonlySet<string>>();
-  /** The latest jobs, except starts and those of a stop that is judged. Signals omit the type of a job. */
+  /** The latest jobs that may belong to a stop which is not judged yet. Signals omit the type of a job. */
   #jobs: SeenJob[] = [];
   #latestStop: { readonly at: Milliseconds; readonly isRequest: boolean } | undefined;
   #followsSince: Milliseconds = Infinity;
@@ -138,13 +140,21 @@ export class StopOriginTracker {
         this.#jobs = [...recentJobs, { unit, id: job.id, at, wasIdle }];
       }
 
-      const hasStarted = isInactive(before) && !isInactive(state);
-      const latestJob = job ?? before?.job;
-      if (hasStarted && latestJob) this.#jobs = this.#jobs.filter(({ id }) => id !== latestJob.id);
+      const harmless = this.#findHarmlessJob(before, state);
+      this.#jobs = this.#jobs.filter(({ id }) => id !== harmless);
       before = state;
       changedAt = at;
     };
     unitStates.onChange(unit, onChange, this.#signal);
+  }
+
+  /** Returns the id of a job that this change proves to be no part of a stop of the target. */
+  #findHarmlessJob(before: UnitState | undefined, state: UnitState): number | undefined {
+    const hasStarted = isInactive(before) && !isInactive(state);
+    if (hasStarted || state.activeState === 'reloading') return (state.job ?? before?.job)?.id;
+    // systemd announces all jobs of a stop before it runs the first. A skipped or needless start changes no state.
+    const hasSparedTarget = isUpWithoutJob(this.#context.unitStates.get(musterWaitingTarget));
+    return hasSparedTarget && before?.job?.id !== state.job?.id ? before?.job?.id : undefined;
   }
 
   /** Says whether a stop that began with a job of this unit is a person's stop of the cluster. */

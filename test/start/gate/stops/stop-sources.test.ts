@@ -53,6 +53,13 @@ describe('a unit that pacemaker requires', () => {
     node.systemctl(10_100, 'stop', pacemaker);
     expect((await node.run('up')).code).toBe(3);
   });
+
+  test('does not hide a stop of the cluster by a start that changes nothing', async () => {
+    const node = await lateBy(60_000, options);
+    node.systemctl(10_000, 'start', store.name);
+    node.systemctl(10_100, 'stop', pacemaker);
+    expect((await node.run('up')).code).toBe(3);
+  });
 });
 
 test('a skipped start of a unit that corosync requires does not hide a stop of the pacemaker that is still down', async () => {

@@ -16,7 +16,7 @@ import {
   stopAt,
   wasKilled,
 } from '../relayed-life.ts';
-import { unitFiles } from '../unit-texts.ts';
+import { oneshot, unitFiles } from '../unit-texts.ts';
 import { until, withEnable } from '../waiting-unit-steps.ts';
 
 const preparation = 'StartTransientUnit muster_request_';
@@ -66,6 +66,13 @@ ExecStart=/bin/sh -c 'while systemctl is-active muster | grep -q activating; do 
 /** The stop stands for the rest of parking, which cancels the request. */
 const cancelledStart = 'systemctl start --no-block pacemaker; systemctl stop --job-mode=ignore-dependencies pacemaker';
 
+/** Each request for pacemaker gives this unit a job that changes no state. */
+const skippedRequirement = {
+  'first-boot.service': oneshot({ unit: ['ConditionPathExists=/srv/first-boot'] }),
+  'corosync.service.d/site.conf': '[Unit]\nRequires=first-boot.service\nAfter=first-boot.service\n',
+  'pacemaker.service.d/site.conf': '[Unit]\nRequires=first-boot.service\n',
+};
+
 export const clusterRequestLives: readonly Life[] = [
   {
     ...relayedLife,
@@ -96,6 +103,24 @@ export const clusterRequestLives: readonly Life[] = [
         'a start right after it wins',
         'systemctl stop pacemaker; systemctl start --no-block pacemaker needer requisite behind',
       ),
+    ],
+  },
+  {
+    ...relayedLife,
+    title: 'a start and a stop just as muster requests pacemaker',
+    files: { ...files, ...unitFiles(skippedRequirement) },
+    events: [
+      {
+        title: 'the skipped start of a requirement does not hide the stop',
+        steps: [
+          interruptAt(preparation, 'systemctl start pacemaker; systemctl stop corosync'),
+          ...bootAndPark,
+          withMuster('systemctl start corosync'),
+          afterEnabledBoot('systemctl stop corosync'),
+        ],
+        wanted: 'down',
+        checks: [isHeld],
+      },
     ],
   },
   {
