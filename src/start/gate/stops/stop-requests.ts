@@ -277,8 +277,7 @@ export class StopRequestWatcher implements Disposable {
     } else if (isRequest || wereDaemonsSpared) {
       await this.#holdUnlessStartedSince();
     } else {
-      await this.#acceptStartRequest();
-      await this.#dismissStop();
+      await this.#dismissIndirectStop(stoppedAt);
     }
     wakeup.notify();
   }
@@ -294,6 +293,13 @@ export class StopRequestWatcher implements Disposable {
     await this.#resetTarget();
     if (await this.#sources.haveDaemonMarkersOutlasted(stoppedAt)) await this.#acceptStartRequest();
     else await this.#holdUnlessStartedSince();
+  }
+
+  /** Until the target is up again, only the job of a daemon shows a further stop. */
+  async #dismissIndirectStop(stoppedAt: Milliseconds): Promise<void> {
+    await this.#acceptStartRequest();
+    await this.#dismissStop();
+    if (this.#sources.hasHiddenRequestFollowed(stoppedAt)) await this.#holdUnlessStartedSince();
   }
 
   /** Returns false if nobody has requested the cluster since its last stop. */

@@ -32,6 +32,9 @@ interface SeenJob {
   readonly at: Milliseconds;
   /** True if the unit had been down without a job for a while, so that no stop of another unit can have reached it. */
   readonly wasIdle: boolean;
+  readonly wasInactive: boolean;
+  /** False if the target was down already, so that it cannot show a stop by this job. */
+  readonly wasTargetUp: boolean;
 }
 
 export class StopOriginTracker {
@@ -87,6 +90,12 @@ export class StopOriginTracker {
     return this.#latestStop.isRequest;
   }
 
+  /** True if a daemon has got a job between the verdict on this stop and the next start of the target. */
+  hasHiddenRequestFollowed(stoppedAt: Milliseconds): boolean {
+    if (this.#latestStop?.at !== stoppedAt) return false;
+    return this.#jobs.some(({ unit, wasTargetUp }) => !wasTargetUp && this.#daemons.includes(unit));
+  }
+
   /** Call this after muster's own stop, so that its jobs do not count for the next stop. */
   forgetJobs(): void {
     this.#jobs = [];
@@ -94,17 +103,12 @@ export class StopOriginTracker {
 
   /** If the first job proves no request, this waits for the rest of the command, and then forgets its jobs. */
   async #consumeJobsOfStop(stoppedAt: Milliseconds): Promise<boolean> {
-    const { ports } = this.#context;
-    const listRecentJobs = () => this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
+    const first = await this.#findFirstJobOfStop(stoppedAt);
+    if (first === undefined || (await this.#isStopByPerson(first, stoppedAt))) return true;
 
-    // systemd numbers the job of the unit that somebody has named before the jobs that follow from it.
-    const [origin] = listRecentJobs()
-      .sort((first, second) => first.id - second.id)
-      .map(({ unit }) => unit);
-    if (origin === undefined || (await this.#isStopByPerson(origin, stoppedAt))) return true;
-
-    await ports.clock.sleep(restOfCommandMs, this.#signal);
-    const jobs = listRecentJobs();
+    await this.#context.ports.clock.sleep(restOfCommandMs, this.#signal);
+    const origin = first.unit;
+    const jobs = this.#jobs.filter(({ id }) => id >= first.id);
     this.forgetJobs();
     return this.#daemons.some(daemon => {
       // The first stop accounts for one job of each daemon that it reaches. Any further job is a request of its own.
@@ -112,6 +116,16 @@ export class StopOriginTracker {
       const isReached = this.#sourcesByDaemon.get(daemon)?.has(origin) && !ownJobs[0]?.wasIdle;
       return ownJobs.length > (daemon === origin || isReached ? 1 : 0);
     });
+  }
+
+  /** systemd numbers the job of the unit that somebody has named before the jobs that follow from it. */
+  async #findFirstJobOfStop(stoppedAt: Milliseconds): Promise<SeenJob | undefined> {
+    const recentJobs = this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
+    for (const job of recentJobs.sort((first, second) => first.id - second.id)) {
+      const facts = await this.#context.ports.systemd.unit(job.unit);
+      if (this.#jobs.includes(job) && mayHaveBeenStopJob(job, facts, stoppedAt)) return job;
+    }
+    return undefined;
   }
 
   /** True if no stop has reached a daemon of this node since before that time. */
@@ -130,17 +144,22 @@ export class StopOriginTracker {
     const { unitStates, ports } = this.#context;
     let before = unitStates.get(unit);
     let changedAt = ports.clock.now();
+    // A queued job shows again after a try-restart, which adds a job that does nothing.
+    let latestId = before?.job?.id ?? 0;
     const onChange = (state: UnitState) => {
       const { job } = state;
       const at = ports.clock.now();
-      if (job && job.id !== before?.job?.id) {
+      const target = unitStates.get(musterWaitingTarget);
+      if (job && job.id > latestId) {
         const recentJobs = this.#jobs.filter(old => old.at > at - 10 * sameStopWindowMs);
+        const wasInactive = isInactive(before);
         // A stop first cancels the job that it replaces.
-        const wasIdle = isInactive(before) && before?.job === undefined && at > changedAt + sameStopWindowMs;
-        this.#jobs = [...recentJobs, { unit, id: job.id, at, wasIdle }];
+        const wasIdle = wasInactive && before?.job === undefined && at > changedAt + sameStopWindowMs;
+        this.#jobs = [...recentJobs, { unit, id: job.id, at, wasIdle, wasInactive, wasTargetUp: isUp(target) }];
+        latestId = job.id;
       }
 
-      const harmless = this.#findHarmlessJob(before, state);
+      const harmless = findHarmlessJob(before, state, target);
       this.#jobs = this.#jobs.filter(({ id }) => id !== harmless);
       before = state;
       changedAt = at;
@@ -148,19 +167,11 @@ export class StopOriginTracker {
     unitStates.onChange(unit, onChange, this.#signal);
   }
 
-  /** Returns the id of a job that this change proves to be no part of a stop of the target. */
-  #findHarmlessJob(before: UnitState | undefined, state: UnitState): number | undefined {
-    const hasStarted = isInactive(before) && !isInactive(state);
-    if (hasStarted || state.activeState === 'reloading') return (state.job ?? before?.job)?.id;
-    // systemd announces all jobs of a stop before it runs the first. A skipped or needless start changes no state.
-    const hasSparedTarget = isUpWithoutJob(this.#context.unitStates.get(musterWaitingTarget));
-    return hasSparedTarget && before?.job?.id !== state.job?.id ? before?.job?.id : undefined;
-  }
-
-  /** Says whether a stop that began with a job of this unit is a person's stop of the cluster. */
-  async #isStopByPerson(origin: string, stoppedAt: Milliseconds): Promise<boolean> {
-    if (!this.#daemons.includes(origin) || (await this.#isBeingUpgraded(origin))) return false;
-    return (await findDeadRequirement(this.#context, origin, stoppedAt)) === undefined;
+  /** Says whether a stop that began with this job is a person's stop of the cluster. */
+  async #isStopByPerson({ unit, wasInactive }: SeenJob, stoppedAt: Milliseconds): Promise<boolean> {
+    if (!this.#daemons.includes(unit) || (await this.#isBeingUpgraded(unit))) return false;
+    // The death of a unit stops only those bound units that run.
+    return wasInactive || (await findDeadRequirement(this.#context, unit, stoppedAt)) === undefined;
   }
 
   /** Only Debian's packages of Pacemaker stop their daemon. That of corosync and all .rpm packages restart it. */
@@ -197,4 +208,23 @@ export class StopOriginTracker {
       return job?.type === 'stop' || hasStopped || isStartedAgain;
     });
   }
+}
+
+/** Returns the id of a job that this change of its unit proves to be no part of a stop of the target. */
+function findHarmlessJob(
+  before: UnitState | undefined,
+  state: UnitState,
+  target: UnitState | undefined,
+): number | undefined {
+  const hasStarted = isInactive(before) && !isInactive(state);
+  if (hasStarted) return (state.job ?? before?.job)?.id;
+  // systemd announces all jobs of a stop before it runs the first.
+  const hasEnded = before?.job?.id !== state.job?.id;
+  return hasEnded && isUpWithoutJob(target) ? before?.job?.id : undefined;
+}
+
+/** A stop would have replaced any earlier job, and would have ended a running unit. */
+function mayHaveBeenStopJob({ id }: SeenJob, unit: UnitFacts, stoppedAt: Milliseconds): boolean {
+  if (unit.job) return unit.job.id > id || unit.job.type === 'stop';
+  return !isUp(unit) || unit.activeEnterAt > stoppedAt;
 }
