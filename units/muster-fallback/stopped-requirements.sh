@@ -34,17 +34,47 @@ possible_causes_of_stop() { # UNIT TIME
   devices=$(units_in "$reached" BindsTo,StopPropagatedFrom | grep '\.device$')
   bound="$devices $(units_in "$have_started" BindsTo,StopPropagatedFrom)"
   group="$1 $(those_down "$(only "$(reach "$1" "$passes_stop_to")" "$reached")")"
-  [ -z "$(only "$bound" "$group")" ] || group=$1
-  dependencies=$(without "$group" "$reached")
-  markers=$(stop_marker_names "$(only "$(watched_units)" "$dependencies")")
-  show_each "$fact_names" "$dependencies $markers" | while read -r unit facts; do
-    read_facts "$facts"
-    if has_word "$bound" "$unit"; then
-      was_up_around "$2" || printf '%s\n' "$unit"
-    elif [ "$active_exit" != 0 ] && [ "$active_exit" -gt $(($2 - max_propagation)) ]; then
-      printf '%s\n' "$unit"
-    fi
+  itself=$group
+  [ -z "$(only "$bound" "$group")" ] || itself=$1
+  watched=$(watched_units)
+  show_each "$fact_names" "$(without "$itself" "$reached")" | while read -r unit facts; do
+    if is_cause_of_stop "$unit" "$facts" "$2"; then printf '%s\n' "$unit"; fi
   done
+}
+
+is_cause_of_stop() { # DEPENDENCY ITS_FACTS TIME
+  request=unknown
+  if has_word "$watched" "$1"; then request=$(classify_last_request "$1" "$3"); fi
+  [ "$request" != same-stop ] || return 0
+  read_facts "$2"
+  if ! has_word "$bound" "$1"; then
+    [ "$request" = unknown ] && has_stopped_around_or_after "$3"
+    return
+  fi
+  ! was_up_around "$3" || return 1
+  if [ "$request" != later ] || [ "$active_exit" -le "$3" ]; then return 0; fi
+  property "$1" NRestarts | grep -q '^[1-9]'
+}
+
+# Prints what the marker of a dependency shows for a stop at this time: same-stop, later, none or unknown.
+classify_last_request() { # DEPENDENCY TIME
+  read_facts "$(show_each "$fact_names" "$(stop_marker_names "$1")")"
+  if [ "$active_state" = active ] && [ "$active_enter" -lt "$2" ]; then
+    echo none
+  elif [ "$active_exit" = 0 ]; then
+    echo unknown
+  elif [ "$active_exit" -gt "$2" ] && ! has_word "$group" "$1"; then
+    echo later
+  elif has_stopped_around_or_after "$2"; then
+    echo same-stop
+  else
+    echo none
+  fi
+}
+
+# Judges the unit of the last `read_facts`.
+has_stopped_around_or_after() { # TIME
+  [ "$active_exit" != 0 ] && [ "$active_exit" -gt $(($1 - max_propagation)) ]
 }
 
 # Judges the unit of the last `read_facts`.

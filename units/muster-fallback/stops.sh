@@ -87,7 +87,7 @@ park_jobless_units() {
   done)
   [ -n "$jobless" ] || return 0
   with_cluster=$(reach "$daemons" "$passes_stop_to")
-  restore_stop_markers "$(passed_on_to "$jobless" "$with_cluster")"
+  restore_stop_markers "$(passed_on_to "$jobless" "$(reach "$(daemons_reached_by_stop)" "$passes_stop_to")")"
   while read -r unit role words; do
     if has_word "$jobless" "$unit"; then
       words=${words% queued}
@@ -95,6 +95,13 @@ park_jobless_units() {
     fi
     printf '%s\n' "$unit $role${words:+ $words}"
   done <"$parked" | save_list
+}
+
+# A request may have given a stopped daemon a new job.
+daemons_reached_by_stop() {
+  stopped_daemons=$(without "$(with_start_job waiting)" "$daemons")
+  if is_in_this_boot "$(time_of_request)"; then stopped_daemons=$daemons; fi
+  printf '%s\n' "$stopped_daemons"
 }
 
 # src/start/gate/stops/stops-during-parking.ts explains the file.

@@ -12,7 +12,7 @@ import {
 } from '../../../src/start/gate/stops/stop-markers.ts';
 import { parkUnitsThatLostTheirJob } from '../../../src/start/gate/stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../../../src/start/gate/stops/stops-during-parking.ts';
-import { gateUnit, musterWaitingTarget } from '../../../src/system/muster-units.ts';
+import { gateUnit, musterWaitingTarget, startRequestedTarget } from '../../../src/system/muster-units.ts';
 import type { Ports } from '../../../src/system/ports.ts';
 import { systemdOf, showUnits, type Facts, type Units } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
@@ -31,6 +31,8 @@ const downBetween = (activeExitAt: number, activeEnterAt: number): Facts => ({ .
 const needsDb: Facts = { ...wanted, requires: [db] };
 const needsCluster: Facts = { ...wanted, requires: [pacemaker] };
 const clusterStop: Units = { ...stopOf(app), [musterWaitingTarget]: { activeExitAt: 19 } };
+const needsCorosync: Facts = { ...wanted, requires: [corosync] };
+const pacemakerStop: Units = { ...clusterStop, [corosync]: job };
 const noSecondStop: Units = { [secondStopMarkerName(app)]: up };
 const secondStop: Units = { [secondStopMarkerName(app)]: { activeExitAt: 25 } };
 const dbRunsAgain: Units = { ...stopOf(app), [stopMarkerName(db)]: downBetween(19, 30) };
@@ -104,6 +106,13 @@ const queued: readonly Case[] = [
   ['has failed and was stopped', 'stays down', failedAt(5), stopOf(app)],
   ['was stopped', 'stays down', needsCluster, stopOf(app)],
   ['was stopped with the cluster', 'starts', needsCluster, clusterStop],
+  ['was stopped beside a daemon that it does not require', 'stays down', needsCorosync, pacemakerStop],
+  [
+    'was stopped with a daemon that has a new job',
+    'starts',
+    needsCorosync,
+    { ...pacemakerStop, [startRequestedTarget]: up },
+  ],
   [
     'was stopped with the cluster by StopPropagatedFrom=',
     'starts',

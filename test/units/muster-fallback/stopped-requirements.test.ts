@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
+import type { Milliseconds } from '../../../src/lib/duration.ts';
 import { RunProgress, type RunContext } from '../../../src/start/context/run-context.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
 import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
@@ -86,6 +87,12 @@ async function decideInBoth(scene: Scene): Promise<{ muster: Outcome; fallback: 
 
 const onDevice = (facts: Facts): Units => ({ ...stopOf(store, { bindsTo: [device] }), [device]: facts });
 const onDisk = stopOf(store, { requires: [disk] });
+const boundToDisk = stopOf(store, { bindsTo: [disk] });
+
+function restartOfDisk(time: Milliseconds, facts: Facts = {}): Units {
+  const restarted: Facts = { ...up, activeExitAt: time, activeEnterAt: time + 10 };
+  return { [disk]: { ...restarted, ...facts }, [stopMarkerName(disk)]: restarted };
+}
 
 test.each<[string, Outcome, Units]>([
   ['runs', 'starts', {}],
@@ -113,7 +120,30 @@ test.each<[string, Outcome, Units]>([
   ['was stopped with a part that it requires', 'stays down', { ...onDisk, ...stopOf(disk, { partOf: [store] }) }],
   ['has ended, and so stopped a bound requirement', 'starts', { ...onDisk, ...stopOf(disk, { bindsTo: [store] }) }],
   ['was stopped through another unit', 'stays down', { ...onDisk, ...stopOf(disk) }],
-  ['was stopped through a unit that runs again', 'starts', { ...onDisk, [disk]: { ...up, activeExitAt: stoppedAt } }],
+  ['was stopped through a unit that runs again', 'starts', { ...onDisk, ...restartOfDisk(stoppedAt) }],
+  [
+    'was stopped right after a restart of its requirement',
+    'stays down',
+    { ...onDisk, ...restartOfDisk(stoppedAt - 20) },
+  ],
+  ['was stopped before a restart of its requirement', 'stays down', { ...onDisk, ...restartOfDisk(stoppedAt + 5) }],
+  ['was stopped before a crash of its requirement', 'stays down', { ...onDisk, [disk]: downSince(stoppedAt + 5) }],
+  [
+    'was stopped right after a restart of its binding',
+    'stays down',
+    { ...boundToDisk, ...restartOfDisk(stoppedAt - 20) },
+  ],
+  ['was stopped before a restart of its binding', 'stays down', { ...boundToDisk, ...restartOfDisk(stoppedAt + 5) }],
+  [
+    'has stopped at a crash of its binding, which somebody has restarted',
+    'starts',
+    { ...boundToDisk, ...restartOfDisk(stoppedAt + 5, { activeExitAt: stoppedAt - 1 }) },
+  ],
+  [
+    'was stopped through a unit whose marker has lost its times',
+    'starts',
+    { ...onDisk, ...restartOfDisk(stoppedAt), [stopMarkerName(disk)]: {} },
+  ],
   ['was stopped long after another unit ended', 'stays down', { ...onDisk, [disk]: downSince(2000) }],
   ['was stopped, but is only wanted', 'starts', { ...stopOf(store), [pacemaker]: { wants: [store] } }],
   ['was stopped, and has pacemaker as a part', 'stays down', { ...stopOf(store), [pacemaker]: { partOf: [store] } }],
@@ -157,6 +187,11 @@ describe('a unit that pacemaker only wants', () => {
     ['runs again', [], { units: stopOf(store, { activeState: 'active' }) }],
     ['has lost its device', [], { units: onDevice(downSince(stoppedAt - 1)) }],
     ['is automounted', [], { units: stopOf(store, { triggeredBy: ['store.automount'] }) }],
+    [
+      'was stopped before a restart of its requirement',
+      [store],
+      { units: { ...onDisk, ...restartOfDisk(stoppedAt + 5) } },
+    ],
     ['was stopped through another unit', [disk], { units: { ...onDisk, ...stopOf(disk) } }],
     [
       'was stopped with a part that it requires',

@@ -96,37 +96,62 @@ export async function isDownByRequest(
   if (isUpOrStarting(facts) || facts.inactiveExitAt > stoppedAt) return false;
   // systemd itself stops an automounted file system that is idle, as it may be while the cluster is down.
   if (facts.triggeredBy.some(trigger => trigger.endsWith('.automount'))) return false;
-  return !(await mayDependencyHaveCausedStop(facts.name, stoppedAt, watched, systemd));
+  const causes = await findCausesOfStop(facts.name, stoppedAt, watched, systemd);
+  return causes.length === 0;
 }
 
-/** Such a stop is no request for this unit. If somebody has stopped the dependency, that counts for the dependency. */
-async function mayDependencyHaveCausedStop(
+/**
+ * Returns the dependencies that may have passed this stop on, which is then no request for the unit. If somebody has
+ * stopped the dependency, that counts for the dependency.
+ */
+export async function findCausesOfStop(
   unit: string,
   stoppedAt: Milliseconds,
   watched: readonly string[],
   systemd: Systemd,
-): Promise<boolean> {
+): Promise<UnitFacts[]> {
   const readUnit = createCachedUnitReader(systemd);
-  const { dependencies, bound } = await findPossibleCausesOfStop(unit, readUnit);
-  const watchedDependencies = dependencies.filter(({ name }) => watched.includes(name));
-  const markers = await Promise.all(watchedDependencies.map(({ name }) => readUnit(stopMarkerName(name))));
+  const { dependencies, bound, group } = await findPossibleCausesOfStop(unit, readUnit);
+  const isCause = async (other: UnitFacts): Promise<boolean> => {
+    const isBound = bound.includes(other.name);
+    const marker = watched.includes(other.name) ? await readUnit(stopMarkerName(other.name)) : undefined;
+    if (!isRecordOf(stoppedAt, marker))
+      return isBound ? !wasUpAround(other, stoppedAt) : hasStoppedAroundOrAfter(other, stoppedAt);
 
-  const isCause = (other: UnitFacts): boolean =>
-    bound.includes(other.name) ? !wasUpAround(other, stoppedAt) : hasStoppedAroundOrAfter(other, stoppedAt);
-  return [...dependencies, ...markers].some(isCause);
+    // The marker of a dependency stops before that of the unit, unless the two stop each other.
+    const isRequestedLater = marker.activeExitAt > stoppedAt && !group.includes(other.name);
+    if (!isRequestedLater && hasStoppedAroundOrAfter(marker, stoppedAt) && !isUpSince(marker, stoppedAt)) return true;
+    if (!isBound || wasUpAround(other, stoppedAt)) return false;
+    const hasRunUntilRequest = isRequestedLater && other.activeExitAt > stoppedAt;
+    return !hasRunUntilRequest || (await hasRestartedByItself(other.name, systemd));
+  };
+  const areCauses = await Promise.all(dependencies.map(isCause));
+  return dependencies.filter((_, index) => areCauses[index]);
+}
+
+/** A marker may have started too late. systemd also forgets the times of a stopped one that its unit does not want. */
+function isRecordOf(time: Milliseconds, marker: UnitFacts | undefined): marker is UnitFacts {
+  return marker !== undefined && (isUpSince(marker, time) || marker.activeExitAt > 0);
+}
+
+/** Each restart after a crash restarts the marker too, and overwrites the time of the first crash. */
+async function hasRestartedByItself(unit: string, systemd: Systemd): Promise<boolean> {
+  return unit.endsWith('.service') && (await systemd.restarts(unit)) > 0;
 }
 
 interface PossibleCauses {
   readonly dependencies: readonly UnitFacts[];
   /** These cause a stop by being down, and the others only by getting a stop themselves. */
   readonly bound: readonly string[];
+  /** The unit, and those of its dependencies that are down and that its own stop would reach. */
+  readonly group: readonly string[];
 }
 
 /**
  * Units that stop each other, such as a target and its required parts, would each blame the other. They count as one
  * while they are down, unless a binding among them lets systemd stop them.
  */
-export async function findPossibleCausesOfStop(unit: string, readUnit: UnitFactsReader): Promise<PossibleCauses> {
+async function findPossibleCausesOfStop(unit: string, readUnit: UnitFactsReader): Promise<PossibleCauses> {
   const reached = await Promise.all([...(await findReachableUnits([unit], readUnit, listStopSources))].map(readUnit));
   const bound = reached.flatMap(listEffectiveBindings);
   const group = [unit];
@@ -135,12 +160,16 @@ export async function findPossibleCausesOfStop(unit: string, readUnit: UnitFacts
     if (upstream.has(unit)) group.push(name);
   }
   const itself = group.some(name => bound.includes(name)) ? [unit] : group;
-  return { dependencies: reached.filter(({ name }) => !itself.includes(name)), bound };
+  return { dependencies: reached.filter(({ name }) => !itself.includes(name)), bound, group };
 }
 
 /** systemd stops only a bound unit that has started. But a stop may just have ended the wait for a missing device. */
 function listEffectiveBindings({ bindsTo, stopPropagatedFrom, inactiveExitAt }: UnitFacts): string[] {
   return [...bindsTo, ...stopPropagatedFrom].filter(unit => inactiveExitAt > 0 || unit.endsWith('.device'));
+}
+
+function isUpSince(unit: UnitFacts, time: Milliseconds): boolean {
+  return isUp(unit) && unit.activeEnterAt < time;
 }
 
 function wasUpAround(unit: UnitFacts, time: Milliseconds): boolean {

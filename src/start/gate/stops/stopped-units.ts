@@ -4,7 +4,7 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { gateUnit, musterWaitingTarget } from '../../../system/muster-units.ts';
+import { gateUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import {
   hasEffectiveJob,
@@ -201,13 +201,25 @@ export async function parkUnitsThatLostTheirJob(
     if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
 
     const isUnrequested = isRolledBack || (await hasServiceLostUnwatchedUnit(entry, watched, readUnit));
-    if (isUnrequested || (await wasStopOnlyPropagated(entry.unit, targets, ports.systemd))) propagated.push(entry.unit);
+    const isSpared = stopsWithCluster && (await hasStopSparedDaemonsOf(entry.unit, readUnit, ports.systemd));
+    const sources = isSpared ? targets.filter(target => target !== musterWaitingTarget) : targets;
+    if (isUnrequested || (await wasStopOnlyPropagated(entry.unit, sources, ports.systemd))) propagated.push(entry.unit);
     // A unit that stops with the cluster must not start without it, although other parked units may.
     const role = stopsWithCluster && !['own', 'beyond'].includes(entry.role) ? 'needs' : entry.role;
     entries.push({ ...entry, role, wasQueued: false });
   }
   await Promise.all(propagated.map(unit => restoreStopMarker(unit, ports.systemd)));
   return entries;
+}
+
+/** muster-waiting.target also shows a stop of pacemaker, which does not reach a unit that requires only corosync. */
+async function hasStopSparedDaemonsOf(unit: string, readUnit: UnitFactsReader, systemd: Systemd): Promise<boolean> {
+  const sources = await findReachableUnits([unit], readUnit, listStopPropagatingDependencies);
+  const daemons = await systemd.list(clusterDaemonUnits.filter(daemon => sources.has(daemon)));
+  if (!daemons.every(hasQueuedStartJob)) return false;
+  // A request may have given a stopped daemon a new job.
+  const { activeEnterAt: requestedAt } = await systemd.unit(startRequestedTarget);
+  return !(await isInThisBoot(requestedAt, systemd));
 }
 
 /** muster waits so that the services of the file outlast a device or a network that comes and goes. */

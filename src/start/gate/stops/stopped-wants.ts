@@ -5,7 +5,7 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
-import type { StartLinks, UnitFacts } from '../../../system/systemd/systemd.ts';
+import type { StartLinks, Systemd, UnitFacts } from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
   findReachableUnits,
@@ -19,7 +19,7 @@ import {
   stopMarkerName,
 } from './stop-markers.ts';
 import { findStopsAmong, readWaitRecords } from './stopped-dependencies.ts';
-import { findPossibleCausesOfStop, hasStoppedAroundOrAfter } from './stopped-requirement.ts';
+import { findCausesOfStop, hasStoppedAroundOrAfter } from './stopped-requirement.ts';
 import { isUpOrStarting } from './stopped-units.ts';
 
 type Omission = Pick<StartLinks, 'conflicts' | 'wants'>;
@@ -42,7 +42,7 @@ export async function omitStoppedWants(
   const { stops } = await findStopsAmong(new Set([...requested, ...stoppedSources]), records, context);
   const conflicts: string[] = [];
   for (const { unit } of stops) {
-    if (await mayHaveStoppedWithDependency(unit, readUnit)) continue;
+    if (await mayHaveStoppedWithDependency(unit, records.watched, context.ports.systemd)) continue;
     const reached = [...(await findReachableUnits([unit], readUnit, listUnitsStoppedWith))];
     if (!(await isStopHarmless(reached, readUnit))) continue;
     // systemd ignores a conflict with an inactive unit that the request does not pull in, as with PartOf=.
@@ -56,10 +56,14 @@ export async function omitStoppedWants(
 }
 
 /** The cluster must not lack a unit such as dlm because a device or the network has been away during the wait. */
-async function mayHaveStoppedWithDependency(unit: string, readUnit: UnitFactsReader): Promise<boolean> {
-  const { activeExitAt: stoppedAt } = await readUnit(stopMarkerName(unit));
-  const { dependencies } = await findPossibleCausesOfStop(unit, readUnit);
-  return dependencies.some(dependency => hasStoppedAroundOrAfter(dependency, stoppedAt));
+async function mayHaveStoppedWithDependency(
+  unit: string,
+  watched: readonly string[],
+  systemd: Systemd,
+): Promise<boolean> {
+  const { activeExitAt: stoppedAt } = await systemd.unit(stopMarkerName(unit));
+  const causes = await findCausesOfStop(unit, stoppedAt, watched, systemd);
+  return causes.some(dependency => hasStoppedAroundOrAfter(dependency, stoppedAt));
 }
 
 /** The conflict repeats the stop, which must reach no daemon, and no unit that somebody has started since. */

@@ -11,7 +11,6 @@ import { killMuster, until, withEnable } from '../waiting-unit-steps.ts';
 export const requirementsOfPacemaker = {
   'link.service': '[Service]\nExecStart=/bin/sleep infinity\n',
   'store.service': oneshot({ unit: ['BindsTo=link.service', 'After=link.service'] }),
-  'store.service.d/reload.conf': '[Service]\nExecReload=/bin/sleep 1\n',
   'pacemaker.service.d/site.conf': '[Unit]\nRequires=store.service\nAfter=store.service\nPartOf=site.target\n',
   'site.target': '[Unit]\nWants=pacemaker.service\n[Install]\nWantedBy=multi-user.target\n',
 };
@@ -27,12 +26,6 @@ function requirementsIn(phase: Phase): Life {
     steps: stepsAround(...steps),
     ...onlyPacemakerStops,
     checks: [neverStarts('pacemaker.service'), hasState(unit, 'inactive'), endsHeld],
-  });
-  const stopWinsAfter = (title: string, command: string): Event => ({
-    title,
-    steps: stepsAround(`${command}; systemctl stop pacemaker`),
-    ...onlyPacemakerStops,
-    checks: [neverStarts('pacemaker.service'), endsHeld],
   });
   const holdsNothing = (title: string, ...steps: Step[]): Event => ({
     title,
@@ -57,8 +50,6 @@ function requirementsIn(phase: Phase): Life {
       },
       keepsDown('so does a stop while muster restarts', 'link.service', killMuster, 'systemctl stop link'),
       keepsDown('so does a stop of a target that it is part of', 'site.target', 'systemctl stop site.target'),
-      stopWinsAfter('its needless start hides no stop of pacemaker', 'systemctl start store'),
-      stopWinsAfter('nor does its reload', 'systemctl reload --no-block store'),
       holdsNothing('a finished repair holds nothing', 'systemctl stop link', untilStoreIsDown, 'systemctl start link'),
       holdsNothing('nor does a crash', 'systemctl kill -s KILL link', untilStoreIsDown),
     ],
