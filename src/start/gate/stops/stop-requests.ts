@@ -299,7 +299,7 @@ export class StopRequestWatcher implements Disposable {
   async #dismissIndirectStop(stoppedAt: Milliseconds): Promise<void> {
     await this.#acceptStartRequest();
     await this.#dismissStop();
-    if (this.#sources.hasHiddenRequestFollowed(stoppedAt)) await this.#holdUnlessStartedSince();
+    if (await this.#sources.hasHiddenRequestFollowed(stoppedAt)) await this.#holdUnlessStartedSince();
   }
 
   /** Returns false if nobody has requested the cluster since its last stop. */

@@ -90,10 +90,11 @@ export class StopOriginTracker {
     return this.#latestStop.isRequest;
   }
 
-  /** True if a daemon has got a job between the verdict on this stop and the next start of the target. */
-  hasHiddenRequestFollowed(stoppedAt: Milliseconds): boolean {
+  /** True if somebody has stopped a daemon between the verdict on this stop and the next start of the target. */
+  async hasHiddenRequestFollowed(stoppedAt: Milliseconds): Promise<boolean> {
     if (this.#latestStop?.at !== stoppedAt) return false;
-    return this.#jobs.some(({ unit, wasTargetUp }) => !wasTargetUp && this.#daemons.includes(unit));
+    const hiddenJobs = this.#jobs.filter(({ wasTargetUp }) => !wasTargetUp);
+    return this.#includesRequest(hiddenJobs, await this.#keepStopJobs(hiddenJobs, stoppedAt));
   }
 
   /** Call this after muster's own stop, so that its jobs do not count for the next stop. */
@@ -107,25 +108,45 @@ export class StopOriginTracker {
     if (first === undefined || (await this.#isStopByPerson(first, stoppedAt))) return true;
 
     await this.#context.ports.clock.sleep(restOfCommandMs, this.#signal);
-    const origin = first.unit;
-    const jobs = this.#jobs.filter(({ id }) => id >= first.id);
-    this.forgetJobs();
+    const seen = this.#jobs;
+    const further = seen.filter(({ id }) => id > first.id);
+    const stops = await this.#keepStopJobs(further, stoppedAt);
+    this.#jobs = this.#jobs.filter(job => !seen.includes(job));
+    return this.#includesRequest(further, [first, ...stops]);
+  }
+
+  /** The stops of other units account for one job of each daemon that they reach. Any further job is a request. */
+  #includesRequest(jobs: readonly SeenJob[], stops: readonly SeenJob[]): boolean {
     return this.#daemons.some(daemon => {
-      // The first stop accounts for one job of each daemon that it reaches. Any further job is a request of its own.
-      const ownJobs = jobs.filter(({ unit }) => unit === daemon);
-      const isReached = this.#sourcesByDaemon.get(daemon)?.has(origin) && !ownJobs[0]?.wasIdle;
-      return ownJobs.length > (daemon === origin || isReached ? 1 : 0);
+      const [job, ...further] = jobs.filter(({ unit }) => unit === daemon);
+      if (job === undefined) return false;
+      const sources = this.#sourcesByDaemon.get(daemon);
+      const isPassedOn = stops.some(({ unit, id }) => id < job.id && unit !== daemon && sources?.has(unit));
+      return !isPassedOn || job.wasIdle || further.length > 0;
     });
+  }
+
+  async #keepStopJobs(jobs: readonly SeenJob[], stoppedAt: Milliseconds): Promise<SeenJob[]> {
+    const areStops = await Promise.all(jobs.map(job => this.#mayBeStopJob(job, stoppedAt)));
+    return jobs.filter((_, index) => areStops[index]);
   }
 
   /** systemd numbers the job of the unit that somebody has named before the jobs that follow from it. */
   async #findFirstJobOfStop(stoppedAt: Milliseconds): Promise<SeenJob | undefined> {
     const recentJobs = this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
     for (const job of recentJobs.sort((first, second) => first.id - second.id)) {
-      const facts = await this.#context.ports.systemd.unit(job.unit);
-      if (this.#jobs.includes(job) && mayHaveBeenStopJob(job, facts, stoppedAt)) return job;
+      if (await this.#mayBeStopJob(job, stoppedAt)) return job;
     }
     return undefined;
+  }
+
+  /** A stop would have replaced any earlier job, and would have ended a running unit. */
+  async #mayBeStopJob(job: SeenJob, stoppedAt: Milliseconds): Promise<boolean> {
+    const unit = await this.#context.ports.systemd.unit(job.unit);
+    // A signal before the answer may have proved the job harmless.
+    if (!this.#jobs.includes(job)) return false;
+    if (unit.job) return unit.job.id > job.id || unit.job.type === 'stop';
+    return !isUp(unit) || unit.activeEnterAt > stoppedAt;
   }
 
   /** True if no stop has reached a daemon of this node since before that time. */
@@ -221,10 +242,4 @@ function findHarmlessJob(
   // systemd announces all jobs of a stop before it runs the first.
   const hasEnded = before?.job?.id !== state.job?.id;
   return hasEnded && isUpWithoutJob(target) ? before?.job?.id : undefined;
-}
-
-/** A stop would have replaced any earlier job, and would have ended a running unit. */
-function mayHaveBeenStopJob({ id }: SeenJob, unit: UnitFacts, stoppedAt: Milliseconds): boolean {
-  if (unit.job) return unit.job.id > id || unit.job.type === 'stop';
-  return !isUp(unit) || unit.activeEnterAt > stoppedAt;
 }

@@ -4,6 +4,19 @@ import { stopMarkerName } from '../../../../src/start/gate/stops/stop-markers.ts
 import { musterWaitingTarget } from '../../../../src/system/muster-units.ts';
 import { lateBy, needs, startsOfAll, waitsForData } from '../support/boot.ts';
 
+function stopAtNextStartOfTarget({ world }: Awaited<ReturnType<typeof lateBy>>, stopped: string): void {
+  const { systemd, host } = world;
+  const start = systemd.start.bind(systemd);
+  const spy = vi.spyOn(systemd, 'start').mockImplementation(async unit => {
+    if (unit === musterWaitingTarget) {
+      spy.mockRestore();
+      systemd.administrator.stop(stopped);
+      await host.clock.sleep(10, new AbortController().signal);
+    }
+    return start(unit);
+  });
+}
+
 describe('a unit that pacemaker requires', () => {
   const store = { name: 'store.service', type: 'simple' } as const;
   const options = { enabled: [store, needs], daemons: { pacemaker: { requires: [corosync, store.name] } } };
@@ -62,6 +75,33 @@ describe('a unit that pacemaker requires', () => {
   });
 });
 
+describe('with a requirement for each daemon', () => {
+  const store = { name: 'store.service', type: 'simple' } as const;
+  const route = { name: 'route.service', type: 'simple' } as const;
+  const daemons = { pacemaker: { requires: [corosync, store.name] }, corosync: { requires: [route.name] } };
+  const cases = [
+    { stopped: route.name, code: 0 },
+    { stopped: corosync, code: 3 },
+  ];
+
+  test.each(cases)('a repair that also stops $stopped ends the run with $code', async ({ stopped, code }) => {
+    const node = await lateBy(60_000, { enabled: [store, route], daemons });
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(10_005, 'start', route.name);
+    node.systemctl(10_010, 'stop', stopped);
+    node.systemctl(15_000, 'start', store.name, route.name);
+    expect((await node.run('up')).code).toBe(code);
+  });
+
+  test.each(cases)('a stop of $stopped just as muster dismisses the first ends it with $code', async given => {
+    const node = await lateBy(60_000, { enabled: [store, route], daemons });
+    node.at(5000, () => stopAtNextStartOfTarget(node, given.stopped));
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(15_000, 'start', store.name, route.name);
+    expect((await node.run('up')).code).toBe(given.code);
+  });
+});
+
 test('a skipped start of a unit that corosync requires does not hide a stop of the pacemaker that is still down', async () => {
   const route = { name: 'route.service', starts: [{ takes: 0, ends: 'condition-unmet' }] } as const;
   const dlm = { name: 'dlm.service', starts: [{ takes: 5000 }] };
@@ -107,15 +147,7 @@ test.each([
 
 test('a stop of the cluster counts even while muster dismisses that of an unused daemon', async () => {
   const node = await lateBy(200_000, { units: [{ name: pacemakerRemote }] });
-  const { systemd, host } = node.world;
-  const start = systemd.start.bind(systemd);
-  vi.spyOn(systemd, 'start').mockImplementation(async unit => {
-    if (unit === musterWaitingTarget) {
-      systemd.administrator.stop(pacemaker);
-      await host.clock.sleep(10, new AbortController().signal);
-    }
-    return start(unit);
-  });
+  stopAtNextStartOfTarget(node, pacemaker);
   node.systemctl(100_000, 'stop', pacemakerRemote);
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
 });

@@ -50,6 +50,26 @@ const afterOtherJob: Life = {
   ],
 };
 
+const repairOfBoth: Life = {
+  ...onDummies,
+  title: 'a repair of a requirement of each daemon',
+  files: unitFiles({
+    ...requirementsOfPacemaker,
+    'route.service': oneshot({}),
+    'corosync.service.d/site.conf': '[Unit]\nRequires=route.service\nAfter=route.service\n',
+  }),
+  events: [
+    {
+      title: 'holds nothing',
+      steps: whileBootWaits(
+        'systemctl stop store route; systemctl start store route',
+        withEnable('start', 'pacemaker'),
+      ),
+      wanted: 'up',
+    },
+  ],
+};
+
 const afterFailedStop: Life = {
   ...onDummies,
   title: 'a stop after a binding has failed',
@@ -124,6 +144,7 @@ function restartedDependencyIn(phase: Phase): Life {
 
 export const hiddenStopLives: readonly Life[] = [
   afterOtherJob,
+  repairOfBoth,
   afterFailedStop,
   whileDismissing,
   besidePacemaker,
