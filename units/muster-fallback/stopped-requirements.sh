@@ -33,9 +33,9 @@ possible_causes_of_stop() { # UNIT TIME
   have_started=$(show_each InactiveExitTimestampMonotonic "$reached" | sed '/=0$/d; s/ .*//')
   devices=$(units_in "$reached" BindsTo,StopPropagatedFrom | grep '\.device$')
   bound="$devices $(units_in "$have_started" BindsTo,StopPropagatedFrom)"
-  group="$1 $(those_down "$(only "$(reach "$1" "$passes_stop_to")" "$reached")")"
-  itself=$group
-  [ -z "$(only "$bound" "$group")" ] || itself=$1
+  group=$(only "$(reach "$1" "$passes_stop_to")" "$reached")
+  itself="$1 $(those_down "$group")"
+  [ -z "$(only "$bound" "$itself")" ] || itself=$1
   watched=$(watched_units)
   show_each "$fact_names" "$(without "$itself" "$reached")" | while read -r unit facts; do
     if is_cause_of_stop "$unit" "$facts" "$2"; then printf '%s\n' "$unit"; fi

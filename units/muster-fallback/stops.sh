@@ -99,7 +99,7 @@ park_jobless_units() {
 
 # A request may have given a stopped daemon a new job.
 daemons_reached_by_stop() {
-  stopped_daemons=$(without "$(with_start_job waiting)" "$daemons")
+  stopped_daemons=$(without "$(with_start_job waiting) $(with_start_job running)" "$daemons")
   if is_in_this_boot "$(time_of_request)"; then stopped_daemons=$daemons; fi
   printf '%s\n' "$stopped_daemons"
 }

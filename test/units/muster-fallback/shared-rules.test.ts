@@ -108,6 +108,12 @@ const queued: readonly Case[] = [
   ['was stopped with the cluster', 'starts', needsCluster, clusterStop],
   ['was stopped beside a daemon that it does not require', 'stays down', needsCorosync, pacemakerStop],
   [
+    'was stopped beside pacemaker while corosync starts',
+    'stays down',
+    needsCorosync,
+    { ...clusterStop, [corosync]: { ...job, activeState: 'activating' } },
+  ],
+  [
     'was stopped with a daemon that has a new job',
     'starts',
     needsCorosync,

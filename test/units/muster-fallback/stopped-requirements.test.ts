@@ -88,6 +88,7 @@ async function decideInBoth(scene: Scene): Promise<{ muster: Outcome; fallback: 
 const onDevice = (facts: Facts): Units => ({ ...stopOf(store, { bindsTo: [device] }), [device]: facts });
 const onDisk = stopOf(store, { requires: [disk] });
 const boundToDisk = stopOf(store, { bindsTo: [disk] });
+const partOfStore: Facts = { partOf: [store] };
 
 function restartOfDisk(time: Milliseconds, facts: Facts = {}): Units {
   const restarted: Facts = { ...up, activeExitAt: time, activeEnterAt: time + 10 };
@@ -118,6 +119,13 @@ test.each<[string, Outcome, Units]>([
     { ...stopOf(store), [store]: { bindsTo: [disk], after: [disk] }, [disk]: {} },
   ],
   ['was stopped with a part that it requires', 'stays down', { ...onDisk, ...stopOf(disk, { partOf: [store] }) }],
+  ['has stopped just after a repaired part', 'starts', { ...onDisk, ...restartOfDisk(stoppedAt - 1, partOfStore) }],
+  ['has stopped just before a repaired part', 'starts', { ...onDisk, ...restartOfDisk(stoppedAt + 1, partOfStore) }],
+  [
+    'has stopped just before a repaired part that it is bound to',
+    'starts',
+    { ...boundToDisk, ...restartOfDisk(stoppedAt + 1, partOfStore) },
+  ],
   ['has ended, and so stopped a bound requirement', 'starts', { ...onDisk, ...stopOf(disk, { bindsTo: [store] }) }],
   ['was stopped through another unit', 'stays down', { ...onDisk, ...stopOf(disk) }],
   ['was stopped through a unit that runs again', 'starts', { ...onDisk, ...restartOfDisk(stoppedAt) }],

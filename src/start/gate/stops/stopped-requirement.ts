@@ -143,7 +143,7 @@ interface PossibleCauses {
   readonly dependencies: readonly UnitFacts[];
   /** These cause a stop by being down, and the others only by getting a stop themselves. */
   readonly bound: readonly string[];
-  /** The unit, and those of its dependencies that are down and that its own stop would reach. */
+  /** The unit, and those of its dependencies that its own stop would reach. */
   readonly group: readonly string[];
 }
 
@@ -155,11 +155,13 @@ async function findPossibleCausesOfStop(unit: string, readUnit: UnitFactsReader)
   const reached = await Promise.all([...(await findReachableUnits([unit], readUnit, listStopSources))].map(readUnit));
   const bound = reached.flatMap(listEffectiveBindings);
   const group = [unit];
-  for (const { name } of reached.filter(other => !isUpOrStarting(other))) {
+  for (const { name } of reached) {
     const upstream = await findReachableUnits([name], readUnit, listStopPropagatingDependencies);
     if (upstream.has(unit)) group.push(name);
   }
-  const itself = group.some(name => bound.includes(name)) ? [unit] : group;
+  const running = reached.filter(isUpOrStarting).map(({ name }) => name);
+  const stopped = group.filter(name => name === unit || !running.includes(name));
+  const itself = stopped.some(name => bound.includes(name)) ? [unit] : stopped;
   return { dependencies: reached.filter(({ name }) => !itself.includes(name)), bound, group };
 }
 

@@ -34,6 +34,7 @@ export function showUnits(node: Machine, units: Units): void {
   for (const name of Object.keys(units)) {
     const { job, isOneshot, ...facts } = withInverses(name, units);
     node.set(name, { Job: `${job?.id ?? ''}`, JobType: job?.type ?? 'start', Type: isOneshot ? 'oneshot' : 'simple' });
+    if (job && facts.activeState === 'activating') node.set(name, { JobState: 'running' });
     for (const [key, value] of Object.entries(facts)) {
       const property = key.replace(/^./, letter => letter.toUpperCase()).replace(/At$/, 'TimestampMonotonic');
       node.set(name, { [property]: showValue(key, value) });
