@@ -1,9 +1,11 @@
 /** Checks the current state of the cluster daemons and of muster.service, for `muster status`. */
+import { createNodeFacts } from '../../../advice/checks/node-facts.ts';
 import { checkRunningNode } from '../../../advice/checks/run.ts';
 import { runCheckWithTimeout } from '../../../advice/checks/time-limit.ts';
 import { mixedNodeRolesRemedy } from '../../../advice/file/unlisted-daemons.ts';
 import { storeAndCarryOverObstacles } from '../../../advice/next-boot/stored-alarms.ts';
 import { findCrashLoops } from '../../../advice/node/crash-loops.ts';
+import { findShutdownCycles } from '../../../advice/node/shutdown-cycles.ts';
 import { readExitReasonFromLog } from '../../../cluster/logs/unit-log.ts';
 import { findAbandonedDlmLockspace } from '../../../cluster/storage/dlm.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
@@ -47,11 +49,12 @@ export async function inspectDaemons(
   const listed = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
   const isListComplete = isUser || [corosync, pacemaker].every(daemon => listed.includes(daemon));
   const units = isListComplete ? listed : [...listed, ...(await findEnabledUnlistedDaemons(listed, ports.systemd))];
-  const [bootUnit, failedUnitObstacles, lockspace, crashLoops, ...checks] = await Promise.all([
+  const [bootUnit, failedUnitObstacles, lockspace, crashLoops, cycles, ...checks] = await Promise.all([
     isUser ? undefined : inspectBootUnit(ports),
     isUser ? [] : inspectFailedUnits(units, ports),
     isUser ? undefined : findAbandonedDlmLockspace(ports.files),
     config ? findCrashLoops(config, ports) : [],
+    config ? findShutdownCycles(createNodeFacts(config, ports, { signal })) : [],
     ...units.map(unit => inspectDaemon(unit, config, inspection)),
   ]);
 
@@ -76,7 +79,7 @@ export async function inspectDaemons(
     daemons: checks.map(({ daemon }) => daemon),
     finished: checks.filter(({ isFinished }) => isFinished).map(({ daemon }) => daemon.unit),
     cluster: mergeClusterFacts(checks),
-    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...crashLoops, ...failedUnitObstacles],
+    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...crashLoops, ...failedUnitObstacles, ...cycles],
   };
 }
 

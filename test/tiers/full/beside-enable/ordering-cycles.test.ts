@@ -29,6 +29,17 @@ const stoppedGuest = stoppedWeb.replace(
 const orderLikeVirtualDomain: Step = node =>
   node.write('/run/systemd/system/resource-agents-deps.target.d/libvirt.conf', '[Unit]\nAfter=libvirtd.service\n');
 
+const webAfterDocker = {
+  suites: debian11To13,
+  lab: { daemons: 'dummy-pcsd' },
+  config: `${defaultConfig}services: [corosync, pacemaker, docker]\n`,
+  site: { 'docker.service': oneshot({}) },
+  files: unitFiles({
+    'web.service': oneshot({ unit: ['Requires=db.service', 'After=db.service'] }),
+    'db.service': oneshot({ unit: ['Requires=docker.service', 'After=docker.service'] }),
+  }),
+} as const;
+
 compareBesideEnable([
   {
     title: 'libvirtd after pacemaker, beside a VirtualDomain',
@@ -115,14 +126,7 @@ compareBesideEnable([
   },
   {
     title: 'a resource that is ordered after a later service',
-    suites: debian11To13,
-    lab: { daemons: 'dummy-pcsd' },
-    config: `${defaultConfig}services: [corosync, pacemaker, docker]\n`,
-    site: { 'docker.service': oneshot({}) },
-    files: unitFiles({
-      'web.service': oneshot({ unit: ['Requires=db.service', 'After=db.service'] }),
-      'db.service': oneshot({ unit: ['Requires=docker.service', 'After=docker.service'] }),
-    }),
+    ...webAfterDocker,
     events: [
       {
         title: 'muster warns of the new resource',
@@ -140,6 +144,27 @@ compareBesideEnable([
           ...bootCompletely,
           until(setRoleOfWeb('Started')),
           waitFor('web.service'),
+          ...bootCompletely,
+          shutdownHadNoCycle,
+        ],
+        wanted: 'up',
+      },
+    ],
+  },
+  {
+    ...webAfterDocker,
+    title: 'such a resource starts after the boot',
+    events: [
+      {
+        title: 'monitoring warns until the repair',
+        steps: [
+          ...bootCompletely,
+          until(`cibadmin --create --scope resources --xml-text '${stoppedWeb}'`),
+          withMuster('! muster status --check | grep "ordering cycle"'),
+          until(setRoleOfWeb('Started')),
+          waitFor('web.service'),
+          withMuster('muster status --check | grep "WARNING.*ordering cycle.*to do: muster plan --fix"'),
+          withMuster('muster plan --fix; ! muster status --check | grep "ordering cycle"'),
           ...bootCompletely,
           shutdownHadNoCycle,
         ],
