@@ -8,7 +8,8 @@
 #   unpark      muster-unpark.service: requests the parked units when somebody starts the cluster.
 #   catch-up    muster-catch-up.service: starts again what has failed after a boot that ended without the cluster.
 #   hand-back   the removal of muster: leaves in /run all that the parked units need to start with the cluster.
-#   before-stop muster-stop-order.service: starts `follow-stop`, which keeps muster's orders from blocking a resource.
+#   before-stop muster-stop-order.service: starts `follow-stop`, which lifts those orders of muster that block a resource.
+#               `restore-orders` then puts them back.
 #
 # The files of src/start/gate explain what muster writes for this script. Tests hold both sides to it.
 set -fu
@@ -80,5 +81,6 @@ case ${1:-} in
   hand-back) hand_back ;;
   before-stop) before_stop ;;
   follow-stop) follow_stop "$2" "$3" ;;
+  restore-orders) restore_orders ;;
   *) echo '<3>usage: muster-fallback watch|gate-ended|once|unpark|catch-up|hand-back|before-stop' >&2 && exit 2 ;;
 esac

@@ -20,6 +20,7 @@ before_stop() {
     --description='Requests of resources that stop (muster)' \
     --property=DefaultDependencies=no --property=IgnoreOnIsolate=yes --property=SyslogIdentifier=muster-stop-order \
     --property=UnsetEnvironment=POSIXLY_CORRECT --setenv="PATH=$PATH" \
+    --property="ExecStopPost=/bin/sh $0 restore-orders" \
     /bin/sh "$0" follow-stop "$cluster_job" "$(jobs_that_keep_order)"
 }
 
@@ -58,9 +59,7 @@ jobs_that_keep_order() {
 }
 
 follow_stop() { # CLUSTER_JOB EARLIER_JOBS
-  followed_job=$1 earlier_jobs=$2 masks='' needs_reload=''
-  trap restore_orders EXIT
-  trap 'exit 0' TERM
+  followed_job=$1 earlier_jobs=$2 needs_reload=''
   while sleep 1; do
     read_jobs || continue
     [ -n "$cluster_job" ] || return 0
@@ -105,14 +104,15 @@ orders_that_delay() { # UNIT JOB_TYPE
 
 mask_drop_in() { # PATH
   mask=$overrides/${1#*/systemd/system*/}
-  ! has_word "$masks" "$mask" || return 0
-  masks="$masks $mask"
+  [ ! -L "$mask" ] || return 0
   mkdir -p "${mask%/*}" && ln -sf /dev/null "$mask" || return
   echo "<5>The order in $1 is off until pacemaker has stopped, because it delays a request that a resource may wait for."
   needs_reload=yes
 }
 
+# systemd runs this even after a kill of `follow_stop`.
 restore_orders() {
+  masks=$(find "$overrides" -type l \( -name 60-muster.conf -o -name 71-muster.conf \) 2>/dev/null)
   [ -n "$masks" ] || return 0
   # shellcheck disable=SC2086
   rm -f $masks

@@ -26,8 +26,10 @@ function followStop(node: Machine): string[] {
   const { said, calls, status, at } = node.run('follow-stop 10 11');
   expect([status, at]).toEqual([0, 5]);
   const masked = said.match(/[^/]+\.d\/\S+/g) ?? [];
+  expect(masked.filter(dropIn => node.has(maskOf(dropIn)))).toEqual(masked);
+  const allCalls = [...calls, ...node.run('restore-orders').calls];
   expect(masked.filter(dropIn => node.has(maskOf(dropIn)))).toEqual([]);
-  return [...masked, ...calls.flatMap(({ command }) => /(daemon-reload|cancel).*/.exec(command)?.[0] ?? [])];
+  return [...masked, ...allCalls.flatMap(({ command }) => /(daemon-reload|cancel).*/.exec(command)?.[0] ?? [])];
 }
 
 const reloads = ['daemon-reload', 'daemon-reload'];
@@ -57,6 +59,12 @@ test('an order that parking has left is lifted too', () => {
   node.write(`/run/systemd/system/${ofParking}`, '[Unit]\nBefore=db.service web.service\n');
   node.set('web.service', { Job: '20' });
   expect(followStop(node)).toEqual([ofParking, ...reloads]);
+});
+
+test('the corrected order of a shutdown is no mask, and stays', () => {
+  const node = stoppingNode();
+  node.write(maskOf(order), '[Unit]\nAfter=db.service\n');
+  expect([node.run('restore-orders').calls, node.has(maskOf(order))]).toEqual([[], true]);
 });
 
 test('a start that comes with a new start of pacemaker keeps its order', () => {

@@ -30,6 +30,8 @@ const onPacemaker = { suites: debian11To13, lab: { daemons: 'dummy-pcsd' } } as 
 const readLog = async (node: LabNode): Promise<string[]> => (await node.read(log)).trim().split('\n');
 const orderIsBack = withMuster(until('systemctl show -P After proxy | grep -q pacemaker.service'));
 
+const killAfterRestart = 'restart proxy && systemctl kill -s KILL "muster-look-stop-*"';
+
 const hasNotBlocked: Step = async node => expect(await readLog(node)).toEqual(['web-stops']);
 
 /** The request of the resource gives up after 15 s, so that a blocked one does not hang the node. */
@@ -110,6 +112,7 @@ compareBesideEnable([
         'systemctl stop corosync; systemctl start pacemaker',
       ]),
       stopWith('a restart at a restart of pacemaker', 'restart proxy', ['systemctl restart pacemaker']),
+      stopWith('and if the unit that lifts the order is killed', killAfterRestart, ['systemctl restart pacemaker']),
       // The other node blocks only if the service has stopped by then, and that is a race.
       stopWith('a reload at a reboot', 'reload proxy', bootCompletely, withMuster(hasNotBlocked)),
     ],
