@@ -47,6 +47,8 @@ export class StopOriginTracker {
   /** The latest jobs that may belong to a stop which is not judged yet. Signals omit the type of a job. */
   #jobs: SeenJob[] = [];
   #latestStop: { readonly at: Milliseconds; readonly isRequest: boolean } | undefined;
+  /** The daemons that the latest stop has left without a job, so that no further stop can be passed on to them. */
+  #stoppedDaemons: readonly string[] = [];
   #followsSince: Milliseconds = Infinity;
 
   constructor(context: RunContext, signal: AbortSignal) {
@@ -94,6 +96,7 @@ export class StopOriginTracker {
   async hasHiddenRequestFollowed(stoppedAt: Milliseconds): Promise<boolean> {
     if (this.#latestStop?.at !== stoppedAt) return false;
     const hiddenJobs = this.#jobs.filter(({ wasTargetUp }) => !wasTargetUp);
+    if (hiddenJobs.some(({ unit }) => this.#stoppedDaemons.includes(unit))) return true;
     return this.#includesRequest(hiddenJobs, await this.#keepStopJobs(hiddenJobs, stoppedAt));
   }
 
@@ -112,6 +115,7 @@ export class StopOriginTracker {
     const further = seen.filter(({ id }) => id > first.id);
     const stops = await this.#keepStopJobs(further, stoppedAt);
     this.#jobs = this.#jobs.filter(job => !seen.includes(job));
+    this.#stoppedDaemons = this.#daemons.filter(daemon => [first, ...further].some(({ unit }) => unit === daemon));
     return this.#includesRequest(further, [first, ...stops]);
   }
 
@@ -126,9 +130,10 @@ export class StopOriginTracker {
     });
   }
 
+  /** The job of an idle unit may be a start that systemd has skipped. */
   async #keepStopJobs(jobs: readonly SeenJob[], stoppedAt: Milliseconds): Promise<SeenJob[]> {
     const areStops = await Promise.all(jobs.map(job => this.#mayBeStopJob(job, stoppedAt)));
-    return jobs.filter((_, index) => areStops[index]);
+    return jobs.filter(({ wasIdle }, index) => !wasIdle && areStops[index]);
   }
 
   /** systemd numbers the job of the unit that somebody has named before the jobs that follow from it. */

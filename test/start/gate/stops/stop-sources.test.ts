@@ -4,13 +4,13 @@ import { stopMarkerName } from '../../../../src/start/gate/stops/stop-markers.ts
 import { musterWaitingTarget } from '../../../../src/system/muster-units.ts';
 import { lateBy, needs, startsOfAll, waitsForData } from '../support/boot.ts';
 
-function stopAtNextStartOfTarget({ world }: Awaited<ReturnType<typeof lateBy>>, stopped: string): void {
+function stopAtNextStartOfTarget({ world }: Awaited<ReturnType<typeof lateBy>>, ...stopped: string[]): void {
   const { systemd, host } = world;
   const start = systemd.start.bind(systemd);
   const spy = vi.spyOn(systemd, 'start').mockImplementation(async unit => {
     if (unit === musterWaitingTarget) {
       spy.mockRestore();
-      systemd.administrator.stop(stopped);
+      for (const name of stopped) systemd.administrator.stop(name);
       await host.clock.sleep(10, new AbortController().signal);
     }
     return start(unit);
@@ -99,6 +99,25 @@ describe('with a requirement for each daemon', () => {
     node.systemctl(10_000, 'stop', store.name);
     node.systemctl(15_000, 'start', store.name, route.name);
     expect((await node.run('up')).code).toBe(given.code);
+  });
+
+  test('a skipped start of a requirement does not excuse the stop of corosync', async () => {
+    const skipped = { name: route.name, starts: [{ takes: 0, ends: 'condition-unmet' }] } as const;
+    const node = await lateBy(60_000, { enabled: [store], units: [skipped], daemons });
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(10_005, 'start', route.name);
+    node.systemctl(10_010, 'stop', corosync);
+    node.systemctl(15_000, 'start', store.name);
+    expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([3, []]);
+  });
+
+  test('a second requirement does not excuse the stop of a daemon that has lost its job already', async () => {
+    const pacemakerNeedsBoth = { pacemaker: { requires: [corosync, store.name, route.name] } };
+    const node = await lateBy(60_000, { enabled: [store, route], daemons: pacemakerNeedsBoth });
+    node.at(5000, () => stopAtNextStartOfTarget(node, route.name, pacemaker));
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(15_000, 'start', store.name, route.name);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
   });
 });
 
