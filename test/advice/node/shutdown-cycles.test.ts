@@ -15,6 +15,7 @@ function findCyclesWith(web: FakeUnit, order = `After=${pacemaker}`): Promise<Cl
   const systemd = fakeSystemd({
     [pacemaker]: running,
     [docker]: { ...running, after: [pacemaker] },
+    'failed.service': { ...resource, activeState: 'failed' },
     'web.service': web,
   });
   const ports = { systemd, files: files({ [generatedDropInPath(docker)]: order }) };
