@@ -10,6 +10,7 @@ function createManager() {
   const referenced = new Set<string>();
   let lastId = 0;
   let heldCalls: (() => void)[] | undefined;
+  let releaseError: string | undefined;
   const answers: Readonly<Record<string, (unit: string) => readonly unknown[]>> = {
     StartUnit: () => [`/org/freedesktop/systemd1/job/${(lastId += 1)}`],
     Get: () => [{ value: [lastId, ''] }],
@@ -32,7 +33,9 @@ function createManager() {
     send({ member, body }: BusCall, settle: (end: BusCallResult) => void = () => undefined) {
       const deliver = (): void =>
         settle({ kind: 'reply', sender: ':1.0', body: answers[member]?.(String(body[0])) ?? [] });
-      if (member === 'UnrefUnit' && heldCalls) heldCalls.push(deliver);
+      if (member === 'UnrefUnit' && releaseError)
+        settle({ kind: 'error', sender: ':1.0', refused: { error: releaseError, message: releaseError } });
+      else if (member === 'UnrefUnit' && heldCalls) heldCalls.push(deliver);
       else deliver();
     },
     ask: () => Promise.reject(new Error('these tests follow no job of others')),
@@ -57,6 +60,9 @@ function createManager() {
     delayReleases: () => {
       heldCalls = [];
       return () => heldCalls?.splice(0).forEach(deliver => deliver());
+    },
+    refuseReleases: (error: string) => {
+      releaseError = error;
     },
     loseConnection: () => {
       manager.isConnected = false;
@@ -95,6 +101,25 @@ test('a new reference waits until the bus has taken the release of the old one',
   await endFirst();
   await start('store.service');
   deliverReleases();
+  expect([...referenced]).toEqual(['store.service']);
+});
+
+test('a denied release brings no second reference', async () => {
+  const { referenced, start, refuseReleases } = createManager();
+  refuseReleases('AccessDenied');
+  const endFirst = await start('store.service');
+  await endFirst();
+  await start('store.service');
+  expect([...referenced]).toEqual(['store.service']);
+});
+
+test.each(['NotReferenced', 'NoSuchUnit', 'UnitMasked'])('after %s, a request gets a new reference', async error => {
+  const { referenced, start, refuseReleases } = createManager();
+  refuseReleases(error);
+  const endFirst = await start('store.service');
+  referenced.clear();
+  await endFirst();
+  await start('store.service');
   expect([...referenced]).toEqual(['store.service']);
 });
 
