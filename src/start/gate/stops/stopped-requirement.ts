@@ -113,25 +113,31 @@ export async function findCausesOfStop(
   const readUnit = createCachedUnitReader(systemd);
   const { dependencies, bound, group } = await findPossibleCausesOfStop(unit, readUnit);
   const isCause = async (other: UnitFacts): Promise<boolean> => {
-    const isBound = bound.includes(other.name);
     const marker = watched.includes(other.name) ? await readUnit(stopMarkerName(other.name)) : undefined;
-    if (!isRecordOf(stoppedAt, marker))
-      return isBound ? !wasUpAround(other, stoppedAt) : hasStoppedAroundOrAfter(other, stoppedAt);
-
-    // The marker of a dependency stops before that of the unit, unless the two stop each other.
-    const isRequestedLater = marker.activeExitAt > stoppedAt && !group.includes(other.name);
-    if (!isRequestedLater && hasStoppedAroundOrAfter(marker, stoppedAt) && !isUpSince(marker, stoppedAt)) return true;
-    if (!isBound || wasUpAround(other, stoppedAt)) return false;
-    const hasRunUntilRequest = isRequestedLater && other.activeExitAt > stoppedAt;
+    const request = classifyLastRequest(marker, stoppedAt, group.includes(other.name));
+    if (request === 'same-stop') return true;
+    if (!bound.includes(other.name)) return request === 'unknown' && hasStoppedAroundOrAfter(other, stoppedAt);
+    if (wasUpAround(other, stoppedAt)) return false;
+    const hasRunUntilRequest = request === 'later' && other.activeExitAt > stoppedAt;
     return !hasRunUntilRequest || (await hasRestartedByItself(other.name, systemd));
   };
   const areCauses = await Promise.all(dependencies.map(isCause));
   return dependencies.filter((_, index) => areCauses[index]);
 }
 
-/** A marker may have started too late. systemd also forgets the times of a stopped one that its unit does not want. */
-function isRecordOf(time: Milliseconds, marker: UnitFacts | undefined): marker is UnitFacts {
-  return marker !== undefined && (isUpSince(marker, time) || marker.activeExitAt > 0);
+/** Says what the stop marker of a dependency shows for a stop of the unit at this time. */
+function classifyLastRequest(
+  marker: UnitFacts | undefined,
+  stoppedAt: Milliseconds,
+  doStopEachOther: boolean,
+): 'same-stop' | 'later' | 'none' | 'unknown' {
+  if (marker === undefined) return 'unknown';
+  if (isUp(marker) && marker.activeEnterAt < stoppedAt) return 'none';
+  // The marker may have started too late. systemd also forgets the times of a stopped one that its unit does not want.
+  if (marker.activeExitAt === 0) return 'unknown';
+  // The marker of a dependency stops before that of the unit, unless the two stop each other.
+  if (marker.activeExitAt > stoppedAt && !doStopEachOther) return 'later';
+  return hasStoppedAroundOrAfter(marker, stoppedAt) ? 'same-stop' : 'none';
 }
 
 /** Each restart after a crash restarts the marker too, and overwrites the time of the first crash. */
@@ -168,10 +174,6 @@ async function findPossibleCausesOfStop(unit: string, readUnit: UnitFactsReader)
 /** systemd stops only a bound unit that has started. But a stop may just have ended the wait for a missing device. */
 function listEffectiveBindings({ bindsTo, stopPropagatedFrom, inactiveExitAt }: UnitFacts): string[] {
   return [...bindsTo, ...stopPropagatedFrom].filter(unit => inactiveExitAt > 0 || unit.endsWith('.device'));
-}
-
-function isUpSince(unit: UnitFacts, time: Milliseconds): boolean {
-  return isUp(unit) && unit.activeEnterAt < time;
 }
 
 function wasUpAround(unit: UnitFacts, time: Milliseconds): boolean {
