@@ -185,8 +185,8 @@ src/start/gate/stops/stopped-requirement.ts:
     becomes: 'true'
   lost-device-holds:
     means: the loss of a device counts as a stop of its mount
-    code: '[...dependencies, ...markers].some(isCause)'
-    becomes: 'false'
+    code: causes.length === 0
+    becomes: 'true'
 
 src/start/gate/stops/last-start.ts:
   test: test/start/gate/stops/last-start.test.ts
