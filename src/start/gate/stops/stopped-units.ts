@@ -201,8 +201,7 @@ export async function parkUnitsThatLostTheirJob(
     if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
 
     const isUnrequested = isRolledBack || (await hasServiceLostUnwatchedUnit(entry, watched, readUnit));
-    const isSpared = stopsWithCluster && (await hasStopSparedDaemonsOf(entry.unit, readUnit, ports.systemd));
-    const sources = isSpared ? targets.filter(target => target !== musterWaitingTarget) : targets;
+    const sources = await omitStopOfOtherDaemon(entry.unit, targets, readUnit, ports.systemd);
     if (isUnrequested || (await wasStopOnlyPropagated(entry.unit, sources, ports.systemd))) propagated.push(entry.unit);
     // A unit that stops with the cluster must not start without it, although other parked units may.
     const role = stopsWithCluster && !['own', 'beyond'].includes(entry.role) ? 'needs' : entry.role;
@@ -213,13 +212,20 @@ export async function parkUnitsThatLostTheirJob(
 }
 
 /** muster-waiting.target also shows a stop of pacemaker, which does not reach a unit that requires only corosync. */
-async function hasStopSparedDaemonsOf(unit: string, readUnit: UnitFactsReader, systemd: Systemd): Promise<boolean> {
+async function omitStopOfOtherDaemon(
+  unit: string,
+  targets: readonly string[],
+  readUnit: UnitFactsReader,
+  systemd: Systemd,
+): Promise<readonly string[]> {
+  if (!targets.includes(musterWaitingTarget)) return targets;
   const sources = await findReachableUnits([unit], readUnit, listStopPropagatingDependencies);
   const daemons = await systemd.list(clusterDaemonUnits.filter(daemon => sources.has(daemon)));
-  if (!daemons.every(hasQueuedStartJob)) return false;
+  if (!daemons.every(hasQueuedStartJob)) return targets;
   // A request may have given a stopped daemon a new job.
   const { activeEnterAt: requestedAt } = await systemd.unit(startRequestedTarget);
-  return !(await isInThisBoot(requestedAt, systemd));
+  if (await isInThisBoot(requestedAt, systemd)) return targets;
+  return targets.filter(target => target !== musterWaitingTarget);
 }
 
 /** muster waits so that the services of the file outlast a device or a network that comes and goes. */
