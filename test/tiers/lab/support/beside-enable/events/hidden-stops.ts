@@ -137,7 +137,11 @@ function restartedDependencyIn(phase: Phase): Life {
     files: unitFiles(requirementsOfPacemaker),
     events: [
       keepsDown('stays down after a restart below it', 'systemctl stop store; systemctl restart link'),
-      keepsDown('stays down despite an earlier restart', 'systemctl restart link; systemctl stop store'),
+      // The start waits for the restart of store, which would fail if the stop interrupted it.
+      keepsDown(
+        'stays down despite an earlier restart',
+        'systemctl restart link; systemctl start store; systemctl stop store',
+      ),
     ],
   };
 }
