@@ -48,7 +48,7 @@ export class StopOriginTracker {
   #jobs: SeenJob[] = [];
   #latestStop: { readonly at: Milliseconds; readonly isRequest: boolean } | undefined;
   /** The daemons that the latest stop has left without a job, so that no further stop can be passed on to them. */
-  #stoppedDaemons: readonly string[] = [];
+  #daemonsWithoutJob: readonly string[] = [];
   #followsSince: Milliseconds = Infinity;
 
   constructor(context: RunContext, signal: AbortSignal) {
@@ -96,7 +96,7 @@ export class StopOriginTracker {
   async hasHiddenRequestFollowed(stoppedAt: Milliseconds): Promise<boolean> {
     if (this.#latestStop?.at !== stoppedAt) return false;
     const hiddenJobs = this.#jobs.filter(({ wasTargetUp }) => !wasTargetUp);
-    if (hiddenJobs.some(({ unit }) => this.#stoppedDaemons.includes(unit))) return true;
+    if (hiddenJobs.some(({ unit }) => this.#daemonsWithoutJob.includes(unit))) return true;
     return this.#includesRequest(hiddenJobs, await this.#keepStopJobs(hiddenJobs, stoppedAt));
   }
 
@@ -115,7 +115,7 @@ export class StopOriginTracker {
     const further = seen.filter(({ id }) => id > first.id);
     const stops = await this.#keepStopJobs(further, stoppedAt);
     this.#jobs = this.#jobs.filter(job => !seen.includes(job));
-    this.#stoppedDaemons = this.#daemons.filter(daemon => [first, ...further].some(({ unit }) => unit === daemon));
+    this.#daemonsWithoutJob = this.#daemons.filter(daemon => [first, ...further].some(({ unit }) => unit === daemon));
     return this.#includesRequest(further, [first, ...stops]);
   }
 
