@@ -29,7 +29,7 @@ export async function readInstalledStopOrder(files: Pick<FileSystemPort, 'read'>
 }
 
 export async function readGeneratedOrder(unit: string, files: Pick<FileSystemPort, 'read'>): Promise<string[]> {
-  const text = await files.read(generatedDropInPath(unit)).catch(logError);
+  const text = await files.read(generatedDropInPath(unit));
   return text?.match(/(?<=^After=)\S+/gm) ?? [];
 }
 

@@ -63,8 +63,8 @@ test('the helpers of an NFS server leave the order with it', async () => {
   ]);
 });
 
-test('a drop-in that cannot be read orders nothing', async () => {
-  expect(await readInstalledStopOrder(files({ [dropIn]: new Error('EACCES') }))).toEqual([]);
+test('a drop-in that cannot be read does not pass for an empty one', async () => {
+  await expect(readInstalledStopOrder(files({ [dropIn]: new Error('EACCES') }))).rejects.toThrow('EACCES');
 });
 
 test('a line of the drop-in that is commented out orders nothing', async () => {

@@ -2,10 +2,12 @@
 import { createNodeFacts } from '../../../advice/checks/node-facts.ts';
 import { checkRunningNode } from '../../../advice/checks/run.ts';
 import { runCheckWithTimeout } from '../../../advice/checks/time-limit.ts';
+import { createNotCheckedResult, emptyClusterCheckResult } from '../../../advice/cluster/obstacles.ts';
 import { mixedNodeRolesRemedy } from '../../../advice/file/unlisted-daemons.ts';
 import { storeAndCarryOverObstacles } from '../../../advice/next-boot/stored-alarms.ts';
 import { findCrashLoops } from '../../../advice/node/crash-loops.ts';
 import { findShutdownCycles } from '../../../advice/node/shutdown-cycles.ts';
+import type { ClusterCheckResult } from '../../../advice/resources/check-resources.ts';
 import { readExitReasonFromLog } from '../../../cluster/logs/unit-log.ts';
 import { findAbandonedDlmLockspace } from '../../../cluster/storage/dlm.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
@@ -54,7 +56,7 @@ export async function inspectDaemons(
     isUser ? [] : inspectFailedUnits(units, ports),
     isUser ? undefined : findAbandonedDlmLockspace(ports.files),
     config ? findCrashLoops(config, ports) : [],
-    config ? findShutdownCycles(createNodeFacts(config, ports, { signal })) : [],
+    checkShutdownCycles(config, inspection),
     ...units.map(unit => inspectDaemon(unit, config, inspection)),
   ]);
 
@@ -71,16 +73,30 @@ export async function inspectDaemons(
   const standing = mayUpdateAlarms(checks, inspection)
     ? await storeAndCarryOverObstacles('cluster', byCheck, ports.files)
     : [];
+  const ofUnits = [...crashLoops, ...failedUnitObstacles, ...cycles.obstacles];
+  const unfinished = [...failures, ...(cycles.failures ?? [])];
 
   return {
     ...resources,
-    unchecked: failures.map(({ subject, failure = '' }) => ({ subject, reason: failure })),
+    unchecked: unfinished.map(({ subject, failure = '' }) => ({ subject, reason: failure })),
     bootUnit,
     daemons: checks.map(({ daemon }) => daemon),
     finished: checks.filter(({ isFinished }) => isFinished).map(({ daemon }) => daemon.unit),
     cluster: mergeClusterFacts(checks),
-    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...crashLoops, ...failedUnitObstacles, ...cycles],
+    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...ofUnits],
   };
+}
+
+/** An error costs only this check, and not the whole status. */
+async function checkShutdownCycles(
+  config: Config | undefined,
+  { ports, signal }: StatusCheckContext,
+): Promise<ClusterCheckResult> {
+  if (config === undefined) return emptyClusterCheckResult;
+  return findShutdownCycles(createNodeFacts(config, ports, { signal })).then(
+    obstacles => ({ ...emptyClusterCheckResult, obstacles }),
+    (error: unknown) => createNotCheckedResult('ordering cycles at shutdown', error),
+  );
 }
 
 /**

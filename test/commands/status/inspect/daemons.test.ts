@@ -1,6 +1,7 @@
 /** What `muster status` learns from systemd, the daemons and the kernel. */
 import { describe, expect, test, vi } from 'vitest';
 import type { StatusDocument } from '../../../../src/commands/status/output/json-and-metrics.ts';
+import { generatedDropInPath } from '../../../../src/system/muster-units.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { node, oneFile, type CliNode } from '../../support/node.ts';
 import { stoppedResource } from '../support/view.ts';
@@ -164,6 +165,18 @@ describe('a check of the running node that does not finish', () => {
     expect((await busy.run('status', '--check')).out).toMatch(/^MUSTER OK .*; not checked: what the resources need\n/);
     expect((await busy.run('status')).out).toContain('not checked: what the resources need (no answer within 8s)');
     expect((await statusOf(busy)).unchecked).toHaveLength(1);
+  });
+
+  test('is named if it cannot read the order of a later service', async () => {
+    const file = 'version: 1\nservices: [corosync, pacemaker, agent]\n';
+    const machine = node({ file, units: [{ name: 'agent.service' }] });
+    await machine.run('up');
+    const { files } = machine.world.host;
+    const read = files.read.bind(files);
+    vi.spyOn(files, 'read').mockImplementation((path, ...rest) =>
+      path === generatedDropInPath('agent.service') ? Promise.reject(new Error('EIO')) : read(path, ...rest),
+    );
+    expect((await statusOf(machine)).unchecked).toEqual([{ subject: 'ordering cycles at shutdown', reason: 'EIO' }]);
   });
 
   test('leaves its obstacle until it has finished', async () => {
