@@ -30,7 +30,7 @@ interface SeenJob {
   readonly unit: string;
   readonly id: number;
   readonly at: Milliseconds;
-  /** True if the unit had been down without a job for a while, so that no stop of another unit can have reached it. */
+  /** True if the unit had been down without a job, so that no stop of another unit can have reached it. */
   readonly wasIdle: boolean;
   readonly wasInactive: boolean;
   /** False if the target was down already, so that it cannot show a stop by this job. */
@@ -47,8 +47,6 @@ export class StopOriginTracker {
   /** The latest jobs that may belong to a stop which is not judged yet. Signals omit the type of a job. */
   #jobs: SeenJob[] = [];
   #latestStop: { readonly at: Milliseconds; readonly isRequest: boolean } | undefined;
-  /** The daemons that the latest stop has left without a job, so that no further stop can be passed on to them. */
-  #daemonsWithoutJob: readonly string[] = [];
   #followsSince: Milliseconds = Infinity;
 
   constructor(context: RunContext, signal: AbortSignal) {
@@ -96,7 +94,6 @@ export class StopOriginTracker {
   async hasHiddenRequestFollowed(stoppedAt: Milliseconds): Promise<boolean> {
     if (this.#latestStop?.at !== stoppedAt) return false;
     const hiddenJobs = this.#jobs.filter(({ wasTargetUp }) => !wasTargetUp);
-    if (hiddenJobs.some(({ unit }) => this.#daemonsWithoutJob.includes(unit))) return true;
     return this.#includesRequest(hiddenJobs, await this.#keepStopJobs(hiddenJobs, stoppedAt));
   }
 
@@ -115,7 +112,6 @@ export class StopOriginTracker {
     const further = seen.filter(({ id }) => id > first.id);
     const stops = await this.#keepStopJobs(further, stoppedAt);
     this.#jobs = this.#jobs.filter(job => !seen.includes(job));
-    this.#daemonsWithoutJob = this.#daemons.filter(daemon => [first, ...further].some(({ unit }) => unit === daemon));
     return this.#includesRequest(further, [first, ...stops]);
   }
 
@@ -172,6 +168,7 @@ export class StopOriginTracker {
     let changedAt = ports.clock.now();
     // A queued job shows again after a try-restart, which adds a job that does nothing.
     let latestId = before?.job?.id ?? 0;
+    let latestJobAt = -Infinity;
     const onChange = (state: UnitState) => {
       const { job } = state;
       const at = ports.clock.now();
@@ -179,10 +176,12 @@ export class StopOriginTracker {
       if (job && job.id > latestId) {
         const recentJobs = this.#jobs.filter(old => old.at > at - 10 * sameStopWindowMs);
         const wasInactive = isInactive(before);
-        // A stop first cancels the job that it replaces.
-        const wasIdle = wasInactive && before?.job === undefined && at > changedAt + sameStopWindowMs;
+        // A stop first cancels the start job that it replaces. Such a job has waited, unlike an earlier stop.
+        const mayReplaceJob = at <= changedAt + sameStopWindowMs && changedAt > latestJobAt + sameStopWindowMs;
+        const wasIdle = wasInactive && before?.job === undefined && !mayReplaceJob;
         this.#jobs = [...recentJobs, { unit, id: job.id, at, wasIdle, wasInactive, wasTargetUp: isUp(target) }];
         latestId = job.id;
+        latestJobAt = at;
       }
 
       const harmless = findHarmlessJob(before, state, target);

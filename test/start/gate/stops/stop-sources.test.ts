@@ -37,6 +37,14 @@ describe('a unit that pacemaker requires', () => {
     expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [60_300]]);
   });
 
+  test('can be stopped for a repair after an isolate has queued the jobs again', async () => {
+    const node = await lateBy(200_000, options);
+    node.at(120_000, () => node.isolate());
+    node.systemctl(122_000, 'stop', store.name);
+    node.systemctl(130_000, 'start', store.name);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [200_300]]);
+  });
+
   test('can be stopped for a repair before muster has begun', async () => {
     const node = await lateBy(60_000, options);
     node.systemctl(1000, 'stop', store.name);
@@ -117,6 +125,29 @@ describe('with a requirement for each daemon', () => {
     node.at(5000, () => stopAtNextStartOfTarget(node, route.name, pacemaker));
     node.systemctl(10_000, 'stop', store.name);
     node.systemctl(15_000, 'start', store.name, route.name);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  });
+
+  test.each([
+    { delay: 250, daemon: pacemaker, stopTakes: 0 },
+    { delay: 500, daemon: pacemaker, stopTakes: 0 },
+    { delay: 900, daemon: corosync, stopTakes: 2000 },
+    { delay: 1300, daemon: corosync, stopTakes: 2000 },
+  ])('a stop of $daemon counts $delay ms after the first, behind a second requirement', async given => {
+    const node = await lateBy(60_000, { enabled: [store, { ...route, stopTakes: given.stopTakes }], daemons });
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(10_000 + given.delay, 'stop', route.name);
+    node.systemctl(10_005 + given.delay, 'stop', given.daemon);
+    node.systemctl(20_000, 'start', store.name, route.name);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  });
+
+  test('a stop that muster has dismissed along with the first does not excuse a later one of pacemaker', async () => {
+    const node = await lateBy(60_000, { enabled: [store, route], daemons });
+    node.at(5000, () => stopAtNextStartOfTarget(node, route.name));
+    node.systemctl(10_000, 'stop', store.name);
+    node.systemctl(10_700, 'stop', pacemaker);
+    node.systemctl(20_000, 'start', store.name, route.name);
     expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
   });
 });
