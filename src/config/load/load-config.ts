@@ -120,10 +120,10 @@ function sortByFile(diagnostics: readonly ConfigDiagnostic[], paths: readonly st
  */
 export async function detectOptionalServices(files: LoadConfigOptions['files']): Promise<DetectedOptionalServices> {
   const getUnitFileType = (root: string, unit: string) => files.type(`${root}/systemd/system/${unit}`).catch(logError);
-  const roots = ['/usr/lib', '/usr/local/lib', '/etc', '/lib'];
   const isInstalled = async (unit: string) => {
-    const types = await Promise.all(roots.map(root => getUnitFileType(root, unit)));
-    return types.some(Boolean);
+    const types = await Promise.all(['/usr/lib', '/etc', '/lib'].map(root => getUnitFileType(root, unit)));
+    // /usr/local comes last, because it may be on a server that hangs.
+    return types.some(Boolean) || (await getUnitFileType('/usr/local/lib', unit)) !== undefined;
   };
 
   const [corosyncConf, hasPacemakerUnit, hasPcsdUnit, pcsdTypeInEtc] = await Promise.all([

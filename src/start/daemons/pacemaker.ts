@@ -1,5 +1,6 @@
 /** Checks whether pacemaker is ready, by asking crm_mon about this node. */
 import { queryCrmMon, queryLocalNodeName, type CrmMonStatus } from '../../cluster/pacemaker/crm-mon.ts';
+import { timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Ports } from '../../system/ports.ts';
@@ -20,6 +21,8 @@ const intervalPerNodeMs: Milliseconds = 16;
 const maxIntervalMs: Milliseconds = 5000;
 /** muster reuses the last answer of crm_mon while pacemaker's log is unchanged, but for no longer than this. */
 const maxCacheAgeMs: Milliseconds = 2000;
+/** The log only saves runs of crm_mon, so a /var/log that hangs must not delay the check. */
+const logTimeoutMs: Milliseconds = 500;
 
 /**
  * pacemaker is ready when this node is `online`, not `pending` and not `unclean`, and there is a DC, according to
@@ -44,7 +47,7 @@ export function createPacemakerReadinessCheck(ports: Pick<Ports, 'clock' | 'comm
     },
     async check(signal) {
       const at = ports.clock.now();
-      const readingLog = isLogUnchanged();
+      const readingLog = isLogUnchanged(signal);
       // The first result is never reused, so crm_mon need not wait for the time of the log then.
       const isUnchanged = !isFirst && (await readingLog);
       if (isUnchanged && last && at - last.at < maxCacheAgeMs) return last.result;
@@ -79,12 +82,23 @@ export function createPacemakerReadinessCheck(ports: Pick<Ports, 'clock' | 'comm
  * because pacemaker logs each change of the cluster state at once, whereas a daemonised crm_mon lags by 1.75 s. The
  * function stays false until the log has grown once, because pacemaker may log elsewhere or not at all.
  */
-function createLogChangeTracker({ files }: Pick<Ports, 'files'>): () => Promise<boolean> {
+function createLogChangeTracker({
+  clock,
+  files,
+}: Pick<Ports, 'clock' | 'files'>): (signal: AbortSignal) => Promise<boolean> {
   let last: Milliseconds | undefined;
   let grows = false;
+  let hasHung = false;
 
-  return async () => {
-    const entry = await files.entry('/var/log/pacemaker/pacemaker.log').catch(logError);
+  return async signal => {
+    if (hasHung) return false;
+    const reading = files.entry('/var/log/pacemaker/pacemaker.log');
+    const entry = await withTimeout(reading, logTimeoutMs, clock, signal).catch(logError);
+    if (entry === timedOut) {
+      hasHung = true;
+      return false;
+    }
+
     const isLogUnchanged = entry?.modifiedAt === last;
     grows ||= last !== undefined && !isLogUnchanged;
     last = entry?.modifiedAt;

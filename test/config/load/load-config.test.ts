@@ -1,6 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { formatConfigDiagnostics } from '../../../src/config/errors/format-diagnostics.ts';
-import { loadConfig, type LoadConfigResult } from '../../../src/config/load/load-config.ts';
+import { detectOptionalServices, loadConfig, type LoadConfigResult } from '../../../src/config/load/load-config.ts';
 import { memoryFiles, type MemoryEntry } from '../support/memory-files.ts';
 
 const main = '/etc/muster/muster.yaml';
@@ -146,6 +146,16 @@ describe('a file that cannot be read', () => {
   it('is reported as too large instead of being truncated', async () => {
     expect(codes(await load({ [main]: { text: `${valid}# ${'é'.repeat(600_000)}` } }))).toEqual(['too-large']);
   });
+});
+
+it('looks into /usr/local only for a unit that the other folders lack, because it may hang', async () => {
+  const files = memoryFiles({
+    '/usr/lib/systemd/system/pacemaker.service': { text: '' },
+    '/usr/local/lib/systemd/system/pcsd.service': { text: '' },
+  });
+  const type = vi.spyOn(files, 'type');
+  expect(await detectOptionalServices(files)).toMatchObject({ pcsd: true, lacksPacemaker: false });
+  expect(type).not.toHaveBeenCalledWith('/usr/local/lib/systemd/system/pacemaker.service');
 });
 
 function load(files: Readonly<Record<string, MemoryEntry>>, file?: string): Promise<LoadConfigResult> {

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { crmMonCommand, parseCrmMonOutput } from '../../../../src/cluster/pacemaker/crm-mon.ts';
 import { createPacemakerReadinessCheck, evaluateNodeReadiness } from '../../../../src/start/daemons/pacemaker.ts';
 import type { CommandResult, Ports } from '../../../../src/system/ports.ts';
@@ -114,6 +114,15 @@ test('an unanswered query is repeated even if the log is unchanged', async () =>
     stdout: '<pacemaker-result><nodes><node name="n1" online="false"/></nodes></pacemaker-result>',
   });
   expect((await look()).reason).not.toBe(failed.reason);
+});
+
+test('a log that hangs delays only the first check, and muster reads it no more', async () => {
+  const { readiness, clock, files } = pacemakerWith(['<node name="n1" online="false"/>']);
+  const entry = vi.spyOn(files, 'entry').mockImplementation(() => new Promise(() => undefined));
+  const look = () => clock.run(readiness.check(new AbortController().signal));
+  const began = clock.now();
+  expect([await look(), await look()]).toMatchObject([{ reasonCode: 'no-dc' }, { reasonCode: 'no-dc' }]);
+  expect([clock.now() - began, entry.mock.calls.length]).toEqual([500, 1]);
 });
 
 function pacemakerWith(nodes: readonly string[]) {
