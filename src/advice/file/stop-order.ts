@@ -8,7 +8,6 @@ import {
   pacemakerRemote,
 } from '../../cluster/unit-names.ts';
 import { listUnitsToStopAfterPacemaker } from '../../config/prerequisite-units.ts';
-import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { DependencyPathsByUnit } from '../../lib/graph.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
@@ -137,7 +136,7 @@ async function describeCyclesThroughResources(node: NodeFacts): Promise<string[]
 
 /** Returns the id of a resource through which this service would close a cycle, if it had After= on pacemaker. */
 export async function findResourceOrderedAfter(service: string, node: NodeFacts): Promise<string | undefined> {
-  const cib = await node.cib().catch(logError);
+  const cib = await node.cib();
   const resourceByUnit = await findUnitsOfResources(cib?.resources ?? [], node.unit);
   const [unit = ''] = (await findUnitsOrderedAfter([service], [...resourceByUnit.keys()], node)).keys();
   return resourceByUnit.get(unit);
@@ -162,9 +161,9 @@ async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts):
   ]);
 }
 
+/** The running resources count too, because cib.xml may be damaged or outdated, and a remote node has none. */
 async function readResourceUnits(node: NodeFacts): Promise<string[]> {
-  const running = node.services.includes(pacemakerRemote) ? await readRunningResourceUnits(node.files) : [];
-  return [...(await readUnitsStartedByPacemaker(node)), ...running];
+  return [...(await readUnitsStartedByPacemaker(node)), ...(await readRunningResourceUnits(node.files))];
 }
 
 /** True if systemd has loaded the unit, or if it is a mount, which can be active without a unit file. */

@@ -30,7 +30,7 @@ function listUnitsStartedAhead(unit: UnitFacts): string[] {
   return isUp(unit) ? [] : listPulledInUnits(unit).filter(other => unit.after.includes(other));
 }
 
-/** pacemaker gives a unit this drop-in while it runs as a resource. A remote node has no CIB, and so no other sign. */
+/** pacemaker gives a unit this drop-in while it runs as a resource. */
 export async function readRunningResourceUnits(files: Pick<FileSystemPort, 'list' | 'read'>): Promise<string[]> {
   const folders = ((await files.list('/run/systemd/system')) ?? []).filter(name => name.endsWith('.d'));
   return await flatMapAsync(folders, async folder => {

@@ -22,6 +22,7 @@ import {
   timeSyncDaemonUnits,
 } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { isRejoinGuardConfigured, rejoinGuardUnit } from '../../start/rejoin/crash-records.ts';
 import {
@@ -183,9 +184,18 @@ async function findFutureSuccessors(unit: string, node: NodeFacts): Promise<stri
   const successors = isAfterBoot ? [] : ['multi-user.target'];
   const teardown = await findTeardownToStopAfterPacemaker(node);
   const precedesStopOrder = (await findUnitsOrderedAfter([unit], teardown, node)).size > 0;
-  if (precedesStopOrder || (await findResourceOrderedAfter(unit, node)))
-    successors.push(getResourceManagerUnit(node.config));
+  if (precedesStopOrder || (await mayPrecedeResource(unit, node))) successors.push(getResourceManagerUnit(node.config));
   return successors;
+}
+
+/** If muster cannot read the CIB, a service keeps its order after pacemaker, but gets no new one. */
+async function mayPrecedeResource(unit: string, node: NodeFacts): Promise<boolean> {
+  try {
+    return (await findResourceOrderedAfter(unit, node)) !== undefined;
+  } catch (error) {
+    logError(error);
+    return !(await readGeneratedOrder(unit, node.files)).includes(getResourceManagerUnit(node.config));
+  }
 }
 
 /**

@@ -16,6 +16,7 @@ import { findings } from '../support/start-findings.ts';
 
 const dropIn = generatedDropInPath(stopOrderTarget);
 const written = { [dropIn]: '# muster\n[Unit]\nAfter=store.service\n' };
+const resourceDropIn = '/run/systemd/system/store.service.d/50-pacemaker.conf';
 const store: FakeUnit = { unitFileState: 'enabled', wantedBy: ['multi-user.target'] };
 
 function facts(
@@ -46,6 +47,7 @@ test('a node without pacemaker has no resources to stop', async () => {
 
 test.each<[string, Record<string, FakeUnit>, Record<string, string>]>([
   ['has become a resource', {}, { [cibPath]: cib(primitive('store', 'systemd:store')) }],
+  ['runs as a resource, while cib.xml is damaged', {}, { [cibPath]: '', [resourceDropIn]: '[Unit]\n' }],
   ['comes after pacemaker now', { 'store.service': { ...store, after: ['pacemaker.service'] } }, {}],
 ])('a unit that %s leaves the order, and is reported while it is written there', async (_, units, content) => {
   const changed = facts(units, { ...written, ...content });

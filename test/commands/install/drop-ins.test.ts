@@ -271,6 +271,15 @@ test.each([
   expect(dropIns['muster-stop-order.target']).toBe(order);
 });
 
+test.each(['After=pacemaker', undefined])(
+  'with a damaged cib.xml, a later service keeps its order: %s',
+  async order => {
+    const content = { [cibPath]: '', [generatedDropInPath('app.service')]: order ? `${order}.service\n` : '' };
+    const dropIns = await written('services: [corosync, pacemaker, app]', { 'app.service': usual }, content);
+    expect(dropIns['app.service']).toBe(order);
+  },
+);
+
 test('a masked service keeps its lines', async () => {
   const content = {
     [generatedDropInPath('muster-gate.service')]: '[Unit]\nBefore=app.service\n',
