@@ -8,7 +8,7 @@ import {
 } from '../../cluster/corosync-conf.ts';
 import type { CrmMonStatus } from '../../cluster/pacemaker/crm-mon.ts';
 import { corosync } from '../../cluster/unit-names.ts';
-import { logError } from '../../lib/debug-log.ts';
+import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
 import type { ClusterObstacle, WarningCode } from '../../lib/messages/findings/findings.ts';
@@ -17,7 +17,7 @@ import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { probePeer } from '../../prerequisites/kinds/cluster/peers.ts';
 import { missingCarrierHint } from '../../prerequisites/kinds/network/link.ts';
 import { findMissingCarrier } from '../../prerequisites/shared/corosync/ring-addresses.ts';
-import { isCorosyncWaitingForAllNodes, runQuorumTool } from '../../start/daemons/corosync.ts';
+import { isCorosyncWaitingForAllNodes, notQuorateExitCode, runQuorumTool } from '../../start/daemons/corosync.ts';
 import { isRingPortClosed } from '../../start/daemons/peer-corosync.ts';
 import { countVotesAfterLeaving, type VotesAfterLeaving } from '../../start/stop/quorum-after-leaving.ts';
 import type { Ports } from '../../system/ports.ts';
@@ -72,11 +72,10 @@ export async function explainMissingPeers(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<ClusterObstacle[]> {
-  const queryVotes = async () => countVotesAfterLeaving(await runQuorumTool(ports, signal));
   const hasDcAndNoFencing = last?.dc !== undefined && last.toBeFenced.length === 0;
 
   for (let search = 1; ; search++) {
-    const votes = await queryVotes();
+    const votes = await queryVotes(ports, signal);
     if (!votes) return [];
 
     const isComplete = votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes;
@@ -87,10 +86,20 @@ export async function explainMissingPeers(
     const peerObstacle = isHealthy ? undefined : await searchPeers({ votes, view }, ports, signal);
 
     const found = [nodeObstacle, peerObstacle].filter(obstacle => obstacle !== undefined);
+    if (!peerObstacle || search === 2) return found;
     // Probing the missing peers takes seconds, in which a booting peer often joins. If the vote count has changed
     // meanwhile, muster checks once more.
-    if (!peerObstacle || search === 2 || (await queryVotes())?.totalVotes === votes.totalVotes) return found;
+    const later = await queryVotes(ports, signal).catch(logErrorAndUse(votes));
+    if (later?.totalVotes === votes.totalVotes) return found;
   }
+}
+
+/** Throws if corosync gives no answer, because that must not clear an alarm. */
+async function queryVotes(ports: Ports, signal: AbortSignal): Promise<VotesAfterLeaving | undefined> {
+  const result = await runQuorumTool(ports, signal);
+  const hasAnswered = result.exitCode === 0 || result.exitCode === notQuorateExitCode;
+  if (!hasAnswered) throw new Error('no answer from corosync-quorumtool');
+  return countVotesAfterLeaving(result);
 }
 
 async function searchPeers(

@@ -112,7 +112,9 @@ async function detectUnsavedCib({ commands, files }: Ports, signal: AbortSignal)
   if (!/Disabling (?:CIB )?disk writes/.test(log)) return undefined;
 
   const parseEpoch = (cib = '') => Number(/\sepoch="(\d+)"/.exec(cib)?.[1] ?? 0);
-  const live = parseEpoch(await query('cibadmin', '--query', '--xpath', '/cib', '--no-children'));
+  const liveCib = await query('cibadmin', '--query', '--xpath', '/cib', '--no-children');
+  if (!liveCib.includes('<cib')) throw new Error('no answer from cibadmin');
+  const live = parseEpoch(liveCib);
   if (parseEpoch(await files.read(cibPath, 4096)) >= live) return undefined;
 
   const effect = 'changes of the configuration are not saved';

@@ -1,5 +1,4 @@
 import { corosync, pacemaker } from '../../cluster/unit-names.ts';
-import { logError } from '../../lib/debug-log.ts';
 import type { ClusterObstacle } from '../../lib/messages/findings/findings.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
@@ -9,12 +8,15 @@ import type { FileSystemPort } from '../../system/ports.ts';
  */
 const minFreeBytes = 256 * 1024;
 
-/** True if the file system of `path` lacks space or inodes. Returns undefined if that cannot be read. */
+/** True if the file system of `path` lacks space or inodes. Returns undefined if the path is missing, or only for root. */
 export async function isFileSystemFull(
   path: string,
   files: Pick<FileSystemPort, 'space'>,
 ): Promise<boolean | undefined> {
-  const space = await files.space(path).catch(logError);
+  const space = await files.space(path).catch((error: unknown) => {
+    if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error;
+    return undefined;
+  });
   return space && (space.free < minFreeBytes || !space.hasInodes);
 }
 

@@ -256,6 +256,15 @@ describe('the configuration of pacemaker', () => {
     expect(await obstaclesOn(withEpochs(log, saved, 12), daemon)).toEqual([]);
   });
 
+  test('is not checked if cibadmin fails', async () => {
+    const machine = withEpochs(disabled, 9, 12);
+    machine.world.host.commands.answer(['cibadmin', '--query', '--xpath', '/cib', '--no-children'], { exitCode: 102 });
+    expect((await status(machine)).unchecked).toContainEqual({
+      subject: 'the disk of the daemons',
+      reason: 'no answer from cibadmin',
+    });
+  });
+
   test('is left out if its file system hangs', async () => {
     const machine = withEpochs(disabled, 9, 12);
     Object.assign(machine.world.ports.files, { space: () => new Promise(() => undefined) });
@@ -300,9 +309,12 @@ describe('a resource that has failed everywhere', () => {
 
 test.each([
   ['crm_mon', 'the resources'],
+  ['corosync-quorumtool', 'the peers'],
   ['journalctl', 'the disk of the daemons'],
 ])('if %s gives no answer, muster has not checked %s', async (program, subject) => {
-  const { ports, host } = among([], {}).world;
+  const machine = among([], {});
+  await machine.run('up');
+  const { ports, host } = machine.world;
   const run: typeof ports.commands.run = async (argv, options) => ({
     ...(await ports.commands.run(argv, options)),
     ...(argv[0] === program && { timedOut: true, exitCode: undefined, stdout: '' }),
@@ -310,5 +322,5 @@ test.each([
   const running = { units: ['corosync.service', 'pacemaker.service'], view: undefined };
   const slow = { ...ports, commands: { ...ports.commands, run } };
   const { failures: unchecked } = await host.clock.run(checkRunningNode(running, slow, new AbortController().signal));
-  expect(unchecked).toContainEqual(expect.objectContaining({ subject, failure: `no answer from ${program}` }));
+  expect(unchecked).toMatchObject([{ subject, failure: `no answer from ${program}` }]);
 });

@@ -14,3 +14,9 @@ it('a full disk is a warning that does not block the cluster', async () => {
   const found = await findFullDaemonDisk(['corosync.service'], files({ '/var/lib/corosync': 'full' }));
   expect(found).toMatchObject([{ code: 'disk-full', severity: 'warning', blocks: false }]);
 });
+
+it('a disk that cannot be read is not checked, unless only the rights of root are missing', async () => {
+  const failingWith = (code: string) => ({ space: () => Promise.reject(Object.assign(new Error(code), { code })) });
+  await expect(findFullDaemonDisk(['corosync.service'], failingWith('EIO'))).rejects.toThrow('EIO');
+  expect(await findFullDaemonDisk(['corosync.service'], failingWith('EACCES'))).toEqual([]);
+});

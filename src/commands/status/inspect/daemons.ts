@@ -51,12 +51,11 @@ export async function inspectDaemons(
   const listed = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
   const isListComplete = isUser || [corosync, pacemaker].every(daemon => listed.includes(daemon));
   const units = isListComplete ? listed : [...listed, ...(await findEnabledUnlistedDaemons(listed, ports.systemd))];
-  const [bootUnit, failedUnitObstacles, lockspace, crashLoops, cycles, ...checks] = await Promise.all([
+  const [bootUnit, failedUnitObstacles, lockspace, ofFile, ...checks] = await Promise.all([
     isUser ? undefined : inspectBootUnit(ports),
     isUser ? [] : inspectFailedUnits(units, ports),
     isUser ? undefined : findAbandonedDlmLockspace(ports.files),
-    config ? findCrashLoops(config, ports) : [],
-    checkShutdownCycles(config, inspection),
+    config ? checkUnitsOfFile(config, inspection) : emptyClusterCheckResult,
     ...units.map(unit => inspectDaemon(unit, config, inspection)),
   ]);
 
@@ -73,8 +72,7 @@ export async function inspectDaemons(
   const standing = mayUpdateAlarms(checks, inspection)
     ? await storeAndCarryOverObstacles('cluster', byCheck, ports.files)
     : [];
-  const ofUnits = [...crashLoops, ...failedUnitObstacles, ...cycles.obstacles];
-  const unfinished = [...failures, ...(cycles.failures ?? [])];
+  const unfinished = [...failures, ...(ofFile.failures ?? [])];
 
   return {
     ...resources,
@@ -83,20 +81,26 @@ export async function inspectDaemons(
     daemons: checks.map(({ daemon }) => daemon),
     finished: checks.filter(({ isFinished }) => isFinished).map(({ daemon }) => daemon.unit),
     cluster: mergeClusterFacts(checks),
-    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...ofUnits],
+    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...ofFile.obstacles, ...failedUnitObstacles],
   };
 }
 
-/** An error costs only this check, and not the whole status. */
-async function checkShutdownCycles(
-  config: Config | undefined,
-  { ports, signal }: StatusCheckContext,
-): Promise<ClusterCheckResult> {
-  if (config === undefined) return emptyClusterCheckResult;
-  return findShutdownCycles(createNodeFacts(config, ports, { signal })).then(
-    obstacles => ({ ...emptyClusterCheckResult, obstacles }),
-    (error: unknown) => createNotCheckedResult('ordering cycles at shutdown', error),
-  );
+/** An error costs only its own check, and not the whole status. */
+async function checkUnitsOfFile(config: Config, { ports, signal }: StatusCheckContext): Promise<ClusterCheckResult> {
+  const settle = (subject: string, search: Promise<ClusterObstacle[]>): Promise<ClusterCheckResult> =>
+    search.then(
+      obstacles => ({ ...emptyClusterCheckResult, obstacles }),
+      (error: unknown) => createNotCheckedResult(subject, error),
+    );
+  const results = await Promise.all([
+    settle('services that keep crashing', findCrashLoops(config, ports)),
+    settle('ordering cycles at shutdown', findShutdownCycles(createNodeFacts(config, ports, { signal }))),
+  ]);
+  return {
+    ...emptyClusterCheckResult,
+    obstacles: results.flatMap(({ obstacles }) => obstacles),
+    failures: results.flatMap(({ failures = [] }) => failures),
+  };
 }
 
 /**

@@ -7,8 +7,9 @@ import type { Config } from '../../../config/config.ts';
 import { summarizeConfigDiagnostics } from '../../../config/errors/diagnostic.ts';
 import { readLastValidConfig } from '../../../config/load/last-valid-copy.ts';
 import { defaultConfigPath, type LoadConfigResult } from '../../../config/load/load-config.ts';
-import { logErrorAndUse } from '../../../lib/debug-log.ts';
+import { logError, logErrorAndUse } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import { getErrorMessage } from '../../../lib/text/phrasing.ts';
 import { readLastRun } from '../../../report/history/store.ts';
 import type { Report } from '../../../report/json-report.ts';
 import type { NextBootVerdict } from '../../../report/next-boot-verdict.ts';
@@ -52,7 +53,8 @@ export async function gatherNodeStatus(
   const crashes = { count, most: config?.rejoin.maxUncleanBoots };
   const commands = {
     enable: await adaptCommandsToNode(buildEnableClusterCommand(config?.services ?? []), caller.host.files),
-    lastBoot: await adaptCommandsToNode(previousBootLogCommand, caller.host.files),
+    // Only the warning of crashes needs this, and /var/log may hang.
+    lastBoot: count > 0 ? await adaptCommandsToNode(previousBootLogCommand, caller.host.files) : previousBootLogCommand,
   };
   const stored = {
     host,
@@ -72,7 +74,7 @@ export async function gatherNodeStatus(
       config && !lastRun.running ? forecastIfRunning(config, inspection, forecast) : undefined,
       caller.bus === 'system' ? inspectWaitingUnits(ports) : noWaitingUnits,
     ]);
-    const laterFailure = ended && (await diagnoseFailureAfterRun(ended, units.daemons, inspection));
+    const laterFailure = ended && (await diagnoseFailureAfterRun(ended, units.daemons, inspection).catch(logError));
     const disabled = config && caller.usesBootFile && (await isClusterDisabled(config, ports));
     const live = {
       ...units,
@@ -119,11 +121,19 @@ async function withNeeds(
 async function withEvidence(view: StatusView, inspection: StatusCheckContext): Promise<StatusView> {
   if (assessNodeHealth(view).level === 'OK') return { ...view, failCounts: [] };
   const shown = view.daemons.map(({ unit }) => unit);
-  const [failed, isStopped] = await Promise.all([
-    inspectOtherFailedUnits(shown, inspection),
+  const [evidence, isStopped] = await Promise.all([
+    inspectOtherFailedUnits(shown, inspection).then(
+      failedUnits => ({ failedUnits }),
+      (error: unknown) => noteUnchecked(view, 'failed units', error),
+    ),
     isClusterStoppedOnPurpose(view, inspection.ports),
   ]);
-  return { ...view, failedUnits: failed, isStoppedOnPurpose: isStopped };
+  return { ...view, ...evidence, isStoppedOnPurpose: isStopped };
+}
+
+function noteUnchecked({ unchecked = [] }: StatusView, subject: string, error: unknown): Pick<StatusView, 'unchecked'> {
+  logError(error);
+  return { unchecked: [...unchecked, { subject, reason: getErrorMessage(error) }] };
 }
 
 /** Returns the report if its run belongs to this boot and has an outcome. */

@@ -2,6 +2,7 @@
 import { watch as watchFolder, type FSWatcher } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { coalesceCalls, ignoreAbort } from '../../../lib/async.ts';
+import { logError } from '../../../lib/debug-log.ts';
 import type { FileSystemPort, Ports } from '../../ports.ts';
 import { systemClock } from '../clock.ts';
 import { isInServiceSandbox } from '../detect-service.ts';
@@ -89,7 +90,9 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
      * watches are available again (ENOSPC).
      */
     function pollAfterError(error: unknown): void {
-      needed.needsPolling ||= !isPathMissingError(error);
+      if (isPathMissingError(error)) return;
+      logError(error);
+      needed.needsPolling = true;
     }
 
     function closeUnused(): void {

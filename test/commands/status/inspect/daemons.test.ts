@@ -167,6 +167,14 @@ describe('a check of the running node that does not finish', () => {
     expect((await statusOf(busy)).unchecked).toHaveLength(1);
   });
 
+  test('is named if systemd does not tell the restarts of a service', async () => {
+    const file = 'version: 1\nservices: [corosync, pacemaker, agent]\n';
+    const machine = node({ file, units: [{ name: 'agent.service' }] });
+    await machine.run('up');
+    vi.spyOn(machine.world.systemd, 'restarts').mockRejectedValue(new Error('no answer'));
+    expect((await statusOf(machine)).unchecked).toMatchObject([{ subject: 'services that keep crashing' }]);
+  });
+
   test('is named if it cannot read the order of a later service', async () => {
     const file = 'version: 1\nservices: [corosync, pacemaker, agent]\n';
     const machine = node({ file, units: [{ name: 'agent.service' }] });

@@ -1,5 +1,5 @@
 /** How a node is now, whatever the last run found. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { shownAs } from '../../../support/steps.ts';
 import { configFile, node, type NodeOptions } from '../../support/node.ts';
 
@@ -188,4 +188,24 @@ test('a daemon that never worked in this boot is not explained as one that faile
   machine.world.journal = 'crit: We were allegedly just fenced by n2 for n2!';
   const { out } = await machine.run('status', '--format', 'json');
   expect(JSON.parse(out)).toMatchObject({ headline: { word: 'STRANDED', why: '' } });
+});
+
+test('an error in the list of failed units leaves the verdict', async () => {
+  const machine = node();
+  await machine.run('up');
+  machine.world.systemd.kill('pacemaker.service', { exitStatus: 100 });
+  vi.spyOn(machine.world.systemd, 'failedUnits').mockRejectedValue(new TypeError('a bug'));
+  expect((await machine.run('status', '--check')).out).toMatch(/^MUSTER CRITICAL - STRANDED/);
+  expect((await machine.run('status')).out).toContain('not checked: failed units (a bug)');
+});
+
+test('a node without crashes needs nothing of /var/log, which may hang', async () => {
+  const machine = node();
+  await machine.run('up');
+  const { files } = machine.world.host;
+  files.put('/etc/machine-id', { text: 'abc\n' });
+  files.put('/run/log/journal/abc/system.journal');
+  const type = vi.spyOn(files, 'type');
+  expect((await machine.run('status', '--check')).code).toBe(0);
+  expect(type).not.toHaveBeenCalledWith('/var/log/messages');
 });
