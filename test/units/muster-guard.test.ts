@@ -48,6 +48,16 @@ it('notes the boot that finds a crash, until an orderly stop', () => {
   expect(existsSync(crashes)).toBe(false);
 });
 
+it.each([
+  ['an orderly stop', inOrder, false],
+  ['a crash of corosync', 'ActiveState=failed\nResult=signal\nExecMainStatus=9\n', true],
+])("whether muster's count of crashes outlasts %s", (_, state, isKept) => {
+  const node = machine({ ...unclean, 'record.json': '{}' });
+  node.states('corosync.service', state);
+  node.run('clean');
+  expect('record.json' in node.content()).toBe(isKept);
+});
+
 describe('before corosync', () => {
   it.each([
     ['for the first time', {}],

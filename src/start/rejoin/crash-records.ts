@@ -23,7 +23,7 @@ const runningMark = 'running';
 const earlierMark = `${runningMark}.earlier`;
 /** This marker file exists after an orderly stop of the cluster. If the file `running` exists too, that one counts. */
 const cleanMark = 'clean';
-/** The file in which muster counts crashes and notes releases. muster-guard.service never writes it. */
+/** The file in which muster counts crashes and notes releases. units/muster-guard removes it at an orderly stop. */
 const recordName = 'record.json';
 /** units/muster-guard adds the id of each boot in which it finds a crash, and removes the file at an orderly stop. */
 const crashesName = 'crashes';
@@ -112,13 +112,20 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
     }
   };
 
+  // An orderly stop may have removed the record during the run, and its crashes must not come back.
+  const clearWaiting = async (): Promise<void> => {
+    const text = await files.read(getGuardPath(recordName));
+    const record = text === undefined ? undefined : parseGuardRecord(text);
+    if (record) await save({ ...record, waiting: null });
+  };
+
   let entered: Promise<GuardAnswer> | undefined;
   return {
     previewDecision: unit => decide(false, unit),
     decideAndRecordWait: unit => (entered = decide(true, unit)),
     async recordEndOfWait() {
-      const record = (await entered)?.record;
-      if (record && record.waiting !== null) await save({ ...record, waiting: null }).catch(logError);
+      const decided = (await entered)?.record;
+      if (decided && decided.waiting !== null) await clearWaiting().catch(logError);
     },
     isMarked: () => hasClusterRunningMarker(files),
     release: async (once, unit) =>

@@ -93,7 +93,7 @@ it('a fenced node with SBD_STARTMODE=clean is tried once, keeps the record of it
   expect(report.advice).toContain(remedy);
   await node.sh(`${remedy}; muster up`);
   await node.sh('muster down');
-  await node.until('[ "$(ls /var/lib/muster/guard | xargs)" = "clean record.json" ]');
+  await node.until('[ "$(ls /var/lib/muster/guard | xargs)" = clean ]');
 });
 
 it('SBD_DELAY_START=yes with a long msgwait is found by plan, and is tried once', async () => {

@@ -87,6 +87,16 @@ describe('the power goes while muster writes its record', () => {
   });
 });
 
+test('the end of a run does not bring back the crashes that an orderly stop has removed', async () => {
+  const { folder, guard } = guardOn(crashed, 'boot-2');
+  await guard.release(true);
+  await guard.decideAndRecordWait();
+  expect(recordIn(folder.content())).toMatchObject({ waiting: 'boot-2', unclean: [{ what: 'stack' }] });
+  folder.remove('record.json');
+  await guard.recordEndOfWait();
+  expect(folder.content()).not.toHaveProperty(['record.json']);
+});
+
 describe('the model of the disk', () => {
   test('keeps what was synced, and any part of what was not', () => {
     const folder = createVolatileFolder({ a: 'old' });

@@ -29,7 +29,7 @@ it('the record of a crash outlasts a start that never reaches corosync, and ends
   expect(await node.muster(['up'])).toMatchObject({ exitCode: 0 });
   expect(await node.muster(['down'])).toMatchObject({ exitCode: 0 });
   await node.waitForUnit('muster-guard.service', 'inactive');
-  expect(await node.execChecked(['ls', folder])).toBe('clean\nrecord.json');
+  expect(await node.execChecked(['ls', folder])).toBe('clean');
 });
 
 it('a start that never reaches corosync is no crash, whoever has requested it', async () => {

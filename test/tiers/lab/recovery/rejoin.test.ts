@@ -122,7 +122,7 @@ describe.each(pickSuitesForTurn(suites))('a node with afterUncleanShutdown: hold
   it.runIf(isFull)('is clean after pcs cluster stop, and starts by hand', async () => {
     await node.execChecked(['pcs', 'cluster', 'stop', '--force'], { timeout: 120_000 });
     await node.waitForUnit('muster-guard.service', 'inactive');
-    expect(await marks(node)).toBe('clean record.json');
+    expect(await marks(node)).toBe('clean');
     expect((await node.muster(['up'])).exitCode, await story(node)).toBe(0);
   });
 
@@ -286,6 +286,17 @@ describe.runIf(isFull).each(pickSuitesForTurn(suites))('a node that starts by it
     await node.write('/run/go', '');
     expect((await node.muster(['release'])).exitCode).toBe(0);
     await waitForOutcome(node, 'ready');
+  });
+
+  it('forgets a crash at an orderly stop, even if the next start bypasses muster', async () => {
+    await node.execChecked(['rm', '/etc/muster/muster.d/wait.yaml']);
+    await node.crash();
+    expect((await bootRun(node)).outcome, await story(node)).toBe('ready');
+    await node.systemctl('stop', 'pacemaker.service', 'corosync.service');
+    await node.waitForUnit('muster-guard.service', 'inactive');
+    await node.systemctl('start', 'pacemaker.service');
+    await node.crash();
+    expect((await bootRun(node)).outcome, await story(node)).toBe('ready');
   });
 
   it('leaves nothing of the guard behind when it is uninstalled while the stack runs', async () => {
