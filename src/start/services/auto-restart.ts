@@ -2,16 +2,16 @@
  * A service may fail all of muster's attempts and still come up by its Restart=, as it would on an enabled node. So a
  * boot follows those restarts: for a service before the daemons until systemd gives up, and for pacemaker for a while.
  */
-import { getResourceManagerUnit } from '../../cluster/unit-names.ts';
+import { findLastClusterDaemon, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isAutoRestartPending, isUp, type UnitDetails } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
-import { getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
+import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
-import { isDownWithoutRestart } from '../verify/service-failure.ts';
+import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { comesBeforeDaemons } from './queued-job-order.ts';
 
 /** systemd was still trying at the deadline (`late`), or when somebody stopped the cluster (`held`). */
@@ -67,6 +67,20 @@ function findEndOfWait(
   }
   if (getClusterStackState(context) === 'running') return 'given-up';
   return waitedMs >= config.deadline ? 'late' : undefined;
+}
+
+/** After a crash, the Restart= of pacemaker brings corosync back too. Returns true if the daemons run again. */
+export async function waitForDaemonsToReturn(context: RunContext): Promise<boolean> {
+  const { config, ports, wakeup, stop } = context;
+  const daemon = findLastClusterDaemon(listServiceUnits(config));
+  if (daemon === undefined || !isBootRun(context)) return false;
+
+  const giveUpAt = ports.clock.now() + managerLimitMs;
+  while (!isBootWithRunningDaemons(context)) {
+    if (ports.clock.now() >= giveUpAt || isDownWithoutRestart(await ports.systemd.unit(daemon))) return false;
+    await wakeup.waitForChange(ports.clock, giveUpAt, stop.signal);
+  }
+  return true;
 }
 
 /** systemd restarts muster after this result, and the next run goes on waiting. */

@@ -33,6 +33,7 @@ import {
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
+import { waitForDaemonsToReturn } from './auto-restart.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { failedEarlier, findReasonNotToStart, type ReasonNotToStart } from './service-history.ts';
@@ -55,6 +56,8 @@ export class ServiceStartSequence implements Disposable {
   #joint: CorosyncPacemakerJointStart | undefined;
   /** The reason why a required service did not start. */
   #startFailure: RunEnding | undefined;
+  /** True if later services or waiting units have lost their turn only because a daemon was down in that moment. */
+  #lacksOnlyDaemons = false;
 
   constructor(context: RunContext, waiter: PrerequisiteWaiter) {
     const lifetime = createAbortScope(context.finished);
@@ -85,6 +88,7 @@ export class ServiceStartSequence implements Disposable {
     if (CorosyncPacemakerJointStart.isPossible(context)) this.#joint = new CorosyncPacemakerJointStart(context, waiter);
     const failure = await this.#startUntilFailure(this.#joint?.order ?? services);
     if (failure && leavesCorosyncAlone(context)) return failure;
+    this.#lacksOnlyDaemons = failure !== undefined && isCutShortByDaemon(context, failure);
 
     this.#verifyPrevious();
     this.#startFailure = await startWaitingUnits(context, waiter, failure);
@@ -99,11 +103,14 @@ export class ServiceStartSequence implements Disposable {
     const verified = await this.#verification.finish(this.#context.config.stack.settle);
     const ending = this.#results.ending(this.#startFailure, verified);
     this[Symbol.dispose]();
+    const haveDaemonsReturned = this.#lacksOnlyDaemons && (await waitForDaemonsToReturn(this.#context));
 
     const isStartedAgain = this.#waiter.stopRequests.newStarts > this.#earlierNewStarts;
-    if (!isStartedAgain || (ending.outcome !== 'failed' && ending.outcome !== 'held')) return ending;
-    forgetStoppedServices(this.#context);
-    return startAndVerify(this.#context, this.#waiter);
+    if (isStartedAgain && (ending.outcome === 'failed' || ending.outcome === 'held')) {
+      forgetStoppedServices(this.#context);
+      return startAndVerify(this.#context, this.#waiter);
+    }
+    return haveDaemonsReturned ? { ...ending, retriesAtBoot: true } : ending;
   }
 
   [Symbol.dispose](): void {
@@ -154,6 +161,11 @@ export async function startAndVerify(context: RunContext, waiter: PrerequisiteWa
   using services = new ServiceStartSequence(context, waiter);
   const failure = await services.start();
   return failure ?? (await services.verify());
+}
+
+function isCutShortByDaemon(context: RunContext, { outcome, culprit }: RunEnding): boolean {
+  if (outcome === 'held' || isBootWithRunningDaemons(context)) return false;
+  return listServicesAfterDaemons(context.config.services).some(({ unit }) => unit === culprit);
 }
 
 /** The daemons are no longer those that this run has started, and the services that need them have stopped with them. */

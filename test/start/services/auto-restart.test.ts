@@ -89,3 +89,43 @@ test.each([10, 25_000])('a restart of pacemaker that takes %d ms lets a late sta
   });
   expect([await readCodeAndDaemons(node), node.startsOf(app.name).length]).toEqual([[0, daemons], 1]);
 });
+
+describe('a daemon that crashes before the turn of a later service', () => {
+  const app = { name: 'app.service', after: [pacemaker] };
+  const crashesAfter = (after: number): StartScript[] => [{ dies: { after, exitStatus: 1 } }, {}];
+
+  function bootWithCrashOfCorosync(pacemakerUnit: Partial<VirtualUnit>): Promise<Boot> {
+    const file = waitsForData('services: [corosync, pacemaker, { unit: app, requires: [data] }]');
+    const crashing = { corosync: { starts: crashesAfter(20_000) }, pacemaker: pacemakerUnit };
+    return lateBy(60_000, { file, enabled: [app], gated: [app.name], daemons: crashing });
+  }
+
+  test.each([
+    { unit: 'that service', listed: [app.name] },
+    { unit: 'a parked unit', listed: [] },
+  ])('does not cost $unit its start if an earlier service fails in that second', async ({ listed }) => {
+    const client = { name: 'client.service', after: [pacemaker], starts: [{ ...fails, takes: 600 }] };
+    const node = await lateBy(120_000, {
+      file: waitsForData(`services: [corosync, pacemaker, { unit: client, attempts: 1 }, ${listed.join()}]`),
+      enabled: [client, app],
+      gated: [client.name, ...listed],
+      daemons: { pacemaker: { restartAfter: 1000, starts: crashesAfter(500) } },
+    });
+    expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 1]);
+    expect(node.startsOf(app.name)).toHaveLength(1);
+  });
+
+  test('does not end the wait for its requires if systemd brings the daemons back', async () => {
+    const node = await bootWithCrashOfCorosync({ restartAfter: 1000, starts: crashesAfter(20_200) });
+    expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
+    expect(node.startsOf(app.name)).toEqual([expect.toSatisfy((at: number) => at >= 60_000)]);
+  });
+
+  test.each([
+    { fate: 'stays down', pacemakerUnit: { starts: crashesAfter(20_200) } },
+    { fate: 'goes on without corosync', pacemakerUnit: {} },
+  ])('ends the boot if pacemaker $fate, because a further run would start the daemons', async ({ pacemakerUnit }) => {
+    const node = await bootWithCrashOfCorosync(pacemakerUnit);
+    expect([(await node.run('up')).code, node.startsOf(corosync).length]).toEqual([1, 1]);
+  });
+});
