@@ -81,6 +81,31 @@ compareBesideEnable([
   },
   {
     ...onDummies,
+    title: 'a crash while a service waits',
+    config: `${defaultConfig}services: [corosync, pacemaker, ${agent}]\n`,
+    site: { 'agent.service': afterCluster() },
+    events: [
+      {
+        title: 'the wait goes on',
+        steps: [
+          ...bootLate,
+          waitFor('pacemaker.service'),
+          withMuster(until('journalctl -b -u muster | grep -q "pacemaker.service: ready"')),
+          'systemctl kill -s KILL corosync',
+          withMuster(until('journalctl -b -u muster | grep -q "corosync.service: failed"')),
+          'systemctl kill -s KILL pacemaker',
+          nextRunWaits,
+          withMuster('! systemctl -q is-active agent'),
+          sanReturns,
+          waitFor('agent.service'),
+        ],
+        wanted: 'up',
+        checks: [startsOnce('agent.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
     title: 'daemons before a service that waits',
     config: `${defaultConfig}${shortRuns}services: [corosync, { unit: corosync-qdevice, ready: { path: /srv } }, pacemaker, ${agent}]\n`,
     site: {
