@@ -8,6 +8,7 @@ import {
   pacemakerRemote,
 } from '../../cluster/unit-names.ts';
 import { listUnitsToStopAfterPacemaker } from '../../config/prerequisite-units.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { DependencyPathsByUnit } from '../../lib/graph.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
@@ -126,7 +127,8 @@ async function describeCyclesThroughResources(node: NodeFacts): Promise<string[]
   const manager = getResourceManagerUnit(node.config);
   return await flatMapAsync(listServicesAfterDaemons(node.config.services), async ({ unit }) => {
     if (!(await readGeneratedOrder(unit, node.files)).includes(manager)) return [];
-    const resource = await findResourceOrderedAfter(unit, node);
+    // `checkCircularWaitsOnResources` reports a CIB that muster cannot read.
+    const resource = await findResourceOrderedAfter(unit, node).catch(logError);
     if (resource === undefined) return [];
     return [
       `muster stops ${unit} before pacemaker, but the resource ${resource} needs the opposite order. At shutdown, they may stop out of order, and systemd may skip the stop of pacemaker`,

@@ -16,13 +16,20 @@ export async function listOtherFailedUnits(
   return failed.filter(unit => !known.includes(unit) && !isMusterUnit(unit)).toSorted();
 }
 
+const minCrashesToWarn = 2;
+
+/** Only the warning needs the command that fits this node, and the search for it reads /var/log, which may hang. */
+export async function findLastBootCommand(crashes: number, files: Ports['files']): Promise<string> {
+  return crashes < minCrashesToWarn ? previousBootLogCommand : adaptCommandsToNode(previousBootLogCommand, files);
+}
+
 /** Returns a warning if the node has crashed at least twice in a row. */
 export function describeRepeatedCrashes(
   crashes: number,
   maxUncleanBoots: number | undefined,
   lastBootCommand = previousBootLogCommand,
 ): Finding | undefined {
-  if (crashes < 2) return undefined;
+  if (crashes < minCrashesToWarn) return undefined;
   const message = `this node has crashed, was fenced or lost power ${crashes} times in a row`;
   const limit =
     maxUncleanBoots === undefined
@@ -43,7 +50,7 @@ export async function findCrashesAndFailedUnits(
   ports: Ports,
 ): Promise<Finding[]> {
   const crashCount = await countCrashes(ports.files);
-  const lastBootCommand = await adaptCommandsToNode(previousBootLogCommand, ports.files);
+  const lastBootCommand = await findLastBootCommand(crashCount, ports.files);
   const crashes = describeRepeatedCrashes(crashCount, rejoin.maxUncleanBoots, lastBootCommand);
   const found = crashes ? [crashes] : [];
   if (!hasProblem) return found;

@@ -49,7 +49,7 @@ export interface RunEnding {
   readonly step?: string | undefined;
   /**
    * True if a boot goes on waiting, because a prerequisite has ended the run before any start, a trial of corosync
-   * has failed, or a service still waits under the running daemons. muster then exits with 124.
+   * has failed, or a service or parked unit still waits under the running daemons. muster then exits with 124.
    */
   readonly retriesAtBoot?: boolean;
   /** True if the culprit has not kept the other services from starting, so that a restart of them would not help. */

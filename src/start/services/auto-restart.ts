@@ -18,7 +18,7 @@ import { comesBeforeDaemons } from './queued-job-order.ts';
 export type AutoRestartResult = 'active' | 'finished' | 'late' | 'held' | 'given-up';
 
 const pollIntervalMs: Milliseconds = 2000;
-/** With the unit of its package, a pacemaker that cannot start reaches its start limit within this time. */
+/** With the unit of its package, pacemaker is back or has reached its start limit within this time. */
 const managerLimitMs: Milliseconds = 30_000;
 
 /** Call this once muster's own attempts have failed. */

@@ -56,8 +56,8 @@ export class ServiceStartSequence implements Disposable {
   #joint: CorosyncPacemakerJointStart | undefined;
   /** The reason why a required service did not start. */
   #startFailure: RunEnding | undefined;
-  /** True if later services or waiting units have lost their turn only because a daemon was down in that moment. */
-  #lacksOnlyDaemons = false;
+  /** True if the later services and waiting units need only running daemons to get their turn in a further run. */
+  #mayContinue = false;
 
   constructor(context: RunContext, waiter: PrerequisiteWaiter) {
     const lifetime = createAbortScope(context.finished);
@@ -88,7 +88,7 @@ export class ServiceStartSequence implements Disposable {
     if (CorosyncPacemakerJointStart.isPossible(context)) this.#joint = new CorosyncPacemakerJointStart(context, waiter);
     const failure = await this.#startUntilFailure(this.#joint?.order ?? services);
     if (failure && leavesCorosyncAlone(context)) return failure;
-    this.#lacksOnlyDaemons = failure !== undefined && isCutShortByDaemon(context, failure);
+    this.#mayContinue = failure !== undefined && mayContinueAfter(context, failure);
 
     this.#verifyPrevious();
     this.#startFailure = await startWaitingUnits(context, waiter, failure);
@@ -103,14 +103,14 @@ export class ServiceStartSequence implements Disposable {
     const verified = await this.#verification.finish(this.#context.config.stack.settle);
     const ending = this.#results.ending(this.#startFailure, verified);
     this[Symbol.dispose]();
-    const haveDaemonsReturned = this.#lacksOnlyDaemons && (await waitForDaemonsToReturn(this.#context));
+    const continuesBoot = this.#mayContinue && (await waitForDaemonsToReturn(this.#context));
 
     const isStartedAgain = this.#waiter.stopRequests.newStarts > this.#earlierNewStarts;
     if (isStartedAgain && (ending.outcome === 'failed' || ending.outcome === 'held')) {
       forgetStoppedServices(this.#context);
       return startAndVerify(this.#context, this.#waiter);
     }
-    return haveDaemonsReturned ? { ...ending, retriesAtBoot: true } : ending;
+    return continuesBoot ? { ...ending, retriesAtBoot: true } : ending;
   }
 
   [Symbol.dispose](): void {
@@ -163,9 +163,11 @@ export async function startAndVerify(context: RunContext, waiter: PrerequisiteWa
   return failure ?? (await services.verify());
 }
 
-function isCutShortByDaemon(context: RunContext, { outcome, culprit }: RunEnding): boolean {
-  if (outcome === 'held' || isBootWithRunningDaemons(context)) return false;
-  return listServicesAfterDaemons(context.config.services).some(({ unit }) => unit === culprit);
+/** True if a service after the daemons is only late, or has ended the sequence because a daemon was down just then. */
+function mayContinueAfter(context: RunContext, failure: RunEnding): boolean {
+  const later = listServicesAfterDaemons(context.config.services);
+  if (failure.outcome === 'held' || !later.some(({ unit }) => unit === failure.culprit)) return false;
+  return isRetriedAtBoot(failure) || !isBootWithRunningDaemons(context);
 }
 
 /** The daemons are no longer those that this run has started, and the services that need them have stopped with them. */

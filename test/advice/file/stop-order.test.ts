@@ -113,3 +113,9 @@ test('blk-availability is reported if it is newer than the stop order', async ()
   const found = await checkStopOrder(facts(units, written));
   expect(found.map(({ message }) => message)).toEqual([expect.stringContaining('may stop blk-availability.service')]);
 });
+
+test('a damaged cib.xml does not hide a wrong unit in the order', async () => {
+  const content = { ...written, [cibPath]: '', [generatedDropInPath('app.service')]: 'After=pacemaker.service\n' };
+  const units = { 'store.service': { ...store, after: ['pacemaker.service'] } };
+  expect(await checkInstalledStopOrder(facts(units, content, 'services: [corosync, pacemaker, app]'))).toHaveLength(1);
+});

@@ -121,6 +121,22 @@ describe('a daemon that crashes before the turn of a later service', () => {
     expect(node.startsOf(app.name)).toEqual([expect.toSatisfy((at: number) => at >= 60_000)]);
   });
 
+  test('does not end the boot either if that wait has just timed out', async () => {
+    const node = await lateBy(60_000, {
+      file: `version: 1
+prerequisites: { data: { path: /srv/data, timeout: 5s } }
+services: [corosync, pacemaker, { unit: app, requires: [data] }]
+stack: { settle: 10s }`,
+      enabled: [app],
+      gated: [app.name],
+      daemons: {
+        corosync: { starts: crashesAfter(8000) },
+        pacemaker: { restartAfter: 1000, starts: crashesAfter(8200) },
+      },
+    });
+    expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
+  });
+
   test.each([
     { fate: 'stays down', pacemakerUnit: { starts: crashesAfter(20_200) } },
     { fate: 'goes on without corosync', pacemakerUnit: {} },

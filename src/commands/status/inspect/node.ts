@@ -1,7 +1,8 @@
 /** Gathers everything that `muster status` shows about this node. */
 import { forecastNextBootIfPermitted } from '../../../advice/next-boot/permitted-checks.ts';
+import { findLastBootCommand } from '../../../advice/node/crashes-and-failed-units.ts';
 import { checkUnitsNeededByResources } from '../../../advice/resource-needs/check-needs.ts';
-import { adaptCommandsToNode, buildEnableClusterCommand, previousBootLogCommand } from '../../../cluster/remedies.ts';
+import { adaptCommandsToNode, buildEnableClusterCommand } from '../../../cluster/remedies.ts';
 import { findLastClusterDaemon } from '../../../cluster/unit-names.ts';
 import type { Config } from '../../../config/config.ts';
 import { summarizeConfigDiagnostics } from '../../../config/errors/diagnostic.ts';
@@ -53,8 +54,7 @@ export async function gatherNodeStatus(
   const crashes = { count, most: config?.rejoin.maxUncleanBoots };
   const commands = {
     enable: await adaptCommandsToNode(buildEnableClusterCommand(config?.services ?? []), caller.host.files),
-    // Only the warning of crashes needs this, and /var/log may hang.
-    lastBoot: count > 0 ? await adaptCommandsToNode(previousBootLogCommand, caller.host.files) : previousBootLogCommand,
+    lastBoot: await findLastBootCommand(count, caller.host.files),
   };
   const stored = {
     host,

@@ -177,7 +177,7 @@ export class StopOriginTracker {
         const recentJobs = this.#jobs.filter(old => old.at > at - 10 * sameStopWindowMs);
         const wasInactive = isInactive(before);
         // A stop first cancels the start job that it replaces. Such a job has waited, unlike an earlier stop.
-        const mayReplaceJob = at <= changedAt + sameStopWindowMs && changedAt > latestJobAt + sameStopWindowMs;
+        const mayReplaceJob = at <= changedAt + sameStopWindowMs && changedAt > latestJobAt + restOfCommandMs;
         const wasIdle = wasInactive && before?.job === undefined && !mayReplaceJob;
         this.#jobs = [...recentJobs, { unit, id: job.id, at, wasIdle, wasInactive, wasTargetUp: isUp(target) }];
         latestId = job.id;

@@ -40,7 +40,7 @@ describe('a unit that pacemaker requires', () => {
   test('can be stopped for a repair after an isolate has queued the jobs again', async () => {
     const node = await lateBy(200_000, options);
     node.at(120_000, () => node.isolate());
-    node.systemctl(122_000, 'stop', store.name);
+    node.systemctl(120_600, 'stop', store.name);
     node.systemctl(130_000, 'start', store.name);
     expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [200_300]]);
   });
