@@ -1,11 +1,14 @@
 /**
  * muster checks corosync.conf on the host, and before the start. An administrator may have changed corosync.service so
- * that corosync finds what that check lacks, and the implicit check must not keep such a node down.
+ * that corosync finds what that check lacks, and a node without peers may need no address. The implicit check must not
+ * keep such a node down.
  */
 import { basename } from 'node:path';
+import { parseCorosyncNodes, readCorosyncConf } from '../../../cluster/corosync-conf.ts';
 import { corosync } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import type { ReasonCode } from '../../../lib/reason-code.ts';
 import { programSearchPath, type Ports } from '../../../system/ports.ts';
 import { readDaemonEnvironmentFile } from '../../../system/systemd/environment-file.ts';
 import type { UnitFacts } from '../../../system/systemd/systemd.ts';
@@ -45,7 +48,14 @@ export function wasTriedInVain({ conditionAt, inactiveExitAt, activeEnterAt }: U
   return (conditionAt > 0 || inactiveExitAt > 0) && activeEnterAt === 0;
 }
 
+/** A name counts as a file, because /etc/hosts may have it. */
 type Lack = 'file' | 'address';
+
+const lateReasons: ReadonlySet<ReasonCode | undefined> = new Set([
+  'no-ring-address',
+  'conf-lacks-name',
+  'ring-loopback',
+]);
 
 export type ChangedUnitAllowance = (observation: Observation, signal: AbortSignal) => Promise<Observation>;
 
@@ -56,22 +66,32 @@ export function createChangedUnitAllowance(ports: Ports, run: WaitingRun | undef
 
   return async (observation, signal) => {
     const { status, reason, reasonCode } = observation;
-    const mayBeLate = status === 'unmet' && (reasonCode === 'no-ring-address' || reasonCode === 'conf-lacks-name');
+    const mayBeLate = status === 'unmet' && lateReasons.has(reasonCode);
     lackingSince = mayBeLate ? (lackingSince ?? ports.clock.now()) : undefined;
     const hasWaitedEnough = lackingSince !== undefined && ports.clock.now() >= lackingSince + graceMs;
     const isRejected = reasonCode === 'conf-lacks-file' || reasonCode === 'conf-mistake';
     if (!hasWaitedEnough && !isRejected) return observation;
     if (!run?.mayTryCorosync()) return observation;
 
-    const lack = isRejected ? 'file' : 'address';
+    const lack = reasonCode === 'no-ring-address' ? 'address' : 'file';
+    if (lack === 'address' && (await isOnlyNode(ports))) return allowTrial('this node has no peers', reason);
+
     const change = knownChanges.get(lack) ?? (await describeUnitChange(lack, ports, signal).catch(logError));
     knownChanges.set(lack, change);
-    if (!change) return observation;
-    return met(
-      `corosync starts anyway, because ${corosync} ${change}: ${reason}`,
-      'if corosync works without this check, write implicit: false in muster.yaml',
-    );
+    return change ? allowTrial(`${corosync} ${change}`, reason) : observation;
   };
+}
+
+function allowTrial(cause: string, lack: string): Observation {
+  return met(
+    `corosync starts anyway, because ${cause}: ${lack}`,
+    'if corosync works without this check, write implicit: false in muster.yaml',
+  );
+}
+
+/** With knet, corosync binds its ring address only to reach a peer. */
+async function isOnlyNode({ files }: Ports): Promise<boolean> {
+  return parseCorosyncNodes((await readCorosyncConf(files).catch(logError)) ?? '').length === 1;
 }
 
 /** Returns an empty text for the unit of the package, and undefined if systemd gives no answer. */

@@ -21,7 +21,8 @@ export async function resolveHostAddresses(
   { network }: Ports,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const literal = canonicalizeIpAddress(name);
+  // corosync accepts a zone, as in `fe80::1%eth0`, but no interface shows its address with one.
+  const literal = canonicalizeIpAddress(name.replace(/%.*/, ''));
   if (literal !== undefined) return [literal];
   const answer = await network.resolve({ name, type: undefined, server: undefined }, timeoutMs, signal);
   return 'answers' in answer ? answer.answers.map(canonicalizeIpOrKeep) : [];

@@ -57,6 +57,27 @@ describe('without the ring address', () => {
     expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([124, []]);
   });
 
+  test('a node without peers starts after a minute, because its corosync may need no address', async () => {
+    const node = await bootWithoutRing({});
+    node.world.host.files.put(defaultCorosyncConfPath, { text: corosyncConf(1) });
+    const { code, err } = await node.run('up');
+    expect([code, err]).toEqual([0, expect.stringContaining('because this node has no peers')]);
+    expect(node.startsOf(corosync)[0]).toBeGreaterThanOrEqual(60_000);
+  });
+
+  test.each([
+    { change: 'a command of its own', unit: ifup, shown: '', code: 0 },
+    { change: 'its own /etc/hosts', unit: {}, shown: 'BindReadOnlyPaths=/srv/hosts:/etc/hosts:rbind\n', code: 0 },
+    { change: 'no change', unit: {}, shown: '', code: 124 },
+  ])('if the name of the ring is a loopback address, a unit with $change ends with $code', async given => {
+    const node = await bootWithoutRing(given.unit, given.shown);
+    const { files, network } = node.world.host;
+    files.put(defaultCorosyncConfPath, { text: corosyncConf(2).replace('10.77.0.11', 'n1') });
+    files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
+    network.setName('n1', ['127.0.1.1']);
+    expect((await node.run('up')).code).toBe(given.code);
+  });
+
   test('the rejoin guard learns that the start is a trial', async () => {
     const node = await bootWithoutRing(ifup, '', `${plain}rejoin: { afterUncleanShutdown: hold }`);
     await node.run('up');

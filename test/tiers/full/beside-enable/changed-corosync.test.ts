@@ -1,7 +1,14 @@
 /** The unit of corosync makes up for what `corosync -t` lacks on the host, so the implicit check must not hold the node. */
-import { startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { endsReady, startInOrder } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, debian11To13, withMuster, type Event, type Step } from '../../lab/support/beside-enable/life.ts';
+import {
+  boot,
+  debian11To13,
+  waitFor,
+  withMuster,
+  type Event,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
 import { afterCluster, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
 
@@ -27,6 +34,23 @@ compareBesideEnable([
     lab: { daemons: 'dummy' },
     config: 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n',
     events: [{ title: 'a reboot is no crash', steps: ['systemctl start pacemaker', boot], wanted: 'up' }],
+  },
+  {
+    title: 'a node without peers',
+    suites: debian11To13,
+    lab: { daemons: 'dummy-pcsd' },
+    events: [
+      {
+        title: 'starts without its ring address',
+        steps: [
+          `sed -i 's/ring0_addr: .*/ring0_addr: 10.78.0.1/' ${conf}`,
+          boot,
+          waitFor('pacemaker.service', 180_000),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+    ],
   },
   {
     title: 'a changed corosync.service',
