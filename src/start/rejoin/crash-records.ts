@@ -196,7 +196,7 @@ export interface LastClusterRunMarker {
   readonly run: string;
   /** `clean` after an orderly stop of the cluster, and `running` if it crashed or still runs. */
   readonly end: 'running' | 'clean';
-  /** The modification time of the marker file. It appears in messages, and decides nothing. */
+  /** The modification time of the marker file, which is when that run began. */
   readonly at: string | undefined;
 }
 
@@ -230,12 +230,12 @@ const maxRecordedCrashes = 101;
  * on the clock.
  */
 export function decideRejoin(facts: GuardFacts): RejoinDecision {
-  const { rejoin, lastRun, record, bootId, now } = facts;
-  const { maxUncleanBoots: maxCrashes, within = Infinity } = rejoin;
+  const { rejoin, lastRun, record, bootId } = facts;
+  const { maxUncleanBoots: maxCrashes } = rejoin;
   const updated = addNewCrash(facts);
-  // Crashes with a time in the future count, because the clock was set back and their age is unknown.
-  const counted = updated.unclean.filter(({ at }) => !(isoTimeToEpochMs(now) - isoTimeToEpochMs(at) > within));
-  const tooMany = maxCrashes !== undefined && (updated.tooMany || counted.length > maxCrashes);
+  const counted = updated.unclean.filter(({ at }) => !isTooOldToCount(at, facts));
+  const staysHeld = updated.tooMany && !hasRecovered(facts);
+  const tooMany = maxCrashes !== undefined && (staysHeld || counted.length > maxCrashes);
 
   const isReleasedOnce = record.once?.boot === bootId && record.once.run === (lastRun?.run ?? null);
   const heldForLoop = (): RejoinDecision['held'] => (tooMany ? describeFenceLoopHold(counted, facts) : undefined);
@@ -263,7 +263,7 @@ export function applyReleaseToGuardRecord(
  * crash counts once.
  */
 function addNewCrash({ lastRun, record, bootId, now }: GuardFacts): RejoinGuardRecord {
-  const isNew = lastRun !== undefined && (record.seen?.run !== lastRun.run || record.seen.end !== lastRun.end);
+  const isNew = lastRun !== undefined && isNewMarker(lastRun, record);
   const seen = lastRun ? { run: lastRun.run, end: lastRun.end } : null;
   // An orderly stop shows that the node is not being fenced repeatedly, so clear the list of crashes.
   if (isNew && lastRun.end === 'clean') return { ...record, seen, unclean: [], tooMany: false };
@@ -273,6 +273,21 @@ function addNewCrash({ lastRun, record, bootId, now }: GuardFacts): RejoinGuardR
   if (isNew) unclean.push({ at: now, what: 'stack' });
   else if (wasResetWhileWaiting) unclean.push({ at: now, what: 'waiting' });
   return { ...record, seen, unclean: unclean.slice(-maxRecordedCrashes) };
+}
+
+/** A time in the future counts, because the clock was set back and its age is unknown. */
+function isTooOldToCount(at: string, { rejoin: { within = Infinity }, now }: GuardFacts): boolean {
+  return isoTimeToEpochMs(now) - isoTimeToEpochMs(at) > within;
+}
+
+/** A cluster that somebody has started on a held node is in no loop once it has run for longer than `within`. */
+function hasRecovered(facts: GuardFacts): boolean {
+  const { lastRun, record } = facts;
+  return lastRun?.at !== undefined && isNewMarker(lastRun, record) && isTooOldToCount(lastRun.at, facts);
+}
+
+function isNewMarker({ run, end }: LastClusterRunMarker, { seen }: RejoinGuardRecord): boolean {
+  return seen?.run !== run || seen.end !== end;
 }
 
 function findHoldAfterCrash({ rejoin, lastRun, record }: GuardFacts): RejoinDecision['held'] {

@@ -204,6 +204,16 @@ describe('within', () => {
     expect(node.ask()).toBe(last);
   });
 
+  test.each([
+    ['a minute', 'held', minute],
+    ['months', 'waits', 180 * 24 * hour],
+  ])('a crash %s after a start by hand on a held node ends as %s', (_, last, uptime) => {
+    const node = history(most(2, hour));
+    for (let i = 0; i < 3; i += 1) crash(node);
+    expect([node.ask(), node.boot(24 * hour).ask()]).toEqual(['held', 'held']);
+    expect(node.stackStarts().boot(uptime).ask()).toBe(last);
+  });
+
   test('a clock that was set back: what seems to lie in the future counts', () => {
     const node = history(most(2, hour));
     for (let i = 0; i < 3; i += 1) crash(node, 24 * hour);
