@@ -85,3 +85,6 @@ export const generatedDropInPath = (unit: string): string => `/etc/systemd/syste
 
 /** Also true for those of earlier versions, and for those that a wait leaves in /run. */
 export const isDropInOfMuster = (path: string): boolean => /\/([567]0|71)-muster(-once)?\.conf$/.test(path);
+
+/** `muster install` lists in this file what it has written and disabled. */
+export const installRecordPath = '/var/lib/muster/install.json';

@@ -21,7 +21,13 @@ import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { joinNames } from '../../lib/text/phrasing.ts';
 import { daemonsEnabledFlagPath, legacyStartsTarget } from '../../start/gate/cluster-enabled.ts';
 import { rejoinGuardUnit } from '../../start/rejoin/crash-records.ts';
-import { musterRunFolder, musterServiceUnit, stopOrderTarget, stopOrderUnit } from '../../system/muster-units.ts';
+import {
+  installRecordPath,
+  musterRunFolder,
+  musterServiceUnit,
+  stopOrderTarget,
+  stopOrderUnit,
+} from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import { generateDropIns, refreshDropIns, startStopOrderUnitIfNeeded } from './drop-ins.ts';
 import { planLegacyStopOrderRemoval } from './earlier-versions.ts';
@@ -35,7 +41,6 @@ import {
 import {
   configPath,
   detectInstallPaths,
-  installRecordPath,
   manualInstallPaths,
   packageInstallPaths,
   renderExampleConfig,

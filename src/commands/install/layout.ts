@@ -88,6 +88,5 @@ export { defaultConfigPath as configPath } from '../../config/load/load-config.t
 
 /** The folder for muster's man pages if muster does not come from a package. */
 export const manPageFolder = '/usr/local/share/man';
-export const installRecordPath = '/var/lib/muster/install.json';
 /** `muster install` keeps a backup of each file that it overwrites here, so that `muster uninstall` can restore it. */
 export const replacedFilesBackupFolder = '/var/lib/muster/replaced';

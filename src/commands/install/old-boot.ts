@@ -9,9 +9,8 @@ import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { joinNames } from '../../lib/text/phrasing.ts';
 import { shellLine } from '../../lib/text/shell-quote.ts';
 import { daemonsEnabledFlagPath } from '../../start/gate/cluster-enabled.ts';
-import { musterServiceUnit } from '../../system/muster-units.ts';
+import { installRecordPath, musterServiceUnit } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import { installRecordPath } from './layout.ts';
 import type { InstallContext, InstallRecord, InstallStep } from './steps/steps.ts';
 
 export const preInstallBootRecordPath = '/var/lib/muster/old-boot.json';

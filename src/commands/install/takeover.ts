@@ -16,7 +16,7 @@ import {
 import type { Config } from '../../config/config.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
-import { daemonsEnabledFlagPath, enablementSymlinkPath } from '../../start/gate/cluster-enabled.ts';
+import { enablementSymlinkPath, hasInstallEnabledDaemons } from '../../start/gate/cluster-enabled.ts';
 import { rejoinGuardUnit } from '../../start/rejoin/crash-records.ts';
 import { planDropInSteps, type GeneratedUnitDropIn } from './drop-ins.ts';
 import { isClusterDaemonTrigger, keepsLegacySandboxedUnit, planLegacyCleanup } from './earlier-versions.ts';
@@ -73,7 +73,7 @@ export async function planBootTakeover(
 ): Promise<BootTakeoverPlan> {
   const { record, dropIns, unitFiles, writesUnits = false } = options;
   const { files } = context;
-  const isFirst = (await files.type(daemonsEnabledFlagPath)) === undefined;
+  const isFirst = !(await hasInstallEnabledDaemons(files));
   const last = findLastClusterDaemon(config.services.map(({ unit }) => unit));
   const lastState = last === undefined ? '' : await unitFiles.stateOf(last);
   const isLastUsable = !/^(|not-found|masked.*|bad)$/.test(lastState);

@@ -12,18 +12,13 @@ import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { readParkedUnits, readUnitsThatWaited } from '../../start/gate/parking/parked-list.ts';
 import { stopMarkerName } from '../../start/gate/stops/stop-markers.ts';
 import { rejoinGuardFileNames, rejoinGuardFolder } from '../../start/rejoin/crash-records.ts';
-import { gateUnit } from '../../system/muster-units.ts';
+import { gateUnit, installRecordPath } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { planDropInSteps } from '../install/drop-ins.ts';
 import { hasLegacyPacemakerCondition, planLegacyCleanup } from '../install/earlier-versions.ts';
 import { addUnrecordedFiles, musterUnitsToEnable } from '../install/files.ts';
-import {
-  detectInstallPaths,
-  installRecordPath,
-  manualInstallPaths,
-  replacedFilesBackupFolder,
-} from '../install/layout.ts';
+import { detectInstallPaths, manualInstallPaths, replacedFilesBackupFolder } from '../install/layout.ts';
 import { explainRestoringPreInstallBoot, preInstallBootRecordPath } from '../install/old-boot.ts';
 import type { InstallContext, InstallRecord, InstallStep } from '../install/steps/steps.ts';
 import {

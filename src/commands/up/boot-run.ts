@@ -8,10 +8,10 @@ import { summarizeConfigDiagnostics } from '../../config/errors/diagnostic.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import type { UserError } from '../../lib/messages/catalogue.ts';
 import { initialRunState, type RunState } from '../../start/events/run-state.ts';
-import { isClusterDisabled } from '../../start/gate/cluster-enabled.ts';
+import { findDaemonOfOtherRole, isClusterDisabled } from '../../start/gate/cluster-enabled.ts';
 import { runHeartbeatLoop, type GateLivenessProbe } from '../../start/gate/heartbeat.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
-import { keepClusterDown } from '../../start/gate/parking/park-jobs.ts';
+import { keepClusterDown, openGate } from '../../start/gate/parking/park-jobs.ts';
 import type { RunResult } from '../../start/run/end-run.ts';
 import { exitCodeForSystemdRestart } from '../../start/run/ending.ts';
 import { musterServiceUnit } from '../../system/muster-units.ts';
@@ -72,11 +72,16 @@ export async function stopMusterIfClusterDisabled(
   const { service } = await ports.systemd.details(musterServiceUnit);
   if (service?.mainPid !== context.system.identity().pid) return false;
 
-  context.notice('cluster-disabled', {
-    command: await adaptCommandsToNode(buildEnableClusterCommand(config.services), ports.files),
-  });
   await removeLoginMessage(ports);
-  await keepClusterDown(config.services, ports);
+  const otherDaemon = await findDaemonOfOtherRole(config, ports.systemd);
+  if (otherDaemon === undefined) {
+    const command = await adaptCommandsToNode(buildEnableClusterCommand(config.services), ports.files);
+    context.notice('cluster-disabled', { command });
+    await keepClusterDown(config.services, ports);
+  } else {
+    context.notice('other-role', { unit: otherDaemon });
+    await openGate(ports);
+  }
   context.system.writeHeartbeat('ended');
   await ports.systemd.stopAlone(musterServiceUnit);
   return true;

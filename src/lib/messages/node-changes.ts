@@ -11,13 +11,18 @@ export const nodeChangeMessages = {
   ),
   'last-valid-used': defineNotice(
     'the prerequisites file has {problems}, so this boot uses the last valid one; see: muster check',
-    'The file was changed since its last use and now has an error, or it was deleted. This boot uses the last valid version, which muster keeps in `/var/lib/muster/last-valid.json`.',
+    'The file was changed since its last use and now has an error, or it was deleted. This boot uses the version of the last run or of `muster install`, which muster keeps in `/var/lib/muster/last-valid.json`.',
     'Fix the file before the next boot. `muster check` shows all problems.',
   ),
   'cluster-disabled': defineNotice(
     'the cluster is disabled on this node, so muster does not start it; to enable it: {command}',
     'Somebody has disabled pacemaker.service, by itself or with the whole cluster. muster.service then stops without a run.',
     'To start the cluster at each boot, enable it again. To start it only now, run `muster up`.',
+  ),
+  'other-role': defineNotice(
+    '{unit} is enabled in the place of the daemons of the file, so systemd starts it without the prerequisites; see: muster plan',
+    'A cluster node has become a remote node, or the reverse, but `services` still has the daemons of its former role. muster.service then stops without a run.',
+    'List the daemons of the new role in `services`, and run `muster install`.',
   ),
   'drop-ins-unwritten': defineNotice(
     'muster could not bring its drop-ins up to date with the file, so the stop order may be out of date: {reason}',

@@ -1,7 +1,14 @@
 /** Finds out whether the administrator wants the cluster to start at boot. */
-import { clusterDaemonUnits, findLastClusterDaemon, type ServiceUnitList } from '../../cluster/unit-names.ts';
+import * as z from 'zod/mini';
+import {
+  clusterDaemonUnits,
+  corosync,
+  findLastClusterDaemon,
+  pacemaker,
+  type ServiceUnitList,
+} from '../../cluster/unit-names.ts';
 import { logErrorAndUse } from '../../lib/debug-log.ts';
-import { musterServiceUnit } from '../../system/muster-units.ts';
+import { installRecordPath, musterServiceUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 
 const unitFolder = '/etc/systemd/system';
@@ -22,7 +29,7 @@ export const legacyStartsTarget = 'muster-starts.target';
 export const enablementSymlinkPath = (unit: string): string => `${unitFolder}/multi-user.target.wants/${unit}`;
 
 interface EnabledPorts {
-  readonly files: Pick<Ports['files'], 'entry'>;
+  readonly files: Pick<Ports['files'], 'entry' | 'read'>;
   readonly systemd: Pick<Ports['systemd'], 'unit'>;
 }
 
@@ -38,13 +45,32 @@ export async function isClusterDisabled(
   if (lastDaemon === undefined) return false;
   // Do not follow the symlink in multi-user.target.wants, because systemd counts even a dangling one as enabling the
   // unit.
-  const entries = await Promise.all([
-    files.entry(daemonsEnabledFlagPath),
-    files.entry(enablementSymlinkPath(lastDaemon)),
-  ]).catch(logErrorAndUse([]));
-  const [flag, link] = entries;
-  if (flag === undefined || link !== undefined) return false;
+  const link = await files.entry(enablementSymlinkPath(lastDaemon)).catch(logErrorAndUse('unreadable'));
+  if (link !== undefined || !(await hasInstallEnabledDaemons(files).catch(logErrorAndUse(false)))) return false;
+  if (lastDaemon === corosync && (await systemd.unit(pacemaker)).unitFileState === 'enabled') return false;
   return (await systemd.unit(lastDaemon)).unitFileState === 'disabled';
+}
+
+const completeRecordSchema = z.object({ complete: z.literal(true), files: z.array(z.object({ path: z.string() })) });
+
+/** `systemctl revert muster` removes the flag along with the administrator's drop-ins, so install.json counts too. */
+export async function hasInstallEnabledDaemons(files: EnabledPorts['files']): Promise<boolean> {
+  if ((await files.entry(daemonsEnabledFlagPath)) !== undefined) return true;
+  if ((await files.entry(enablementSymlinkPath(musterServiceUnit))) === undefined) return false;
+  const record = completeRecordSchema.safeParse(JSON.parse((await files.read(installRecordPath)) ?? '{}'));
+  return record.data?.files.some(({ path }) => path === daemonsEnabledFlagPath) === true;
+}
+
+/**
+ * Call this for a disabled cluster. Returns the daemon that is enabled in its place, as on a member that has become a
+ * remote node. An enabled corosync proves nothing, because `crm cluster disable` leaves it so.
+ */
+export async function findDaemonOfOtherRole(
+  { services }: { readonly services: ServiceUnitList },
+  systemd: EnabledPorts['systemd'],
+): Promise<string | undefined> {
+  const listed = services.map(({ unit }) => unit);
+  return (await findEnabledUnlistedDaemons(listed, systemd)).find(unit => unit !== corosync);
 }
 
 export async function findEnabledUnlistedDaemons(

@@ -87,8 +87,8 @@ export class ServiceStartSequence implements Disposable {
 
     if (CorosyncPacemakerJointStart.isPossible(context)) this.#joint = new CorosyncPacemakerJointStart(context, waiter);
     const failure = await this.#startUntilFailure(this.#joint?.order ?? services);
-    if (failure && leavesCorosyncAlone(context)) return failure;
     this.#mayContinue = failure !== undefined && mayContinueAfter(context, failure);
+    if (failure && leavesCorosyncAlone(context)) return failure;
 
     this.#verifyPrevious();
     this.#startFailure = await startWaitingUnits(context, waiter, failure);

@@ -1,6 +1,7 @@
 /** What only an upgrade of the package does. takeover.test.ts has what it shares with `muster install`. */
 import { expect, test } from 'vitest';
 import { readInstalledStopOrder } from '../../../src/advice/file/stop-order.ts';
+import { daemonsEnabledFlagPath } from '../../../src/start/gate/cluster-enabled.ts';
 import {
   changeRecord,
   earlierStopOrder,
@@ -60,6 +61,15 @@ test.each([true, false])(
     expect([nextBoot(node), node.record()?.complete]).toEqual(['nothing', true]);
   },
 );
+
+test('a disabled cluster stays so after systemctl revert has removed the flag, which the upgrade writes again', async () => {
+  const node = nodeOf040('a package');
+  await node.migrate(siteFile);
+  await node.tree.remove(daemonsEnabledFlagPath);
+  await node.systemd.disable(stack);
+  await node.migrate(siteFile);
+  expect([nextBoot(node), node.tree.text(daemonsEnabledFlagPath)]).toEqual(['nothing', expect.any(String)]);
+});
 
 test('a node that does not start by muster is left alone', async () => {
   const never = machine();

@@ -1,7 +1,7 @@
 /** Each way to put muster in front of the daemons or to take it away, from each kind of node, killed at each change. */
 import { describe, expect, test } from 'vitest';
-import { installRecordPath } from '../../../src/commands/install/layout.ts';
 import { daemonsEnabledFlagPath } from '../../../src/start/gate/cluster-enabled.ts';
+import { installRecordPath } from '../../../src/system/muster-units.ts';
 import { config } from '../../advice/support/node.ts';
 import {
   changeRecord,

@@ -1,6 +1,6 @@
 /** What muster.service tells the fallback, and what the verbs do in a boot whose gate is shut. */
 import { describe, expect, test } from 'vitest';
-import { corosync, pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker, pacemakerRemote, pcsd } from '../../../src/cluster/unit-names.ts';
 import { enablementSymlinkPath } from '../../../src/start/gate/cluster-enabled.ts';
 import { fallbackReasonPath, fallbackUnit, gateUnit, musterServiceUnit } from '../../../src/system/muster-units.ts';
 import {
@@ -88,6 +88,16 @@ describe('a disabled cluster', () => {
     expect(testNode.requests().at(-1)).toBe('stop muster');
     expect(testNode.started()).toEqual([follows.name, pcsd, multiUser]);
     expect(testNode.stores.names().filter(name => name.includes('boots'))).toEqual([]);
+  });
+
+  test('does not keep down the enabled daemon of a node that has changed its role', async () => {
+    const remote = { name: pacemakerRemote, type: 'simple', unitFileState: 'enabled' } as const;
+    const testNode = await boot({ enabled: [remote], gated: [pacemakerRemote] });
+    await testNode.world.host.files.remove(enablementSymlinkPath(pacemaker));
+    const { code, err } = await testNode.run('up');
+    await testNode.pass(5000);
+    expect([code, err, testNode.signs]).toEqual([143, expect.stringContaining('other-role'), ['0s ended']]);
+    expect(testNode.started()).toContain(pacemakerRemote);
   });
 
   test('starts by hand, with the unit that needs it', async () => {

@@ -199,7 +199,7 @@ src/start/gate/cluster-enabled.ts:
   test: test/start/gate/cluster-enabled.test.ts
   disabled-without-mark:
     means: a cluster that an old muster has disabled does not start
-    code: flag === undefined || link !== undefined
+    code: link !== undefined || !(await hasInstallEnabledDaemons(files).catch(logErrorAndUse(false)))
     becomes: link !== undefined
 
 src/start/gate/parking/finished-oneshots.ts:

@@ -38,7 +38,7 @@ src/commands/install/takeover.ts:
     becomes: ''
   upgrade-enables-disabled:
     means: an upgrade of the package enables the cluster that somebody had disabled
-    code: const isFirst = (await files.type(daemonsEnabledFlagPath)) === undefined;
+    code: const isFirst = !(await hasInstallEnabledDaemons(files));
     becomes: const isFirst = true;
     test: test/commands/install/takeover.test.ts
 

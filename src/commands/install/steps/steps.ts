@@ -8,9 +8,10 @@ import type { NodeFactsPorts } from '../../../advice/checks/node-facts.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import { UserError } from '../../../lib/messages/catalogue.ts';
 import { getErrorMessage } from '../../../lib/text/phrasing.ts';
+import { installRecordPath } from '../../../system/muster-units.ts';
 import type { CommandRunner, FileSystemPort, RunningProgramFiles } from '../../../system/ports.ts';
 import type { Systemd } from '../../../system/systemd/systemd.ts';
-import { installRecordPath, manPageFolder, replacedFilesBackupFolder } from '../layout.ts';
+import { manPageFolder, replacedFilesBackupFolder } from '../layout.ts';
 import { describePlannedChange, type InstallChange } from './changes.ts';
 
 export interface InstallContext {

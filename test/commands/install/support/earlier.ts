@@ -1,8 +1,8 @@
 /** Nodes as the released versions have left them, from test/interface/stored. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { installRecordPath } from '../../../../src/commands/install/layout.ts';
 import type { InstallRecord } from '../../../../src/commands/install/steps/steps.ts';
+import { installRecordPath } from '../../../../src/system/muster-units.ts';
 import type { FakeUnit } from '../../../advice/support/fake-systemd.ts';
 import { config } from '../../../advice/support/node.ts';
 import { machine, unitFolder, type Machine } from './machine.ts';
