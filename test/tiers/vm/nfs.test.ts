@@ -113,6 +113,21 @@ prerequisites:
   expect(await node.muster(['status', '--check'])).toMatchObject({ exitCode: 1 });
 });
 
+it('the checks of a path leave its automount alive while the server refuses the mount', async () => {
+  await begin(async () => {
+    await node.write('/etc/fstab', fstabLine('/srv/auto').replace('nofail', 'x-systemd.automount'));
+    await node.write(configPath, 'version: 1\nprerequisites:\n  share: { path: /srv/auto/.exported }\n');
+  });
+  await serve('other');
+  await node.boot();
+  const failures = `"$(journalctl --boot --unit srv-auto.mount | grep -c 'Failed to mount')"`;
+  await node.until(`[ ${failures} -ge 8 ] || systemctl -q is-failed srv-auto.automount`);
+  expect(await node.unit('srv-auto.automount')).toMatchObject({ activeState: 'active' });
+  await serve();
+  expect(await untilBootRunHasEnded(node)).toBe('active');
+  expect(await readReport(node)).toMatchObject({ outcome: 'ready' });
+});
+
 it('a dead server holds up only its own entries, however many, and they are met when it is back', async () => {
   const automount = fstabLine('/srv/auto').replace('nofail', 'x-systemd.automount');
   await begin(() => node.write('/etc/fstab', fstabLine('/srv/shared') + automount));

@@ -5,31 +5,42 @@ import { logError } from '../../../lib/debug-log.ts';
 import { systemClock } from '../clock.ts';
 import { getErrorCode, isPathMissingError } from '../error-code.ts';
 import { runFileTool } from '../programs/run-program.ts';
+import { createAutomountTrigger } from './automount-trigger.ts';
 import { lstat, readlink, statfs, type FileCall, type FileToolRunner } from './file-calls.ts';
 import { resolveSymlinksStepwise } from './follow-path.ts';
 import { createMountTimeoutError, fileCallTimeoutMs, PerMountCallQueues } from './mount-queue.ts';
 import { findMountForPath, isKernelOrRuntimePath, readMountsCached, type KernelMount } from './mounts.ts';
 
 const queues = new PerMountCallQueues(systemClock, createFileToolRunner);
+const triggerAutomount = createAutomountTrigger(systemClock, mount => queues.run(mount, statfs, mount.path));
+
+const isDirectAutomount = ({ type, isIndirect }: KernelMount): boolean => type === 'autofs' && !isIndirect;
 
 /** Makes a call that follows all symbolic links of the path. */
 export async function runFileCall<Value>(call: FileCall<Value>, path: string): Promise<Value> {
   if (!mayHang(path)) return call.inProcess(path);
   const mount = findMountForPath(await locate(path));
   // Unlike the stat of Node, that of coreutils would describe the empty mount point. statfs triggers the mount.
-  if (mount.type === 'autofs') await queues.run(mount, statfs, path).catch(rethrowTimeout);
+  if (isDirectAutomount(mount)) await triggerAutomount(mount);
+  else if (mount.type === 'autofs') await queues.run(mount, statfs, path).catch(rethrowTimeout);
   return queues.run(mount, call, path);
 }
 
 /** Makes a call that does not follow a link at the end of the path. */
 export async function runFileCallNoFollow<Value>(call: FileCall<Value>, path: string): Promise<Value> {
   if (!mayHang(path)) return call.inProcess(path);
-  return queues.run(findMountForPath(join(await locate(dirname(path)), basename(path))), call, path);
+  return runWithoutFollowing(call, path, join(await locate(dirname(path)), basename(path)));
 }
 
 /** Makes a call for a path whose links are resolved already. */
 export function runFileCallOnResolvedPath<Value>(call: FileCall<Value>, path: string): Promise<Value> {
-  return queues.run(findMountForPath(path), call, path);
+  return runWithoutFollowing(call, path, path);
+}
+
+async function runWithoutFollowing<Value>(call: FileCall<Value>, path: string, resolved: string): Promise<Value> {
+  const mount = findMountForPath(resolved);
+  if (isDirectAutomount(mount) && resolved !== mount.path) await triggerAutomount(mount);
+  return queues.run(mount, call, path);
 }
 
 /**

@@ -14,6 +14,7 @@ vi.doMock('node:fs', async original => {
 // Test files share their modules, so this one loads its own and discards them afterwards.
 vi.resetModules();
 const { hostFiles } = await import('../../../../src/system/host/files/files.ts');
+const { systemClock } = await import('../../../../src/system/host/clock.ts');
 const { clearMountCache } = await import('../../../../src/system/host/files/mounts.ts');
 const { createPathWatcher } = await import('../../../../src/system/host/files/watchers.ts');
 afterAll(() => {
@@ -26,7 +27,7 @@ function pretendMount(path: string, type: string): void {
   clearMountCache();
 }
 
-test.each(['xfs', 'nfs4'])('on %s, muster finds every path that the kernel finds', async type => {
+test.each(['xfs', 'nfs4', 'autofs'])('on %s, muster finds every path that the kernel finds', async type => {
   const folder = temporaryFolder();
   pretendMount(folder, type);
   mkdirSync(`${folder}/releases/1`, { recursive: true });
@@ -39,6 +40,20 @@ test.each(['xfs', 'nfs4'])('on %s, muster finds every path that the kernel finds
 
   const types = ['upwards', 'latin1', 'missing/file'].map(name => hostFiles.type(`${folder}/${name}`));
   expect(await Promise.all(types)).toEqual(['file', 'file', undefined]);
+});
+
+test('no call goes below an automount that has just failed', async () => {
+  const folder = `${temporaryFolder()}/auto`;
+  pretendMount(folder, 'autofs');
+  expect(await hostFiles.type(`${folder}/ready`)).toBeUndefined();
+  mkdirSync(`${folder}/ready`, { recursive: true });
+  vi.spyOn(systemClock, 'now').mockReturnValue(0);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const seen = [await hostFiles.type(`${folder}/ready`), await hostFiles.entry(`${folder}/ready`)];
+  expect(seen).toEqual([undefined, undefined]);
+
+  vi.spyOn(systemClock, 'now').mockReturnValue(Number.MAX_SAFE_INTEGER);
+  expect(await hostFiles.type(`${folder}/ready`)).toBe('directory');
 });
 
 test('a path on an NFS root is polled', async () => {
