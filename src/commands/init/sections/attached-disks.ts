@@ -27,6 +27,9 @@ const bringsNoDisk = new RegExp(
  */
 const anonymous = /^\/dev\/(disk\/by-(part)?(uuid|label)\/|disk\/by-id\/(dm-uuid-(LVM|CRYPT|VDO)|md-)|dm-\d)/;
 
+/** Such a path does not show whether the physical volume lies on an array or a LUKS device of the cluster. */
+const physicalVolumePrefix = '/dev/disk/by-id/lvm-pv-uuid-';
+
 type DeviceOrigin =
   /**
    * A device comes from `outside` the cluster or from a `cluster` resource. It is `hidden` if its path, such as a UUID
@@ -52,6 +55,8 @@ export function createDeviceOriginClassifier(
   const bringing = [...attaching, ...ofAgents(agent => stacks.test(agent))];
   const unknown = ofAgents(agent => ![attaches, stacks, bringsNoDisk].some(known => known.test(agent)));
   const [afterAttaching, afterUnknown] = [findLaterResources(attaching, cib), findLaterResources(unknown, cib)];
+  const belowLvm = ofAgents(agent => stacks.test(agent) && !/:LVM(-activate)?$/.test(agent));
+  const afterStacking = findLaterResources(belowLvm, cib);
 
   return (path, { id }) => {
     // Ignore the devices that the resource itself creates. A device that it needs in order to start can only come from
@@ -62,6 +67,7 @@ export function createDeviceOriginClassifier(
       return { is: 'cluster' };
 
     if (anonymous.test(path) && bringing.some(other => other.id !== id)) return { is: 'hidden' };
+    if (path.startsWith(physicalVolumePrefix) && afterStacking.has(id)) return { is: 'hidden' };
     const suspect = afterUnknown.get(id) ?? attaching[0]?.id;
     return suspect === undefined ? { is: 'outside' } : { is: 'doubtful', suspect };
   };
@@ -81,7 +87,7 @@ function isInVolumeGroup(path: string, { parameters }: CibResource): boolean {
  * Finds the resources that pacemaker starts after one of the resources in `firsts`, directly or indirectly. Maps the id
  * of each to the id of that earlier resource.
  */
-function findLaterResources(firsts: readonly CibResource[], { startsBefore }: Cib): ReadonlyMap<string, string> {
+export function findLaterResources(firsts: readonly CibResource[], { startsBefore }: Cib): ReadonlyMap<string, string> {
   const followers = new Map<string, string>();
   for (const { id } of firsts) for (const next of startsBefore.get(id) ?? []) followers.set(next, id);
   // Iterating a Map also visits the entries added meanwhile, so this loop finds resources that follow indirectly too.

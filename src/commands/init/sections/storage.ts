@@ -22,7 +22,7 @@ import {
   type ProposedPrerequisite,
 } from '../proposal.ts';
 import { describeOmittedPrerequisites, type OmittedPrerequisite } from '../shorten.ts';
-import { createDeviceOriginClassifier } from './attached-disks.ts';
+import { createDeviceOriginClassifier, findLaterResources } from './attached-disks.ts';
 import { listEnabledSbdDisks } from './sbd.ts';
 
 /** A piece of storage that a resource needs, according to its settings. */
@@ -76,6 +76,9 @@ function collectStorage(cib: Cib, inventory: NodeInventory, requireStorage: bool
   const classifyOrigin = createDeviceOriginClassifier(cib, inventory);
   const limit = requireStorage ? proposedTimeoutsMs.required : proposedTimeoutsMs.storage;
 
+  const nonMounts = cib.resources.filter(({ agent }) => !agent.endsWith(':Filesystem'));
+  const afterOtherResource = findLaterResources(nonMounts, cib);
+
   function addDevice({ path, reason, name }: Need & { is: 'device' }, resource: CibResource): void {
     const origin = classifyOrigin(path, resource);
     if (origin.is === 'cluster') return;
@@ -98,10 +101,11 @@ function collectStorage(cib: Cib, inventory: NodeInventory, requireStorage: bool
     storage.proposals.push({ ...proposeDevicePrerequisite(path, rest), ...(name && { name }) });
   }
 
-  function addServer({ type, host, port, reason }: Need & { is: 'server' }): void {
+  function addServer({ type, host, port, reason }: Need & { is: 'server' }, { id }: CibResource): void {
     // A server on a node, or with a name that does not resolve, always gets a timeout. An agent that muster does not
-    // know may run it, and an unlimited wait would then never end.
-    const isDoubtful = inventory.resolved.get(host)?.length === 0 || isClusterNode(host, inventory);
+    // know may run it, and an unlimited wait would then never end. An earlier resource may also be its guest or its route.
+    const isUnresolved = inventory.resolved.get(host)?.length === 0;
+    const isDoubtful = isUnresolved || isClusterNode(host, inventory) || afterOtherResource.has(id);
     if (isServerRunByPacemaker(host, type, inventory)) leaveOut(host, servedByClusterReason);
     else if (port)
       storage.proposals.push(
@@ -113,7 +117,7 @@ function collectStorage(cib: Cib, inventory: NodeInventory, requireStorage: bool
     for (const need of listStorageNeeds(resource, inventory)) {
       if (resource.isDisabled) leaveOut(resource.id, 'it is disabled');
       else if (need.is === 'device') addDevice(need, resource);
-      else if (need.is === 'server') addServer(need);
+      else if (need.is === 'server') addServer(need, resource);
       else storage.unnamed.push(need.what);
     }
   }
@@ -164,14 +168,22 @@ function listStorageNeeds({ id, agent, parameters }: CibResource, inventory: Nod
 
 /** Returns the backing disks of a DRBD resource on this node, from DRBD's configuration in /etc/drbd.d. */
 function drbdNeeds(id: string, resource: string, { drbd, hostname }: NodeInventory): Need[] {
-  const section = findDrbdSection(drbd, 'resource', resource);
-  const own = findDrbdSection([section], 'on', hostname);
-  // Match the `disk /dev/…;` line of each DRBD volume, but neither `meta-disk` nor the options section `disk { … }`.
-  const disk = /(?<=(?<![-\w])disk\s+"?)\/dev\/[^\s;"]+/g;
-  const paths = [...new Set(own.match(disk) ?? section.match(disk))];
-  if (paths.length === 0) return [{ is: 'unnamed', what: `DRBD's ${resource} (${id})` }];
+  const disks = listDrbdDisks(findDrbdSection(drbd, 'resource', resource), hostname);
+  if (disks.length === 0) return [{ is: 'unnamed', what: `DRBD's ${resource} (${id})` }];
+  const paths = [...new Set(disks)].filter(disk => disk !== 'none');
   const reason = `the disk under DRBD's ${resource} (${id})`;
   return paths.map(path => ({ is: 'device', path, reason, name: toPrerequisiteName(`drbd-${resource}`, 'drbd') }));
+}
+
+/** Matches the value of each `disk …;` line, but neither `meta-disk` nor the options section `disk { … }`. */
+const drbdDisk = /(?<=(?<![-\w])disk\s+"?)(\/dev\/[^\s;"]+|none\b)/g;
+
+/** A host inherits the disks of the resource, but never those of another host. A host without a section has none. */
+function listDrbdDisks(section: string, hostname: string): string[] {
+  const hosts = Array.from(section.matchAll(/\bon\s+"?([^\s"{;]+)"?\s*\{/g), ([, host = '']) => host);
+  if (hosts.length > 0 && !hosts.includes(hostname)) return [];
+  const shared = hosts.reduce((text, host) => text.replace(findDrbdSection([text], 'on', host), ''), section);
+  return findDrbdSection([section], 'on', hostname).match(drbdDisk) ?? shared.match(drbdDisk) ?? [];
 }
 
 /**

@@ -53,3 +53,14 @@ it.each([
 ])('a disk behind %s comes from outside the cluster', async (_, first) => {
   expect((await written(group(first, onDevice(lun)), {}, requireStorage)).required).toEqual([{ device: lun }]);
 });
+
+it.each([
+  ['an array', ocf('a', 'Raid1', { raiddev: '/dev/md0' }), false],
+  ['a LUKS device', ocf('a', 'crypt', { crypt_dev: 'c' }), false],
+  ['another volume group', ocf('a', 'LVM-activate', { vgname: 'other' }), true],
+])('whether a physical volume behind %s is required', async (_, first, isRequired) => {
+  const device = '/dev/disk/by-id/lvm-pv-uuid-A1';
+  const site = { isUp: true, pvs: '  vg A1\n', files: { [device]: '' } };
+  const { required } = await written(group(first, ocf('lvm', 'LVM-activate', { vgname: 'vg' })), site, requireStorage);
+  expect(required).toEqual(isRequired ? [{ device }] : []);
+});

@@ -190,3 +190,24 @@ it.each([
     required: false,
   });
 });
+
+it.each([
+  ['its own disk', 'on n1 { disk /dev/vg/a; } on n2 { disk /dev/vg/b; }', ['/dev/vg/a']],
+  ['the disk of the resource', 'disk /dev/vg/a; on n2 { disk /dev/vg/b; } on n1 { node-id 0; }', ['/dev/vg/a']],
+  ['floating hosts', 'disk /dev/vg/a; floating 10.0.0.1:7789; floating 10.0.0.2:7789;', ['/dev/vg/a']],
+  ['no disk', 'on n1 { disk none; } on n2 { disk /dev/vg/b; }', []],
+  ['no section', 'disk /dev/vg/a; on n2 { node-id 0; } on n3 { node-id 1; }', []],
+])('a node of DRBD with %s waits only for what it has', async (_, lines, devices) => {
+  const files = { '/etc/drbd.d/r0.res': `resource r0 { meta-disk internal; ${lines} }` };
+  const resource = primitive('d0', 'ocf:linbit:drbd', { drbd_resource: 'r0' });
+  expect((await written(resource, { files }, requireStorage)).required).toEqual(devices.map(device => ({ device })));
+});
+
+it.each([
+  ['a guest', ocf('a', 'VirtualDomain'), false],
+  ['a route', ocf('a', 'Route'), false],
+  ['another file system', ocf('a', 'Filesystem', { device: 'tmpfs', directory: '/a', fstype: 'tmpfs' }), true],
+])('whether the server of a resource after %s is required', async (_, first, isRequired) => {
+  const { required } = await written(group(first, onDevice('10.9.0.5:/x', 'nfs')), {}, requireStorage);
+  expect(required).toEqual(isRequired ? [{ tcp: '10.9.0.5:2049' }] : []);
+});
