@@ -54,6 +54,20 @@ describe('a power-off with a resource that takes its time to stop', () => {
     expect(await node.read('/var/log/resource')).toBe('stopped\n');
     expect(await stopped(node, 'storage.service')).toBeGreaterThan(await stopped(node, 'pacemaker.service'));
   });
+
+  it('writes the order again before a restart by hand, but does not delay the restart after a crash', async () => {
+    const order = '/etc/systemd/system/muster-stop-order.target.d/60-muster.conf';
+    const waitForRestart = `until [ "$(systemctl show -P NRestarts pacemaker)" = 1 ]; do sleep 0.2; done`;
+    await node.boot();
+    await awaitBootRun(node);
+    await node.execChecked(['sh', '-ec', `echo After=old.service >>${order}; systemctl kill -s KILL pacemaker`]);
+    await node.execChecked(['sh', '-c', waitForRestart]);
+    await node.waitForUnit('pacemaker.service');
+    expect(await node.read(order)).toContain('old.service');
+    await node.waitForUnit('muster-stop-order.service');
+    await node.systemctl('restart', 'pacemaker.service');
+    expect(await node.read(order)).not.toContain('old.service');
+  });
 });
 
 describe('units that are optional or only in the stop order', () => {
