@@ -16,6 +16,7 @@ import {
   forecastLossUnlessMetAtLastBoot,
   lostAfterReboot,
   metAfterReboot,
+  setEffectIfUnmetNow,
   type PrerequisiteForecast,
   type PrerequisiteForecastContext,
 } from './prerequisite-forecast.ts';
@@ -24,6 +25,17 @@ import { forecastUnit } from './units.ts';
 type SocketEndpoint = { readonly path: string } | { readonly port: number };
 
 export async function forecastSocketListener(
+  socket: SocketEndpoint,
+  node: PrerequisiteForecastContext,
+): Promise<PrerequisiteForecast> {
+  const forecast = await forecastListeningUnit(socket, node);
+  const pids = await findListeningPids(socket, node);
+  // If only systemd listens, a test would start a service that somebody may have stopped.
+  const isServiceDown = pids.length > 0 && pids.every(pid => pid === '1');
+  return isServiceDown ? setEffectIfUnmetNow(forecast, 'harmless') : forecast;
+}
+
+async function forecastListeningUnit(
   socket: SocketEndpoint,
   node: PrerequisiteForecastContext,
 ): Promise<PrerequisiteForecast> {

@@ -47,6 +47,19 @@ it.each<[string, string, Setup]>([
   ],
   ['an enabled socket', 'starts', { ...ofSocketUnit, enabled: ['api.socket'] }],
   ['a disabled socket', 'unit-not-at-boot', { ...ofSocketUnit, units: { 'api.socket': disabled } }],
+  [
+    'a socket whose service is stopped, which a test would start',
+    'starts',
+    {
+      commands: {
+        [ss]: { stdout: 'LISTEN 0 244 127.0.0.1:5432 0.0.0.0:* users:(("systemd",pid=1,fd=6))\n' },
+        'systemctl list-sockets --no-legend --full': { stdout: '127.0.0.1:5432 db.socket db.service\n' },
+      },
+      enabled: ['db.socket'],
+      silent: ['127.0.0.1:5432'],
+      isQuick: true,
+    },
+  ],
   ['another machine', 'starts', { it: 'tcp: "nas:2049"' }],
   ['another machine that is gone', 'unmet-now', { it: 'tcp: "nas:2049"', silent: ['nas:2049'], isQuick: true }],
 ])('%s: %s', async (_, answer, setup) => {
