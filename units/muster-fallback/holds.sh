@@ -58,6 +58,7 @@ record_has() { # TEXT
 
 # `pcs cluster disable` may have come after the jobs were parked.
 is_disabled_since() {
+  [ "$(property pacemaker.service UnitFileState)" != enabled ] || return 1
   for unit in pacemaker.service pacemaker_remote.service corosync.service; do
     grep -qs "^$unit own" "$parked" || continue
     [ "$(property "$unit" UnitFileState)" = disabled ]

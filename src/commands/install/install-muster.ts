@@ -19,7 +19,7 @@ import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit
 import type { Config } from '../../config/config.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { joinNames } from '../../lib/text/phrasing.ts';
-import { daemonsEnabledFlagPath, legacyStartsTarget } from '../../start/gate/cluster-enabled.ts';
+import { hasInstallEnabledDaemons, legacyStartsTarget } from '../../start/gate/cluster-enabled.ts';
 import { rejoinGuardUnit } from '../../start/rejoin/crash-records.ts';
 import {
   installRecordPath,
@@ -88,7 +88,7 @@ export async function installMuster(
     files,
   );
   await refuseMixedInstallation(layout, known, files);
-  if ((await files.type(daemonsEnabledFlagPath)) === undefined) await refuseUnusable(config, context);
+  if (!(await hasInstallEnabledDaemons(files))) await refuseUnusable(config, context);
 
   await loadEnabledUnits(systemd);
   const triggers = await findEnabledTriggers(config, context);

@@ -8,7 +8,7 @@ import { clusterDaemonUnits, findLastClusterDaemon } from '../../cluster/unit-na
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { joinNames } from '../../lib/text/phrasing.ts';
 import { shellLine } from '../../lib/text/shell-quote.ts';
-import { daemonsEnabledFlagPath } from '../../start/gate/cluster-enabled.ts';
+import { hasInstallEnabledDaemons } from '../../start/gate/cluster-enabled.ts';
 import { installRecordPath, musterServiceUnit } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import type { InstallContext, InstallRecord, InstallStep } from './steps/steps.ts';
@@ -40,7 +40,7 @@ export async function detectPreInstallBoot(
   toSwitchOn: readonly string[],
 ): Promise<PreInstallBootRecord | undefined> {
   const { files } = node;
-  if ((await files.type(daemonsEnabledFlagPath)) !== undefined) return undefined;
+  if (await hasInstallEnabledDaemons(files)) return undefined;
   const interrupted = (await files.type(installRecordPath)) === undefined ? undefined : await readOldBoot(files);
   if (!interrupted && (await node.unit(musterServiceUnit)).unitFileState === 'enabled') return undefined;
 

@@ -8,7 +8,7 @@ import { summarizeConfigDiagnostics } from '../../config/errors/diagnostic.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import type { UserError } from '../../lib/messages/catalogue.ts';
 import { initialRunState, type RunState } from '../../start/events/run-state.ts';
-import { findDaemonOfOtherRole, isClusterDisabled } from '../../start/gate/cluster-enabled.ts';
+import { areListedDaemonsDisabled, findDaemonOfOtherRole } from '../../start/gate/cluster-enabled.ts';
 import { runHeartbeatLoop, type GateLivenessProbe } from '../../start/gate/heartbeat.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { keepClusterDown, openGate } from '../../start/gate/parking/park-jobs.ts';
@@ -68,20 +68,18 @@ export async function stopMusterIfClusterDisabled(
   config: Config,
   ports: Ports,
 ): Promise<boolean> {
-  if (!context.atBoot || !(await isClusterDisabled(config, ports))) return false;
+  if (!context.atBoot || !(await areListedDaemonsDisabled(config, ports))) return false;
   const { service } = await ports.systemd.details(musterServiceUnit);
   if (service?.mainPid !== context.system.identity().pid) return false;
 
   await removeLoginMessage(ports);
   const otherDaemon = await findDaemonOfOtherRole(config, ports.systemd);
-  if (otherDaemon === undefined) {
-    const command = await adaptCommandsToNode(buildEnableClusterCommand(config.services), ports.files);
-    context.notice('cluster-disabled', { command });
-    await keepClusterDown(config.services, ports);
-  } else {
-    context.notice('other-role', { unit: otherDaemon });
-    await openGate(ports);
-  }
+  const command = await adaptCommandsToNode(buildEnableClusterCommand(config.services), ports.files);
+  if (otherDaemon === undefined) context.notice('cluster-disabled', { command });
+  else context.notice('other-role', { unit: otherDaemon });
+
+  if (otherDaemon === undefined || config.fallback === 'hold') await keepClusterDown(config.services, ports);
+  else await openGate(ports);
   context.system.writeHeartbeat('ended');
   await ports.systemd.stopAlone(musterServiceUnit);
   return true;

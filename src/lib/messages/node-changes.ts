@@ -20,8 +20,8 @@ export const nodeChangeMessages = {
     'To start the cluster at each boot, enable it again. To start it only now, run `muster up`.',
   ),
   'other-role': defineNotice(
-    '{unit} is enabled in the place of the daemons of the file, so systemd starts it without the prerequisites; see: muster plan',
-    'A cluster node has become a remote node, or the reverse, but `services` still has the daemons of its former role. muster.service then stops without a run.',
+    '{unit} is enabled in the place of the daemons of the file, so muster cannot start this node; see: muster plan',
+    'A cluster node has become a remote node, or the reverse, but `services` still has the daemons of its former role. muster.service then stops without a run. systemd starts that daemon without the prerequisites and the rejoin guard, unless the file has `fallback: hold`.',
     'List the daemons of the new role in `services`, and run `muster install`.',
   ),
   'drop-ins-unwritten': defineNotice(

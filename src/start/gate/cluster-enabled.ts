@@ -33,22 +33,31 @@ interface EnabledPorts {
   readonly systemd: Pick<Ports['systemd'], 'unit'>;
 }
 
-/**
- * True after `pcs cluster disable` or `crm cluster disable`. If /etc/systemd/system cannot be read, it returns false,
- * so that the cluster still starts.
- */
-export async function isClusterDisabled(
-  { services }: { readonly services: ServiceUnitList },
+interface ListedServices {
+  readonly services: ServiceUnitList;
+}
+
+/** True after `pcs cluster disable` or `crm cluster disable`, but not on a node that has only changed its role. */
+export async function isClusterDisabled(config: ListedServices, ports: EnabledPorts): Promise<boolean> {
+  if (!(await areListedDaemonsDisabled(config, ports))) return false;
+  return (await findDaemonOfOtherRole(config, ports.systemd)) === undefined;
+}
+
+/** If /etc/systemd/system cannot be read, this returns false, so that the cluster still starts. */
+export async function areListedDaemonsDisabled(
+  { services }: ListedServices,
   { files, systemd }: EnabledPorts,
 ): Promise<boolean> {
   const lastDaemon = findLastClusterDaemon(services.map(({ unit }) => unit));
-  if (lastDaemon === undefined) return false;
-  // Do not follow the symlink in multi-user.target.wants, because systemd counts even a dangling one as enabling the
-  // unit.
-  const link = await files.entry(enablementSymlinkPath(lastDaemon)).catch(logErrorAndUse('unreadable'));
-  if (link !== undefined || !(await hasInstallEnabledDaemons(files).catch(logErrorAndUse(false)))) return false;
+  if (lastDaemon === undefined || !(await hasLostLink(lastDaemon, files).catch(logErrorAndUse(false)))) return false;
   if (lastDaemon === corosync && (await systemd.unit(pacemaker)).unitFileState === 'enabled') return false;
   return (await systemd.unit(lastDaemon)).unitFileState === 'disabled';
+}
+
+/** This does not follow the link, because systemd counts even a dangling one as enabling the unit. */
+async function hasLostLink(daemon: string, files: EnabledPorts['files']): Promise<boolean> {
+  if ((await files.entry(enablementSymlinkPath(daemon))) !== undefined) return false;
+  return hasInstallEnabledDaemons(files);
 }
 
 const completeRecordSchema = z.object({ complete: z.literal(true), files: z.array(z.object({ path: z.string() })) });
@@ -62,11 +71,11 @@ export async function hasInstallEnabledDaemons(files: EnabledPorts['files']): Pr
 }
 
 /**
- * Call this for a disabled cluster. Returns the daemon that is enabled in its place, as on a member that has become a
- * remote node. An enabled corosync proves nothing, because `crm cluster disable` leaves it so.
+ * Returns an enabled daemon that the file lacks, as on a member that has become a remote node. An enabled corosync
+ * proves nothing, because `crm cluster disable` leaves it so.
  */
 export async function findDaemonOfOtherRole(
-  { services }: { readonly services: ServiceUnitList },
+  { services }: ListedServices,
   systemd: EnabledPorts['systemd'],
 ): Promise<string | undefined> {
   const listed = services.map(({ unit }) => unit);

@@ -280,7 +280,7 @@ function isTooOldToCount(at: string, { rejoin: { within = Infinity }, now }: Gua
   return isoTimeToEpochMs(now) - isoTimeToEpochMs(at) > within;
 }
 
-/** A cluster that somebody has started on a held node is in no loop once it has run for longer than `within`. */
+/** True if somebody has started the cluster on a held node, and that is longer ago than `within`. */
 function hasRecovered(facts: GuardFacts): boolean {
   const { lastRun, record } = facts;
   return lastRun?.at !== undefined && isNewMarker(lastRun, record) && isTooOldToCount(lastRun.at, facts);

@@ -2,7 +2,7 @@
 import { adaptCommandsToNode, buildEnableClusterCommand } from '../../cluster/remedies.ts';
 import { configOmitsGatedDaemons, isBootRun, type RunContext } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { isClusterDisabled, legacyStartsTarget } from '../gate/cluster-enabled.ts';
+import { areListedDaemonsDisabled, legacyStartsTarget } from '../gate/cluster-enabled.ts';
 import type { RunEnding } from '../run/ending.ts';
 
 /**
@@ -20,7 +20,7 @@ export async function findHoldForDisabledCluster(
 ): Promise<RunEnding | undefined> {
   const { config, ports } = context;
   const services = configOmitsGatedDaemons(context) ? queue.enabledAtBoot : config.services;
-  if (!isBootRun(context) || !(await isClusterDisabled({ services }, ports))) return undefined;
+  if (!isBootRun(context) || !(await areListedDaemonsDisabled({ services }, ports))) return undefined;
   const reason = 'the cluster was disabled on this node while muster waited, so muster does not start it';
   const step = 'then: muster up';
   const advice = await adaptCommandsToNode(`to start it: ${buildEnableClusterCommand(services)}; ${step}`, ports.files);

@@ -90,14 +90,19 @@ describe('a disabled cluster', () => {
     expect(testNode.stores.names().filter(name => name.includes('boots'))).toEqual([]);
   });
 
-  test('does not keep down the enabled daemon of a node that has changed its role', async () => {
+  test.each([
+    { fallback: 'start', starts: 1 },
+    { fallback: 'hold', starts: 0 },
+  ])('leaves the daemon of another role to systemd, as with fallback: $fallback', async ({ fallback, starts }) => {
     const remote = { name: pacemakerRemote, type: 'simple', unitFileState: 'enabled' } as const;
-    const testNode = await boot({ enabled: [remote], gated: [pacemakerRemote] });
+    const file = `version: 1\nfallback: ${fallback}\n`;
+    const testNode = await boot({ file, enabled: [remote], gated: [pacemakerRemote] });
     await testNode.world.host.files.remove(enablementSymlinkPath(pacemaker));
     const { code, err } = await testNode.run('up');
     await testNode.pass(5000);
     expect([code, err, testNode.signs]).toEqual([143, expect.stringContaining('other-role'), ['0s ended']]);
-    expect(testNode.started()).toContain(pacemakerRemote);
+    expect(testNode.startsOf(pacemakerRemote)).toHaveLength(starts);
+    expect((await testNode.run('status')).out).not.toContain('systemctl enable pacemaker');
   });
 
   test('starts by hand, with the unit that needs it', async () => {

@@ -199,8 +199,8 @@ src/start/gate/cluster-enabled.ts:
   test: test/start/gate/cluster-enabled.test.ts
   disabled-without-mark:
     means: a cluster that an old muster has disabled does not start
-    code: link !== undefined || !(await hasInstallEnabledDaemons(files).catch(logErrorAndUse(false)))
-    becomes: link !== undefined
+    code: return hasInstallEnabledDaemons(files);
+    becomes: return true;
 
 src/start/gate/parking/finished-oneshots.ts:
   test: test/start/gate/parking/finished-oneshots.test.ts

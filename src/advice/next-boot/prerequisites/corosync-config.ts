@@ -13,7 +13,11 @@ import {
   isCorosyncFolderCreatedBySystemd,
   shortCorosyncTestTimeoutMs,
 } from '../../../prerequisites/kinds/cluster/corosync-config.ts';
-import { findLocalNodeByHostname, resolveHostAddresses } from '../../../prerequisites/shared/corosync/nodes.ts';
+import {
+  dropZone,
+  findLocalNodeByHostname,
+  resolveHostAddresses,
+} from '../../../prerequisites/shared/corosync/nodes.ts';
 import {
   buildCorosyncTestCommand,
   explainFailedCorosyncTest,
@@ -105,7 +109,7 @@ async function forecastRingAddress(
     nodes.find(({ addresses }) => addresses.map(canonicalizeIpAddress).some(isLocal));
 
   const answers = await Promise.all(
-    (own?.addresses ?? []).map(name => resolveHostAddresses(name, shortCorosyncTestTimeoutMs, ports, signal)),
+    (own?.addresses ?? []).map(name => resolveHostAddresses(dropZone(name), shortCorosyncTestTimeoutMs, ports, signal)),
   );
   const listed = answers.flatMap(addresses => addresses.find(isLocal) ?? addresses[0] ?? []);
   // If corosync.conf has no nodelist, corosync 2 uses as ring address the local address in the network of each

@@ -11,7 +11,7 @@ import { isoTimeToDate } from '../../../lib/iso-time.ts';
 import { createCondition } from '../../../prerequisites/spec.ts';
 import type { Report, ReportedPrerequisite } from '../../../report/json-report.ts';
 import { listMissedPrerequisites } from '../../../report/phrases/outcome.ts';
-import { isClusterDisabled } from '../../../start/gate/cluster-enabled.ts';
+import { areListedDaemonsDisabled } from '../../../start/gate/cluster-enabled.ts';
 import { rejoinGuardUnit } from '../../../start/rejoin/crash-records.ts';
 import { heldByValueForDisabledCluster } from '../../../start/wait/disabled-cluster.ts';
 import { isUp, isUpWithoutJob } from '../../../system/systemd/systemd.ts';
@@ -77,7 +77,7 @@ async function recheckHold(
   }
 
   if (heldBy === heldByValueForDisabledCluster)
-    return resolvedIf(!(await isClusterDisabled(config, ports)), 'the cluster is enabled again');
+    return resolvedIf(!(await areListedDaemonsDisabled(config, ports)), 'the cluster is enabled again');
 
   // The node was kept out of the cluster by `nocluster` on the kernel command line or by `pcs cluster stop`. Both last
   // for the whole boot, so there is nothing to check again.

@@ -28,12 +28,20 @@ const changes: readonly (readonly [RegExp, string])[] = [
   [/^NetworkNamespacePath=.|^PrivateNetwork=yes|\bnetns\b|\bnsenter\b/m, 'runs in another network namespace'],
   [/[\s=]-c\s*\//, 'may name another file with -c'],
 ];
-/** These bring no address, so they must not end the wait for one. */
+/** These may bring another /etc/hosts. systemd 239 shows `[unprintable]` even for an empty list. */
+const changesOfMounts: typeof changes = [
+  [/^(?:Bind(?:ReadOnly)?Paths|Root(?:Directory|Image))=[^[\n]/m, 'gives corosync files of its own'],
+];
 const changesOfFiles: typeof changes = [
   [/^EnvironmentFiles?=(?!\S*\/etc\/(?:default|sysconfig)\/corosync )./m, 'has an EnvironmentFile= of its own'],
-  // systemd 239 shows `[unprintable]` even for an empty list.
-  [/^(?:Bind(?:ReadOnly)?Paths|Root(?:Directory|Image)|RuntimeDirectory)=[^[\n]/m, 'gives corosync files of its own'],
+  [/^RuntimeDirectory=[^[\n]/m, 'gives corosync files of its own'],
 ];
+/** A change must not end the wait for something that it cannot bring. */
+const changesByLack = {
+  address: changes,
+  name: [...changes, ...changesOfMounts],
+  file: [...changes, ...changesOfMounts, ...changesOfFiles],
+};
 /** corosync 2 takes its paths from these variables. */
 const pathVariable = /\bCOROSYNC_(?:MAIN_CONFIG_FILE|TOTEM_AUTHKEY_FILE|RUN_DIR)\b/;
 const shownProperties = [
@@ -48,14 +56,15 @@ export function wasTriedInVain({ conditionAt, inactiveExitAt, activeEnterAt }: U
   return (conditionAt > 0 || inactiveExitAt > 0) && activeEnterAt === 0;
 }
 
-/** A name counts as a file, because /etc/hosts may have it. */
-type Lack = 'file' | 'address';
+type Lack = keyof typeof changesByLack;
 
-const lateReasons: ReadonlySet<ReasonCode | undefined> = new Set([
-  'no-ring-address',
-  'conf-lacks-name',
-  'ring-loopback',
-]);
+const lackByReason: Partial<Record<ReasonCode, Lack>> = {
+  'no-ring-address': 'address',
+  'conf-lacks-name': 'name',
+  'ring-loopback': 'name',
+  'conf-lacks-file': 'file',
+  'conf-mistake': 'file',
+};
 
 export type ChangedUnitAllowance = (observation: Observation, signal: AbortSignal) => Promise<Observation>;
 
@@ -66,14 +75,13 @@ export function createChangedUnitAllowance(ports: Ports, run: WaitingRun | undef
 
   return async (observation, signal) => {
     const { status, reason, reasonCode } = observation;
-    const mayBeLate = status === 'unmet' && lateReasons.has(reasonCode);
+    const lack = reasonCode && lackByReason[reasonCode];
+    const mayBeLate = status === 'unmet' && (lack === 'address' || lack === 'name');
     lackingSince = mayBeLate ? (lackingSince ?? ports.clock.now()) : undefined;
     const hasWaitedEnough = lackingSince !== undefined && ports.clock.now() >= lackingSince + graceMs;
-    const isRejected = reasonCode === 'conf-lacks-file' || reasonCode === 'conf-mistake';
-    if (!hasWaitedEnough && !isRejected) return observation;
+    if (lack === undefined || (lack !== 'file' && !hasWaitedEnough)) return observation;
     if (!run?.mayTryCorosync()) return observation;
 
-    const lack = reasonCode === 'no-ring-address' ? 'address' : 'file';
     if (lack === 'address' && (await isOnlyNode(ports))) return allowTrial('this node has no peers', reason);
 
     const change = knownChanges.get(lack) ?? (await describeUnitChange(lack, ports, signal).catch(logError));
@@ -89,7 +97,7 @@ function allowTrial(cause: string, lack: string): Observation {
   );
 }
 
-/** With knet, corosync binds its ring address only to reach a peer. */
+/** With knet, corosync needs its ring address only to reach a peer. With another transport, the trial fails. */
 async function isOnlyNode({ files }: Ports): Promise<boolean> {
   return parseCorosyncNodes((await readCorosyncConf(files).catch(logError)) ?? '').length === 1;
 }
@@ -106,8 +114,7 @@ export async function describeUnitChange(
 
   const { exitCode, stdout } = await commands.run(showUnitCommand, { timeout: showTimeoutMs, signal });
   if (exitCode !== 0) return undefined;
-  const relevant = lack === 'file' ? [...changes, ...changesOfFiles] : changes;
-  const [, change] = relevant.find(([pattern]) => pattern.test(stdout)) ?? [];
+  const [, change] = changesByLack[lack].find(([pattern]) => pattern.test(stdout)) ?? [];
   if (change !== undefined) return change;
   const { values } = await readDaemonEnvironmentFile('corosync', files);
   const variable = pathVariable.exec([stdout, ...values.keys()].join('\n'))?.[0];

@@ -21,9 +21,13 @@ export async function resolveHostAddresses(
   { network }: Ports,
   signal: AbortSignal,
 ): Promise<string[]> {
-  // corosync accepts a zone, as in `fe80::1%eth0`, but no interface shows its address with one.
-  const literal = canonicalizeIpAddress(name.replace(/%.*/, ''));
+  const literal = canonicalizeIpAddress(name);
   if (literal !== undefined) return [literal];
   const answer = await network.resolve({ name, type: undefined, server: undefined }, timeoutMs, signal);
   return 'answers' in answer ? answer.answers.map(canonicalizeIpOrKeep) : [];
+}
+
+/** corosync accepts an IPv6 zone, as in `fe80::1%eth0`, but no interface shows its address with one. */
+export function dropZone(address: string): string {
+  return address.replace(/%.*/, '');
 }

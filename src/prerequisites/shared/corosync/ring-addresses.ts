@@ -25,7 +25,7 @@ import {
   type LinkAddress,
   type NetworkLink,
 } from '../ip-command.ts';
-import { findLocalNodeByHostname, resolveHostAddresses } from './nodes.ts';
+import { dropZone, findLocalNodeByHostname, resolveHostAddresses } from './nodes.ts';
 
 /** A ring address as corosync.conf writes it, and the addresses that it resolves to. */
 interface Ring {
@@ -62,7 +62,7 @@ export async function resolveLocalRingAddresses(text: string, ports: Ports, sign
 function resolveRings(nodes: readonly CorosyncNode[], ports: Ports, signal: AbortSignal): Promise<Ring[][]> {
   const resolveRing = async (name: string): Promise<Ring> => ({
     name,
-    answers: await resolveHostAddresses(name, nameTimeout, ports, signal),
+    answers: await resolveHostAddresses(dropZone(name), nameTimeout, ports, signal),
   });
   return Promise.all(nodes.map(node => Promise.all(node.addresses.map(resolveRing))));
 }

@@ -84,7 +84,7 @@ function classifyCause(
   isOnlyCause: boolean,
 ): Pick<ExpectedCorosyncFailure, 'isRejected' | 'mayBeLate'> | undefined {
   if (reasonCode === 'conf-mistake') return { isRejected: true, mayBeLate: false };
-  if (reasonCode === 'no-ring-address') return { isRejected: false, mayBeLate: true };
+  if (reasonCode === 'no-ring-address' || reasonCode === 'ring-loopback') return { isRejected: false, mayBeLate: true };
   if (!isOnlyCause) return undefined;
   if (reasonCode === 'conf-lacks-name') return { isRejected: true, mayBeLate: true };
   return { isRejected: reasonCode === 'conf-lacks-file', mayBeLate: false };

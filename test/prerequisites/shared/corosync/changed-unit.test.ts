@@ -68,7 +68,7 @@ describe('without the ring address', () => {
   test.each([
     { change: 'a command of its own', unit: ifup, shown: '', code: 0 },
     { change: 'its own /etc/hosts', unit: {}, shown: 'BindReadOnlyPaths=/srv/hosts:/etc/hosts:rbind\n', code: 0 },
-    { change: 'no change', unit: {}, shown: '', code: 124 },
+    { change: 'a runtime directory', unit: {}, shown: 'RuntimeDirectory=corosync\n', code: 124 },
   ])('if the name of the ring is a loopback address, a unit with $change ends with $code', async given => {
     const node = await bootWithoutRing(given.unit, given.shown);
     const { files, network } = node.world.host;
@@ -76,6 +76,17 @@ describe('without the ring address', () => {
     files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
     network.setName('n1', ['127.0.1.1']);
     expect((await node.run('up')).code).toBe(given.code);
+    expect(node.startsOf(follows.name)[0], 'the unit after pacemaker').toBeGreaterThan(60_000);
+  });
+
+  test('a ring address with an IPv6 zone is found on its interface', async () => {
+    const node = await bootWithoutRing({});
+    const { files, links } = node.world.host;
+    files.put(defaultCorosyncConfPath, { text: corosyncConf(2).replaceAll(/10\.77\.0\.(\d+)/g, 'fe80::$1%eth0') });
+    files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
+    links.set('eth0', { up: true, carrier: true, addresses: ['fe80::11'] });
+    const { code, err } = await node.run('up');
+    expect([code, err]).toEqual([0, expect.stringContaining('corosync-config: met at once')]);
   });
 
   test('the rejoin guard learns that the start is a trial', async () => {

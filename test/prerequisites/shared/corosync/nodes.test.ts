@@ -12,7 +12,6 @@ it('finds the node that has the name of this host', async () => {
 
 it.each([
   ['FD00:0::1', ['fd00::1']],
-  ['fe80::1%eth0', ['fe80::1']],
   ['n2', []],
 ])('without a name server, resolves %s to %j', async (name, expected) => {
   const world = createWorld();

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { rejoinGuardFolder } from '../../../../src/start/rejoin/crash-records.ts';
+import { corosyncConf } from '../../../harnesses/lab/cluster-files.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import {
   boot,
@@ -18,8 +19,7 @@ import {
 const site = [follows, wants, needs];
 const siteNames = site.map(({ name }) => name);
 const conf = '/etc/corosync/corosync.conf';
-const confWith = (address: string) =>
-  `totem {\n  version: 2\n}\nnodelist {\n  node {\n    ring0_addr: ${address}\n    nodeid: 1\n  }\n}\n`;
+const confWith = (address: string) => corosyncConf(2).replace('10.77.0.11', address);
 const plain = 'version: 1\n';
 const optional = 'version: 1\nprerequisites: { data: { path: /srv/data, required: false, timeout: 10s } }\n';
 const noFile = `parser error: Can't read file ${conf}: No such file or directory\n`;
