@@ -8,7 +8,10 @@ import type { FileSystemPort } from '../../system/ports.ts';
  */
 const minFreeBytes = 256 * 1024;
 
-/** True if the file system of `path` lacks space or inodes. Returns undefined if the path is missing, or if only root may read it. */
+/**
+ * True if the file system of `path` lacks space or inodes. Returns undefined if the path is missing, or if only root may
+ * read it.
+ */
 export async function isFileSystemFull(
   path: string,
   files: Pick<FileSystemPort, 'space'>,
