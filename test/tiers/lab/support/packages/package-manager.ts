@@ -19,8 +19,9 @@ export interface PackageManager {
 
 // The trees of the lab leave out documentation.
 const documented = ['doc', 'man'].map(folder => `--path-include=/usr/share/${folder}/*`);
-// Debian's rpm wants to be told that it is meant; its database does not know of Debian's packages.
-const onDebian = ['--force-debian', '--nodeps'];
+// The rpm of Debian 12 needs --force-debian, which that of Debian 13 refuses. Neither knows Debian's packages.
+const forceIfKnown = '$(rpm --force-debian --version >/dev/null 2>&1 && echo --force-debian)';
+const rpmOnDebian = ['sh', '-c', `exec rpm ${forceIfKnown} --nodeps "$@"`, 'rpm'];
 
 export const dpkg: PackageManager = {
   format: 'deb',
@@ -33,8 +34,8 @@ export const dpkg: PackageManager = {
 export const rpm: PackageManager = {
   format: 'rpm',
   file: release => `muster-${release.rpm}-1.${release.architecture.rpm}.rpm`,
-  install: path => ['rpm', ...onDebian, '--upgrade', '--oldpackage', path],
-  remove: ['rpm', ...onDebian, '--erase', 'muster'],
+  install: path => [...rpmOnDebian, '--upgrade', '--oldpackage', path],
+  remove: [...rpmOnDebian, '--erase', 'muster'],
   purge: undefined,
 };
 
