@@ -9,7 +9,7 @@ import { detectOptionalServices } from '../../config/load/load-config.ts';
 import { parseConfig } from '../../config/parse/parse-config.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
-import { isClusterDisabled } from '../../start/gate/cluster-enabled.ts';
+import { areListedDaemonsDisabled } from '../../start/gate/cluster-enabled.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import { loadCallerConfig } from '../shared/config-and-guard.ts';
 import { loadConfigOrThrow } from '../shared/require-config.ts';
@@ -46,7 +46,12 @@ export function runInstallCommand(context: CommandContext<VerbOptions<'install'>
     await recordGoodStart(config, ports);
     const nextBoot = await forecastNextBootIfPermitted(context, config, { ports, signal, isThorough: true });
     // Succeed even if the node would not start after a reboot, because a system image is built without its storage.
-    return { exitCode: exitStatus.success, nextBoot, findings, isDisabled: await isClusterDisabled(config, ports) };
+    return {
+      exitCode: exitStatus.success,
+      nextBoot,
+      findings,
+      isDisabled: await areListedDaemonsDisabled(config, ports),
+    };
   });
 }
 

@@ -3,7 +3,7 @@ import { buildEnableClusterCommand } from '../../../cluster/remedies.ts';
 import { findLastClusterDaemon, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
 import type { Config } from '../../../config/config.ts';
 import { isoTimeToEpochMs } from '../../../lib/iso-time.ts';
-import { isClusterDisabled } from '../../../start/gate/cluster-enabled.ts';
+import { areListedDaemonsDisabled, findDaemonOfOtherRole } from '../../../start/gate/cluster-enabled.ts';
 import { rejoinGuardUnit } from '../../../start/rejoin/crash-records.ts';
 import { musterServiceUnit } from '../../../system/muster-units.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
@@ -38,7 +38,9 @@ export async function checkClusterStartsAtBoot(node: NextBootContext): Promise<C
 
   const { unitFileState, loadState } = await node.unit(musterServiceUnit);
   if (unitFileState === 'enabled' && loadState === 'loaded') {
-    if (!(await isClusterDisabled(node.config, { files: node.files, systemd: node }))) return checkPassed;
+    if (!(await areListedDaemonsDisabled(node.config, { files: node.files, systemd: node }))) return checkPassed;
+    // `checkUnlistedDaemons` leaves the verdict of such a node open, and has the remedy.
+    if (await findDaemonOfOtherRole(node.config, node)) return passedWithAdvice(startsWithoutMusterResult);
     return failUnlessScriptStarts(
       'the cluster is disabled on this node',
       buildEnableClusterCommand(node.config.services),

@@ -180,10 +180,13 @@ const drbdDisk = /(?<=(?<![-\w])disk\s+"?)(\/dev\/[^\s;"]+|none\b)/g;
 
 /** A host inherits the disks of the resource, but never those of another host. A host without a section has none. */
 function listDrbdDisks(section: string, hostname: string): string[] {
-  const hosts = Array.from(section.matchAll(/\bon\s+"?([^\s"{;]+)"?\s*\{/g), ([, host = '']) => host);
-  if (hosts.length > 0 && !hosts.includes(hostname)) return [];
-  const shared = hosts.reduce((text, host) => text.replace(findDrbdSection([text], 'on', host), ''), section);
-  return findDrbdSection([section], 'on', hostname).match(drbdDisk) ?? shared.match(drbdDisk) ?? [];
+  // One `on` may name several hosts.
+  const heads = Array.from(section.matchAll(/(?<![-\w])on\s+"?([-\w."\s]+?)"?\s*\{/g), ([, head = '']) => head);
+  const ownHead = heads.find(head => head.split(/["\s]+/).includes(hostname));
+  if (heads.length > 0 && ownHead === undefined) return [];
+  const own = ownHead === undefined ? '' : findDrbdSection([section], 'on', ownHead);
+  const shared = heads.reduce((text, head) => text.replace(findDrbdSection([text], 'on', head), ''), section);
+  return own.match(drbdDisk) ?? shared.match(drbdDisk) ?? [];
 }
 
 /**

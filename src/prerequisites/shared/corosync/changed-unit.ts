@@ -73,15 +73,19 @@ export function createChangedUnitAllowance(ports: Ports, run: WaitingRun | undef
   const knownChanges = new Map<Lack, string | undefined>();
   let lackingSince: Milliseconds | undefined;
 
-  return async (observation, signal) => {
-    const { status, reason, reasonCode } = observation;
+  /** Returns what the check lacks, once it is no longer worth waiting for. */
+  function findLastingLack({ status, reasonCode }: Observation): Lack | undefined {
     const lack = reasonCode && lackByReason[reasonCode];
     const mayBeLate = status === 'unmet' && (lack === 'address' || lack === 'name');
     lackingSince = mayBeLate ? (lackingSince ?? ports.clock.now()) : undefined;
     const hasWaitedEnough = lackingSince !== undefined && ports.clock.now() >= lackingSince + graceMs;
-    if (lack === undefined || (lack !== 'file' && !hasWaitedEnough)) return observation;
-    if (!run?.mayTryCorosync()) return observation;
+    return lack === 'file' || hasWaitedEnough ? lack : undefined;
+  }
 
+  return async (observation, signal) => {
+    const { reason } = observation;
+    const lack = findLastingLack(observation);
+    if (lack === undefined || !run?.mayTryCorosync()) return observation;
     if (lack === 'address' && (await isOnlyNode(ports))) return allowTrial('this node has no peers', reason);
 
     const change = knownChanges.get(lack) ?? (await describeUnitChange(lack, ports, signal).catch(logError));

@@ -2,6 +2,7 @@
  * Spaces out the accesses to an automount that fails. Each access starts its mount unit, and systemd switches the
  * automount off for good after five starts in 10 s.
  */
+import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 import type { KernelMount } from './mounts.ts';
@@ -28,7 +29,10 @@ export function createAutomountTrigger(
     attempts.set(mount.id, attempt);
     attempt.result.then(
       () => attempts.delete(mount.id),
-      () => (attempt.validUntil = clock.now() + pauseAfterFailureMs),
+      (error: unknown) => {
+        logError(error);
+        attempt.validUntil = clock.now() + pauseAfterFailureMs;
+      },
     );
     return attempt.result;
   };

@@ -194,6 +194,7 @@ it.each([
 it.each([
   ['its own disk', 'on n1 { disk /dev/vg/a; } on n2 { disk /dev/vg/b; }', ['/dev/vg/a']],
   ['the disk of the resource', 'disk /dev/vg/a; on n2 { disk /dev/vg/b; } on n1 { node-id 0; }', ['/dev/vg/a']],
+  ['a section of two hosts', 'on "n3" "n1" { disk /dev/vg/a; } on n2 { disk /dev/vg/b; }', ['/dev/vg/a']],
   ['floating hosts', 'disk /dev/vg/a; floating 10.0.0.1:7789; floating 10.0.0.2:7789;', ['/dev/vg/a']],
   ['no disk', 'on n1 { disk none; } on n2 { disk /dev/vg/b; }', []],
   ['no section', 'disk /dev/vg/a; on n2 { node-id 0; } on n3 { node-id 1; }', []],
