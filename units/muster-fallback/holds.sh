@@ -58,9 +58,10 @@ record_has() { # TEXT
 
 # `pcs cluster disable` may have come after the jobs were parked.
 is_disabled_since() {
-  [ "$(property pacemaker.service UnitFileState)" != enabled ] || return 1
   for unit in pacemaker.service pacemaker_remote.service corosync.service; do
     grep -qs "^$unit own" "$parked" || continue
+    # An enabled pacemaker starts even a disabled corosync.
+    if [ "$unit" = corosync.service ] && [ "$(property pacemaker.service UnitFileState)" = enabled ]; then return 1; fi
     [ "$(property "$unit" UnitFileState)" = disabled ]
     return
   done

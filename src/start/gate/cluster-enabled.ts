@@ -29,7 +29,7 @@ export const legacyStartsTarget = 'muster-starts.target';
 export const enablementSymlinkPath = (unit: string): string => `${unitFolder}/multi-user.target.wants/${unit}`;
 
 interface EnabledPorts {
-  readonly files: Pick<Ports['files'], 'entry' | 'read'>;
+  readonly files: Pick<Ports['files'], 'entry' | 'read' | 'type'>;
   readonly systemd: Pick<Ports['systemd'], 'unit'>;
 }
 
@@ -64,7 +64,7 @@ const completeRecordSchema = z.object({ complete: z.literal(true), files: z.arra
 
 /** `systemctl revert muster` removes the flag along with the administrator's drop-ins, so install.json counts too. */
 export async function hasInstallEnabledDaemons(files: EnabledPorts['files']): Promise<boolean> {
-  if ((await files.entry(daemonsEnabledFlagPath)) !== undefined) return true;
+  if ((await files.type(daemonsEnabledFlagPath)) !== undefined) return true;
   if ((await files.entry(enablementSymlinkPath(musterServiceUnit))) === undefined) return false;
   const record = completeRecordSchema.safeParse(JSON.parse((await files.read(installRecordPath)) ?? '{}'));
   return record.data?.files.some(({ path }) => path === daemonsEnabledFlagPath) === true;

@@ -118,8 +118,15 @@ describe('the cluster stays down', () => {
   test.each([corosync, 'pacemaker_remote.service'])('if 0.3.0 has parked only %s, which is disabled since', unit => {
     const node = idleNode();
     list(node, [`${unit} own`]);
-    node.set(unit, { UnitFileState: 'disabled' });
+    for (const daemon of [unit, pacemaker]) node.set(daemon, { UnitFileState: 'disabled' });
     expect(fallBack(node)).toMatchObject({ status: 1, started: [] });
+  });
+
+  test('but not if a disabled corosync is parked for an enabled pacemaker', () => {
+    const node = idleNode();
+    list(node, [`${corosync} own`]);
+    node.set(corosync, { UnitFileState: 'disabled' });
+    expect(fallBack(node).started).not.toEqual([]);
   });
 
   test('if a crash would hold the node and the disk with the marks hangs', () => {
