@@ -31,6 +31,8 @@ export interface PolledCheck {
    * pause. Only some polled prerequisites have such events.
    */
   readonly subscribe?: (recheck: () => void, signal: AbortSignal) => void;
+  /** Runs beside the pause after the check that began at `beganAt`, and prolongs that pause until it has ended. */
+  readonly prolongPause?: (beganAt: Milliseconds, signal: AbortSignal) => Promise<void>;
 }
 
 interface PolledKind<Settings> extends Omit<PrerequisiteKind<Settings>, 'polled' | 'condition'> {
@@ -81,6 +83,7 @@ export function createPollingCondition(poll: PolledCheck, polling: PollingSchedu
     for (let pollCount = 0; !signal.aborted;) {
       const { reported } = next;
       next = planPoll();
+      const beganAt = ports.clock.now();
       const observation = await checkWithTimeout(poll, ports, signal);
       report(observation);
       reported.resolve(undefined);
@@ -89,7 +92,7 @@ export function createPollingCondition(poll: PolledCheck, polling: PollingSchedu
       const isMet = observation.status === 'met';
       const wake = AbortSignal.any([signal, next.wakeUp.signal]);
       const pauseMs = isMet ? freshFor : computePollDelay(pollCount, polling, ports.random);
-      await ports.clock.sleep(pauseMs, wake).catch(ignoreAbort(wake));
+      await Promise.all([ports.clock.sleep(pauseMs, wake), poll.prolongPause?.(beganAt, wake)]).catch(ignoreAbort(wake));
       pollCount = isMet || wake.aborted ? 0 : pollCount + 1;
     }
   }

@@ -10,7 +10,7 @@ export interface FakeSystemd extends Systemd {
   /** Somebody takes a name on the bus, or lets go of it. */
   setName(name: string, owned: boolean): void;
   makeActivatable(name: string): void;
-  /** Calls of `name`, `list` and `details` fail with this until it is undefined. */
+  /** All questions fail with this until it is undefined. */
   failing: string | undefined;
   readonly watches: number;
   readonly calls: string[];
@@ -88,6 +88,11 @@ export function createFakeSystemd(): FakeSystemd {
       await Promise.resolve();
       return find(unit);
     },
+    failedUnits: async () => {
+      if (fake.failing !== undefined) throw broken(fake.failing);
+      await Promise.resolve();
+      return [...units.values()].filter(unit => unit.activeState === 'failed').map(unit => unit.name);
+    },
     restarts: async unit => {
       if (fake.failing !== undefined) throw broken(fake.failing);
       await Promise.resolve();
@@ -121,7 +126,6 @@ const others = {
   systemState: never,
   version: never,
   unitFiles: never,
-  failedUnits: never,
   enable: never,
   disable: never,
   reload: never,

@@ -113,10 +113,13 @@ prerequisites:
   expect(await node.muster(['status', '--check'])).toMatchObject({ exitCode: 1 });
 });
 
-it('the checks of a path leave its automount alive while the server refuses the mount', async () => {
+it.each([
+  ['path', '/srv/auto/.exported'],
+  ['command', '[ls, /srv/auto/.exported]'],
+])('the checks of a %s leave an automount alive while the server refuses the mount', async (kind, value) => {
   await begin(async () => {
     await node.write('/etc/fstab', fstabLine('/srv/auto').replace('nofail', 'x-systemd.automount'));
-    await node.write(configPath, 'version: 1\nprerequisites:\n  share: { path: /srv/auto/.exported }\n');
+    await node.write(configPath, `version: 1\nprerequisites:\n  share: { ${kind}: ${value} }\n`);
   });
   await serve('other');
   await node.boot();

@@ -15,6 +15,7 @@ import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import { annotateSchema, durationSchema } from '../../../lib/zod-helpers.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { broken, met, unknown, unmet, type Observation } from '../../condition.ts';
+import { pauseIfAutomountFailed } from '../../shared/failing-automount.ts';
 import {
   defineContainsField,
   matchesMultilineRegex,
@@ -66,6 +67,7 @@ export const commandKind = definePolledKind({
   poll: (settings, ports) => ({
     check: signal => checkCommand(settings, ports, signal),
     tryTimeout: settings.tryTimeout,
+    prolongPause: (beganAt, signal) => pauseIfAutomountFailed(beganAt, ports, signal),
   }),
 });
 
