@@ -9,7 +9,7 @@ import * as z from 'zod/mini';
 import { readCib, type CibResource } from '../../../cluster/pacemaker/cib.ts';
 import { readMountTable } from '../../../cluster/storage/mount-table.ts';
 import { rerunAndWait, untilAborted, type CoalescedTask } from '../../../lib/async.ts';
-import { logError } from '../../../lib/debug-log.ts';
+import { logError, logErrorAndUse } from '../../../lib/debug-log.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import type { FileSystemPort, Ports } from '../../../system/ports.ts';
 import {
@@ -38,6 +38,9 @@ import { formatListJobsHint } from '../local/unit.ts';
 
 /** Matches the path of a device, which somebody may write in place of its mount point. */
 const devicePath = /^\/+dev\/+((disk|mapper)\/|(sd|vd|xvd|nvme|dm-|md|drbd)\w*\d*$)/;
+
+/** systemd keeps no unit for some mounts in these folders, such as /dev/shm. */
+const mayLackUnit = (path: string): boolean => /^\/(dev|proc|run|sys)(\/|$)/.test(path);
 
 const mountPoint = defineAbsolutePathField('/srv/data', {
   error: 'must be the path of a mount point, such as `/srv/data`',
@@ -95,7 +98,7 @@ export const mountKind = defineEventDrivenKind({
     if (unit === undefined) throw new Error(`no mount unit can stand for ${mount}`);
     const mounted = withResourceHint(mount, createUnitCondition(unit, createMountUnitRules(mount), ports), ports);
     const needsMountTable = fstype !== undefined || options.length > 0 || writable === true;
-    return needsMountTable ? withTableCheck(settings, mounted, ports) : mounted;
+    return needsMountTable || mayLackUnit(mount) ? withTableCheck(settings, mounted, ports) : mounted;
   },
 });
 
@@ -233,12 +236,15 @@ function judgeLoadFailure(path: string, unit: UnitState & { readonly loadError?:
 
 /**
  * Extends the check of a mount by `fstype:`, `options:` and `writable:`. It reads them from the kernel's mount table,
- * also after a remount, because systemd reports only whether the path is mounted.
+ * also after a remount, because systemd reports only whether the path is mounted. The table also shows the mounts that
+ * have no unit.
  */
 function withTableCheck(wanted: Settings, mounted: Condition, { files, clock }: Ports): Condition {
   const unreadable = createErrorToUnknownHandler(`${wanted.mount} is mounted, but the table of mounts cannot be read`);
-  const inspect = (mountResult: Observation) =>
-    mountResult.status === 'met' ? judgeByTable(wanted, files).catch(unreadable) : Promise.resolve(mountResult);
+  const inspect = async (mountResult: Observation): Promise<Observation> => {
+    const isMounted = mountResult.status === 'met' || (await isMountedWithoutUnit(wanted.mount, mountResult, files));
+    return isMounted ? judgeByTable(wanted, files).catch(unreadable) : mountResult;
+  };
   let recheck: CoalescedTask | undefined;
 
   return {
@@ -257,6 +263,13 @@ function withTableCheck(wanted: Settings, mounted: Condition, { files, clock }: 
     },
     catchUp: () => rerunAndWait(recheck),
   };
+}
+
+async function isMountedWithoutUnit(path: string, mountResult: Observation, files: FileSystemPort): Promise<boolean> {
+  if (mountResult.reasonCode !== 'no-mount-unit' || !mayLackUnit(path)) return false;
+  const table = await readMountTable(files).catch(logErrorAndUse([]));
+  // An entry of autofs only marks the place where something may be mounted later.
+  return table.some(mount => mount.path === path && mount.type !== 'autofs');
 }
 
 async function judgeByTable(

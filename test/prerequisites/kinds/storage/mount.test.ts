@@ -43,6 +43,25 @@ describe('mount', () => {
     );
   });
 
+  it.each([
+    ['tmpfs', {}, '/dev/shm is mounted (tmpfs)'],
+    ['tmpfs', { options: ['noexec'] }, '/dev/shm is mounted without noexec'],
+    ['autofs', {}, '/dev/shm is not mounted'],
+  ])('asks the kernel about a mount of %s that has no unit, with %j', async (type, fields, reason) => {
+    const world = createWorld();
+    world.systemd.set('dev-shm.mount', { loadState: 'not-found' });
+    world.files.put('/proc/1/mountinfo', { text: `5 1 0:9 / /dev/shm rw - ${type} none rw\n` });
+    const spec = specOf('mount', { mount: '/dev/shm', ...fields });
+    const recorder = await record(createCondition(spec, polling, world), world);
+    expect(recorder.last.reason).toBe(reason);
+
+    world.files.put('/proc/1/mountinfo', { text: '' });
+    world.files.put('/proc/self/mountinfo');
+    await world.clock.advance(0);
+    expect(recorder.last.reason).toBe('/dev/shm is not mounted');
+    recorder.abort.abort();
+  });
+
   it('quotes the name of its unit for a shell', async () => {
     const world = createWorld();
     world.systemd.set('srv-my\\x2ddata.mount', { activeState: 'inactive' });

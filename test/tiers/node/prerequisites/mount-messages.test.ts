@@ -18,7 +18,8 @@ describe('muster check of a mount on a real node says what is missing, why it do
   beforeAll(async () => {
     lab = await Lab.create({ daemons: 'dummy' });
     node = lab.node('n1');
-    const prerequisites = names.map(name => `  ${name}: { mount: /srv/${name} }\n`).join('');
+    const entries = names.map(name => `  ${name}: { mount: /srv/${name} }\n`);
+    const prerequisites = `${entries.join('')}  shm: { mount: /dev/shm }\n`;
     await deploy(node, { config: `version: 1\nimplicit: false\nprerequisites:\n${prerequisites}`, atBoot: false });
     await node.write('/etc/fstab', fstab);
     const folder = '/etc/systemd/system';
@@ -52,6 +53,7 @@ describe('muster check of a mount on a real node says what is missing, why it do
     ['own', /^unmet .*no other unit pulls it in, .*systemctl start srv-own\.mount$/],
     ['skipped', /^unmet .* condition \(ConditionPathExists=\/never\); .*systemctl start srv-skipped\.mount$/],
     ['masked', /^broken .*srv-masked\.mount is masked; .*systemctl unmask srv-masked\.mount$/],
+    ['shm', /^met \/dev\/shm is mounted \(tmpfs\)/],
   ])('%s', (name, expected) => {
     expect(lines[name]).toMatch(expected);
   });
