@@ -118,8 +118,8 @@ export async function installMuster(
   const disabling = triggers.map(unit =>
     planEnableOrDisable('disable', unit, unitFiles, 'it starts the cluster without muster'),
   );
-  const trial =
-    collectFileChangeSteps(program).length + takeover.steps.length > 0 ? [planProgramTest(layout, context)] : [];
+  const changing = [...collectFileChangeSteps(program), ...takeover.restoringFlag, ...takeover.steps];
+  const trial = changing.length > 0 ? [planProgramTest(layout, context)] : [];
   const preparation = [
     ...(await planLeftoverRemoval(files)),
     ...(await planExampleConfig(layout, files)),
@@ -147,6 +147,7 @@ export async function installMuster(
   const proof = { run: () => refuseLeftovers(config, context) };
   await runInstallSteps(
     [
+      ...takeover.restoringFlag,
       first,
       ...planSavingPreInstallBoot(oldBoot, files),
       ...preparation,

@@ -41,5 +41,5 @@ export async function migrateInstallation(config: Config, context: OfflineInstal
     context,
   );
   const [begin, end] = planInstallRecordWrites(files, record, takeover.changes, takeover.keptDisabled);
-  await runInstallSteps([begin, ...takeover.steps, end], { dryRun: false, printProgress });
+  await runInstallSteps([...takeover.restoringFlag, begin, ...takeover.steps, end], { dryRun: false, printProgress });
 }

@@ -38,6 +38,8 @@ import {
 import { planEnableOrDisable, type UnitEnabler } from './steps/unit-files.ts';
 
 interface BootTakeoverPlan {
+  /** These steps come before install.json is marked as incomplete, because it then no longer stands in for the flag. */
+  readonly restoringFlag: readonly InstallStep[];
   readonly steps: readonly InstallStep[];
   /**
    * The files that the steps write or remove. The caller lists them in install.json, so that `muster uninstall` can
@@ -108,7 +110,9 @@ export async function planBootTakeover(
     planEnableOrDisable('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
 
   const linksOnDisk: InstallStep = { run: () => files.syncFolder(enablementSymlinkPath('')) };
-  const marking = collectFileChangeSteps(mark).flatMap(step => [linksOnDisk, step]);
+  const flagWrites = collectFileChangeSteps(mark).flatMap(step => [linksOnDisk, step]);
+  const wasFlagRemoved = !isFirst && (await files.type(clusterEnabledMarkerFile.path)) === undefined;
+  const [restoringFlag, marking] = wasFlagRemoved ? [flagWrites, []] : [[], flagWrites];
   const isClusterDisabled = !isFirst && lastState === 'disabled' && !relinking.some(({ unit }) => unit === last);
 
   const steps = [
@@ -133,7 +137,8 @@ export async function planBootTakeover(
   // muster 0.1.0 disabled the cluster daemons. While pacemaker is missing or masked, install.json keeps listing them,
   // so that they are enabled later.
   const notYet = isLastMissing ? record.units.filter(isClusterOrPcsdUnit) : [];
-  return { steps, changes: [...written, ...removals, ...mark], keptDisabled: [...keptDisabled, ...notYet], notes };
+  const changes = [...written, ...removals, ...mark];
+  return { restoringFlag, steps, changes, keptDisabled: [...keptDisabled, ...notYet], notes };
 }
 
 /** systemd runs a unit with a broken drop-in, but then cannot say whether it is enabled. */

@@ -92,7 +92,9 @@ export function createPollingCondition(poll: PolledCheck, polling: PollingSchedu
       const isMet = observation.status === 'met';
       const wake = AbortSignal.any([signal, next.wakeUp.signal]);
       const pauseMs = isMet ? freshFor : computePollDelay(pollCount, polling, ports.random);
-      await Promise.all([ports.clock.sleep(pauseMs, wake), poll.prolongPause?.(beganAt, wake)]).catch(ignoreAbort(wake));
+      await Promise.all([ports.clock.sleep(pauseMs, wake), poll.prolongPause?.(beganAt, wake)]).catch(
+        ignoreAbort(wake),
+      );
       pollCount = isMet || wake.aborted ? 0 : pollCount + 1;
     }
   }

@@ -11,7 +11,15 @@ import {
   nodeOf040,
   siteFile,
 } from './support/earlier.ts';
-import { distribution, installed, killedEverywhere, machine, stack, unitFolder } from './support/machine.ts';
+import {
+  distribution,
+  installed,
+  killedEverywhere,
+  machine,
+  stack,
+  unitFolder,
+  type Machine,
+} from './support/machine.ts';
 import { nextBoot } from './support/next-boot.ts';
 
 test.each([
@@ -63,12 +71,22 @@ test.each([true, false])(
 );
 
 test('a disabled cluster stays so after systemctl revert has removed the flag, which the upgrade writes again', async () => {
-  const node = nodeOf040('a package');
-  await node.migrate(siteFile);
-  await node.tree.remove(daemonsEnabledFlagPath);
-  await node.systemd.disable(stack);
-  await node.migrate(siteFile);
-  expect([nextBoot(node), node.tree.text(daemonsEnabledFlagPath)]).toEqual(['nothing', expect.any(String)]);
+  const revert = async () => {
+    const node = nodeOf040('a package');
+    await node.migrate(siteFile);
+    await node.tree.remove(daemonsEnabledFlagPath);
+    await node.systemd.disable(stack);
+    return node;
+  };
+  const upgrade = (node: Machine) => node.migrate(siteFile);
+  const install = (node: Machine) => node.install(siteFile);
+  for (const verb of [upgrade, install]) {
+    const instants = await killedEverywhere(revert, verb, async node => {
+      await verb(node);
+      expect([nextBoot(node), node.tree.text(daemonsEnabledFlagPath)]).toEqual(['nothing', expect.any(String)]);
+    });
+    expect(instants).toBeGreaterThan(1);
+  }
 });
 
 test('a node that does not start by muster is left alone', async () => {
