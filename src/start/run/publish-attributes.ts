@@ -3,7 +3,7 @@
  * never fails the run.
  */
 import { publishedNodeAttributeNames } from '../../cluster/pacemaker/node-overview.ts';
-import { pacemaker } from '../../cluster/unit-names.ts';
+import { pacemaker, pcsd, qdevice } from '../../cluster/unit-names.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -11,8 +11,8 @@ import { epochMsToIsoTime } from '../../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../../system/ports.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { emitWarning, type RunContext, type RunSettings } from '../context/run-context.ts';
-import type { RunEvent, RunOutcome } from '../events/run-event.ts';
-import { applyRunEvent, initialRunState } from '../events/run-state.ts';
+import type { RunPlanPrerequisite, RunEvent, RunOutcome } from '../events/run-event.ts';
+import { applyRunEvent, initialRunState, type RunState } from '../events/run-state.ts';
 
 /**
  * The pause between two tries of attrd_updater. It is short because the attributes should be set before pacemaker
@@ -89,17 +89,13 @@ export class NodeAttributePublisher {
 
   /** Writes the attributes, and resolves with the first command that failed. */
   async #write(outcome: Published, signal: AbortSignal): Promise<CommandResult | undefined> {
-    const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met');
-    // An unmet prerequisite sets the attribute `muster-degraded` only if it comes before corosync. A later service's
-    // prerequisite may depend on a cluster resource, which location rules might keep off a degraded node.
-    const lacksClusterPrerequisite = unmet.some(({ planned }) => planned.requiredBy.length === 0);
-    const failed = this.#state.services.rows().some(({ status }) => status === 'failed');
-    const isDegraded = lacksClusterPrerequisite || (outcome === 'degraded' && (failed || unmet.length === 0));
+    const unmet = listUnmetPrerequisites(this.#state);
+    const isDegraded = unmet.some(isNeededByNode) || (outcome === 'degraded' && hasOwnServiceFailed(this.#state));
     const waited = outcome === 'starting' ? undefined : this.#describeWait?.(this.#state);
     const values = {
       // Location rules use the degraded attribute to keep resources off this node, so it is written first.
       [publishedNodeAttributeNames.degraded]: isDegraded ? '1' : '0',
-      [publishedNodeAttributeNames.unmet]: unmet.map(({ planned }) => planned.name).join(','),
+      [publishedNodeAttributeNames.unmet]: unmet.map(({ name }) => name).join(','),
       [publishedNodeAttributeNames.outcome]: outcome,
       [publishedNodeAttributeNames.time]: epochMsToIsoTime(this.#ports.clock.wallTime().getTime()),
       ...(waited !== undefined && { [publishedNodeAttributeNames.waited]: waited }),
@@ -113,4 +109,22 @@ export class NodeAttributePublisher {
     }
     return undefined;
   }
+}
+
+/** The state also has rows for prerequisites that a reload has removed from the file, and those do not count. */
+function listUnmetPrerequisites({ run, prerequisites }: RunState): RunPlanPrerequisite[] {
+  return (run?.prerequisites ?? []).filter(({ name }) => prerequisites.get(name)?.status !== 'met');
+}
+
+/**
+ * A later service's prerequisite may depend on a resource that location rules keep off a degraded node. A running
+ * corosync has already read a valid configuration.
+ */
+function isNeededByNode({ requiredBy, kind }: RunPlanPrerequisite): boolean {
+  return requiredBy.length === 0 && kind !== 'corosync-config';
+}
+
+/** No resource needs pcsd or the quorum device. They also tend to fail on all nodes at once, which would stop it. */
+function hasOwnServiceFailed({ services }: RunState): boolean {
+  return services.rows().some(({ unit, status }) => status === 'failed' && unit !== qdevice && unit !== pcsd);
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { event } from '../support/needs.ts';
 import { allUp, playWithAttributes, type Answer } from '../support/node-attributes.ts';
-import type { Schedule } from '../support/schedule.ts';
+import { configOf, type Schedule } from '../support/schedule.ts';
 
 describe('publish: true', () => {
   test('reports at once that the node is starting and what is unmet, and at the end how it went', async () => {
@@ -54,6 +54,54 @@ describe('publish: true', () => {
       'muster-unmet --update data',
       'muster-outcome --update degraded',
     ]);
+  });
+
+  const failsAtOnce = { starts: [{ ends: { exitStatus: 1 } }] };
+  const withoutSan = configOf({ needs: { data: event('met') }, publish: true });
+  const confCheck = { kind: 'corosync-config', settings: { 'corosync-config': 'valid' } } as const;
+
+  test.each<[string, string, Partial<Schedule>]>([
+    [
+      'a failed pcsd',
+      'degraded',
+      {
+        services: ['corosync.service', 'pacemaker.service', { unit: 'pcsd.service', required: false, attempts: 1 }],
+        daemons: { pcsd: failsAtOnce },
+      },
+    ],
+    [
+      'a failed corosync-qdevice',
+      'degraded',
+      {
+        services: [
+          'corosync.service',
+          { unit: 'corosync-qdevice.service', required: false, attempts: 1 },
+          'pacemaker.service',
+        ],
+        units: [{ name: 'corosync-qdevice.service', ...failsAtOnce }],
+      },
+    ],
+    [
+      'a prerequisite that a reload has removed',
+      'ready',
+      {
+        needs: { data: event('met'), san: event('lost') },
+        happens: { '5s': world => world.adminRequests?.submit({ is: 'reload', config: withoutSan }) },
+      },
+    ],
+    [
+      'a mistake in corosync.conf under a running cluster',
+      'ready',
+      {
+        daemons: allUp,
+        needs: { config: { spec: () => confCheck, story: [], unit: undefined, polled: true, options: {} } },
+        happens: { '0s': ({ host }) => host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr: 'no totem' }) },
+      },
+    ],
+  ])('%s does not mark the node as degraded', async (_, outcome, schedule) => {
+    const { values, result } = await playWithAttributes(schedule);
+    const written = values.filter(line => line.includes('muster-degraded')).map(line => line.at(-1));
+    expect([result.outcome, new Set(written)]).toEqual([outcome, new Set(['0'])]);
   });
 
   test('the attribute daemon comes later than pacemaker: tried again until it answers', async () => {
