@@ -5,7 +5,7 @@ import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { walkBreadthFirst, type DependencyPathsByUnit } from '../../lib/graph.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
-import { isClusterDisabled, legacyStartsTarget } from '../../start/gate/cluster-enabled.ts';
+import { areListedDaemonsDisabled, isClusterDisabled, legacyStartsTarget } from '../../start/gate/cluster-enabled.ts';
 import { gateUnit, musterServiceUnit } from '../../system/muster-units.ts';
 import { listUnitsThatStart } from '../../system/systemd/systemd.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
@@ -111,7 +111,9 @@ const whileWaiting = 'starts the cluster even while muster waits or holds this n
  * Reports timer, path and socket units that can start the cluster while muster still waits. muster cannot distinguish
  * such a start from an administrator's.
  */
-function checkTriggers(chains: DependencyPathsByUnit, node: NodeFacts): Promise<Finding[]> {
+async function checkTriggers(chains: DependencyPathsByUnit, node: NodeFacts): Promise<Finding[]> {
+  // muster does not wait for a disabled cluster, and `muster install` leaves its triggers alone.
+  if (await areListedDaemonsDisabled(node.config, { files: node.files, systemd: node })) return [];
   const triggers = [...chains].filter(([unit]) => isTrigger(unit));
   return flatMapAsync(triggers, async ([unit, chain]): Promise<Finding[]> => {
     if (!(await isWantedByBoot(unit, node))) return [];

@@ -13,13 +13,19 @@
 import { createNodeFacts, loadEnabledUnits, type NodeFacts } from '../../advice/checks/node-facts.ts';
 import { findUnitsToStopAfterPacemaker } from '../../advice/file/stop-order.ts';
 import { checkServiceUnitsLoad, checkStartOrderDeadlocks } from '../../advice/file/units.ts';
+import { mixesClusterAndRemoteDaemons } from '../../advice/file/unlisted-daemons.ts';
 import { findUnitsTriggeringDaemons } from '../../advice/node/autostart.ts';
 import { checkMinimumVersions } from '../../advice/node/programs.ts';
-import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, findLastClusterDaemon, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { joinNames } from '../../lib/text/phrasing.ts';
-import { hasInstallEnabledDaemons, legacyStartsTarget } from '../../start/gate/cluster-enabled.ts';
+import {
+  areListedDaemonsDisabled,
+  findDaemonOfOtherRole,
+  hasInstallEnabledDaemons,
+  legacyStartsTarget,
+} from '../../start/gate/cluster-enabled.ts';
 import { rejoinGuardUnit } from '../../start/rejoin/crash-records.ts';
 import {
   installRecordPath,
@@ -91,7 +97,9 @@ export async function installMuster(
   if (!(await hasInstallEnabledDaemons(files))) await refuseUnusable(config, context);
 
   await loadEnabledUnits(systemd);
-  const triggers = await findEnabledTriggers(config, context);
+  // A timer may be all that still starts a cluster that somebody has disabled.
+  const keepsTriggers = await areListedDaemonsDisabled(config, context);
+  const triggers = keepsTriggers ? [] : await findEnabledTriggers(config, context);
   const disabled = new Set([...known.units.filter(unit => unit !== legacyStartsTarget), ...triggers]);
   const record = { ...known, complete: true, units: [...disabled] };
 
@@ -144,7 +152,7 @@ export async function installMuster(
   const newTriggers = triggers.filter(unit => !known.units.includes(unit));
   const first = announceTriggers(begin, newTriggers);
   const finishing = [planDaemonReload(context), { run: () => startStopOrderUnitIfNeeded(config, context) }];
-  const proof = { run: () => refuseLeftovers(config, context) };
+  const proof = keepsTriggers ? [] : [{ run: () => refuseLeftovers(config, context) }];
   await runInstallSteps(
     [
       ...takeover.restoringFlag,
@@ -155,7 +163,7 @@ export async function installMuster(
       ...takeover.steps,
       ...disabling,
       ...finishing,
-      proof,
+      ...proof,
       end,
     ],
     context,
@@ -307,8 +315,23 @@ async function refuseUnusable(config: Config, context: InstallContext): Promise<
   const node = createNodeFacts(needed, context);
   const missing = (await checkServiceUnitsLoad(node)).find(({ severity }) => severity === 'error');
   const daemons = await Promise.all(clusterDaemonUnits.map(node.unit));
-  if (missing && daemons.some(({ unitFileState }) => unitFileState === 'enabled'))
-    throw new InstallError('install-unusable', { missing: missing.message, remedy: missing.remedy });
+  if (missing && daemons.some(({ unitFileState }) => unitFileState === 'enabled')) {
+    const remedy = `${missing.remedy}; or remove it from services: in the prerequisites file`;
+    throw new InstallError('install-unusable', { missing: missing.message, remedy });
+  }
+  await refuseOtherRole(config, context);
+}
+
+/** Throws if the installation would enable a member's daemons on a remote node, or the reverse. */
+async function refuseOtherRole(config: Config, { systemd }: InstallContext): Promise<void> {
+  const listed = findLastClusterDaemon(config.services.map(({ unit }) => unit));
+  const enabled = await findDaemonOfOtherRole(config, systemd);
+  if (listed === undefined || enabled === undefined || !mixesClusterAndRemoteDaemons([listed, enabled])) return;
+  if ((await systemd.unit(listed)).unitFileState === 'enabled') return;
+  throw new InstallError('install-unusable', {
+    missing: `${enabled} is enabled, but \`services\` has ${listed} instead`,
+    remedy: `list the daemons of this node's role in \`services\`; or: systemctl disable ${enabled}`,
+  });
 }
 
 /**

@@ -232,8 +232,8 @@ export const nodeChangeMessages = {
     'Remove the ordering or the prerequisite, as the message says, then run `muster install`. See also `muster explain deadlock`.',
   ),
   'install-unusable': defineFailureMessage(
-    'nothing was changed, because muster could not start the cluster on this node: {missing}; {remedy}; or remove it from services: in the prerequisites file',
-    'A required service up to pacemaker is missing, masked or broken. muster would start nothing, and keep back what starts today.',
+    'nothing was changed, because muster could not start the cluster on this node: {missing}; {remedy}',
+    'A required service up to pacemaker is missing, masked or broken, or the file is meant for the other role, member or remote node. muster would start nothing, and keep back what starts today.',
     'Do what the message says, then run `muster install`.',
   ),
   'unit-refused': defineFailureMessage(
