@@ -96,9 +96,10 @@ describe('before corosync', () => {
     expect(readFileSync(join(full.folder, 'running'), 'utf8')).toBe('');
   });
 
-  it('says so when it cannot write to the disk', () => {
+  it.each(['sync', 'timeout'])('warns if %s fails, but succeeds so that systemd records the stop', fails => {
     const node = machine(stopped);
-    expect(node.run('running', { fails: 'sync' })).toBe(1);
+    expect(node.run('running', { fails })).toBe(0);
+    expect(Object.keys(node.content())).toEqual(['running']);
     expect(node.said).toMatch(/<3>.*to the disk/);
   });
 
@@ -202,9 +203,12 @@ describe('after the daemons', () => {
     expect(new Set(syncs.map(({ argv }) => argv[1]))).toEqual(new Set(['-d']));
   });
 
-  it('marks the stop as clean when systemd answers nothing, and says so', () => {
+  it.each([
+    ['answers nothing', 'systemctl'],
+    ['is too slow', 'timeout'],
+  ])('marks the stop as clean when systemd %s, and says so', (_, fails) => {
     const node = machine(unclean);
-    expect(node.run('clean', { fails: 'systemctl' })).toBe(0);
+    expect(node.run('clean', { fails })).toBe(0);
     expect(node.content()).toEqual(stopped);
     expect(node.said).toContain('<4>systemd does not tell how corosync.service ended');
   });

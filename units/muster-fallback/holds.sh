@@ -14,7 +14,7 @@ why_held() {
 # Prints a file of the rejoin guard without its blanks, or nothing if it is missing. Fails if the disk hangs or has an error.
 read_guard() { # NAME
   # shellcheck disable=SC2016
-  timeout 10 sh -c '[ ! -e "$1" ] || tr -d " \n" <"$1"' sh "$guard/$1" 2>/dev/null
+  timeout 20 sh -c '[ ! -e "$1" ] || tr -d " \n" <"$1"' sh "$guard/$1" 2>/dev/null
 }
 
 # Sets `record`, `mark` (running, clean or empty) and `run`, which is how muster's record begins the id of that mark.

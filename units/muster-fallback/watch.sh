@@ -63,12 +63,31 @@ read_muster_state() {
   elif [ "$active" = activating ]; then
     if [ "$word" = again ]; then state=pausing; else state=unable; fi
   elif [ -n "$job" ]; then
-    if is_other_job_running; then state=queued; else state=unable; fi
+    read_state_of_job
   elif [ "$word" = ended ] || was_stop_requested; then
     state=ended
   else
     state=unable
   fi
+}
+
+read_state_of_job() {
+  if ! is_other_job_running; then
+    state=unable
+  elif is_program_mount_late; then
+    state=pausing
+  else
+    state=queued
+  fi
+}
+
+# Only muster needs that mount, and it may never come. Until the network is online, corosync would not start either.
+is_program_mount_late() {
+  ! has_job network-online.target || return 1
+  for unit in $(property muster.service After); do
+    case $unit in usr-local*.mount) has_job "$unit" && return 0 ;; esac
+  done
+  return 1
 }
 
 # An invocation that ends cleanly says so in its last heartbeat. After `ended`, only a kill makes systemd start another.

@@ -47,6 +47,7 @@ import {
 import {
   configPath,
   detectInstallPaths,
+  earlierGuardPath,
   manualInstallPaths,
   packageInstallPaths,
   renderExampleConfig,
@@ -116,7 +117,8 @@ export async function installMuster(
 
   const desired = layout === packageInstallPaths ? [] : await listProgramFilesToInstall(context);
   const isPlanned = (path: string) => [...desired, ...takeover.changes].some(file => file.path === path);
-  const obsolete = record.files.filter(({ path }) => !isPlanned(path)).reverse();
+  const mayBeInUse = (path: string) => path === earlierGuardPath && layout !== packageInstallPaths;
+  const obsolete = record.files.filter(({ path }) => !isPlanned(path) && !mayBeInUse(path)).reverse();
   const program = await Promise.all([
     ...desired.map(file => planFileWrite(files, file, record)),
     ...obsolete.map(file => planFileRemoval(files, file)),

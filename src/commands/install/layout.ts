@@ -7,13 +7,17 @@ import type { FileSystemPort, RunningProgramFiles } from '../../system/ports.ts'
 
 export interface InstallPaths {
   readonly command: string;
-  /** The folder with muster's internal files, such as the shell scripts that its units run. */
+  /** The folder with muster's internal files. */
   readonly folder: string;
+  /** The mount units that may hold the command or that folder, separated by blanks. */
+  readonly mounts: string;
   /**
    * The path of the script that starts the cluster if muster cannot run. It must be available even if /usr/local, with
    * the program, is not mounted yet.
    */
   readonly fallback: string;
+  /** The path of the script that records crashes. corosync waits for it, so it must not need /usr/local either. */
+  readonly guard: string;
   /**
    * The path of the JSON Schema of muster.yaml. A generated muster.yaml names it in its first line, so that editors can
    * validate the file.
@@ -26,7 +30,9 @@ export interface InstallPaths {
 export const manualInstallPaths: InstallPaths = {
   command: '/usr/local/sbin/muster',
   folder: '/usr/local/lib/muster',
+  mounts: 'usr-local.mount usr-local-sbin.mount usr-local-lib.mount usr-local-lib-muster.mount',
   fallback: '/etc/systemd/muster-fallback',
+  guard: '/etc/systemd/muster-guard',
   schema: '/usr/local/lib/muster/schema.json',
   unitFolder: '/etc/systemd/system',
 };
@@ -35,7 +41,9 @@ export const manualInstallPaths: InstallPaths = {
 export const packageInstallPaths: InstallPaths = {
   command: '/usr/sbin/muster',
   folder: '/usr/lib/muster',
+  mounts: 'usr.mount',
   fallback: '/usr/lib/muster/muster-fallback',
+  guard: '/usr/lib/muster/muster-guard',
   schema: '/usr/share/muster/schema.json',
   unitFolder: '/usr/lib/systemd/system',
 };
@@ -58,12 +66,15 @@ export async function detectInstallPaths(
  * package.
  */
 export function getScriptInstallPath(name: string): string {
-  return name === 'muster-fallback' ? manualInstallPaths.fallback : `${manualInstallPaths.folder}/${name}`;
+  return name === 'muster-fallback' ? manualInstallPaths.fallback : manualInstallPaths.guard;
 }
 
-/** Replaces `@command@`, `@folder@` and `@fallback@` in the text of a unit file with the paths of this installation. */
+/** An upgrade leaves this script of an earlier version, because an edited or restored unit may still run it. */
+export const earlierGuardPath = `${manualInstallPaths.folder}/muster-guard`;
+
+/** Replaces placeholders such as `@command@` in the text of a unit file with the paths of this installation. */
 export function fillUnitTemplate(unit: string, layout: InstallPaths): string {
-  return unit.replace(/@(command|folder|fallback)@/g, (_, field: 'command' | 'folder' | 'fallback') => layout[field]);
+  return unit.replace(/@(command|mounts|fallback|guard)@/g, (_, field: keyof InstallPaths) => layout[field]);
 }
 
 /** Returns the example muster.yaml for a node that has none, with its schema path adjusted to this installation. */

@@ -72,6 +72,12 @@ export const autostartCases: Case[] = [
     found: ['not-at-boot note: the cluster is disabled on this node'],
   },
   {
+    when: 'only a timer starts a disabled cluster',
+    units: { 'a.timer': { unitFileState: 'enabled', triggers: ['pacemaker.service'] } },
+    files: { [daemonsEnabledFlagPath]: '[Unit]\n' },
+    found: ['not-at-boot note: the cluster is disabled on this node'],
+  },
+  {
     when: 'systemd refuses the boot unit',
     units: { 'muster.service': { loadState: 'bad-setting', loadError: 'Service has Restart= setting other than no' } },
     found: ['not-at-boot error: muster.service (Service has Restart= setting other than no)'],

@@ -76,6 +76,7 @@ test.each([true, false])('a node whose record is lost starts its cluster, instal
   expect([node.enabledUnits(), nextBoot(node)]).toEqual([distribution, 'as before']);
   expect(Object.keys(node.disk()).filter(path => path.startsWith('/etc') && !before.includes(path))).toEqual([
     '/etc/systemd/muster-fallback',
+    '/etc/systemd/muster-guard',
     ...unitFiles,
     '/etc/systemd/system/muster.service',
   ]);

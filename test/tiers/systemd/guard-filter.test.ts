@@ -7,7 +7,7 @@ import { PrivateManager } from './support/private-manager.ts';
 
 /** What Linux got after the filter sets of systemd 239 were written. glibc falls back to older calls only after ENOSYS. */
 const newCalls = 'rseq pidfd_open clone3 close_range openat2 faccessat2 epoll_pwait2 futex_waitv fchmodat2';
-const folder = '/etc/systemd/system';
+const guard = '/etc/systemd/system/muster-guard';
 const oldFilter = `[Service]\nSystemCallFilter=~${newCalls}\n`;
 const daemon = '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n';
 
@@ -18,7 +18,7 @@ describe.each(contractSuites)('with a filter that knows no new system calls, on 
       scope: 'system',
       units: {
         'muster-guard': unitShellScripts['muster-guard']!,
-        [rejoinGuardUnit]: fillUnitTemplate(unitFileTemplates[rejoinGuardUnit]!, { ...packageInstallPaths, folder }),
+        [rejoinGuardUnit]: fillUnitTemplate(unitFileTemplates[rejoinGuardUnit]!, { ...packageInstallPaths, guard }),
         [`${rejoinGuardUnit}.d/old.conf`]: oldFilter,
         'corosync.service': `[Unit]\nWants=${rejoinGuardUnit}\n${daemon}ExecStop=/bin/sh -c "test ! -e /run/fault"\n`,
         'pacemaker.service': `[Unit]\nRequires=corosync.service\nAfter=corosync.service\n${daemon}`,

@@ -77,6 +77,17 @@ describe('silence', () => {
     expect(node.run('watch', long)).toMatchObject({ status: 'still runs', orders: [] });
   });
 
+  test.each([
+    ['brings the fallback if the network is online', {}, 1],
+    ['has no limit while the network comes up', queued, 'still runs'],
+  ])('a late mount of the program %s', (_, network, status) => {
+    const node = parkedNode();
+    node.set(musterServiceUnit, { ...inactive, ...queued, After: 'basic.target usr-local.mount' });
+    node.set('usr-local.mount', { ...queued, JobState: 'running' });
+    node.set('network-online.target', network);
+    expect(node.run('watch', long).status).toBe(status);
+  });
+
   test('a slow stop of muster may take longer than 15s', () => {
     const node = parkedNode();
     musterExits(node, 'deactivating');

@@ -57,6 +57,10 @@ ${real}
     );
     chmodSync(path, 0o755);
   }
+  // The real one would be the parent that a stand-in kills.
+  writeFileSync(join(programs, 'timeout'), '#!/bin/sh\n[ "$FAILS" != timeout ] || exit 137\nshift 3\nexec "$@"\n', {
+    mode: 0o755,
+  });
   const contentOf = (path: string) =>
     Object.fromEntries(
       readdirSync(path)

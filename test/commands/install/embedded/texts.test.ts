@@ -38,6 +38,7 @@ test('muster.service restarts after a deadline, and after no other exit status',
 test('the boot unit is ordered against nothing that it starts', () => {
   const named = ['After', 'Before', 'Wants', 'Requires'].flatMap(settings).flatMap(line => line.split(' '));
   expect([...new Set(named)].toSorted()).toEqual([
+    '@mounts@',
     'basic.target',
     'dbus.service',
     'muster-fallback.service',

@@ -182,7 +182,7 @@ test.each([manualInstallPaths, packageInstallPaths])(
     const programs = text
       .match(/^Exec.*/gm)
       ?.flatMap(line => line.match(/\/(?:usr\/\S+|etc\/systemd\/muster\S+)/g) ?? []);
-    expect(new Set(programs)).toEqual(new Set([layout.command, `${layout.folder}/muster-guard`, layout.fallback]));
+    expect(new Set(programs)).toEqual(new Set([layout.command, layout.guard, layout.fallback]));
     expect(text).not.toMatch(/@\w+@/);
   },
 );

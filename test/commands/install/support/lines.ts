@@ -28,7 +28,7 @@ export const unitFiles = [
   'parked-by-muster@.target',
 ].map(name => `${folder}/${name}`);
 
-export const scripts = ['/etc/systemd/muster-fallback', '/usr/local/lib/muster/muster-guard'];
+export const scripts = ['/etc/systemd/muster-fallback', '/etc/systemd/muster-guard'];
 
 export const takeover = [
   ...own.map(unit => `enable ${unit}`),
