@@ -3,7 +3,7 @@
  * from starting them again.
  */
 import type { ResourceLostOnStop } from '../../advice/resources/losses-on-stop.ts';
-import { pcsd, pcsdRuby } from '../../cluster/unit-names.ts';
+import { corosync, pacemaker, pacemakerRemote, pcsd, pcsdRuby, qdevice } from '../../cluster/unit-names.ts';
 import { formatConfigDiagnostics } from '../../config/errors/format-diagnostics.ts';
 import { formatCodeAndMessage } from '../../lib/messages/catalogue.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
@@ -34,12 +34,6 @@ import {
 type StopOutput = Pick<CommandContext, 'console' | 'printError' | 'errStyle' | 'error' | 'notice' | 'printProgress'>;
 type StopContext = ReadOnlyCommandContext & StopOutput & Pick<CommandContext, 'system'>;
 
-/**
- * The services that `muster down` stops if muster.yaml is invalid. Those that are not installed count as already
- * stopped.
- */
-const usualServices = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service', 'pcsd.service'];
-
 interface NodeStopRequest extends NodeStopPolicy {
   readonly services: ConfiguredServiceUnits;
   readonly dryRun: boolean;
@@ -64,15 +58,18 @@ interface Survey {
 }
 
 /**
- * Returns the services of muster.yaml. If that is invalid, it returns corosync, corosync-qdevice, pacemaker and pcsd,
- * because a mistake must not prevent a stop.
+ * Returns the services of muster.yaml. If that is invalid, it returns the cluster daemons and pcsd, because a mistake
+ * must not prevent a stop. Those that are not installed count as already stopped.
  */
 export async function loadServicesToStop(
-  context: Pick<CommandContext, 'system' | 'host' | 'givenFile' | 'printError' | 'notice'>,
+  context: Pick<CommandContext, 'system' | 'host' | 'givenFile' | 'printError' | 'notice' | 'withPorts'>,
 ): Promise<ConfiguredServiceUnits> {
   const { config, diagnostics, sources } = await loadCallerConfig(context);
   if (config) return config.services;
   context.printError(formatConfigDiagnostics(diagnostics, sources));
+  const remote = await context.withPorts(({ systemd }) => systemd.list([pacemakerRemote]));
+  const ofRemoteNode = remote.every(isInactiveWithoutJob) ? [] : [pacemakerRemote];
+  const usualServices = [corosync, qdevice, pacemaker, ...ofRemoteNode, pcsd];
   context.notice('usual-services', { units: usualServices.toReversed().join(', ') });
   return usualServices.map(unit => ({ unit, evenIfHeld: unit === pcsd }));
 }

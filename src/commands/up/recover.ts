@@ -35,6 +35,8 @@ export interface ServiceRecoveryResult {
   readonly exitCode?: number;
   /** A note on which services were resumed or stopped, for the report of the run that follows. */
   readonly finding?: Finding | undefined;
+  /** The units outside muster.yaml that have stopped with a service. */
+  readonly dependents?: readonly string[];
 }
 
 /** The options, machine access and abort signal that all steps of `muster up --recover` share. */
@@ -74,12 +76,16 @@ async function proposeAndRepair(repair: Repair): Promise<ServiceRecoveryResult> 
 
   context.printError(proposal.join('\n'));
   if (repair.dryRun) return {};
-  if (!repair.yes && !(await context.console.confirm?.('Continue? [y/N] '))) {
+  if (repair.yes) return resumeAndStop(repair, diagnosis, stalled);
+  if (!(await context.console.confirm?.('Continue? [y/N] '))) {
     context.error('restart-declined');
     return { exitCode: exitStatus.failure };
   }
 
-  return resumeAndStop(repair, diagnosis, stalled);
+  // The question may have been open for long, so the services and the cluster may have changed.
+  const { troubles } = await recovery.findUnhealthyServices(config, ports, signal, 0);
+  const isStillBroken = ({ unit }: recovery.UnhealthyService) => troubles.some(trouble => trouble.unit === unit);
+  return resumeAndStop(repair, { ...diagnosis, troubles: diagnosis.troubles.filter(isStillBroken) }, stalled);
 }
 
 /** Resumes the suspended services, and then stops those that still do not work. */
@@ -95,15 +101,31 @@ async function resumeAndStop(
 
   const units = recovery.listUnitsToRestart(config, remaining.troubles);
   if (units.length === 0) return { finding: recovery.createRecoveryFinding(done) };
-  if (stalled.length > 0 && (await refuseIfHarmful(repair, remaining))) return { exitCode: exitStatus.failure };
+  const hasTimePassed = stalled.length > 0 || !repair.yes;
+  if (hasTimePassed && (await refuseIfHarmful(repair, remaining))) return { exitCode: exitStatus.failure };
 
+  const dependents = await recovery.findDependentsToRestart(config, units, ports);
   const stuck = (await stopServices(context, units, ports, signal)).find(({ result }) => result === 'failed');
   if (stuck) throw new UserError('stop-failed', stuck);
   await throwIfLockspaceAbandoned(context);
 
   const reasons = remaining.troubles.map(recovery.describeUnhealthyService).join('; ');
   done.push(`stopped ${units.toReversed().join(', ')}, because ${reasons}`);
-  return { finding: recovery.createRecoveryFinding(done) };
+  if (dependents.length > 0) done.push(`that also stopped ${dependents.join(', ')}`);
+  return { finding: recovery.createRecoveryFinding(done), dependents };
+}
+
+/** Requests the units that have stopped with a service, as a restart of that service by systemd would. */
+export async function restartDependents(
+  context: Pick<RecoverContext, 'printProgress'>,
+  { dependents = [] }: ServiceRecoveryResult,
+  { systemd }: Ports,
+): Promise<void> {
+  for (const unit of dependents) {
+    const request = await systemd.start(unit);
+    if ('refused' in request) context.printProgress(`${unit} stays down: ${request.refused.message}`);
+    else context.printProgress(`starting ${unit} again`);
+  }
 }
 
 /**

@@ -2,6 +2,7 @@
 import type { Config } from '../../config/config.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { UserError } from '../../lib/messages/catalogue.ts';
+import { exitStatus } from '../../lib/messages/exit-status.ts';
 import { getExitCodeForOutcome } from '../../start/run/ending.ts';
 import type { Ports } from '../../system/ports.ts';
 import { throwIfLockspaceAbandoned } from '../shared/abandoned-lockspace.ts';
@@ -15,7 +16,7 @@ import type { VerbOptions } from '../verbs.ts';
 import { completeEndedRun, printRunReport, recordFinishedRun } from './after-run.ts';
 import { reportStartupError, stopMusterIfClusterDisabled } from './boot-run.ts';
 import { findRunThatEndedBeforeKill } from './previous-run.ts';
-import { recoverHungServices, type RecoverContext, type ServiceRecoveryResult } from './recover.ts';
+import { recoverHungServices, restartDependents, type RecoverContext, type ServiceRecoveryResult } from './recover.ts';
 import { waitStartAndVerify } from './wait-start-verify.ts';
 
 type UpContext = CommandContext<VerbOptions<'up'>>;
@@ -55,6 +56,7 @@ function bringNodeUp(context: UpContext): Promise<number> {
     if (recovery.exitCode !== undefined) return recovery.exitCode;
 
     const finished = await waitStartAndVerify(context, file, ports, recovery.finding);
+    if (finished.result.exitCode === exitStatus.success) await restartDependents(context, recovery, ports);
     const report = await recordFinishedRun(context, finished, file, ports);
     printRunReport(context, report, finished.result);
     return finished.result.exitCode;

@@ -19,7 +19,7 @@ type ServiceHistory = 'not-started' | 'finished' | 'maybe-finished' | 'went-down
 export async function reviewEarlierServices(context: RunContext): Promise<RunEnding[]> {
   const { ports } = context;
   const stack = getClusterStackState(context);
-  if (context.recover || stack === 'down') return [];
+  if (stack === 'down') return [];
 
   const isRunning = stack === 'running';
   const continuesBoot = wasRestartedBySystemd(context) && isBootWithRunningDaemons(context);
@@ -27,7 +27,7 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
   for (const { unit, required, evenIfHeld } of listDownBeforeLastDaemon(context)) {
     const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
     const isNeeded = required && !evenIfHeld;
-    if (history === 'went-down' && isRunning && isNeeded) {
+    if (history === 'went-down' && isRunning && isNeeded && !context.recover) {
       if (!continuesBoot) return [await failBelowPacemaker(context, unit)];
       deferred.push({ ...reportWentDown(context, unit), isDeferred: true });
     }

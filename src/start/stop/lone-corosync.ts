@@ -23,6 +23,7 @@ import {
   requestStop,
   stopGraceMs,
 } from './stop-in-order.ts';
+import { predictQuorumLoss } from './stop-objections.ts';
 
 /**
  * Stops the corosync that muster has started if pacemaker is down, because such a node must not vote. Does nothing if
@@ -73,7 +74,13 @@ async function findReasonToLeaveCorosync(
   const danger = leftovers ?? (await describeDlmLockspacesInUse(context.ports.files));
   const isStopWanted = outcome === 'held' || outcome === 'interrupted';
   if (danger !== undefined || isStopWanted) return danger;
-  return describeUsersOfCorosync(context);
+  return (await describeUsersOfCorosync(context)) ?? describeNeedForVote(context);
+}
+
+/** An enabled node would keep its vote. With sbd, peers that have had quorum reset themselves when they lose it. */
+async function describeNeedForVote({ ports, finished }: RunContext): Promise<string | undefined> {
+  const loss = await predictQuorumLoss(ports, finished);
+  return loss && 'lack' in loss ? `without this node the rest of the cluster ${loss.lack}` : undefined;
 }
 
 /** Such units run on an enabled node, and would stop with corosync. */

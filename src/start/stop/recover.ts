@@ -11,7 +11,8 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import type { Observation } from '../../prerequisites/condition.ts';
 import type { Ports } from '../../system/ports.ts';
-import { isUp } from '../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
 import { createRunProbes, findUnmetRequiredPrerequisites, selectReadinessCheck } from '../context/probes.ts';
 import { hasSuspendedProcess } from '../daemons/unit-processes.ts';
 import { findObjectionsToStop, type StopObjection } from './stop-objections.ts';
@@ -52,6 +53,7 @@ export async function findUnhealthyServices(
   config: Config,
   ports: Ports,
   signal: AbortSignal,
+  timeoutMs = recoveryCheckTimeoutMs,
 ): Promise<ServiceHealthSummary> {
   const units = config.services.map(({ unit }) => unit);
   const states = await ports.systemd.list(units);
@@ -64,7 +66,7 @@ export async function findUnhealthyServices(
     if (!isActive(unit) || (corosyncIsMissing && unit === pacemaker)) return [];
 
     const readiness = selectReadinessCheck({ config: withoutQuorum, probes: createRunProbes(ports) }, service);
-    const giveUpAt = ports.clock.now() + recoveryCheckTimeoutMs;
+    const giveUpAt = ports.clock.now() + timeoutMs;
     for (;;) {
       const result = await readiness.check(signal);
       if (result.status === 'met') return [];
@@ -107,8 +109,8 @@ export function listUnitsToRestart({ services }: Config, troubles: readonly Unhe
 }
 
 /**
- * Returns the reasons why stopping these units would harm the cluster. Quorum is no reason if corosync is broken,
- * because its vote is already lost.
+ * Returns the reasons why stopping these units would harm the cluster. A broken corosync that does not report its votes
+ * is no reason.
  */
 export async function findObjectionsToRestart(
   units: readonly string[],
@@ -117,8 +119,7 @@ export async function findObjectionsToRestart(
   signal: AbortSignal,
 ): Promise<StopObjection[]> {
   if (![corosync, pacemaker, pacemakerRemote].some(unit => units.includes(unit))) return [];
-  const votes = !troubles.some(({ unit }) => unit === corosync);
-  return findObjectionsToStop(ports, signal, { votes });
+  return findObjectionsToStop(ports, signal, { isCorosyncBroken: troubles.some(({ unit }) => unit === corosync) });
 }
 
 /**
@@ -133,7 +134,25 @@ export function findPrerequisitesBlockingRestart(
 ): Promise<string[]> {
   const behind = findDeferredPrerequisites(config);
   const awaited = config.prerequisites.filter(({ name }) => !behind.has(name) && !without.includes(name));
-  return findUnmetRequiredPrerequisites(awaited, createRunProbes(ports), signal);
+  // An optional prerequisite without a timeout would keep the node out until the deadline.
+  const blocking = awaited.map(entry => ({ ...entry, required: entry.required || entry.timeout === undefined }));
+  return findUnmetRequiredPrerequisites(blocking, createRunProbes(ports), signal);
+}
+
+/**
+ * Returns the running units outside muster.yaml that systemd stops with these. Only enabled ones count, because any
+ * other may be a resource that pacemaker has to start.
+ */
+export async function findDependentsToRestart(
+  { services }: Config,
+  units: readonly string[],
+  { systemd }: Ports,
+): Promise<string[]> {
+  const reached = await findReachableUnits(units, unit => systemd.unit(unit), listUnitsStoppedWith);
+  const others = [...reached].filter(unit => !services.some(service => service.unit === unit));
+  const facts = await Promise.all(others.map(unit => systemd.unit(unit)));
+  const isRestartable = (unit: UnitFacts) => isUp(unit) && unit.unitFileState === 'enabled' && !unit.refuseManualStart;
+  return facts.filter(isRestartable).map(({ name }) => name);
 }
 
 /**

@@ -42,14 +42,14 @@ const lockAgents = ['ocf:pacemaker:controld', 'ocf:heartbeat:lvmlockd'];
 const tieBreakerCommand = ['corosync-cmapctl', '-g', 'quorum.auto_tie_breaker_node'];
 
 /**
- * Returns all reasons against stopping the cluster on this node; a check that gets no answer counts as one too. With
- * `votes: false`, it skips the quorum check. It ends within a time limit, and rejects only on abort or if systemd does
+ * Returns all reasons against stopping the cluster on this node; a check that gets no answer counts as one too. A
+ * corosync that `isCorosyncBroken` need not answer. It ends within a time limit, and rejects only on abort or if systemd does
  * not answer.
  */
 export async function findObjectionsToStop(
   ports: Ports,
   signal: AbortSignal,
-  { votes = true } = {},
+  { isCorosyncBroken = false } = {},
 ): Promise<StopObjection[]> {
   const daemons = [corosync, pacemaker, pacemakerRemote];
   const states = await ports.systemd.list([...daemons, ...lockUnits]);
@@ -57,16 +57,17 @@ export async function findObjectionsToStop(
   const down = ['inactive', 'failed'];
   const [corosyncRuns, pacemakerRuns, remoteRuns] = states.map(unit => !down.includes(unit.activeState));
   const [quorum, resources] = await Promise.all([
-    votes && corosyncRuns ? predictQuorumLoss(ports, signal) : undefined,
+    corosyncRuns ? predictQuorumLoss(ports, signal) : undefined,
     pacemakerRuns || remoteRuns ? queryLocalResources(ports, signal) : undefined,
   ]);
 
   const known = resources && 'here' in resources ? resources : undefined;
   const here = known?.here ?? [];
   const hasLocks = states.slice(daemons.length).some(isUp) || here.some(({ agent }) => lockAgents.includes(agent));
+  const isExcused = isCorosyncBroken && quorum !== undefined && 'reason' in quorum;
   const found = [
     ...findResourceObjections(resources),
-    findQuorumObjection(quorum, known?.view),
+    isExcused ? undefined : findQuorumObjection(quorum, known?.view),
     hasLocks ? await findLockObjection(here, ports.files) : undefined,
   ].filter(objection => objection !== undefined);
   return Promise.all(
@@ -126,7 +127,7 @@ async function queryNameByCorosync(
  * Describes how many votes the other nodes would lack for quorum if this node stopped. Returns undefined if they would
  * keep quorum.
  */
-async function predictQuorumLoss(
+export async function predictQuorumLoss(
   ports: CommandRunnerPorts,
   signal: AbortSignal,
 ): Promise<QuorumLoss | UnknownState | undefined> {

@@ -1,5 +1,6 @@
 /** Follows dependencies between units, with one query for each unit. */
 import { walkBreadthFirst } from '../../lib/graph.ts';
+import { isMusterUnit } from '../muster-units.ts';
 import type { Systemd, UnitFacts } from './systemd.ts';
 
 export type UnitFactsReader = (unit: string) => Promise<UnitFacts>;
@@ -16,6 +17,18 @@ export function createCachedUnitReader(systemd: Pick<Systemd, 'unit'>): UnitFact
 /** Returns the units that a start of this one starts too. */
 export function listPulledInUnits({ requires, bindsTo, wants }: UnitFacts): string[] {
   return [...requires, ...bindsTo, ...wants];
+}
+
+/** Returns the units that a stop of this one stops too, apart from muster's own. */
+export function listUnitsStoppedWith({
+  requiredBy,
+  boundBy,
+  requisiteOf,
+  consistsOf,
+  propagatesStopTo,
+}: UnitFacts): string[] {
+  const dependents = [...requiredBy, ...boundBy, ...requisiteOf, ...consistsOf, ...propagatesStopTo];
+  return dependents.filter(unit => !isMusterUnit(unit));
 }
 
 /**

@@ -66,6 +66,13 @@ describe('muster down', () => {
     expect(err).toMatch(/^muster: usual-services: .*: pcsd\.service, pacemaker\.service, corosync-qdevice/m);
   });
 
+  test('stops pacemaker_remote even if the file is invalid', async () => {
+    const file = 'version: 1\nservices: [pacemaker_remote]\nprerequisites: { data: { paht: /srv } }\n';
+    const testNode = node({ file, units: [{ name: 'pacemaker_remote.service', initially: 'active' }] });
+    const { code } = await testNode.run('down', '--force');
+    expect([code, testNode.requests()]).toEqual([0, ['stop pacemaker_remote']]);
+  });
+
   test('has nothing to do the second time', async () => {
     const testNode = node(running);
     await testNode.run('down');

@@ -4,11 +4,11 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isMusterUnit } from '../../../system/muster-units.ts';
-import type { StartLinks, Systemd, UnitFacts } from '../../../system/systemd/systemd.ts';
+import type { StartLinks, Systemd } from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
   findReachableUnits,
+  listUnitsStoppedWith,
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
@@ -70,9 +70,4 @@ async function mayHaveStoppedWithDependency(
 async function isStopHarmless(reached: readonly string[], readUnit: UnitFactsReader): Promise<boolean> {
   const facts = await Promise.all(reached.map(readUnit));
   return !facts.some(other => clusterDaemonUnits.includes(other.name) || isUpOrStarting(other));
-}
-
-function listUnitsStoppedWith({ requiredBy, boundBy, requisiteOf, consistsOf, propagatesStopTo }: UnitFacts): string[] {
-  const dependents = [...requiredBy, ...boundBy, ...requisiteOf, ...consistsOf, ...propagatesStopTo];
-  return dependents.filter(unit => !isMusterUnit(unit));
 }

@@ -20,6 +20,14 @@ test('corosync stays for a running unit that requires it', async () => {
   expect(await runAndReadActive(node)).toEqual([1, [corosync], expect.stringContaining('required by dlm.service')]);
 });
 
+test.each([
+  ['stays if the other node needs its vote', 2, [corosync]],
+  ['is stopped if the other node keeps quorum', 1, []],
+])('corosync %s', async (_, quorum, active) => {
+  const node = await bootWithFailingPacemaker({ cluster: { members: 2, quorum } });
+  expect((await runAndReadActive(node)).slice(0, 2)).toEqual([1, active]);
+});
+
 test.each(['', 'stack: { onFailure: stop }'])('corosync stays while dlm has a lockspace, with `%s`', async stack => {
   const node = await bootWithFailingPacemaker({ file: `version: 1\n${stack}` });
   node.world.host.files.put('/sys/kernel/dlm/shared/id');

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { resource } from '../../start/support/crm-elements.ts';
-import { node, type CliNode, type NodeOptions } from '../support/node.ts';
+import { resource } from '../../../start/support/crm-elements.ts';
+import { node, type CliNode, type NodeOptions } from '../../support/node.ts';
 
 const up = { initially: 'active' } as const;
 const running: NodeOptions = { daemons: { corosync: up, pacemaker: up, pcsd: up } };
