@@ -124,6 +124,31 @@ test('starts a node again if its resource fails on the other one', slow, async (
   await eventually(() => expectService(n2));
 });
 
+test('starts a node again if the other one cannot be asked after the stop', slow, async () => {
+  onTestFinished(async () => void (await n2.systemctl('start', 'ssh.service')));
+  const loseSsh = async (): Promise<void> => {
+    await n1.waitForUnit('pacemaker.service', 'inactive', slow.timeout);
+    await sh(n2, 'systemctl stop ssh.service; pkill ^sshd');
+  };
+
+  const [{ stdout, rebooted }] = await Promise.all([play({}), loseSsh()]);
+
+  expect(rebooted, stdout).toEqual([]);
+  expect(failureIn(stdout)).toContain('n2 did not answer. The node was started again');
+  expect(await n1.unit('pacemaker.service')).toMatchObject({ activeState: 'active' });
+});
+
+test('starts a node again if it refuses the reboot', slow, async () => {
+  await sh(n1, 'mv /usr/sbin/shutdown /root; ln -s /bin/false /usr/sbin/shutdown');
+  onTestFinished(async () => void (await sh(n1, 'mv /root/shutdown /usr/sbin')));
+
+  const { stdout, rebooted } = await play({});
+
+  expect(rebooted, stdout).toEqual([]);
+  expect(failureIn(stdout)).toContain('Reboot command failed');
+  expect(await n1.unit('pacemaker.service')).toMatchObject({ activeState: 'active' });
+});
+
 test('stops for a resource of one node only unless it may stop, and passes over an old warning', slow, async () => {
   await configure(n2, {
     ...database,

@@ -48,9 +48,22 @@
     - name: Stop the cluster on this node, unless that would harm
       ansible.builtin.include_tasks: stop.yml
 
-    - name: Reboot
-      ansible.builtin.reboot:
-        reboot_timeout: '{{ muster_ready_timeout | int }}'
+    - name: Reboot, or else start the cluster again
+      block:
+        - name: Reboot
+          ansible.builtin.reboot:
+            reboot_timeout: '{{ muster_ready_timeout | int }}'
+          register: muster_rebooted
+      rescue:
+        - name: Start the cluster on a node that has refused the reboot
+          ansible.builtin.command:
+            argv: ['{{ muster_command }}', up]
+          changed_when: true
+          when: not muster_rebooted.rebooted | default(false)
+
+        - name: End the rollout after a failed reboot
+          ansible.builtin.fail:
+            msg: '{{ muster_rebooted.msg }}'
 
     # The boot ends while muster still waits, and after a deadline (124) muster waits again. A muster that cannot run writes no report.
     - name: Wait until muster has brought the node up

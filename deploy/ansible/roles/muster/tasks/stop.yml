@@ -45,6 +45,10 @@
       delegate_to: '{{ muster_asked }}'
       register: muster_taken
       changed_when: false
+      # This node is stopped, so the play must reach the next task even if the other one is gone.
+      failed_when: false
+      ignore_unreachable: true
+      any_errors_fatal: false
       # Some agents need a few monitor operations to choose the next primary, and a busy node may not finish its checks.
       delay: 5
       retries: 7
