@@ -109,10 +109,7 @@ export async function planBootTakeover(
   const enable = (unit: string) =>
     planEnableOrDisable('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
 
-  const linksOnDisk: InstallStep = { run: () => files.syncFolder(enablementSymlinkPath('')) };
-  const flagWrites = collectFileChangeSteps(mark).flatMap(step => [linksOnDisk, step]);
-  const wasFlagRemoved = !isFirst && (await files.type(clusterEnabledMarkerFile.path)) === undefined;
-  const [restoringFlag, marking] = wasFlagRemoved ? [flagWrites, []] : [[], flagWrites];
+  const { restoringFlag, marking } = await planFlagSteps(mark, isFirst, context);
   const isClusterDisabled = !isFirst && lastState === 'disabled' && !relinking.some(({ unit }) => unit === last);
 
   const steps = [
@@ -139,6 +136,18 @@ export async function planBootTakeover(
   const notYet = isLastMissing ? record.units.filter(isClusterOrPcsdUnit) : [];
   const changes = [...written, ...removals, ...mark];
   return { restoringFlag, steps, changes, keptDisabled: [...keptDisabled, ...notYet], notes };
+}
+
+/** Returns the steps that write the flag, as `restoringFlag` if `systemctl revert muster` has removed it. */
+async function planFlagSteps(
+  mark: readonly PlannedFileChange[],
+  isFirst: boolean,
+  { files }: OfflineInstallContext,
+): Promise<Record<'restoringFlag' | 'marking', InstallStep[]>> {
+  const linksOnDisk: InstallStep = { run: () => files.syncFolder(enablementSymlinkPath('')) };
+  const steps = collectFileChangeSteps(mark).flatMap(step => [linksOnDisk, step]);
+  const wasRemoved = !isFirst && (await files.type(clusterEnabledMarkerFile.path)) === undefined;
+  return wasRemoved ? { restoringFlag: steps, marking: [] } : { restoringFlag: [], marking: steps };
 }
 
 /** systemd runs a unit with a broken drop-in, but then cannot say whether it is enabled. */

@@ -42,8 +42,8 @@ const lockAgents = ['ocf:pacemaker:controld', 'ocf:heartbeat:lvmlockd'];
 const tieBreakerCommand = ['corosync-cmapctl', '-g', 'quorum.auto_tie_breaker_node'];
 
 /**
- * Returns all reasons against stopping the cluster on this node; a check that gets no answer counts as one too. A
- * corosync that `isCorosyncBroken` need not answer. It ends within a time limit, and rejects only on abort or if systemd does
+ * Returns all reasons against stopping the cluster on this node; a check that gets no answer counts as one too. With
+ * `isCorosyncBroken`, corosync need not answer. It ends within a time limit, and rejects only on abort or if systemd does
  * not answer.
  */
 export async function findObjectionsToStop(
@@ -64,10 +64,9 @@ export async function findObjectionsToStop(
   const known = resources && 'here' in resources ? resources : undefined;
   const here = known?.here ?? [];
   const hasLocks = states.slice(daemons.length).some(isUp) || here.some(({ agent }) => lockAgents.includes(agent));
-  const isExcused = isCorosyncBroken && quorum !== undefined && 'reason' in quorum;
   const found = [
     ...findResourceObjections(resources),
-    isExcused ? undefined : findQuorumObjection(quorum, known?.view),
+    findQuorumObjection(quorum, known?.view, isCorosyncBroken),
     hasLocks ? await findLockObjection(here, ports.files) : undefined,
   ].filter(objection => objection !== undefined);
   return Promise.all(
@@ -84,9 +83,10 @@ function findResourceObjections(resources: ResourcesHere | UnknownState | undefi
 function findQuorumObjection(
   loss: QuorumLoss | UnknownState | undefined,
   view: CrmMonStatus | undefined,
+  isCorosyncBroken: boolean,
 ): StopObjection | undefined {
   if (loss === undefined) return undefined;
-  if ('reason' in loss) return createUnknownStateObjection(loss);
+  if ('reason' in loss) return isCorosyncBroken ? undefined : createUnknownStateObjection(loss);
   return describeQuorumLoss(loss.lack, view?.noQuorumPolicy);
 }
 

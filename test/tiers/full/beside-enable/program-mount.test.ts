@@ -40,8 +40,8 @@ compareBesideEnable([
         wanted: 'up',
       },
       {
-        title: 'it never ends',
-        steps: ['touch /srv/no-server', boot, waitFor('pacemaker.service', 200_000)],
+        title: 'it does not end before the cluster runs',
+        steps: ['touch /srv/no-server', boot, waitFor('pacemaker.service', 180_000), 'systemctl stop server'],
         wanted: 'up',
         fallsBack: true,
       },
