@@ -20,6 +20,7 @@ import { clusterDaemonUnits, findLastClusterDaemon, listServicesAfterDaemons } f
 import type { Config } from '../../config/config.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { joinNames } from '../../lib/text/phrasing.ts';
+import { shellQuote } from '../../lib/text/shell-quote.ts';
 import {
   areListedDaemonsDisabled,
   findDaemonOfOtherRole,
@@ -332,7 +333,7 @@ async function refuseOtherRole(config: Config, { systemd }: InstallContext): Pro
   if ((await systemd.unit(listed)).unitFileState === 'enabled') return;
   throw new InstallError('install-unusable', {
     missing: `${enabled} is enabled, but \`services\` has ${listed} instead`,
-    remedy: `list the daemons of this node's role in \`services\`; or: systemctl disable ${enabled}`,
+    remedy: `list the daemons of this node's role in \`services\`; or: systemctl disable ${shellQuote(enabled)}`,
   });
 }
 
