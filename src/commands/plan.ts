@@ -10,20 +10,21 @@ import { createInstallContext, rethrowAsInstallFailure } from './install/change-
 import { createPastTenseChangePrinter } from './install/change-log.ts';
 import { installStopOrderDropIns } from './install/install-muster.ts';
 import type { CommandContext } from './shared/command-context.ts';
-import { loadConfigOrThrow } from './shared/require-config.ts';
+import { loadConfigOrThrow, saveValidFile } from './shared/require-config.ts';
 import { createNeedsRootError } from './shared/usage-errors.ts';
 import type { VerbOptions } from './verbs.ts';
 
 /**
  * Shows whether the node would start after a reboot, the start order, the longest wait and any problems. Exits with 1
  * for an error, and with `--strict` for a warning too. Only `--fix` changes anything: it rewrites the systemd drop-ins
- * that muster generates from muster.yaml.
+ * that muster generates from muster.yaml, and the last valid copy of that file.
  */
 export async function runPlanCommand(context: CommandContext<VerbOptions<'plan'>>): Promise<number> {
   const { fix, strict } = context.options;
   if (fix && context.system.userId !== 0)
     throw createNeedsRootError('muster plan --fix writes below /etc/systemd/system', 'muster plan');
   const config = await loadConfigOrThrow(context);
+  if (fix && context.usesBootFile) await saveValidFile(context);
 
   return context.withReadOnlyPorts(async ports => {
     if (fix)

@@ -4,15 +4,12 @@ import { forecastNextBootIfPermitted } from '../../advice/next-boot/permitted-ch
 import { describeOtherClusterStarters, findOtherClusterStarters } from '../../advice/start-scripts/findings.ts';
 import { adviseEnablingStartScript } from '../../advice/start-scripts/remedies.ts';
 import type { Config } from '../../config/config.ts';
-import { saveLastValidConfig } from '../../config/load/last-valid-copy.ts';
 import { detectOptionalServices } from '../../config/load/load-config.ts';
 import { parseConfig } from '../../config/parse/parse-config.ts';
-import { logError } from '../../lib/debug-log.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import { areListedDaemonsDisabled } from '../../start/gate/cluster-enabled.ts';
 import type { CommandContext } from '../shared/command-context.ts';
-import { loadCallerConfig } from '../shared/config-and-guard.ts';
-import { loadConfigOrThrow } from '../shared/require-config.ts';
+import { loadConfigOrThrow, saveValidFile } from '../shared/require-config.ts';
 import type { VerbOptions } from '../verbs.ts';
 import { rethrowAsInstallFailure, runInstallOrUninstall, takeInstallLock } from './change-installation.ts';
 import { createPastTenseChangePrinter } from './change-log.ts';
@@ -92,10 +89,4 @@ async function loadConfigOrExample(
   );
   if (!config) throw new Error('the starter file is not valid');
   return config;
-}
-
-/** Saves a copy of a valid muster.yaml. A later boot uses the copy if an edit has made muster.yaml invalid. */
-async function saveValidFile(context: Pick<CommandContext, 'system' | 'host' | 'givenFile'>): Promise<void> {
-  const { config, sources } = await loadCallerConfig(context);
-  if (config) await saveLastValidConfig(sources, context.host.files).catch(logError);
 }

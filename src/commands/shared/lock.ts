@@ -30,9 +30,13 @@ const holderSchema = z.object({
 });
 
 /**
- * The lock that lets this process change the node. `waited` is true if it first had to wait for another muster process.
+ * The lock that lets this process change the node. `waited` is true if it first had to wait for another muster process,
+ * and `hasTakenOver` if it comes from a waiting boot.
  */
-type HeldLock = Extract<LockResult, { acquired: true }> & { readonly waited?: boolean };
+type HeldLock = Extract<LockResult, { acquired: true }> & {
+  readonly waited?: boolean;
+  readonly hasTakenOver?: boolean;
+};
 type Verb = 'up' | 'down' | 'release';
 
 /**
@@ -50,7 +54,7 @@ export async function acquireRunLock(context: LockContext, verb: Verb): Promise<
 
   if (verb === 'down') context.notice('boot-run-ended');
   else context.notice('boot-run-put-off', { holder });
-  return own;
+  return { ...own, hasTakenOver: true };
 }
 
 /**

@@ -2,10 +2,11 @@
 import type { Config } from '../../config/config.ts';
 import { summarizeConfigDiagnostics } from '../../config/errors/diagnostic.ts';
 import { formatConfigDiagnostics } from '../../config/errors/format-diagnostics.ts';
-import { lastValidConfigPath, readLastValidConfig } from '../../config/load/last-valid-copy.ts';
+import { lastValidConfigPath, readLastValidConfig, saveLastValidConfig } from '../../config/load/last-valid-copy.ts';
 import type { LoadConfigResult } from '../../config/load/load-config.ts';
 import type { ConfigFileText } from '../../config/yaml/source-text.ts';
 import { timedOut } from '../../lib/async.ts';
+import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { UserError } from '../../lib/messages/catalogue.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
@@ -82,4 +83,10 @@ export async function loadConfigOrLastValid(context: LoadForRunContext): Promise
     remedy: 'correct it, because each boot uses the old file until then; to see all problems: muster check',
   };
   return { config, sources, finding };
+}
+
+/** Saves a copy of a valid muster.yaml. A later boot uses the copy if an edit has made muster.yaml invalid. */
+export async function saveValidFile(context: Pick<CommandContext, 'system' | 'host' | 'givenFile'>): Promise<void> {
+  const { config, sources } = await loadCallerConfig(context);
+  if (config) await saveLastValidConfig(sources, context.host.files).catch(logError);
 }

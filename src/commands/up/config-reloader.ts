@@ -30,9 +30,9 @@ export class ConfigFileReloader {
   /**
    * `read` holds the texts of muster.yaml and its fragments at the start of the run, against which changes are detected.
    */
-  constructor(context: ReloadContext, read: readonly ConfigFileText[]) {
+  constructor(context: ReloadContext, read: readonly ConfigFileText[], wasValid = true) {
     this.#context = context;
-    this.#lastContent = serialiseSources(read);
+    this.#lastContent = serialiseSources(read, wasValid);
   }
 
   /** Returns the handler for SIGHUP, which reloads muster.yaml at once. */
@@ -64,7 +64,7 @@ export class ConfigFileReloader {
     for (;;) {
       await clock.sleep(pollInterval, runEnded);
       const loaded = await loadCallerConfig(this.#context);
-      const content = serialiseSources(loaded.sources);
+      const content = serialiseSources(loaded.sources, loaded.config !== undefined);
       if (content === this.#lastContent) return undefined;
       if (content !== latest.content) latest = { content, since: clock.now() };
       else if (clock.now() - latest.since >= settleTime) return loaded;
@@ -80,7 +80,7 @@ export class ConfigFileReloader {
     requests: AdminRequestQueue,
     mayRestart: boolean,
   ): void {
-    this.#lastContent = serialiseSources(sources);
+    this.#lastContent = serialiseSources(sources, config !== undefined);
     if (config) {
       this.reloadedSources = sources;
       requests.submit({ is: 'reload', config, mayRestart });
@@ -96,6 +96,7 @@ export class ConfigFileReloader {
   }
 }
 
-function serialiseSources(sources: readonly ConfigFileText[]): string {
-  return JSON.stringify(sources.map(({ file, text }) => [file, text]));
+/** A refused file is not among the sources, so only the validity shows that somebody has removed it. */
+function serialiseSources(sources: readonly ConfigFileText[], isValid: boolean): string {
+  return JSON.stringify([isValid, sources.map(({ file, text }) => [file, text])]);
 }

@@ -10,6 +10,7 @@ import type { CommandContext } from '../shared/command-context.ts';
 import { acquireRunLockForUp, type LockContext } from '../shared/lock.ts';
 import { resolvePrerequisiteNames } from '../shared/prerequisite-names.ts';
 import { loadConfigOrLastValid, type LoadedRunConfig, type LoadForRunContext } from '../shared/require-config.ts';
+import { disableCtrlZ } from '../shared/suspend.ts';
 import { createMisplacedOptionError, createNeedsRootError } from '../shared/usage-errors.ts';
 import { getSkipRequestPath } from '../skip/skip-requests.ts';
 import type { VerbOptions } from '../verbs.ts';
@@ -79,13 +80,19 @@ async function loadFile(context: LoadForRunContext, without: readonly string[]):
 
 /** Takes the lock, and removes the skip requests of earlier runs. */
 async function lockForRun(
-  context: LockContext & Pick<CommandContext, 'atBoot'>,
+  context: LockContext & Pick<CommandContext, 'atBoot' | 'console'>,
   ports: Ports,
 ): Promise<Disposable & { readonly waited: boolean }> {
   const lock = await acquireRunLockForUp(context, ports);
   // A failure does no harm, because a run ignores requests for another run.
   await ports.files.remove(getSkipRequestPath(context.runtime)).catch(logError);
-  return { waited: lock.waited === true, [Symbol.dispose]: () => lock.release() };
+  // The boot waits for this lock, so a suspended run would keep the node down.
+  const allowSuspend = lock.hasTakenOver ? disableCtrlZ(context, 'this run has ended') : undefined;
+  const release = (): void => {
+    allowSuspend?.();
+    lock.release();
+  };
+  return { waited: lock.waited === true, [Symbol.dispose]: release };
 }
 
 function recoverFirst(

@@ -60,7 +60,7 @@ export async function waitStartAndVerify(
   const outputs = new RunEventOutputs(context, config, ports, progress);
   // A fallback that holds the node would only end a wait that a repair can still finish.
   if (config.fallback === 'start') heartbeat.watchChecks(outputs);
-  const reloader = new ConfigFileReloader(context, file.sources);
+  const reloader = new ConfigFileReloader(context, file.sources, file.finding === undefined);
   const runEnded = new AbortController();
 
   const forwardRequests: StartupRunOptions['onBegin'] = (stop, requests) => {

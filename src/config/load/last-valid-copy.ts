@@ -8,7 +8,7 @@ import type { FileSystemPort } from '../../system/ports.ts';
 import type { Config } from '../config.ts';
 import { parseConfig } from '../parse/parse-config.ts';
 import type { ConfigFileText } from '../yaml/source-text.ts';
-import { detectOptionalServices, type LoadConfigOptions } from './load-config.ts';
+import { detectOptionalServices, listFragments, type LoadConfigOptions } from './load-config.ts';
 import { findUnsafePermissions } from './trusted-file.ts';
 
 export const lastValidConfigPath = '/var/lib/muster/last-valid.json';
@@ -52,13 +52,16 @@ async function readCopies(files: Pick<FileSystemPort, 'read'>): Promise<ConfigFi
   return saved.files.map(source => ({ ...source, isPrivate: true }));
 }
 
-/** Keeps all copies if muster.yaml is deleted too. */
+/** Keeps all copies if muster.yaml is deleted too, or if a fragment may only have got a new name. */
 async function dropDeletedFragments(
   copies: ConfigFileText[],
-  files: Pick<FileSystemPort, 'type'>,
+  files: Pick<FileSystemPort, 'entry' | 'list'>,
 ): Promise<ConfigFileText[]> {
+  const { paths } = await listFragments(files);
+  if (paths.some(path => !copies.some(({ file }) => file === path))) return copies;
+
   // A file counts as deleted only if it is certainly missing, not if stat fails on it for another reason.
-  const types = await Promise.all(copies.map(({ file }) => files.type(file).catch(logErrorAndUse('unreadable'))));
-  const isMainFileDeleted = types[0] === undefined;
-  return isMainFileDeleted ? copies : copies.filter((_, index) => types[index] !== undefined);
+  const entries = await Promise.all(copies.map(({ file }) => files.entry(file).catch(logErrorAndUse('unreadable'))));
+  const isMainFileDeleted = entries[0] === undefined;
+  return isMainFileDeleted ? copies : copies.filter((_, index) => entries[index] !== undefined);
 }

@@ -76,7 +76,7 @@ interface FragmentList {
 
 const noFragments: FragmentList = { paths: [], diagnostics: [] };
 
-async function listFragments(files: Pick<FileSystemPort, 'list'>): Promise<FragmentList> {
+export async function listFragments(files: Pick<FileSystemPort, 'list'>): Promise<FragmentList> {
   try {
     const names = (await files.list(configFragmentFolder)) ?? [];
     const fragmentNames = names.filter(isConfigFragmentName).toSorted();

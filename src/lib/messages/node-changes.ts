@@ -11,7 +11,7 @@ export const nodeChangeMessages = {
   ),
   'last-valid-used': defineNotice(
     'the prerequisites file has {problems}, so this boot uses the last valid one; see: muster check',
-    'The file was changed since its last use and now has an error, or it was deleted. This boot uses the version of the last run or of `muster install`, which muster keeps in `/var/lib/muster/last-valid.json`.',
+    'The file was changed since its last use and now has an error, or it was deleted. This boot uses the version of the last run, `muster install` or `muster plan --fix`, which muster keeps in `/var/lib/muster/last-valid.json`.',
     'Fix the file before the next boot. `muster check` shows all problems.',
   ),
   'cluster-disabled': defineNotice(
@@ -170,9 +170,9 @@ export const nodeChangeMessages = {
     '`systemctl list-jobs` shows that stop. The command in the message stops the rest.',
   ),
   'suspend-refused': defineNotice(
-    'Ctrl-Z is ignored until {end}: it could leave corosync without pacemaker, and the peers might fence this node',
-    'Ctrl-Z was pressed during a stop, or after pacemaker had failed to start. A suspended muster could leave corosync running without pacemaker.',
-    'Nothing. Ctrl-Z works again a moment later. Use another terminal in the meantime.',
+    'Ctrl-Z is ignored until {end}: it could keep this node down or leave corosync without pacemaker, and the peers might fence it',
+    'Ctrl-Z was pressed during a stop, after pacemaker had failed to start, or in a run that has taken over from a waiting boot. A suspended muster could leave corosync running without pacemaker, or keep the boot from starting the cluster.',
+    'Use another terminal. If your run has taken over from a boot, Ctrl-C hands the wait back.',
   ),
   'restart-declined': defineFailureMessage(
     'nothing was done: the answer was not yes',

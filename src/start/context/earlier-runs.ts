@@ -8,6 +8,8 @@ type Result =
   | 'given-up'
   /** The deadline has come before the `timeout` of an optional prerequisite. */
   | 'cut-short'
+  /** Somebody has run `muster skip` for a prerequisite. */
+  | 'skipped'
   /** A oneshot has had its turn, and has succeeded. */
   | 'finished'
   /** A unit has run and succeeded. systemd forgets that if no other unit refers to it. */
@@ -42,6 +44,11 @@ export class EarlierRuns {
 
   have(result: Result, name: string): boolean {
     return this.#earlier.has(`${result} ${name}`);
+  }
+
+  list(result: Result): string[] {
+    const prefix = `${result} `;
+    return [...this.#earlier].filter(line => line.startsWith(prefix)).map(line => line.slice(prefix.length));
   }
 
   /** Unlike `have`, this also knows the results of the present run. */

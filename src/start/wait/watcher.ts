@@ -55,6 +55,7 @@ export class PrerequisiteWatcher {
   #recheckedAt = -Infinity;
   #metSince: Milliseconds | undefined;
   #firstMetAt: Milliseconds | undefined;
+  #firstLostAt: Milliseconds | undefined;
   /** The last reason why the prerequisite was not met. */
   #unmetReason = '';
   /**
@@ -63,7 +64,6 @@ export class PrerequisiteWatcher {
    */
   #failure: Observation | undefined;
   #isChecking = false;
-  #hasHeld = false;
   /** The latest result from before the wait. */
   #earlyResult: { readonly seen: Observation; readonly at: Milliseconds } | undefined;
 
@@ -115,14 +115,25 @@ export class PrerequisiteWatcher {
   snapshot(awaited: boolean, mustStart: boolean): PrerequisiteSnapshot {
     const { name, required, after, stable } = this.prerequisite;
     const timeout = this.#timeout;
-    // An optional prerequisite that only flaps must not escape its timeout.
-    const isFlapping = !required && stable > 0 && !this.#hasHeld;
-    const firstMetAt = isFlapping ? this.#metSince : this.#firstMetAt;
-    const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt };
+    // An optional prerequisite must not escape its timeout by being met for a while. The time counts anew only once.
+    const times = required
+      ? { watchedAt: this.watchedAt, firstMetAt: this.#firstMetAt }
+      : { watchedAt: this.#firstLostAt ?? this.watchedAt, firstMetAt: this.#metSince };
     const { status } = this.observation;
     const wasChecked = this.#latest.at !== -Infinity;
     const waiting = { awaited, isSkipped: this.isSkipped, isCutShort: mustStart && awaited && !required };
-    return { name, required, after, timeout, stable, status, wasChecked, ...waiting, ...times };
+    return {
+      name,
+      required,
+      after,
+      timeout,
+      stable,
+      status,
+      wasChecked,
+      ...waiting,
+      ...times,
+      metSince: this.#metSince,
+    };
   }
 
   /**
@@ -236,6 +247,7 @@ export class PrerequisiteWatcher {
       this.#firstMetAt ??= this.#metSince;
       this.observation = seen;
     } else {
+      if (this.reportedStatus === 'holds') this.#firstLostAt ??= ports.clock.now();
       this.#metSince = undefined;
       this.#unmetReason = [seen.reason, ...this.#notes].join('; ');
       this.observation = { ...seen, status, reason: this.#unmetReason };
@@ -271,7 +283,6 @@ export class PrerequisiteWatcher {
     const { emit } = this.#context;
     const { status, reason } = this.observation;
     this.reportedStatus = waitStatus.is;
-    this.#hasHeld ||= waitStatus.is === 'holds';
 
     // A prerequisite with `stable` may fail briefly and be met again before muster reports the loss. In that case,
     // report the reason for the brief failure.

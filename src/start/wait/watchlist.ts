@@ -51,6 +51,7 @@ export class PrerequisiteWatchlist {
     this.#watches = new Map(
       context.config.prerequisites.map(prerequisite => [prerequisite.name, this.#createWatch(prerequisite)]),
     );
+    this.#repeatEarlierSkips();
   }
 
   /** `corosync -t` is the slowest check of a plain boot, so it runs while muster still reads systemd's jobs. */
@@ -221,8 +222,17 @@ export class PrerequisiteWatchlist {
   /** Obeys `muster skip`, unless the prerequisite is unknown, left out already, or met at this moment. */
   skip(name: string, by: string): void {
     const watch = this.#watches.get(name);
-    if (watch?.isSkipped === false && watch.reportedStatus !== 'holds')
-      watch.skip({ reason: `muster skip was run by ${by}`, by });
+    if (watch?.isSkipped !== false || watch.reportedStatus === 'holds') return;
+    watch.skip({ reason: `muster skip was run by ${by}`, by });
+    this.#context.progress.earlierRuns.record('skipped', `${name}\t${by}`);
+  }
+
+  /** The administrator does not choose when a run of the boot ends, so a skip also counts in the next one. */
+  #repeatEarlierSkips(): void {
+    for (const record of this.#context.progress.earlierRuns.list('skipped')) {
+      const [name = '', by = ''] = record.split('\t');
+      this.skip(name, by);
+    }
   }
 
   /**

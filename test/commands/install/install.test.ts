@@ -78,4 +78,5 @@ test('plan prints text or one JSON document, and --fix writes the stop order bef
   expect(JSON.parse(out)).toMatchObject({ schema: 'muster.plan/1', deadlineMs: 600_000 });
   expect(err).toContain(`wrote ${stopOrder} (the stop order)\n`);
   expect((await run('plan', '--fix')).err).toBe('');
+  expect(node.tree.text('/var/lib/muster/last-valid.json')).toContain('unit: store');
 });

@@ -60,7 +60,7 @@ describe('Ctrl-Z', () => {
     expect(last).toBeGreaterThan((again?.at ?? 0) - 200);
     expect(last).toBeLessThanOrEqual((again?.at ?? 0) + 100);
     expect(told(err)).toEqual([
-      'muster: suspend-refused: Ctrl-Z is ignored until pacemaker is started: it could leave corosync without pacemaker, and the peers might fence this node',
+      'muster: suspend-refused: Ctrl-Z is ignored until pacemaker is started: it could keep this node down or leave corosync without pacemaker, and the peers might fence it',
     ]);
     expect(refused).toBeUndefined();
   });

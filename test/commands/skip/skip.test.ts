@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { serializeSkipRequests, skipRequestFileName } from '../../../src/report/files/skip-file.ts';
-import { node, type CliNode, type NodeOptions } from '../support/node.ts';
+import { bootId, node, type CliNode, type NodeOptions } from '../support/node.ts';
 
 const waiting = 'version: 1\nprerequisites:\n  data: { path: /srv/data }\n  san: { path: /srv/san, required: false }\n';
 const skipFile = `/run/muster/${skipRequestFileName}`;
@@ -224,4 +224,15 @@ test('SIGHUP ends a manual run', async () => {
   const stopOnSignals = (_: unknown, onHangup?: () => void) => void (hasHangup = onHangup !== undefined);
   await node({ system: { stopOnSignals } }).run('up');
   expect(hasHangup).toBe(false);
+});
+
+test('a skip at boot lasts into the next run, which still names the user', async () => {
+  const identity = () => ({ host: 'n1', bootId, trigger: 'boot' as const, pid: 401, version: '0.1.0' });
+  const file = 'version: 1\nprerequisites: { data: { path: /srv/data }, dead: { path: /srv/never } }\n';
+  const { testNode, run } = await waitingNode({ file, system: { identity } });
+  expect((await testNode.run('skip', 'dead')).code).toBe(0);
+  expect((await run.end()).code).toBe(124);
+  testNode.world.host.files.put('/srv/data');
+  const { code, err } = await testNode.run('up');
+  expect([code, err]).toEqual([0, expect.stringContaining('muster skip was run by root')]);
 });

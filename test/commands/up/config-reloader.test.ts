@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { saveLastValidConfig } from '../../../src/config/load/last-valid-copy.ts';
+import { memoryTree } from '../install/support/memory-tree.ts';
 import { configFile, node, type CliNode, type Running } from '../support/node.ts';
 
 const waiting = 'version: 1\nprerequisites: { data: { path: /srv/data } }\n';
@@ -41,6 +43,21 @@ test('it reports an invalid file once, and uses the next valid one', async () =>
   await write('version: 1\ndeadlin: 5\n', 60);
   expect([hasStarted(testNode), run.err.match(/it has 1 problem/g)?.length]).toEqual([false, 1]);
   await write(mended, 7);
+  expect((await run.end()).code).toBe(0);
+});
+
+test('a boot on the last valid file notices that the refused fragment is gone', async () => {
+  const fragment = '/etc/muster/muster.d/more.yaml';
+  const tree = memoryTree();
+  await saveLastValidConfig([{ file: configFile, text: waiting }], tree);
+  const identity = () => ({ host: 'n1', bootId: 'boot', trigger: 'boot' as const, pid: 401, version: '0.1.0' });
+  const testNode = node({ file: mended, tree, system: { identity } });
+  const { files, clock } = testNode.world.host;
+  files.put(fragment, { text: 'publish: false\n', mode: 0o666 });
+  const run = await testNode.begin('up');
+  await clock.advance(30_000);
+  expect(hasStarted(testNode)).toBe(false);
+  files.remove(fragment);
   expect((await run.end()).code).toBe(0);
 });
 

@@ -9,6 +9,12 @@ const text = JSON.stringify({ schema: 'muster.last-valid/1', files: [main, fragm
 test.each<[string, Record<string, MemoryEntry>, number | undefined]>([
   ['includes a fragment that still exists', { [main.file]: {}, [fragment.file]: {} }, 2000],
   ['omits a deleted fragment', { [main.file]: {} }, 1000],
+  ['includes a fragment that has a new name', { [main.file]: {}, '/etc/muster/muster.d/b.yaml': {} }, 2000],
+  [
+    'includes a fragment whose link leads nowhere yet',
+    { [main.file]: {}, [fragment.file]: { target: '/srv/a' } },
+    2000,
+  ],
   ['includes an unreadable fragment', { [main.file]: {}, [fragment.file]: { error: 'EIO' } }, 2000],
   ['includes all fragments if muster.yaml is deleted too', {}, 2000],
   ['is ignored if other users can write it', { [lastValidConfigPath]: { text, mode: 0o666 } }, undefined],

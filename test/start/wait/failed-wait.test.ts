@@ -126,8 +126,18 @@ describe('an optional prerequisite is waited for, but does not hold up for good'
       comes: bringsUp('5s', 'degraded'),
     },
     {
-      title: 'lost again, it is waited for again until the deadline',
-      needs: { a: event('met, lost 3s', { required: false, timeout: '1s' }), b: event('met 5s') },
+      title: 'lost again, it gets its timeout once more',
+      needs: { a: event('met, lost 3s', { required: false, timeout: '4s' }), b: event('met 5s') },
+      comes: bringsUp('7s', 'degraded'),
+    },
+    {
+      title: 'lost a second time, it gets no further timeout',
+      needs: { a: event('met, lost 1s, met 2s, lost 4s', { required: false, timeout: '5s' }), b: event('met 5s') },
+      comes: bringsUp('6s', 'degraded'),
+    },
+    {
+      title: 'lost again and without a timeout, it is waited for until the deadline',
+      needs: { a: event('met, lost 3s', { required: false }), b: event('met 5s') },
       deadline: '20s',
       comes: bringsUp('20s', 'degraded'),
     },

@@ -36,6 +36,23 @@ describe('while muster.service waits', () => {
     );
   });
 
+  test('muster up refuses Ctrl-Z for as long as the boot waits for its lock', async () => {
+    let refusals = 0;
+    const refuseSuspend = () => {
+      refusals += 1;
+      return () => void (refusals -= 1);
+    };
+    const testNode = waiting({
+      file: 'version: 1\nprerequisites: { san: { path: /srv/san } }\n',
+      system: { refuseSuspend },
+    });
+    const run = await testNode.begin('up');
+    await testNode.world.host.clock.advance(5000);
+    expect(refusals).toBe(1);
+    testNode.world.host.files.put('/srv/san');
+    expect([(await run.end()).code, refusals]).toEqual([0, 0]);
+  });
+
   test('muster down ends the wait for good', async () => {
     const testNode = waiting();
     const { code, err } = await testNode.run('down');
