@@ -10,7 +10,13 @@ import { rejoinGuardUnit } from '../../start/rejoin/crash-records.ts';
 import { gateUnit, musterServiceUnit, stopOrderUnit, unparkUnit } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import { jsonSchemaTexts, unitFileTemplates, unitShellScripts } from './embedded/texts.ts';
-import { fillUnitTemplate, getScriptInstallPath, manPageFolder, manualInstallPaths } from './layout.ts';
+import {
+  earlierGuardPath,
+  fillUnitTemplate,
+  getScriptInstallPath,
+  manPageFolder,
+  manualInstallPaths,
+} from './layout.ts';
 import {
   buildTextFileToInstall,
   InstallError,
@@ -34,8 +40,13 @@ const distributionRuntime = '/usr/bin/node';
  * Lists the program, man pages, scripts and units that `muster install` writes when no package provides them.
  * muster.service comes after the files that it needs. Throws InstallError.
  */
-export async function listProgramFilesToInstall(context: InstallContext): Promise<FileToInstall[]> {
+export async function listProgramFilesToInstall(
+  context: InstallContext,
+  record: InstallRecord,
+): Promise<FileToInstall[]> {
   const scripts = Object.keys(unitShellScripts).map(buildScriptToInstall);
+  if (record.files.some(({ path }) => path === earlierGuardPath))
+    scripts.push({ ...buildScriptToInstall('muster-guard'), path: earlierGuardPath });
   // Write muster.service last, because it may already be enabled, and a reboot half-way must find the other units that
   // it needs.
 

@@ -48,7 +48,6 @@ import {
 import {
   configPath,
   detectInstallPaths,
-  earlierGuardPath,
   manualInstallPaths,
   packageInstallPaths,
   renderExampleConfig,
@@ -116,10 +115,9 @@ export async function installMuster(
   };
   const takeover = await planBootTakeover(config, options, context);
 
-  const desired = layout === packageInstallPaths ? [] : await listProgramFilesToInstall(context);
+  const desired = layout === packageInstallPaths ? [] : await listProgramFilesToInstall(context, record);
   const isPlanned = (path: string) => [...desired, ...takeover.changes].some(file => file.path === path);
-  const mayBeInUse = (path: string) => path === earlierGuardPath && layout !== packageInstallPaths;
-  const obsolete = record.files.filter(({ path }) => !isPlanned(path) && !mayBeInUse(path)).reverse();
+  const obsolete = record.files.filter(({ path }) => !isPlanned(path)).reverse();
   const program = await Promise.all([
     ...desired.map(file => planFileWrite(files, file, record)),
     ...obsolete.map(file => planFileRemoval(files, file)),

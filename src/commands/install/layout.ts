@@ -69,7 +69,7 @@ export function getScriptInstallPath(name: string): string {
   return name === 'muster-fallback' ? manualInstallPaths.fallback : manualInstallPaths.guard;
 }
 
-/** An upgrade leaves this script of an earlier version, because an edited or restored unit may still run it. */
+/** An upgrade keeps this script of an earlier version up to date, because an edited or restored unit may still run it. */
 export const earlierGuardPath = `${manualInstallPaths.folder}/muster-guard`;
 
 /** Replaces placeholders such as `@command@` in the text of a unit file with the paths of this installation. */

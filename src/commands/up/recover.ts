@@ -65,10 +65,7 @@ async function proposeAndRepair(repair: Repair): Promise<ServiceRecoveryResult> 
 
   const stalled = diagnosis.troubles.filter(trouble => trouble.stalled).map(({ unit }) => unit);
   const proposal = describeRepair(config, diagnosis, stalled);
-  if (proposal.length === 0) {
-    context.printProgress('no active service needs a restart');
-    return {};
-  }
+  if (proposal.length === 0) return reportNoRepair(context);
 
   // If a service is suspended, postpone the check whether a restart would harm the cluster. muster first tries SIGCONT,
   // which is harmless and may be enough.
@@ -88,6 +85,11 @@ async function proposeAndRepair(repair: Repair): Promise<ServiceRecoveryResult> 
   return resumeAndStop(repair, { ...diagnosis, troubles: diagnosis.troubles.filter(isStillBroken) }, stalled);
 }
 
+function reportNoRepair(context: RecoverContext): ServiceRecoveryResult {
+  context.printProgress('no active service needs a restart');
+  return {};
+}
+
 /** Resumes the suspended services, and then stops those that still do not work. */
 async function resumeAndStop(
   repair: Repair,
@@ -100,6 +102,7 @@ async function resumeAndStop(
   if (diagnosis.corosyncIsMissing) done.unshift('had corosync.service started under pacemaker.service');
 
   const units = recovery.listUnitsToRestart(config, remaining.troubles);
+  if (units.length + done.length === 0) return reportNoRepair(context);
   if (units.length === 0) return { finding: recovery.createRecoveryFinding(done) };
   const hasTimePassed = stalled.length > 0 || !repair.yes;
   if (hasTimePassed && (await refuseIfHarmful(repair, remaining))) return { exitCode: exitStatus.failure };

@@ -19,7 +19,8 @@ type ServiceHistory = 'not-started' | 'finished' | 'maybe-finished' | 'went-down
 export async function reviewEarlierServices(context: RunContext): Promise<RunEnding[]> {
   const { ports } = context;
   const stack = getClusterStackState(context);
-  if (stack === 'down') return [];
+  // `--recover` has stopped pacemaker in order to repeat the start, with the oneshots before it.
+  if (stack === 'down' || (context.recover && stack !== 'running')) return [];
 
   const isRunning = stack === 'running';
   const continuesBoot = wasRestartedBySystemd(context) && isBootWithRunningDaemons(context);

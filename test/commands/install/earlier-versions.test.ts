@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { isClusterDaemonTrigger } from '../../../src/commands/install/earlier-versions.ts';
+import { earlierGuardPath, manualInstallPaths } from '../../../src/commands/install/layout.ts';
 import { earlierStopOrder, nodeOf020, siteFile, startsFolder } from './support/earlier.ts';
-import { unitFolder } from './support/machine.ts';
+import { machine, unitFolder } from './support/machine.ts';
 import { memoryTree } from './support/memory-tree.ts';
 
 const vendor = '/usr/lib/systemd/system';
@@ -91,4 +92,17 @@ test('the folder of a removed drop-in goes with it', async () => {
   const node = nodeOf020('a package');
   await node.migrate(siteFile);
   expect(node.tree.removedFolders).toContain(`${unitFolder}/resource-agents-deps.target.d`);
+});
+
+test('the guard script of an earlier version stays up to date for an edited unit, until muster is removed', async () => {
+  const node = machine();
+  await node.install(siteFile);
+  const record = node.record()!;
+  const files = [...record.files, { path: earlierGuardPath, sha256: [], replaced: null }];
+  node.tree.put('/var/lib/muster/install.json', JSON.stringify({ ...record, files }));
+  node.tree.put(earlierGuardPath, '# an earlier version\n');
+  await node.install(siteFile);
+  expect(node.tree.text(earlierGuardPath)).toBe(node.tree.text(manualInstallPaths.guard));
+  await node.uninstall();
+  expect(node.tree.text(earlierGuardPath)).toBeUndefined();
 });

@@ -20,6 +20,18 @@ test('a finished oneshot does not run again under a working cluster', async () =
   expect([(await recover(testNode)).code, testNode.requests()]).toEqual([0, before]);
 });
 
+test('a oneshot before a restarted pacemaker runs again', async () => {
+  const testNode = node({
+    ...withHungPacemaker,
+    units: [{ name: 'prepare.service', type: 'oneshot' }],
+    file: 'version: 1\nservices: [corosync, prepare, pacemaker, pcsd]\n',
+  });
+  testNode.world.systemd.administrator.start('prepare.service');
+  testNode.world.host.clock.schedule(31_000, () => (testNode.world.cluster.joins = 2000));
+  await recover(testNode);
+  expect(testNode.requests()).toEqual(['stop pacemaker', 'start prepare', 'start pacemaker']);
+});
+
 test('an enabled unit that has stopped with pacemaker starts again, but a possible resource does not', async () => {
   const needsPacemaker = { ...up, requires: ['pacemaker.service'], after: ['pacemaker.service'] };
   const testNode = node({
