@@ -50,6 +50,12 @@ import {
  */
 const minQueueTimeMs: Milliseconds = 30_000;
 
+/**
+ * After this time, an optional service gets no further attempt while corosync runs without pacemaker. It is pacemaker's
+ * default dc-deadtime.
+ */
+const maxOptionalDelayMs: Milliseconds = 20_000;
+
 /** A successful start of a service. It is `finished` for a oneshot unit that has done its work and is inactive. */
 type Started = { readonly is: 'active' | 'finished' };
 
@@ -89,6 +95,7 @@ export class ServiceStarter {
   attempt: number;
   queueTime: Milliseconds;
   readonly #context: RunContext;
+  readonly #createdAt: Milliseconds;
   readonly #waiter: PrerequisiteWaiter | undefined;
   readonly #joint: CorosyncPacemakerJointStart | undefined;
   /** The run's result if an unmet prerequisite or somebody's stop has prevented another attempt to start a daemon. */
@@ -105,6 +112,7 @@ export class ServiceStarter {
     const isDispensable = !service.required && (service.unit === qdevice || context.progress.hasGivenUpOptionalJobs);
     this.queueTime = isDispensable ? minQueueTimeMs : Math.max(context.config.deadline, minQueueTimeMs);
     this.#context = context;
+    this.#createdAt = context.ports.clock.now();
     this.#waiter = waiter;
     this.#joint = joint;
   }
@@ -204,9 +212,14 @@ export class ServiceStarter {
     return { is: 'failed', failure: { unit, detail, ending, satisfiesSystemd } };
   }
 
+  get #delaysPacemaker(): boolean {
+    const isSlow = this.#context.ports.clock.now() - this.#createdAt >= maxOptionalDelayMs;
+    return isSlow && !this.service.required && getClusterStackState(this.#context) === 'corosync-alone';
+  }
+
   /** Returns true if a retry can help after this error. It then announces p-retry's pause, and adds the jitter to it. */
   async #planRetry({ error, retryDelay }: RetryContext): Promise<boolean> {
-    if (!(error instanceof AttemptFailed) || this.#findLostDaemon()) return false;
+    if (!(error instanceof AttemptFailed) || this.#findLostDaemon() || this.#delaysPacemaker) return false;
     this.#lastFailure = error;
 
     const { ports, emit, stop } = this.#context;

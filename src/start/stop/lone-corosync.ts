@@ -13,6 +13,7 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { notQuorateExitCode, runQuorumTool } from '../daemons/corosync.ts';
 import type { RunOutcome } from '../events/run-event.ts';
 import { isSiteUnit } from '../gate/job-graph.ts';
 import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
@@ -41,7 +42,7 @@ export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome)
   const [corosyncState, pacemakerState] = await querySettledStates(context);
   if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
 
-  const leftAlone = await findReasonToLeaveCorosync(context, pacemakerState, outcome);
+  const leftAlone = await findReasonToLeaveCorosync(context, [corosyncState, pacemakerState], outcome);
   const reason = leftAlone ?? (await stopCorosync(context, corosyncState, outcome));
   if (reason === undefined) progress.stopped.add(corosync);
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
@@ -61,15 +62,15 @@ async function hasInheritedCorosync({ progress, ports }: RunContext): Promise<bo
 
 async function findReasonToLeaveCorosync(
   context: RunContext,
-  pacemakerState: UnitState | undefined,
+  [corosyncState, pacemakerState]: readonly [UnitState, UnitState | undefined],
   outcome: RunOutcome,
 ): Promise<string | undefined> {
   if (!context.config.stack.stopLoneCorosync)
     return 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
   // A stop of corosync would cancel the restart that may bring an enabled node up.
-  const isRestartPending = pacemakerState !== undefined && isAutoRestartPending(pacemakerState);
-  if (isRestartPending && isBootRun(context) && outcome === 'failed')
-    return 'systemd will start pacemaker again (Restart=)';
+  const restarting = [pacemakerState, corosyncState].find(state => state !== undefined && isAutoRestartPending(state));
+  if (restarting && isBootRun(context) && outcome === 'failed')
+    return `systemd will start ${restarting.name === pacemaker ? 'pacemaker' : 'corosync'} again (Restart=)`;
   const leftovers = pacemakerState && (await describeLeftoverProcesses(pacemakerState, context.ports));
   const danger = leftovers ?? (await describeDlmLockspacesInUse(context.ports.files));
   const isStopWanted = outcome === 'held' || outcome === 'interrupted';
@@ -77,10 +78,16 @@ async function findReasonToLeaveCorosync(
   return (await describeUsersOfCorosync(context)) ?? describeNeedForVote(context);
 }
 
+const quorumTimeoutMs: Milliseconds = 10_000;
+
 /** An enabled node would keep its vote. With sbd, peers that have had quorum reset themselves when they lose it. */
-async function describeNeedForVote({ ports, finished }: RunContext): Promise<string | undefined> {
+async function describeNeedForVote(context: RunContext): Promise<string | undefined> {
+  const { ports, finished } = context;
   const loss = await predictQuorumLoss(ports, finished);
-  return loss && 'lack' in loss ? `without this node the rest of the cluster ${loss.lack}` : undefined;
+  if (loss) return 'lack' in loss ? `without this node the rest of the cluster ${loss.lack}` : undefined;
+  if (!isBootRun(context)) return undefined;
+  const { exitCode } = await runQuorumTool(ports, finished, quorumTimeoutMs);
+  return exitCode === notQuorateExitCode ? 'the nodes that boot later may need its vote for quorum' : undefined;
 }
 
 /** Such units run on an enabled node, and would stop with corosync. */

@@ -39,3 +39,22 @@ test('corosync is stopped once systemd has given pacemaker up too', async () => 
   const node = await bootWithFailingPacemaker({ daemons: { pacemaker: stock } });
   expect((await runAndReadActive(node)).slice(0, 2)).toEqual([1, []]);
 });
+
+test.each([
+  ['boot', [corosync]],
+  ['manual', []],
+] as const)('without quorum, a %s run leaves %j for the nodes that come later', async (trigger, active) => {
+  const node = await bootWithFailingPacemaker({ cluster: { quorate: false, waitForAll: true, members: 1, quorum: 1 } });
+  node.trigger = trigger;
+  expect((await runAndReadActive(node)).slice(0, 2)).toEqual([1, active]);
+});
+
+test('the Restart= of corosync goes on after muster has given up', async () => {
+  const fails = { takes: 10, ends: { exitStatus: 1 } };
+  const node = await boot({
+    daemons: { corosync: { restartAfter: 70_000, wants: [pacemaker], starts: [fails, fails, fails, {}] } },
+  });
+  await node.run('up');
+  await node.pass(600_000);
+  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([corosync, pacemaker]);
+});
