@@ -19,22 +19,27 @@ type ServiceHistory = 'not-started' | 'finished' | 'maybe-finished' | 'went-down
 export async function reviewEarlierServices(context: RunContext): Promise<RunEnding[]> {
   const { ports } = context;
   const stack = getClusterStackState(context);
-  // `--recover` has stopped pacemaker in order to repeat the start, with the oneshots before it.
-  if (stack === 'down' || (context.recover && stack !== 'running')) return [];
-
   const isRunning = stack === 'running';
+  // `--recover` has stopped pacemaker in order to repeat the start, with the oneshots before it.
+  if (stack === 'down' || (context.recover && !isRunning)) return [];
+
+  const startsNothing = isRunning && !context.recover;
   const continuesBoot = wasRestartedBySystemd(context) && isBootWithRunningDaemons(context);
   const deferred: RunEnding[] = [];
   for (const { unit, required, evenIfHeld } of listDownBeforeLastDaemon(context)) {
     const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
     const isNeeded = required && !evenIfHeld;
-    if (history === 'went-down' && isRunning && isNeeded && !context.recover) {
+    if (history === 'went-down' && startsNothing && isNeeded) {
       if (!continuesBoot) return [await failBelowPacemaker(context, unit)];
       deferred.push({ ...reportWentDown(context, unit), isDeferred: true });
     }
-    if (history === 'finished' || (history === 'maybe-finished' && isRunning)) markFinished(context, unit);
+    if (countsAsFinished(history, isRunning)) markFinished(context, unit);
   }
   return deferred;
+}
+
+function countsAsFinished(history: ServiceHistory, isClusterRunning: boolean): boolean {
+  return history === 'finished' || (history === 'maybe-finished' && isClusterRunning);
 }
 
 function markFinished({ progress, emit }: RunContext, unit: string): void {

@@ -230,7 +230,7 @@ export class PrerequisiteWatcher {
   }
 
   #observe(observed: Observation, at = this.#context.ports.clock.now()): void {
-    const { ports, progress, wakeup } = this.#context;
+    const { progress, wakeup } = this.#context;
     const seen = this.#latchOptionalFailure(observed);
     // After systemd has restarted muster, a broken required prerequisite counts as merely unmet, because an
     // administrator may repair it. That does not hold while the cluster starts.
@@ -242,13 +242,10 @@ export class PrerequisiteWatcher {
     const hasChanged = status !== this.observation.status || hasOtherCause || this.#latest.at === -Infinity;
 
     this.#latest = { observation: { ...seen, status }, at };
+    this.#updateTimes(status === 'met');
     if (status === 'met') {
-      this.#metSince ??= ports.clock.now();
-      this.#firstMetAt ??= this.#metSince;
       this.observation = seen;
     } else {
-      if (this.reportedStatus === 'holds') this.#firstLostAt ??= ports.clock.now();
-      this.#metSince = undefined;
       this.#unmetReason = [seen.reason, ...this.#notes].join('; ');
       this.observation = { ...seen, status, reason: this.#unmetReason };
     }
@@ -258,6 +255,17 @@ export class PrerequisiteWatcher {
     if (!hasChanged) return;
     this.#onChange(this);
     wakeup.notify();
+  }
+
+  #updateTimes(isMet: boolean): void {
+    const now = this.#context.ports.clock.now();
+    if (isMet) {
+      this.#metSince ??= now;
+      this.#firstMetAt ??= now;
+      return;
+    }
+    this.#metSince = undefined;
+    if (this.reportedStatus === 'holds') this.#firstLostAt ??= now;
   }
 
   reportObservation(): void {
