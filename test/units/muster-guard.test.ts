@@ -97,9 +97,9 @@ describe('before corosync', () => {
   });
 
   it.each(['sync', 'timeout'])('warns if %s fails, but succeeds so that systemd records the stop', fails => {
-    const node = machine(stopped);
+    const node = machine(unclean);
     expect(node.run('running', { fails })).toBe(0);
-    expect(Object.keys(node.content())).toEqual(['running']);
+    expect(node.content()).toEqual({ running: 'run-2\n', 'running.earlier': 'run-1\n' });
     expect(node.said).toMatch(/<3>.*to the disk/);
   });
 

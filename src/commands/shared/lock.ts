@@ -16,7 +16,7 @@ import { runHeartbeatLoop } from '../../start/gate/heartbeat.ts';
 import { cancelMusterStartJob } from '../../start/gate/parking/park-jobs.ts';
 import { gateUnit, musterServiceUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
-import { isInactive, isInactiveWithoutJob } from '../../system/systemd/systemd.ts';
+import { isInactive, isInactiveWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
 import type { CommandContext } from './command-context.ts';
 import type { HostSystemAccess, LockResult } from './process.ts';
 
@@ -29,14 +29,8 @@ const holderSchema = z.object({
   verb: z.optional(z.string()),
 });
 
-/**
- * The lock that lets this process change the node. `waited` is true if it first had to wait for another muster process,
- * and `hasTakenOver` if it comes from a waiting boot.
- */
-type HeldLock = Extract<LockResult, { acquired: true }> & {
-  readonly waited?: boolean;
-  readonly hasTakenOver?: boolean;
-};
+/** The lock that lets this process change the node. `waited` is true if it first had to wait for another muster process. */
+type HeldLock = Extract<LockResult, { acquired: true }> & { readonly waited?: boolean };
 type Verb = 'up' | 'down' | 'release';
 
 /**
@@ -54,7 +48,7 @@ export async function acquireRunLock(context: LockContext, verb: Verb): Promise<
 
   if (verb === 'down') context.notice('boot-run-ended');
   else context.notice('boot-run-put-off', { holder });
-  return { ...own, hasTakenOver: true };
+  return own;
 }
 
 /**
@@ -160,13 +154,22 @@ export function cancelMusterStartJobInBackground(ports: Ports): void {
   cancelMusterStartJob(ports).catch(logError);
 }
 
+/** True if muster.service needs the lock now or soon, because it is starting, queued or about to restart. */
+export async function isMusterServiceStarting({ systemd }: Ports): Promise<boolean> {
+  return (await systemd.list([musterServiceUnit])).some(isStarting);
+}
+
+function isStarting({ activeState, job }: UnitState): boolean {
+  return activeState === 'activating' || job?.type === 'start';
+}
+
 /**
  * Stops muster.service while it is still starting or waiting for its restart. Returns false if it is doing neither, or
  * does not stop.
  */
 export async function stopMusterServiceIfStarting({ systemd, clock }: Ports): Promise<boolean> {
   const [own] = await systemd.list([musterServiceUnit]);
-  if (own?.activeState !== 'activating' && own?.job?.type !== 'start') return false;
+  if (!own || !isStarting(own)) return false;
 
   // Cancel a pending start job of muster.service first, because it would conflict with the stop job.
   if (own.job) await systemd.cancel(own.job.id);

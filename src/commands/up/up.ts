@@ -7,7 +7,7 @@ import { getExitCodeForOutcome } from '../../start/run/ending.ts';
 import type { Ports } from '../../system/ports.ts';
 import { throwIfLockspaceAbandoned } from '../shared/abandoned-lockspace.ts';
 import type { CommandContext } from '../shared/command-context.ts';
-import { acquireRunLockForUp, type LockContext } from '../shared/lock.ts';
+import { acquireRunLockForUp, isMusterServiceStarting, type LockContext } from '../shared/lock.ts';
 import { resolvePrerequisiteNames } from '../shared/prerequisite-names.ts';
 import { loadConfigOrLastValid, type LoadedRunConfig, type LoadForRunContext } from '../shared/require-config.ts';
 import { disableCtrlZ } from '../shared/suspend.ts';
@@ -47,6 +47,7 @@ function bringNodeUp(context: UpContext): Promise<number> {
 
     using lock = dryRun ? undefined : await lockForRun(context, ports);
     await context.expectSystemd(ports);
+    using _ = await disableCtrlZIfBootWaits(context, ports);
     // Somebody may have corrected the file while another run held the lock.
     if (lock?.waited) file = await loadFile(context, without);
 
@@ -80,19 +81,20 @@ async function loadFile(context: LoadForRunContext, without: readonly string[]):
 
 /** Takes the lock, and removes the skip requests of earlier runs. */
 async function lockForRun(
-  context: LockContext & Pick<CommandContext, 'atBoot' | 'console'>,
+  context: LockContext & Pick<CommandContext, 'atBoot'>,
   ports: Ports,
 ): Promise<Disposable & { readonly waited: boolean }> {
   const lock = await acquireRunLockForUp(context, ports);
   // A failure does no harm, because a run ignores requests for another run.
   await ports.files.remove(getSkipRequestPath(context.runtime)).catch(logError);
-  // The boot waits for this lock, so a suspended run would keep the node down.
-  const allowSuspend = lock.hasTakenOver ? disableCtrlZ(context, 'this run has ended') : undefined;
-  const release = (): void => {
-    allowSuspend?.();
-    lock.release();
-  };
-  return { waited: lock.waited === true, [Symbol.dispose]: release };
+  return { waited: lock.waited === true, [Symbol.dispose]: lock.release };
+}
+
+/** A boot waits for the lock of a typed run, so a suspended run would keep the node down. */
+async function disableCtrlZIfBootWaits(context: UpContext, ports: Ports): Promise<Disposable | undefined> {
+  if (context.atBoot || context.options.dryRun) return undefined;
+  if (!(await isMusterServiceStarting(ports).catch(logError))) return undefined;
+  return { [Symbol.dispose]: disableCtrlZ(context, 'this run has ended') };
 }
 
 function recoverFirst(

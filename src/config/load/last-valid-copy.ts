@@ -8,7 +8,7 @@ import type { FileSystemPort } from '../../system/ports.ts';
 import type { Config } from '../config.ts';
 import { parseConfig } from '../parse/parse-config.ts';
 import type { ConfigFileText } from '../yaml/source-text.ts';
-import { detectOptionalServices, listFragments, type LoadConfigOptions } from './load-config.ts';
+import { detectOptionalServices, listFragments, readTrustedFile, type LoadConfigOptions } from './load-config.ts';
 import { findUnsafePermissions } from './trusted-file.ts';
 
 export const lastValidConfigPath = '/var/lib/muster/last-valid.json';
@@ -52,16 +52,19 @@ async function readCopies(files: Pick<FileSystemPort, 'read'>): Promise<ConfigFi
   return saved.files.map(source => ({ ...source, isPrivate: true }));
 }
 
-/** Keeps all copies if muster.yaml is deleted too, or if a fragment may only have got a new name. */
+/** Keeps all copies if muster.yaml is deleted too. A fragment whose text is in a new file has only been renamed. */
 async function dropDeletedFragments(
   copies: ConfigFileText[],
-  files: Pick<FileSystemPort, 'entry' | 'list'>,
+  files: LoadConfigOptions['files'],
 ): Promise<ConfigFileText[]> {
-  const { paths } = await listFragments(files);
-  if (paths.some(path => !copies.some(({ file }) => file === path))) return copies;
-
   // A file counts as deleted only if it is certainly missing, not if stat fails on it for another reason.
   const entries = await Promise.all(copies.map(({ file }) => files.entry(file).catch(logErrorAndUse('unreadable'))));
   const isMainFileDeleted = entries[0] === undefined;
-  return isMainFileDeleted ? copies : copies.filter((_, index) => entries[index] !== undefined);
+  if (isMainFileDeleted) return copies;
+
+  const { paths } = await listFragments(files);
+  const newPaths = paths.filter(path => !copies.some(({ file }) => file === path));
+  const newFiles = await Promise.all(newPaths.map(path => readTrustedFile(path, { files, asRoot: false })));
+  const newTexts = newFiles.flatMap(file => (file.ok ? [file.text] : []));
+  return copies.filter(({ text }, index) => entries[index] !== undefined || newTexts.includes(text));
 }

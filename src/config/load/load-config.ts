@@ -153,7 +153,7 @@ type ReadFileResult =
   | { readonly ok: false; readonly problem: ConfigProblem };
 
 /** Reads a plain file. As root, it refuses a file that other users can change. */
-async function readTrustedFile(path: string, { files, asRoot }: LoadConfigOptions): Promise<ReadFileResult> {
+export async function readTrustedFile(path: string, { files, asRoot }: LoadConfigOptions): Promise<ReadFileResult> {
   const refused = (...problem: ConfigProblem): ReadFileResult => ({ ok: false, problem });
   try {
     const type = await files.type(path);

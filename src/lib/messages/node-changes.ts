@@ -171,7 +171,7 @@ export const nodeChangeMessages = {
   ),
   'suspend-refused': defineNotice(
     'Ctrl-Z is ignored until {end}: it could keep this node down or leave corosync without pacemaker, and the peers might fence it',
-    'Ctrl-Z was pressed during a stop, after pacemaker had failed to start, or in a run that has taken over from a waiting boot. A suspended muster could leave corosync running without pacemaker, or keep the boot from starting the cluster.',
+    'Ctrl-Z was pressed during a stop, after pacemaker had failed to start, or in a run that muster.service waits for. A suspended muster could leave corosync running without pacemaker, or keep the boot from starting the cluster.',
     'Use another terminal. If your run has taken over from a boot, Ctrl-C hands the wait back.',
   ),
   'restart-declined': defineFailureMessage(

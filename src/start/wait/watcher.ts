@@ -265,7 +265,13 @@ export class PrerequisiteWatcher {
       return;
     }
     this.#metSince = undefined;
-    if (this.reportedStatus === 'holds') this.#firstLostAt ??= now;
+    if (this.reportedStatus === 'holds' && this.#wasMetInTime) this.#firstLostAt ??= now;
+  }
+
+  /** False once the first timeout has passed, so that a prerequisite that muster has given up delays nothing again. */
+  get #wasMetInTime(): boolean {
+    const givenUpAt = (this.watchedAt ?? Infinity) + (this.#timeout ?? Infinity);
+    return (this.#firstMetAt ?? Infinity) <= givenUpAt;
   }
 
   reportObservation(): void {

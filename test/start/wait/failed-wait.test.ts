@@ -136,6 +136,11 @@ describe('an optional prerequisite is waited for, but does not hold up for good'
       comes: bringsUp('6s', 'degraded'),
     },
     {
+      title: 'met only after its timeout and lost again, it gets no further timeout',
+      needs: { a: event('met 5s, lost 6s', { required: false, timeout: '4s' }), b: event('met 7s') },
+      comes: bringsUp('7s', 'degraded'),
+    },
+    {
       title: 'lost again and without a timeout, it is waited for until the deadline',
       needs: { a: event('met, lost 3s', { required: false }), b: event('met 5s') },
       deadline: '20s',

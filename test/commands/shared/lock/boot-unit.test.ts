@@ -36,13 +36,16 @@ describe('while muster.service waits', () => {
     );
   });
 
-  test('muster up refuses Ctrl-Z for as long as the boot waits for its lock', async () => {
+  test.each([
+    ['has held the lock', waiting],
+    ['is between two runs', (options: NodeOptions) => node({ ...options, units: [waits] })],
+  ])('muster up refuses Ctrl-Z until its end if the boot %s', async (_, createNode) => {
     let refusals = 0;
     const refuseSuspend = () => {
       refusals += 1;
       return () => void (refusals -= 1);
     };
-    const testNode = waiting({
+    const testNode = createNode({
       file: 'version: 1\nprerequisites: { san: { path: /srv/san } }\n',
       system: { refuseSuspend },
     });
