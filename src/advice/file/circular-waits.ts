@@ -1,5 +1,7 @@
 /** Finds prerequisites that can be met only after the cluster has started, and so would block its start. */
 import { matchNodeToHostname, parseCorosyncNodes, readCorosyncConf } from '../../cluster/corosync-conf.ts';
+import type { CibResource } from '../../cluster/pacemaker/cib.ts';
+import { findExclusiveResource } from '../../cluster/pacemaker/resource-units.ts';
 import { readFstab, parseMountServers } from '../../cluster/storage/fstab.ts';
 import { clusterDaemonUnits, corosync, pacemaker, pcsd, qdevice, sbdUnits } from '../../cluster/unit-names.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
@@ -42,11 +44,9 @@ export async function checkCircularWaitsOnResources(node: NodeFacts): Promise<Fi
 
     // A prerequisite can never be met if only a cluster resource provides its mount, address or unit on this node.
     // Connecting to a server that the cluster runs may work, because a peer may already run it.
-    const here = provided.find(byResource => isProvidedHere(spec, byResource));
-    const provider = here ?? (await findServerProvider(spec, provided, node));
-    if (!provider) return [];
-    if (here && (await systemdStarts(spec, node))) return [];
-    const { by } = provider;
+    const here = await findOnlyProvider(spec, provided, node);
+    const by = here ?? (await findServerProvider(spec, provided, node))?.by;
+    if (!by) return [];
 
     const provides = `the cluster resource ${by.id} (${by.agent}) provides`;
     const what = here
@@ -68,6 +68,24 @@ function describeCircularWait(name: string, needed: boolean, what: string, advic
   const message = `prerequisite ${name} waits for ${what}`;
   const remedy = `remove ${name} from the file, ${advice}`;
   return [{ code: 'circular', prerequisite: name, severity: needed ? 'error' : 'warning', message, remedy }];
+}
+
+/** Finds the resource without which this node cannot meet the prerequisite. */
+async function findOnlyProvider(
+  spec: ConditionSpec,
+  provided: readonly ProvidedByResource[],
+  node: NodeFacts,
+): Promise<CibResource | undefined> {
+  if (provided.length === 0) return undefined;
+  if (spec.kind === 'unit' && spec.settings.state !== 'inactive') {
+    const resources = provided.map(({ by }) => by);
+    const readStates = async (units: readonly string[]) => (await node.states(units)).values();
+    const exclusive = await findExclusiveResource(await node.unit(spec.settings.unit), resources, readStates);
+    if (exclusive || spec.settings.start === true) return exclusive;
+  }
+  const provider = provided.find(byResource => isProvidedHere(spec, byResource));
+  if (!provider || (await systemdStarts(spec, node))) return undefined;
+  return provider.by;
 }
 
 /** Finds the resource whose address the prerequisite connects to, even through a host name or the source of a mount. */

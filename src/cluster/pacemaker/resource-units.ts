@@ -1,13 +1,48 @@
-/** Finds the units that systemd orders before pacemaker while a resource runs on this node. */
+/** Finds the units of resources, and those that systemd orders before pacemaker while a resource runs on this node. */
 import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
+import {
+  isUp,
+  listActivatingSockets,
+  listUnitsThatStart,
+  type UnitFacts,
+  type UnitState,
+} from '../../system/systemd/systemd.ts';
 import { findReachableUnits, listPulledInUnits, type UnitFactsReader } from '../../system/systemd/unit-graph.ts';
-import { isUnitName } from '../../system/systemd/unit-name.ts';
+import { isUnitName, mountUnitName, simplifyPath } from '../../system/systemd/unit-name.ts';
 import { listResourceSystemdUnits, type CibResource } from './cib.ts';
 
-/** Maps each such unit to the id of a resource. It includes those that systemd loads only with their resource. */
+/**
+ * Returns the resource that runs this unit on one node at a time, so that muster must not start it. A unit that systemd
+ * starts anyway has none.
+ */
+export async function findExclusiveResource(
+  unit: UnitFacts,
+  resources: readonly CibResource[],
+  readStates: (units: readonly string[]) => Promise<Iterable<UnitState>>,
+): Promise<CibResource | undefined> {
+  const exclusive = resources.filter(({ isCloned }) => !isCloned);
+  const units = exclusive.flatMap(listOwnUnits);
+  const isStartedAnyway = listUnitsThatStart(unit).length > listActivatingSockets(unit).length;
+  if (units.length === 0 || isStartedAnyway) return undefined;
+
+  // Either side may name the unit by an alias.
+  const names = [...(await readStates(units))].filter(({ id }) => id === unit.id).map(({ name }) => name);
+  return exclusive.find(resource => listOwnUnits(resource).some(name => names.includes(name)));
+}
+
+function listOwnUnits(resource: CibResource): string[] {
+  if (!resource.agent.endsWith(':Filesystem')) return listResourceSystemdUnits(resource).filter(isUnitName);
+  const directory = simplifyPath(resource.parameters.get('directory') ?? '');
+  const unit = directory && mountUnitName(directory);
+  return unit ? [unit] : [];
+}
+
+/**
+ * Maps each unit that a resource orders before pacemaker to the id of that resource. It includes those that systemd loads
+ * only with their resource.
+ */
 export async function findUnitsOfResources(
   resources: readonly CibResource[],
   readUnit: UnitFactsReader,

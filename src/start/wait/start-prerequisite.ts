@@ -2,7 +2,8 @@
  * Helps a prerequisite to become met while muster waits. It starts units that have `start: true`, and repeats actions
  * such as an iSCSI login.
  */
-import { listResourceSystemdUnits, readCib } from '../../cluster/pacemaker/cib.ts';
+import { readCib } from '../../cluster/pacemaker/cib.ts';
+import { findExclusiveResource } from '../../cluster/pacemaker/resource-units.ts';
 import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -71,8 +72,8 @@ export async function repeatPrerequisiteAction(
 }
 
 /**
- * Starts the unit of a prerequisite with `start: true`, unless the prerequisite is met or the unit needs the
- * cluster. Resolves once muster has requested the start or decided against it. At boot, muster starts the unit again
+ * Starts the unit of a prerequisite with `start: true`, unless the prerequisite is met, or the unit needs the
+ * cluster or belongs to it. Resolves once muster has requested the start or decided against it. At boot, muster starts the unit again
  * after each failure, and after `systemctl isolate` has stopped it.
  */
 export async function startPrerequisiteUnit(
@@ -80,25 +81,10 @@ export async function startPrerequisiteUnit(
   toStart: UnitToStart,
   prerequisite: PrerequisiteHandle,
 ): Promise<'would-start' | undefined> {
-  const started = await startOnce(context, toStart, prerequisite);
+  const started = await startUnitOnce(context, toStart, prerequisite);
   if (started === 'would-start') return started;
   if (isBootRun(context))
     startAfterFailures(context, toStart, prerequisite, started).catch(ignoreAbort(prerequisite.signal));
-  return undefined;
-}
-
-/** Starts a service as its first client would, unless it is a resource, which may be running on another node. */
-export async function startUnitUnlessClusterResource(
-  context: RunContext,
-  toStart: UnitToStart,
-  prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
-): Promise<SystemdJob | 'would-start' | undefined> {
-  // A CIB that muster cannot read must not keep the node down.
-  const cib = await readCib(context.ports.files).catch(logError);
-  const resources = cib?.resources ?? [];
-  if (!resources.flatMap(listResourceSystemdUnits).includes(toStart.unit))
-    return startOnce(context, toStart, prerequisite);
-  prerequisite.note(`muster does not start ${toStart.unit}, because it is a resource of the cluster`);
   return undefined;
 }
 
@@ -118,7 +104,7 @@ async function startAfterFailures(
 
     if (due === 'after-pause') await context.ports.clock.sleep(pause, signal);
     while (!prerequisite.isAwaited()) await context.ports.clock.sleep(pause, signal);
-    const started = await startOnce(context, toStart, prerequisite);
+    const started = await startUnitOnce(context, toStart, prerequisite);
     job = started === 'would-start' ? undefined : started;
   }
 }
@@ -181,7 +167,7 @@ async function hasIsolatedSince({ ports, progress }: RunContext, since: Millisec
  * Asks systemd once to start a prerequisite's unit, and returns undefined if no job was created. Waits while D-Bus is
  * down.
  */
-async function startOnce(
+export async function startUnitOnce(
   context: RunContext,
   { unit, check }: UnitToStart,
   prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
@@ -198,8 +184,8 @@ async function startOnce(
       const facts = await context.ports.systemd.unit(unit);
       // systemd may have carried out a request without a reply, and the unit must not run twice.
       if (facts.conditionAt > triedBeforeRequestAt) return undefined;
-      const cluster = await findClusterServiceNeededBy(context, facts);
-      if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
+      const objection = await findReasonNotToStart(context, facts);
+      if (objection !== undefined) note(`muster does not start ${unit}: ${objection}`);
       else if (context.dryRun) return 'would-start';
       else if (!(await startsInItsTurn(facts, context))) {
         if (facts.stopWhenUnneeded) await keepNeeded(facts.id, context);
@@ -214,6 +200,17 @@ async function startOnce(
     }
     return undefined;
   }
+}
+
+async function findReasonNotToStart(context: RunContext, facts: UnitFacts): Promise<string | undefined> {
+  const cluster = await findClusterServiceNeededBy(context, facts);
+  if (cluster !== undefined) return `it would bring up ${cluster} with it`;
+
+  const { files, systemd } = context.ports;
+  // A CIB that muster cannot read must not keep the node down.
+  const cib = await readCib(files).catch(logError);
+  const resource = await findExclusiveResource(facts, cib?.resources ?? [], units => systemd.list(units));
+  return resource && `it is the cluster resource ${resource.id}, which may run on another node`;
 }
 
 async function startUnit(

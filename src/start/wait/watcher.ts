@@ -13,11 +13,7 @@ import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { checkGraceMs, type PrerequisiteSnapshot, type PrerequisiteWaitStatus } from './decide-wait.ts';
-import {
-  repeatPrerequisiteAction,
-  startPrerequisiteUnit,
-  startUnitUnlessClusterResource,
-} from './start-prerequisite.ts';
+import { repeatPrerequisiteAction, startPrerequisiteUnit, startUnitOnce } from './start-prerequisite.ts';
 
 export const notCheckedYetObservation: Observation = { status: 'unknown', reason: 'not checked yet' };
 /**
@@ -192,7 +188,7 @@ export class PrerequisiteWatcher {
   }
 
   async #startOnDemand(unit: UnitToStart): Promise<void> {
-    const started = await startUnitUnlessClusterResource(this.#context, unit, {
+    const started = await startUnitOnce(this.#context, unit, {
       note: this.#note,
       signal: this.#end.signal,
     });

@@ -18,6 +18,8 @@ describe('a wait for what a resource provides', () => {
     primitive('vip', 'ocf:heartbeat:IPaddr2', { ip: '10.77.0.100' }),
     primitive('vip6', 'ocf:heartbeat:IPv6addr', { ipv6addr: 'fd00::100' }),
     primitive('mirror', 'ocf:linbit:drbd', { drbd_resource: 'r0' }),
+    primitive('web', 'systemd:web'),
+    `<clone id="all">${primitive('agent', 'systemd:agent')}</clone>`,
   ];
   const files = {
     [cibPath]: cib(resources.join('')),
@@ -33,6 +35,10 @@ describe('a wait for what a resource provides', () => {
     ['device: /dev/drbd0', ['error']],
     ['device: /dev/drbd1', []],
     ['unit: home.mount', ['warning']],
+    ['unit: srv-data.mount, start: true', ['error']],
+    ['unit: web, start: true', ['error']],
+    ['unit: agent', ['error']],
+    ['unit: agent, start: true', []],
     ['unit: backup.mount', []],
     ['mount: /backup', []],
     ['http: "http://[fd00::100]/health"', ['warning']],

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { SystemdError } from '../../../src/system/systemd/systemd.ts';
-import type { VirtualClock } from '../../harnesses/simulation/clock.ts';
-import { loginCommand, scanCommand, setIscsiSessions } from '../../harnesses/simulation/iscsi.ts';
-import type { VirtualSystemd } from '../../harnesses/simulation/systemd.ts';
-import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { event, type Need } from '../support/needs.ts';
-import { play, schedules, type Schedule } from '../support/schedule.ts';
-import { bringsUp, onlyPcsd } from '../support/stories.ts';
-import type { World } from '../support/world.ts';
+import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
+import type { VirtualClock } from '../../../harnesses/simulation/clock.ts';
+import { loginCommand, scanCommand, setIscsiSessions } from '../../../harnesses/simulation/iscsi.ts';
+import type { VirtualSystemd } from '../../../harnesses/simulation/systemd.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { event, type Need } from '../../support/needs.ts';
+import { play, schedules, type Schedule } from '../../support/schedule.ts';
+import { bringsUp, onlyPcsd } from '../../support/stories.ts';
+import type { World } from '../../support/world.ts';
 
 /** `start: true` of a service of that name. */
 function started(unit: Partial<VirtualUnit> = {}, options: Need['options'] = {}): Need {
