@@ -3,6 +3,7 @@ import { matchNodeToHostname, parseCorosyncNodes, readCorosyncConf } from '../..
 import type { CibResource } from '../../cluster/pacemaker/cib.ts';
 import { findExclusiveResource } from '../../cluster/pacemaker/resource-units.ts';
 import { readFstab, parseMountServers } from '../../cluster/storage/fstab.ts';
+import { findResourceOfIscsiTarget } from '../../cluster/storage/iscsi.ts';
 import { clusterDaemonUnits, corosync, pacemaker, pcsd, qdevice, sbdUnits } from '../../cluster/unit-names.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
@@ -77,6 +78,7 @@ async function findOnlyProvider(
   node: NodeFacts,
 ): Promise<CibResource | undefined> {
   if (provided.length === 0) return undefined;
+  if (spec.kind === 'iscsi') return findResourceOfIscsiTarget(spec.settings.iscsi, node.files);
   if (spec.kind === 'unit' && spec.settings.state !== 'inactive') {
     const resources = provided.map(({ by }) => by);
     const readStates = async (units: readonly string[]) => (await node.states(units)).values();

@@ -1,6 +1,7 @@
 /** Reads the iSCSI sessions of this node from the kernel, and its targets from the records of open-iscsi. */
 import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
+import { readCib, type CibResource } from '../pacemaker/cib.ts';
 
 /** The units that log in to iSCSI targets: open-iscsi.service on Debian and Ubuntu, and iscsi.service elsewhere. */
 export const iscsiLoginUnits = ['open-iscsi.service', 'iscsi.service'];
@@ -64,6 +65,8 @@ export interface IscsiTarget {
   readonly hosts: readonly string[];
   /** True if a portal is set to `onboot`, which `iscsiadm --loginall=automatic` leaves out. */
   readonly hasOnboot: boolean;
+  /** Set if a record has `node.session.scan = manual`, with which another program chooses the LUNs. */
+  readonly isScanManual?: true;
 }
 
 export const iscsiNodeRecordFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
@@ -99,18 +102,19 @@ async function readAutomaticPortals(
   files: Pick<FileSystemPort, 'list' | 'read' | 'type'>,
 ): Promise<Omit<IscsiTarget, 'name'>> {
   const hosts: string[] = [];
-  let hasOnboot = false;
+  const allRecords: string[] = [];
   const isFolder = (await files.type(target)) === 'directory';
   const names = isFolder ? await files.list(target) : [];
   for (const name of names ?? []) {
     const portal = `${target}/${name}`;
     const isRecord = (await files.type(portal)) === 'file';
     const paths = isRecord ? [portal] : ((await files.list(portal)) ?? []).map(iface => `${portal}/${iface}`);
-    const records = await Promise.all(paths.map(path => files.read(path)));
-    if (records.some(text => isAutomatic.test(text ?? ''))) hosts.push(name.split(',')[0] ?? '');
-    hasOnboot ||= records.some(text => isOnboot.test(text ?? ''));
+    const records = await Promise.all(paths.map(async path => (await files.read(path)) ?? ''));
+    if (records.some(text => isAutomatic.test(text))) hosts.push(name.split(',')[0] ?? '');
+    allRecords.push(...records);
   }
-  return { hosts: hosts.sort(), hasOnboot };
+  const has = (setting: RegExp) => allRecords.some(text => setting.test(text));
+  return { hosts: hosts.sort(), hasOnboot: has(isOnboot), ...(has(scansManually) && { isScanManual: true }) };
 }
 
 /**
@@ -119,3 +123,23 @@ async function readAutomaticPortals(
  */
 const isAutomatic = /^node\.(conn\[0\]\.)?startup *= *(automatic|onboot)/m;
 const isOnboot = /^node\.(conn\[0\]\.)?startup *= *onboot/m;
+const scansManually = /^node\.session\.scan *= *manual/m;
+
+export function isSameIscsiTarget(target: string, other: string): boolean {
+  return target.toLowerCase() === other.toLowerCase();
+}
+
+/** Returns the resource that logs in to this target on one node at a time. A target with automatic login has none. */
+export async function findResourceOfIscsiTarget(
+  target: string,
+  files: Pick<FileSystemPort, 'list' | 'read' | 'type'>,
+): Promise<CibResource | undefined> {
+  const automatic = await readAutoLoginIscsiTargets(files).catch(logErrorAndUse([]));
+  if (automatic.some(({ name }) => isSameIscsiTarget(name, target))) return undefined;
+  // A CIB that muster cannot read must not keep the node down.
+  const cib = await readCib(files).catch(logError);
+  return cib?.resources.find(
+    ({ agent, isCloned, parameters }) =>
+      agent === 'ocf:heartbeat:iscsi' && !isCloned && isSameIscsiTarget(parameters.get('target') ?? '', target),
+  );
+}

@@ -19,6 +19,7 @@ describe('a wait for what a resource provides', () => {
     primitive('vip6', 'ocf:heartbeat:IPv6addr', { ipv6addr: 'fd00::100' }),
     primitive('mirror', 'ocf:linbit:drbd', { drbd_resource: 'r0' }),
     primitive('web', 'systemd:web'),
+    primitive('login', 'ocf:heartbeat:iscsi', { target: 'iqn.2004-01.com.example:db' }),
     `<clone id="all">${primitive('agent', 'systemd:agent')}</clone>`,
   ];
   const files = {
@@ -38,6 +39,8 @@ describe('a wait for what a resource provides', () => {
     ['unit: srv-data.mount, start: true', ['error']],
     ['unit: web, start: true', ['error']],
     ['unit: agent', ['error']],
+    ['iscsi: "iqn.2004-01.com.example:db"', ['error']],
+    ['iscsi: "iqn.2004-01.com.example:san"', []],
     ['unit: agent, start: true', []],
     ['unit: backup.mount', []],
     ['mount: /backup', []],

@@ -6,9 +6,10 @@ import {
   readIscsiSessions,
   unitsTriggeringIscsiLogin,
   type IscsiTarget,
+  isSameIscsiTarget,
 } from '../../../cluster/storage/iscsi.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
-import { anyIscsiTarget, isSameIscsiTarget } from '../../../prerequisites/kinds/storage/iscsi.ts';
+import { anyIscsiTarget } from '../../../prerequisites/kinds/storage/iscsi.ts';
 import {
   combineForecasts,
   etcSystemdUnitFolder,

@@ -6,9 +6,13 @@
  * minutes if one path is dead, and on RHEL stays active after a failed login.
  */
 import * as z from 'zod/mini';
+import type { CibResource } from '../../../cluster/pacemaker/cib.ts';
 import {
+  findResourceOfIscsiTarget,
   iscsiLoginUnits,
+  isSameIscsiTarget,
   readAutoLoginIscsiTargets,
+  readConfiguredIscsiTargets,
   readIscsiSessions,
   type IscsiSession,
 } from '../../../cluster/storage/iscsi.ts';
@@ -61,7 +65,7 @@ export const iscsiKind: PrerequisiteKind<{ readonly iscsi: string }> = {
     const initiator = new Initiator(iscsi, ports);
     const checkOnce = (): Promise<Observation> =>
       listSessionsTo(iscsi, ports).then(
-        sessions => judgeSessions(iscsi, sessions, initiator.failedLogin),
+        sessions => judgeSessions(iscsi, sessions, initiator),
         createErrorToUnknownHandler('the iSCSI sessions cannot be read'),
       );
     const actions = [(signal: AbortSignal) => initiator.logInAndScan(signal)];
@@ -78,20 +82,17 @@ async function listSessionsTo(wanted: string, { files }: Ports): Promise<IscsiSe
   return sessions.filter(({ target }) => wanted === anyIscsiTarget || isSameIscsiTarget(target, wanted));
 }
 
-export function isSameIscsiTarget(target: string, other: string): boolean {
-  return target.toLowerCase() === other.toLowerCase();
-}
-
 function judgeSessions(
   wanted: string,
   sessions: readonly IscsiSession[],
-  failedLogin: CommandResult | undefined,
+  { failedLogin, resource }: Initiator,
 ): Observation {
   const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
   const withDisk = working.find(({ hasDisk }) => hasDisk);
   if (withDisk) return met(`logged in to ${withDisk.target}`);
   if (working[0]) return unmet(`logged in to ${working[0].target}, but it shows no disk`, seeMapping);
   const notLoggedIn = `not logged in to ${describeTarget(wanted)}`;
+  if (resource) return unmet(`${notLoggedIn}: muster leaves that to the cluster resource ${resource.id}`);
   if (failedLogin === undefined) return unmet(notLoggedIn, seeLogin);
 
   const reason = `${notLoggedIn}: ${parseLoginError(failedLogin)}`;
@@ -118,6 +119,8 @@ const iscsiadmTimeoutMs: Milliseconds = 180_000;
 class Initiator {
   /** The last login, if it has failed for a known reason. */
   failedLogin: CommandResult | undefined;
+  /** The resource that owns the target. Pacemaker would restart it if it found a login on a second node. */
+  resource: CibResource | undefined;
   readonly #wanted: string;
   readonly #ports: Ports;
   readonly #runningScans = new Set<string>();
@@ -143,6 +146,10 @@ class Initiator {
   }
 
   async #logIn(): Promise<void> {
+    if (this.#wanted !== anyIscsiTarget)
+      this.resource = await findResourceOfIscsiTarget(this.#wanted, this.#ports.files);
+    if (this.resource) return;
+
     const logins = await this.#listLoginArguments();
     const results = await Promise.all(logins.map(args => this.#iscsiadm('node', args)));
     const withRecord = results.filter(({ exitCode }) => exitCode !== noRecordExitCode);
@@ -166,7 +173,11 @@ class Initiator {
   /** Scans the working sessions, because Linux does not notice a LUN that the array maps after the login. */
   async #scan(): Promise<void> {
     const sessions = await listSessionsTo(this.#wanted, this.#ports).catch(logErrorAndUse([]));
-    const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
+    const targets = await readConfiguredIscsiTargets(this.#ports.files).catch(logErrorAndUse([]));
+    const manual = targets.filter(({ isScanManual }) => isScanManual);
+    const working = sessions.filter(
+      session => session.isLoggedIn && !manual.some(({ name }) => isSameIscsiTarget(name, session.target)),
+    );
     if (working.length === 0) return;
     // One `iscsiadm --rescan` for all sessions is cheaper, but may hang at a session whose path is dead. If there is
     // such a session, muster scans each working one separately.

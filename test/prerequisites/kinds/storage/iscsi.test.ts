@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { cibPath } from '../../../../src/cluster/pacemaker/cib.ts';
 import { createCondition, prerequisiteKinds } from '../../../../src/prerequisites/spec.ts';
+import { cib, primitive } from '../../../advice/support/cib.ts';
 import type { ScriptedAnswer } from '../../../harnesses/simulation/commands.ts';
 import {
   loginCommand,
@@ -78,6 +80,24 @@ describe('the login and scan while muster waits', () => {
     world.commands.answer(['iscsiadm', '--mode', 'node', '--loginall=onboot'], reported('8 - connection timed out'));
     await act();
     expect((await look()).reason).toMatch(/: connection timed out$/);
+  });
+
+  it('leaves the target of a resource to the cluster, and says so', async () => {
+    const { world, act, look } = setUp(sanTarget);
+    await world.files.remove('/etc/iscsi/nodes');
+    world.files.put(cibPath, { text: cib(primitive('login', 'ocf:heartbeat:iscsi', { target: sanTarget })) });
+    await act();
+    expect(world.commands.calls).toEqual([]);
+    expect((await look()).reason).toMatch(/: muster leaves that to the cluster resource login$/);
+  });
+
+  it('scans no session whose LUNs another program chooses', async () => {
+    const { world, act } = setUp('any', { target: backup }, {});
+    await world.files.remove('/etc/iscsi/nodes');
+    world.files.put(`/var/lib/iscsi/nodes/${backup}/10.9.0.1,3260`, { text: 'node.session.scan = manual\n' });
+    for (const call of [loginCommand, scanOf(2).split(' ')]) world.commands.answer(call, {});
+    await act();
+    expect(world.commands.calls.toSorted()).toEqual([loginCommand.join(' '), scanOf(2)]);
   });
 
   it('neither waits for a slow iscsiadm nor kills it, and piles up no scans', async () => {
