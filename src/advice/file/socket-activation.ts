@@ -4,7 +4,7 @@ import type { Finding } from '../../lib/messages/findings/findings.ts';
 import type { CommandRunner } from '../../system/ports.ts';
 import { parseUnitType } from '../../system/systemd/unit-name.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
-import { listSocketUnits } from '../next-boot/prerequisites/listeners.ts';
+import { listSocketUnits } from '../node/listening-sockets.ts';
 import { readUnitsStartedByPacemaker } from './units.ts';
 
 export async function checkSocketActivatedServices(

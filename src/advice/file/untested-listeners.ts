@@ -17,7 +17,7 @@ import type { CommandRunner } from '../../system/ports.ts';
 import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
 import type { UnitState } from '../../system/systemd/systemd.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
-import { matchesSocketAddress, readListeningSockets } from '../next-boot/prerequisites/listeners.ts';
+import { matchesSocketAddress, readListeningSockets } from '../node/listening-sockets.ts';
 import { readUnitsStartedByPacemaker } from './units.ts';
 
 type Server = { readonly host: string; readonly port: number };

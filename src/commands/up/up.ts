@@ -87,7 +87,7 @@ async function lockForRun(
   const lock = await acquireRunLockForUp(context, ports);
   // A failure does no harm, because a run ignores requests for another run.
   await ports.files.remove(getSkipRequestPath(context.runtime)).catch(logError);
-  return { waited: lock.waited === true, [Symbol.dispose]: lock.release };
+  return { waited: lock.waited === true, [Symbol.dispose]: () => lock.release() };
 }
 
 /** A boot waits for the lock of a typed run, so a suspended run would keep the node down. */

@@ -164,8 +164,8 @@ src/advice/next-boot/prerequisites/paths.ts:
     code: '[fFdDvqQpLcbC]'
     becomes: '[fFdDvqQpLcbCzZ]'
 
-src/advice/next-boot/prerequisites/listeners.ts:
-  test: test/advice/next-boot/prerequisites/listeners.test.ts
+src/advice/node/listening-sockets.ts:
+  test: test/advice/node/listening-sockets.test.ts
   listener-port-by-prefix:
     means: the service on port 8080 is judged in place of the one on port 80
     code: address.endsWith(

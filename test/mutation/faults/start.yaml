@@ -600,7 +600,7 @@ src/start/wait/watcher.ts:
     code: this.#onChange(this); wakeup.notify();
     becomes: this.#onChange(this);
   watched-before-started:
-    test: test/start/wait/start-prerequisite.test.ts
+    test: test/start/wait/start-prerequisite/start-prerequisite.test.ts
     means: the failure of yesterday ends the wait for a unit that muster has just asked for
     code: this.#startUnitsAndActions(
     becomes: startChecks(), this.#startUnitsAndActions(
@@ -624,7 +624,7 @@ src/start/wait/watchlist.ts:
     code: PrerequisiteWatcher.end(this.#filter(watch => watch !== watches.get(watch.name)));
     becomes: ''
 src/start/wait/start-prerequisite.ts:
-  test: test/start/wait/start-prerequisite.test.ts
+  test: test/start/wait/start-prerequisite/start-prerequisite.test.ts
   cluster-through-the-back-door:
     means: '`start: true` of a unit that requires pacemaker starts the cluster before its prerequisites hold'
     code: if (cluster !== undefined)

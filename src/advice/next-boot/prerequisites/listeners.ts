@@ -1,13 +1,20 @@
 /** Predicts whether the program behind a socket of this node starts at boot. */
-import { resolveHostWithoutDns } from '../../../cluster/host-names.ts';
 import { clusterSoftwareUnits } from '../../../cluster/unit-names.ts';
-import { isLoopback } from '../../../lib/ip-address.ts';
 import { isNeverParked } from '../../../start/gate/job-graph.ts';
 import { gateUnit } from '../../../system/muster-units.ts';
 import type { CommandRunner } from '../../../system/ports.ts';
 import { findUnitOfProcess } from '../../../system/systemd/process-unit.ts';
 import type { UnitFacts } from '../../../system/systemd/systemd.ts';
 import { listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
+import {
+  isSystemdAlone,
+  isThisNode,
+  listListeningPids,
+  listSocketUnits,
+  matchesSocketAddress,
+  readListeningSockets,
+  type SocketEndpoint,
+} from '../../node/listening-sockets.ts';
 import { readCachedNetworkLinks } from '../network/current-links.ts';
 import {
   etcSystemdUnitFolder,
@@ -22,17 +29,13 @@ import {
 } from './prerequisite-forecast.ts';
 import { forecastUnit } from './units.ts';
 
-type SocketEndpoint = { readonly path: string } | { readonly port: number };
-
 export async function forecastSocketListener(
   socket: SocketEndpoint,
   node: PrerequisiteForecastContext,
 ): Promise<PrerequisiteForecast> {
   const forecast = await forecastListeningUnit(socket, node);
   const pids = await findListeningPids(socket, node);
-  // If only systemd listens, a test would start a service that somebody may have stopped.
-  const isServiceDown = pids.length > 0 && pids.every(pid => pid === '1');
-  return isServiceDown ? setEffectIfUnmetNow(forecast, 'harmless') : forecast;
+  return isSystemdAlone(pids) ? setEffectIfUnmetNow(forecast, 'harmless') : forecast;
 }
 
 async function forecastListeningUnit(
@@ -98,7 +101,7 @@ async function findListeningPids(socket: SocketEndpoint, node: PrerequisiteForec
   const listeners = await node.cached(`${family} listeners`, () =>
     readListeningSockets(family, failingOnTimeout(node.ports.commands), node.signal),
   );
-  return listeners.filter(({ address }) => matchesSocketAddress(socket, address)).flatMap(({ pids }) => pids);
+  return listListeningPids(socket, listeners);
 }
 
 /** The empty list of a program that has timed out would otherwise clear an alarm. */
@@ -111,36 +114,6 @@ function failingOnTimeout(commands: CommandRunner): CommandRunner {
   return { ...commands, run };
 }
 
-interface ListeningSocket {
-  /** A path, or an address with its port as ss prints it, such as `*:80` or `[::1]:80`. */
-  readonly address: string;
-  /** False for a socket of datagrams or packets, to which `unix:` cannot connect. */
-  readonly isStream: boolean;
-  readonly pids: readonly string[];
-}
-
-export async function readListeningSockets(
-  family: 'tcp' | 'unix',
-  commands: CommandRunner,
-  signal: AbortSignal,
-): Promise<ListeningSocket[]> {
-  const argv = ['ss', '--no-header', '--listening', '--numeric', '--processes', `--${family}`];
-  const { stdout } = await commands.run(argv, { timeout: 10_000, signal });
-  return stdout.split('\n').flatMap(line => {
-    const [, columns = '', processes = ''] = /^(.*?)users:\((.*)/.exec(line) ?? [];
-    const address = columns.split(/\s+/).find(word => (family === 'unix' ? word.startsWith('/') : /:\d+$/.test(word)));
-    if (address === undefined) return [];
-    const pids = Array.from(processes.matchAll(listedProcess), ([, pid = '']) => pid);
-    return [{ address, isStream: family === 'tcp' || columns.startsWith('u_str'), pids }];
-  });
-}
-
-/**
- * A process chooses its own name, and ss prints it unescaped. The name has at most 15 characters, so the longest match
- * passes over a false `pid=` in it and cannot reach the next process.
- */
-const listedProcess = /\(".{0,15}",pid=(\d+),fd=\d+\)/g;
-
 async function findSocketUnit(socket: SocketEndpoint, node: PrerequisiteForecastContext): Promise<string | undefined> {
   const rows = await node.cached('socket units', () =>
     listSocketUnits(failingOnTimeout(node.ports.commands), node.signal),
@@ -148,20 +121,6 @@ async function findSocketUnit(socket: SocketEndpoint, node: PrerequisiteForecast
   return rows
     .find(([address = '']) => matchesSocketAddress(socket, address))
     ?.find(word => /^[^/]+\.socket$/.test(word));
-}
-
-export function matchesSocketAddress(socket: SocketEndpoint, address: string): boolean {
-  const inRun = (path: string) => path.replace(/^\/var\/run\//, '/run/');
-  return 'path' in socket ? inRun(address) === inRun(socket.path) : address.endsWith(`:${socket.port}`);
-}
-
-/**
- * Returns the words of a row for each address on which systemd listens: the address, its socket unit and its service.
- */
-export async function listSocketUnits(commands: CommandRunner, signal: AbortSignal): Promise<string[][]> {
-  const argv = ['systemctl', 'list-sockets', '--no-legend', '--full'];
-  const { stdout } = await commands.run(argv, { timeout: 10_000, signal });
-  return stdout.split('\n').map(line => line.trim().split(/\s+/));
 }
 
 /**
@@ -172,8 +131,6 @@ export async function forecastTcpServer(
   node: PrerequisiteForecastContext,
 ): Promise<PrerequisiteForecast> {
   const hosts = await node.cached('hosts', () => node.ports.files.read('/etc/hosts'));
-  const own = (await readCachedNetworkLinks(node)).flatMap(({ addresses }) => addresses.map(({ local }) => local));
-  const isOwn = (address: string) => isLoopback(address) || own.includes(address);
-  const isHere = host === 'localhost' || resolveHostWithoutDns(host, hosts ?? '').some(isOwn);
+  const isHere = isThisNode(host, hosts ?? '', await readCachedNetworkLinks(node));
   return isHere ? forecastSocketListener({ port }, node) : metAfterReboot;
 }

@@ -2,6 +2,7 @@
 import { diagnoseFailure } from '../../../advice/causes/diagnosis.ts';
 import { runCheckWithTimeout } from '../../../advice/checks/time-limit.ts';
 import { isFileSystemFull } from '../../../advice/node/disk-space.ts';
+import { wouldActivateService } from '../../../advice/node/listening-sockets.ts';
 import { corosync } from '../../../cluster/unit-names.ts';
 import type { Config } from '../../../config/config.ts';
 import { configDefaults } from '../../../config/fields-and-defaults.ts';
@@ -57,6 +58,10 @@ async function recheckPrerequisite(
   // `corosync -t` writes to the logs, and on a running node the forecast watches corosync.conf and the ring address.
   if (current.spec.kind === 'corosync-config' && isUp(await ports.systemd.unit(corosync)))
     return { isResolved: true, fact: 'corosync runs now' };
+  if (await wouldActivateService(current.spec, ports, signal)) {
+    const fact = `${name} was not met in the last run, and a new check would start the service behind its socket`;
+    return { isResolved: false, fact };
+  }
 
   const { status, reason, hint } = await createCondition(current.spec, current.polling, ports).check(signal);
   if (status === 'met') return { isResolved: true, fact: `${name} is met now` };
@@ -103,6 +108,7 @@ async function recheckFailure(
 
   const ready = config.services.find(service => service.unit === culprit?.unit)?.ready;
   if (ready && culprit?.activeState === 'active') {
+    if (await wouldActivateService(ready, ports, signal)) return undefined;
     const { status } = await createCondition(ready, configDefaults.polling, ports).check(signal);
     return resolvedIf(status === 'met', `${culprit.unit} is ready now`);
   }

@@ -1,9 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  forecastSocketListener,
-  matchesSocketAddress,
-  readListeningSockets,
-} from '../../../../src/advice/next-boot/prerequisites/listeners.ts';
+import { forecastSocketListener } from '../../../../src/advice/next-boot/prerequisites/listeners.ts';
 import { askNode, forecastCode, up, type Setup } from '../support/running-node.ts';
 
 const usual: Setup = { it: 'tcp: "127.0.0.1:5432"' };
@@ -103,22 +99,6 @@ it.each(['containerd.service', 'podman.service', 'a.scope', 'session-3.scope', '
     ]);
   },
 );
-
-it('compares whole ports', () => {
-  expect(['*:80', '*:8080', '*:180'].map(address => matchesSocketAddress({ port: 80 }, address))).toEqual([
-    true,
-    false,
-    false,
-  ]);
-});
-
-it('tells streams from datagrams', async () => {
-  const stdout = ['u_str', 'u_dgr'].map(type => `${type} LISTEN 0 1 /a 8 * 0 users:(("a",pid=7,fd=3))`).join('\n');
-  const found = await askNode({ commands: { [`${ss} --unix`]: { stdout } } }, ({ ports, signal }) =>
-    readListeningSockets('unix', ports.commands, signal),
-  );
-  expect(found.map(({ isStream }) => isStream)).toEqual([true, false]);
-});
 
 it('does not take a time-out for an answer', async () => {
   await expect(

@@ -166,3 +166,24 @@ test.each([
   await machine.world.host.clock.advance(1000);
   expect(await headlineOn(machine)).toMatchObject({ word });
 });
+
+test.each([
+  { check: 'unix: /run/db.sock', pid: 1, isChecked: false },
+  { check: 'unix: /run/db.sock', pid: 812, isChecked: true },
+  { check: 'any: [{ tcp: "127.0.0.1:5432" }]', pid: 1, isChecked: false },
+  { check: 'http: "http://localhost:5432/"', pid: 1, isChecked: false },
+  { check: 'tcp: "10.9.0.7:5432"', pid: 1, isChecked: true },
+])('whether status connects for $check if process $pid listens here', async ({ check, pid, isChecked }) => {
+  const machine = node({ file: `version: 1\nprerequisites: { db: { ${check}, timeout: 5s } }\n` });
+  const ss = ['ss', '--no-header', '--listening', '--numeric', '--processes'];
+  const users = `users:(("listener",pid=${pid},fd=3))`;
+  const { commands, network } = machine.world.host;
+  for (const target of ['/run/db.sock', '127.0.0.1:5432', '10.9.0.7:5432']) network.set(target, 'refused');
+  network.setUrl('http://localhost:5432/', { reason: 'refused', reasonCode: 'refused' });
+  machine.world.host.files.put('/run/db.sock', { type: 'socket' });
+  commands.answer([...ss, '--unix'], { stdout: `u_str LISTEN 0 4096 /run/db.sock 1 * 0 ${users}\n` });
+  commands.answer([...ss, '--tcp'], { stdout: `LISTEN 0 4096 *:5432 *:* ${users}\n` });
+  await machine.run('up');
+  const headline = await headlineOn(machine);
+  expect(headline?.why).toMatch(isChecked ? /refuse/ : /a new check would start the service behind its socket/);
+});
