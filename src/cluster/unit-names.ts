@@ -57,13 +57,6 @@ export function findLastClusterDaemon(units: readonly string[]): string | undefi
   return [pacemaker, pacemakerRemote, corosync].find(unit => units.includes(unit));
 }
 
-/** Returns the units that start after corosync and before pacemaker. It is empty unless both are listed. */
-export function listServicesBetweenDaemons(services: ServiceUnitList): string[] {
-  const units = services.map(({ unit }) => unit);
-  if (!units.includes(corosync) || !units.includes(pacemaker)) return [];
-  return units.slice(units.indexOf(corosync) + 1, units.indexOf(pacemaker));
-}
-
 /** Returns the services that start after pacemaker or pacemaker_remote, or after corosync if the list has neither. */
 export function listServicesAfterDaemons<Service extends ServiceUnitList[number]>(
   services: readonly Service[],

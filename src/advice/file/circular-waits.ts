@@ -1,9 +1,7 @@
 /** Finds prerequisites that can be met only after the cluster has started, and so would block its start. */
 import { matchNodeToHostname, parseCorosyncNodes, readCorosyncConf } from '../../cluster/corosync-conf.ts';
 import type { CibResource } from '../../cluster/pacemaker/cib.ts';
-import { findExclusiveResource } from '../../cluster/pacemaker/resource-units.ts';
 import { readFstab, parseMountServers } from '../../cluster/storage/fstab.ts';
-import { findResourceOfIscsiTarget } from '../../cluster/storage/iscsi.ts';
 import { clusterDaemonUnits, corosync, pacemaker, pcsd, qdevice, sbdUnits } from '../../cluster/unit-names.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
@@ -22,6 +20,7 @@ import {
   readDrbdConfigs,
   type ProvidedByResource,
 } from '../cluster/provided-by-resources.ts';
+import { findResourceForbiddingStart } from '../cluster/refused-starts.ts';
 
 const neverMet = 'muster starts the cluster after its prerequisites, so this one cannot be met at boot';
 
@@ -37,6 +36,10 @@ export async function checkCircularWaitsOnResources(node: NodeFacts): Promise<Fi
     const parts = listChildSpecs(spec);
     const needsEach = needed && (spec.kind === 'all' || parts.length === 1);
     if (parts.length > 0) return flatMapAsync(parts, part => findCircularWaits(name, part, needsEach));
+
+    const owner = await findResourceForbiddingStart(spec, node);
+    if (owner) return describeRefusedStart(name, spec, owner, needed && !(await isEnabledUnit(spec, node)));
+    if (behind.has(name)) return [];
 
     if (await waitsForLaterPcsd(spec, node)) {
       const what = 'the pcsd of this node, but muster starts pcsd only after this wait has ended';
@@ -57,8 +60,18 @@ export async function checkCircularWaitsOnResources(node: NodeFacts): Promise<Fi
     return describeCircularWait(name, needed && here !== undefined, what, advice);
   };
 
-  const awaited = node.config.prerequisites.filter(({ name }) => !behind.has(name));
-  return flatMapAsync(awaited, ({ name, spec, required }) => findCircularWaits(name, spec, required));
+  return flatMapAsync(node.config.prerequisites, ({ name, spec, required }) =>
+    findCircularWaits(name, spec, required && !behind.has(name)),
+  );
+}
+
+function describeRefusedStart(name: string, spec: ConditionSpec, owner: CibResource, needed: boolean): Finding[] {
+  const what = `${mainSetting(spec)}, which muster leaves to the cluster resource ${owner.id} (${owner.agent}), because that may run on another node`;
+  return describeCircularWait(name, needed, what, 'or wait for what the resource itself needs');
+}
+
+async function isEnabledUnit({ kind, settings }: ConditionSpec, node: NodeFacts): Promise<boolean> {
+  return kind === 'unit' && (await node.unit(settings.unit)).unitFileState === 'enabled';
 }
 
 /**
@@ -77,14 +90,7 @@ async function findOnlyProvider(
   provided: readonly ProvidedByResource[],
   node: NodeFacts,
 ): Promise<CibResource | undefined> {
-  if (provided.length === 0) return undefined;
-  if (spec.kind === 'iscsi') return findResourceOfIscsiTarget(spec.settings.iscsi, node.files);
-  if (spec.kind === 'unit' && spec.settings.state !== 'inactive') {
-    const resources = provided.map(({ by }) => by);
-    const readStates = async (units: readonly string[]) => (await node.states(units)).values();
-    const exclusive = await findExclusiveResource(await node.unit(spec.settings.unit), resources, readStates);
-    if (exclusive || spec.settings.start === true) return exclusive;
-  }
+  if (spec.kind === 'unit' && spec.settings.start === true) return undefined;
   const provider = provided.find(byResource => isProvidedHere(spec, byResource));
   if (!provider || (await systemdStarts(spec, node))) return undefined;
   return provider.by;

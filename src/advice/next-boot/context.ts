@@ -1,8 +1,9 @@
 /** Extends the facts of a node by what the checks of its next boot need. */
 import { findLastClusterDaemon } from '../../cluster/unit-names.ts';
 import type { Config, Prerequisite } from '../../config/config.ts';
-import { listAwaitedUnits, listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { isoTimeToEpochMs } from '../../lib/iso-time.ts';
 import { describeConditionSpec, listLeafSpecs } from '../../prerequisites/spec.ts';
 import { buildWholeBootReport } from '../../report/boot/whole-boot.ts';
@@ -13,6 +14,7 @@ import { musterServiceUnit } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { createNodeFacts, type NodeFacts } from '../checks/node-facts.ts';
+import { findResourceForbiddingStart } from '../cluster/refused-starts.ts';
 import { readLatestChangeTimeInTree } from './file-changes.ts';
 import { readGoodStartRecord } from './last-start/good-start-record.ts';
 import { isPrerequisiteInArea, mayHaveHadManualHelp } from './last-start/manual-help.ts';
@@ -44,15 +46,18 @@ export async function createNextBootContext(inputs: NextBootInputs): Promise<Nex
   const { config, ports, signal } = inputs;
   const facts = createNodeFacts(config, ports, { signal, network: ports.network });
   const lastDaemon = findLastClusterDaemon(facts.services) ?? facts.services[0] ?? musterServiceUnit;
-  const started = listPrerequisiteUnits(config).filter(unit => unit.started);
-  const leaves = config.prerequisites.flatMap(({ spec }) => listLeafSpecs(spec));
+  const leaves = await flatMapAsync(
+    config.prerequisites.flatMap(({ spec }) => listLeafSpecs(spec)),
+    async leaf => ((await findResourceForbiddingStart(leaf, facts)) ? [] : [leaf]),
+  );
+  const started = leaves.flatMap(({ kind, settings }) => (kind === 'unit' && settings.start ? settings.unit : []));
   return {
     ...inputs,
     ...facts,
     lastDaemon,
     timeoutMs: getCheckTimeoutMs(inputs),
     isClusterUp: isUp(await facts.unit(lastDaemon)),
-    startedByMuster: new Set(started.map(({ unit }) => unit)),
+    startedByMuster: new Set(started),
     awaitedUnits: listAwaitedUnits(config, { beforeCorosync: true }),
     listedDaemons: listConfiguredDaemons(config),
     iscsiLogins: new Set(

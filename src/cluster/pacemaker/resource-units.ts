@@ -2,21 +2,12 @@
 import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import {
-  isUp,
-  listActivatingSockets,
-  listUnitsThatStart,
-  type UnitFacts,
-  type UnitState,
-} from '../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts, type UnitState } from '../../system/systemd/systemd.ts';
 import { findReachableUnits, listPulledInUnits, type UnitFactsReader } from '../../system/systemd/unit-graph.ts';
 import { isUnitName, mountUnitName, simplifyPath } from '../../system/systemd/unit-name.ts';
 import { listResourceSystemdUnits, type CibResource } from './cib.ts';
 
-/**
- * Returns the resource that runs this unit on one node at a time, so that muster must not start it. A unit that systemd
- * starts anyway has none.
- */
+/** Returns the resource that runs this unit on one node at a time, so that muster must not start it. */
 export async function findExclusiveResource(
   unit: UnitFacts,
   resources: readonly CibResource[],
@@ -24,8 +15,7 @@ export async function findExclusiveResource(
 ): Promise<CibResource | undefined> {
   const exclusive = resources.filter(({ isCloned }) => !isCloned);
   const units = exclusive.flatMap(listOwnUnits);
-  const isStartedAnyway = listUnitsThatStart(unit).length > listActivatingSockets(unit).length;
-  if (units.length === 0 || isStartedAnyway) return undefined;
+  if (units.length === 0) return undefined;
 
   // Either side may name the unit by an alias.
   const names = [...(await readStates(units))].filter(({ id }) => id === unit.id).map(({ name }) => name);

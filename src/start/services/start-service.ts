@@ -1,14 +1,7 @@
 /** Starts one service, and tries again after a failed attempt. */
 import pRetry, { AbortError, type Options as RetryOptions, type RetryContext } from 'p-retry';
 import { getUnitInvocation, readFinalUnitLog } from '../../cluster/logs/unit-log.ts';
-import {
-  clusterDaemonUnits,
-  corosync,
-  getResourceManagerUnit,
-  listServicesBetweenDaemons,
-  pacemaker,
-  qdevice,
-} from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, getResourceManagerUnit, pacemaker, qdevice } from '../../cluster/unit-names.ts';
 import type { BackoffSettings, Service } from '../../config/config.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
@@ -222,8 +215,9 @@ export class ServiceStarter {
   get #delaysPacemaker(): boolean {
     const isSlow = this.#context.ports.clock.now() - this.#createdAt >= maxOptionalDelayMs;
     if (!isSlow || this.service.required) return false;
-    const isBetweenDaemons = listServicesBetweenDaemons(this.#context.config.services).includes(this.service.unit);
-    return isBetweenDaemons && getClusterStackState(this.#context) === 'corosync-alone';
+    const units = listServiceUnits(this.#context.config);
+    const isAhead = units.indexOf(this.service.unit) < units.indexOf(pacemaker);
+    return isAhead && getClusterStackState(this.#context) === 'corosync-alone';
   }
 
   /** Returns true if a retry can help after this error. It then announces p-retry's pause, and adds the jitter to it. */

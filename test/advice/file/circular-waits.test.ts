@@ -49,6 +49,18 @@ describe('a wait for what a resource provides', () => {
   ])('by `%s` gives %j', async (fields, expected) => {
     expect(await severitiesOf(fields, { files })).toEqual(expected);
   });
+
+  it.each<[string, Changes, string]>([
+    ['a running unit requires it', { units: { 'web.service': { requiredBy: ['app.service'] } } }, 'error'],
+    ['it is enabled', { units: { 'web.service': { unitFileState: 'enabled' } } }, 'warning'],
+    [
+      'only a later service waits',
+      { file: 'services: [corosync, pacemaker, { unit: pcsd, requires: [it] }]' },
+      'warning',
+    ],
+  ])('is reported for a start that muster refuses, also if %s', async (_, changes, severity) => {
+    expect(await severitiesOf('unit: web, start: true', { files, ...changes })).toEqual([severity]);
+  });
 });
 
 describe('a wait for the pcsd of this node', () => {

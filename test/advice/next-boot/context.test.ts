@@ -6,6 +6,7 @@ import {
 } from '../../../src/advice/next-boot/context.ts';
 import { goodStartRecordPath } from '../../../src/advice/next-boot/last-start/good-start-record.ts';
 import type { PrerequisiteForecastContext } from '../../../src/advice/next-boot/prerequisites/prerequisite-forecast.ts';
+import { cibPath } from '../../../src/cluster/pacemaker/cib.ts';
 import { isoTimeToEpochMs } from '../../../src/lib/iso-time.ts';
 import type { Report } from '../../../src/report/json-report.ts';
 import { createRejoinGuard } from '../../../src/start/rejoin/crash-records.ts';
@@ -13,6 +14,7 @@ import { createVirtualHost } from '../../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 import { goodBoot } from '../../report/support/runs.ts';
 import { reportOf } from '../../report/support/stream.ts';
+import { cib, primitive } from '../support/cib.ts';
 import { config as configOf, files } from '../support/node.ts';
 import { askNode, forecastSetup, type Setup } from './support/running-node.ts';
 
@@ -24,12 +26,13 @@ async function nodeOf(
   prerequisites: string,
   lastBootRun: () => Promise<Report | undefined>,
   changedAt = 0,
+  texts: Readonly<Record<string, string>> = {},
 ): Promise<PrerequisiteForecastContext> {
   const config = configOf(`prerequisites: { ${prerequisites} }`);
   const host = createVirtualHost();
   const systemd = createVirtualSystemd(host.clock);
   const entry = { type: 'file', owner: 0, mode: 0o644, target: undefined, modifiedAt: changedAt, changedAt } as const;
-  const ports = { ...host, systemd, files: { ...files({}), entry: () => Promise.resolve(entry) } };
+  const ports = { ...host, systemd, files: { ...files(texts), entry: () => Promise.resolve(entry) } };
   const { signal } = new AbortController();
   const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config.rejoin });
   const node = await host.clock.run(
@@ -99,6 +102,14 @@ it('knows which units muster starts and to which targets it logs in', async () =
   const prerequisites = 'a: { unit: a, start: true }, b: { unit: b }, san: { iscsi: "iqn.2001-04.com.example:SAN" }';
   const { startedByMuster, iscsiLogins } = await nodeOf(prerequisites, () => Promise.resolve(undefined));
   expect([startedByMuster, iscsiLogins]).toEqual([new Set(['a.service']), new Set(['iqn.2001-04.com.example:san'])]);
+});
+
+it('counts no start and no login that muster leaves to a resource', async () => {
+  const target = 'iqn.2001-04.com.example:san';
+  const resources = primitive('site', 'systemd:a') + primitive('login', 'ocf:heartbeat:iscsi', { target });
+  const prerequisites = `a: { unit: a, start: true }, san: { iscsi: "${target}" }`;
+  const node = await nodeOf(prerequisites, () => Promise.resolve(undefined), 0, { [cibPath]: cib(resources) });
+  expect([node.startedByMuster, node.iscsiLogins]).toEqual([new Set(), new Set()]);
 });
 
 const boot = { unproved: { network: 'saw no other node' } };

@@ -4,7 +4,7 @@ import { runCheckWithTimeout } from '../../../advice/checks/time-limit.ts';
 import { isFileSystemFull } from '../../../advice/node/disk-space.ts';
 import { wouldActivateService } from '../../../advice/node/listening-sockets.ts';
 import { corosync } from '../../../cluster/unit-names.ts';
-import type { Config } from '../../../config/config.ts';
+import type { Config, Prerequisite } from '../../../config/config.ts';
 import { configDefaults } from '../../../config/fields-and-defaults.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
@@ -58,14 +58,19 @@ async function recheckPrerequisite(
   // `corosync -t` writes to the logs, and on a running node the forecast watches corosync.conf and the ring address.
   if (current.spec.kind === 'corosync-config' && isUp(await ports.systemd.unit(corosync)))
     return { isResolved: true, fact: 'corosync runs now' };
-  if (await wouldActivateService(current.spec, ports, signal)) {
-    const fact = `${name} was not met in the last run, and a new check would start the service behind its socket`;
-    return { isResolved: false, fact };
-  }
+  if (await wouldActivateService(current.spec, ports, signal)) return judgeWithoutConnecting(current);
 
   const { status, reason, hint } = await createCondition(current.spec, current.polling, ports).check(signal);
   if (status === 'met') return { isResolved: true, fact: `${name} is met now` };
   return { isResolved: false, fact: reason === missed.detail ? '' : `${name} is not met: ${reason}`, hint };
+}
+
+/** `tcp` and `unix` ask only for a listener, and systemd is one. */
+function judgeWithoutConnecting({ name, spec }: Prerequisite): RecheckResult {
+  if (spec.kind === 'tcp' || spec.kind === 'unix')
+    return { isResolved: true, fact: `systemd listens on the socket of ${name} now` };
+  const fact = `${name} was not met in the last run, and a new check would start the service behind its socket`;
+  return { isResolved: false, fact };
 }
 
 async function recheckHold(

@@ -173,10 +173,9 @@ class Initiator {
   /** Scans the working sessions, because Linux does not notice a LUN that the array maps after the login. */
   async #scan(): Promise<void> {
     const sessions = await listSessionsTo(this.#wanted, this.#ports).catch(logErrorAndUse([]));
-    const targets = await readConfiguredIscsiTargets(this.#ports.files).catch(logErrorAndUse([]));
-    const manual = targets.filter(({ isScanManual }) => isScanManual);
+    const foreign = await this.#listTargetsOfOtherPrograms();
     const working = sessions.filter(
-      session => session.isLoggedIn && !manual.some(({ name }) => isSameIscsiTarget(name, session.target)),
+      ({ isLoggedIn, target: name }) => isLoggedIn && !foreign.some(other => isSameIscsiTarget(other, name)),
     );
     if (working.length === 0) return;
     // One `iscsiadm --rescan` for all sessions is cheaper, but may hang at a session whose path is dead. If there is
@@ -184,6 +183,13 @@ class Initiator {
     const isOneCall = this.#wanted === anyIscsiTarget && working.length === sessions.length;
     const scopes = isOneCall ? [[]] : working.map(({ id }) => ['--sid', id]);
     await Promise.all(scopes.map(scope => this.#scanUnlessRunning(scope)));
+  }
+
+  /** A program that logs in by itself and has switched scans off, as a CSI driver does, wants only its own LUNs. */
+  async #listTargetsOfOtherPrograms(): Promise<string[]> {
+    if (this.#wanted !== anyIscsiTarget) return [];
+    const targets = await readConfiguredIscsiTargets(this.#ports.files).catch(logErrorAndUse([]));
+    return targets.filter(({ isScanManual, hosts }) => isScanManual && hosts.length === 0).map(({ name }) => name);
   }
 
   async #scanUnlessRunning(scope: readonly string[]): Promise<void> {

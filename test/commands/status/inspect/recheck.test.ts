@@ -168,12 +168,12 @@ test.each([
 });
 
 test.each([
-  { check: 'unix: /run/db.sock', pid: 1, isChecked: false },
-  { check: 'unix: /run/db.sock', pid: 812, isChecked: true },
-  { check: 'any: [{ tcp: "127.0.0.1:5432" }]', pid: 1, isChecked: false },
-  { check: 'http: "http://localhost:5432/"', pid: 1, isChecked: false },
-  { check: 'tcp: "10.9.0.7:5432"', pid: 1, isChecked: true },
-])('whether status connects for $check if process $pid listens here', async ({ check, pid, isChecked }) => {
+  { check: 'unix: /run/db.sock', pid: 1, why: 'is gone: systemd listens on the socket of db now' },
+  { check: 'unix: /run/db.sock', pid: 812, why: 'refuse' },
+  { check: 'any: [{ tcp: "127.0.0.1:5432" }]', pid: 1, why: 'a new check would start the service' },
+  { check: 'http: "http://localhost:5432/"', pid: 1, why: 'a new check would start the service' },
+  { check: 'tcp: "10.9.0.7:5432"', pid: 1, why: 'refuse' },
+])('status starts no service through its socket: $check, and process $pid listens', async ({ check, pid, why }) => {
   const machine = node({ file: `version: 1\nprerequisites: { db: { ${check}, timeout: 5s } }\n` });
   const ss = ['ss', '--no-header', '--listening', '--numeric', '--processes'];
   const users = `users:(("listener",pid=${pid},fd=3))`;
@@ -184,6 +184,5 @@ test.each([
   commands.answer([...ss, '--unix'], { stdout: `u_str LISTEN 0 4096 /run/db.sock 1 * 0 ${users}\n` });
   commands.answer([...ss, '--tcp'], { stdout: `LISTEN 0 4096 *:5432 *:* ${users}\n` });
   await machine.run('up');
-  const headline = await headlineOn(machine);
-  expect(headline?.why).toMatch(isChecked ? /refuse/ : /a new check would start the service behind its socket/);
+  expect((await headlineOn(machine))?.why).toContain(why);
 });

@@ -95,6 +95,8 @@ describe('the login and scan while muster waits', () => {
     const { world, act } = setUp('any', { target: backup }, {});
     await world.files.remove('/etc/iscsi/nodes');
     world.files.put(`/var/lib/iscsi/nodes/${backup}/10.9.0.1,3260`, { text: 'node.session.scan = manual\n' });
+    const automatic = 'node.session.scan = manual\nnode.startup = automatic\n';
+    world.files.put(`/var/lib/iscsi/nodes/${sanTarget}/10.9.0.1,3260`, { text: automatic });
     for (const call of [loginCommand, scanOf(2).split(' ')]) world.commands.answer(call, {});
     await act();
     expect(world.commands.calls.toSorted()).toEqual([loginCommand.join(' '), scanOf(2)]);

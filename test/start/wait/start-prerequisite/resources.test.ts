@@ -8,9 +8,9 @@ import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 const web: VirtualUnit = { name: 'web.service', aliases: ['www.service'] };
 const webResource = primitive('site', 'systemd:web');
 
-async function startWith(unit: string, cibText: string, others: readonly VirtualUnit[] = []) {
+async function startWith(unit: string, cibText: string) {
   const file = `version: 1\ndeadline: 20s\nprerequisites: { it: { unit: ${unit}, start: true } }\n`;
-  const testNode = node({ file, units: [web, { name: 'srv-data.mount' }, ...others] });
+  const testNode = node({ file, units: [web, { name: 'srv-data.mount' }, { name: 'site.target', wants: [web.name] }] });
   testNode.world.host.files.put(cibPath, { text: cibText });
   return { ...(await testNode.run('up')), requests: testNode.requests() };
 }
@@ -26,11 +26,10 @@ test.each([
   expect(out + err).toContain('it is the cluster resource site, which may run on another node');
 });
 
-test.each<[string, string, VirtualUnit[]]>([
-  ['it is a clone', cib(`<clone id="sites">${webResource}</clone>`), []],
-  ['systemd starts it anyway', cib(webResource), [{ name: 'site.target', wants: [web.name] }]],
-  ['the CIB is damaged', '<cib', []],
-])('muster starts the unit if %s', async (_, cibText, others) => {
-  const { code, requests } = await startWith('web', cibText, others);
+test.each([
+  ['it is a clone', cib(`<clone id="sites">${webResource}</clone>`)],
+  ['the CIB is damaged', '<cib'],
+])('muster starts the unit if %s', async (_, cibText) => {
+  const { code, requests } = await startWith('web', cibText);
   expect([code, requests[0]]).toEqual([0, 'start web']);
 });
