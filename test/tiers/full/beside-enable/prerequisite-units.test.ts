@@ -1,10 +1,18 @@
-/** The unit of a prerequisite is slow, or is stopped while muster waits. */
+/** The unit of a prerequisite is slow, is stopped while muster waits, or belongs to the cluster. */
 import { expect } from 'vitest';
 import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, sanReturns, waitFor, withMuster, type Life } from '../../lab/support/beside-enable/life.ts';
+import {
+  boot,
+  debian11To13,
+  sanReturns,
+  waitFor,
+  withMuster,
+  type Life,
+} from '../../lab/support/beside-enable/life.ts';
 import { bootInto, configFor } from '../../lab/support/beside-enable/phase-steps.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../../lab/support/beside-enable/unit-texts.ts';
+import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import {
   bootWaits,
   expectBootWaits,
@@ -66,4 +74,30 @@ function startedByMuster(phase: Phase): Life {
   };
 }
 
-compareBesideEnable([slowPrerequisite, ...phases.map(startedByMuster)]);
+/** It is stopped here, as it would be while a peer runs it. */
+const storeResource = `<primitive id="site" class="systemd" type="store"><meta_attributes id="site-meta">
+<nvpair id="site-role" name="target-role" value="Stopped"/></meta_attributes></primitive>`;
+
+const becomesResource: Life = {
+  title: 'with a unit that has start: true, and becomes a resource',
+  suites: debian11To13,
+  config: 'version: 1\nprerequisites:\n  store: { unit: store, start: true, required: false, timeout: 3s }\n',
+  files: unitFiles({ 'store.service': oneshot({}) }),
+  events: [
+    {
+      title: 'muster warns, and the next boot leaves the unit to the cluster',
+      steps: [
+        boot,
+        waitFor('pacemaker.service'),
+        until(`cibadmin --create --scope resources --xml-text '${storeResource}'`),
+        until('grep -q site-role /var/lib/pacemaker/cib/cib.xml'),
+        withMuster('muster check 2>&1 | tr -s " \\n" " " | grep "which muster leaves to the cluster resource site"'),
+        boot,
+      ],
+      wanted: 'up',
+      checks: [async muster => expect(await countStarts(muster, 'store.service')).toBe(0)],
+    },
+  ],
+};
+
+compareBesideEnable([slowPrerequisite, becomesResource, ...phases.map(startedByMuster)]);
