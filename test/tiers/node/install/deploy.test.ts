@@ -13,7 +13,7 @@ const service = '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=m
 
 /** The names of all links, and the sums of all files, that tell systemd what to start. */
 async function setUpOf(node: LabNode): Promise<string[]> {
-  const folders = '/etc/systemd /etc/needrestart /usr/local/lib/muster/muster-*';
+  const folders = '/etc/systemd /etc/needrestart';
   const listing = await node.execChecked(['sh', '-c', `find ${folders} -type l -print -o -type f -exec md5sum {} +`]);
   return listing.trim().split('\n').toSorted();
 }

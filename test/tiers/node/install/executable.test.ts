@@ -16,10 +16,7 @@ it('installed by itself on a node without Node.js, the executable brings the clu
   expect(exitCode, stderr).toBe(0);
   expect(stdout).toMatch(/^wrote \d+ files under \/usr\/local/m);
   expect((await node.exec(['cmp', executable, '/usr/local/sbin/muster'])).exitCode).toBe(0);
-  expect((await node.exec(['ls', '/usr/local/lib/muster'])).stdout.split('\n')).toEqual([
-    'muster-guard',
-    'schema.json',
-  ]);
+  expect((await node.exec(['ls', '/usr/local/lib/muster'])).stdout.split('\n')).toEqual(['schema.json']);
   const pages = ['man8/muster.8', 'man5/muster.yaml.5'].map(page => `/usr/local/share/man/${page}`);
   expect((await node.exec(['grep', '--files-with-matches', '^.TH MUSTER', ...pages])).stdout.split('\n')).toEqual(
     pages,
