@@ -53,6 +53,7 @@ interface PrerequisiteHandle {
 const firstRetryDelayMs: Milliseconds = 2000;
 const maxRetryDelayMs: Milliseconds = 10_000;
 const actionIntervalMs: Milliseconds = 5000;
+const cibTimeoutMs: Milliseconds = 10_000;
 
 /**
  * Repeats an action that helps a prerequisite, such as an iSCSI login and scan, until the signal aborts. It continues
@@ -184,7 +185,7 @@ export async function startUnitOnce(
       const facts = await context.ports.systemd.unit(unit);
       // systemd may have carried out a request without a reply, and the unit must not run twice.
       if (facts.conditionAt > triedBeforeRequestAt) return undefined;
-      const objection = await findReasonNotToStart(context, facts);
+      const objection = await findReasonNotToStart(context, facts, signal);
       if (objection !== undefined) note(`muster does not start ${unit}: ${objection}`);
       else if (context.dryRun) return 'would-start';
       else if (!(await startsInItsTurn(facts, context))) {
@@ -202,14 +203,19 @@ export async function startUnitOnce(
   }
 }
 
-async function findReasonNotToStart(context: RunContext, facts: UnitFacts): Promise<string | undefined> {
+async function findReasonNotToStart(
+  context: RunContext,
+  facts: UnitFacts,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   const cluster = await findClusterServiceNeededBy(context, facts);
   if (cluster !== undefined) return `it would bring up ${cluster} with it`;
 
-  const { files, systemd } = context.ports;
-  // A CIB that muster cannot read must not keep the node down.
-  const cib = await readCib(files).catch(logError);
-  const resource = await findExclusiveResource(facts, cib?.resources ?? [], units => systemd.list(units));
+  const { files, systemd, clock } = context.ports;
+  // A CIB that muster cannot read must not keep the node down. It may be on a mount that needs this very unit.
+  const cib = await withTimeout(readCib(files).catch(logError), cibTimeoutMs, clock, signal);
+  if (cib === timedOut || !cib) return undefined;
+  const resource = await findExclusiveResource(facts, cib.resources, units => systemd.list(units));
   return resource && `it is the cluster resource ${resource.id}, which may run on another node`;
 }
 

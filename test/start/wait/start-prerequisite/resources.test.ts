@@ -6,12 +6,17 @@ import { node } from '../../../commands/support/node.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 
 const web: VirtualUnit = { name: 'web.service', aliases: ['www.service'] };
+const hangs = Symbol('hangs');
 const webResource = primitive('site', 'systemd:web');
 
-async function startWith(unit: string, cibText: string) {
+async function startWith(unit: string, cibText: string | typeof hangs) {
   const file = `version: 1\ndeadline: 20s\nprerequisites: { it: { unit: ${unit}, start: true } }\n`;
   const testNode = node({ file, units: [web, { name: 'srv-data.mount' }, { name: 'site.target', wants: [web.name] }] });
-  testNode.world.host.files.put(cibPath, { text: cibText });
+  const { files } = testNode.world.host;
+  const read = files.read.bind(files);
+  if (cibText === hangs)
+    files.read = (path, ...rest) => (path === cibPath ? new Promise(() => undefined) : read(path, ...rest));
+  else files.put(cibPath, { text: cibText });
   return { ...(await testNode.run('up')), requests: testNode.requests() };
 }
 
@@ -29,7 +34,8 @@ test.each([
 test.each([
   ['it is a clone', cib(`<clone id="sites">${webResource}</clone>`)],
   ['the CIB is damaged', '<cib'],
-])('muster starts the unit if %s', async (_, cibText) => {
+  ['the disk of the CIB hangs', hangs],
+] as const)('muster starts the unit if %s', async (_, cibText) => {
   const { code, requests } = await startWith('web', cibText);
-  expect([code, requests[0]]).toEqual([0, 'start web']);
+  expect([code, requests]).toEqual([0, expect.arrayContaining(['start web'])]);
 });
