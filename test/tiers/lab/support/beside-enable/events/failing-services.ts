@@ -51,6 +51,7 @@ const spoolComesInSecondRun = [
   'touch /run/spool',
 ];
 const withAgent = { 'agent.service': afterCluster() };
+const setupHasEnded = until('journalctl -b -u setup | grep -E "Succeeded|Deactivated"');
 const setupComesFirst = waitsForSpool.replace('corosync, pacemaker, setup', 'setup, corosync, pacemaker');
 
 function outlastsUnreadyDaemon(stack: string): Life {
@@ -78,7 +79,7 @@ export const failingServiceLives: readonly Life[] = [
   comesUp(
     'a wait after a first service has ended',
     { config: setupComesFirst, site: { ...withAgent, 'setup.service': runs.replace('infinity', '1') } },
-    { steps: [boot, ...spoolComesInSecondRun], checks: [startsOnce('setup.service')] },
+    { steps: [boot, ...spoolComesInSecondRun, setupHasEnded], checks: [startsOnce('setup.service')] },
   ),
   comesUp(
     'a wait after a stop of a first service',

@@ -1,6 +1,6 @@
 /** The kernel command line, system.conf and the drop-ins for all services also reach the units of muster. */
-import { expect } from 'vitest';
 import { executable } from '../../../../../harnesses/lab/lab-node.ts';
+import { minTimeoutMs, poll } from '../../../../../harnesses/lab/poll.ts';
 import { bootHasEnded, bootWaits, untilTwoMoreHeartbeats } from '../../boot-phases.ts';
 import { endsReady, hasState, startInOrder, startsOnce } from '../checks.ts';
 import { breakMuster } from '../fault-steps.ts';
@@ -80,8 +80,11 @@ const site = {
 };
 const startsAsInBoot = [startInOrder('corosync', 'pacemaker', 'shop'), startsOnce('route.service')];
 
-const leavesNoCommand: Check = async muster =>
-  expect(await muster.systemctl('list-units', '--all', '--no-legend', 'muster-look-*')).toBe('');
+/** A failed command stays until its `RestartSec=` has passed, and systemd refuses the restart. */
+const leavesNoCommand: Check = async muster => {
+  const isGone = async () => (await muster.systemctl('list-units', '--all', '--no-legend', 'muster-look-*')) === '';
+  await poll('no unit of a command is left', minTimeoutMs, isGone);
+};
 
 function lifeWith({ cmdline = [], ...settings }: Settings): Life {
   const bootWithCmdline: Step = async node => {
