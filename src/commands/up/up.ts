@@ -47,7 +47,7 @@ function bringNodeUp(context: UpContext): Promise<number> {
 
     using lock = dryRun ? undefined : await lockForRun(context, ports);
     await context.expectSystemd(ports);
-    using _ = await disableCtrlZIfBootWaits(context, ports);
+    using _ = dryRun || context.atBoot ? undefined : disableCtrlZIfBootWaits(context, ports);
     // Somebody may have corrected the file while another run held the lock.
     if (lock?.waited) file = await loadFile(context, without);
 
@@ -90,11 +90,15 @@ async function lockForRun(
   return { waited: lock.waited === true, [Symbol.dispose]: () => lock.release() };
 }
 
-/** A boot waits for the lock of a typed run, so a suspended run would keep the node down. */
-async function disableCtrlZIfBootWaits(context: UpContext, ports: Ports): Promise<Disposable | undefined> {
-  if (context.atBoot || context.options.dryRun) return undefined;
-  if (!(await isMusterServiceStarting(ports).catch(logError))) return undefined;
-  return { [Symbol.dispose]: disableCtrlZ(context, 'this run has ended') };
+/**
+ * A boot waits for the lock of a typed run, so a suspended run would keep the node down. The run does not wait for
+ * systemd's answer, because it would miss a stop of the cluster meanwhile.
+ */
+function disableCtrlZIfBootWaits(context: UpContext, ports: Ports): Disposable {
+  const disabling = isMusterServiceStarting(ports)
+    .then(isStarting => (isStarting ? disableCtrlZ(context, 'this run has ended') : undefined))
+    .catch(logError);
+  return { [Symbol.dispose]: () => void disabling.then(allowSuspend => allowSuspend?.()) };
 }
 
 function recoverFirst(
