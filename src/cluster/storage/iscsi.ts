@@ -87,17 +87,17 @@ export async function readConfiguredIscsiTargets(
   const targets: IscsiTarget[] = [];
   for (const folder of iscsiNodeRecordFolders) {
     for (const name of ((await files.list(folder)) ?? []).toSorted()) {
-      targets.push({ name, ...(await readAutomaticPortals(`${folder}/${name}`, files)) });
+      targets.push({ name, ...(await readPortalRecords(`${folder}/${name}`, files)) });
     }
   }
   return targets;
 }
 
 /**
- * Returns the hosts of a target's portals that have automatic login. open-iscsi stores a portal as a folder
+ * Returns what the records of a target's portals say about login and scan. open-iscsi stores a portal as a folder
  * `ADDRESS,PORT,GROUP` with one file per interface, or as one file `ADDRESS,PORT`.
  */
-async function readAutomaticPortals(
+async function readPortalRecords(
   target: string,
   files: Pick<FileSystemPort, 'list' | 'read' | 'type'>,
 ): Promise<Omit<IscsiTarget, 'name'>> {

@@ -73,7 +73,7 @@ const fields = z.strictObject({
   }),
   start: defineOptionalField(
     z.boolean(),
-    '`true`: muster starts the unit as soon as its `after` is met, and at boot again after each failure',
+    '`true`: muster starts the unit as soon as its `after` is met, and at boot again after each failure; it starts no resource without a clone',
     {
       default: false,
     },
