@@ -12,9 +12,10 @@ export async function findResourceForbiddingStart(
   { kind, settings }: ConditionSpec,
   node: NodeFacts,
 ): Promise<CibResource | undefined> {
-  if (kind === 'iscsi') return findResourceOfIscsiTarget(settings.iscsi, node.files);
+  const readResources = async () => (await node.cib().catch(logError))?.resources ?? [];
+  if (kind === 'iscsi') return findResourceOfIscsiTarget(settings.iscsi, node.files, readResources);
   if (kind !== 'unit' || settings.state === 'inactive') return undefined;
-  const { resources = [] } = (await node.cib().catch(logError)) ?? {};
+  const resources = await readResources();
   if (resources.length === 0) return undefined;
 
   const unit = await node.unit(settings.unit);

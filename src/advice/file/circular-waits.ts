@@ -38,7 +38,7 @@ export async function checkCircularWaitsOnResources(node: NodeFacts): Promise<Fi
     if (parts.length > 0) return flatMapAsync(parts, part => findCircularWaits(name, part, needsEach));
 
     const owner = await findResourceForbiddingStart(spec, node);
-    if (owner) return describeRefusedStart(name, spec, owner, needed && !(await isEnabledUnit(spec, node)));
+    if (owner) return describeRefusedStart(name, spec, owner);
     if (behind.has(name)) return [];
 
     if (await waitsForLaterPcsd(spec, node)) {
@@ -65,13 +65,10 @@ export async function checkCircularWaitsOnResources(node: NodeFacts): Promise<Fi
   );
 }
 
-function describeRefusedStart(name: string, spec: ConditionSpec, owner: CibResource, needed: boolean): Finding[] {
-  const what = `${mainSetting(spec)}, which muster leaves to the cluster resource ${owner.id} (${owner.agent}), because that may run on another node`;
-  return describeCircularWait(name, needed, what, 'or wait for what the resource itself needs');
-}
-
-async function isEnabledUnit({ kind, settings }: ConditionSpec, node: NodeFacts): Promise<boolean> {
-  return kind === 'unit' && (await node.unit(settings.unit)).unitFileState === 'enabled';
+function describeRefusedStart(name: string, spec: ConditionSpec, { id, agent }: CibResource): Finding[] {
+  const message = `prerequisite ${name} does not wait for ${mainSetting(spec)}. muster leaves it to the cluster resource ${id} (${agent}), which may run on another node`;
+  const remedy = `remove ${name} from the file, or wait for what the resource itself needs`;
+  return [{ code: 'circular', prerequisite: name, severity: 'warning', message, remedy }];
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Reads the iSCSI sessions of this node from the kernel, and its targets from the records of open-iscsi. */
 import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import { readCib, type CibResource } from '../pacemaker/cib.ts';
+import type { CibResource } from '../pacemaker/cib.ts';
 
 /** The units that log in to iSCSI targets: open-iscsi.service on Debian and Ubuntu, and iscsi.service elsewhere. */
 export const iscsiLoginUnits = ['open-iscsi.service', 'iscsi.service'];
@@ -133,12 +133,11 @@ export function isSameIscsiTarget(target: string, other: string): boolean {
 export async function findResourceOfIscsiTarget(
   target: string,
   files: Pick<FileSystemPort, 'list' | 'read' | 'type'>,
+  readResources: () => Promise<readonly CibResource[]>,
 ): Promise<CibResource | undefined> {
   const automatic = await readAutoLoginIscsiTargets(files).catch(logErrorAndUse([]));
   if (automatic.some(({ name }) => isSameIscsiTarget(name, target))) return undefined;
-  // A CIB that muster cannot read must not keep the node down.
-  const cib = await readCib(files).catch(logError);
-  return cib?.resources.find(
+  return (await readResources()).find(
     ({ agent, isCloned, parameters }) =>
       agent === 'ocf:heartbeat:iscsi' && !isCloned && isSameIscsiTarget(parameters.get('target') ?? '', target),
   );

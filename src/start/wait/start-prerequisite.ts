@@ -2,12 +2,11 @@
  * Helps a prerequisite to become met while muster waits. It starts units that have `start: true`, and repeats actions
  * such as an iSCSI login.
  */
-import { readCib } from '../../cluster/pacemaker/cib.ts';
-import { findExclusiveResource } from '../../cluster/pacemaker/resource-units.ts';
 import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { PrerequisiteAction, UnitToStart } from '../../prerequisites/condition.ts';
+import { findResourceOfUnit } from '../../prerequisites/shared/left-to-resource.ts';
 import { skipOneshotsUnit } from '../../system/muster-units.ts';
 import {
   isAutoRestartPending,
@@ -53,7 +52,6 @@ interface PrerequisiteHandle {
 const firstRetryDelayMs: Milliseconds = 2000;
 const maxRetryDelayMs: Milliseconds = 10_000;
 const actionIntervalMs: Milliseconds = 5000;
-const cibTimeoutMs: Milliseconds = 10_000;
 
 /**
  * Repeats an action that helps a prerequisite, such as an iSCSI login and scan, until the signal aborts. It continues
@@ -211,11 +209,7 @@ async function findReasonNotToStart(
   const cluster = await findClusterServiceNeededBy(context, facts);
   if (cluster !== undefined) return `it would bring up ${cluster} with it`;
 
-  const { files, systemd, clock } = context.ports;
-  // A CIB that muster cannot read must not keep the node down. It may be on a mount that needs this very unit.
-  const cib = await withTimeout(readCib(files).catch(logError), cibTimeoutMs, clock, signal);
-  if (cib === timedOut || !cib) return undefined;
-  const resource = await findExclusiveResource(facts, cib.resources, units => systemd.list(units));
+  const resource = await findResourceOfUnit(facts, context.ports, signal);
   return resource && `it is the cluster resource ${resource.id}, which may run on another node`;
 }
 

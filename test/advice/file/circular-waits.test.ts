@@ -36,10 +36,10 @@ describe('a wait for what a resource provides', () => {
     ['device: /dev/drbd0', ['error']],
     ['device: /dev/drbd1', []],
     ['unit: home.mount', ['warning']],
-    ['unit: srv-data.mount, start: true', ['error']],
-    ['unit: web, start: true', ['error']],
+    ['unit: srv-data.mount, start: true', ['warning']],
+    ['unit: web, start: true', ['warning']],
     ['unit: agent', ['error']],
-    ['iscsi: "iqn.2004-01.com.example:db"', ['error']],
+    ['iscsi: "iqn.2004-01.com.example:db"', ['warning']],
     ['iscsi: "iqn.2004-01.com.example:san"', []],
     ['unit: agent, start: true', []],
     ['unit: backup.mount', []],
@@ -50,16 +50,9 @@ describe('a wait for what a resource provides', () => {
     expect(await severitiesOf(fields, { files })).toEqual(expected);
   });
 
-  it.each<[string, Changes, string]>([
-    ['a running unit requires it', { units: { 'web.service': { requiredBy: ['app.service'] } } }, 'error'],
-    ['it is enabled', { units: { 'web.service': { unitFileState: 'enabled' } } }, 'warning'],
-    [
-      'only a later service waits',
-      { file: 'services: [corosync, pacemaker, { unit: pcsd, requires: [it] }]' },
-      'warning',
-    ],
-  ])('is reported for a start that muster refuses, also if %s', async (_, changes, severity) => {
-    expect(await severitiesOf('unit: web, start: true', { files, ...changes })).toEqual([severity]);
+  it('is reported for a start that muster refuses, also if only a later service waits', async () => {
+    const file = 'services: [corosync, pacemaker, { unit: pcsd, requires: [it] }]';
+    expect(await severitiesOf('unit: web, start: true', { files, file })).toEqual(['warning']);
   });
 });
 

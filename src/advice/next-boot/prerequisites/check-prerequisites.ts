@@ -13,6 +13,7 @@ import type { NestedConditionSpec } from '../../../prerequisites/condition.ts';
 import { createCondition, listChildSpecs, listLeafSpecs, type ConditionSpec } from '../../../prerequisites/spec.ts';
 import type { FindingCheck, NodeFacts } from '../../checks/node-facts.ts';
 import { createNextBootWarning, createPrerequisiteWaitEffect, type ForecastUncertainty } from '../../checks/result.ts';
+import { findResourceForbiddingStart } from '../../cluster/refused-starts.ts';
 import {
   checkPassed,
   combineCheckOutcomes,
@@ -158,6 +159,8 @@ async function forecastPrerequisite(entry: Prerequisite, node: NextBootContext):
   const { spec, polling } = entry;
   async function forecastPart(part: NestedConditionSpec): Promise<PrerequisiteForecast> {
     const partSpec = part as ConditionSpec;
+    if (await findResourceForbiddingStart(partSpec, node)) return metAfterReboot;
+
     const isCombined = listChildSpecs(partSpec).length > 0 && partSpec.kind !== 'not';
     const forecast = await forecastPrerequisiteByKind(partSpec, node, forecastPart);
     if (forecast.is === 'lost' || forecast.ifUnmetNow === 'harmless' || isCombined || !isProbed(entry, partSpec))

@@ -39,6 +39,7 @@ import {
   defineTextField,
   unitNameSchemaPattern,
 } from '../../shared/fields.ts';
+import { findResourceOfUnit, leaveToResource } from '../../shared/left-to-resource.ts';
 import { hasFinished, withForgottenFinish } from '../../shared/unit/finished-service.ts';
 import { judgeIdleServiceAndRecordStop } from '../../shared/unit/idle-service.ts';
 import { checkUptimeAfterCrash, mayServiceHaveCrashed } from '../../shared/unit/restarted-service.ts';
@@ -97,8 +98,10 @@ export const unitKind = defineEventDrivenKind({
   condition({ unit, state, start }, ports, { startsAgain, isNegated, run }) {
     // Under `not:`, a service that is idle must not count, and one that has just restarted must.
     const isInOperation = state === 'active' && isNegated !== true;
-    const conditionWith = (rules: UnitConditionRules): Condition =>
-      createUnitCondition(unit, isInOperation ? withServiceRules(rules, ports, run) : rules, ports);
+    const conditionWith = (rules: UnitConditionRules): Condition => {
+      const extended = isInOperation ? withServiceRules(rules, ports, run) : rules;
+      return createUnitCondition(unit, isNegated ? extended : withResources(extended, start === true, ports), ports);
+    };
     const createRules = (isStartPending = false): UnitConditionRules => {
       const rules = createUnitRules(state, isStartPending);
       // Under `not:`, a forgotten run would only keep the node down.
@@ -129,6 +132,20 @@ function withServiceRules(rules: UnitConditionRules, ports: Ports, run: WaitingR
       const observation = await rules.byDetails(details, context);
       if (observation.status !== 'unmet') return observation;
       return (await judgeIdleServiceAndRecordStop(details, context, ports, run)) ?? observation;
+    },
+  };
+}
+
+/** Lets a unit pass that muster would start, if it were not a resource of the cluster. */
+function withResources(rules: UnitConditionRules, hasStart: boolean, ports: Ports): UnitConditionRules {
+  return {
+    ...rules,
+    async byDetails(details, context) {
+      const observation = await rules.byDetails(details, context);
+      const wouldStart = hasStart ? observation.status !== 'met' : observation.reasonCode === 'awaits-client';
+      if (!wouldStart) return observation;
+      const resource = await findResourceOfUnit(details, ports, context.signal);
+      return resource ? leaveToResource(details.name, resource) : observation;
     },
   };
 }

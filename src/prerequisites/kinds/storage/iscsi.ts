@@ -29,6 +29,7 @@ import {
   type PrerequisiteKind,
 } from '../../condition.ts';
 import { defineTextField } from '../../shared/fields.ts';
+import { leaveToResource, readResourcesInTime } from '../../shared/left-to-resource.ts';
 import { createPollingCondition } from '../../shared/polling.ts';
 
 export const anyIscsiTarget = 'any';
@@ -63,9 +64,14 @@ export const iscsiKind: PrerequisiteKind<{ readonly iscsi: string }> = {
   ],
   condition({ iscsi }, ports, polling) {
     const initiator = new Initiator(iscsi, ports);
-    const checkOnce = (): Promise<Observation> =>
+    const judge = async (sessions: readonly IscsiSession[], signal: AbortSignal): Promise<Observation> => {
+      const needsLogin = polling.isNegated !== true && !sessions.some(({ isLoggedIn }) => isLoggedIn);
+      const resource = needsLogin ? await findResourceOfTarget(iscsi, ports, signal) : undefined;
+      return resource ? leaveToResource(iscsi, resource) : judgeSessions(iscsi, sessions, initiator);
+    };
+    const checkOnce = (signal: AbortSignal): Promise<Observation> =>
       listSessionsTo(iscsi, ports).then(
-        sessions => judgeSessions(iscsi, sessions, initiator),
+        sessions => judge(sessions, signal),
         createErrorToUnknownHandler('the iSCSI sessions cannot be read'),
       );
     const actions = [(signal: AbortSignal) => initiator.logInAndScan(signal)];
@@ -82,17 +88,22 @@ async function listSessionsTo(wanted: string, { files }: Ports): Promise<IscsiSe
   return sessions.filter(({ target }) => wanted === anyIscsiTarget || isSameIscsiTarget(target, wanted));
 }
 
-function judgeSessions(
+/** Pacemaker would restart this resource if it found a login on a second node. */
+async function findResourceOfTarget(
   wanted: string,
-  sessions: readonly IscsiSession[],
-  { failedLogin, resource }: Initiator,
-): Observation {
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<CibResource | undefined> {
+  if (wanted === anyIscsiTarget) return undefined;
+  return findResourceOfIscsiTarget(wanted, ports.files, () => readResourcesInTime(ports, signal));
+}
+
+function judgeSessions(wanted: string, sessions: readonly IscsiSession[], { failedLogin }: Initiator): Observation {
   const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
   const withDisk = working.find(({ hasDisk }) => hasDisk);
   if (withDisk) return met(`logged in to ${withDisk.target}`);
   if (working[0]) return unmet(`logged in to ${working[0].target}, but it shows no disk`, seeMapping);
   const notLoggedIn = `not logged in to ${describeTarget(wanted)}`;
-  if (resource) return unmet(`${notLoggedIn}: muster leaves that to the cluster resource ${resource.id}`);
   if (failedLogin === undefined) return unmet(notLoggedIn, seeLogin);
 
   const reason = `${notLoggedIn}: ${parseLoginError(failedLogin)}`;
@@ -119,8 +130,6 @@ const iscsiadmTimeoutMs: Milliseconds = 180_000;
 class Initiator {
   /** The last login, if it has failed for a known reason. */
   failedLogin: CommandResult | undefined;
-  /** The resource that owns the target. Pacemaker would restart it if it found a login on a second node. */
-  resource: CibResource | undefined;
   readonly #wanted: string;
   readonly #ports: Ports;
   readonly #runningScans = new Set<string>();
@@ -133,7 +142,7 @@ class Initiator {
   async logInAndScan(signal: AbortSignal): Promise<void> {
     if (await this.#isLoginOfBootQueued()) return;
     signal.throwIfAborted();
-    await withTimeout(Promise.all([this.#logIn(), this.#scan()]), roundTimeoutMs, this.#ports.clock, signal);
+    await withTimeout(Promise.all([this.#logIn(signal), this.#scan()]), roundTimeoutMs, this.#ports.clock, signal);
   }
 
   /**
@@ -145,10 +154,8 @@ class Initiator {
     return states.some(({ job, activeState }) => job?.type === 'start' && activeState === 'inactive');
   }
 
-  async #logIn(): Promise<void> {
-    if (this.#wanted !== anyIscsiTarget)
-      this.resource = await findResourceOfIscsiTarget(this.#wanted, this.#ports.files);
-    if (this.resource) return;
+  async #logIn(signal: AbortSignal): Promise<void> {
+    if (await findResourceOfTarget(this.#wanted, this.#ports, signal)) return;
 
     const logins = await this.#listLoginArguments();
     const results = await Promise.all(logins.map(args => this.#iscsiadm('node', args)));

@@ -6,6 +6,8 @@ import {
   checkPrerequisitesAtNextBoot,
   toPrerequisiteBootCheck,
 } from '../../../../src/advice/next-boot/prerequisites/check-prerequisites.ts';
+import { cibPath } from '../../../../src/cluster/pacemaker/cib.ts';
+import { cib, primitive } from '../../support/cib.ts';
 import { askNode, forecastCode, forecastSetup, summarizeCheck, up, type Setup } from '../support/running-node.ts';
 
 it('does not call a prerequisite lost that is unmet while the cluster is down', async () => {
@@ -14,6 +16,12 @@ it('does not call a prerequisite lost that is unmet while the cluster is down', 
 
 it('has no doubt about a command if an alternative is certain', async () => {
   expect(await forecastCode({ it: 'any: [{ command: [probe] }, { path: / }]', isQuick: true })).toBe('starts');
+});
+
+it('expects no wait for a unit that muster leaves to a resource', async () => {
+  const files = { [cibPath]: cib(primitive('site', 'systemd:a')) };
+  const setup = { it: 'unit: a, start: true', files, units: { 'a.service': {} } };
+  expect(await summarizeCheck(setup, checkPrerequisitesAtNextBoot)).toBe('passed');
 });
 
 const optional = (fields: string): Setup => ({ it: `${fields}, required: false, timeout: 5s` });

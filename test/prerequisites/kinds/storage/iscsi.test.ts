@@ -82,13 +82,13 @@ describe('the login and scan while muster waits', () => {
     expect((await look()).reason).toMatch(/: connection timed out$/);
   });
 
-  it('leaves the target of a resource to the cluster, and says so', async () => {
+  it('leaves the target of a resource to the cluster, and does not wait for it', async () => {
     const { world, act, look } = setUp(sanTarget);
     await world.files.remove('/etc/iscsi/nodes');
     world.files.put(cibPath, { text: cib(primitive('login', 'ocf:heartbeat:iscsi', { target: sanTarget })) });
     await act();
     expect(world.commands.calls).toEqual([]);
-    expect((await look()).reason).toMatch(/: muster leaves that to the cluster resource login$/);
+    expect(await look()).toMatchObject({ status: 'met', reason: expect.stringContaining('cluster resource login') });
   });
 
   it('scans no session whose LUNs another program chooses', async () => {

@@ -38,7 +38,7 @@ describe('a service that runs on demand', () => {
   test('is left to Pacemaker if it is a resource', async () => {
     const node = await bootWith();
     node.world.host.files.put(cibPath, { text: cib(primitive('virt', 'systemd:virt')) });
-    expect((await node.run('up')).code).toBe(124);
+    expect((await node.run('up')).code).toBe(0);
     expect(requestsOf(node)).toEqual([]);
   });
 

@@ -81,17 +81,17 @@ const storeResource = `<primitive id="site" class="systemd" type="store"><meta_a
 const becomesResource: Life = {
   title: 'with a unit that has start: true, and becomes a resource',
   suites: debian11To13,
-  config: 'version: 1\nprerequisites:\n  store: { unit: store, start: true, required: false, timeout: 3s }\n',
+  config: 'version: 1\nprerequisites:\n  store: { unit: store, start: true }\n',
   files: unitFiles({ 'store.service': oneshot({}) }),
   events: [
     {
-      title: 'muster warns, and the next boot leaves the unit to the cluster',
+      title: 'muster warns, and the next boot neither starts the unit nor waits for it',
       steps: [
         boot,
         waitFor('pacemaker.service'),
         until(`cibadmin --create --scope resources --xml-text '${storeResource}'`),
         until('grep -q site-role /var/lib/pacemaker/cib/cib.xml'),
-        withMuster('muster check 2>&1 | tr -s " \\n" " " | grep "which muster leaves to the cluster resource site"'),
+        withMuster('muster check 2>&1 | tr -s " \\n" " " | grep "muster leaves it to the cluster resource site"'),
         boot,
       ],
       wanted: 'up',
