@@ -1,8 +1,8 @@
 /** units/muster-guard itself, as a shell runs it: killed at each command, and with the power gone at each. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   createVolatileFolder,
   type FolderContent,
@@ -46,6 +46,19 @@ it('notes the boot that finds a crash, until an orderly stop', () => {
   node.run('clean');
   node.run('running');
   expect(existsSync(crashes)).toBe(false);
+});
+
+it('does not wait for a sync that no signal ends', () => {
+  const node = machine(stopped);
+  const [began, released] = [join(node.ownStop, '../began'), join(node.ownStop, '../released')];
+  spawnSync('mkfifo', [began, released]);
+  // Opened for both reading and writing, the pipe blocks `sync` until this test closes it.
+  const holder = openSync(released, 'r+');
+  onTestFinished(() => closeSync(holder));
+  node.replace('sync', `trap '' TERM; exec <'${released}' >/dev/null 2>&1; echo >'${began}'; exec cat`);
+  node.replace('timeout', `shift; "$@" & read -r _ <'${began}'; kill $!; wait $!`);
+  expect([node.run('running'), node.content()]).toEqual([0, { running: 'run-2\n' }]);
+  expect(node.said).toContain('the rejoin guard cannot write');
 });
 
 it.each([

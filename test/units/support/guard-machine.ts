@@ -23,6 +23,8 @@ export interface Machine {
   calls(): Call[];
   content(): FolderContent;
   states(unit: string, text: string): void;
+  /** Puts a shell script in the place of a program. */
+  replace(name: string, script: string): void;
   readonly said: string;
 }
 
@@ -57,10 +59,10 @@ ${real}
     );
     chmodSync(path, 0o755);
   }
-  // The real one would be the parent that a stand-in kills.
-  writeFileSync(join(programs, 'timeout'), '#!/bin/sh\n[ "$FAILS" != timeout ] || exit 137\nshift 3\nexec "$@"\n', {
-    mode: 0o755,
-  });
+  const replace = (name: string, script: string) =>
+    writeFileSync(join(programs, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  // The real one and its shell would be the parent that a stand-in kills.
+  replace('timeout', '[ "$FAILS" != timeout ] || exit 124\nshift 5\nexec "$@"');
   const contentOf = (path: string) =>
     Object.fromEntries(
       readdirSync(path)
@@ -71,6 +73,7 @@ ${real}
   return {
     folder,
     ownStop,
+    replace,
     get said() {
       return said;
     },
