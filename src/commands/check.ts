@@ -1,6 +1,7 @@
 import { createNodeFacts } from '../advice/checks/node-facts.ts';
 import { findPrerequisiteProblems } from '../advice/checks/run.ts';
-import type { Prerequisite } from '../config/config.ts';
+import type { Config, Prerequisite } from '../config/config.ts';
+import { getConditionOptions } from '../config/deferred-prerequisites.ts';
 import { exitStatus } from '../lib/messages/exit-status.ts';
 import { toOptionalHintField } from '../prerequisites/condition.ts';
 import { createCondition, describeConditionSpec } from '../prerequisites/spec.ts';
@@ -21,7 +22,7 @@ export function runCheckCommand(context: CommandContext, typedNames: readonly st
     const [prerequisites, findings] = await context.withReadOnlyPorts(async ports => {
       const { config, chosen } = await reading;
       const names = chosen.map(({ name }) => name);
-      const checks = Promise.all(chosen.map(prerequisite => checkOnce(prerequisite, ports, signal)));
+      const checks = Promise.all(chosen.map(prerequisite => checkOnce(prerequisite, config, ports, signal)));
       return Promise.all([
         checks,
         findPrerequisiteProblems(names, createNodeFacts(config, ports, { signal }), { ...ports, signal }),
@@ -51,12 +52,14 @@ function selectPrerequisites(all: readonly Prerequisite[], names: readonly strin
 
 async function checkOnce(
   prerequisite: Prerequisite,
+  config: Config,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<PrerequisiteCheckResult> {
-  const { name, implicit, spec, polling, required } = prerequisite;
+  const { name, implicit, spec, required } = prerequisite;
   const description = implicit ? '' : (prerequisite.description ?? '');
-  const { status, reason, hint } = await createCondition(spec, polling, ports).check(signal);
+  const condition = createCondition(spec, getConditionOptions(prerequisite, config), ports);
+  const { status, reason, hint } = await condition.check(signal);
   return {
     name,
     kind: spec.kind,

@@ -4,7 +4,8 @@
  * runs no pacemaker may be fenced.
  */
 import { listServicesAfterDaemons } from '../cluster/unit-names.ts';
-import type { Config } from './config.ts';
+import type { ConditionOptions } from '../prerequisites/condition.ts';
+import type { Config, Prerequisite } from './config.ts';
 
 /**
  * Returns the prerequisites that need not delay corosync, each with the services after pacemaker that require it. A
@@ -31,4 +32,8 @@ export function findDeferredPrerequisites(
 
   const deferred = [...afterByName.keys()].filter(name => !awaitedBeforeCorosync.has(name));
   return new Map(deferred.map(name => [name, listServicesRequiring(name)]));
+}
+
+export function getConditionOptions({ name, polling }: Prerequisite, config: Config): ConditionOptions {
+  return { ...polling, isDeferred: () => findDeferredPrerequisites(config).has(name) };
 }

@@ -175,6 +175,8 @@ export interface ConditionOptions extends PollingSchedule {
    * boot.
    */
   readonly startsAgain?: boolean;
+  /** Returns true if only services after pacemaker wait for the condition. */
+  readonly isDeferred?: () => boolean;
   /** True inside `not:`. */
   readonly isNegated?: boolean;
   /** It is unset if muster checks only once, as in `muster check`. */

@@ -37,6 +37,8 @@ export async function checkCircularWaitsOnResources(node: NodeFacts): Promise<Fi
     const needsEach = needed && (spec.kind === 'all' || parts.length === 1);
     if (parts.length > 0) return flatMapAsync(parts, part => findCircularWaits(name, part, needsEach));
 
+    // A service after pacemaker may well wait for the login of a resource.
+    if (behind.has(name) && spec.kind === 'iscsi') return [];
     const owner = await findResourceForbiddingStart(spec, node);
     if (owner) return describeRefusedStart(name, spec, owner);
     if (behind.has(name)) return [];
@@ -66,7 +68,7 @@ export async function checkCircularWaitsOnResources(node: NodeFacts): Promise<Fi
 }
 
 function describeRefusedStart(name: string, spec: ConditionSpec, { id, agent }: CibResource): Finding[] {
-  const message = `prerequisite ${name} does not wait for ${mainSetting(spec)}. muster leaves it to the cluster resource ${id} (${agent}), which may run on another node`;
+  const message = `prerequisite ${name} names ${mainSetting(spec)}, which muster leaves to the cluster resource ${id} (${agent}), because that may run on another node`;
   const remedy = `remove ${name} from the file, or wait for what the resource itself needs`;
   return [{ code: 'circular', prerequisite: name, severity: 'warning', message, remedy }];
 }

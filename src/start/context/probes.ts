@@ -4,6 +4,7 @@
  */
 import { queryCrmMon, queryLocalNodeName } from '../../cluster/pacemaker/crm-mon.ts';
 import type { Config, Prerequisite, Service } from '../../config/config.ts';
+import { getConditionOptions } from '../../config/deferred-prerequisites.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Condition, ConditionOptions } from '../../prerequisites/condition.ts';
 import { createCondition, type ConditionSpec } from '../../prerequisites/spec.ts';
@@ -69,11 +70,13 @@ export function selectReadinessCheck(
 /** Checks the prerequisites once, in parallel, and describes the required ones that are not met. */
 export async function findUnmetRequiredPrerequisites(
   prerequisites: readonly Prerequisite[],
+  config: Config,
   probes: RunProbes,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const checks = prerequisites.map(async ({ name, spec, polling, required }) => {
-    const { status, reason } = await probes.condition(spec, polling).check(signal);
+  const checks = prerequisites.map(async prerequisite => {
+    const { name, spec, required } = prerequisite;
+    const { status, reason } = await probes.condition(spec, getConditionOptions(prerequisite, config)).check(signal);
     return required && status !== 'met' ? [`${name} (${reason})`] : [];
   });
   return (await Promise.all(checks)).flat();

@@ -343,7 +343,7 @@ export async function startClusterIndependentServices(context: RunContext, first
 
     const names = requires.filter(name => !progress.skippedPrerequisites.has(name));
     const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));
-    const unmet = await findUnmetRequiredPrerequisites(needed, probes, stop.signal);
+    const unmet = await findUnmetRequiredPrerequisites(needed, config, probes, stop.signal);
     const detail = formatLabelledList('not started without what it requires:', unmet);
     if (detail) {
       progress.handled.add(unit);

@@ -136,7 +136,7 @@ export function findPrerequisitesBlockingRestart(
   const awaited = config.prerequisites.filter(({ name }) => !behind.has(name) && !without.includes(name));
   // An optional prerequisite without a timeout would keep the node out until the deadline.
   const blocking = awaited.map(entry => ({ ...entry, required: entry.required || entry.timeout === undefined }));
-  return findUnmetRequiredPrerequisites(blocking, createRunProbes(ports), signal);
+  return findUnmetRequiredPrerequisites(blocking, config, createRunProbes(ports), signal);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Watches one prerequisite, keeps its latest observation for decide-wait.ts, and reports changes as events. */
 import type { Prerequisite } from '../../config/config.ts';
+import { getConditionOptions } from '../../config/deferred-prerequisites.ts';
 import { ignoreAbort, untilAborted } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import {
@@ -72,7 +73,7 @@ export class PrerequisiteWatcher {
     this.name = prerequisite.name;
     this.prerequisite = prerequisite;
     this.#context = context;
-    const { spec, polling, required } = prerequisite;
+    const { spec, required } = prerequisite;
     // At boot, muster starts a prerequisite's failed unit again, so the check reports it as unmet instead of `broken`.
     // An optional prerequisite that combines several checks still becomes `broken`, so that muster stops waiting for
     // it.
@@ -85,7 +86,8 @@ export class PrerequisiteWatcher {
       forgetFinish: unit => context.progress.earlierRuns.forget('ran', unit),
       mayTryCorosync: () => !context.dryRun && getClusterStackState(context) === 'down',
     };
-    this.#condition = context.probes.condition(spec, { ...polling, startsAgain, run });
+    const options = { ...getConditionOptions(prerequisite, context.config), startsAgain, run };
+    this.#condition = context.probes.condition(spec, options);
   }
 
   get isSkipped(): boolean {

@@ -12,9 +12,17 @@ const target = 'iqn.2004-01.com.example:san';
 const loginResource = primitive('site', 'ocf:heartbeat:iscsi', { target });
 const leftToSite = 'to the cluster resource site, which may run on another node';
 
-async function runWith(fields: string, cibText: string | typeof hangs, verb = 'up') {
-  const file = `version: 1\ndeadline: 30s\nprerequisites: { it: { ${fields} } }\n`;
-  const testNode = node({ file, units: [web, { name: 'srv-data.mount' }] });
+const units: VirtualUnit[] = [
+  web,
+  { name: 'app.service' },
+  { name: 'srv-data.mount' },
+  { name: 'box.service', triggeredBy: ['box.socket'] },
+  { name: 'box.socket' },
+];
+
+async function runWith(fields: string, cibText: string | typeof hangs, { verb = 'up', services = '' } = {}) {
+  const file = `version: 1\ndeadline: 30s\nprerequisites: { it: { ${fields} } }\n${services}\n`;
+  const testNode = node({ file, units });
   const { files } = testNode.world.host;
   const read = files.read.bind(files);
   if (cibText === hangs)
@@ -33,6 +41,12 @@ test.each([
     'unit: srv-data.mount, start: true',
     primitive('site', 'ocf:heartbeat:Filesystem', { directory: '/srv/data/' }),
   ],
+  [
+    'a mount that has left /etc/fstab',
+    'unit: srv-gone.mount, start: true',
+    primitive('site', 'ocf:heartbeat:Filesystem', { directory: '/srv/gone' }),
+  ],
+  ['a service whose socket is down', 'unit: box', primitive('site', 'systemd:box')],
   ['an iSCSI target', `iscsi: "${target}"`, loginResource],
 ])('muster starts the cluster without %s, and warns', async (_, fields, resource) => {
   const { code, text, requests } = await runWith(fields, cib(resource));
@@ -47,13 +61,23 @@ test.each([
   expect((await runWith(fields, cib(webResource))).requests).toEqual(['start pcsd']);
 });
 
+test.each([
+  ['unit: web, start: true', webResource],
+  [`iscsi: "${target}"`, loginResource],
+])('a service after pacemaker waits for `%s`, and the check agrees', async (fields, resource) => {
+  const services = 'services: [corosync, pacemaker, { unit: app, requires: [it] }]';
+  const run = await runWith(fields, cib(resource), { services });
+  expect([run.requests, run.text]).toEqual([['start pacemaker'], expect.stringContaining(leftToSite)]);
+  expect((await runWith(fields, cib(resource), { services, verb: 'check' })).code).toBe(1);
+});
+
 test('`not` sees that the target of a resource has no login', async () => {
   expect((await runWith(`not: { iscsi: "${target}" }`, cib(loginResource))).code).toBe(0);
 });
 
 test.each(['unit: web, start: true', `iscsi: "${target}"`])('a dry run promises no start for `%s`', async fields => {
   const resource = fields.startsWith('unit') ? webResource : loginResource;
-  const { code, text } = await runWith(fields, cib(resource), 'up --dry-run');
+  const { code, text } = await runWith(fields, cib(resource), { verb: 'up --dry-run' });
   expect([code, text]).toEqual([0, expect.stringContaining(leftToSite)]);
   expect(text).not.toContain('would be started by muster');
 });

@@ -8,7 +8,7 @@ const { signal } = new AbortController();
 
 test('only required prerequisites are listed as unmet', async () => {
   const { prerequisites } = configOf({ needs: { san: event('lost'), nas: event('lost', { required: false }) } });
-  expect(await findUnmetRequiredPrerequisites(prerequisites, contextOf().probes, signal)).toEqual([
+  expect(await findUnmetRequiredPrerequisites(prerequisites, contextOf().config, contextOf().probes, signal)).toEqual([
     expect.stringMatching(/^san /),
   ]);
 });

@@ -1,6 +1,7 @@
 /** Predicts whether a block device is there again after a boot. */
 import { basename } from 'node:path';
 import {
+  findResourceOfIscsiTarget,
   iscsiNodeRecordFolders,
   readConfiguredIscsiTargets,
   readIscsiSessions,
@@ -10,7 +11,9 @@ import {
 } from '../../../cluster/storage/iscsi.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import { anyIscsiTarget } from '../../../prerequisites/kinds/storage/iscsi.ts';
+import { readResourcesInTime } from '../../../prerequisites/shared/left-to-resource.ts';
 import {
+  appendRemovalAdvice,
   combineForecasts,
   etcSystemdUnitFolder,
   forecastFromLastBoot,
@@ -103,6 +106,13 @@ function readCachedIscsiRecords(node: PrerequisiteForecastContext): Promise<Iscs
 
 /** Predicts whether the boot logs in to a target that this node uses now. */
 async function forecastLogin(target: string, node: PrerequisiteForecastContext): Promise<PrerequisiteForecast> {
+  const readResources = () => node.cached('resources', () => readResourcesInTime(node.ports, node.signal));
+  const owner = await findResourceOfIscsiTarget(target, node.ports.files, readResources);
+  if (owner) {
+    const reason = `only the cluster resource ${owner.id} logs in to ${target}`;
+    return lostAfterReboot('circular', reason, appendRemovalAdvice('wait for the port of the portal instead', node));
+  }
+
   const record = (await readCachedIscsiRecords(node)).find(({ name }) => name.toLowerCase() === target.toLowerCase());
   const isAutomatic = record !== undefined && record.hosts.length > 0;
   if (record && node.iscsiLogins.has(target.toLowerCase())) return metAfterReboot;

@@ -5,6 +5,7 @@ import { isFileSystemFull } from '../../../advice/node/disk-space.ts';
 import { wouldActivateService } from '../../../advice/node/listening-sockets.ts';
 import { corosync } from '../../../cluster/unit-names.ts';
 import type { Config, Prerequisite } from '../../../config/config.ts';
+import { getConditionOptions } from '../../../config/deferred-prerequisites.ts';
 import { configDefaults } from '../../../config/fields-and-defaults.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
@@ -60,7 +61,8 @@ async function recheckPrerequisite(
     return { isResolved: true, fact: 'corosync runs now' };
   if (await wouldActivateService(current.spec, ports, signal)) return judgeWithoutConnecting(current);
 
-  const { status, reason, hint } = await createCondition(current.spec, current.polling, ports).check(signal);
+  const condition = createCondition(current.spec, getConditionOptions(current, config), ports);
+  const { status, reason, hint } = await condition.check(signal);
   if (status === 'met') return { isResolved: true, fact: `${name} is met now` };
   return { isResolved: false, fact: reason === missed.detail ? '' : `${name} is not met: ${reason}`, hint };
 }

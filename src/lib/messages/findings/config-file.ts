@@ -4,7 +4,7 @@ import { defineErrorFinding, defineFinding, defineNoteFinding, defineWarningFind
 export const configFileFindings = {
   circular: defineFinding(
     { error: '', warning: 'if the prerequisite is optional, or a boot may still meet it' },
-    'A prerequisite waits for something that only the cluster starts, such as a file system or an address of a resource. corosync waits for the prerequisite, so both wait until the deadline. With `start: true` or `iscsi`, muster leaves the start to the resource and does not wait.',
+    'A prerequisite waits for something that only the cluster starts, such as a file system or an address of a resource. corosync waits for the prerequisite, so both wait until the deadline. With `start: true` or `iscsi`, muster leaves the start to the resource, and the cluster does not wait.',
     'Wait for what lies under the resource: the device of the file system, the link of the address, or the server of the data. To wait for the pcsd of this node, enable pcsd.service.',
   ),
   deadlock: defineFinding(

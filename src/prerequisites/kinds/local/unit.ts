@@ -39,7 +39,7 @@ import {
   defineTextField,
   unitNameSchemaPattern,
 } from '../../shared/fields.ts';
-import { findResourceOfUnit, leaveToResource } from '../../shared/left-to-resource.ts';
+import { withResourceRules } from '../../shared/left-to-resource.ts';
 import { hasFinished, withForgottenFinish } from '../../shared/unit/finished-service.ts';
 import { judgeIdleServiceAndRecordStop } from '../../shared/unit/idle-service.ts';
 import { checkUptimeAfterCrash, mayServiceHaveCrashed } from '../../shared/unit/restarted-service.ts';
@@ -95,12 +95,14 @@ export const unitKind = defineEventDrivenKind({
     const startSuffix = start === true ? ', started by muster' : '';
     return `unit ${unit}${stateSuffix}${startSuffix}`;
   },
-  condition({ unit, state, start }, ports, { startsAgain, isNegated, run }) {
+  condition({ unit, state, start }, ports, options) {
+    const { startsAgain, isNegated, run } = options;
     // Under `not:`, a service that is idle must not count, and one that has just restarted must.
     const isInOperation = state === 'active' && isNegated !== true;
     const conditionWith = (rules: UnitConditionRules): Condition => {
       const extended = isInOperation ? withServiceRules(rules, ports, run) : rules;
-      return createUnitCondition(unit, isNegated ? extended : withResources(extended, start === true, ports), ports);
+      if (isNegated === true) return createUnitCondition(unit, extended, ports);
+      return createUnitCondition(unit, withResourceRules(extended, start === true, ports, options), ports);
     };
     const createRules = (isStartPending = false): UnitConditionRules => {
       const rules = createUnitRules(state, isStartPending);
@@ -132,20 +134,6 @@ function withServiceRules(rules: UnitConditionRules, ports: Ports, run: WaitingR
       const observation = await rules.byDetails(details, context);
       if (observation.status !== 'unmet') return observation;
       return (await judgeIdleServiceAndRecordStop(details, context, ports, run)) ?? observation;
-    },
-  };
-}
-
-/** Lets a unit pass that muster would start, if it were not a resource of the cluster. */
-function withResources(rules: UnitConditionRules, hasStart: boolean, ports: Ports): UnitConditionRules {
-  return {
-    ...rules,
-    async byDetails(details, context) {
-      const observation = await rules.byDetails(details, context);
-      const wouldStart = hasStart ? observation.status !== 'met' : observation.reasonCode === 'awaits-client';
-      if (!wouldStart) return observation;
-      const resource = await findResourceOfUnit(details, ports, context.signal);
-      return resource ? leaveToResource(details.name, resource) : observation;
     },
   };
 }

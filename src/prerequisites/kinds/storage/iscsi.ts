@@ -67,7 +67,7 @@ export const iscsiKind: PrerequisiteKind<{ readonly iscsi: string }> = {
     const judge = async (sessions: readonly IscsiSession[], signal: AbortSignal): Promise<Observation> => {
       const needsLogin = polling.isNegated !== true && !sessions.some(({ isLoggedIn }) => isLoggedIn);
       const resource = needsLogin ? await findResourceOfTarget(iscsi, ports, signal) : undefined;
-      return resource ? leaveToResource(iscsi, resource) : judgeSessions(iscsi, sessions, initiator);
+      return resource ? leaveToResource(iscsi, resource, polling) : judgeSessions(iscsi, sessions, initiator);
     };
     const checkOnce = (signal: AbortSignal): Promise<Observation> =>
       listSessionsTo(iscsi, ports).then(

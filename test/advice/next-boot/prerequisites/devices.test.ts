@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { buildIscsiAutoLoginRemedy } from '../../../../src/advice/next-boot/prerequisites/devices.ts';
+import { cibPath } from '../../../../src/cluster/pacemaker/cib.ts';
+import { cib, primitive } from '../../support/cib.ts';
 import { forecastCode, mergeSetups, type Setup } from '../support/running-node.ts';
 
 const usual: Setup = { it: 'device: /dev/mapper/lun' };
@@ -54,7 +56,12 @@ const withLogin = (login: string): Setup => ({
   file: `prerequisites: { lun: { device: /dev/mapper/lun }, login: { iscsi: "${login}", required: false } }`,
 });
 
+const loginOfResource = mergeSetups(overIscsi('manual'), {
+  files: { [cibPath]: cib(primitive('login', 'ocf:heartbeat:iscsi', { target })) },
+});
+
 it.each<[string, string, Setup]>([
+  ['a login that has become a resource', 'circular', { ...loginOfResource, ...withLogin(target), lastBoot: 'met' }],
   ['an automatic login', 'starts', overIscsi('automatic')],
   ['an automatic login on RHEL', 'starts', overIscsi('automatic', ['iscsi-starter.service'])],
   ['a manual login', 'login-not-at-boot', overIscsi('manual')],

@@ -91,7 +91,7 @@ const becomesResource: Life = {
         waitFor('pacemaker.service'),
         until(`cibadmin --create --scope resources --xml-text '${storeResource}'`),
         until('grep -q site-role /var/lib/pacemaker/cib/cib.xml'),
-        withMuster('muster check 2>&1 | tr -s " \\n" " " | grep "muster leaves it to the cluster resource site"'),
+        withMuster('muster check 2>&1 | tr -s " \\n" " " | grep "which muster leaves to the cluster resource site"'),
         boot,
       ],
       wanted: 'up',
