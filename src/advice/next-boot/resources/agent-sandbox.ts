@@ -26,8 +26,8 @@ cat >/run/bin/su <<'END'
 while [ "$1" != -c ]; do shift || exit 1; done
 exec sh -c "$2"
 END
-chmod 755 /run/bin/id /run/bin/su
-ln -s /bin/true /run/bin/chown`;
+echo '#!/bin/sh' >/run/bin/chown
+chmod 755 /run/bin/id /run/bin/su /run/bin/chown`;
 
 const asNobody = [
   'setpriv --reuid=65534 --regid=65534 --clear-groups --no-new-privs',

@@ -124,7 +124,8 @@ export async function runFileTool(
     encoding: 'latin1',
   } as const;
   // `timeout` ends the tool even if muster is killed, as by a monitoring agent at its own timeout.
-  const limited = ['timeout', '--signal=KILL', `${(2 * timeout) / 1000}`, ...argv];
+  // It sends SIGTERM first, because the one of Rust coreutils cannot send SIGKILL to the tool's children.
+  const limited = ['timeout', '--kill-after=1', `${(2 * timeout) / 1000}`, ...argv];
   const running = logProgramRun(argv, () => runUnlessStuck(runDirectly, limited, options), describeProgramExit);
   fileTools.set(abort, running);
   return running.finally(() => fileTools.delete(abort));
