@@ -11,41 +11,72 @@ why_held() {
   done
 }
 
-# Prints a file of the rejoin guard without its blanks, or nothing if it is missing. Fails if the disk hangs or has an error.
-read_guard() { # NAME
+# Prints the output and the errors of a command. Fails if that fails, or if its disk hangs.
+ask_disk() { # COMMAND...
+  # No signal ends a command that hangs on a disk. So it is not the child of timeout, and it gets a pipe of its own.
   # shellcheck disable=SC2016
-  timeout 20 sh -c '[ ! -e "$1" ] || tr -d " \n" <"$1"' sh "$guard/$1" 2>/dev/null
+  LC_ALL=C timeout 20 sh -c 'answer=$("$@" 2>&1); status=$?; printf %s "$answer"; exit "$status"' sh "$@"
+}
+
+# Sets `content` to a file of the rejoin guard without its blanks, or to `missing`. Fails if the file cannot be read.
+read_guard() { # NAME
+  if content=$(ask_disk cat "$guard/$1"); then
+    content=$(printf %s "$content" | tr -d ' \n')
+    return
+  fi
+  # `[ -e ]` would take an error of the disk for a missing file.
+  case $content in *'No such file'*) content=missing ;; *) return 1 ;; esac
 }
 
 # Sets `record`, `mark` (running, clean or empty) and `run`, which is how muster's record begins the id of that mark.
 # src/start/rejoin/crash-records.ts decides a hold from the same files.
 read_marks() {
-  record=$(read_guard record.json) || return 1
-  case $record in '' | '{'*'"muster.guard/1"'*'}') ;; *) return 1 ;; esac
+  read_guard record.json || return 1
+  record=$content
+  case $record in missing | '{'*'"muster.guard/1"'*'}') ;; *) return 1 ;; esac
   crash_file=running
   # A failed start can leave the guard active, and its own mark proves no crash.
   if is_active muster-guard.service && ! has_job muster-guard.service; then crash_file=running.earlier; fi
   for mark_file in $crash_file clean; do
-    id=$(read_guard "$mark_file") || return 1
-    [ -e "$guard/$mark_file" ] || continue
+    read_guard "$mark_file" || return 1
+    [ "$content" != missing ] || continue
     mark=${mark_file%.earlier}
     # On a full disk the mark is empty, and its time is the id.
-    if [ -n "$id" ]; then run="\"$id\""; else run=$(date -u -r "$guard/$mark_file" '+"%FT%T'); fi
-    return 0
+    if [ -n "$content" ]; then run="\"$content\""; else run=$(ask_disk date -u -r "$guard/$mark_file" '+"%FT%T'); fi
+    return
   done
   mark='' run=null
 }
 
+# A failed attempt of corosync leaves the mark of a crash. That must not undo muster's decision to start this node.
+is_admitted() {
+  grep -qsx 'admitted corosync.service' "$folder/results" || return 1
+  [ "$(property corosync.service ActiveEnterTimestampMonotonic)" = 0 ]
+}
+
 has_crashed() {
+  if is_admitted; then return 1; fi
   # Marks that cannot be read count as a crash, as they do for muster.
   read_marks || return 0
   [ "$mark" = running ] && ! record_has "\"released\":$run" && ! is_released_once
 }
 
 is_in_fence_loop() {
+  if is_admitted; then return 1; fi
   read_marks && record_has '"tooMany":true' && ! is_released_once || return 1
-  # An orderly stop that muster has not seen yet ends the loop.
-  [ "$mark" != clean ] || record_has "\"seen\":{\"run\":$run,\"end\":\"clean\""
+  if [ -z "$mark" ] || has_muster_seen_mark; then return 0; fi
+  # Somebody has started the held node. An orderly stop then ends the loop, and so does the time of `within`.
+  [ "$mark" = running ] && ! is_mark_too_old
+}
+
+has_muster_seen_mark() {
+  record_has "\"seen\":{\"run\":$run" && record_has "\"end\":\"$mark\""
+}
+
+# The drop-in sets MUSTER_WITHIN in seconds.
+is_mark_too_old() {
+  [ -n "${MUSTER_WITHIN:-}" ] && marked_at=$(ask_disk date -r "$guard/$mark_file" +%s) || return 1
+  [ "$(($(date +%s) - marked_at))" -gt "$MUSTER_WITHIN" ]
 }
 
 is_released_once() {

@@ -84,6 +84,7 @@ export function generateDropInsOffline(
     ...(rejoin.maxUncleanBoots === undefined ? [] : ['loop']),
   ];
   const holding = holds.length > 0 ? [`"MUSTER_HOLDS=${holds.join(' ')}"`] : [];
+  const within = rejoin.within === undefined ? [] : [`MUSTER_WITHIN=${Math.ceil(rejoin.within / 1000)}`];
   const isCorosyncAlone = findLastClusterDaemon(services.map(({ unit }) => unit)) === corosync;
   const cluster = isCorosyncAlone ? [`MUSTER_CLUSTER=${corosync}`] : [];
 
@@ -91,7 +92,7 @@ export function generateDropInsOffline(
     {
       unit: fallbackUnit,
       what: 'what the fallback has to know of the file',
-      lines: renderSection('Service', 'Environment', [...holding, ...cluster]),
+      lines: renderSection('Service', 'Environment', [...holding, ...within, ...cluster]),
     },
     {
       unit: unparkUnit,

@@ -1,5 +1,5 @@
 units/muster-fallback/holds.sh:
-  test: test/units/muster-fallback/contract.test.ts
+  test: test/units/muster-fallback/holds.test.ts
   shell-release-ignored:
     means: a node that was released after a crash stays down if muster cannot run
     code: '! record_has "\"released\":$run" &&'

@@ -15,23 +15,15 @@ import {
 } from '../../../src/start/gate/parking/parked-list.ts';
 import { unparkTimeoutMs } from '../../../src/start/gate/parking/pending-starts.ts';
 import { writeBootWaitRecord } from '../../../src/start/gate/wait-record.ts';
-import {
-  createRejoinGuard,
-  rejoinGuardFolder,
-  rejoinGuardUnit,
-  type RejoinGuard,
-} from '../../../src/start/rejoin/crash-records.ts';
 import type { HeartbeatStatus } from '../../../src/system/heartbeat-file.ts';
 import { acquireLock } from '../../../src/system/host/lock.ts';
 import { musterRunFolder, startRequestedTarget, unparkUnit } from '../../../src/system/muster-units.ts';
 import type { Ports } from '../../../src/system/ports.ts';
-import { config } from '../../advice/support/node.ts';
 import { boot } from '../../start/gate/support/boot.ts';
-import type { Machine, Run } from './support/machine.ts';
+import type { Run } from './support/machine.ts';
 import { configure, filesOf, portsOf } from './support/muster-side.ts';
 import {
   active,
-  bootId,
   clusterRuns,
   daemons,
   ended,
@@ -49,78 +41,6 @@ import {
   queued,
   waitingNode,
 } from './support/scenes.ts';
-
-describe('muster and the fallback decide a hold alike', () => {
-  const hold = 'rejoin: { afterUncleanShutdown: hold }';
-  const limit = 'rejoin: { maxUncleanBoots: 1 }';
-  const both = 'rejoin: { afterUncleanShutdown: hold, maxUncleanBoots: 1 }';
-  const loop = 'crash, boot, muster, crash, boot, muster';
-
-  /** Plays the events of a history, and returns true if muster then holds the node. Only units/muster-guard writes marks. */
-  async function isHeldAfter(node: Machine, file: string, history: string): Promise<boolean> {
-    let [thisBoot, run] = [bootId, 0];
-    const unit = { isLeftUp: false };
-    const clock = { wallTime: (): Date => new Date(0) };
-    const guard = (): RejoinGuard =>
-      createRejoinGuard({ files: filesOf(node), clock, bootId: thisBoot, rejoin: config(file).rejoin });
-    const mark = (name: string, text = `run-${++run}\n`): void => {
-      for (const old of ['running', 'clean']) node.remove(`${rejoinGuardFolder}/${old}`);
-      node.write(`${rejoinGuardFolder}/${name}`, text);
-    };
-    const events: Readonly<Record<string, () => unknown>> = {
-      boot: () => node.write('/proc/sys/kernel/random/boot_id', `${(thisBoot += '1')}\n`),
-      muster: () => guard().decideAndRecordWait(unit),
-      'failed start': () => {
-        const crash = node.read(`${rejoinGuardFolder}/running`);
-        if (crash !== undefined) node.write(`${rejoinGuardFolder}/running.earlier`, crash);
-        mark('running');
-        node.set(rejoinGuardUnit, active);
-        unit.isLeftUp = true;
-      },
-      crash: () => mark('running'),
-      'crash on a full disk': () => mark('running', ''),
-      'orderly stop': () => mark('clean'),
-      'damaged record': () => node.write(`${rejoinGuardFolder}/record.json`, '{'),
-      release: () => guard().release(false, unit),
-      'release --once': () => guard().release(true, unit),
-    };
-    for (const name of history.split(', ')) await (events[name] ?? expect.unreachable(name))();
-    return (await guard().previewDecision(unit)).held !== undefined;
-  }
-
-  test.each<[string, string, boolean]>([
-    ['fallback: start', 'crash, boot', false],
-    [both, 'boot', false],
-    [hold, 'orderly stop, boot, muster', false],
-    [hold, 'crash, boot', true],
-    [hold, 'crash on a full disk, boot, muster', true],
-    [hold, 'crash, boot, muster, release', false],
-    [hold, 'crash, boot, release, crash, boot', true],
-    [hold, 'crash, boot, release, damaged record', true],
-    [hold, 'crash, boot, release --once', false],
-    [hold, 'crash, boot, release --once, boot', true],
-    [limit, 'crash, boot, muster', false],
-    [limit, loop, true],
-    [limit, `${loop}, release`, false],
-    [limit, `${loop}, release --once`, false],
-    [limit, `${loop}, release --once, crash, boot`, true],
-    [hold, 'crash, boot, release --once, crash', true],
-    [hold, 'crash on a full disk, boot, release', false],
-    [hold, 'orderly stop, boot, damaged record', true],
-    [limit, `${loop}, release --once, orderly stop, boot`, false],
-    [both, 'muster, boot, muster, boot, muster', true],
-    [hold, 'orderly stop, boot, failed start', false],
-    [hold, 'crash, boot, failed start', true],
-    [hold, 'crash, boot, release, failed start', false],
-    [hold, 'crash, boot, failed start, release --once', false],
-    [limit, 'crash, boot, muster, failed start, muster', false],
-  ])('%s after %s: %s', async (file, history, isHeld) => {
-    const node = parkedNode();
-    configure(node, file);
-    expect(await isHeldAfter(node, file, history)).toBe(isHeld);
-    expect(fallBack(node)).toMatchObject({ status: 1, started: isHeld ? [] : daemons });
-  });
-});
 
 describe('the drop-ins', () => {
   test('pass fallback: hold to the script', () => {
