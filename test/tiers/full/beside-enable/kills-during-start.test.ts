@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { endsHeld, endsReady, onBoth, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { breakMuster, repairMuster } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
   boot,
   bootAndPark,
@@ -104,6 +105,12 @@ compareBesideEnable([
         steps: [boot, isIn('corosync', 'failed'), restartAndGoOn, withEnable('start', 'pacemaker')],
         wanted: 'up',
         checks: [endsReady],
+      },
+      {
+        title: 'nor does the fallback, if muster cannot run again',
+        steps: [boot, isIn('corosync', 'failed'), breakMuster, withEnable('start', 'pacemaker'), repairMuster],
+        wanted: 'up',
+        fallsBack: true,
       },
     ],
   },

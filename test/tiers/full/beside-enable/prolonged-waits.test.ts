@@ -1,0 +1,53 @@
+/** The cluster must not wait for a prerequisite longer than the file or the administrator has asked. */
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import {
+  bootWithoutSan,
+  defaultConfig,
+  onDummies,
+  sanReturns,
+  waitFor,
+  withMuster,
+} from '../../lab/support/beside-enable/life.ts';
+import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
+import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const untilLogged = (text: string): string => until(`journalctl --boot --unit muster | grep -q '${text}'`);
+
+compareBesideEnable([
+  {
+    ...onDummies,
+    title: 'a prerequisite that never comes',
+    config: `${defaultConfig}  dead: { path: /srv/never }\n`,
+    events: [
+      {
+        title: 'a skip lasts through a restart of muster',
+        steps: [
+          ...bootWithoutSan,
+          withMuster(`muster skip dead; ${until('grep -q "^skipped dead" /run/muster/results')}`),
+          withMuster(`${kill} muster; ${nextRunHasBegun}`),
+          sanReturns,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'an optional prerequisite that is met at first',
+    config: `${defaultConfig}  nas: { path: /srv/nas, required: false, timeout: 5s }\n`,
+    files: { '/srv/nas': '' },
+    events: [
+      {
+        title: 'its loss costs the timeout, and not the deadline',
+        steps: [
+          ...bootWithoutSan,
+          withMuster(`${untilLogged('nas: met')}; rm /srv/nas; ${untilLogged('/srv/nas does not exist')}`),
+          sanReturns,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+      },
+    ],
+  },
+]);

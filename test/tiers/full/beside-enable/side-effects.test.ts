@@ -1,0 +1,45 @@
+/** A command of muster must not start what an enabled node leaves alone. */
+import { neverStarts, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { boot, onDummies, waitFor, withMuster } from '../../lab/support/beside-enable/life.ts';
+import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { statusSays } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const bootToTheEnd = [boot, waitFor('pacemaker.service'), withMuster(waitFor('muster.service'))];
+
+compareBesideEnable([
+  {
+    ...onDummies,
+    title: 'a socket that the boot has missed',
+    config: 'version: 1\nprerequisites:\n  db: { unix: /run/db.sock, required: false, timeout: 1s }\n',
+    files: unitFiles({
+      'db.socket': '[Socket]\nListenStream=/run/db.sock\n',
+      'db.service': '[Service]\nExecStart=/bin/sleep infinity\n',
+    }),
+    events: [
+      {
+        title: 'muster status does not start the service behind it',
+        steps: [...bootToTheEnd, 'systemctl start db.socket'],
+        wanted: 'up',
+        checks: [statusSays('would start the service behind its socket'), neverStarts('db.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a oneshot before corosync',
+    config: 'version: 1\nservices: [prepare, corosync, pacemaker]\n',
+    site: {
+      'prepare.service':
+        '[Unit]\nBefore=corosync.service\n[Service]\nType=oneshot\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n',
+    },
+    events: [
+      {
+        title: 'muster up --recover does not run it again under a working cluster',
+        steps: [...bootToTheEnd, withMuster('muster up --recover --yes')],
+        wanted: 'up',
+        checks: [startsOnce('prepare.service')],
+      },
+    ],
+  },
+]);
