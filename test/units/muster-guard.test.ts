@@ -48,6 +48,11 @@ it('notes the boot that finds a crash, until an orderly stop', () => {
   expect(existsSync(crashes)).toBe(false);
 });
 
+it('does not fail once the mark exists, because systemd would then skip its stop', () => {
+  const node = machine(stopped);
+  expect([node.run('running', { fails: 'rm' }), node.content()]).toEqual([0, { ...stopped, running: 'run-2\n' }]);
+});
+
 it('does not wait for a sync that no signal ends', () => {
   const node = machine(stopped);
   const [began, released] = [join(node.ownStop, '../began'), join(node.ownStop, '../released')];
@@ -56,7 +61,7 @@ it('does not wait for a sync that no signal ends', () => {
   const holder = openSync(released, 'r+');
   onTestFinished(() => closeSync(holder));
   node.replace('sync', `trap '' TERM; exec <'${released}' >/dev/null 2>&1; echo >'${began}'; exec cat`);
-  node.replace('timeout', `shift; "$@" & read -r _ <'${began}'; kill $!; wait $!`);
+  node.replace('timeout', `shift; [ "$5" = sync ] || exec "$@"; "$@" & read -r _ <'${began}'; kill $!; wait $!`);
   expect([node.run('running'), node.content()]).toEqual([0, { running: 'run-2\n' }]);
   expect(node.said).toContain('the rejoin guard cannot write');
 });
