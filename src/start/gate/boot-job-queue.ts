@@ -4,8 +4,10 @@
  * and those units start with the cluster. This file has the steps that a run calls, and gate-monitor.ts has the loop.
  */
 import { clusterDaemonUnits, listServicesAfterDaemons, type ServiceUnitList } from '../../cluster/unit-names.ts';
+import { withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { gateUnit } from '../../system/muster-units.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { fallbackUnit, gateUnit } from '../../system/muster-units.ts';
 import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
@@ -31,6 +33,8 @@ import { isTrigger } from './parking/triggers.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
 import { unwatchTransientUnits } from './stops/transient-units.ts';
 import { getServiceId, listDispensableServices, recordServicesWithOwnWait } from './unit-ids.ts';
+
+const fallbackStartTimeoutMs: Milliseconds = 5000;
 
 /**
  * Manages the start jobs that wait behind muster-gate.service at boot. Does nothing in a dry run, or on a node without
@@ -110,6 +114,15 @@ export class BootJobQueue {
   recordStoppedStack(): void {
     this.#hasStoppedStack = true;
     this.#monitor.expireLateStart();
+  }
+
+  /** The fallback has to start the daemons that muster has stopped for a retry, if muster breaks before that retry. */
+  async resumeFallback(): Promise<void> {
+    const { ports, stop } = this.#context;
+    if (!isBootRun(this.#context) || !this.#isInUse) return;
+    if (!(await this.#monitor.serialize(() => this.#waitingUnits.parkStoppedDaemons()))) return;
+    const request = await ports.systemd.start(fallbackUnit, stop.signal);
+    if ('job' in request) await withTimeout(request.job.ended, fallbackStartTimeoutMs, ports.clock, stop.signal);
   }
 
   /** Set this while corosync would fail even without muster. */

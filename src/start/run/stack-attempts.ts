@@ -117,6 +117,8 @@ async function retryWhileStackFails(
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
     if (isLast || (await wouldRetryResetNode(context))) return giveUp(stopped ? 'the stack was stopped' : '');
 
+    // A start of the fallback overrules earlier stops, so the question about those comes after it.
+    await queue.resumeFallback().catch(logError);
     if (await stopRequests.checkForHold()) return giveUp(stoppedMeanwhile);
     stop.signal.throwIfAborted();
     prepareRetry(context, queue, { attempt: attempt + 1, reason: ending.reason, hasStoppedStack: stopped === true });

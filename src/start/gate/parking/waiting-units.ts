@@ -205,6 +205,13 @@ export class WaitingUnitTracker {
     await this.recordStoppedBoundUnits();
   }
 
+  /** Lists the daemons again after muster has stopped them. Returns false if no boot has listed them. */
+  async parkStoppedDaemons(): Promise<boolean> {
+    const daemons = this.#units.filter(({ unit }) => clusterDaemonUnits.includes(unit));
+    await this.#saveEntries(daemons.map(entry => ({ ...entry, wasQueued: false })));
+    return daemons.length > 0;
+  }
+
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
   async leaveToNextStart(): Promise<void> {
     if (this.#units.length === 0) return;
