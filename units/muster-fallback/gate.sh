@@ -153,6 +153,8 @@ open_gate() {
 
 let_through() {
   request_all
+  # corosync waits for the rejoin guard, whose own mount may never come.
+  if has_job var-lib-muster.mount; then stop_alone muster-guard.service; fi
   open_gate
 }
 

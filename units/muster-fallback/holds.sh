@@ -11,16 +11,10 @@ why_held() {
   done
 }
 
-# Prints the output and the errors of a command. Fails if that fails, or if its disk hangs.
-ask_disk() { # COMMAND...
-  # No signal ends a command that hangs on a disk. So it is not the child of timeout, and it gets a pipe of its own.
-  # shellcheck disable=SC2016
-  LC_ALL=C timeout 20 sh -c 'answer=$("$@" 2>&1); status=$?; printf %s "$answer"; exit "$status"' sh "$@"
-}
-
 # Sets `content` to a file of the rejoin guard without its blanks, or to `missing`. Fails if the file cannot be read.
 read_guard() { # NAME
-  if content=$(ask_disk cat "$guard/$1"); then
+  # shellcheck disable=SC2016
+  if content=$(run_within 20 sh -c 'cat "$1" || LC_ALL=C cat "$1" 2>&1' sh "$guard/$1"); then
     content=$(printf %s "$content" | tr -d ' \n')
     return
   fi
@@ -31,6 +25,8 @@ read_guard() { # NAME
 # Sets `record`, `mark` (running, clean or empty) and `run`, which is how muster's record begins the id of that mark.
 # src/start/rejoin/crash-records.ts decides a hold from the same files.
 read_marks() {
+  # The empty mount point would hide a crash.
+  if has_job var-lib-muster.mount; then return 1; fi
   read_guard record.json || return 1
   record=$content
   case $record in missing | '{'*'"muster.guard/1"'*'}') ;; *) return 1 ;; esac
@@ -42,7 +38,7 @@ read_marks() {
     [ "$content" != missing ] || continue
     mark=${mark_file%.earlier}
     # On a full disk the mark is empty, and its time is the id.
-    if [ -n "$content" ]; then run="\"$content\""; else run=$(ask_disk date -u -r "$guard/$mark_file" '+"%FT%T'); fi
+    if [ -n "$content" ]; then run="\"$content\""; else run=$(run_within 20 date -u -r "$guard/$mark_file" '+"%FT%T'); fi
     return
   done
   mark='' run=null
@@ -75,7 +71,7 @@ has_muster_seen_mark() {
 
 # The drop-in sets MUSTER_WITHIN in seconds.
 is_mark_too_old() {
-  [ -n "${MUSTER_WITHIN:-}" ] && marked_at=$(ask_disk date -r "$guard/$mark_file" +%s) || return 1
+  [ -n "${MUSTER_WITHIN:-}" ] && marked_at=$(run_within 20 date -r "$guard/$mark_file" +%s) || return 1
   [ "$(($(date +%s) - marked_at))" -gt "$MUSTER_WITHIN" ]
 }
 
@@ -90,7 +86,7 @@ record_has() { # TEXT
 # `pcs cluster disable` may have come after the jobs were parked.
 is_disabled_since() {
   for unit in pacemaker.service pacemaker_remote.service corosync.service; do
-    grep -qs "^$unit own" "$parked" || continue
+    has_word "$(listed_daemons)" "$unit" && grep -qsE "^$unit (own|needs enabled)" "$parked" || continue
     # An enabled pacemaker starts even a disabled corosync.
     if [ "$unit" = corosync.service ] && [ "$(property pacemaker.service UnitFileState)" = enabled ]; then return 1; fi
     [ "$(property "$unit" UnitFileState)" = disabled ]
@@ -100,7 +96,11 @@ is_disabled_since() {
 }
 
 why_left_down() {
-  if is_in_cluster; then return; fi
+  if is_in_cluster; then
+    # A stop of pacemaker leaves corosync running.
+    if ! cluster_is is_starting_or_up && has_restart_hidden_stop; then echo 'somebody has stopped it'; fi
+    return
+  fi
   if was_stop_requested || has_restart_hidden_stop; then
     echo 'somebody has stopped it'
   elif find_conflicting_unit; then

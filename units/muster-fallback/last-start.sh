@@ -26,8 +26,8 @@ record_start_by_hand() {
 # systemd itself has started the current invocation.
 read_logged_starts() {
   scheduled_entry=MESSAGE_ID=5eb03494b6584870a536b337290809b3 starting_entry=MESSAGE_ID=7d4958e842da4a758f6c1cdc7b36dcc5
-  logged=$(timeout 3 journalctl --boot --quiet --lines=20 --output=export --output-fields=MESSAGE_ID,INVOCATION_ID \
-    _PID=1 UNIT=muster.service "$scheduled_entry" "$starting_entry" 2>/dev/null)
+  logged=$(run_within 3 journalctl --boot --quiet --lines=20 --output=export --output-fields=MESSAGE_ID,INVOCATION_ID \
+    _PID=1 UNIT=muster.service "$scheduled_entry" "$starting_entry")
   logged_by_hand_at=0 is_logged_restart='' previous_entry=''
   for logged_field in $logged; do
     case $logged_field in

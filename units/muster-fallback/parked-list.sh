@@ -7,8 +7,9 @@ find_parked_list() {
   boot=$(property sysinit.target InvocationID) && parked=$folder/parked.$boot
 }
 
+# The daemons have the role `needs` if muster.yaml lists none of them.
 listed_daemons() {
-  grep -sE "$daemon_line" "$parked" | sed 's/ .*//'
+  { grep -sE "$daemon_line" "$parked" || grep -sE "${daemon_line% own} needs" "$parked"; } | sed 's/ .*//'
 }
 
 units_that_waited() {

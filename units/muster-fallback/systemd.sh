@@ -26,6 +26,15 @@ wait_for_systemd() (
   done
 )
 
+# Prints the output of a command without its errors. Fails if the command fails or takes too long.
+run_within() { # SECONDS COMMAND...
+  # No signal ends a command that hangs on a disk. So it is not the child of timeout, and it gets a pipe of its own.
+  time_limit=$1
+  shift
+  # shellcheck disable=SC2016
+  timeout "$time_limit" sh -c 'answer=$("$@"); status=$?; printf %s "$answer"; exit "$status"' sh "$@" 2>/dev/null
+}
+
 # Sets `now`, in hundredths of a second.
 read_uptime() {
   read -r uptime _ <"$root/proc/uptime"

@@ -36,6 +36,13 @@ read_heartbeat() {
   { read -r heartbeat <"$folder/life"; } 2>/dev/null
 }
 
+# After a soft-reboot, the last heartbeat would pass for the end of a run in this boot.
+forget_heartbeat_of_earlier_boot() {
+  [ -e "$folder/life" ] || return 0
+  ran_at=$(property muster.service InactiveExitTimestampMonotonic)
+  [ "${ran_at:-0}" = 0 ] || is_in_this_boot "$ran_at" || rm -f "$folder/life"
+}
+
 # Sets `state`: ended, pausing, queued, running or unable.
 read_muster_state() {
   shown=$(with_retries systemctl show --property=ActiveState,InvocationID,Job,MainPID,NRestarts muster.service) || return 1
@@ -74,7 +81,7 @@ read_muster_state() {
 read_state_of_job() {
   if ! is_other_job_running; then
     state=unable
-  elif is_program_mount_late; then
+  elif is_own_mount_late; then
     state=pausing
   else
     state=queued
@@ -82,10 +89,10 @@ read_state_of_job() {
 }
 
 # Only muster needs that mount, and it may never come. Until the network is online, corosync would not start either.
-is_program_mount_late() {
+is_own_mount_late() {
   ! has_job network-online.target || return 1
   for unit in $(property muster.service After); do
-    case $unit in usr-local*.mount) has_job "$unit" && return 0 ;; esac
+    case $unit in usr-local*.mount | var-lib-muster.mount) has_job "$unit" && return 0 ;; esac
   done
   return 1
 }
@@ -214,6 +221,7 @@ watch() {
   restarts=0 overruled_until=''
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
   rm -f "$folder/fallback"
+  forget_heartbeat_of_earlier_boot
   # A later watch asks at once whether it has followed a kill, because `systemctl reset-failed` erases the answer.
   read_note overruled
   [ -z "$note" ] || overrule_stops_before_watch

@@ -1,4 +1,4 @@
-/** What the watcher does when muster cannot run. contract.test.ts has the holds that depend on crashes. */
+/** What the watcher does when muster cannot run. holds.test.ts has the holds that depend on crashes. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';

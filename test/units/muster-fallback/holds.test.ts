@@ -118,3 +118,11 @@ test.each([
   node.set(corosync, { ActiveState: 'failed', ActiveEnterTimestampMonotonic: at });
   expect(fallBack(node).started).toEqual(started);
 });
+
+test('a warning of the loader is no part of the records', async () => {
+  const node = parkedNode();
+  configure(node, hold);
+  await isHeldAfter(node, hold, 'orderly stop, boot, muster');
+  node.setProgram('cat', 'case $1 in */guard/*) echo "ERROR: ld.so: ignored" >&2 ;; esac; exec /bin/cat "$@"');
+  expect(fallBack(node).started).toEqual(daemons);
+});

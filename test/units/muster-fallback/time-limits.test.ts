@@ -88,6 +88,17 @@ describe('silence', () => {
     expect(node.run('watch', long).status).toBe(status);
   });
 
+  test.each([
+    ['starts the cluster without the guard', '', daemons],
+    ['counts as a crash', 'crash', []],
+  ])('a late mount of the marks %s', (_, holds, started) => {
+    const node = parkedNode();
+    node.environment['MUSTER_HOLDS'] = holds;
+    node.set(musterServiceUnit, { ...inactive, ...queued, After: 'basic.target var-lib-muster.mount' });
+    node.set('var-lib-muster.mount', { ...queued, JobState: 'running' });
+    expect(node.run('watch', long)).toMatchObject({ status: 1, started });
+  });
+
   test('a slow stop of muster may take longer than 15s', () => {
     const node = parkedNode();
     musterExits(node, 'deactivating');

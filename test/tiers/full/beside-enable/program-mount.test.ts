@@ -1,21 +1,31 @@
-/** Without a package, muster lies in /usr/local. An enabled node does not need that mount. */
+/** muster needs /var/lib/muster, and without a package /usr/local. An enabled node needs neither mount. */
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, bootAndPark, onDummies, parksSoon, sanReturns, waitFor } from '../../lab/support/beside-enable/life.ts';
+import {
+  boot,
+  bootAndPark,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  waitFor,
+  type Event,
+} from '../../lab/support/beside-enable/life.ts';
 import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 
-const files = unitFiles({
-  'usr-local.mount': `[Unit]
+const bindMount = (path: string): string => `[Unit]
 DefaultDependencies=no
 Wants=server.service
 After=server.service
 [Mount]
-What=/usr/local
-Where=/usr/local
+What=${path}
+Where=${path}
 Options=bind,nofail
 LazyUnmount=yes
 [Install]
 WantedBy=local-fs.target
-`,
+`;
+
+const files = unitFiles({
+  'usr-local.mount': bindMount('/usr/local'),
   'server.service': `[Unit]
 DefaultDependencies=no
 Conflicts=shutdown.target
@@ -25,6 +35,13 @@ Type=oneshot
 ExecStart=/bin/sleep infinity
 `,
 });
+
+const neverEnds: Event = {
+  title: 'it does not end before the cluster runs',
+  steps: ['touch /srv/no-server', boot, waitFor('pacemaker.service', 180_000), 'systemctl stop server'],
+  wanted: 'up',
+  fallsBack: true,
+};
 
 compareBesideEnable([
   {
@@ -39,12 +56,14 @@ compareBesideEnable([
         steps: [...bootAndPark, 'systemctl is-active usr-local.mount && systemctl stop usr-local.mount', sanReturns],
         wanted: 'up',
       },
-      {
-        title: 'it does not end before the cluster runs',
-        steps: ['touch /srv/no-server', boot, waitFor('pacemaker.service', 180_000), 'systemctl stop server'],
-        wanted: 'up',
-        fallsBack: true,
-      },
+      neverEnds,
     ],
+  },
+  {
+    ...onDummies,
+    title: 'a mount of /var/lib/muster',
+    files: { ...files, ...unitFiles({ 'var-lib-muster.mount': bindMount('/var/lib/muster') }) },
+    arrange: 'systemctl enable var-lib-muster.mount',
+    events: [neverEnds],
   },
 ]);

@@ -114,8 +114,15 @@ export class Machine {
     for (const name of programs) {
       symlinkSync(existsSync(`/bin/${name}`) ? `/bin/${name}` : `/usr/bin/${name}`, `${this.root}/bin/${name}`);
     }
+    this.setProgram('journalctl', `cat '${this.root}/stand-ins/journal'`);
     this.write('/muster-fallback', script);
     this.write('/stand-ins/defaults', assignments(defaults));
+  }
+
+  /** Gives the script a program. Unlike a stand-in, a program is visible to another shell too. */
+  setProgram(name: string, commands: string): void {
+    rmSync(`${this.root}/bin/${name}`, { force: true });
+    writeFileSync(`${this.root}/bin/${name}`, `#!/bin/sh\n${commands}\n`, { mode: 0o755 });
   }
 
   /** Makes the changes of `step` happen in this second of the next run. */

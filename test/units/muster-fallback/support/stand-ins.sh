@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC1090,SC1091,SC2034,SC2154
-# The stand-ins for systemctl, journalctl, sleep and timeout. They are functions, because a process for each call would be slow.
+# The stand-ins for systemctl, sleep and timeout. They are functions, because a process for each call would be slow.
 # They share the shell with the script, so their own names begin with an underscore.
 _state=$MUSTER_FALLBACK_ROOT/stand-ins
 
@@ -145,10 +145,6 @@ systemctl() {
     cancel | reset-failed | daemon-reload) ;;
     *) _unknown "systemctl $_verb" ;;
   esac
-}
-
-journalctl() {
-  cat "$_state/journal"
 }
 
 # Plays the steps of the seconds that pass, and ends the script when the scenario is over.

@@ -1,0 +1,113 @@
+/** muster breaks in a state that is not the usual wait before corosync. */
+import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
+import { neverStarts } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { breakMuster } from '../../lab/support/beside-enable/fault-steps.ts';
+import {
+  boot,
+  bootAndPark,
+  defaultConfig,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  waitFor,
+  withMuster,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
+import { onlyPacemakerStops } from '../../lab/support/beside-enable/node-state.ts';
+import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+
+const softReboot: Step = async node => {
+  await node.systemctl('soft-reboot');
+  const count = async (): Promise<string> => (await node.exec(['systemctl', 'show', '-P', 'SoftRebootsCount'])).stdout;
+  await poll('it is up again', minTimeoutMs, async () => (await count()).trim() === '1', 100);
+};
+
+compareBesideEnable([
+  {
+    ...onDummies,
+    title: 'muster has stopped the stack for another attempt, and waits again',
+    config: `${defaultConfig}stack: { attempts: 2 }\nservices: [corosync, { unit: pacemaker, ready: { path: /run/never }, readyTimeout: 8s }]\n`,
+    events: [
+      {
+        title: 'the fallback starts the daemons',
+        steps: [
+          boot,
+          waitFor('pacemaker.service'),
+          'rm /srv/san',
+          withMuster(`${isIn('corosync', 'inactive')}; ${until('systemctl show -P StatusText muster | grep -q san')}`),
+          breakMuster,
+        ],
+        wanted: 'up',
+        fallsBack: true,
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a service after pacemaker still waits',
+    config: `${defaultConfig}  data: { path: /srv/data }\nbootWait: 3s\nservices: [corosync, pacemaker, { unit: app, requires: [data] }]\n`,
+    files: unitFiles({ 'app.service': afterCluster() }),
+    events: [
+      {
+        title: 'the fallback does not undo a stop of pacemaker',
+        steps: [
+          ...bootAndPark,
+          sanReturns,
+          waitFor('pacemaker.service'),
+          withMuster(until('systemctl show -P StatusText muster | grep -q data')),
+          withMuster('systemctl kill --kill-who=main -s STOP muster'),
+          'systemctl stop pacemaker',
+          breakMuster,
+        ],
+        ...onlyPacemakerStops,
+        fallsBack: true,
+        fallbackMessage: 'because somebody has stopped it',
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'the file lists no daemon',
+    units: ['pacemaker.service'],
+    config: `${parksSoon}services: [app]\n`,
+    files: unitFiles({ 'app.service': afterCluster() }),
+    events: [
+      {
+        title: 'the fallback starts no corosync for a disabled pacemaker',
+        steps: [
+          ...bootAndPark,
+          withMuster('systemctl kill --kill-who=main -s STOP muster'),
+          'systemctl disable pacemaker',
+          withEnable('stop', 'pacemaker', 'corosync'),
+          breakMuster,
+        ],
+        wanted: 'down',
+        fallsBack: true,
+        fallbackMessage: 'because it is disabled',
+        checks: [neverStarts('corosync.service')],
+      },
+    ],
+  },
+  {
+    lab: onDummies.lab,
+    suites: ['trixie'],
+    title: 'muster.service does not start after a soft-reboot',
+    files: unitFiles({ 'muster.service.d/skip.conf': '[Unit]\nConditionPathExists=!/srv/skip-muster\n' }),
+    events: [
+      {
+        title: 'the fallback does not take the earlier run for one of this boot',
+        steps: [
+          boot,
+          waitFor('pacemaker.service'),
+          withMuster(`${isIn('muster', 'active')}; touch /srv/skip-muster`),
+          softReboot,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        fallsBack: true,
+      },
+    ],
+  },
+]);
