@@ -1,7 +1,9 @@
 /** muster breaks in a state that is not the usual wait before corosync. */
+import { executable } from '../../../harnesses/lab/lab-node.ts';
 import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
 import { neverStarts } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { program } from '../../lab/support/beside-enable/events/fallback.ts';
 import { breakMuster } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
   boot,
@@ -17,6 +19,9 @@ import {
 import { onlyPacemakerStops } from '../../lab/support/beside-enable/node-state.ts';
 import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+
+/** A soft-reboot unmounts the checkout, whose program the checks run. */
+const restoreCheckout = `install -D ${program} ${executable}`;
 
 const softReboot: Step = async node => {
   await node.systemctl('soft-reboot');
@@ -103,6 +108,7 @@ compareBesideEnable([
           waitFor('pacemaker.service'),
           withMuster(`${isIn('muster', 'active')}; touch /srv/skip-muster`),
           softReboot,
+          withMuster(restoreCheckout),
           waitFor('pacemaker.service'),
         ],
         wanted: 'up',

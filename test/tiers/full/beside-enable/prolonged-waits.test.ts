@@ -11,7 +11,8 @@ import {
 import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
 import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
-const untilLogged = (text: string): string => until(`journalctl --boot --unit muster | grep -q '${text}'`);
+const untilMet = until(`tr -d ' \\n' </run/muster/state.json | grep -q '"name":"nas"[^}]*"state":"met"'`);
+const untilLost = until("journalctl --boot --unit muster | grep -q '/srv/nas does not exist'");
 
 compareBesideEnable([
   {
@@ -42,7 +43,7 @@ compareBesideEnable([
         title: 'its loss costs the timeout, and not the deadline',
         steps: [
           ...bootWithoutSan,
-          withMuster(`${untilLogged('nas: met')}; rm /srv/nas; ${untilLogged('/srv/nas does not exist')}`),
+          withMuster(`${untilMet}; rm /srv/nas; ${untilLost}`),
           sanReturns,
           waitFor('pacemaker.service'),
         ],

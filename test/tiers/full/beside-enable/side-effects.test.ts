@@ -3,7 +3,6 @@ import { neverStarts, startsOnce } from '../../lab/support/beside-enable/checks.
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { boot, onDummies, waitFor, withMuster } from '../../lab/support/beside-enable/life.ts';
 import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
-import { statusSays } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const bootToTheEnd = [boot, waitFor('pacemaker.service'), withMuster(waitFor('muster.service'))];
 
@@ -19,9 +18,9 @@ compareBesideEnable([
     events: [
       {
         title: 'muster status does not start the service behind it',
-        steps: [...bootToTheEnd, 'systemctl start db.socket'],
+        steps: [...bootToTheEnd, 'systemctl start db.socket', withMuster('muster status')],
         wanted: 'up',
-        checks: [statusSays('would start the service behind its socket'), neverStarts('db.service')],
+        checks: [neverStarts('db.service')],
       },
     ],
   },

@@ -13,7 +13,9 @@ export async function expectLoudFallback(
   // A node of the lab has no terminal, so what is written there becomes a file.
   expect(await node.read('/dev/console')).toContain(message);
   // The text is wrapped.
-  expect((await node.muster(['status'])).stdout.replaceAll(/\s+/g, ' ')).toContain(message);
+  const status = (await node.muster(['status'])).stdout.replaceAll(/\s+/g, ' ');
+  // A corosync without pacemaker is the more urgent alarm, so the status shows only that one.
+  if (!status.startsWith('STRANDED')) expect(status).toContain(message);
   expect((await node.muster(['status', '--check'])).stdout).not.toContain('MUSTER OK');
 }
 
