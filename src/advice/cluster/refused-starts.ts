@@ -21,5 +21,5 @@ export async function findResourceForbiddingStart(
   const unit = await node.unit(settings.unit);
   const wouldStart = settings.start === true || listActivatingSockets(unit).length > 0;
   if (!wouldStart) return undefined;
-  return findExclusiveResource(unit, resources, async units => (await node.states(units)).values());
+  return findExclusiveResource(unit, resources, node.unit, async units => (await node.states(units)).values());
 }

@@ -2,23 +2,32 @@
 import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import { isUp, type UnitFacts, type UnitState } from '../../system/systemd/systemd.ts';
+import { isInactiveWithoutJob, isUp, type UnitFacts, type UnitState } from '../../system/systemd/systemd.ts';
 import { findReachableUnits, listPulledInUnits, type UnitFactsReader } from '../../system/systemd/unit-graph.ts';
 import { isUnitName, mountUnitName, simplifyPath } from '../../system/systemd/unit-name.ts';
 import { listResourceSystemdUnits, type CibResource } from './cib.ts';
 
-/** Returns the resource that runs this unit on one node at a time, so that muster must not start it. */
+/**
+ * Returns the resource that runs this unit on one node at a time, so that muster must not start it. A unit that the start
+ * would pull in counts too, unless it runs or starts anyway.
+ */
 export async function findExclusiveResource(
   unit: UnitFacts,
   resources: readonly CibResource[],
+  readUnit: UnitFactsReader,
   readStates: (units: readonly string[]) => Promise<Iterable<UnitState>>,
 ): Promise<CibResource | undefined> {
   const exclusive = resources.filter(({ isCloned }) => !isCloned);
   const units = exclusive.flatMap(listOwnUnits);
   if (units.length === 0) return undefined;
 
-  // Either side may name the unit by an alias.
-  const names = [...(await readStates(units))].filter(({ id }) => id === unit.id).map(({ name }) => name);
+  const wouldStart = (state: UnitState): boolean => state.id === unit.id || isInactiveWithoutJob(state);
+  const pulledIn = await findReachableUnits([unit.id], readUnit, facts =>
+    wouldStart(facts) ? listPulledInUnits(facts) : [],
+  );
+  // Either side may name a unit by an alias.
+  const owned = [...(await readStates(units))];
+  const names = owned.filter(state => pulledIn.has(state.id) && wouldStart(state)).map(({ name }) => name);
   return exclusive.find(resource => listOwnUnits(resource).some(name => names.includes(name)));
 }
 

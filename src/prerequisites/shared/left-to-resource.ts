@@ -9,6 +9,7 @@ import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isAutoRestartPending, listActivatingSockets, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader } from '../../system/systemd/unit-graph.ts';
 import { met, unmet, type ConditionOptions, type Observation } from '../condition.ts';
 import type { UnitConditionRules } from './unit/unit-condition.ts';
 
@@ -28,7 +29,9 @@ export async function findResourceOfUnit(
   ports: Pick<Ports, 'files' | 'clock' | 'systemd'>,
   signal: AbortSignal,
 ): Promise<CibResource | undefined> {
-  return findExclusiveResource(unit, await readResourcesInTime(ports, signal), units => ports.systemd.list(units));
+  const { systemd } = ports;
+  const resources = await readResourcesInTime(ports, signal);
+  return findExclusiveResource(unit, resources, createCachedUnitReader(systemd), units => systemd.list(units));
 }
 
 /** A service after pacemaker keeps waiting, because the resource may yet start on this node. */

@@ -210,7 +210,7 @@ async function findReasonNotToStart(
   if (cluster !== undefined) return `it would bring up ${cluster} with it`;
 
   const resource = await findResourceOfUnit(facts, context.ports, signal);
-  return resource && `it is the cluster resource ${resource.id}, which may run on another node`;
+  return resource && `that would start the cluster resource ${resource.id}, which may run on another node`;
 }
 
 async function startUnit(

@@ -18,6 +18,10 @@ const units: VirtualUnit[] = [
   { name: 'srv-data.mount' },
   { name: 'box.service', triggeredBy: ['box.socket'] },
   { name: 'box.socket' },
+  { name: 'db.service', requires: ['srv-data.mount'] },
+  { name: 'shop.service', wants: ['db.service'] },
+  { name: 'cache.service', initially: 'active' },
+  { name: 'client.service', requires: ['cache.service'] },
 ];
 
 async function runWith(fields: string, cibText: string | typeof hangs, { verb = 'up', services = '' } = {}) {
@@ -46,6 +50,11 @@ test.each([
     'unit: srv-gone.mount, start: true',
     primitive('site', 'ocf:heartbeat:Filesystem', { directory: '/srv/gone' }),
   ],
+  [
+    'a service that would pull in a mount',
+    'unit: shop, start: true',
+    primitive('site', 'ocf:heartbeat:Filesystem', { directory: '/srv/data' }),
+  ],
   ['a service whose socket is down', 'unit: box', primitive('site', 'systemd:box')],
   ['an iSCSI target', `iscsi: "${target}"`, loginResource],
 ])('muster starts the cluster without %s, and warns', async (_, fields, resource) => {
@@ -69,6 +78,11 @@ test.each([
   const run = await runWith(fields, cib(resource), { services });
   expect([run.requests, run.text]).toEqual([['start pacemaker'], expect.stringContaining(leftToSite)]);
   expect((await runWith(fields, cib(resource), { services, verb: 'check' })).code).toBe(1);
+});
+
+test('muster starts a unit whose resource already runs on this node', async () => {
+  const { requests } = await runWith('unit: client, start: true', cib(primitive('site', 'systemd:cache')));
+  expect(requests).toContain('start client');
 });
 
 test('`not` sees that the target of a resource has no login', async () => {

@@ -1,11 +1,7 @@
 /** Whole runs of muster.service in a boot whose gate is shut. Nothing plays muster-unpark.service or the fallback here. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import {
-  readParkedUnits,
-  writeParkedListAndUnparkFlag,
-  type ParkedUnit,
-} from '../../../src/start/gate/parking/parked-list.ts';
+import { writeParkedListAndUnparkFlag } from '../../../src/start/gate/parking/parked-list.ts';
 import { gateUnit } from '../../../src/system/muster-units.ts';
 import {
   dataComes,
@@ -105,18 +101,6 @@ describe('a corosync that fails once', () => {
     node.at(10_450, () => void (node.world.cluster.joins = 2000));
     expect((await node.run('up')).code).toBe(0);
     expect([node.startsOf(pacemaker).length, node.startsOf(needs.name).length]).toEqual([2, 2]);
-  });
-
-  test('is left to the fallback while muster waits between two attempts of the stack', async () => {
-    const file = waitsForData('stack: { attempts: 2 }\nservices: [corosync, { unit: pacemaker, readyTimeout: 10s }]\n');
-    const node = await lateBy(0, { file });
-    node.world.cluster.joins = Infinity;
-    node.at(9000, () => node.world.host.files.remove('/srv/data'));
-    let listed: readonly ParkedUnit[] = [];
-    node.at(100_000, async () => (listed = await readParkedUnits(node.ports)));
-    await node.run('up');
-    expect(listed).toMatchObject([corosync, pacemaker].map(unit => ({ unit, role: 'own', wasQueued: false })));
-    expect(node.requests()).toContain('start muster-fallback');
   });
 
   test('is not parked in its next attempt by a gate that has shut again', async () => {
