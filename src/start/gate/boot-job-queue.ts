@@ -4,10 +4,8 @@
  * and those units start with the cluster. This file has the steps that a run calls, and gate-monitor.ts has the loop.
  */
 import { clusterDaemonUnits, listServicesAfterDaemons, type ServiceUnitList } from '../../cluster/unit-names.ts';
-import { withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
-import type { Milliseconds } from '../../lib/duration.ts';
-import { fallbackUnit, gateUnit } from '../../system/muster-units.ts';
+import { gateUnit } from '../../system/muster-units.ts';
 import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
@@ -31,10 +29,9 @@ import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
 import { isTrigger } from './parking/triggers.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
+import { resumeFallback } from './stops/last-start.ts';
 import { unwatchTransientUnits } from './stops/transient-units.ts';
 import { getServiceId, listDispensableServices, recordServicesWithOwnWait } from './unit-ids.ts';
-
-const fallbackStartTimeoutMs: Milliseconds = 5000;
 
 /**
  * Manages the start jobs that wait behind muster-gate.service at boot. Does nothing in a dry run, or on a node without
@@ -116,13 +113,18 @@ export class BootJobQueue {
     this.#monitor.expireLateStart();
   }
 
-  /** The fallback has to start the daemons that muster has stopped for a retry, if muster breaks before that retry. */
-  async resumeFallback(): Promise<void> {
-    const { ports, stop } = this.#context;
-    if (!isBootRun(this.#context) || !this.#isInUse) return;
-    if (!(await this.#monitor.serialize(() => this.#waitingUnits.parkStoppedDaemons()))) return;
-    const request = await ports.systemd.start(fallbackUnit, stop.signal);
-    if ('job' in request) await withTimeout(request.job.ended, fallbackStartTimeoutMs, ports.clock, stop.signal);
+  /** Wraps muster's stop of the stack before a retry, because the fallback or a later run may have to make that retry. */
+  async parkStackStoppedBy<Result extends { readonly stopped?: boolean }>(
+    stop: () => Promise<Result>,
+  ): Promise<Result> {
+    if (!isBootRun(this.#context) || !this.#isInUse) return stop();
+    const isListed = await this.#monitor.serialize(() => this.#waitingUnits.parkStack()).catch(logError);
+    if (isListed) await resumeFallback(this.#context).catch(logError);
+
+    const result = await stop();
+    if (result.stopped)
+      await this.#monitor.serialize(() => this.#waitingUnits.parkUnitsStoppedWithStack()).catch(logError);
+    return result;
   }
 
   /** Set this while corosync would fail even without muster. */

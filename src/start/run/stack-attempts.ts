@@ -113,12 +113,11 @@ async function retryWhileStackFails(
     }
 
     const rollBack = () => rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
-    const { stuck, stopped } = await parkServicesStoppedBy(rollBack, context.ports);
+    const stopStack = () => parkServicesStoppedBy(rollBack, context.ports);
+    const { stuck, stopped } = await (isLast ? stopStack() : queue.parkStackStoppedBy(stopStack));
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
     if (isLast || (await wouldRetryResetNode(context))) return giveUp(stopped ? 'the stack was stopped' : '');
 
-    // A start of the fallback overrules earlier stops, so the question about those comes after it.
-    await queue.resumeFallback().catch(logError);
     if (await stopRequests.checkForHold()) return giveUp(stoppedMeanwhile);
     stop.signal.throwIfAborted();
     prepareRetry(context, queue, { attempt: attempt + 1, reason: ending.reason, hasStoppedStack: stopped === true });

@@ -32,6 +32,7 @@ import { preventOneshotRerun } from './finished-oneshots.ts';
 import { writeOrderDropIns } from './order-drop-ins.ts';
 import { findRunningBoundUnits } from './park-jobs.ts';
 import {
+  isIndispensable,
   mergeParkedLists,
   readParkedUnits,
   readUnitsThatWaited,
@@ -205,11 +206,17 @@ export class WaitingUnitTracker {
     await this.recordStoppedBoundUnits();
   }
 
-  /** Lists the daemons again after muster has stopped them. Returns false if no boot has listed them. */
-  async parkStoppedDaemons(): Promise<boolean> {
-    const daemons = this.#units.filter(({ unit }) => clusterDaemonUnits.includes(unit));
-    await this.#saveEntries(daemons.map(entry => ({ ...entry, wasQueued: false })));
-    return daemons.length > 0;
+  /** Lists the daemons and the services that they need as parked again. Returns false if no boot has listed them. */
+  async parkStack(): Promise<boolean> {
+    if (!this.#names.some(unit => clusterDaemonUnits.includes(unit))) return false;
+    await this.#saveEntries((await this.#readAll()).filter(isIndispensable).map(markParked));
+    return true;
+  }
+
+  /** Call this only after the stop of the stack, because a stop that reaches a parked unit keeps it down. */
+  async parkUnitsStoppedWithStack(): Promise<void> {
+    await this.recordStops({ hasStoppedStack: true });
+    await this.#saveEntries((await this.#readAll()).filter(({ role }) => role === 'needs').map(markParked));
   }
 
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
@@ -228,7 +235,7 @@ export class WaitingUnitTracker {
     await this.recordStops({ hasStoppedStack });
     // With the cluster, systemd has also stopped the units that need it.
     const markParkedIfStopped = (entry: ParkedUnit) =>
-      hasStoppedStack && entry.role === 'needs' ? { ...entry, wasQueued: false } : entry;
+      hasStoppedStack && entry.role === 'needs' ? markParked(entry) : entry;
     const all = (await this.#readAll()).map(markParkedIfStopped);
     const afterTargets = all.filter(({ role }) => role === 'beyond');
     const beforeTargets = all.filter(({ role }) => role !== 'beyond');
@@ -363,4 +370,8 @@ function needsStopMarker({ unit, role }: ParkedUnit): boolean {
 
 function markQueued(entry: ParkedUnit): ParkedUnit {
   return { ...entry, wasQueued: true };
+}
+
+function markParked(entry: ParkedUnit): ParkedUnit {
+  return { ...entry, wasQueued: false };
 }

@@ -1,4 +1,5 @@
 /** A start of muster or of a daemon overrules an earlier conflict, and an earlier stop of a unit that a daemon needs. */
+import { withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import {
   fallbackUnit,
@@ -12,6 +13,8 @@ import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext
 import { readStopNote, writeStopNote } from './stop-notes.ts';
 
 type StartPorts = Pick<Ports, 'files' | 'systemd'>;
+
+const fallbackStartTimeoutMs: Milliseconds = 5000;
 
 /** Returns when somebody last started muster or a daemon. */
 export async function findLastStart(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
@@ -86,4 +89,15 @@ export async function wasFallbackRestarted(fallback: UnitFacts, { files, systemd
     readStopNote('restarted', files),
   ]);
   return kills > 0 || note / 1000 >= fallback.activeEnterAt;
+}
+
+/** Starts the fallback if it has ended. That is nobody's request, so it counts as a restart and overrules no stop. */
+export async function resumeFallback({ ports, stop }: RunContext): Promise<void> {
+  const { systemd, files, clock } = ports;
+  if (isUp(await systemd.unit(fallbackUnit))) return;
+  const request = await systemd.start(fallbackUnit, stop.signal);
+  if ('refused' in request) return;
+  await withTimeout(request.job.ended, fallbackStartTimeoutMs, clock, stop.signal);
+  const { activeEnterAt } = await systemd.unit(fallbackUnit);
+  await writeStopNote('restarted', Math.ceil(activeEnterAt * 1000), files);
 }

@@ -18,7 +18,7 @@ import {
 } from '../../lab/support/beside-enable/life.ts';
 import { onlyPacemakerStops } from '../../lab/support/beside-enable/node-state.ts';
 import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
-import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 
 /** A soft-reboot unmounts the checkout, whose program the checks run. */
 const restoreCheckout = `install -D ${program} ${executable}`;
@@ -33,10 +33,14 @@ compareBesideEnable([
   {
     ...onDummies,
     title: 'muster has stopped the stack for another attempt, and waits again',
-    config: `${defaultConfig}stack: { attempts: 2 }\nservices: [corosync, { unit: pacemaker, ready: { path: /run/never }, readyTimeout: 8s }]\n`,
+    config: `${defaultConfig}stack: { attempts: 2 }\nservices: [store, corosync, { unit: pacemaker, ready: { path: /run/never }, readyTimeout: 8s }]\n`,
+    site: {
+      'store.service': oneshot({ unit: ['Before=corosync.service'] }),
+      'app.service': afterCluster('Requires=pacemaker.service'),
+    },
     events: [
       {
-        title: 'the fallback starts the daemons',
+        title: 'the fallback starts all that has stopped',
         steps: [
           boot,
           waitFor('pacemaker.service'),
