@@ -86,7 +86,8 @@ record_has() { # TEXT
 # `pcs cluster disable` may have come after the jobs were parked.
 is_disabled_since() {
   for unit in pacemaker.service pacemaker_remote.service corosync.service; do
-    has_word "$(listed_daemons)" "$unit" && grep -qsE "^$unit (own|needs enabled)" "$parked" || continue
+    has_word "$(listed_daemons)" "$unit" || continue
+    grep -qsE "^$unit (own|needs enabled)" "$parked" || continue
     # An enabled pacemaker starts even a disabled corosync.
     if [ "$unit" = corosync.service ] && [ "$(property pacemaker.service UnitFileState)" = enabled ]; then return 1; fi
     [ "$(property "$unit" UnitFileState)" = disabled ]

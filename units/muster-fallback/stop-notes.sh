@@ -19,3 +19,8 @@ has_note() { # NAME NUMBER
 write_note() { # NAME NUMBER
   has_note "$@" || { mkdir -p "$folder/stops" && true >"$folder/stops/$1.$2"; } 2>/dev/null || true
 }
+
+remove_note() { # NAME
+  read_note "$1"
+  [ -z "$note" ] || rm -f "$folder/stops/$1.$note"
+}

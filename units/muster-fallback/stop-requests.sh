@@ -3,6 +3,7 @@
 # These targets stop with the daemons and with muster.service, even if those have not started yet.
 was_stop_requested() {
   if is_stopped muster-waiting.target && was_stop_meant_for_cluster; then return 0; fi
+  if is_takeover_under_way; then return 1; fi
   # This target stops only after muster has ended, and muster may hang.
   case $(job_of muster-wanted.target) in 'stop '*) return 0 ;; esac
   is_stopped muster-wanted.target

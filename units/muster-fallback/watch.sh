@@ -36,11 +36,16 @@ read_heartbeat() {
   { read -r heartbeat <"$folder/life"; } 2>/dev/null
 }
 
-# After a soft-reboot, the last heartbeat would pass for the end of a run in this boot.
-forget_heartbeat_of_earlier_boot() {
-  [ -e "$folder/life" ] || return 0
-  ran_at=$(property muster.service InactiveExitTimestampMonotonic)
-  [ "${ran_at:-0}" = 0 ] || is_in_this_boot "$ran_at" || rm -f "$folder/life"
+# A typed `muster up` stops muster.service to get its lock, and may die before it has started that unit again.
+finish_dead_takeover() {
+  read_note takeover
+  [ -n "$note" ] && [ ! -d "$root/proc/$note" ] || return 0
+  with_retries systemctl start --no-block muster.service && remove_note takeover
+}
+
+is_takeover_under_way() {
+  read_note takeover
+  [ -n "$note" ]
 }
 
 # Sets `state`: ended, pausing, queued, running or unable.
@@ -144,6 +149,7 @@ poll() {
   gate_job=$(property "$gate" Job) || return 1
   # muster writes the list before it opens the gate.
   case $gate_job in '' | 0) gate_job='' && [ -e "$parked" ] || exit 0 ;; esac
+  finish_dead_takeover
   read_muster_state || return 1
   [ -n "$gate_job" ] || return 0
   # The gate has nothing to hold back from a node that votes already.
@@ -197,7 +203,7 @@ has_muster_given_up() {
 }
 
 end_watch() {
-  if is_gate_ending; then return 0; fi
+  if is_gate_ending || is_takeover_under_way; then return 0; fi
   # Between two invocations, no process of muster learns of a request to stop.
   if was_stop_requested && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi
   if ! cluster_is is_starting_or_up; then
@@ -221,7 +227,7 @@ watch() {
   restarts=0 overruled_until=''
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
   rm -f "$folder/fallback"
-  forget_heartbeat_of_earlier_boot
+  remove_note takeover
   # A later watch asks at once whether it has followed a kill, because `systemctl reset-failed` erases the answer.
   read_note overruled
   [ -z "$note" ] || overrule_stops_before_watch

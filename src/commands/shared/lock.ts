@@ -14,11 +14,13 @@ import { replaceControlCharacters } from '../../lib/text/terminal-text.ts';
 import { parseJsonOrUndefined } from '../../report/json-report.ts';
 import { runHeartbeatLoop } from '../../start/gate/heartbeat.ts';
 import { cancelMusterStartJob } from '../../start/gate/parking/park-jobs.ts';
+import { removeStopNote, writeStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { gateUnit, musterServiceUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isInactive, isInactiveWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
 import type { CommandContext } from './command-context.ts';
 import type { HostSystemAccess, LockResult } from './process.ts';
+import { createSilenceTest } from './typed-run-heartbeat.ts';
 
 export type LockContext = Pick<CommandContext, 'system' | 'host' | 'bus' | 'runtime' | 'notice' | 'withPorts'>;
 
@@ -60,16 +62,19 @@ async function takeOver(context: LockContext, ports: Ports, verb: Verb): Promise
   // The boot queues start jobs for the cluster daemons, which wait behind muster-gate.service. Such a job does not mean
   // that muster has started a daemon, so this command may still take over.
   const hasStartedNothing = daemons.every(gate?.job ? isInactive : isInactiveWithoutJob);
-  if (!hasStartedNothing) return undefined;
-  const hasStopped = await stopMusterServiceIfStarting(ports);
-  if (!hasStopped) return undefined;
+  if (!hasStartedNothing || !(await isMusterServiceStarting(ports))) return undefined;
+  if (verb === 'down') return (await stopMusterServiceIfStarting(ports)) ? tryRunLock(context, verb) : undefined;
 
+  // With this note, the fallback starts muster.service again if this process ends before it has done so.
+  await writeStopNote('takeover', context.system.identity().pid, ports.files);
+  if (!(await stopMusterServiceIfStarting(ports))) return undefined;
   try {
     return await tryRunLock(context, verb);
   } finally {
     // Start muster.service again, because it was stopped only to free muster's lock. That is safe even if another
     // process got the lock, because the service waits for it.
-    if (verb !== 'down') await ports.systemd.start(musterServiceUnit);
+    await ports.systemd.start(musterServiceUnit);
+    await removeStopNote('takeover', ports.files);
   }
 }
 
@@ -93,6 +98,7 @@ export async function acquireRunLockForUp(
 
   let waited = false;
   using waiting = createAbortScope();
+  const isSilent = createSilenceTest(ports, retryIntervalMs);
   for (let failures = 0; ;) {
     const lock = await tryRunLock(context, 'up').catch((error: unknown) => {
       if (++failures >= maxFailures) throw error;
@@ -107,6 +113,12 @@ export async function acquireRunLockForUp(
       cancelMusterStartJobInBackground(ports);
       await context.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;
+    }
+    if (other?.pid !== undefined && !waiting.signal.aborted && (await isSilent(other.pid))) {
+      context.notice('hung-run-killed', other);
+      context.system.kill(other.pid);
+      // Without heartbeats, the fallback steps in if that process cannot die.
+      waiting[Symbol.dispose]();
     }
     await ports.clock.sleep(retryIntervalMs, new AbortController().signal);
   }

@@ -69,6 +69,8 @@ export interface HostSystemAccess {
    * handle it.
    */
   stopOnSignals(stop: RunStopController, onHangup?: () => void): void;
+  /** Sends SIGKILL. Never throws. */
+  kill(pid: number): void;
   /** Makes SIGTSTP (Ctrl-Z) do nothing but call `refused`. Returns the function that ends this. */
   refuseSuspend(refused: () => void): () => void;
 }

@@ -18,7 +18,7 @@ import { renderTextReport } from '../../report/text/report.ts';
 import type { RunOutcome } from '../../start/events/run-event.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import type { RunResult } from '../../start/run/end-run.ts';
-import { isSuccessfulEnding } from '../../start/run/ending.ts';
+import { isRetriedAtBoot, isSuccessfulEnding } from '../../start/run/ending.ts';
 import type { Ports } from '../../system/ports.ts';
 import { refreshDropInsAfterRun } from '../install/refresh.ts';
 import type { CommandContext } from '../shared/command-context.ts';
@@ -65,7 +65,7 @@ export async function recordFinishedRun(
   if (result.outcome !== 'interrupted' && !result.lostSystemd) await refreshDropInsAfterRun(context, ports);
   if (hasSucceeded && context.usesBootFile)
     await context.within(diskAccessTimeoutMs, recordGoodStart(file.config, ports, report));
-  if (!context.atBoot) await stopRetriesAfterManualFailure(result.outcome, report, ports);
+  if (!context.atBoot) await stopRetriesAfterManualFailure(result, report, ports);
   return report;
 }
 
@@ -138,8 +138,10 @@ async function saveReportAndFile(
  * Stops the retries of muster.service if an administrator's own `muster up` has tried to start the cluster and failed.
  * Further retries would interfere with that administrator's work.
  */
-async function stopRetriesAfterManualFailure(outcome: RunOutcome, report: Report, ports: Ports): Promise<void> {
-  if (!needsAdministrator.has(outcome)) return;
+async function stopRetriesAfterManualFailure(result: RunResult, report: Report, ports: Ports): Promise<void> {
+  if (!needsAdministrator.has(result.outcome)) return;
+  // The boot does not give up if muster has lost systemd, or if only a service after pacemaker has to wait.
+  if (result.lostSystemd || isRetriedAtBoot(result)) return;
   const hasStarted = report.services.some(
     service => clusterDaemonUnits.includes(service.unit) && service.attempts.length > 0,
   );

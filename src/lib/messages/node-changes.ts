@@ -54,6 +54,11 @@ export const nodeChangeMessages = {
     'muster.service was started while `muster up` was running by hand. During a `muster down` it ends with `run-in-progress` instead.',
     'Nothing. `systemctl stop muster` ends the wait.',
   ),
+  'hung-run-killed': defineNotice(
+    'the other run ({holder}) has been silent for 2min, so muster.service kills it and continues the boot',
+    'A `muster up` by hand had taken over the wait of the boot, and then froze. Usually its terminal took no more output, as after Ctrl-S or a lost connection.',
+    'Nothing. `muster status` shows what the node waits for.',
+  ),
   'boot-run-put-off': defineNotice(
     'muster.service, which was waiting ({holder}), lets this run go first and continues afterwards',
     '`muster up` or `muster release` was run while muster.service waited for prerequisites. Afterwards muster.service continues, unless the run by hand tried to start the cluster and failed.',

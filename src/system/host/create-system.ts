@@ -59,6 +59,7 @@ export function createHostSystem(version: string) {
     writeHeartbeat,
     program: findRunningProgram,
     runChecksInChild: runChildMuster,
+    kill,
     refuseSuspend(onRefused: () => void) {
       process.on('SIGTSTP', onRefused);
       return () => void process.off('SIGTSTP', onRefused);
@@ -89,6 +90,14 @@ async function writeToSystemConsole(line: string): Promise<void> {
   // becoming muster's controlling terminal.
   const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   await writeFile('/dev/console', `${replaceControlCharacters(line)}\r\n`, { flag }).catch(logError);
+}
+
+function kill(pid: number): void {
+  try {
+    process.kill(pid, 'SIGKILL');
+  } catch (error) {
+    logError(error);
+  }
 }
 
 let heartbeatCount = 0;

@@ -54,6 +54,7 @@ export function commandLine(changes: Partial<HostSystemAccess> = {}, node = mach
       lock: path => Promise.resolve({ acquired: true, release: () => void released.push(path) }),
       program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
       stopOnSignals: () => undefined,
+      kill: () => undefined,
       refuseSuspend: () => () => undefined,
       ...changes,
     },

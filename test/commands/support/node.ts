@@ -116,6 +116,7 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
     stopOnSignals: stop => {
       world.stop = stop;
     },
+    kill: () => undefined,
     refuseSuspend: () => () => undefined,
     ...changed,
   });

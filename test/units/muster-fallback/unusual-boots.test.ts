@@ -1,7 +1,8 @@
-/** The fallback beside a stop that has not ended, a cluster that runs in part, and the remains of an earlier boot. */
+/** The fallback beside a stop that has not ended, a cluster that runs in part, and a typed run. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
+import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
 import { musterServiceUnit, musterWaitingTarget } from '../../../src/system/muster-units.ts';
 import type { Machine } from './support/machine.ts';
 import {
@@ -12,15 +13,20 @@ import {
   idleNode,
   inactive,
   list,
-  musterExits,
+  musterEnds,
   musterLives,
+  musterRuns,
   parkedNode,
   waitingNode,
   wantedTarget,
-  writeHeartbeat,
 } from './support/scenes.ts';
 
 const untilSilence = { slowness: 5, seconds: 170 };
+
+function beginStopOfMuster(node: Machine): void {
+  node.set(musterServiceUnit, { ActiveState: 'deactivating', Job: '80', JobType: 'stop', JobState: 'running' });
+  node.set(wantedTarget, { Job: '81', JobType: 'stop' });
+}
 
 test.each([
   ['the jobs are parked', parkedNode],
@@ -28,10 +34,7 @@ test.each([
 ])('a stop of a hanging muster counts before it has ended, if %s', (_, createNode) => {
   const node = createNode();
   musterLives(node, 3);
-  node.at(60, () => {
-    node.set(musterServiceUnit, { ActiveState: 'deactivating', Job: '80', JobType: 'stop', JobState: 'running' });
-    node.set(wantedTarget, { Job: '81', JobType: 'stop' });
-  });
+  node.at(60, () => beginStopOfMuster(node));
   expect(node.run('watch', untilSilence).said).toContain('because somebody has stopped it');
 });
 
@@ -68,11 +71,38 @@ describe('if the file lists no daemon, corosync does not start alone', () => {
   });
 });
 
-test('the end of a run before a soft-reboot does not keep the cluster down', () => {
-  const node = waitingNode();
-  musterExits(node, 'inactive');
-  writeHeartbeat(node, 'ended');
-  node.set('sysinit.target', { InactiveEnterTimestampMonotonic: 50e6 });
-  node.set(musterServiceUnit, { InactiveExitTimestampMonotonic: 5e6 });
-  expect(fallBack(node).said).toContain('has started the enabled cluster');
+describe('a typed run has stopped muster.service to take over', () => {
+  function takeOverAt(second: number, node: Machine, stop: () => void): void {
+    node.at(second, () => {
+      node.write(stopNotePath('takeover', 4711), '');
+      stop();
+    });
+  }
+
+  test('if it dies, the fallback starts muster.service again', () => {
+    const node = waitingNode();
+    musterRuns(node);
+    takeOverAt(5, node, () => {
+      musterEnds(node);
+      node.set(wantedTarget, inactive);
+    });
+    expect(node.run('watch').orders[0]).toBe(`start --no-block ${musterServiceUnit}`);
+    expect(node.read(stopNotePath('takeover', 4711))).toBeUndefined();
+  });
+
+  test('if muster.service hangs, that is no stop of the cluster', () => {
+    const node = parkedNode();
+    node.write('/proc/4711/stat', '');
+    musterLives(node, 3);
+    takeOverAt(60, node, () => beginStopOfMuster(node));
+    expect(node.run('watch', untilSilence).started).toEqual(daemons);
+  });
+
+  test('the note of an earlier watch undoes no stop', () => {
+    const node = waitingNode();
+    node.write(stopNotePath('takeover', 4711), '');
+    musterEnds(node);
+    node.set(wantedTarget, inactive);
+    expect(node.run('watch')).toMatchObject({ status: 0, started: [] });
+  });
 });

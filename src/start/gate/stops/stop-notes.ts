@@ -14,6 +14,8 @@ type StopNoteName =
   | 'stopping'
   /** This process of muster.service has lost systemd, so it has not judged the last stops of its run. */
   | 'cut-off'
+  /** This process has stopped muster.service to get its lock, and has yet to start it again. */
+  | 'takeover'
   /** At this time somebody has started muster.service anew, or has typed `muster up` while the boot waited. */
   | 'by-hand'
   /** A start of muster.service has started the fallback at this time. A restart of the fallback does not change it. */

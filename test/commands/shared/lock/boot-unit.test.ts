@@ -1,6 +1,9 @@
 /** What is done by hand while the run of muster.service waits, and how that run lets the boot end. */
 import { describe, expect, test } from 'vitest';
+import { readStopNote } from '../../../../src/start/gate/stops/stop-notes.ts';
+import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { lateBy } from '../../../start/gate/support/boot.ts';
 import { bootId, node, type CliNode, type NodeOptions } from '../../support/node.ts';
 
 const waits: VirtualUnit = { name: 'muster.service', type: 'oneshot', initially: 'starting', starts: [{ takes: 1e9 }] };
@@ -76,6 +79,35 @@ describe('while muster.service waits', () => {
     const testNode = waiting({ daemons: { pacemaker: { starts: [{ ends: { exitStatus: 100 } }] } } });
     expect((await testNode.run('up')).code).toBe(1);
     expect(ofBootUnit(testNode)).toEqual(['stop muster', 'start muster', 'stop muster']);
+  });
+
+  test('a manual start that has lost systemd leaves the retries to muster.service', async () => {
+    const testNode = waiting({ daemons: { pacemaker: { starts: [{ takes: 100, ends: { exitStatus: 1 } }, {}] } } });
+    testNode.world.systemd.resetFailed = () =>
+      Promise.reject(new SystemdError('systemd-refused', { purpose: 'reset pacemaker', reason: 'Access denied' }));
+    expect((await testNode.run('up')).code).not.toBe(0);
+    expect(ofBootUnit(testNode)).toEqual(['stop muster', 'start muster']);
+  });
+
+  test('so does one whose later service waits for a repair', async () => {
+    const agent = { name: 'agent.service', type: 'simple', after: ['pacemaker.service'] } as const;
+    const file =
+      'version: 1\nprerequisites: { db: { unit: db } }\nservices: [corosync, pacemaker, { unit: agent, requires: [db] }]\n';
+    const machine = await lateBy(0, { file, enabled: [agent], gated: [agent.name] });
+    machine.trigger = 'manual';
+    expect((await machine.run('up')).code).toBe(4);
+    expect((await machine.ports.systemd.unit(waits.name)).activeState).toBe('activating');
+  });
+
+  test('a note tells the fallback that the stop of muster.service is only for the lock', async () => {
+    const notes: (number | undefined)[] = [];
+    const testNode = waiting();
+    const { systemd } = testNode.world;
+    const stop = systemd.stop.bind(systemd);
+    const readNote = async () => notes.push(await readStopNote('takeover', testNode.world.host.files));
+    systemd.stop = (...request) => readNote().then(() => stop(...request));
+    await testNode.run('up');
+    expect([notes, testNode.stores.names().filter(name => name.includes('takeover'))]).toEqual([[401], []]);
   });
 
   test.each(['up', 'down'])('muster %s leaves a run alone that has begun to start the cluster', async verb => {

@@ -1,0 +1,46 @@
+/** A typed `muster up` has taken over the wait of the boot, and then cannot finish it. */
+import { endsReady } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { bootWithoutSan, onDummies, sanReturns, waitFor, withMuster } from '../../lab/support/beside-enable/life.ts';
+import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const typeMusterUp = 'setsid muster up </dev/null >/run/typed.log 2>&1 & echo $! >/run/typed.pid';
+const signalTypedRun = (name: string): string => `kill -s ${name} "$(cat /run/typed.pid)"`;
+
+compareBesideEnable([
+  {
+    ...onDummies,
+    title: 'a typed run during the wait',
+    files: unitFiles({
+      'muster.service.d/pause.conf': `[Service]\nExecStopPost=/bin/sh -c '${until('! test -e /run/stop-pauses')}'\n`,
+    }),
+    events: [
+      {
+        title: 'it is killed while muster.service stops for it',
+        steps: [
+          ...bootWithoutSan,
+          withMuster(`touch /run/stop-pauses; ${typeMusterUp}; ${isIn('muster', 'deactivating')}`),
+          withMuster(`${signalTypedRun('KILL')}; rm /run/stop-pauses`),
+          sanReturns,
+          waitFor('pacemaker.service'),
+          withMuster(waitFor('muster.service')),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+      {
+        title: 'it freezes',
+        steps: [
+          ...bootWithoutSan,
+          withMuster(`${typeMusterUp}; ${until('test -e /run/muster/typed-life')}; ${signalTypedRun('STOP')}`),
+          sanReturns,
+          waitFor('pacemaker.service', 200_000),
+          withMuster(waitFor('muster.service')),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+    ],
+  },
+]);
