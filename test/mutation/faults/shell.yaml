@@ -11,8 +11,8 @@ units/muster-fallback/holds.sh:
   shell-disabled-cluster-starts:
     test: test/units/muster-fallback/fall-back.test.ts
     means: the fallback misses that the cluster was disabled during the wait
-    code: grep -qs "^$unit own"
-    becomes: grep -qsx "$unit own"
+    code: grep -qsE "^$unit (own
+    becomes: grep -qsxE "$unit (own
 
 units/muster-fallback/pending-starts.sh:
   test: test/units/muster-fallback/shared-rules.test.ts
