@@ -21,7 +21,8 @@ export async function findExclusiveResource(
   const units = exclusive.flatMap(listOwnUnits);
   if (units.length === 0) return undefined;
 
-  const wouldStart = (state: UnitState): boolean => state.id === unit.id || isInactiveWithoutJob(state);
+  const wouldStart = (state: UnitState): boolean =>
+    state.id === unit.id || (state.loadState === 'loaded' && isInactiveWithoutJob(state));
   const pulledIn = await findReachableUnits([unit.id], readUnit, facts =>
     wouldStart(facts) ? listPulledInUnits(facts) : [],
   );

@@ -5,7 +5,7 @@
 import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import type { PrerequisiteAction, UnitToStart } from '../../prerequisites/condition.ts';
+import type { ObservationStatus, PrerequisiteAction, UnitToStart } from '../../prerequisites/condition.ts';
 import { findResourceOfUnit } from '../../prerequisites/shared/left-to-resource.ts';
 import { skipOneshotsUnit } from '../../system/muster-units.ts';
 import {
@@ -44,6 +44,9 @@ interface PrerequisiteHandle {
   /** Aborts when the prerequisite is no longer watched. */
   readonly signal: AbortSignal;
 }
+
+/** It is undefined if no job was created for any other reason. */
+type StartResult = SystemdJob | 'would-start' | 'left-to-resource' | undefined;
 
 /**
  * The first pause before muster starts a prerequisite's failed unit again. The pauses stay within systemd's default
@@ -91,20 +94,23 @@ async function startAfterFailures(
   context: RunContext,
   toStart: UnitToStart,
   prerequisite: PrerequisiteHandle,
-  firstJob: SystemdJob | undefined,
+  firstStart: StartResult,
 ): Promise<void> {
   const { signal } = prerequisite;
-  let job = firstJob;
+  let started = firstStart;
   for (let pause = firstRetryDelayMs; ; pause = Math.min(maxRetryDelayMs, 2 * pause)) {
     const requestedAt = context.ports.clock.now();
-    const ended = job?.ended.catch(logError);
+    const ended = typeof started === 'object' ? started.ended.catch(logError) : undefined;
     const end = ended && (await untilAborted(ended, signal));
-    const due = await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
+    // The resource may start on this node, or the peers may bring a CIB without it.
+    const due =
+      started === 'left-to-resource'
+        ? 'after-pause'
+        : await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
     if (due === 'after-pause') await context.ports.clock.sleep(pause, signal);
     while (!prerequisite.isAwaited()) await context.ports.clock.sleep(pause, signal);
-    const started = await startUnitOnce(context, toStart, prerequisite);
-    job = started === 'would-start' ? undefined : started;
+    started = await startUnitOnce(context, toStart, prerequisite);
   }
 }
 
@@ -162,29 +168,25 @@ async function hasIsolatedSince({ ports, progress }: RunContext, since: Millisec
   return job !== undefined || conditionAt > since;
 }
 
-/**
- * Asks systemd once to start a prerequisite's unit, and returns undefined if no job was created. Waits while D-Bus is
- * down.
- */
+/** Asks systemd once to start a prerequisite's unit. Waits while D-Bus is down. */
 export async function startUnitOnce(
   context: RunContext,
   { unit, check }: UnitToStart,
   prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
-): Promise<SystemdJob | 'would-start' | undefined> {
+): Promise<StartResult> {
   const { note, signal } = prerequisite;
   let triedBeforeRequestAt: Milliseconds = Infinity;
   for (;;) {
     try {
       const { status } = await check(signal);
-      // Start nothing if the prerequisite is met. A dry run also returns here if a start cannot help, for example with
-      // a masked unit.
-      if (status === 'met' || (context.dryRun && status === 'broken')) return undefined;
+      if (isStartPointless(status, context)) return undefined;
 
       const facts = await context.ports.systemd.unit(unit);
       // systemd may have carried out a request without a reply, and the unit must not run twice.
       if (facts.conditionAt > triedBeforeRequestAt) return undefined;
-      const objection = await findReasonNotToStart(context, facts, signal);
-      if (objection !== undefined) note(`muster does not start ${unit}: ${objection}`);
+      const cluster = await findClusterServiceNeededBy(context, facts);
+      if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
+      else if (await findResourceOfUnit(facts, context.ports, signal)) return 'left-to-resource';
       else if (context.dryRun) return 'would-start';
       else if (!(await startsInItsTurn(facts, context))) {
         if (facts.stopWhenUnneeded) await keepNeeded(facts.id, context);
@@ -201,16 +203,9 @@ export async function startUnitOnce(
   }
 }
 
-async function findReasonNotToStart(
-  context: RunContext,
-  facts: UnitFacts,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const cluster = await findClusterServiceNeededBy(context, facts);
-  if (cluster !== undefined) return `it would bring up ${cluster} with it`;
-
-  const resource = await findResourceOfUnit(facts, context.ports, signal);
-  return resource && `that would start the cluster resource ${resource.id}, which may run on another node`;
+/** A dry run also promises no start that cannot help, as of a masked unit. */
+function isStartPointless(status: ObservationStatus, { dryRun }: RunContext): boolean {
+  return status === 'met' || (dryRun && status === 'broken');
 }
 
 async function startUnit(

@@ -4,6 +4,7 @@ import { cibPath } from '../../../src/cluster/pacemaker/cib.ts';
 import { cib, primitive } from '../../advice/support/cib.ts';
 import { node } from '../../commands/support/node.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { lateBy } from '../../start/gate/support/boot.ts';
 
 const web: VirtualUnit = { name: 'web.service', aliases: ['www.service'] };
 const hangs = Symbol('hangs');
@@ -20,6 +21,7 @@ const units: VirtualUnit[] = [
   { name: 'box.socket' },
   { name: 'db.service', requires: ['srv-data.mount'] },
   { name: 'shop.service', wants: ['db.service'] },
+  { name: 'store.service', wants: ['srv-gone.mount'] },
   { name: 'cache.service', initially: 'active' },
   { name: 'client.service', requires: ['cache.service'] },
 ];
@@ -83,6 +85,23 @@ test.each([
 test('muster starts a unit whose resource already runs on this node', async () => {
   const { requests } = await runWith('unit: client, start: true', cib(primitive('site', 'systemd:cache')));
   expect(requests).toContain('start client');
+});
+
+test('muster starts a unit that wants a mount which no longer exists', async () => {
+  const resource = primitive('site', 'ocf:heartbeat:Filesystem', { directory: '/srv/gone' });
+  expect((await runWith('unit: store, start: true', cib(resource))).requests).toContain('start store');
+});
+
+test('at boot, muster starts a unit for a later service once its resource runs on this node', async () => {
+  const file =
+    'version: 1\nprerequisites: { it: { unit: db, start: true } }\nservices: [corosync, pacemaker, { unit: app, requires: [it] }]\n';
+  const machine = await lateBy(0, { file, units });
+  machine.world.host.files.put(cibPath, {
+    text: cib(primitive('site', 'ocf:heartbeat:Filesystem', { directory: '/srv/data' })),
+  });
+  machine.systemctl(30_000, 'start', 'srv-data.mount');
+  expect((await machine.run('up')).code).toBe(0);
+  expect(machine.startsOf('db.service')[0]).toBeGreaterThan(30_000);
 });
 
 test('`not` sees that the target of a resource has no login', async () => {
