@@ -139,6 +139,7 @@ count_time() {
 # A wait may last for days. So once the jobs are parked, systemd is not asked while the process of muster sends heartbeats.
 is_alive() {
   [ -z "$gate_job" ] || return 1
+  if is_takeover_under_way; then return 1; fi
   read_heartbeat
   [ "$state" = running ] && [ "$heartbeat" != "${heartbeat#alive }" ] && [ -d "$root/proc/$pid" ] && [ "$silent" -lt 1000 ]
 }

@@ -11,6 +11,7 @@ import { isNextBootAlarming, type NextBootVerdict } from '../../report/next-boot
 import { renderNextBoot } from '../../report/text/next-boot.ts';
 import type { ConfiguredServiceUnits } from '../../start/gate/queued-units.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
+import { removeStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { keepClusterDown } from '../../start/gate/parking/park-jobs.ts';
 import { describeLeftoverProcesses, type ServiceStopResult } from '../../start/stop/stop-in-order.ts';
 import { findObjectionsToStop, type StopObjection } from '../../start/stop/stop-objections.ts';
@@ -184,6 +185,8 @@ async function withdrawBootUnit(
   context: Pick<CommandContext, 'system' | 'bus' | 'notice'>,
   ports: Ports,
 ): Promise<void> {
+  // The fallback would finish an interrupted takeover, and so start muster.service again.
+  if (context.bus === 'system') await removeStopNote('takeover', ports.files);
   // Stop a muster.service that is still starting or waiting for its restart, because it would start the cluster again.
   if (await stopMusterServiceIfStarting(ports)) context.notice('boot-run-ended');
   if (context.bus === 'user') return;

@@ -15,14 +15,19 @@ import { parseJsonOrUndefined } from '../../report/json-report.ts';
 import { runHeartbeatLoop } from '../../start/gate/heartbeat.ts';
 import { cancelMusterStartJob } from '../../start/gate/parking/park-jobs.ts';
 import { removeStopNote, writeStopNote } from '../../start/gate/stops/stop-notes.ts';
+import type { HeartbeatStatus } from '../../system/heartbeat-file.ts';
 import { gateUnit, musterServiceUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isInactive, isInactiveWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
 import type { CommandContext } from './command-context.ts';
 import type { HostSystemAccess, LockResult } from './process.ts';
-import { createSilenceTest } from './typed-run-heartbeat.ts';
+import { disableCtrlZ } from './suspend.ts';
+import { TypedRunWatch } from './typed-run-heartbeat.ts';
 
-export type LockContext = Pick<CommandContext, 'system' | 'host' | 'bus' | 'runtime' | 'notice' | 'withPorts'>;
+export type LockContext = Pick<
+  CommandContext,
+  'system' | 'host' | 'bus' | 'runtime' | 'notice' | 'withPorts' | 'console'
+>;
 
 const holderSchema = z.object({
   pid: z.number(),
@@ -67,7 +72,8 @@ async function takeOver(context: LockContext, ports: Ports, verb: Verb): Promise
 
   // With this note, the fallback starts muster.service again if this process ends before it has done so.
   await writeStopNote('takeover', context.system.identity().pid, ports.files);
-  if (!(await stopMusterServiceIfStarting(ports))) return undefined;
+  const allowSuspend = disableCtrlZ(context, 'muster.service has stopped');
+  if (!(await stopMusterServiceIfStarting(ports).finally(allowSuspend))) return undefined;
   try {
     return await tryRunLock(context, verb);
   } finally {
@@ -98,7 +104,11 @@ export async function acquireRunLockForUp(
 
   let waited = false;
   using waiting = createAbortScope();
-  const isSilent = createSilenceTest(ports, retryIntervalMs);
+  const holderWatch = new TypedRunWatch(context, ports, retryIntervalMs);
+  // Without heartbeats, the fallback steps in if the holder of the lock cannot die.
+  const writeHeartbeat = (status: HeartbeatStatus): void => {
+    if (!holderWatch.hasSurvivedKill) context.system.writeHeartbeat(status);
+  };
   for (let failures = 0; ;) {
     const lock = await tryRunLock(context, 'up').catch((error: unknown) => {
       if (++failures >= maxFailures) throw error;
@@ -109,17 +119,12 @@ export async function acquireRunLockForUp(
     if (other?.verb === 'down') throw new UserError('run-in-progress', other);
     if (other && !waited) {
       context.notice('run-awaited', other);
-      void runHeartbeatLoop(context.system.writeHeartbeat, ports, waiting.signal);
+      void runHeartbeatLoop(writeHeartbeat, ports, waiting.signal);
       cancelMusterStartJobInBackground(ports);
       await context.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;
     }
-    if (other?.pid !== undefined && !waiting.signal.aborted && (await isSilent(other.pid))) {
-      context.notice('hung-run-killed', other);
-      context.system.kill(other.pid);
-      // Without heartbeats, the fallback steps in if that process cannot die.
-      waiting[Symbol.dispose]();
-    }
+    await holderWatch.check(other);
     await ports.clock.sleep(retryIntervalMs, new AbortController().signal);
   }
 }

@@ -7,6 +7,7 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { runHeartbeatLoop } from '../../start/gate/heartbeat.ts';
 import { musterRunFolder } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
+import type { CommandContext } from './command-context.ts';
 
 const path = `${musterRunFolder}/typed-life`;
 /** The fallback gives muster.service the same time. */
@@ -21,15 +22,36 @@ export function sendTypedRunHeartbeats(pid: number, ports: Ports, signal: AbortS
   return runHeartbeatLoop(write, ports, signal);
 }
 
-/** Returns a test that is to be repeated at this interval. A process that has sent no heartbeat never counts as silent. */
-export function createSilenceTest({ files }: Ports, intervalMs: Milliseconds): (pid: number) => Promise<boolean> {
-  let last: string | undefined;
-  let silentFor: Milliseconds = 0;
-  return async pid => {
-    const heartbeat = await files.read(path).catch(logError);
-    // Time in which the whole machine stands still does not count, so this adds up intervals.
-    silentFor = heartbeat === last && heartbeat?.startsWith(`${pid} `) ? silentFor + intervalMs : 0;
-    last = heartbeat;
-    return silentFor >= silenceLimitMs;
-  };
+/** Kills the holder of the lock once its heartbeats have stopped. One that has sent none is left alone. */
+export class TypedRunWatch {
+  readonly #context: Pick<CommandContext, 'system' | 'notice'>;
+  readonly #files: Ports['files'];
+  readonly #intervalMs: Milliseconds;
+  #lastHeartbeat: string | undefined;
+  /** This adds up intervals, because time in which the whole machine stands still must not count. */
+  #silentFor: Milliseconds = 0;
+
+  constructor(context: Pick<CommandContext, 'system' | 'notice'>, { files }: Ports, intervalMs: Milliseconds) {
+    this.#context = context;
+    this.#files = files;
+    this.#intervalMs = intervalMs;
+  }
+
+  get hasSurvivedKill(): boolean {
+    return this.#silentFor > silenceLimitMs;
+  }
+
+  /** Call this once in each interval. */
+  async check(run: { readonly pid?: number; readonly holder: string } | undefined): Promise<void> {
+    if (run?.pid === undefined) return;
+    const heartbeat = await this.#files.read(path).catch(logError);
+    const isSilent = heartbeat === this.#lastHeartbeat && heartbeat?.startsWith(`${run.pid} `) === true;
+    const wasKilled = this.#silentFor >= silenceLimitMs;
+    this.#lastHeartbeat = heartbeat;
+    this.#silentFor = isSilent ? this.#silentFor + this.#intervalMs : 0;
+    if (wasKilled || this.#silentFor < silenceLimitMs) return;
+
+    this.#context.notice('hung-run-killed', run);
+    this.#context.system.kill(run.pid);
+  }
 }

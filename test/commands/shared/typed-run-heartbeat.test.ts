@@ -46,3 +46,29 @@ test.each<[string, (now: number) => string | undefined, number[]]>([
   const { code, err } = await testNode.run('up');
   expect([code, killed, err.includes('hung-run-killed')]).toEqual([0, expected, expected.length > 0]);
 });
+
+test.each([
+  ['the same process, which cannot die', 77, false],
+  ['a new typed run', 78, true],
+])('if after the kill the lock belongs to %s, pid %i, heartbeats go on: %s', async (_, nextPid, goesOn) => {
+  let pid = 77;
+  let lastHeartbeatAt = 0;
+  const testNode: ReturnType<typeof node> = node({
+    system: {
+      identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 412, version: '0.1.0' }),
+      kill: () => void (pid = nextPid),
+      writeHeartbeat: () => {
+        const now = testNode.world.host.clock.now();
+        if (now < 600_000) lastHeartbeatAt = now;
+      },
+      lock: () => {
+        const holder = JSON.stringify({ pid, verb: 'up', trigger: 'manual', since: '2025-01-01T00:00:00Z' });
+        const isFree = testNode.world.host.clock.now() > 600_000;
+        return Promise.resolve(isFree ? { acquired: true, release: () => undefined } : { acquired: false, holder });
+      },
+    },
+  });
+  await testNode.stores.files.write(heartbeatPath, '77 9\n');
+  await testNode.run('up');
+  expect(lastHeartbeatAt > 500_000).toBe(goesOn);
+});

@@ -98,6 +98,14 @@ describe('a typed run has stopped muster.service to take over', () => {
     expect(node.run('watch', untilSilence).started).toEqual(daemons);
   });
 
+  test('if muster.service has kept running, the note does not wait for a later stop', () => {
+    const node = parkedNode();
+    musterLives(node, 60);
+    node.at(40, () => node.write(stopNotePath('takeover', 4711), ''));
+    node.run('watch', { seconds: 55 });
+    expect(node.read(stopNotePath('takeover', 4711))).toBeUndefined();
+  });
+
   test('the note of an earlier watch undoes no stop', () => {
     const node = waitingNode();
     node.write(stopNotePath('takeover', 4711), '');

@@ -1,6 +1,6 @@
 /** What is done by hand while the run of muster.service waits, and how that run lets the boot end. */
 import { describe, expect, test } from 'vitest';
-import { readStopNote } from '../../../../src/start/gate/stops/stop-notes.ts';
+import { readStopNote, stopNotePath } from '../../../../src/start/gate/stops/stop-notes.ts';
 import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { lateBy } from '../../../start/gate/support/boot.ts';
@@ -64,6 +64,13 @@ describe('while muster.service waits', () => {
     const { code, err } = await testNode.run('down');
     expect([code, ofBootUnit(testNode)]).toEqual([0, ['stop muster']]);
     expect(err).toContain('boot-run-ended: muster.service has stopped waiting');
+  });
+
+  test('muster down also ends a takeover that was interrupted', async () => {
+    const testNode = waiting();
+    await testNode.stores.files.write(stopNotePath('takeover', 77), '');
+    await testNode.run('down');
+    expect(testNode.stores.names().filter(name => name.includes('takeover'))).toEqual([]);
   });
 
   test('muster down also cancels a pending restart of muster.service', async () => {
