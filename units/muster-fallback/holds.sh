@@ -47,6 +47,8 @@ read_marks() {
 # A failed attempt of corosync leaves the mark of a crash. That must not undo muster's decision to start this node.
 is_admitted() {
   grep -qsx 'admitted corosync.service' "$folder/results" || return 1
+  # That file outlasts a soft-reboot.
+  is_in_this_boot "$(property corosync.service ConditionTimestampMonotonic)" || return 1
   [ "$(property corosync.service ActiveEnterTimestampMonotonic)" = 0 ]
 }
 

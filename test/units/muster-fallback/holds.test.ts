@@ -100,12 +100,15 @@ test.each<[string, string, boolean]>([
   expect(fallBack(node)).toMatchObject({ status: 1, started: isHeld ? [] : daemons });
 });
 
+const failed = { ActiveState: 'failed', ConditionTimestampMonotonic: 40_000 };
+
 test.each([
-  [hold, 'orderly stop, boot, muster', 0, daemons],
-  [hold, 'crash, boot, release, muster', 0, daemons],
-  [limit, `${loop}, release --once, muster`, 0, daemons],
-  [hold, 'orderly stop, boot, muster', 50_000, []],
-])('%s admits a node after %s. If corosync then fails, active at %i, %j start', async (file, history, at, started) => {
+  ['has failed to start', hold, 'orderly stop, boot, muster', failed, daemons],
+  ['has failed after a release', hold, 'crash, boot, release, muster', failed, daemons],
+  ['has failed after a single release', limit, `${loop}, release --once, muster`, failed, daemons],
+  ['has crashed', hold, 'orderly stop, boot, muster', { ...failed, ActiveEnterTimestampMonotonic: 50_000 }, []],
+  ['has crashed before a soft-reboot', hold, 'orderly stop, boot, muster', {}, []],
+])('muster has admitted the node, and corosync %s', async (_, file, history, state, started) => {
   const node = parkedNode();
   configure(node, file);
   expect(await isHeldAfter(node, file, history)).toBe(false);
@@ -115,7 +118,7 @@ test.each([
   await runs.flush();
 
   node.write(`${rejoinGuardFolder}/running`, 'the-attempt\n');
-  node.set(corosync, { ActiveState: 'failed', ActiveEnterTimestampMonotonic: at });
+  node.set(corosync, state);
   expect(fallBack(node).started).toEqual(started);
 });
 
