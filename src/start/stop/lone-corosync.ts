@@ -73,7 +73,8 @@ async function findReasonToLeaveCorosync(
     return `systemd will start ${restarting.name === pacemaker ? 'pacemaker' : 'corosync'} again (Restart=)`;
   const leftovers = pacemakerState && (await describeLeftoverProcesses(pacemakerState, context.ports));
   const danger = leftovers ?? (await describeDlmLockspacesInUse(context.ports.files));
-  const isStopWanted = outcome === 'held' || outcome === 'interrupted';
+  // Ctrl-C or a lost terminal ends a typed run, but asks for no stop of the cluster.
+  const isStopWanted = outcome === 'held' || (outcome === 'interrupted' && isBootRun(context));
   if (danger !== undefined || isStopWanted) return danger;
   return (await describeUsersOfCorosync(context)) ?? describeNeedForVote(context);
 }

@@ -58,3 +58,10 @@ test('the Restart= of corosync goes on after muster has given up', async () => {
   await node.pass(600_000);
   expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([corosync, pacemaker]);
 });
+
+test('Ctrl-C in a typed run does not cost the other node its quorum', async () => {
+  const node = await bootWithFailingPacemaker({ cluster: { members: 2, quorum: 2 } });
+  node.trigger = 'manual';
+  node.at(900, () => node.world.signal('SIGINT'));
+  expect((await runAndReadActive(node)).slice(0, 2)).toEqual([130, [corosync]]);
+});
