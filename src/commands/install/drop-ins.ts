@@ -30,6 +30,7 @@ import {
   fallbackUnit,
   gateUnit,
   generatedDropInPath,
+  musterRunFolder,
   musterServiceUnit,
   stopOrderTarget,
   stopOrderUnit,
@@ -296,16 +297,23 @@ async function rewriteOrOverrideDropIns(config: Config, context: InstallContext)
   }
 }
 
+/** This file exists until systemd has loaded the changed drop-ins, so that the next call repeats a failed reload. */
+const reloadFlagPath = `${musterRunFolder}/needs-reload`;
+
 /** Returns true if it has changed a file. */
 async function rewriteDropIns(config: Config, context: InstallContext): Promise<boolean> {
+  const { files, dryRun } = context;
   // After `muster plan --fix` alone, the node has no guard.
   const hasGuard =
-    (await context.files.entry(`${manualInstallPaths.unitFolder}/${corosync}.wants/${rejoinGuardUnit}`)) !== undefined;
+    (await files.entry(`${manualInstallPaths.unitFolder}/${corosync}.wants/${rejoinGuardUnit}`)) !== undefined;
   const dropIns = (await generateDropIns(createNodeFacts(config, context))).filter(
     ({ unit }) => hasGuard || unit !== rejoinGuardUnit,
   );
-  const steps = await planDropInSteps(dropIns, context.files);
-  if (steps.length === 0) return false;
+  const steps = await planDropInSteps(dropIns, files);
+  if (steps.length === 0 && (await files.type(reloadFlagPath)) === undefined) return false;
+
+  if (!dryRun) await files.write(reloadFlagPath, '').catch(logError);
   await runInstallSteps([...steps, planDaemonReload(context)], context);
-  return !context.dryRun;
+  if (!dryRun) await files.remove(reloadFlagPath).catch(logError);
+  return !dryRun;
 }
