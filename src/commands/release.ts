@@ -14,6 +14,7 @@ import type { CommandContext } from './shared/command-context.ts';
 import { createCallerRejoinGuard } from './shared/config-and-guard.ts';
 import { acquireRunLock, type LockContext } from './shared/lock.ts';
 import { loadConfigOrThrow } from './shared/require-config.ts';
+import { createInterruptSignal } from './shared/stop-services.ts';
 import { createMisplacedOptionError, createNeedsRootError } from './shared/usage-errors.ts';
 import type { VerbOptions } from './verbs.ts';
 
@@ -42,9 +43,10 @@ export async function runReleaseCommand(context: CommandContext<VerbOptions<'rel
 
   const result = await releaseGuard(context, once);
   if (result.is === 'needless') return finish(false, `nothing to release, because ${result.reason}`);
-  return context.interruptible(signal =>
-    context.withPorts(async ports => finish(true, await startReleased(context, once, ports, signal))),
-  );
+  // From here on no signal ends the command, because a released node must also start. That takes seconds at most.
+  createInterruptSignal(context.system);
+  const { signal } = new AbortController();
+  return context.withPorts(async ports => finish(true, await startReleased(context, once, ports, signal)));
 }
 
 /**

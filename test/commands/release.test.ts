@@ -18,6 +18,15 @@ describe('muster release', () => {
     expect(recordOf(testNode)).toMatchObject({ released: 'run-1', unclean: [] });
   });
 
+  test('starts the released node although Ctrl-C comes in between', async () => {
+    const testNode = crashed();
+    const text = 'root released n1 (muster release), so it may rejoin the cluster';
+    const log = ['systemd-cat', '--identifier=muster', '--priority=notice', 'echo', text];
+    testNode.world.host.commands.answer(log, { exitCode: 0, takes: 200 });
+    testNode.world.host.clock.schedule(100, () => testNode.world.signal('SIGINT'));
+    expect([(await testNode.run('release')).code, testNode.requests()]).toEqual([0, ['start muster']]);
+  });
+
   test('restarts a muster.service that is still active', async () => {
     const testNode = crashed({ units: [guard, { ...boot, initially: 'active' }] });
     expect((await testNode.run('release')).code).toBe(0);

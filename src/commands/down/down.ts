@@ -34,7 +34,7 @@ export async function runDownCommand(context: CommandContext<VerbOptions<'down'>
     context.print(buildDownDocument(result, dryRun));
     return result.exitCode;
   } catch (error) {
-    return reportInterruptedStop(context, error, 'muster down');
+    return reportInterruptedStop(context, error, { goal: 'stop the rest', command: 'muster down' });
   } finally {
     lock?.release();
   }

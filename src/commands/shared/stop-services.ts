@@ -28,9 +28,13 @@ export function createInterruptSignal(system: CommandContext['system']): AbortSi
 }
 
 /** Returns the exit status if a signal has ended the stop, and throws any other error. */
-export function reportInterruptedStop(context: Pick<CommandContext, 'error'>, error: unknown, command: string): number {
+export function reportInterruptedStop(
+  context: Pick<CommandContext, 'error'>,
+  error: unknown,
+  next: { readonly goal: string; readonly command: string },
+): number {
   if (!(error instanceof RunStoppedError)) throw error;
-  context.error('stop-interrupted', { command });
+  context.error('stop-interrupted', next);
   return getExitCodeForOutcome('interrupted', error.cause);
 }
 

@@ -5,6 +5,8 @@ import { formatDuration } from '../../lib/duration.ts';
 import { formatCodeAndMessage, UserError } from '../../lib/messages/catalogue.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
+import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
+import { shellQuote } from '../../lib/text/shell-quote.ts';
 import * as recovery from '../../start/stop/recover.ts';
 import type { Ports } from '../../system/ports.ts';
 import { throwIfLockspaceAbandoned } from '../shared/abandoned-lockspace.ts';
@@ -53,7 +55,16 @@ interface Repair extends RecoverRequest {
 export function recoverHungServices(context: RecoverContext, request: RecoverRequest): Promise<ServiceRecoveryResult> {
   const signal = createInterruptSignal(context.system);
   const repairing = context.withPorts(ports => proposeAndRepair({ ...request, context, ports, signal }));
-  return repairing.catch((error: unknown) => ({ exitCode: reportInterruptedStop(context, error, 'muster up') }));
+  return repairing.catch((error: unknown) => reportInterruption(context, error));
+}
+
+function reportInterruption(
+  context: RecoverContext,
+  error: unknown,
+  dependents: readonly string[] = [],
+): ServiceRecoveryResult {
+  const command = joinClauses('muster up', formatLabelledList('systemctl start', dependents.map(shellQuote), ' '));
+  return { exitCode: reportInterruptedStop(context, error, { goal: 'start the services again', command }) };
 }
 
 async function proposeAndRepair(repair: Repair): Promise<ServiceRecoveryResult> {
@@ -108,8 +119,12 @@ async function resumeAndStop(
   if (hasTimePassed && (await refuseIfHarmful(repair, remaining))) return { exitCode: exitStatus.failure };
 
   const dependents = await recovery.findDependentsToRestart(config, units, ports);
-  const stuck = (await stopServices(context, units, ports, signal)).find(({ result }) => result === 'failed');
-  if (stuck) throw new UserError('stop-failed', stuck);
+  try {
+    const stuck = (await stopServices(context, units, ports, signal)).find(({ result }) => result === 'failed');
+    if (stuck) throw new UserError('stop-failed', stuck);
+  } catch (error) {
+    return reportInterruption(context, error, dependents);
+  }
   await throwIfLockspaceAbandoned(context);
 
   const reasons = remaining.troubles.map(recovery.describeUnhealthyService).join('; ');

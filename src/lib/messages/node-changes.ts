@@ -170,9 +170,9 @@ export const nodeChangeMessages = {
     'See `systemctl status UNIT` and `journalctl -b -u UNIT`. pacemaker waits for its resources to stop: `crm_mon -1`.',
   ),
   'stop-interrupted': defineMessageWithExit(exitStatus.sigterm)(
-    'muster was interrupted, but the stop already requested continues; to stop the rest: {command}',
+    'muster was interrupted, but the stop already requested continues; to {goal}: {command}',
     'Ctrl-C or SIGTERM ended muster. systemd still carries out the stop that was requested.',
-    '`systemctl list-jobs` shows that stop. The command in the message stops the rest.',
+    '`systemctl list-jobs` shows that stop. The command in the message stops the rest, or after `--recover` starts the services again.',
   ),
   'suspend-refused': defineNotice(
     'Ctrl-Z is ignored until {end}: it could keep this node down or leave corosync without pacemaker, and the peers might fence it',

@@ -77,3 +77,17 @@ test.each([
   await recover(testNode);
   expect(testNode.requests().slice(0, 2)).toEqual(stops);
 });
+
+test('after Ctrl-C during the stop, muster says how to start all that has stopped', async () => {
+  const testNode = node({
+    ...withHungPacemaker,
+    daemons: { ...running.daemons, pacemaker: { ...up, stopTakes: 60_000 } },
+    units: [{ name: 'agent.service', ...up, requires: ['pacemaker.service'], unitFileState: 'enabled' }],
+  });
+  testNode.world.host.clock.schedule(50_000, () => testNode.world.signal('SIGINT'));
+  const { code, err } = await recover(testNode);
+  expect([code, err]).toEqual([
+    130,
+    expect.stringContaining('to start the services again: muster up; systemctl start agent.service'),
+  ]);
+});
