@@ -101,14 +101,27 @@ test.each<[string, string, boolean]>([
 });
 
 const failed = { ActiveState: 'failed', ConditionTimestampMonotonic: 40_000 };
+const afterCleanBoot = { file: hold, history: 'orderly stop, boot, muster' };
 
 test.each([
-  ['has failed to start', hold, 'orderly stop, boot, muster', failed, daemons],
-  ['has failed after a release', hold, 'crash, boot, release, muster', failed, daemons],
-  ['has failed after a single release', limit, `${loop}, release --once, muster`, failed, daemons],
-  ['has crashed', hold, 'orderly stop, boot, muster', { ...failed, ActiveEnterTimestampMonotonic: 50_000 }, []],
-  ['has crashed before a soft-reboot', hold, 'orderly stop, boot, muster', {}, []],
-])('muster has admitted the node, and corosync %s', async (_, file, history, state, started) => {
+  { what: 'has failed to start', ...afterCleanBoot, state: failed, started: daemons },
+  {
+    what: 'has failed after a release',
+    file: hold,
+    history: 'crash, boot, release, muster',
+    state: failed,
+    started: daemons,
+  },
+  {
+    what: 'has failed after --once',
+    file: limit,
+    history: `${loop}, release --once, muster`,
+    state: failed,
+    started: daemons,
+  },
+  { what: 'has crashed', ...afterCleanBoot, state: { ...failed, ActiveEnterTimestampMonotonic: 50_000 }, started: [] },
+  { what: 'has crashed before a soft-reboot', ...afterCleanBoot, state: {}, started: [] },
+])('muster has admitted the node, and corosync $what', async ({ file, history, state, started }) => {
   const node = parkedNode();
   configure(node, file);
   expect(await isHeldAfter(node, file, history)).toBe(false);
