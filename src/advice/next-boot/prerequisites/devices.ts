@@ -110,7 +110,11 @@ async function forecastLogin(target: string, node: PrerequisiteForecastContext):
   const owner = await findResourceOfIscsiTarget(target, node.ports.files, readResources);
   if (owner) {
     const reason = `only the cluster resource ${owner.id} logs in to ${target}`;
-    return lostAfterReboot('circular', reason, appendRemovalAdvice('wait for the port of the portal instead', node));
+    return lostAfterReboot(
+      'circular',
+      reason,
+      appendRemovalAdvice('wait for the port of the iSCSI server instead', node),
+    );
   }
 
   const record = (await readCachedIscsiRecords(node)).find(({ name }) => name.toLowerCase() === target.toLowerCase());
