@@ -4,7 +4,7 @@
  */
 import * as z from 'zod/mini';
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
-import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
+import { createAbortScope, ignoreAbort, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { formatTimestamp } from '../../lib/iso-time.ts';
@@ -22,7 +22,7 @@ import { isInactive, isInactiveWithoutJob, type UnitState } from '../../system/s
 import type { CommandContext } from './command-context.ts';
 import type { HostSystemAccess, LockResult } from './process.ts';
 import { disableCtrlZ } from './suspend.ts';
-import { TypedRunWatch } from './typed-run-heartbeat.ts';
+import { sendTypedRunHeartbeats, TypedRunWatch } from './typed-run-heartbeat.ts';
 
 export type LockContext = Pick<
   CommandContext,
@@ -34,6 +34,7 @@ const holderSchema = z.object({
   trigger: z.string(),
   since: z.string(),
   verb: z.optional(z.string()),
+  heartbeats: z.optional(z.number()),
 });
 
 /** The lock that lets this process change the node. `waited` is true if it first had to wait for another muster process. */
@@ -104,7 +105,7 @@ export async function acquireRunLockForUp(
 
   let waited = false;
   using waiting = createAbortScope();
-  const holderWatch = new TypedRunWatch(context, ports, retryIntervalMs);
+  const holderWatch = new TypedRunWatch(context, retryIntervalMs);
   // Without heartbeats, the fallback steps in if the holder of the lock cannot die.
   const writeHeartbeat = (status: HeartbeatStatus): void => {
     if (!holderWatch.hasSurvivedKill) context.system.writeHeartbeat(status);
@@ -124,16 +125,32 @@ export async function acquireRunLockForUp(
       await context.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;
     }
-    await holderWatch.check(other);
+    holderWatch.check(other);
     await ports.clock.sleep(retryIntervalMs, new AbortController().signal);
   }
 }
 
-function tryRunLock(context: Pick<CommandContext, 'system' | 'host' | 'runtime'>, verb: Verb): Promise<LockResult> {
-  const { pid, trigger } = context.system.identity();
-  const since = context.host.clock.wallTime().toISOString();
+async function tryRunLock(
+  { system, host, runtime }: Pick<CommandContext, 'system' | 'host' | 'runtime'>,
+  verb: Verb,
+): Promise<LockResult> {
+  const { pid, trigger } = system.identity();
+  const since = host.clock.wallTime().toISOString();
   // units/muster-fallback finds the process only if this text begins with `{"pid":`, so that key must come first.
-  return tryLockFile(context.system, `${context.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
+  const describe = (heartbeats?: number): string => JSON.stringify({ pid, verb, trigger, since, heartbeats });
+  if (trigger === 'boot') return tryLockFile(system, `${runtime}/lock`, describe());
+
+  const lock = await tryLockFile(system, `${runtime}/lock`, describe(0));
+  if (!lock.acquired) return lock;
+  const holding = new AbortController();
+  sendTypedRunHeartbeats(count => lock.update(describe(count)), host, holding.signal).catch(
+    ignoreAbort(holding.signal),
+  );
+  const release = (): void => {
+    holding.abort();
+    lock.release();
+  };
+  return { ...lock, release };
 }
 
 /**

@@ -76,7 +76,7 @@ export interface HostSystemAccess {
 }
 
 export type LockResult =
-  | { readonly acquired: true; release(): void }
+  | { readonly acquired: true; update(holder: string): void; release(): void }
   | { readonly acquired: false; readonly holder: string };
 
 /**

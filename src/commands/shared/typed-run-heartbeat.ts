@@ -1,39 +1,47 @@
 /**
  * muster.service waits for the lock of a typed run. That run may freeze, as when its terminal takes no more output, so it
- * sends heartbeats of its own.
+ * counts heartbeats in the text of the lock.
  */
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { runHeartbeatLoop } from '../../start/gate/heartbeat.ts';
 import { musterRunFolder } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import type { CommandContext } from './command-context.ts';
 
-const path = `${musterRunFolder}/typed-life`;
+const heartbeatIntervalMs: Milliseconds = 5000;
 /** The fallback gives muster.service the same time. */
 const silenceLimitMs: Milliseconds = 120_000;
 
-export function sendTypedRunHeartbeats(pid: number, ports: Ports, signal: AbortSignal): Promise<void> {
-  let count = 0;
-  // After a failed write, as on a full /run, the old heartbeat would look like a hang.
-  const remove = () => ports.files.remove(path).catch(logError);
-  const write = () => void ports.files.write(path, `${pid} ${++count}\n`).catch(remove);
-  write();
-  return runHeartbeatLoop(write, ports, signal);
+/** Rejects when `signal` aborts. */
+export async function sendTypedRunHeartbeats(
+  write: (count: number) => void,
+  { clock, files }: Pick<Ports, 'clock' | 'files'>,
+  signal: AbortSignal,
+): Promise<never> {
+  for (let count = 1; ; count += 1) {
+    await clock.sleep(heartbeatIntervalMs, signal);
+    // A run whose file calls hang cannot work either.
+    await files.type(musterRunFolder).catch(logError);
+    write(count);
+  }
 }
 
-/** Kills the holder of the lock once its heartbeats have stopped. One that has sent none is left alone. */
+interface LockHolder {
+  readonly holder: string;
+  readonly pid?: number;
+  readonly heartbeats?: number | undefined;
+}
+
+/** Kills the holder of the lock once its heartbeats have stopped. A version without heartbeats is left alone. */
 export class TypedRunWatch {
   readonly #context: Pick<CommandContext, 'system' | 'notice'>;
-  readonly #files: Ports['files'];
   readonly #intervalMs: Milliseconds;
-  #lastHeartbeat: string | undefined;
+  #last: LockHolder | undefined;
   /** This adds up intervals, because time in which the whole machine stands still must not count. */
   #silentFor: Milliseconds = 0;
 
-  constructor(context: Pick<CommandContext, 'system' | 'notice'>, { files }: Ports, intervalMs: Milliseconds) {
+  constructor(context: Pick<CommandContext, 'system' | 'notice'>, intervalMs: Milliseconds) {
     this.#context = context;
-    this.#files = files;
     this.#intervalMs = intervalMs;
   }
 
@@ -42,16 +50,16 @@ export class TypedRunWatch {
   }
 
   /** Call this once in each interval. */
-  async check(run: { readonly pid?: number; readonly holder: string } | undefined): Promise<void> {
+  check(run: LockHolder | undefined): void {
     if (run?.pid === undefined) return;
-    const heartbeat = await this.#files.read(path).catch(logError);
-    const isSilent = heartbeat === this.#lastHeartbeat && heartbeat?.startsWith(`${run.pid} `) === true;
+    const { pid, heartbeats } = run;
+    const isSilent = heartbeats !== undefined && pid === this.#last?.pid && heartbeats === this.#last.heartbeats;
     const wasKilled = this.#silentFor >= silenceLimitMs;
-    this.#lastHeartbeat = heartbeat;
+    this.#last = run;
     this.#silentFor = isSilent ? this.#silentFor + this.#intervalMs : 0;
     if (wasKilled || this.#silentFor < silenceLimitMs) return;
 
     this.#context.notice('hung-run-killed', run);
-    this.#context.system.kill(run.pid);
+    this.#context.system.kill(pid);
   }
 }

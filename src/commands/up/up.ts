@@ -1,6 +1,5 @@
 /** `muster up` starts the cluster on this node. muster.service runs it at every boot. */
 import type { Config } from '../../config/config.ts';
-import { createAbortScope } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { UserError } from '../../lib/messages/catalogue.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
@@ -12,7 +11,6 @@ import { acquireRunLockForUp, isMusterServiceStarting, type LockContext } from '
 import { resolvePrerequisiteNames } from '../shared/prerequisite-names.ts';
 import { loadConfigOrLastValid, type LoadedRunConfig, type LoadForRunContext } from '../shared/require-config.ts';
 import { disableCtrlZ } from '../shared/suspend.ts';
-import { sendTypedRunHeartbeats } from '../shared/typed-run-heartbeat.ts';
 import { createMisplacedOptionError, createNeedsRootError } from '../shared/usage-errors.ts';
 import { getSkipRequestPath } from '../skip/skip-requests.ts';
 import type { VerbOptions } from '../verbs.ts';
@@ -49,7 +47,7 @@ function bringNodeUp(context: UpContext): Promise<number> {
 
     using lock = dryRun ? undefined : await lockForRun(context, ports);
     await context.expectSystemd(ports);
-    using _ = dryRun || context.atBoot ? undefined : protectWaitingBoot(context, ports);
+    using _ = dryRun || context.atBoot ? undefined : disableCtrlZIfBootWaits(context, ports);
     // Somebody may have corrected the file while another run held the lock.
     if (lock?.waited) file = await loadFile(context, without);
 
@@ -93,18 +91,14 @@ async function lockForRun(
 }
 
 /**
- * A boot waits for the lock of a typed run, so a suspended or frozen run would keep the node down. The run does not wait
+ * A boot waits for the lock of a typed run, so a suspended run would keep the node down. The run does not wait
  * for systemd's answer, because it would miss a stop of the cluster meanwhile.
  */
-function protectWaitingBoot(context: UpContext, ports: Ports): Disposable {
-  const lifetime = createAbortScope();
-  const protect = async (): Promise<void> => {
-    if (!(await isMusterServiceStarting(ports)) || lifetime.signal.aborted) return;
-    lifetime.signal.addEventListener('abort', disableCtrlZ(context, 'this run has ended'));
-    await sendTypedRunHeartbeats(context.system.identity().pid, ports, lifetime.signal);
-  };
-  protect().catch(logError);
-  return lifetime;
+function disableCtrlZIfBootWaits(context: UpContext, ports: Ports): Disposable {
+  const disabling = isMusterServiceStarting(ports)
+    .then(isStarting => (isStarting ? disableCtrlZ(context, 'this run has ended') : undefined))
+    .catch(logError);
+  return { [Symbol.dispose]: () => void disabling.then(allowSuspend => allowSuspend?.()) };
 }
 
 function recoverFirst(

@@ -56,7 +56,7 @@ export const nodeChangeMessages = {
   ),
   'hung-run-killed': defineNotice(
     'the other run ({holder}) has been silent for 2min, so muster.service kills it and continues the boot',
-    'A `muster up` by hand had taken over the wait of the boot, and then froze. Usually its terminal took no more output, as after Ctrl-S or a lost connection.',
+    'muster.service waited for a `muster up` or `muster release` by hand, and that command froze. Usually its terminal took no more output, as after Ctrl-S or a lost connection.',
     'Nothing. `muster status` shows what the node waits for.',
   ),
   'boot-run-put-off': defineNotice(

@@ -16,7 +16,7 @@ import { programSearchPath } from '../ports.ts';
 import { runForExitCode } from './programs/exit-code.ts';
 
 type LockResult =
-  | { readonly acquired: true; readonly release: () => void }
+  | { readonly acquired: true; readonly update: (holder: string) => void; readonly release: () => void }
   /**
    * Another process has the lock. `holder` is what that process wrote about itself into the lock file, or empty if it
    * has not written yet.
@@ -36,8 +36,8 @@ export async function acquireLock(path: string, holder: string): Promise<LockRes
   protectEarlierLocks(dirname(path));
   // muster never removes the lock file, because two processes could then lock different files of the same name.
   // O_NOFOLLOW keeps muster from overwriting another file through a symbolic link at this path.
-  const { O_RDWR, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
-  const descriptor = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_NOFOLLOW, lockMode);
+  const { O_RDWR, O_CREAT, O_NOFOLLOW } = constants;
+  const descriptor = openSync(path, O_RDWR | O_CREAT | O_NOFOLLOW, lockMode);
 
   let isHeld = false;
   try {
@@ -47,14 +47,17 @@ export async function acquireLock(path: string, holder: string): Promise<LockRes
   }
   if (!isHeld) return { acquired: false, holder: readFileSync(path, 'utf8') };
 
-  writeHolder(descriptor, holder);
+  const update = (text: string): void => {
+    if (isHeld) writeHolder(descriptor, text);
+  };
+  update(holder);
   const release = (): void => {
     if (!isHeld) return;
     isHeld = false;
     writeHolder(descriptor, '');
     closeSync(descriptor);
   };
-  return { acquired: true, release };
+  return { acquired: true, update, release };
 }
 
 /**
@@ -91,8 +94,8 @@ async function tryLock(descriptor: number, path: string): Promise<boolean> {
 /** Writes who holds the lock. If that fails, for example on a full /run, the lock still works. */
 function writeHolder(descriptor: number, holder: string): void {
   try {
-    ftruncateSync(descriptor);
-    writeSync(descriptor, holder);
+    // A file that is never empty in between keeps its space, and always names its holder.
+    ftruncateSync(descriptor, writeSync(descriptor, holder, 0));
   } catch (error) {
     // A failed write to the lock file is harmless. Other processes still find it locked, but cannot see who holds it.
     logError(error);

@@ -51,7 +51,8 @@ export function commandLine(changes: Partial<HostSystemAccess> = {}, node = mach
       runChecksInChild: unexpected,
       notify: undefined,
       writeHeartbeat: () => undefined,
-      lock: path => Promise.resolve({ acquired: true, release: () => void released.push(path) }),
+      lock: path =>
+        Promise.resolve({ acquired: true, update: () => undefined, release: () => void released.push(path) }),
       program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
       stopOnSignals: () => undefined,
       kill: () => undefined,

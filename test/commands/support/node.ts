@@ -99,7 +99,8 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
       const held = locks.get(path);
       if (held !== undefined) return Promise.resolve({ acquired: false, holder: held });
       locks.set(path, holder);
-      return Promise.resolve({ acquired: true, release: () => void locks.delete(path) });
+      const update = (text: string): void => void locks.set(path, text);
+      return Promise.resolve({ acquired: true, update, release: () => void locks.delete(path) });
     },
     writeToSystemConsole: () => Promise.resolve(),
     notify: undefined,

@@ -15,7 +15,9 @@ function waiting(options: NodeOptions = {}): CliNode {
   const holder = JSON.stringify({ pid: 301, verb: 'up', trigger: 'boot', since: '2025-01-01T00:00:00Z' });
   const lock = () =>
     Promise.resolve(
-      isOver() ? { acquired: true as const, release: () => undefined } : { acquired: false as const, holder },
+      isOver()
+        ? { acquired: true as const, update: () => undefined, release: () => undefined }
+        : { acquired: false as const, holder },
     );
   const testNode = node({ ...options, units: [waits], system: { lock, ...options.system } });
   return testNode;

@@ -94,7 +94,11 @@ describe('a run of the boot', () => {
           const holder = JSON.stringify({ pid: 401, verb: 'up', trigger: 'manual', since: '2025-01-01T00:00:00Z' });
           // Whoever holds it corrects the file.
           testNode.world.host.files.put(configFile, { text: corrected });
-          return Promise.resolve(isHeld ? { acquired: false, holder } : { acquired: true, release: () => undefined });
+          return Promise.resolve(
+            isHeld
+              ? { acquired: false, holder }
+              : { acquired: true, update: () => undefined, release: () => undefined },
+          );
         },
       },
     });
@@ -121,7 +125,7 @@ describe('a run of the boot', () => {
     const lock = () => {
       left -= 1;
       if (left >= 0) return Promise.reject(new Error('fork: Cannot allocate memory'));
-      return Promise.resolve({ acquired: true, release: () => undefined } as const);
+      return Promise.resolve({ acquired: true, update: () => undefined, release: () => undefined } as const);
     };
     expect((await node({ system: { identity: atBoot, lock } }).run('up')).code).toBe(status);
   });

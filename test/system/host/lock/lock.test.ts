@@ -29,6 +29,17 @@ describe('the lock', () => {
     if (third.acquired) third.release();
   });
 
+  it('shows the latest text of its holder, and takes none after the release', async () => {
+    const path = join(temporaryFolder(), 'lock');
+    const lock = await acquireLock(path, 'heartbeat 9');
+    if (!lock.acquired) throw new Error('the first one has to get it');
+    lock.update('heartbeat 10');
+    expect(await acquireLock(path, 'other')).toEqual({ acquired: false, holder: 'heartbeat 10' });
+    lock.release();
+    lock.update('heartbeat 11');
+    expect(readFileSync(path, 'utf8')).toBe('');
+  });
+
   it('takes no flock from the PATH of the caller', async () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'flock'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });

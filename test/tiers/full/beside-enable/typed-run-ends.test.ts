@@ -33,7 +33,7 @@ compareBesideEnable([
         title: 'it freezes',
         steps: [
           ...bootWithoutSan,
-          withMuster(`${typeMusterUp}; ${until('test -e /run/muster/typed-life')}; ${signalTypedRun('STOP')}`),
+          withMuster(`${typeMusterUp}; ${until('grep -q heartbeats /run/muster/lock')}; ${signalTypedRun('STOP')}`),
           sanReturns,
           waitFor('pacemaker.service', 200_000),
           withMuster(waitFor('muster.service')),
