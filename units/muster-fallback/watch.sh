@@ -162,13 +162,19 @@ handle_start_request() {
   if ! is_active muster-requested.target; then
     is_request_old='' listens='' unanswered=0
     # A request in the first seconds may come from a timer. So without muster, only one counts that follows its failure.
-    if is_muster_unresponsive && [ -z "$(why_held)" ]; then listens=yes; fi
-  elif [ -n "$listens" ] || is_stopped muster-waiting.target || grep -qs "^$gate_job " "$folder/boot-waits.$boot"; then
+    if is_muster_unresponsive; then listens=yes; fi
+  elif does_request_count; then
     if [ -n "$is_request_old" ] || [ "$state" != running ]; then grant_request; fi
     is_request_old=yes
   elif is_muster_stuck && [ -z "$(why_held)" ]; then
     grant_request
   fi
+}
+
+# The holds come last, because their marks may be on a disk that hangs.
+does_request_count() {
+  if is_stopped muster-waiting.target || grep -qs "^$gate_job " "$folder/boot-waits.$boot"; then return 0; fi
+  [ -n "$listens" ] && [ -z "$(why_held)" ]
 }
 
 grant_request() {

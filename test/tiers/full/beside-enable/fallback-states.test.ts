@@ -1,9 +1,9 @@
 /** muster breaks in a state that is not the usual wait before corosync. */
 import { executable } from '../../../harnesses/lab/lab-node.ts';
 import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
-import { neverStarts } from '../../lab/support/beside-enable/checks.ts';
+import { neverStarts, stepsInAfter } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { program } from '../../lab/support/beside-enable/events/fallback.ts';
+import { cutShort, program } from '../../lab/support/beside-enable/events/fallback.ts';
 import { breakMuster } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
   boot,
@@ -22,6 +22,10 @@ import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.t
 
 /** A soft-reboot unmounts the checkout, whose program the checks run. */
 const restoreCheckout = `install -D ${program} ${executable}`;
+
+/** Without its environment file, a start ends with the same result as without memory. */
+const resources = '/srv/fallback.env';
+const guardFolder = '/var/lib/muster/guard';
 
 const softReboot: Step = async node => {
   await node.systemctl('soft-reboot');
@@ -96,6 +100,42 @@ compareBesideEnable([
         fallsBack: true,
         fallbackMessage: 'because it is disabled',
         checks: [neverStarts('corosync.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'systemd lacks the resources to restart the killed fallback',
+    config: parksSoon,
+    files: {
+      ...unitFiles({ 'muster-fallback.service.d/resources.conf': `[Service]\nEnvironmentFile=${resources}\n` }),
+      [resources]: '',
+    },
+    events: [
+      {
+        title: 'it tries again',
+        steps: [
+          ...bootAndPark,
+          withMuster(`rm ${resources}; systemctl kill -s KILL muster-fallback`),
+          withMuster(until('systemctl show -P Result muster-fallback | grep -qx resources')),
+          withMuster(`touch ${resources}; ${isIn('muster-fallback', 'active')}`),
+          sanReturns,
+        ],
+        wanted: 'up',
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'each read of the crash record hangs',
+    config: `${defaultConfig}rejoin: { maxUncleanBoots: 3 }\n`,
+    events: [
+      {
+        title: 'the fallback waits for it only once',
+        steps: [withMuster(`${cutShort}; mkdir -p ${guardFolder}; mkfifo ${guardFolder}/record.json`), boot],
+        wanted: 'up',
+        fallsBack: true,
+        checks: [stepsInAfter(15 + 20)],
       },
     ],
   },
