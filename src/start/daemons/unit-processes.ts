@@ -1,6 +1,7 @@
 /** Reads the processes of a unit from its control group and from /proc. */
 import { logError } from '../../lib/debug-log.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
+import { parseProcessStat } from '../../system/process-stat.ts';
 import type { Systemd } from '../../system/systemd/systemd.ts';
 
 interface ProcessPorts {
@@ -27,11 +28,8 @@ function listSliceFolders(slice: string): string[] {
 /** True if a process of the unit is stopped by a signal (SIGSTOP), for example by a debugger or `kill -STOP`. */
 export async function hasSuspendedProcess(unit: string, ports: ProcessPorts): Promise<boolean> {
   const paths = (await listUnitProcessIds(unit, ports)).map(pid => `/proc/${pid}/stat`);
-  // In /proc/PID/stat, the state follows the last `)`, because the process name before it may contain anything, even a
-  // parenthesis.
-  return (await readFilesSkippingUnreadable(paths, ports.files)).some(stat =>
-    /^\s[Tt]\b/.test(stat.slice(stat.lastIndexOf(')') + 1)),
-  );
+  const stats = (await readFilesSkippingUnreadable(paths, ports.files)).map(parseProcessStat);
+  return stats.some(({ state }) => state === 'T' || state === 't');
 }
 
 /** Returns the texts of those files that can be read. */

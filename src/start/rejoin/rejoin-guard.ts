@@ -10,6 +10,7 @@ import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import { wasTriedInVain } from '../../prerequisites/shared/corosync/changed-unit.ts';
 import { ownStopFlagPath, trialFlagPath } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
+import { parseProcessStat } from '../../system/process-stat.ts';
 import {
   isInactive,
   isInactiveWithoutJob,
@@ -143,8 +144,7 @@ async function waitUntilGuardSettles(context: RunContext): Promise<boolean> {
 async function readTimeSinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
   const read = (path: string) => files.read(path).catch(logError);
   const [uptime = '', stat = ''] = await Promise.all([read('/proc/uptime'), read('/proc/1/stat')]);
-  // proc_pid_stat(5): starttime is the 20th field after the name, in hundredths of a second.
-  const started = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]) * 10;
+  const started = parseProcessStat(stat).startedAt;
   const now = Number.parseFloat(uptime) * 1000;
   if (Number.isNaN(now)) return clock.now();
   // If process 1 seems to have started in the future, lxcfs already gives the container's own uptime, so use that.
