@@ -12,23 +12,30 @@ import { hasQueuedStartJob, isInactive, isUp } from '../../system/systemd/system
 import { isGateShut, listConfiguredDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { readBootWaitRecord, writeBootWaitRecord } from '../gate/wait-record.ts';
 import type { GateState, ParkingDecisionFacts } from './decide-gate.ts';
-import { isClusterRequestedByPrerequisite } from './early-start-requests.ts';
+import { isClusterRequestedByPerson, isClusterRequestedByPrerequisite } from './early-start-requests.ts';
 import { waitsForJobOutsideGate, type WaitingJobGraph } from './job-graph.ts';
 import { JobTimeouts } from './parking/job-timeouts.ts';
 import { findPrerequisitesBoundToDaemon } from './parking/stop-when-unneeded.ts';
 import { readAwaitedUnitIds } from './unit-ids.ts';
 
 /**
- * For this long, muster neither parks nor accepts a start request for the cluster. Most prerequisites are met sooner,
+ * For this long, muster neither parks nor accepts a script's start request for the cluster. Most prerequisites are met sooner,
  * and a timer that fires early in the boot must not skip them.
  */
 const quietPeriodMs: Milliseconds = 3000;
+/**
+ * Other jobs ahead of the daemons prolong that period. After this time somebody may log in and stop a unit, so muster
+ * prepares to record that. An ordinary wait for the network is shorter, and so costs no reload.
+ */
+const prolongedAfterMs: Milliseconds = 30_000;
 /** muster gets this long to evaluate the stop that has taken a daemon's job. */
 const stopEvaluationMs: Milliseconds = 2000;
 
 /** The wait behind one job of the gate. */
 interface Wait {
   readonly gateJob: number;
+  /** The time at which this invocation first saw that job. */
+  readonly foundAt: Milliseconds;
   /** What the record of this boot says. The fallback and later invocations of muster.service read it. */
   record: 'none' | 'listening' | 'waited-before';
   /** The time since which the gate is the only job ahead of the daemons. */
@@ -44,7 +51,7 @@ export class BootWaitTracker {
   readonly firstInvocationAt: Milliseconds;
   readonly #context: RunContext;
   readonly #jobTimeouts: JobTimeouts;
-  #wait: Wait = { gateJob: 0, record: 'none', since: 0 };
+  #wait: Wait = { gateJob: 0, foundAt: 0, record: 'none', since: 0 };
   /** The time since which muster-waiting.target shows a stop. */
   #stoppedAt: Milliseconds | undefined;
 
@@ -96,8 +103,9 @@ export class BootWaitTracker {
     if (gateJob === undefined || gateJob === this.#wait.gateJob) return;
 
     const saved = await readBootWaitRecord(ports);
-    if (saved?.gateJob === gateJob) this.#wait = { ...saved, record: 'listening' };
-    else this.#wait = { gateJob, record: saved ? 'waited-before' : 'none', since: ports.clock.now() };
+    const foundAt = ports.clock.now();
+    if (saved?.gateJob === gateJob) this.#wait = { ...saved, foundAt, record: 'listening' };
+    else this.#wait = { gateJob, foundAt, record: saved ? 'waited-before' : 'none', since: foundAt };
   }
 
   /**
@@ -121,13 +129,15 @@ export class BootWaitTracker {
 
   /** Returns the state of the wait in a run that goes on. This and all methods below change nothing. */
   async readState(graph: WaitingJobGraph): Promise<GateState> {
-    if (this.#isQuiet) return { is: 'quiet' };
+    if (await this.#isRequestedEarlyByPerson()) return { is: 'requested-early' };
+    if (this.#isQuiet) return { is: 'quiet', isProlonged: this.#isProlonged };
     if (this.#isWithin(stopEvaluationMs, this.#stoppedAt)) return { is: 'judging-stop' };
     return this.#buildState(await this.#readFacts(graph), { hasJobsAhead: false });
   }
 
   /** Returns the state to leave to the next invocation of muster.service, for example after a failed iSCSI login. */
   async readStateAtExit(graph: WaitingJobGraph): Promise<GateState> {
+    if (await this.#isRequestedEarlyByPerson()) return { is: 'requested-early' };
     const { config, ports } = this.#context;
     const facts = await this.#readFacts(graph);
     const holdsPcsdBack = config.services.some(({ unit, evenIfHeld }) => evenIfHeld && graph.has(unit));
@@ -177,6 +187,11 @@ export class BootWaitTracker {
     return !this.isListening && this.#isWithin(quietPeriodMs, this.#wait.since) && !this.#isPastBootWait;
   }
 
+  /** A reload must not come while muster evaluates a stop. */
+  get #isProlonged(): boolean {
+    return !this.#isWithin(prolongedAfterMs, this.#wait.foundAt) && !this.#isWaitingTargetStopped;
+  }
+
   get #isPastBootWait(): boolean {
     return !this.#isWithin(this.#context.config.bootWait, this.#wait.since);
   }
@@ -194,6 +209,12 @@ export class BootWaitTracker {
   get #isWaitingTargetStopped(): boolean {
     const target = this.#context.unitStates.get(musterWaitingTarget);
     return target?.loadState === 'loaded' && (!isUp(target) || target.job !== undefined);
+  }
+
+  async #isRequestedEarlyByPerson(): Promise<boolean> {
+    const { ports, unitStates } = this.#context;
+    if (this.isListening || !isUp(unitStates.get(startRequestedTarget))) return false;
+    return isClusterRequestedByPerson(ports.files);
   }
 
   async #isRequestedByPrerequisite(): Promise<boolean> {

@@ -5,8 +5,10 @@
 
 /** Each state has the facts that its decision needs, so muster asks systemd for no others. */
 export type GateState =
-  /** In the first seconds of a wait, muster neither parks the jobs nor accepts a start request for the cluster. */
-  | { readonly is: 'quiet' }
+  /** In the first seconds of a wait, muster neither parks the jobs nor accepts a timer's start request for the cluster. */
+  | { readonly is: 'quiet'; readonly isProlonged: boolean }
+  /** A person has requested the cluster before muster listens. A job ahead of the daemons can delay that for minutes. */
+  | { readonly is: 'requested-early' }
   /** The first seconds are over, or muster is about to exit. It either keeps the jobs queued or parks them. */
   | ({ readonly is: 'deciding' } & ParkingDecisionFacts & InitialGateFacts)
   /** The jobs stay queued. muster and its fallback let a start request for the cluster through. */
@@ -72,9 +74,12 @@ export type GateAction =
 export function decideGateAction(state: GateState): GateAction {
   switch (state.is) {
     case 'quiet':
+      return state.isProlonged ? 'keep-queued' : 'none';
     case 'judging-stop':
     case 'ending':
       return 'none';
+    case 'requested-early':
+      return 'accept-request';
     case 'deciding':
       if (state.isRequestedByPrerequisite) return 'accept-request';
       if (state.hasWaitedBefore || !state.canHearRequests || mustPark(state)) return 'park';

@@ -1,22 +1,43 @@
 /**
- * Finds out who waits for an early request of the cluster. Parking cancels that request, and a service with
- * `ExecStartPost=systemctl start pacemaker` would fail with it.
+ * Finds out who waits for an early request of the cluster. Parking cancels that request, because a timer may have sent it.
+ * But a person's request must count, and a service with `ExecStartPost=systemctl start pacemaker` would fail.
  */
-import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, pcsd } from '../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { FileSystemPort, Ports } from '../../system/ports.ts';
+import { parseProcessStat } from '../../system/process-stat.ts';
 import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { addDefaultUnitSuffix } from '../../system/systemd/unit-name.ts';
+
+/** Ansible and `ssh HOST COMMAND` have no terminal. Since OpenSSH 9.8, a login runs under `sshd-session`. */
+const sshServers = ['sshd', 'sshd-session'];
+
+/** pcsd starts the cluster for a `pcs` on another node, and for its web interface. */
+export async function isClusterRequestedByPerson(files: FileSystemPort): Promise<boolean> {
+  const isOfPerson = async (pid: string): Promise<boolean> =>
+    (await findUnitOfProcess(pid, files)) === pcsd || (await runsInLogin(pid, files));
+  const answers = await settleAllLoggingErrors((await findRequestingProcesses(files)).map(isOfPerson));
+  return answers.includes(true);
+}
+
+/** The scope of a session would prove nothing, because a cron job may have one too. */
+async function runsInLogin(pid: string, files: FileSystemPort): Promise<boolean> {
+  const { name, parent, hasTerminal } = parseProcessStat((await files.read(`/proc/${pid}/stat`)) ?? '');
+  if (hasTerminal || sshServers.includes(name)) return true;
+  return Number(parent) > 1 && (await runsInLogin(parent, files));
+}
 
 /** True if a cancelled request could fail a prerequisite. `awaited` are the units that the prerequisites name. */
 export async function isClusterRequestedByPrerequisite(
   awaited: ReadonlySet<string>,
   { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
 ): Promise<boolean> {
-  const requesters = await findRequesters(files);
+  const pids = await findRequestingProcesses(files);
+  const units = await settleAllLoggingErrors(pids.map(pid => findUnitOfProcess(pid, files)));
+  const requesters = units.filter(unit => unit !== undefined);
   if (requesters.length === 0) return false;
   // A service in its ExecStartPost= may be a prerequisite although the file names only its port or its mount.
   const states = await systemd.list(requesters);
@@ -29,15 +50,15 @@ export async function isClusterRequestedByPrerequisite(
   return requesters.some(unit => needed.has(unit));
 }
 
-/** Returns the units with a process that starts the cluster. systemd does not say who waits for a job. */
-async function findRequesters(files: FileSystemPort): Promise<string[]> {
+/** Returns the ids of the processes that start the cluster. systemd does not say who waits for a job. */
+async function findRequestingProcesses(files: FileSystemPort): Promise<string[]> {
   const names = (await files.list('/proc').catch(logError)) ?? [];
   const pids = names.filter(name => /^\d+$/.test(name));
   // A process may end while muster reads its files.
   const results = await settleAllLoggingErrors(
-    pids.map(async pid => ((await isStartingCluster(pid, files)) ? findUnitOfProcess(pid, files) : undefined)),
+    pids.map(async pid => ((await isStartingCluster(pid, files)) ? pid : undefined)),
   );
-  return results.filter(unit => unit !== undefined);
+  return results.filter(pid => pid !== undefined);
 }
 
 /** Only systemctl and pcs matter. `crm` and `service` run systemctl, but pcs may leave the start to pcsd. */

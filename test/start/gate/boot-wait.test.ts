@@ -1,5 +1,5 @@
 /** How long a boot waits with its jobs queued, and what ends that wait. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { readBootWaitRecord } from '../../../src/start/gate/wait-record.ts';
 import { rejoinGuardFolder } from '../../../src/start/rejoin/crash-records.ts';
@@ -185,5 +185,29 @@ describe('beside a unit that delays multi-user.target for 15s, the boot stops wa
   ])('%s', async (_, options, dataAt, endsAt) => {
     const [ended] = await timesOf(await lateBy(dataAt, options));
     expect(ended).toBe(endsAt);
+  });
+});
+
+describe('while another job stays ahead of the daemons', () => {
+  const login: VirtualUnit = { name: 'login.service', before: [corosync], starts: [{ takes: 80_000 }] };
+  const agent: VirtualUnit = { name: 'agent.service' };
+
+  test.each([
+    ['a running unit', agent.name],
+    ['that job', login.name],
+  ])('a stop of %s counts, although pacemaker wants it', async (_, unit) => {
+    const daemons = { pacemaker: { wants: [unparkUnit, agent.name, login.name] } };
+    const node = await lateBy(400_000, { units: [login, agent], daemons });
+    node.systemctl(40_000, 'stop', unit);
+    await node.run('up');
+    expect(node.world.systemd.activeUnits([pacemaker, unit])).toEqual([pacemaker]);
+  });
+
+  test('a boot of 25s needs no reload', async () => {
+    const daemons = { pacemaker: { wants: [unparkUnit, agent.name] } };
+    const enabled = [{ ...login, starts: [{ takes: 25_000 }] }];
+    const node = await lateBy(0, { enabled, units: [agent], daemons });
+    const reload = vi.spyOn(node.world.systemd, 'reload');
+    expect([(await node.run('up')).code, reload.mock.calls.length]).toEqual([0, 0]);
   });
 });

@@ -24,7 +24,9 @@ const plainWait: ParkingDecisionFacts & InitialGateFacts = {
 };
 
 test.each<[GateState, GateAction]>([
-  [{ is: 'quiet' }, 'none'],
+  [{ is: 'quiet', isProlonged: false }, 'none'],
+  [{ is: 'quiet', isProlonged: true }, 'keep-queued'],
+  [{ is: 'requested-early' }, 'accept-request'],
   [{ is: 'judging-stop' }, 'none'],
   [{ is: 'requested' }, 'wake-run'],
   [{ is: 'blocked' }, 'park'],
