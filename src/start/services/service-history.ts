@@ -6,6 +6,7 @@ import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { readLoggedFinish } from '../../system/systemd/logged-finish.ts';
+import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   hasQueuedStartJob,
   isInThisBoot,
@@ -16,6 +17,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listRunningDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { prepareUnitRequest } from '../gate/unit-request.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
@@ -23,14 +25,19 @@ import { hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.t
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand, findLastStartOfMuster } from '../gate/stops/last-start.ts';
-import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
+import { listUnitsStartedWith, stopMarkerName } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { findUnitsLostUnderCluster, mayHaveBeenStopped, wasStoppedWithCluster } from '../gate/stops/stopped-units.ts';
-import { getServiceId } from '../gate/unit-ids.ts';
+import { getServiceId, listDispensableServices } from '../gate/unit-ids.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 
+export interface StaysDown {
+  readonly is: 'stays-down';
+  readonly detail: string;
+}
+
 /** Why a service gets no start at its turn. */
-export type ReasonNotToStart = { readonly is: 'finished' } | { readonly is: 'stays-down'; readonly detail: string };
+export type ReasonNotToStart = { readonly is: 'finished' } | StaysDown;
 
 export const failedEarlier = {
   is: 'stays-down',
@@ -58,11 +65,35 @@ export async function findReasonNotToStart(
 
   const stop = await describeStopOfService(context, unit, firstRunAt);
   if (stop !== undefined) return { is: 'stays-down', detail: stop };
+  if (await wasDisabledDuringWait(context, unit)) return { is: 'stays-down', detail: 'somebody has disabled it' };
 
   const lost = await findLostServiceStartedWith(context, unit);
   if (lost === undefined) return undefined;
   const subject = lost === getServiceId(context, unit) ? 'it' : `it would start ${lost} too, which`;
   return { is: 'stays-down', detail: `${subject} has gone down since the cluster started` };
+}
+
+/** Call this at each step of the wait for a service's `requires`. A stop of the service then causes another step. */
+export async function findStopOfWaitingService(
+  context: RunContext,
+  unit: string,
+  queue: Pick<BootJobQueue, 'bootWait' | 'hasWaitedAtBoot'>,
+): Promise<StaysDown | undefined> {
+  if (!queue.hasWaitedAtBoot(unit)) return undefined;
+  const marker = stopMarkerName(getServiceId(context, unit));
+  await context.unitStates.follow([marker]);
+  if (isUp(context.unitStates.get(marker))) return undefined;
+  const detail = await describeStopOfService(context, unit, queue.bootWait.firstInvocationAt).catch(ignoreSystemdError);
+  return detail === undefined ? undefined : { is: 'stays-down', detail };
+}
+
+/** Ansible sends no stop to an inactive unit, so of `state: stopped` and `enabled: false` only the second arrives. */
+async function wasDisabledDuringWait(context: RunContext, unit: string): Promise<boolean> {
+  const id = getServiceId(context, unit);
+  if (!isBootRun(context) || !listDispensableServices(context).includes(id)) return false;
+  const listed = await readParkedUnits(context.ports);
+  if (!listed.some(entry => entry.unit === id && entry.wasEnabled)) return false;
+  return (await context.ports.systemd.unit(id)).unitFileState === 'disabled';
 }
 
 /** Such a service does not wait behind the gate, so it has no stop marker. Parking may have stopped a bound one. */
@@ -135,6 +166,7 @@ export async function requestAheadOfTurn(
   context.progress.startedAhead.add(unit);
   if (isUp(context.unitStates.get(unit)) || (await hasFinishedForThisStart(context, unit))) return undefined;
   if ((await findLostServiceStartedWith(context, unit)) !== undefined) return undefined;
+  if (await wasDisabledDuringWait(context, unit)) return undefined;
 
   const { ports, stop } = context;
   const facts = await ports.systemd.unit(unit);

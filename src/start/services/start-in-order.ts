@@ -142,7 +142,7 @@ export class ServiceStartSequence implements Disposable {
     if (mustWait) this.#verifyPrevious();
     const alongside = this.#joint && service.unit === corosync ? [pacemaker] : [];
     const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);
-    if (blocked) return blocked;
+    if (blocked) return 'outcome' in blocked ? blocked : this.#results.addUnstarted(service, blocked);
     const newReason = mustWait ? await findReason() : undefined;
     if (newReason) return this.#results.addUnstarted(service, newReason);
 
@@ -339,7 +339,8 @@ export async function startClusterIndependentServices(context: RunContext, first
     const { unit, evenIfHeld, requires } = service;
     if (!evenIfHeld || progress.handled.has(unit)) continue;
 
-    if (isBootRun(context) && (await reportIfSettled(context, service, firstRunAt))) continue;
+    const hasHistory = isBootRun(context) || isUp(progress.unitFacts.get(unit));
+    if (hasHistory && (await reportIfSettled(context, service, firstRunAt))) continue;
 
     const names = requires.filter(name => !progress.skippedPrerequisites.has(name));
     const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));

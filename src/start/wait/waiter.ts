@@ -26,6 +26,7 @@ import {
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
+import { findStopOfWaitingService, type StaysDown } from '../services/service-history.ts';
 import type { ServiceVerifier } from '../verify/verify-services.ts';
 import { LinkCarrierWait } from './carrier-wait.ts';
 import {
@@ -327,13 +328,13 @@ export class PrerequisiteWaiter {
 
   /**
    * Clears the way for a service, and for the units that its request starts `alongside`. Returns the run's result if it
-   * must not start.
+   * must not start, or a reason that keeps only this service down.
    */
   async waitBeforeService(
     service: Service,
     verifier: ServiceVerifier,
     alongside: readonly string[],
-  ): Promise<RunEnding | undefined> {
+  ): Promise<RunEnding | StaysDown | undefined> {
     const held = await this.stopRequests.checkBeforeStart();
     if (held) return held;
     this.#noteMetPrerequisites();
@@ -366,7 +367,7 @@ export class PrerequisiteWaiter {
   }
 
   /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */
-  async #waitForRequires(service: Service, verifier: ServiceVerifier): Promise<RunEnding | undefined> {
+  async #waitForRequires(service: Service, verifier: ServiceVerifier): Promise<RunEnding | StaysDown | undefined> {
     const { unit, requires } = service;
     const { config, ports, unitStates, adminRequests, progress, emit } = this.#context;
     const awaited = new Set(requires);
@@ -385,7 +386,7 @@ export class PrerequisiteWaiter {
 
         deadlineAt = this.#renewDeadlineIfDue(deadlineAt);
         const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited);
-        // Only a new run reads the file again and notices a stop of this service, so a missing prerequisite is no reason.
+        // Only a new run reads the file again, so a missing prerequisite is no reason.
         this.#needsLongerDeadline = required.some(({ name }) => statuses.get(name)?.is === 'settling');
         if (hasWaitFailed(verdict)) {
           const ending = describeUnmet(this.#context, this.watchlist, { verdict, statuses });
@@ -407,6 +408,8 @@ export class PrerequisiteWaiter {
           return { ...ending, retriesAtBoot: isBootWithRunningDaemons(this.#context) };
         }
         this.#reportWait(unit, awaited, statuses);
+        const stop = await findStopOfWaitingService(this.#context, unit, this.queue);
+        if (stop) return stop;
         wokenAt = await this.#sleep(verdict.wakeAt);
       }
     } finally {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { delayQueries, failsAtFirst, lateBy, waitsForData, type Boot } from '../gate/support/boot.ts';
 
@@ -107,6 +107,53 @@ describe('while a later service waits through several runs', () => {
     const node = await bootWithSetup({ type: 'simple', starts: [{ dies: { after: 500, exitStatus: 0 } }] });
     expect(await runTwice(node)).toEqual([[124, 1], 0, 1]);
   });
+});
+
+describe('a service that waits for its own prerequisite', () => {
+  const [db, web] = ['db.service', 'web.service'];
+  const bootWithDb = (): Promise<Boot> =>
+    lateBy(400_000, {
+      file: waitsForData('services: [corosync, pacemaker, { unit: db, requires: [data] }, web]'),
+      enabled: [db, web].map(name => ({ name, after: [pacemaker] })),
+      gated: [db, web],
+    });
+
+  test('lets the next one start as soon as somebody stops it', async () => {
+    const node = await bootWithDb();
+    node.systemctl(100_000, 'stop', db);
+    const { code, err } = await node.run('up');
+    expect([code, node.startsOf(db), node.startsOf(web)]).toEqual([1, [], [100_000]]);
+    expect(err).toContain('somebody has stopped it');
+  });
+
+  test('does not take a restart of the cluster for that stop', async () => {
+    const node = await bootWithDb();
+    node.systemctl(100_000, 'stop', pacemaker);
+    node.systemctl(100_500, 'start', pacemaker);
+    await node.run('up');
+    expect(node.startsOf(web).filter(time => time < 400_000)).toEqual([]);
+  });
+});
+
+test.each([
+  ['stays down', 'corosync, pacemaker, shop', 1, 0],
+  ['stays down', '{ unit: shop, required: false }, corosync, pacemaker', 0, 0],
+  ['starts', 'shop, corosync, pacemaker', 0, 1],
+])('a service that somebody disables during the wait %s with the services %s', async (_, services, code, starts) => {
+  const shop: VirtualUnit = { name: 'shop.service', unitFileState: 'enabled' };
+  const file = waitsForData(`services: [${services}]`);
+  const node = await lateBy(200_000, { file, enabled: [shop], gated: [shop.name] });
+  node.at(150_000, () => node.world.systemd.disable([shop.name]));
+  expect([(await node.run('up')).code, node.startsOf(shop.name).length]).toEqual([code, starts]);
+  expect(node.startsOf(pacemaker)).toHaveLength(1);
+});
+
+test('a typed run that fails leaves pcsd down if somebody has stopped it meanwhile', async () => {
+  const node = await lateBy(900_000, { daemons: { pcsd: { stopTakes: 10 } } });
+  await node.pass(20_000);
+  node.trigger = 'manual';
+  node.systemctl(30_000, 'stop', pcsd);
+  expect([(await node.run('up')).code, node.startsOf(pcsd).length]).toEqual([124, 1]);
 });
 
 test('the next service waits for the prerequisite of a oneshot that has run early', async () => {

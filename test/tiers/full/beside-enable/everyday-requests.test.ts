@@ -1,0 +1,111 @@
+/** An administrator gives one ordinary command while the node waits. */
+import { endsReady, hasState, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import {
+  boot,
+  bootAndPark,
+  defaultConfig,
+  nothingHasStarted,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  waitFor,
+  withMuster,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
+import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
+import { afterCluster, isIn, statusSays, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const musterWaitsFor = (name: string): Step =>
+  withMuster(until(`systemctl show -P StatusText muster | grep -q ${name}`));
+
+const bootWithSlowLogin = ['rm -f /srv/san', boot, isIn('login', 'activating'), musterWaitsFor('san')];
+const endLogin = 'touch /run/logged-in';
+
+compareBesideEnable([
+  {
+    ...onDummies,
+    title: 'a slow job is ahead of corosync, and the SAN is late',
+    config: parksSoon,
+    site: {
+      'login.service': oneshot({
+        unit: ['Before=corosync.service'],
+        start: until('test -e /run/logged-in'),
+        install: 'WantedBy=pacemaker.service',
+      }),
+    },
+    events: [
+      {
+        title: 'a start from a terminal counts',
+        steps: [
+          ...bootWithSlowLogin,
+          "setsid script -qc 'systemctl start pacemaker' /dev/null </dev/null >/dev/null 2>&1 &",
+          withMuster(isIn('muster-requested.target', 'active')),
+          endLogin,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+      },
+      {
+        title: 'the start of a script does not skip the SAN',
+        steps: [
+          ...bootWithSlowLogin,
+          'systemd-run systemctl start pacemaker',
+          withMuster(isIn('muster-requested.target', 'active')),
+          endLogin,
+          waitFor('multi-user.target'),
+          nothingHasStarted,
+          sanReturns,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+      {
+        title: 'a stop of that job counts',
+        steps: [
+          ...bootWithSlowLogin,
+          withMuster(until('systemctl show -P DropInPaths login | grep -q muster')),
+          'systemctl stop login',
+          waitFor('multi-user.target'),
+          sanReturns,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        checks: [startsOnce('login.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'two services after pacemaker',
+    config: `${defaultConfig}  spool: { path: /srv/spool }\nbootWait: 3s\nservices: [corosync, pacemaker, { unit: db, requires: [spool] }, web]\n`,
+    site: { 'db.service': afterCluster(), 'web.service': afterCluster() },
+    events: [
+      {
+        title: 'a stop of the first, which waits for its spool, lets the second start',
+        steps: [
+          boot,
+          waitFor('pacemaker.service'),
+          musterWaitsFor('spool'),
+          'systemctl stop db',
+          waitFor('web.service'),
+        ],
+        wanted: 'up',
+        checks: [hasState('db.service', 'inactive'), statusSays('somebody has stopped it')],
+      },
+      {
+        title: 'Ansible stops and disables the first',
+        steps: [
+          'touch /srv/spool',
+          ...bootAndPark,
+          'systemctl disable db; ! systemctl -q is-active db || systemctl stop db',
+          sanReturns,
+          waitFor('web.service'),
+        ],
+        wanted: 'up',
+        checks: [hasState('db.service', 'inactive'), statusSays('somebody has disabled it')],
+      },
+    ],
+  },
+]);
