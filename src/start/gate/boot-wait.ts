@@ -138,11 +138,11 @@ export class BootWaitTracker {
   /** Returns the state to leave to the next invocation of muster.service, for example after a failed iSCSI login. */
   async readStateAtExit(graph: WaitingJobGraph): Promise<GateState> {
     if (await this.#isRequestedEarlyByPerson()) return { is: 'requested-early' };
-    const { config, ports } = this.#context;
+    const { config } = this.#context;
     const facts = await this.#readFacts(graph);
     const holdsPcsdBack = config.services.some(({ unit, evenIfHeld }) => evenIfHeld && graph.has(unit));
     const blocksNeededUnit = holdsPcsdBack || facts.blocksNeededUnit;
-    const isPastDeadline = ports.clock.now() >= this.#deadlineAt;
+    const isPastDeadline = this.#isParkingDueForDeadline;
     const hasJobsAhead = await this.#hasJobsAhead(graph);
     return this.#buildState({ ...facts, blocksNeededUnit, isPastDeadline }, { hasJobsAhead });
   }
@@ -198,7 +198,16 @@ export class BootWaitTracker {
 
   /** False in the first invocation, which at the deadline exits by itself or starts without optional prerequisites. */
   get #isPastDeadline(): boolean {
-    return wasRestartedBySystemd(this.#context) && this.#context.ports.clock.now() >= this.#deadlineAt;
+    return wasRestartedBySystemd(this.#context) && this.#isParkingDueForDeadline;
+  }
+
+  /**
+   * A job ahead of the daemons would hold the boot of an enabled node too. After parking, a new request would start
+   * its unit again if that job has timed out or somebody has ended it.
+   */
+  get #isParkingDueForDeadline(): boolean {
+    const { ports, progress } = this.#context;
+    return ports.clock.now() >= this.#deadlineAt && !progress.waitsOnlyForJobs;
   }
 
   get #deadlineAt(): Milliseconds {

@@ -30,6 +30,7 @@ import {
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { readParkedDaemons, readUnitsThatWaited } from '../gate/parking/parked-list.ts';
+import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from '../services/start-job.ts';
@@ -99,7 +100,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
   }
   const isLeftToDaemons = (target: string): boolean => isDepsTargetWaiting && target === resourceAgentsDepsTarget;
   const targets = pulledInTargets.filter(target => ahead.has(target) && !isLeftToDaemons(target));
-  await Promise.all(targets.map(target => startTarget(context, target, starting)));
+  await Promise.all(targets.map(target => startTarget(context, queue, target, starting)));
 
   const describeJob = (unit: string): string[] => {
     if (heldBack.has(unit) && isGateShut(context)) return [];
@@ -297,10 +298,18 @@ function isBeingStopped(state: UnitState | undefined): boolean {
   return state?.job !== undefined && (state.job.type === 'stop' || state.activeState === 'deactivating');
 }
 
-async function startTarget(context: RunContext, target: string, starting: Set<string>): Promise<void> {
+async function startTarget(
+  context: RunContext,
+  queue: BootJobQueue,
+  target: string,
+  starting: Set<string>,
+): Promise<void> {
   const { unitStates, stop, dryRun, wakeup } = context;
   const state = unitStates.get(target);
   if (dryRun || isUp(state) || state?.job || state?.loadState !== 'loaded' || stop.signal.aborted) return;
+  // Only the request for a daemon can leave out a unit that somebody has stopped.
+  const { conflicts = [] } = await omitStoppedWants(context, target, queue.bootWait.firstInvocationAt);
+  if (conflicts.length > 0) return;
 
   const request = await requestUnitStart(context, target);
   if ('job' in request) {

@@ -181,6 +181,7 @@ export class PrerequisiteWaiter {
       if (hasWaitFailed(verdict))
         return { is: 'ended', ending: describeBlockedStart(context, this.watchlist, { verdict, statuses }) };
       const wakeAt = this.#getWakeTime(verdict);
+      context.progress.waitsOnlyForJobs = wakeAt === undefined && jobsAhead.listBlockingJobs().length > 0;
       if (wakeAt !== undefined) {
         wokenAt = await this.#sleep(wakeAt);
         continue;

@@ -203,6 +203,12 @@ describe('while another job stays ahead of the daemons', () => {
     expect(node.world.systemd.activeUnits([pacemaker, unit])).toEqual([pacemaker]);
   });
 
+  test.each([corosync, pacemaker])('a job before %s gets no second start after its late timeout', async daemon => {
+    const hanging = { ...login, before: [daemon], starts: [{ ends: 'never' }], timeoutStart: 900_000 } as const;
+    const node = await lateBy(0, { units: [hanging], daemons: { pacemaker: { wants: [unparkUnit, login.name] } } });
+    expect((await timesOf(node)).map(time => Math.round(time / 1000))).toEqual([900, 900]);
+  });
+
   test('a boot of 25s needs no reload', async () => {
     const daemons = { pacemaker: { wants: [unparkUnit, agent.name] } };
     const enabled = [{ ...login, starts: [{ takes: 25_000 }] }];

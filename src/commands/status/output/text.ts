@@ -157,7 +157,7 @@ function addEvidence(page: TerminalPage, view: StatusView): void {
 
 function addWaiting(page: TerminalPage, { waiting = [], isBootWaiting }: StatusView): void {
   if (waiting.length === 0) return;
-  const phase = isBootWaiting ? 'the boot waits' : 'systemd has finished booting';
+  const phase = isBootWaiting ? 'the boot waits' : 'the boot no longer waits';
   const units = formatShortList(
     waiting.map(({ unit }) => unit),
     maxListed,

@@ -15,7 +15,7 @@ test.each([
     time: 100_000,
     queued: false,
     units: [first],
-    line: `systemd has finished booting, and these start with the cluster: ${first} Daemon`,
+    line: `the boot no longer waits, and these start with the cluster: ${first} Daemon`,
   },
 ])('after $time ms, status names the units that wait', async ({ time, queued, units, line }) => {
   const machine = await lateBy(200_000, { enabled: [needs, afterBoot] });
@@ -38,7 +38,7 @@ test('the job of a parked unit does not make status say that the boot waits', as
   machine.trigger = 'manual';
   const waiting = [{ unit: needs.name, queued: true }];
   expect(JSON.parse((await machine.run('status', '--format', 'json')).out)).toMatchObject({ waiting });
-  expect((await machine.run('status')).out).toContain('systemd has finished booting');
+  expect((await machine.run('status')).out).toContain('the boot no longer waits');
   await run.end();
 });
 

@@ -90,3 +90,17 @@ test('a node without units of its own waits without a reload of systemd', async 
   expect(await runAndListActive(node)).toEqual([pacemaker]);
   expect(reload).not.toHaveBeenCalled();
 });
+
+describe.each([
+  { what: 'hangs', takes: 800_000 },
+  { what: 'runs', takes: 100 },
+])('a unit that resource-agents-deps.target requires, and that $what', ({ takes }) => {
+  test.each([400_000, 900_000])('stays down after a stop if the cluster starts at %d ms', async time => {
+    const target = { name: resourceAgentsDepsTarget, requires: [agent], after: [agent] };
+    const node = await lateBy(time, { units: [{ name: agent, starts: [{ takes }] }, target] });
+    node.systemctl(40_000, 'stop', agent);
+    if (time > 600_000) await node.run('up');
+    expect(await runAndListActive(node)).toEqual([pacemaker]);
+    expect(await node.queued(agent)).toEqual([]);
+  });
+});

@@ -13,12 +13,19 @@ import {
   withMuster,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
-import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
+import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, statusSays, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
 
 const musterWaitsFor = (name: string): Step =>
   withMuster(until(`systemctl show -P StatusText muster | grep -q ${name}`));
 
+const slowLogin = oneshot({
+  unit: ['Before=corosync.service'],
+  start: until('test -e /run/logged-in'),
+  install: 'WantedBy=pacemaker.service',
+});
 const bootWithSlowLogin = ['rm -f /srv/san', boot, isIn('login', 'activating'), musterWaitsFor('san')];
 const endLogin = 'touch /run/logged-in';
 
@@ -27,13 +34,7 @@ compareBesideEnable([
     ...onDummies,
     title: 'a slow job is ahead of corosync, and the SAN is late',
     config: parksSoon,
-    site: {
-      'login.service': oneshot({
-        unit: ['Before=corosync.service'],
-        start: until('test -e /run/logged-in'),
-        install: 'WantedBy=pacemaker.service',
-      }),
-    },
+    site: { 'login.service': slowLogin },
     events: [
       {
         title: 'a start from a terminal counts',
@@ -73,6 +74,50 @@ compareBesideEnable([
         ],
         wanted: 'up',
         checks: [startsOnce('login.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a job ahead of corosync outlasts the deadline',
+    config: `${defaultConfig}deadline: 5s\n`,
+    site: { 'login.service': slowLogin },
+    events: [
+      {
+        title: 'its unit does not start again after a kill',
+        steps: [
+          boot,
+          isIn('login', 'activating'),
+          withMuster(nextRunHasBegun),
+          withMuster(untilTwoMoreHeartbeats),
+          'systemctl kill login',
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        checks: [startsOnce('login.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'resource-agents-deps.target requires the storage',
+    config: parksSoon,
+    files: unitFiles({
+      'store.service': oneshot({}),
+      'resource-agents-deps.target.d/store.conf': '[Unit]\nRequires=store.service\nAfter=store.service\n',
+    }),
+    events: [
+      {
+        title: 'a stop of the storage counts in the next run too',
+        steps: [
+          ...bootAndPark,
+          'systemctl stop store',
+          withMuster(`${kill} muster; ${nextRunHasBegun}`),
+          sanReturns,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        checks: [startsOnce('store.service')],
       },
     ],
   },
