@@ -4,7 +4,7 @@ import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
 import { neverStarts, stepsInAfter } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { cutShort, program } from '../../lab/support/beside-enable/events/fallback.ts';
-import { breakMuster } from '../../lab/support/beside-enable/fault-steps.ts';
+import { breakMuster, replaceProgram } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
   boot,
   bootAndPark,
@@ -26,6 +26,9 @@ const restoreCheckout = `install -D ${program} ${executable}`;
 /** Without its environment file, a start ends with the same result as without memory. */
 const resources = '/srv/fallback.env';
 const guardFolder = '/var/lib/muster/guard';
+
+/** Unlike SIGSTOP, this outlasts the SIGCONT of a stop. */
+const freezeMuster = 'echo 1 >/sys/fs/cgroup/system.slice/muster.service/cgroup.freeze';
 
 const softReboot: Step = async node => {
   await node.systemctl('soft-reboot');
@@ -136,6 +139,46 @@ compareBesideEnable([
         wanted: 'up',
         fallsBack: true,
         checks: [stepsInAfter(15 + 20)],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'journalctl hangs',
+    config: parksSoon,
+    events: [
+      {
+        title: 'the fallback steps in for a muster that a restart has found damaged',
+        steps: [
+          ...bootAndPark,
+          withMuster(`${replaceProgram('journalctl', 'exec sleep infinity')}; ${cutShort}`),
+          withMuster(`systemctl restart --no-block muster; ${isIn('muster-fallback', 'failed')}`),
+          withMuster('umount --lazy /usr/bin/journalctl'),
+        ],
+        wanted: 'up',
+        fallsBack: true,
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'muster hangs so that it cannot end',
+    config: parksSoon,
+    files: unitFiles({ 'muster.service.d/slow-stop.conf': '[Service]\nTimeoutStopSec=infinity\n' }),
+    events: [
+      {
+        title: 'the fallback respects a stop that has not ended',
+        steps: [
+          ...bootAndPark,
+          withMuster(`${freezeMuster}; systemctl stop --no-block muster`),
+          withEnable('stop', 'pacemaker', 'corosync'),
+          withMuster(node => node.waitForUnit('muster-fallback.service', 'failed', 200_000)),
+          withMuster('systemctl kill -s KILL muster'),
+        ],
+        wanted: 'down',
+        fallsBack: true,
+        fallbackMessage: 'because somebody has stopped it',
+        checks: [neverStarts('corosync.service')],
       },
     ],
   },

@@ -78,26 +78,39 @@ function startedByMuster(phase: Phase): Life {
 const storeResource = `<primitive id="site" class="systemd" type="store"><meta_attributes id="site-meta">
 <nvpair id="site-role" name="target-role" value="Stopped"/></meta_attributes></primitive>`;
 
-const becomesResource: Life = {
-  title: 'with a unit that has start: true, and becomes a resource',
-  suites: debian11To13,
-  config: 'version: 1\nprerequisites:\n  store: { unit: store, start: true }\n',
-  files: unitFiles({ 'store.service': oneshot({}) }),
-  events: [
-    {
-      title: 'muster warns, and the next boot neither starts the unit nor waits for it',
-      steps: [
-        boot,
-        waitFor('pacemaker.service'),
-        until(`cibadmin --create --scope resources --xml-text '${storeResource}'`),
-        until('grep -q site-role /var/lib/pacemaker/cib/cib.xml'),
-        withMuster('muster check 2>&1 | tr -s " \\n" " " | grep "which muster leaves to the cluster resource site"'),
-        boot,
-      ],
-      wanted: 'up',
-      checks: [async muster => expect(await countStarts(muster, 'store.service')).toBe(0)],
-    },
-  ],
-};
+const checkWarns = withMuster(
+  'muster check 2>&1 | tr -s " \\n" " " | grep "muster leaves to the cluster resource site"',
+);
 
-compareBesideEnable([slowPrerequisite, becomesResource, ...phases.map(startedByMuster)]);
+function becomesResource(title: string, unit: string): Life {
+  return {
+    title,
+    suites: debian11To13,
+    config: `version: 1\nprerequisites:\n  store: { unit: ${unit}, start: true }\n`,
+    files: unitFiles({ 'store.service': oneshot({}), 'shop.service': oneshot({ unit: ['Requires=store.service'] }) }),
+    events: [
+      {
+        title: 'the next boot neither starts the resource nor waits for it, and muster warns',
+        steps: [
+          boot,
+          waitFor('pacemaker.service'),
+          until(`cibadmin --create --scope resources --xml-text '${storeResource}'`),
+          until('grep -q site-role /var/lib/pacemaker/cib/cib.xml'),
+          ...(unit === 'store' ? [checkWarns] : []),
+          boot,
+          waitFor('pacemaker.service'),
+          checkWarns,
+        ],
+        wanted: 'up',
+        checks: [async muster => expect(await countStarts(muster, 'store.service')).toBe(0)],
+      },
+    ],
+  };
+}
+
+compareBesideEnable([
+  slowPrerequisite,
+  becomesResource('with a unit that has start: true, and becomes a resource', 'store'),
+  becomesResource('with a unit that has start: true, and requires a resource', 'shop'),
+  ...phases.map(startedByMuster),
+]);

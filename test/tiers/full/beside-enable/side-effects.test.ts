@@ -1,10 +1,12 @@
-/** A command of muster must not start what an enabled node leaves alone. */
+/** A command of muster must not start what an enabled node leaves alone, nor leave its own work half done. */
 import { neverStarts, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { fillRun, freeRun } from '../../lab/support/beside-enable/fault-steps.ts';
 import { boot, onDummies, waitFor, withMuster } from '../../lab/support/beside-enable/life.ts';
-import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 
 const bootToTheEnd = [boot, waitFor('pacemaker.service'), withMuster(waitFor('muster.service'))];
+const storeInStopOrder = 'systemctl show -P After muster-stop-order.target | grep store';
 
 compareBesideEnable([
   {
@@ -38,6 +40,24 @@ compareBesideEnable([
         steps: [...bootToTheEnd, withMuster('muster up --recover --yes')],
         wanted: 'up',
         checks: [startsOnce('prepare.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'systemd refuses the reload for a new stop order',
+    config: 'version: 1\n',
+    site: { 'store.service': oneshot({}) },
+    events: [
+      {
+        title: 'the next muster plan --fix repeats it',
+        steps: [
+          ...bootToTheEnd,
+          withMuster('echo "stopAfterPacemaker: [store]" >>/etc/muster/muster.yaml'),
+          withMuster(`${fillRun}; muster plan --fix || true; ${freeRun}; test -z "$(${storeInStopOrder})"`),
+          withMuster(`muster plan --fix; ${storeInStopOrder}`),
+        ],
+        wanted: 'up',
       },
     ],
   },

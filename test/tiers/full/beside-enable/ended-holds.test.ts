@@ -1,0 +1,69 @@
+/** A hold of the rejoin guard has ended, so the node must start although something goes wrong. */
+import { endsReady } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { cutShort } from '../../lab/support/beside-enable/events/fallback.ts';
+import { replaceProgram } from '../../lab/support/beside-enable/fault-steps.ts';
+import {
+  boot,
+  defaultConfig,
+  onDummies,
+  waitFor,
+  withMuster,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
+import { isIn } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const crashOnceUp: readonly Step[] = [
+  waitFor('pacemaker.service'),
+  async node => {
+    await node.waitForBoot();
+    await node.crash();
+    await node.boot();
+  },
+];
+const isHeld = withMuster(`${isIn('muster', 'failed')}; test "$(systemctl show -P ExecMainStatus muster)" = 3`);
+
+compareBesideEnable([
+  {
+    ...onDummies,
+    title: 'somebody has started a node that had crashed too often',
+    config: `${defaultConfig}rejoin: { maxUncleanBoots: 1, within: 1h }\n`,
+    events: [
+      {
+        title: 'the fallback starts it after a crash that comes much later',
+        steps: [
+          boot,
+          ...crashOnceUp,
+          ...crashOnceUp,
+          isHeld,
+          'systemctl start pacemaker',
+          withMuster(`touch -d '2 hours ago' /var/lib/muster/guard/running; ${cutShort}`),
+          ...crashOnceUp,
+        ],
+        wanted: 'up',
+        fallsBack: true,
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a node is held after a crash',
+    config: `${defaultConfig}rejoin: { afterUncleanShutdown: hold }\n`,
+    events: [
+      {
+        title: 'muster release starts it despite Ctrl-C',
+        steps: [
+          boot,
+          ...crashOnceUp,
+          isHeld,
+          // muster logs the release between its record and the start.
+          withMuster(replaceProgram('systemd-cat', 'kill -s INT "$(cat /run/release.pid)"')),
+          withMuster('echo $$ >/run/release.pid; exec muster release'),
+          withMuster(waitFor('muster.service')),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+    ],
+  },
+]);
