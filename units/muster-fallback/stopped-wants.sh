@@ -22,7 +22,6 @@ requested_with() { # UNITS
 }
 
 may_daemon_lack() { # UNIT
-  if is_any_in_file "$1" && ! has_word "$(listed_with 'own.* watched.*')" "$1"; then return 1; fi
   find_last_start "$(time_of_request)" || return 1
   if has_started_rival "$1"; then return 0; fi
   [ -n "$(with_stopped_marker "$1")" ] || return 1

@@ -308,7 +308,7 @@ async function startTarget(
   const state = unitStates.get(target);
   if (dryRun || isUp(state) || state?.job || state?.loadState !== 'loaded' || stop.signal.aborted) return;
   // Only the request for a daemon can leave out a unit that somebody has stopped.
-  const { conflicts = [] } = await omitStoppedWants(context, target, queue.bootWait.firstInvocationAt);
+  const { conflicts } = await omitStoppedWants(context, target, queue.bootWait.firstInvocationAt);
   if (conflicts.length > 0) return;
 
   const request = await requestUnitStart(context, target);

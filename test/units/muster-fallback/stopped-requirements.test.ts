@@ -232,7 +232,7 @@ describe('a unit that pacemaker only wants', () => {
         waited: `${disk} needs watched\n${store} needs watched\n`,
       },
     ],
-    ['is named in muster.yaml', [], { units: stopOf(store), listed: store }],
+    ['is named in muster.yaml', [store], { units: stopOf(store), listed: store }],
     ['was stopped before a start of muster', [], { units: stopOf(store), startedByHandAt: stoppedAt + 1 }],
   ])('%s, so the request leaves out %j', async (_, omitted, given) => {
     const scene = { ...given, units: wanted(given.units) };

@@ -59,7 +59,8 @@ export async function findStoppedDependencies(
 
   const { systemd } = context.ports;
   const related = await findReachableUnits([id], createCachedUnitReader(systemd), listRelatedUnits);
-  const { stops, unstopped } = await findStopsAmong(related, records, context);
+  const stoppable = (await listStoppableUnits(records, context)).filter(name => related.has(name));
+  const { stops, unstopped } = await findStopsAmong(stoppable, records, context);
   return { ...(await findEffectsOfStops(id, stops, systemd)), unstopped };
 }
 
@@ -91,12 +92,11 @@ function listRequirementsIfDown(facts: UnitFacts): string[] {
 }
 
 export async function findStopsAmong(
-  related: ReadonlySet<string>,
+  stoppable: readonly string[],
   records: WaitRecords,
   context: RunContext,
 ): Promise<{ readonly stops: Stop[]; readonly unstopped: string[] }> {
   const { systemd } = context.ports;
-  const stoppable = (await listStoppableUnits(records, context)).filter(name => related.has(name));
   const marked = await findUnitsWithStoppedMarker(stoppable, systemd);
   const stops: Stop[] = [];
   const unstopped: string[] = [];

@@ -39,7 +39,8 @@ export async function omitStoppedWants(
   // A conflict with a unit that has never run is no stop of its parts, so only the marker counts for those.
   const watchedSources = records.watched.filter(unit => sources.has(unit) && !requested.has(unit));
   const stoppedSources = await findUnitsWithStoppedMarker(watchedSources, context.ports.systemd);
-  const { stops } = await findStopsAmong(new Set([...requested, ...stoppedSources]), records, context);
+  const stoppable = records.watched.filter(unit => requested.has(unit) || stoppedSources.includes(unit));
+  const { stops } = await findStopsAmong(stoppable, records, context);
   const conflicts: string[] = [];
   for (const { unit } of stops) {
     if (await mayHaveStoppedWithDependency(unit, records.watched, context.ports.systemd)) continue;

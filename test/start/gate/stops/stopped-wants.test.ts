@@ -104,3 +104,26 @@ describe.each([
     expect(await node.queued(agent)).toEqual([]);
   });
 });
+
+describe('a stopped prerequisite that resource-agents-deps.target requires', () => {
+  async function bootAndStop(fields: string): Promise<Boot> {
+    const node = await lateBy(400_000, {
+      file: `version: 1\nprerequisites: { data: { path: /srv/data }, agent: { unit: agent${fields} } }\n`,
+      units: [{ name: agent }, { name: resourceAgentsDepsTarget, requires: [agent], after: [agent] }],
+    });
+    node.systemctl(200_000, 'stop', agent);
+    return node;
+  }
+
+  test('stays down if it is optional', async () => {
+    expect(await runAndListActive(await bootAndStop(', required: false, timeout: 30s'))).toEqual([pacemaker]);
+  });
+
+  test('waits for its start in the next run too', async () => {
+    const node = await bootAndStop('');
+    node.systemctl(900_000, 'start', agent);
+    await node.run('up');
+    await node.run('up');
+    expect([node.startsOf(agent).at(-1), node.startsOf(pacemaker)]).toEqual([900_000, [900_300]]);
+  });
+});
