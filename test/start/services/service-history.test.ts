@@ -143,7 +143,7 @@ test.each([
   const shop: VirtualUnit = { name: 'shop.service', unitFileState: 'enabled' };
   const file = waitsForData(`services: [${services}]`);
   const node = await lateBy(200_000, { file, enabled: [shop], gated: [shop.name] });
-  node.at(150_000, () => node.world.systemd.disable([shop.name]));
+  node.at(20_000, () => node.world.systemd.disable([shop.name]));
   expect([(await node.run('up')).code, node.startsOf(shop.name).length]).toEqual([code, starts]);
   expect(node.startsOf(pacemaker)).toHaveLength(1);
 });

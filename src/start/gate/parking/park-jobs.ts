@@ -55,7 +55,13 @@ export async function parkQueuedUnits(
     if (queued.role === 'own' && !entry?.isWatched) return { ...queued, isWatched: false };
     return { ...queued, isWatched: await startStopMarker(queued.unit, systemd) };
   };
-  const entries = units.filter(unit => unit.staysListed || unit.isLate || !unit.comesWithDaemon).map(toListEntry);
+  // Somebody may have disabled the unit since muster listed it.
+  const keepEnabledFlag = (queued: ParkedUnit): ParkedUnit =>
+    known.some(({ unit, wasEnabled }) => unit === queued.unit && wasEnabled) ? { ...queued, wasEnabled: true } : queued;
+  const entries = units
+    .filter(unit => unit.staysListed || unit.isLate || !unit.comesWithDaemon)
+    .map(toListEntry)
+    .map(keepEnabledFlag);
   const marked = await Promise.all(entries.map(withMarker));
   const bound = await findRunningBoundUnits(units, ports);
   const listed = [...marked, ...bound];
