@@ -101,8 +101,8 @@ export class RunProgress {
   pausedUntil: Milliseconds = 0;
   /** Set once systemd has refused to start a unit of the file, because of a job that may wait behind the gate. */
   conflictsWithQueuedJob = false;
-  /** True while all prerequisites are met, and the run waits for systemd's jobs ahead of the cluster. */
-  waitsOnlyForJobs = false;
+  /** True while a check shows that a required prerequisite of the cluster is missing. */
+  lacksPrerequisite = false;
   /** Set if services after the daemons have waited since the boot. A typed run then starts them as the boot would. */
   finishesBoot = false;
   /** Set if the check of corosync.conf has passed without proof, so that the start of corosync is only a trial. */

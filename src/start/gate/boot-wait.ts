@@ -1,5 +1,5 @@
 /** Keeps the times of a boot that waits behind the shut gate, and reads the facts for decide-gate.ts. */
-import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, clusterSoftwareUnits } from '../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import {
   gateUnit,
@@ -16,7 +16,7 @@ import { isClusterRequestedByPerson, isClusterRequestedByPrerequisite } from './
 import { waitsForJobOutsideGate, type WaitingJobGraph } from './job-graph.ts';
 import { JobTimeouts } from './parking/job-timeouts.ts';
 import { findPrerequisitesBoundToDaemon } from './parking/stop-when-unneeded.ts';
-import { readAwaitedUnitIds } from './unit-ids.ts';
+import { listServicesById, readAwaitedUnitIds } from './unit-ids.ts';
 
 /**
  * For this long, muster neither parks nor accepts a script's start request for the cluster. Most prerequisites are met sooner,
@@ -88,8 +88,9 @@ export class BootWaitTracker {
     if (this.isListening) {
       const isParkingNear = !this.#isWithin(this.#context.config.bootWait - quietPeriodMs, wait.since);
       if (isParkingNear && (await this.#isDelayedByPrerequisite(graph))) wait.delayedAt = clock.now();
-    } else if (!hasJustBegun && !this.#isPastDeadline && (await this.#hasJobsAhead(graph))) {
-      wait.since = clock.now();
+    } else if (!hasJustBegun) {
+      const isParkingDue = this.#isPastDeadline && this.#mayParkingHelp(graph);
+      if (!isParkingDue && (await this.#hasJobsAhead(graph))) wait.since = clock.now();
     }
 
     if (this.#isQuiet || !this.#isWaitingTargetStopped) this.#stoppedAt = undefined;
@@ -138,12 +139,12 @@ export class BootWaitTracker {
   /** Returns the state to leave to the next invocation of muster.service, for example after a failed iSCSI login. */
   async readStateAtExit(graph: WaitingJobGraph): Promise<GateState> {
     if (await this.#isRequestedEarlyByPerson()) return { is: 'requested-early' };
-    const { config } = this.#context;
+    const { config, ports } = this.#context;
     const facts = await this.#readFacts(graph);
     const holdsPcsdBack = config.services.some(({ unit, evenIfHeld }) => evenIfHeld && graph.has(unit));
     const blocksNeededUnit = holdsPcsdBack || facts.blocksNeededUnit;
-    const isPastDeadline = this.#isParkingDueForDeadline;
     const hasJobsAhead = await this.#hasJobsAhead(graph);
+    const isPastDeadline = ports.clock.now() >= this.#deadlineAt && (!hasJobsAhead || this.#mayParkingHelp(graph));
     return this.#buildState({ ...facts, blocksNeededUnit, isPastDeadline }, { hasJobsAhead });
   }
 
@@ -198,16 +199,16 @@ export class BootWaitTracker {
 
   /** False in the first invocation, which at the deadline exits by itself or starts without optional prerequisites. */
   get #isPastDeadline(): boolean {
-    return wasRestartedBySystemd(this.#context) && this.#isParkingDueForDeadline;
+    return wasRestartedBySystemd(this.#context) && this.#context.ports.clock.now() >= this.#deadlineAt;
   }
 
   /**
-   * A job ahead of the daemons would hold the boot of an enabled node too. After parking, a new request would start
-   * its unit again if that job has timed out or somebody has ended it.
+   * Another job ahead of the daemons holds an enabled node too, and the request after parking would repeat it if it has
+   * failed. So the deadline parks only if the gate may block what that job or a prerequisite needs.
    */
-  get #isParkingDueForDeadline(): boolean {
-    const { ports, progress } = this.#context;
-    return ports.clock.now() >= this.#deadlineAt && !progress.waitsOnlyForJobs;
+  #mayParkingHelp(graph: WaitingJobGraph): boolean {
+    const services = listServicesById(this.#context).filter(({ unit }) => !clusterSoftwareUnits.includes(unit));
+    return this.#context.progress.lacksPrerequisite || services.some(({ unit }) => graph.has(unit));
   }
 
   get #deadlineAt(): Milliseconds {

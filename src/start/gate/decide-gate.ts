@@ -62,6 +62,7 @@ export interface InitialGateFacts {
 /** gate-monitor.ts carries these out. */
 export type GateAction =
   | 'none'
+  | 'watch-for-stops'
   | 'keep-queued'
   | 'listen'
   | 'accept-request'
@@ -74,7 +75,7 @@ export type GateAction =
 export function decideGateAction(state: GateState): GateAction {
   switch (state.is) {
     case 'quiet':
-      return state.isProlonged ? 'keep-queued' : 'none';
+      return state.isProlonged ? 'watch-for-stops' : 'none';
     case 'judging-stop':
     case 'ending':
       return 'none';

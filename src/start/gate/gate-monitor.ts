@@ -55,6 +55,7 @@ export class GateMonitor {
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #lastOperation: Promise<unknown> = Promise.resolve();
   #isLateStartPrepared = false;
+  #watchesForStops = false;
   #failureOutlook: { readonly failure: ExpectedCorosyncFailure; readonly met: ReadonlySet<string> } | undefined;
   /** The file whose units the fallback knows. A reload replaces the one of the run. */
   #recordedConfig: Config | undefined;
@@ -270,6 +271,8 @@ export class GateMonitor {
     switch (action) {
       case 'none':
         return;
+      case 'watch-for-stops':
+        return this.#watchForStopsOnce();
       case 'keep-queued':
         return this.#prepareForRequest();
       case 'listen':
@@ -293,6 +296,13 @@ export class GateMonitor {
       case 'review-parked':
         return this.#checkParkedIfDue();
     }
+  }
+
+  /** The rest of `prepareLateStart` has to wait, because it judges mounts and triggers that the boot still brings up. */
+  async #watchForStopsOnce(): Promise<void> {
+    if (this.#watchesForStops || this.passingUnit !== undefined) return;
+    await this.#waitingUnits.watchForStops();
+    this.#watchesForStops = true;
   }
 
   async #listenOrPark(): Promise<void> {

@@ -17,7 +17,6 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listRunningDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
-import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { prepareUnitRequest } from '../gate/unit-request.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
@@ -25,7 +24,7 @@ import { hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.t
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand, findLastStartOfMuster } from '../gate/stops/last-start.ts';
-import { listUnitsStartedWith, stopMarkerName } from '../gate/stops/stop-markers.ts';
+import { listUnitsStartedWith, readUnitsWithStopMarker, stopMarkerName } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { findUnitsLostUnderCluster, mayHaveBeenStopped, wasStoppedWithCluster } from '../gate/stops/stopped-units.ts';
 import { getServiceId, listDispensableServices } from '../gate/unit-ids.ts';
@@ -77,13 +76,14 @@ export async function findReasonNotToStart(
 export async function findStopOfWaitingService(
   context: RunContext,
   unit: string,
-  queue: Pick<BootJobQueue, 'bootWait' | 'hasWaitedAtBoot'>,
+  firstRunAt: Milliseconds,
 ): Promise<StaysDown | undefined> {
-  if (!queue.hasWaitedAtBoot(unit)) return undefined;
-  const marker = stopMarkerName(getServiceId(context, unit));
+  const id = getServiceId(context, unit);
+  if (!(await readUnitsWithStopMarker([], context.ports)).includes(id)) return undefined;
+  const marker = stopMarkerName(id);
   await context.unitStates.follow([marker]);
   if (isUp(context.unitStates.get(marker))) return undefined;
-  const detail = await describeStopOfService(context, unit, queue.bootWait.firstInvocationAt).catch(ignoreSystemdError);
+  const detail = await describeStopOfService(context, unit, firstRunAt).catch(ignoreSystemdError);
   return detail === undefined ? undefined : { is: 'stays-down', detail };
 }
 

@@ -181,7 +181,6 @@ export class PrerequisiteWaiter {
       if (hasWaitFailed(verdict))
         return { is: 'ended', ending: describeBlockedStart(context, this.watchlist, { verdict, statuses }) };
       const wakeAt = this.#getWakeTime(verdict);
-      context.progress.waitsOnlyForJobs = wakeAt === undefined && jobsAhead.listBlockingJobs().length > 0;
       if (wakeAt !== undefined) {
         wokenAt = await this.#sleep(wakeAt);
         continue;
@@ -269,6 +268,9 @@ export class PrerequisiteWaiter {
     this.#peers.watchIf(optional.some(({ name }) => isStillAwaited(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
     this.#needsLongerDeadline = needsLongerDeadline(lastFirst, statuses);
+    this.#context.progress.lacksPrerequisite = lastFirst
+      .filter(({ name, required }) => required && statuses.get(name)?.is !== 'skipped')
+      .some(({ name }) => ['unmet', 'broken'].includes(this.watchlist.getObservation(name).status));
     const failure = this.#failurePredictor.predict(lastFirst, statuses, jobsAhead.delaysCorosync);
     if (failure) this.#noteMetPrerequisites();
     this.queue.expectedFailure = failure;
@@ -409,7 +411,8 @@ export class PrerequisiteWaiter {
           return { ...ending, retriesAtBoot: isBootWithRunningDaemons(this.#context) };
         }
         this.#reportWait(unit, awaited, statuses);
-        const stop = await findStopOfWaitingService(this.#context, unit, this.queue);
+        const { firstInvocationAt } = this.queue.bootWait;
+        const stop = await findStopOfWaitingService(this.#context, unit, firstInvocationAt);
         if (stop) return stop;
         wokenAt = await this.#sleep(verdict.wakeAt);
       }

@@ -104,7 +104,7 @@ src/start/gate/boot-wait.ts:
   test: test/start/gate/boot-wait.test.ts
   parked-behind-other-job:
     means: the boot is called finished while the cluster only waits for what it also waits for without muster
-    code: '!this.#isPastDeadline && (await this.#hasJobsAhead(graph))'
+    code: '!isParkingDue && (await this.#hasJobsAhead(graph))'
     becomes: 'false'
   boot-wait-begins-anew:
     means: each attempt lets the boot wait for the whole bootWait again

@@ -50,8 +50,8 @@ units/muster-fallback/watch.sh:
   shell-timer-releases-hold:
     test: test/units/muster-fallback/requests.test.ts
     means: a timer that requires pacemaker lets a held node in if muster cannot run
-    code: is_muster_unresponsive && [ -z "$(why_held)" ]
-    becomes: is_muster_unresponsive
+    code: '[ -n "$listens" ] && [ -z "$(why_held)" ]'
+    becomes: '[ -n "$listens" ]'
   shell-one-look-ends-watch:
     test: test/units/muster-fallback/end-of-watch.test.ts
     means: muster up by hand ends the watcher and the waiting boot

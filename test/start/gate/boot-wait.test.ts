@@ -203,10 +203,38 @@ describe('while another job stays ahead of the daemons', () => {
     expect(node.world.systemd.activeUnits([pacemaker, unit])).toEqual([pacemaker]);
   });
 
-  test.each([corosync, pacemaker])('a job before %s gets no second start after its late timeout', async daemon => {
+  test.each([
+    [corosync, ''],
+    [corosync, ', stable: 5s'],
+    [pacemaker, ''],
+  ])('a job before %s gets no second start after its late timeout%s', async (daemon, more) => {
+    const file = `version: 1\nprerequisites: { data: { path: /srv/data${more} } }\n`;
     const hanging = { ...login, before: [daemon], starts: [{ ends: 'never' }], timeoutStart: 900_000 } as const;
-    const node = await lateBy(0, { units: [hanging], daemons: { pacemaker: { wants: [unparkUnit, login.name] } } });
+    const node = await lateBy(0, {
+      file,
+      units: [hanging],
+      daemons: { pacemaker: { wants: [unparkUnit, login.name] } },
+    });
     expect((await timesOf(node)).map(time => Math.round(time / 1000))).toEqual([900, 900]);
+  });
+
+  test.each([
+    ['a service, which that job may need', 'services: [agent, corosync, pacemaker]', 0],
+    ['a missing prerequisite', '', 900_000],
+  ])('the deadline still parks the jobs for %s', async (_, more, dataAt) => {
+    const enabled = [{ ...login, starts: [{ takes: 800_000 }], timeoutStart: Infinity }, agent];
+    const node = await lateBy(dataAt, { file: waitsForData(more), enabled, gated: more ? [agent.name] : [] });
+    await node.run('up');
+    expect(await node.queued(corosync, agent.name)).toEqual([]);
+  });
+
+  test('a trigger that comes up only after that job is started again if it fails', async () => {
+    const socket: VirtualUnit = { name: 'api.socket', after: [login.name] };
+    const api: VirtualUnit = { ...follows, requires: [pacemaker], triggeredBy: [socket.name] };
+    const node = await lateBy(300_000, { enabled: [login, socket, api] });
+    node.at(250_000, () => node.world.systemd.fail(socket.name));
+    await node.run('up');
+    expect(node.startsOf(socket.name)).toHaveLength(2);
   });
 
   test('a boot of 25s needs no reload', async () => {

@@ -25,7 +25,7 @@ const plainWait: ParkingDecisionFacts & InitialGateFacts = {
 
 test.each<[GateState, GateAction]>([
   [{ is: 'quiet', isProlonged: false }, 'none'],
-  [{ is: 'quiet', isProlonged: true }, 'keep-queued'],
+  [{ is: 'quiet', isProlonged: true }, 'watch-for-stops'],
   [{ is: 'requested-early' }, 'accept-request'],
   [{ is: 'judging-stop' }, 'none'],
   [{ is: 'requested' }, 'wake-run'],

@@ -19,6 +19,7 @@ import type { HeartbeatStatus } from '../../../src/system/heartbeat-file.ts';
 import { acquireLock } from '../../../src/system/host/lock.ts';
 import { musterRunFolder, startRequestedTarget, unparkUnit } from '../../../src/system/muster-units.ts';
 import type { Ports } from '../../../src/system/ports.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { boot } from '../../start/gate/support/boot.ts';
 import type { Run } from './support/machine.ts';
 import { configure, filesOf, portsOf } from './support/muster-side.ts';
@@ -65,7 +66,7 @@ test('the lock leaves the services of the file to a `muster up` by hand, for as 
     identity: () => ({ pid: 4711, trigger: 'manual' }),
     lock: (path: string, holder: string) => acquireLock(node.root + path, holder),
   };
-  const caller = { system, runtime: musterRunFolder, host: { clock: { wallTime: () => new Date(0) } } };
+  const caller = { system, runtime: musterRunFolder, host: { clock: createVirtualClock() } };
   const lock = await acquireRunLock(caller as unknown as CommandContext, 'up');
   onTestFinished(() => lock.release());
   node.write('/proc/4711/stat', '');

@@ -175,18 +175,17 @@ export class WaitingUnitTracker {
     }
 
     await this.#addUnitsThatMayFail();
-    await this.#watchFurtherDependencies();
-    await this.#recordWait();
-    const watched = await readUnitsWithStopMarker(this.#units, ports);
-    const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
-    await writeStopMarkerDropIns(watched, bound, ports);
+    const watched = await this.#completeMarkers();
     await this.prepareParking();
     // That step may have reloaded systemd already.
-    const awaitingReload = await findUnitsLackingMarkerDropIn(watched, createCachedUnitReader(ports.systemd));
-    if (awaitingReload.length > 0) await this.#reload();
-    // After parking, a reload stops the bound units.
-    await this.recordStoppedBoundUnits();
+    await this.#loadMarkerDropIns(watched);
     return true;
+  }
+
+  /** Makes each later stop of a dependency count. It may reload systemd. */
+  async watchForStops(): Promise<void> {
+    await this.recordStops();
+    await this.#loadMarkerDropIns(await this.#completeMarkers());
   }
 
   /** Keeps what the queued jobs ensure: the order, one run of each oneshot, and the needed units. It may reload systemd. */
@@ -280,6 +279,23 @@ export class WaitingUnitTracker {
     if (entries.length === 0) return;
     this.#units = replaceParkedEntries(this.#units, entries.map(markQueued));
     await writeParkedList(replaceParkedEntries(await this.#readAll(), entries), this.#ports);
+  }
+
+  /** Returns all units that have a stop marker. */
+  async #completeMarkers(): Promise<string[]> {
+    await this.#watchFurtherDependencies();
+    await this.#recordWait();
+    const watched = await readUnitsWithStopMarker(this.#units, this.#ports);
+    const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
+    await writeStopMarkerDropIns(watched, bound, this.#ports);
+    return watched;
+  }
+
+  async #loadMarkerDropIns(watched: readonly string[]): Promise<void> {
+    const awaitingReload = await findUnitsLackingMarkerDropIn(watched, createCachedUnitReader(this.#ports.systemd));
+    if (awaitingReload.length > 0) await this.#reload();
+    // After parking, a reload stops the bound units.
+    await this.recordStoppedBoundUnits();
   }
 
   /** These units have no job behind the gate, but they may fail because the cluster is late. */

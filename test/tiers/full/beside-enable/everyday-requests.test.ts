@@ -4,6 +4,7 @@ import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts'
 import {
   boot,
   bootAndPark,
+  bootWithoutSan,
   defaultConfig,
   nothingHasStarted,
   onDummies,
@@ -21,12 +22,19 @@ import { untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
 const musterWaitsFor = (name: string): Step =>
   withMuster(until(`systemctl show -P StatusText muster | grep -q ${name}`));
 
+const stopAsAnsibleDoes = (unit: string): string =>
+  `systemctl disable ${unit}; ! systemctl -q is-active ${unit} || systemctl stop ${unit}`;
+
 const slowLogin = oneshot({
   unit: ['Before=corosync.service'],
   start: until('test -e /run/logged-in'),
   install: 'WantedBy=pacemaker.service',
 });
 const bootWithSlowLogin = ['rm -f /srv/san', boot, isIn('login', 'activating'), musterWaitsFor('san')];
+const storeAheadOfPacemaker = unitFiles({
+  'store.service': oneshot({}),
+  'resource-agents-deps.target.d/store.conf': '[Unit]\nRequires=store.service\nAfter=store.service\n',
+});
 const endLogin = 'touch /run/logged-in';
 
 compareBesideEnable([
@@ -102,10 +110,7 @@ compareBesideEnable([
     ...onDummies,
     title: 'resource-agents-deps.target requires the storage',
     config: parksSoon,
-    files: unitFiles({
-      'store.service': oneshot({}),
-      'resource-agents-deps.target.d/store.conf': '[Unit]\nRequires=store.service\nAfter=store.service\n',
-    }),
+    files: storeAheadOfPacemaker,
     events: [
       {
         title: 'a stop of the storage counts in the next run too',
@@ -118,6 +123,49 @@ compareBesideEnable([
         ],
         wanted: 'up',
         checks: [startsOnce('store.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'that storage is a prerequisite too',
+    config: `${defaultConfig}  store: store.service\nbootWait: 3s\n`,
+    files: storeAheadOfPacemaker,
+    events: [
+      {
+        title: 'it stays down after a stop and a skip',
+        steps: [
+          ...bootAndPark,
+          'systemctl stop store',
+          withMuster(`${kill} muster; ${nextRunHasBegun}`),
+          musterWaitsFor('store'),
+          withMuster('muster skip store'),
+          sanReturns,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        checks: [startsOnce('store.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a unit waits for the cluster',
+    config: `${defaultConfig}bootWait: 20s\n`,
+    site: { 'web.service': afterCluster() },
+    events: [
+      {
+        title: 'Ansible stops and disables it before it is parked',
+        steps: [
+          ...bootWithoutSan,
+          withMuster(until('grep -qs "^web.service .*enabled" /run/muster/parked.*')),
+          stopAsAnsibleDoes('web'),
+          waitFor('multi-user.target'),
+          sanReturns,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        checks: [hasState('web.service', 'inactive')],
       },
     ],
   },
@@ -141,13 +189,7 @@ compareBesideEnable([
       },
       {
         title: 'Ansible stops and disables the first',
-        steps: [
-          'touch /srv/spool',
-          ...bootAndPark,
-          'systemctl disable db; ! systemctl -q is-active db || systemctl stop db',
-          sanReturns,
-          waitFor('web.service'),
-        ],
+        steps: ['touch /srv/spool', ...bootAndPark, stopAsAnsibleDoes('db'), sanReturns, waitFor('web.service')],
         wanted: 'up',
         checks: [hasState('db.service', 'inactive'), statusSays('somebody has disabled it')],
       },
