@@ -1,6 +1,7 @@
 /** The cluster must not wait for a prerequisite longer than the file or the administrator has asked. */
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
+  boot,
   bootWithoutSan,
   defaultConfig,
   onDummies,
@@ -9,6 +10,7 @@ import {
   withMuster,
 } from '../../lab/support/beside-enable/life.ts';
 import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
+import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
 import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const untilMet = until(`tr -d ' \\n' </run/muster/state.json | grep -q '"name":"nas"[^}]*"state":"met"'`);
@@ -50,5 +52,15 @@ compareBesideEnable([
         wanted: 'up',
       },
     ],
+  },
+  {
+    ...onDummies,
+    title: 'a job ahead of corosync starts a service of the file, and waits for it',
+    config: `${defaultConfig}deadline: 5s\nservices: [virt, corosync, pacemaker]\n`,
+    site: {
+      'virt.service': oneshot({ unit: ['Before=corosync.service'] }),
+      'guests.service': oneshot({ unit: ['Before=corosync.service'], start: 'systemctl start virt || true' }),
+    },
+    events: [{ title: 'the deadline ends that wait', steps: [boot, waitFor('pacemaker.service')], wanted: 'up' }],
   },
 ]);
