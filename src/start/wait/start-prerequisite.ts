@@ -8,22 +8,27 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import type { ObservationStatus, PrerequisiteAction, UnitToStart } from '../../prerequisites/condition.ts';
 import { findResourceOfUnit } from '../../prerequisites/shared/left-to-resource.ts';
 import { skipOneshotsUnit } from '../../system/muster-units.ts';
+import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isAutoRestartPending,
   isInactive,
   SystemdError,
   type FinishedJob,
+  type Systemd,
   type SystemdJob,
   type SystemdRefusal,
   type UnitFacts,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { startsInItsTurn } from '../gate/parking/parked-prerequisite.ts';
 import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
 import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from '../gate/partial-start.ts';
+import { listUnitsRequestedWith } from '../gate/stops/stop-markers.ts';
+import { mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import {
   classifyRefusedStart,
   classifyStartJobResult,
@@ -109,9 +114,46 @@ async function startAfterFailures(
         : await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
     if (due === 'after-pause') await context.ports.clock.sleep(pause, signal);
-    while (!prerequisite.isAwaited()) await context.ports.clock.sleep(pause, signal);
+    while (!prerequisite.isAwaited() || (await wouldUndoStop(context, toStart.unit, prerequisite, requestedAt)))
+      await context.ports.clock.sleep(pause, signal);
     started = await startUnitOnce(context, toStart, prerequisite);
   }
+}
+
+/**
+ * Somebody may stop a dependency of a failing unit in order to repair it. That stop counts for one deadline, as a stop
+ * of the unit itself does.
+ */
+async function wouldUndoStop(
+  context: RunContext,
+  unit: string,
+  { note }: PrerequisiteHandle,
+  requestedAt: Milliseconds,
+): Promise<boolean> {
+  const since = Math.max(requestedAt, context.ports.clock.now() - context.config.deadline);
+  const findStop = async (): Promise<string | undefined> => {
+    const stopped = await findDependencyStoppedSince(unit, since, context.ports.systemd);
+    return stopped === undefined || (await hasIsolatedSince(context, requestedAt)) ? undefined : stopped;
+  };
+  const stopped = await findStop().catch(ignoreSystemdError);
+  if (stopped === undefined) return false;
+  note(`muster has paused its retries of ${unit}, because somebody has stopped ${stopped}`);
+  return true;
+}
+
+async function findDependencyStoppedSince(
+  unit: string,
+  since: Milliseconds,
+  systemd: Systemd,
+): Promise<string | undefined> {
+  const readUnit = createCachedUnitReader(systemd);
+  const [, ...dependencies] = await findReachableUnits([unit], readUnit, listUnitsRequestedWith);
+  for (const facts of await Promise.all(dependencies.map(readUnit))) {
+    const hasGoneDown = facts.activeState === 'inactive' && facts.job === undefined && facts.activeExitAt > since;
+    const stopsByItself = facts.stopWhenUnneeded || facts.bindsTo.length > 0;
+    if (hasGoneDown && !stopsByItself && mayHaveBeenStopped(await systemd.details(facts.name))) return facts.name;
+  }
+  return undefined;
 }
 
 /** A unit that has just appeared gets no pause, because a later request could undo somebody's stop. */

@@ -5,6 +5,7 @@ import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts'
 import {
   boot,
   debian11To13,
+  onDummies,
   sanReturns,
   waitFor,
   withMuster,
@@ -74,6 +75,29 @@ function startedByMuster(phase: Phase): Life {
   };
 }
 
+const failingUnit: Life = {
+  ...onDummies,
+  title: 'with a unit that has start: true, and keeps failing',
+  config: 'version: 1\nprerequisites:\n  store: { unit: store, start: true }\n',
+  site: { 'daemon.service': '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n' },
+  files: unitFiles({ 'store.service': oneshot({ unit: ['Wants=daemon.service'], start: 'test -e /run/repaired' }) }),
+  events: [
+    {
+      title: 'no retry starts its dependency while somebody repairs that',
+      steps: [
+        boot,
+        waitFor('daemon.service'),
+        withMuster(until('journalctl -b -u muster | grep -q "store.service.*failed"')),
+        'systemctl stop daemon',
+        withMuster(until('grep -q "somebody has stopped daemon.service" /run/muster/state.json')),
+        '! systemctl -q is-active daemon || exit 1; touch /run/repaired; systemctl start daemon',
+        waitFor('pacemaker.service'),
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 /** It is stopped here, as it would be while a peer runs it. */
 const storeResource = `<primitive id="site" class="systemd" type="store"><meta_attributes id="site-meta">
 <nvpair id="site-role" name="target-role" value="Stopped"/></meta_attributes></primitive>`;
@@ -110,6 +134,7 @@ function becomesResource(title: string, unit: string): Life {
 
 compareBesideEnable([
   slowPrerequisite,
+  failingUnit,
   becomesResource('with a unit that has start: true, and becomes a resource', 'store'),
   becomesResource('with a unit that has start: true, and requires a resource', 'shop'),
   ...phases.map(startedByMuster),
