@@ -18,6 +18,8 @@ type Result =
   | 'admitted'
   /** A run has let corosync start, and it has not gone down since. */
   | 'requested'
+  /** Somebody has stopped the start of a required service before the daemons. */
+  | 'stopped'
   /** A service has failed all its attempts. */
   | 'failed'
   /** A service with `evenIfHeld` has failed before its turn, at which it gets new attempts. */

@@ -27,7 +27,7 @@ import { createUnitFailureEnding, type FailedService, type RunEnding } from '../
 import { throwIfShuttingDown } from '../run/shutdown.ts';
 import { appendExitReasonFromLog, isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
-import { describeEndlessRestarts, waitForAutoRestarts } from './auto-restart.ts';
+import { describeEndlessRestarts, waitForAutoRestarts, type AutoRestartResult } from './auto-restart.ts';
 import type { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { requestServiceStart, type ServiceRequestResult } from './request-service.ts';
 import { explainPermanentSbdFailure } from './sbd-failure.ts';
@@ -43,6 +43,12 @@ import {
   waitUntilUnitHasNoJob,
   type StartFailure,
 } from './start-job.ts';
+import {
+  describeStoppedService,
+  isAwaitedAfterStop,
+  waitForStartAfterStop,
+  type StoppedServiceResult,
+} from './stopped-service.ts';
 
 /**
  * muster lets a start job stay in systemd's queue at least this long, however short the deadline is. The job may wait
@@ -130,6 +136,7 @@ export class ServiceStarter {
     const isOwnStart = this.#joint?.hasPulledIn(unit) === true || this.#waiter?.queue.hasJobFor(unit) === true;
     if (isUp(unitStates.get(unit)) && !isOwnStart) {
       emit({ type: 'service-found-active', unit, limit: readyTimeout });
+      progress.earlierRuns.forget('stopped', unit);
       progress.handled.add(unit);
       // Somebody else has started the service, so forget muster's earlier attempts. muster must not stop it as if it
       // were its own.
@@ -137,6 +144,13 @@ export class ServiceStarter {
       return { is: 'active' };
     }
 
+    if (this.#waiter && progress.earlierRuns.have('stopped', unit)) {
+      progress.handled.add(unit);
+      return this.#endAttempts({
+        ...createUnretryableFailure('somebody has stopped it'),
+        reasonCode: 'start-cancelled',
+      });
+    }
     return this.#runWithRetries(() => this.#tryOnce(), stop.signal);
   }
 
@@ -187,13 +201,12 @@ export class ServiceStarter {
     }
   }
 
-  /** muster has made its last attempt, but systemd may still start the service again. */
+  /** muster has made its last attempt, but systemd or a person may still start the service again. */
   async #endAttempts(failure: StartFailure): Promise<ServiceStartResult> {
     const { emit, progress } = this.#context;
     const { unit, readyTimeout } = this.service;
     const { detail, satisfiesSystemd } = failure;
-    const stopRequests = failure.is === 'failed' ? this.#waiter?.stopRequests : undefined;
-    const result = stopRequests ? await waitForAutoRestarts(this.#context, this.service, stopRequests) : 'given-up';
+    const result = await this.#waitForStartByOthers(failure);
     if (result === 'active' || result === 'finished') {
       emit({ type: 'service-active', unit, limit: readyTimeout });
       progress.started.add(unit);
@@ -203,13 +216,27 @@ export class ServiceStarter {
     const isLeftStarting = this.#context.unitStates.get(unit)?.activeState === 'activating';
     if (result === 'held' || (isLeftStarting && this.isHeld)) this.#retryBlocker = this.#waiter?.stopRequests.hold;
     emit({ type: 'service-failed', unit, detail, log: [] });
-    const ending =
-      result === 'late'
-        ? describeEndlessRestarts(unit, detail)
-        : describeFailedStart(unit, failure, this.#retryBlocker);
+    const ending = this.#describeEnd(result, failure);
     if (ending.outcome === 'failed' && this.#attemptsMade >= this.service.attempts)
       progress.earlierRuns.record(this.#waiter ? 'failed' : 'failed-early', unit);
     return { is: 'failed', failure: { unit, detail, ending, satisfiesSystemd } };
+  }
+
+  async #waitForStartByOthers(failure: StartFailure): Promise<AutoRestartResult | StoppedServiceResult> {
+    const context = this.#context;
+    const stopRequests = this.#waiter?.stopRequests;
+    if (!stopRequests) return 'given-up';
+    const result =
+      failure.is === 'failed' ? await waitForAutoRestarts(context, this.service, stopRequests) : 'given-up';
+    if (result !== 'given-up' || !(await isAwaitedAfterStop(context, this.service, failure))) return result;
+    return waitForStartAfterStop(context, this.service.unit, stopRequests);
+  }
+
+  #describeEnd(result: AutoRestartResult | StoppedServiceResult, failure: StartFailure): RunEnding {
+    const { unit } = this.service;
+    if (result === 'late') return describeEndlessRestarts(unit, failure.detail);
+    if (result === 'stopped') return describeStoppedService(unit);
+    return describeFailedStart(unit, failure, this.#retryBlocker);
   }
 
   get #delaysPacemaker(): boolean {

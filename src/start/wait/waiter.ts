@@ -36,6 +36,7 @@ import {
   type WaitDecision,
   type WaitStatusByPrerequisite,
 } from './decide-wait.ts';
+import { findHoldForDisabledCluster } from './disabled-cluster.ts';
 import { describeBlockedStart, describeUnmet } from './failed-wait.ts';
 import { PeerStartWatcher } from './follow-peers.ts';
 import { createBlockedByJobsEnding, type JobsAheadWatcher } from './jobs-ahead.ts';
@@ -338,7 +339,7 @@ export class PrerequisiteWaiter {
     verifier: ServiceVerifier,
     alongside: readonly string[],
   ): Promise<RunEnding | StaysDown | undefined> {
-    const held = await this.stopRequests.checkBeforeStart();
+    const held = (await this.#findHoldAfterEarlierService()) ?? (await this.stopRequests.checkBeforeStart());
     if (held) return held;
     this.#noteMetPrerequisites();
     await this.queue.letThrough(service.unit);
@@ -354,6 +355,15 @@ export class PrerequisiteWaiter {
       this.#noteMetPrerequisites();
     }
     return this.queue.hasJobFor(service.unit) ? undefined : this.#prepareRequest([service.unit, ...alongside]);
+  }
+
+  /** A service before the daemons may take so long that somebody disables the cluster meanwhile. */
+  async #findHoldAfterEarlierService(): Promise<RunEnding | undefined> {
+    const context = this.#context;
+    const isBeforeCluster = getClusterStackState(context) === 'down' && !this.queue.bootWait.isRequested;
+    const hasStartedDaemon = clusterDaemonUnits.some(unit => context.progress.handled.has(unit));
+    if (context.progress.hasRequestedNothing || hasStartedDaemon || !isBeforeCluster) return undefined;
+    return findHoldForDisabledCluster(context, this.queue);
   }
 
   /** A later service whose `requires` are met may start before its turn, if the unit files order it so. */

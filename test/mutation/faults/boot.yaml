@@ -181,7 +181,7 @@ src/start/gate/stops/stopped-requirement.ts:
   test: test/start/gate/stops/stopped-requirement.test.ts
   old-stop-of-requirement-holds:
     means: a start of muster does not overrule the stop of a unit that pacemaker requires
-    code: marker.activeExitAt > since
+    code: stoppedAt > since
     becomes: 'true'
   lost-device-holds:
     means: the loss of a device counts as a stop of its mount

@@ -639,5 +639,5 @@ src/start/wait/start-prerequisite.ts:
     becomes: if (false) startAfterFailures(
   job-while-nothing-waits:
     means: a new job of an optional unit delays a cluster whose prerequisites are met
-    code: while (!prerequisite.isAwaited())
-    becomes: while (false)
+    code: while (!prerequisite.isAwaited()
+    becomes: while (false

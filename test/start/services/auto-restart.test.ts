@@ -37,12 +37,6 @@ describe('a service before the daemons', () => {
     expect(await readCodeAndDaemons(node)).toEqual([1, []]);
   });
 
-  test.each(['notify', 'oneshot'] as const)('of Type=%s is given up when somebody stops it', async type => {
-    const node = await bootWith({ ...login, type, starts: [fails] });
-    node.systemctl(200_000, 'stop', login.name);
-    expect(await readCodeAndDaemons(node)).toEqual([1, []]);
-  });
-
   test('does not delay the end of a run whose cluster somebody has stopped', async () => {
     const node = await bootWith({ ...login, starts: [fails] });
     node.systemctl(200_000, 'stop', pacemaker);

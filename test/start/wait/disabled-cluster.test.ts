@@ -1,5 +1,8 @@
-import { describe } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { daemonsEnabledFlagPath, enablementSymlinkPath } from '../../../src/start/gate/cluster-enabled.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { boot } from '../gate/support/boot.ts';
 import { event } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../support/stories.ts';
@@ -45,4 +48,15 @@ describe('a cluster that somebody disables while a boot waits', () => {
       comes: bringsUp('5s'),
     },
   ]);
+});
+
+test('nor is it started if a slow service before corosync is under way by then', async () => {
+  const slow: VirtualUnit = { name: 'slow.service', before: [corosync], starts: [{ takes: 60_000 }] };
+  const file = 'version: 1\nservices: [slow, corosync, pacemaker]\n';
+  const node = await boot({ file, enabled: [slow], gated: [slow.name] });
+  node.at(40_000, () => {
+    disable(node.world);
+    return node.world.systemd.disable([corosync, pacemaker]);
+  });
+  expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([3, []]);
 });

@@ -97,6 +97,11 @@ function restartOfDisk(time: Milliseconds, facts: Facts = {}): Units {
 
 test.each<[string, Outcome, Units]>([
   ['runs', 'starts', {}],
+  [
+    'was stopped, and its marker has lost its time',
+    'stays down',
+    { [store]: stopped, [stopMarkerName(store)]: { activeState: 'inactive' } },
+  ],
   ['has crashed', 'starts', { [store]: { ...stopped, activeState: 'failed' } }],
   ['was stopped', 'stays down', stopOf(store)],
   ['has failed at its stop', 'stays down', stopOf(store, { activeState: 'failed' })],

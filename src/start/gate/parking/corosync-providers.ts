@@ -14,6 +14,7 @@ import { comesBeforeDaemons } from '../../services/queued-job-order.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
 import { readStartLimit } from '../../services/start-limit.ts';
 import type { BootWaitTracker } from '../boot-wait.ts';
+import { areListedDaemonsDisabled } from '../cluster-enabled.ts';
 import { listOmittableServices } from '../partial-start.ts';
 import { findLastStartOfMuster } from '../stops/last-start.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
@@ -114,6 +115,7 @@ export class CorosyncProviders {
       const service = await this.#findNext();
       if (service === undefined) break;
       if (await findHoldByOtherUnit(context, await readParkedDaemons(context.ports), firstRunAt)) return 'blocked';
+      if (await areListedDaemonsDisabled(context.config, context.ports)) return 'blocked';
       if (!isNeeded()) break;
       const hasSucceeded = await startUnlessDone(context, service, firstRunAt);
       this.#passed.add(service.unit);

@@ -83,7 +83,9 @@ async function isStoppedByRequestSince(
   systemd: Systemd,
 ): Promise<boolean> {
   const [facts, marker] = await Promise.all([systemd.unit(unit), systemd.unit(stopMarkerName(unit))]);
-  return marker.activeExitAt > since && isDownByRequest(facts, marker.activeExitAt, watched, systemd);
+  // Until its drop-in is loaded, systemd forgets the time of the marker.
+  const stoppedAt = marker.activeExitAt || facts.activeExitAt;
+  return stoppedAt > since && isDownByRequest(facts, stoppedAt, watched, systemd);
 }
 
 /** False if the unit has started since its stop, or if systemd itself may have stopped it. */

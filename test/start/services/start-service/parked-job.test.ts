@@ -35,5 +35,5 @@ test('it gets a new request if the gate has parked it, although it has only one 
 });
 
 test('it gets none after a stop', async () => {
-  expect(await runWith(({ ports }) => ports.systemd.stopAlone(keys))).toEqual([1, []]);
+  expect(await runWith(({ ports }) => ports.systemd.stopAlone(keys))).toEqual([124, []]);
 });

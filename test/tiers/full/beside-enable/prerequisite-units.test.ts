@@ -87,7 +87,7 @@ const failingUnit: Life = {
       steps: [
         boot,
         waitFor('daemon.service'),
-        withMuster(until('journalctl -b -u muster | grep -q "store.service.*failed"')),
+        withMuster(until('journalctl -b -u muster | grep -q "muster starts it again"')),
         'systemctl stop daemon',
         withMuster(until('grep -q "somebody has stopped daemon.service" /run/muster/state.json')),
         '! systemctl -q is-active daemon || exit 1; touch /run/repaired; systemctl start daemon',

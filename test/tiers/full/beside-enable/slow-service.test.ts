@@ -1,0 +1,99 @@
+/** An administrator acts while a required service before corosync hangs or keeps failing. */
+import { endsHeld, endsReady, neverStarts, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { boot, onDummies, waitFor, withMuster, type Event, type Life } from '../../lab/support/beside-enable/life.ts';
+import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
+import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
+import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const config = 'version: 1\nservices: [login, corosync, pacemaker]\n';
+const repair = 'touch /run/repaired';
+const stopLogin = [
+  'systemctl stop login',
+  withMuster(until('grep -qs "^stopped login.service" /run/muster/results')),
+] as const;
+const startsLater: Pick<Event, 'wanted' | 'checks'> = { wanted: 'up', checks: [endsReady] };
+const startLogin = [`${repair}; systemctl start login`, waitFor('pacemaker.service')] as const;
+const loginHangs = [boot, isIn('login', 'activating')] as const;
+
+const hanging: Life = {
+  ...onDummies,
+  title: 'a service before corosync hangs',
+  config,
+  site: {
+    'login.service': oneshot({ unit: ['Before=corosync.service'], start: until('test -e /run/repaired') }),
+    'store.service': oneshot({ unit: ['Before=pacemaker.service'], install: 'RequiredBy=pacemaker.service' }),
+  },
+  events: [
+    { title: 'a stop and a start of it', steps: [...loginHangs, ...stopLogin, ...startLogin], ...startsLater },
+    {
+      title: 'the same with a new run in between',
+      steps: [
+        ...loginHangs,
+        ...stopLogin,
+        withMuster(`${kill} muster; ${nextRunHasBegun}`),
+        withMuster(until('grep -q "somebody has stopped it" /run/muster/state.json')),
+        ...startLogin,
+      ],
+      ...startsLater,
+    },
+    {
+      title: 'a stop of what pacemaker requires',
+      steps: [
+        ...loginHangs,
+        waitFor('store.service'),
+        'systemctl stop store',
+        withEnable('stop', 'corosync'),
+        repair,
+        waitFor('login.service'),
+      ],
+      wanted: 'down',
+      checks: [endsHeld, startsOnce('store.service')],
+    },
+    {
+      title: 'pcs cluster disable',
+      steps: [
+        ...loginHangs,
+        'systemctl disable corosync pacemaker',
+        withEnable('stop', 'pacemaker', 'corosync'),
+        repair,
+        waitFor('login.service'),
+      ],
+      wanted: 'down',
+      checks: [endsHeld, neverStarts('corosync.service')],
+    },
+  ],
+};
+
+const failing: Life = {
+  ...onDummies,
+  title: 'a service before corosync keeps failing',
+  config,
+  site: {
+    'login.service': `[Unit]
+Before=corosync.service
+StartLimitIntervalSec=0
+[Service]
+ExecStartPre=/bin/test -e /run/repaired
+ExecStart=/bin/sleep infinity
+Restart=on-failure
+RestartSec=3s
+[Install]
+WantedBy=multi-user.target
+`,
+  },
+  events: [
+    {
+      title: 'a stop and a start of it',
+      steps: [
+        boot,
+        withMuster(until('grep -qs "waits for systemd to start it again" /run/muster/state.json')),
+        ...stopLogin,
+        ...startLogin,
+      ],
+      ...startsLater,
+    },
+  ],
+};
+
+compareBesideEnable([hanging, failing]);
