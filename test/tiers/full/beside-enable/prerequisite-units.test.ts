@@ -87,9 +87,10 @@ const failingUnit: Life = {
       steps: [
         boot,
         waitFor('daemon.service'),
-        withMuster(until('journalctl -b -u muster | grep -q "muster starts it again"')),
+        // The pause after the third failure is long enough for the stop to fall into it.
+        withMuster(until('[ "$(journalctl -b -u store | grep -c "Failed to start")" -ge 3 ]')),
         'systemctl stop daemon',
-        withMuster(until('grep -q "somebody has stopped daemon.service" /run/muster/state.json')),
+        withMuster(until('journalctl -b -u muster | grep -q "somebody has stopped daemon.service"')),
         '! systemctl -q is-active daemon || exit 1; touch /run/repaired; systemctl start daemon',
         waitFor('pacemaker.service'),
       ],
