@@ -22,11 +22,16 @@ find_stopped_requirement() {
 
 is_stopped_by_request_since() { # UNIT TIME
   stopped_at=$(property "$(stop_marker_names "$1")" ActiveExitTimestampMonotonic) || return 1
-  [ "$stopped_at" != 0 ] || stopped_at=$(property "$1" ActiveExitTimestampMonotonic) || return 1
+  [ "$stopped_at" != 0 ] || stopped_at=$(time_of_stop "$1") || return 1
   started_at=$(property "$1" InactiveExitTimestampMonotonic) || return 1
   [ "$stopped_at" -gt "$2" ] && [ "$started_at" -le "$stopped_at" ] || return 1
   if units_in "$1" TriggeredBy | grep -q '\.automount$'; then return 1; fi
   [ -z "$(possible_causes_of_stop "$1" "$stopped_at")" ]
+}
+
+time_of_stop() { # UNIT
+  read_facts "$(show_each "$fact_names" "$1")"
+  [ "$active_state" = inactive ] && [ "$inactive_enter" -gt "$active_exit" ] && echo "$active_exit"
 }
 
 possible_causes_of_stop() { # UNIT TIME

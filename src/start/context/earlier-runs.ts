@@ -18,7 +18,7 @@ type Result =
   | 'admitted'
   /** A run has let corosync start, and it has not gone down since. */
   | 'requested'
-  /** Somebody has stopped the start of a required service before the daemons. */
+  /** Somebody has stopped the start of a required service before pacemaker. */
   | 'stopped'
   /** A service has failed all its attempts. */
   | 'failed'

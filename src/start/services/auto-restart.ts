@@ -1,8 +1,9 @@
 /**
  * A service may fail all of muster's attempts and still come up by its Restart=, as it would on an enabled node. So a
- * boot follows those restarts: for a service before the daemons until systemd gives up, and for pacemaker for a while.
+ * boot follows those restarts: for a service before the daemons until systemd gives up, and for the others up to
+ * pacemaker for a while.
  */
-import { findLastClusterDaemon, getResourceManagerUnit } from '../../cluster/unit-names.ts';
+import { corosync, findLastClusterDaemon, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -12,7 +13,7 @@ import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } fr
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
-import { comesBeforeDaemons } from './queued-job-order.ts';
+import { comesBeforeDaemons, comesBetweenDaemons } from './queued-job-order.ts';
 
 /** systemd was still trying at the deadline (`late`), or when somebody stopped the cluster (`held`). */
 export type AutoRestartResult = 'active' | 'finished' | 'late' | 'held' | 'given-up';
@@ -51,7 +52,10 @@ export async function waitForAutoRestarts(
 
 function isFollowed(context: RunContext, { unit, required, evenIfHeld }: Service): boolean {
   if (!isBootRun(context) || !required || evenIfHeld) return false;
-  return unit === getResourceManagerUnit(context.config) || comesBeforeDaemons(unit, context.config);
+  const { config } = context;
+  return (
+    unit === getResourceManagerUnit(config) || comesBeforeDaemons(unit, config) || comesBetweenDaemons(unit, config)
+  );
 }
 
 /** Returns undefined for as long as muster follows a service that systemd has not given up. */
@@ -65,8 +69,20 @@ function findEndOfWait(
     // A restart that begins after the run brings the parked services with it, but one that is under way does not.
     return waitedMs >= managerLimitMs && isAutoRestartPending(details) ? 'given-up' : undefined;
   }
+  return findEndOfWaitForService(context, details.name, waitedMs);
+}
+
+/** Only a service before corosync gets a further run, because corosync must not vote alone for ever. */
+export function findEndOfWaitForService(
+  context: RunContext,
+  unit: string,
+  waitedMs: Milliseconds,
+): 'late' | 'given-up' | undefined {
+  const { config, unitStates } = context;
+  const isLate = waitedMs >= config.deadline;
   if (getClusterStackState(context) === 'running') return 'given-up';
-  return waitedMs >= config.deadline ? 'late' : undefined;
+  if (!comesBetweenDaemons(unit, config)) return isLate ? 'late' : undefined;
+  return isLate || !isUp(unitStates.get(corosync)) ? 'given-up' : undefined;
 }
 
 /** After a crash, the Restart= of pacemaker brings corosync back too. Returns true if the daemons run again. */

@@ -30,6 +30,13 @@ export function comesBeforeDaemons(unit: string, config: Config): boolean {
   return units.indexOf(unit) < units.findIndex(other => clusterDaemonUnits.includes(other));
 }
 
+/** True for a service such as dlm. corosync runs without pacemaker for as long as muster waits for it. */
+export function comesBetweenDaemons(unit: string, config: Config): boolean {
+  const units = listServiceUnits(config);
+  const isBeforeLast = units.indexOf(unit) < units.findLastIndex(other => clusterDaemonUnits.includes(other));
+  return isBeforeLast && !clusterDaemonUnits.includes(unit) && !comesBeforeDaemons(unit, config);
+}
+
 /**
  * Lets a service before the daemons pass the shut gate, once nothing else holds it. Returns false if muster has to park
  * the other jobs instead.

@@ -2,12 +2,17 @@
  * Decides how long muster follows a running start job. systemd applies TimeoutStartSec= to each command, lets a service
  * extend it, and has no limit for a oneshot such as drbd.service, which waits for its peer.
  */
-import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import {
+  clusterDaemonUnits,
+  corosync,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+} from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
-import { comesBeforeDaemons } from './queued-job-order.ts';
+import { comesBeforeDaemons, comesBetweenDaemons } from './queued-job-order.ts';
 
 /** muster waits this much longer than a unit's TimeoutStartSec=, so that systemd reports the timeout first. */
 export const startGraceMs: Milliseconds = 10_000;
@@ -41,6 +46,9 @@ export function mayExceedStartLimit(context: RunContext, service: Service): bool
   if (clusterDaemonUnits.includes(unit)) return true;
   if (evenIfHeld || getClusterStackState(context) === 'running') return false;
   if (comesBeforeDaemons(unit, config)) return true;
+  // systemd refuses to stop corosync under the start job of such a service, so giving up would leave corosync alone.
+  const { requires = [], bindsTo = [] } = progress.unitFacts.get(unit) ?? {};
+  if (comesBetweenDaemons(unit, config) && [...requires, ...bindsTo].includes(corosync)) return true;
   // corosync must not vote alone for ever because of a service that pacemaker would not wait for on an enabled node.
   const manager = progress.unitFacts.get(getResourceManagerUnit(config));
   return manager?.after.includes(getServiceId(context, unit)) === true;

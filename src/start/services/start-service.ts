@@ -235,7 +235,7 @@ export class ServiceStarter {
   #describeEnd(result: AutoRestartResult | StoppedServiceResult, failure: StartFailure): RunEnding {
     const { unit } = this.service;
     if (result === 'late') return describeEndlessRestarts(unit, failure.detail);
-    if (result === 'stopped') return describeStoppedService(unit);
+    if (result === 'stopped' || result === 'due') return describeStoppedService(unit, result);
     return describeFailedStart(unit, failure, this.#retryBlocker);
   }
 

@@ -1,24 +1,27 @@
 /**
- * Somebody may stop a hanging or failing service before the daemons in order to repair it. The boot then neither undoes
+ * Somebody may stop a hanging or failing service before pacemaker in order to repair it. The boot then neither undoes
  * that stop nor gives up, and starts the cluster once the service runs.
  */
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
-import { isUp, type UnitDetails } from '../../system/systemd/systemd.ts';
+import { isUp, type Systemd, type UnitDetails, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
 import { isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
+import { findCausesOfStop } from '../gate/stops/stopped-requirement.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
-import { comesBeforeDaemons } from './queued-job-order.ts';
+import { isDownWithoutRestart } from '../verify/service-failure.ts';
+import { findEndOfWaitForService } from './auto-restart.ts';
+import { comesBeforeDaemons, comesBetweenDaemons } from './queued-job-order.ts';
 import type { StartFailure } from './start-job.ts';
 
-/** With `stopped`, nobody has started the service by the deadline. */
-export type StoppedServiceResult = 'active' | 'finished' | 'stopped' | 'held' | 'given-up';
+/** With `stopped`, nobody has started the service by the deadline. With `due`, muster itself may start it again. */
+export type StoppedServiceResult = 'active' | 'finished' | 'due' | 'stopped' | 'held' | 'given-up';
 
 const pollIntervalMs: Milliseconds = 2000;
 const sigterm = 15;
-const stopNote = 'somebody has stopped it, and the cluster waits for its start';
+const stopNote = 'somebody has stopped it or a unit that it needs, and the cluster waits for its start';
 
 /** Call this once neither muster nor systemd makes another attempt. */
 export async function isAwaitedAfterStop(
@@ -26,7 +29,8 @@ export async function isAwaitedAfterStop(
   { unit, required, evenIfHeld }: Service,
   failure: StartFailure,
 ): Promise<boolean> {
-  if (!isBootRun(context) || !required || evenIfHeld || !comesBeforeDaemons(unit, context.config)) return false;
+  const delaysCluster = comesBeforeDaemons(unit, context.config) || comesBetweenDaemons(unit, context.config);
+  if (!isBootRun(context) || !required || evenIfHeld || !delaysCluster) return false;
   if (failure.reasonCode === 'start-cancelled') return true;
   return failure.is === 'failed' && hasStopEndedRestarts(await context.ports.systemd.details(unit));
 }
@@ -43,29 +47,49 @@ export async function waitForStartAfterStop(
   unit: string,
   stopRequests: StopRequestWatcher,
 ): Promise<StoppedServiceResult> {
-  const { config, ports, progress, stop, emit } = context;
+  const { ports, progress, stop, emit } = context;
   const began = ports.clock.now();
   progress.earlierRuns.record('stopped', unit);
   emit({ type: 'service-observed', unit, status: 'unmet', reason: `${stopNote}; ${adviseStart(unit)}` });
 
+  let hasStarted = false;
   for (;;) {
-    const facts = await ports.systemd.unit(unit);
-    const hasFinished = facts.inactiveExitAt > began && (await isFinishedOneshot(facts, ports.systemd));
-    if (isUp(facts) || hasFinished) {
+    // Only the list has the type of a job.
+    const [[state], facts] = await Promise.all([ports.systemd.list([unit]), ports.systemd.unit(unit)]);
+    const isStarting = state?.activeState === 'activating' && state.job?.type !== 'stop';
+    hasStarted ||= isStarting || facts.conditionAt > began;
+    const result = await findEndOfStop(facts, hasStarted, ports.systemd);
+    if (result) {
       progress.earlierRuns.forget('stopped', unit);
-      return hasFinished ? 'finished' : 'active';
+      return result;
     }
-    if (getClusterStackState(context) === 'running') return 'given-up';
-    if (await stopRequests.checkForHold()) return 'held';
-    if (ports.clock.now() - began >= config.deadline) return 'stopped';
+    const end = findEndOfWaitForService(context, unit, ports.clock.now() - began);
+    if (getClusterStackState(context) !== 'running' && (await stopRequests.checkForHold())) return 'held';
+    if (end) return end === 'late' ? 'stopped' : end;
     await ports.clock.sleep(pollIntervalMs, stop.signal);
   }
 }
 
-/** systemd restarts muster after this result, and the next run goes on waiting. */
-export function describeStoppedService(unit: string): RunEnding {
-  const ending = createUnitFailureEnding(unit, `${unit} has not started yet, because ${stopNote}`);
-  return { ...ending, outcome: 'late', advice: adviseStart(unit) };
+async function findEndOfStop(
+  facts: UnitFacts,
+  hasStarted: boolean,
+  systemd: Systemd,
+): Promise<StoppedServiceResult | undefined> {
+  if (isUp(facts)) return 'active';
+  if (!isDownWithoutRestart(facts)) return undefined;
+  if (hasStarted && !facts.conditionResult) return 'due';
+  if (hasStarted) return (await isFinishedOneshot(facts, systemd)) ? 'finished' : undefined;
+
+  // systemd does not start the service again if it has only passed on the stop or the crash of a dependency.
+  const causes = await findCausesOfStop(facts.id, facts.stateChangeAt, [], systemd);
+  return causes.length > 0 && causes.every(isUp) ? 'due' : undefined;
+}
+
+/** systemd restarts muster after this result, and the next run goes on. */
+export function describeStoppedService(unit: string, result: 'stopped' | 'due'): RunEnding {
+  const cause = result === 'due' ? 'a stop has ended its start; the next run starts it again' : stopNote;
+  const ending = createUnitFailureEnding(unit, `${unit} has not started yet, because ${cause}`);
+  return { ...ending, outcome: 'late', keepsCorosync: true, advice: result === 'due' ? '' : adviseStart(unit) };
 }
 
 function adviseStart(unit: string): string {

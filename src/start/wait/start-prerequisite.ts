@@ -28,6 +28,7 @@ import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
 import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from '../gate/partial-start.ts';
 import { listUnitsRequestedWith } from '../gate/stops/stop-markers.ts';
+import { isDownByRequest } from '../gate/stops/stopped-requirement.ts';
 import { mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import {
   classifyRefusedStart,
@@ -150,8 +151,8 @@ async function findDependencyStoppedSince(
   const [, ...dependencies] = await findReachableUnits([unit], readUnit, listUnitsRequestedWith);
   for (const facts of await Promise.all(dependencies.map(readUnit))) {
     const hasGoneDown = facts.activeState === 'inactive' && facts.job === undefined && facts.activeExitAt > since;
-    const stopsByItself = facts.stopWhenUnneeded || facts.bindsTo.length > 0;
-    if (hasGoneDown && !stopsByItself && mayHaveBeenStopped(await systemd.details(facts.name))) return facts.name;
+    if (!hasGoneDown || facts.stopWhenUnneeded || !mayHaveBeenStopped(await systemd.details(facts.name))) continue;
+    if (await isDownByRequest(facts, facts.activeExitAt, [], systemd)) return facts.name;
   }
   return undefined;
 }

@@ -149,6 +149,8 @@ export class PrerequisiteWaiter {
       this.missing = new Set(this.#firstWait.missing);
       const result = await this.waitBeforeCluster(this.#firstWait.jobsAhead);
       if (result.is === 'ended') return result.ending;
+      const disabled = result.is === 'met' && (await findHoldForDisabledCluster(this.#context, this.queue));
+      if (disabled) return disabled;
       await this.queue.prepareRetry();
     }
     return this.stopRequests.checkBeforeStart();

@@ -1,4 +1,4 @@
-/** Somebody stops a required service before the daemons while it starts. */
+/** Somebody stops a required service before pacemaker while it starts. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
@@ -61,4 +61,79 @@ test.each([
 
 test('the cluster does not wait for an optional service', async () => {
   expect(await readCodeAndDaemons(await bootAndStop(hangs, '{ unit: login, required: false }'))).toEqual([0, daemons]);
+});
+
+async function runUntilEnd(node: Boot): Promise<number> {
+  for (let runs = 1; ; runs += 1) {
+    const { code } = await node.run('up');
+    if (code !== 124 || runs === 3) return code;
+  }
+}
+
+test('a oneshot whose new start spans two runs brings the cluster when it ends', async () => {
+  const node = await bootAndStop({ type: 'oneshot', starts: [{ ends: 'never' }, { takes: 60_000 }] });
+  node.systemctl(600_000, 'start', login);
+  expect(await runUntilEnd(node)).toBe(0);
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(670_000);
+});
+
+test('a start that systemd skips brings the cluster too', async () => {
+  const node = await bootAndStop({ starts: [{ ends: 'never' }, { ends: 'condition-unmet' }] });
+  node.systemctl(100_000, 'start', login);
+  await runUntilEnd(node);
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(110_000);
+});
+
+test.each<[string, Partial<VirtualUnit>, (node: Boot) => void]>([
+  ['crashes', { restartAfter: 2000, starts: [{ dies: { after: 30_000, exitStatus: 1 } }, {}] }, () => undefined],
+  [
+    'is stopped and started',
+    {},
+    node => {
+      node.systemctl(30_000, 'stop', 'disk.service');
+      node.systemctl(40_000, 'start', 'disk.service');
+    },
+  ],
+])('muster starts the service again if only its dependency %s', async (_, ofDisk, act) => {
+  const disk = 'disk.service';
+  const enabled = [
+    { name: login, bindsTo: [disk], after: [disk], ...hangs },
+    { name: disk, ...ofDisk },
+  ];
+  const node = await boot({ file: 'version: 1\nservices: [login, corosync, pacemaker]', enabled, gated: [login] });
+  act(node);
+  expect(await runUntilEnd(node)).toBe(0);
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(50_000);
+});
+
+describe('a required service between the daemons', () => {
+  const dlm = 'dlm.service';
+  function bootWithDlm(unit: Partial<VirtualUnit>): Promise<Boot> {
+    const enabled = [{ name: dlm, requires: [corosync], after: [corosync], ...unit }];
+    return boot({ file: 'version: 1\nservices: [corosync, dlm, pacemaker]', enabled, gated: [dlm] });
+  }
+
+  test.each<[string, Partial<VirtualUnit>]>([
+    ['needs more than five minutes', { starts: [{ takes: 400_000 }], timeoutStart: Infinity }],
+    ['recovers through Restart=', { restartAfter: 20_000, starts: [fails, fails, fails, fails, fails, {}] }],
+  ])('brings pacemaker if it %s', async (_, unit) => {
+    expect(await readCodeAndDaemons(await bootWithDlm(unit))).toEqual([0, daemons]);
+  });
+
+  test('brings pacemaker after a stop and a start', async () => {
+    const node = await bootWithDlm(hangs);
+    node.systemctl(30_000, 'stop', dlm);
+    node.systemctl(200_000, 'start', dlm);
+    expect([await readCodeAndDaemons(node), node.startsOf(corosync).length]).toEqual([[0, daemons], 1]);
+  });
+
+  test.each<[string, Partial<VirtualUnit>, string | undefined, number]>([
+    ['it stays stopped', hangs, dlm, 1],
+    ['it never recovers', { restartAfter: 20_000, starts: [fails] }, undefined, 1],
+    ['somebody stops the cluster', hangs, corosync, 3],
+  ])('does not leave corosync alone for good if %s', async (_, unit, stopped, code) => {
+    const node = await bootWithDlm(unit);
+    if (stopped) node.systemctl(30_000, 'stop', stopped);
+    expect(await readCodeAndDaemons(node)).toEqual([code, []]);
+  });
 });

@@ -60,3 +60,12 @@ test('nor is it started if a slow service before corosync is under way by then',
   });
   expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([3, []]);
 });
+
+test('nor does corosync get another attempt', async () => {
+  const node = await boot({ daemons: { corosync: { starts: [{ takes: 60_000, ends: { exitStatus: 8 } }, {}] } } });
+  node.at(40_000, () => {
+    disable(node.world);
+    return node.world.systemd.disable([corosync, pacemaker]);
+  });
+  expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([3, []]);
+});

@@ -100,7 +100,12 @@ test.each<[string, Outcome, Units]>([
   [
     'was stopped, and its marker has lost its time',
     'stays down',
-    { [store]: stopped, [stopMarkerName(store)]: { activeState: 'inactive' } },
+    { [store]: { ...stopped, inactiveEnterAt: stoppedAt + 1 }, [stopMarkerName(store)]: { activeState: 'inactive' } },
+  ],
+  [
+    'has ended by itself, and its marker has lost the time of an earlier stop',
+    'starts',
+    { [store]: { ...stopped, inactiveEnterAt: stoppedAt }, [stopMarkerName(store)]: { activeState: 'inactive' } },
   ],
   ['has crashed', 'starts', { [store]: { ...stopped, activeState: 'failed' } }],
   ['was stopped', 'stays down', stopOf(store)],

@@ -1,9 +1,17 @@
-/** An administrator acts while a required service before corosync hangs or keeps failing. */
+/** An administrator acts while a required service before pacemaker hangs or keeps failing. */
 import { endsHeld, endsReady, neverStarts, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, onDummies, waitFor, withMuster, type Event, type Life } from '../../lab/support/beside-enable/life.ts';
+import {
+  boot,
+  onDummies,
+  waitFor,
+  withMuster,
+  type Event,
+  type Life,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
 import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
-import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const config = 'version: 1\nservices: [login, corosync, pacemaker]\n';
@@ -65,6 +73,14 @@ const hanging: Life = {
   ],
 };
 
+const keepsFailing = `ExecStartPre=/bin/test -e /run/repaired
+ExecStart=/bin/sleep infinity
+Restart=on-failure
+RestartSec=3s`;
+const musterFollowsRestarts = withMuster(
+  until('grep -qs "waits for systemd to start it again" /run/muster/state.json'),
+);
+
 const failing: Life = {
   ...onDummies,
   title: 'a service before corosync keeps failing',
@@ -74,10 +90,7 @@ const failing: Life = {
 Before=corosync.service
 StartLimitIntervalSec=0
 [Service]
-ExecStartPre=/bin/test -e /run/repaired
-ExecStart=/bin/sleep infinity
-Restart=on-failure
-RestartSec=3s
+${keepsFailing}
 [Install]
 WantedBy=multi-user.target
 `,
@@ -85,15 +98,62 @@ WantedBy=multi-user.target
   events: [
     {
       title: 'a stop and a start of it',
-      steps: [
-        boot,
-        withMuster(until('grep -qs "waits for systemd to start it again" /run/muster/state.json')),
-        ...stopLogin,
-        ...startLogin,
-      ],
+      steps: [boot, musterFollowsRestarts, ...stopLogin, ...startLogin],
       ...startsLater,
     },
   ],
 };
 
-compareBesideEnable([hanging, failing]);
+function betweenDaemons(title: string, service: string, steps: readonly Step[]): Life {
+  return {
+    ...onDummies,
+    title: 'a service between the daemons',
+    config: 'version: 1\nservices: [corosync, login, pacemaker]\n',
+    site: {
+      'login.service': `[Unit]
+Requires=corosync.service
+After=corosync.service
+StartLimitIntervalSec=0
+[Service]
+${service}
+[Install]
+WantedBy=multi-user.target
+`,
+    },
+    events: [{ title, steps: [...steps, waitFor('login.service')], ...startsLater }],
+  };
+}
+
+const oneshotLines = 'Type=oneshot\nRemainAfterExit=yes\n';
+
+compareBesideEnable([
+  hanging,
+  failing,
+  betweenDaemons(
+    'a stop and a start of it',
+    `${oneshotLines}ExecStart=/bin/sh -c '${until('test -e /run/repaired')}'`,
+    [...loginHangs, ...stopLogin, ...startLogin],
+  ),
+  betweenDaemons('it recovers through Restart=', keepsFailing, [boot, musterFollowsRestarts, repair]),
+  // systemd applies the limit to each command.
+  betweenDaemons(
+    'it outlasts its limit',
+    `${oneshotLines}TimeoutStartSec=10s\n${'ExecStart=/bin/sleep 2\n'.repeat(12)}`,
+    [boot],
+  ),
+  {
+    ...onDummies,
+    title: 'the first attempt of corosync fails',
+    files: unitFiles({
+      'corosync.service.d/fail.conf': `[Service]\nExecStartPre=/bin/sh -c '${until('test -e /run/repaired')}; ! mkdir /run/tried'\n`,
+    }),
+    events: [
+      {
+        title: 'it gets no second one after pcs cluster disable',
+        steps: [boot, isIn('corosync', 'activating'), 'systemctl disable corosync pacemaker', repair],
+        wanted: 'down',
+        checks: [endsHeld, startsOnce('corosync.service')],
+      },
+    ],
+  },
+]);
