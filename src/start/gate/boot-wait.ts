@@ -19,8 +19,8 @@ import { findPrerequisitesBoundToDaemon } from './parking/stop-when-unneeded.ts'
 import { listServicesById, readAwaitedUnitIds } from './unit-ids.ts';
 
 /**
- * For this long, muster neither parks nor accepts a script's start request for the cluster. Most prerequisites are met sooner,
- * and a timer that fires early in the boot must not skip them.
+ * For this long, muster neither parks nor accepts a script's request for the cluster. Most prerequisites are met
+ * sooner, and a timer that fires early in the boot must not skip them.
  */
 const quietPeriodMs: Milliseconds = 3000;
 /**

@@ -5,9 +5,9 @@
 
 /** Each state has the facts that its decision needs, so muster asks systemd for no others. */
 export type GateState =
-  /** In the first seconds of a wait, muster neither parks the jobs nor accepts a timer's start request for the cluster. */
+  /** In the first seconds of a wait, muster neither parks the jobs nor accepts a script's request for the cluster. */
   | { readonly is: 'quiet'; readonly isProlonged: boolean }
-  /** A person has requested the cluster before muster listens. A job ahead of the daemons can delay that for minutes. */
+  /** A person has requested the cluster before muster listens, which a job ahead may delay for minutes. */
   | { readonly is: 'requested-early' }
   /** The first seconds are over, or muster is about to exit. It either keeps the jobs queued or parks them. */
   | ({ readonly is: 'deciding' } & ParkingDecisionFacts & InitialGateFacts)

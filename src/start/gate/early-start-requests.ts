@@ -1,6 +1,6 @@
 /**
- * Finds out who waits for an early request of the cluster. Parking cancels that request, because a timer may have sent it.
- * But a person's request must count, and a service with `ExecStartPost=systemctl start pacemaker` would fail.
+ * Finds out who waits for an early request of the cluster. Parking cancels that request, because a timer may have sent
+ * it. But a person's request must count, and a service with `ExecStartPost=systemctl start pacemaker` would fail.
  */
 import { clusterDaemonUnits, pcsd } from '../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../lib/async.ts';

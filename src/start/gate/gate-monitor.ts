@@ -298,7 +298,7 @@ export class GateMonitor {
     }
   }
 
-  /** The rest of `prepareLateStart` has to wait, because it judges mounts and triggers that the boot still brings up. */
+  /** The rest of `prepareLateStart` comes later, because it judges mounts and triggers that are still on their way. */
   async #watchForStopsOnce(): Promise<void> {
     if (this.#watchesForStops || this.passingUnit !== undefined) return;
     await this.#waitingUnits.watchForStops();

@@ -339,6 +339,7 @@ export async function startClusterIndependentServices(context: RunContext, first
     const { unit, evenIfHeld, requires } = service;
     if (!evenIfHeld || progress.handled.has(unit)) continue;
 
+    // A typed run asks only about a service that has been up, so that a lost bus does not end it before the attempt.
     const hasHistory = isBootRun(context) || isUp(progress.unitFacts.get(unit));
     if (hasHistory && (await reportIfSettled(context, service, firstRunAt))) continue;
 

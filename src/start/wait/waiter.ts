@@ -24,9 +24,9 @@ import {
   relaxTimeoutsAfterRestart,
 } from '../run/apply-config.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
+import { findStopOfWaitingService, type StaysDown } from '../services/service-history.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
-import { findStopOfWaitingService, type StaysDown } from '../services/service-history.ts';
 import type { ServiceVerifier } from '../verify/verify-services.ts';
 import { LinkCarrierWait } from './carrier-wait.ts';
 import {
@@ -149,7 +149,7 @@ export class PrerequisiteWaiter {
       this.missing = new Set(this.#firstWait.missing);
       const result = await this.waitBeforeCluster(this.#firstWait.jobsAhead);
       if (result.is === 'ended') return result.ending;
-      const disabled = result.is === 'met' && (await findHoldForDisabledCluster(this.#context, this.queue));
+      const disabled = result.is === 'met' ? await findHoldForDisabledCluster(this.#context, this.queue) : undefined;
       if (disabled) return disabled;
       await this.queue.prepareRetry();
     }

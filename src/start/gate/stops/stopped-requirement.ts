@@ -83,7 +83,7 @@ async function isStoppedByRequestSince(
   systemd: Systemd,
 ): Promise<boolean> {
   const [facts, marker] = await Promise.all([systemd.unit(unit), systemd.unit(stopMarkerName(unit))]);
-  // Until its drop-in is loaded, systemd forgets the time of the marker. A unit that ends by itself does so in one step.
+  // Until its drop-in is loaded, systemd forgets the marker's time. A unit that ends by itself does so in one step.
   const looksStopped = facts.activeState === 'inactive' && facts.inactiveEnterAt > facts.activeExitAt;
   const stoppedAt = marker.activeExitAt || (looksStopped ? facts.activeExitAt : 0);
   return stoppedAt > since && isDownByRequest(facts, stoppedAt, watched, systemd);
