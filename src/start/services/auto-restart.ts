@@ -7,9 +7,9 @@ import { corosync, findLastClusterDaemon, getResourceManagerUnit } from '../../c
 import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isAutoRestartPending, isUp, type UnitDetails } from '../../system/systemd/systemd.ts';
+import { isAutoRestartPending, isUp, type UnitDetails, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
-import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
@@ -42,7 +42,7 @@ export async function waitForAutoRestarts(
     emit({ type: 'service-observed', unit, status: 'unmet', reason: 'waits for systemd to start it again (Restart=)' });
 
   for (;;) {
-    const result = classify(details) ?? findEndOfWait(context, details, ports.clock.now() - began);
+    const result = classify(details) ?? findEndOfWait(context, details, began);
     if (result) return result;
     if (await stopRequests.checkForHold()) return 'held';
     await changes.waitForChange(ports.clock, ports.clock.now() + pollIntervalMs, stop.signal);
@@ -59,30 +59,33 @@ function isFollowed(context: RunContext, { unit, required, evenIfHeld }: Service
 }
 
 /** Returns undefined for as long as muster follows a service that systemd has not given up. */
-function findEndOfWait(
-  context: RunContext,
-  details: UnitDetails,
-  waitedMs: Milliseconds,
-): AutoRestartResult | undefined {
-  const { config } = context;
+function findEndOfWait(context: RunContext, details: UnitDetails, began: Milliseconds): AutoRestartResult | undefined {
+  const { config, ports } = context;
   if (details.name === getResourceManagerUnit(config)) {
+    const waitedMs = ports.clock.now() - began;
     // A restart that begins after the run brings the parked services with it, but one that is under way does not.
     return waitedMs >= managerLimitMs && isAutoRestartPending(details) ? 'given-up' : undefined;
   }
-  return findEndOfWaitForService(context, details.name, waitedMs);
+  return findEndOfWaitForService(context, details, began);
 }
 
 /** Only a service before corosync gets a further run, because corosync must not vote alone for ever. */
 export function findEndOfWaitForService(
   context: RunContext,
-  unit: string,
-  waitedMs: Milliseconds,
+  service: UnitFacts,
+  began: Milliseconds,
 ): 'late' | 'given-up' | undefined {
-  const { config, unitStates } = context;
-  const isLate = waitedMs >= config.deadline;
-  if (getClusterStackState(context) === 'running') return 'given-up';
-  if (!comesBetweenDaemons(unit, config)) return isLate ? 'late' : undefined;
-  return isLate || !isUp(unitStates.get(corosync)) ? 'given-up' : undefined;
+  const { config, unitStates, ports } = context;
+  const deadlineAt = began + config.deadline;
+  const isLate = ports.clock.now() >= deadlineAt;
+  if (isBootWithRunningDaemons(context)) return 'given-up';
+  if (!comesBetweenDaemons(service.name, config)) return isLate ? 'late' : undefined;
+
+  // systemd would refuse to stop corosync under this start, which may still succeed.
+  const isStarting = service.activeState === 'activating' && !isAutoRestartPending(service);
+  if (isStarting && service.conditionAt <= deadlineAt) return undefined;
+  const hasLostCorosync = [service, unitStates.get(corosync)].every(isDownWithoutRestart);
+  return isLate || hasLostCorosync ? 'given-up' : undefined;
 }
 
 /** After a crash, the Restart= of pacemaker brings corosync back too. Returns true if the daemons run again. */

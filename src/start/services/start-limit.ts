@@ -10,8 +10,9 @@ import {
 } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
+import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
+import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { comesBeforeDaemons, comesBetweenDaemons } from './queued-job-order.ts';
 
 /** muster waits this much longer than a unit's TimeoutStartSec=, so that systemd reports the timeout first. */
@@ -44,7 +45,7 @@ export function mayExceedStartLimit(context: RunContext, service: Service): bool
   const { unit, required, evenIfHeld, startTimeout } = service;
   if (!isBootRun(context) || !required || startTimeout !== undefined) return false;
   if (clusterDaemonUnits.includes(unit)) return true;
-  if (evenIfHeld || getClusterStackState(context) === 'running') return false;
+  if (evenIfHeld || isBootWithRunningDaemons(context)) return false;
   if (comesBeforeDaemons(unit, config)) return true;
   // systemd refuses to stop corosync under the start job of such a service, so giving up would leave corosync alone.
   const { requires = [], bindsTo = [] } = progress.unitFacts.get(unit) ?? {};

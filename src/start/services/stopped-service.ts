@@ -6,12 +6,12 @@ import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, type Systemd, type UnitDetails, type UnitFacts } from '../../system/systemd/systemd.ts';
-import { getClusterStackState, isBootRun, type RunContext } from '../context/run-context.ts';
+import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
-import { findCausesOfStop } from '../gate/stops/stopped-requirement.ts';
+import { findCausesOfStop, maxPropagationMs } from '../gate/stops/stopped-requirement.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
-import { isDownWithoutRestart } from '../verify/service-failure.ts';
+import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { findEndOfWaitForService } from './auto-restart.ts';
 import { comesBeforeDaemons, comesBetweenDaemons } from './queued-job-order.ts';
 import type { StartFailure } from './start-job.ts';
@@ -53,43 +53,55 @@ export async function waitForStartAfterStop(
   emit({ type: 'service-observed', unit, status: 'unmet', reason: `${stopNote}; ${adviseStart(unit)}` });
 
   let hasStarted = false;
+  let lost: readonly string[] = [];
   for (;;) {
     // Only the list has the type of a job.
     const [[state], facts] = await Promise.all([ports.systemd.list([unit]), ports.systemd.unit(unit)]);
     const isStarting = state?.activeState === 'activating' && state.job?.type !== 'stop';
     hasStarted ||= isStarting || facts.conditionAt > began;
-    const result = await findEndOfStop(facts, hasStarted, ports.systemd);
+    if (!hasStarted && lost.length === 0) lost = await findDependenciesLostWith(facts, ports.systemd);
+
+    const result = await findEndOfStop(context, facts, { hasStarted, lost });
     if (result) {
       progress.earlierRuns.forget('stopped', unit);
       return result;
     }
-    const end = findEndOfWaitForService(context, unit, ports.clock.now() - began);
-    if (getClusterStackState(context) !== 'running' && (await stopRequests.checkForHold())) return 'held';
+    if (!isBootWithRunningDaemons(context) && (await stopRequests.checkForHold())) return 'held';
+    const end = findEndOfWaitForService(context, facts, began);
     if (end) return end === 'late' ? 'stopped' : end;
     await ports.clock.sleep(pollIntervalMs, stop.signal);
   }
 }
 
+/** A dependency that has gone down only later is no cause of the stop, because somebody may be repairing it. */
+async function findDependenciesLostWith(facts: UnitFacts, systemd: Systemd): Promise<string[]> {
+  if (!isDownWithoutRestart(facts)) return [];
+  const causes = await findCausesOfStop(facts.id, facts.stateChangeAt, [], systemd);
+  return causes.filter(cause => cause.activeExitAt <= facts.stateChangeAt + maxPropagationMs).map(({ id }) => id);
+}
+
 async function findEndOfStop(
+  { config, ports }: RunContext,
   facts: UnitFacts,
-  hasStarted: boolean,
-  systemd: Systemd,
+  { hasStarted, lost }: { readonly hasStarted: boolean; readonly lost: readonly string[] },
 ): Promise<StoppedServiceResult | undefined> {
   if (isUp(facts)) return 'active';
   if (!isDownWithoutRestart(facts)) return undefined;
-  if (hasStarted && !facts.conditionResult) return 'due';
-  if (hasStarted) return (await isFinishedOneshot(facts, systemd)) ? 'finished' : undefined;
+  if (hasStarted && facts.conditionResult)
+    return (await isFinishedOneshot(facts, ports.systemd)) ? 'finished' : undefined;
 
-  // systemd does not start the service again if it has only passed on the stop or the crash of a dependency.
-  const causes = await findCausesOfStop(facts.id, facts.stateChangeAt, [], systemd);
-  return causes.length > 0 && causes.every(isUp) ? 'due' : undefined;
+  const isSkipped = hasStarted;
+  const areDependenciesBack = lost.length > 0 && (await ports.systemd.list(lost)).every(isUp);
+  if (!isSkipped && !areDependenciesBack) return undefined;
+  // Each further run would leave corosync alone for another deadline.
+  return comesBeforeDaemons(facts.name, config) ? 'due' : 'given-up';
 }
 
 /** systemd restarts muster after this result, and the next run goes on. */
 export function describeStoppedService(unit: string, result: 'stopped' | 'due'): RunEnding {
   const cause = result === 'due' ? 'a stop has ended its start; the next run starts it again' : stopNote;
   const ending = createUnitFailureEnding(unit, `${unit} has not started yet, because ${cause}`);
-  return { ...ending, outcome: 'late', keepsCorosync: true, advice: result === 'due' ? '' : adviseStart(unit) };
+  return { ...ending, outcome: 'late', advice: result === 'due' ? '' : adviseStart(unit) };
 }
 
 function adviseStart(unit: string): string {

@@ -1,6 +1,7 @@
 /** Somebody stops a required service before pacemaker while it starts. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { enablementSymlinkPath } from '../../../src/start/gate/cluster-enabled.ts';
 import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { boot, type Boot } from '../gate/support/boot.ts';
 
@@ -106,6 +107,33 @@ test.each<[string, Partial<VirtualUnit>, (node: Boot) => void]>([
   expect(node.startsOf(pacemaker)[0]).toBeLessThan(50_000);
 });
 
+test('a later restart of its dependency does not undo the stop', async () => {
+  const disk = 'disk.service';
+  const enabled = [{ name: login, requires: [disk], after: [disk], ...hangs }, { name: disk }];
+  const node = await boot({ file: 'version: 1\nservices: [login, corosync, pacemaker]', enabled, gated: [login] });
+  node.systemctl(30_000, 'stop', login);
+  node.systemctl(100_000, 'stop', disk);
+  node.systemctl(104_000, 'start', disk);
+  expect([await runUntilEnd(node), node.startsOf(login)]).toEqual([124, []]);
+});
+
+test('where corosync is the whole cluster, its start ends the wait too', async () => {
+  const enabled = [
+    { name: login, ...hangs },
+    { name: 'app.service', after: [corosync] },
+  ];
+  const node = await boot({
+    file: 'version: 1\nservices: [login, corosync, app]',
+    enabled,
+    gated: [login, 'app.service'],
+  });
+  node.world.host.files.put(enablementSymlinkPath(corosync));
+  node.systemctl(30_000, 'stop', login);
+  node.systemctl(200_000, 'start', corosync);
+  await node.run('up');
+  expect(node.startsOf('app.service')[0]).toBeLessThan(210_000);
+});
+
 describe('a required service between the daemons', () => {
   const dlm = 'dlm.service';
   function bootWithDlm(unit: Partial<VirtualUnit>): Promise<Boot> {
@@ -120,11 +148,21 @@ describe('a required service between the daemons', () => {
     expect(await readCodeAndDaemons(await bootWithDlm(unit))).toEqual([0, daemons]);
   });
 
-  test('brings pacemaker after a stop and a start', async () => {
-    const node = await bootWithDlm(hangs);
+  test.each([200_000, 600_000])('brings pacemaker after a stop, and a slow start at %i ms', async time => {
+    const node = await bootWithDlm({ starts: [{ ends: 'never' }, { takes: 60_000 }] });
     node.systemctl(30_000, 'stop', dlm);
-    node.systemctl(200_000, 'start', dlm);
+    node.systemctl(time, 'start', dlm);
     expect([await readCodeAndDaemons(node), node.startsOf(corosync).length]).toEqual([[0, daemons], 1]);
+  });
+
+  test('brings pacemaker if its restart also brings a crashed corosync back', async () => {
+    const node = await bootWithDlm({
+      restartAfter: 20_000,
+      starts: [fails, fails, fails, fails, fails, fails, fails, {}],
+    });
+    node.at(50_000, () => node.world.systemd.fail(corosync));
+    await runUntilEnd(node);
+    expect(node.world.systemd.activeUnits(daemons)).toEqual(daemons);
   });
 
   test.each<[string, Partial<VirtualUnit>, string | undefined, number]>([

@@ -27,7 +27,7 @@ import {
 import { isUpOrStarting } from './stopped-units.ts';
 
 /** A busy systemd may pass on the loss of a device this much later. */
-const maxPropagationMs: Milliseconds = 10_000;
+export const maxPropagationMs: Milliseconds = 10_000;
 
 /** Returns the outcome `held` if somebody has stopped a unit that one of these daemons without a job depends on. */
 export async function findHoldByStoppedRequirement(
