@@ -99,7 +99,8 @@ park_the_rest() {
     if has_word "$listed" "$unit" || has_job "$unit" || [ "$(property "$unit" ActiveState)" != inactive ]; then continue; fi
     if [ "$unit" != corosync-qdevice.service ] && has_word "$gated" "$unit"; then
       add_to_list "$unit" own
-    elif has_not_run "$unit"; then
+    # systemd forgets a transient unit that has run, such as that of a check.
+    elif has_not_run "$unit" && [ "$(property "$unit" LoadState)" != not-found ]; then
       add_to_list "$unit" needs
     fi
   done

@@ -130,10 +130,11 @@ function nodeWithListedDaemons(): Machine {
 
 test('each further unit that loses its job is listed, unless it has run or comes back with corosync', () => {
   const node = nodeWithListedDaemons();
-  const lost = ['app.service', 'ran.service', 'sbd.service', 'muster-guard.service'];
+  const lost = ['app.service', 'ran.service', 'transient.service', 'sbd.service', 'muster-guard.service'];
   for (const unit of [...lost, escapedMount, qdevice, 'other.service']) node.set(unit, queued);
   node.set('app.service', { UnitFileState: 'static' });
   node.set('ran.service', { ConditionTimestampMonotonic: 5 });
+  node.set('transient.service', { LoadState: 'not-found' });
   node.set(pacemaker, { RequiredBy: lost.join(' ') });
   node.set(gateUnit, { Before: `${corosync} ${pacemaker} ${qdevice} "srv-my\\\\x2ddata.mount" multi-user.target` });
   node.run('gate-ended');
