@@ -26,7 +26,7 @@ import {
   startStopMarker,
   writeStopMarkerDropIns,
 } from '../stops/stop-markers.ts';
-import { isUpOrStarting, parkUnitsThatLostTheirJob } from '../stops/stopped-units.ts';
+import { isUpOrStarting, parkUnitsThatLostTheirJob, parkUnrequestedUnits } from '../stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
 import { preventOneshotRerun } from './finished-oneshots.ts';
 import { writeOrderDropIns } from './order-drop-ins.ts';
@@ -222,6 +222,7 @@ export class WaitingUnitTracker {
   async leaveToNextStart(): Promise<void> {
     if (this.#units.length === 0) return;
     await this.recordStops();
+    await this.#saveEntries(await parkUnrequestedUnits(await readParkedUnits(this.#ports), this.#ports.systemd));
     await writeParkedListAndUnparkFlag(await this.#readAll(), this.#ports);
   }
 

@@ -4,13 +4,14 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { gateUnit, musterWaitingTarget, startRequestedTarget } from '../../../system/muster-units.ts';
+import { gateUnit, musterWaitingTarget, startRequestedTarget, unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import {
   hasEffectiveJob,
   hasQueuedStartJob,
   isInThisBoot,
   isUp,
+  isUpWithoutJob,
   type Systemd,
   type UnitDetails,
   type UnitFacts,
@@ -269,8 +270,30 @@ export async function wasStopOnlyPropagated(
 export async function restoreStopMarker(unit: string, systemd: Systemd): Promise<void> {
   if (await wasUnitStoppedAgain(unit, systemd)) return;
   await startStopMarker(unit, systemd);
-  // The second stop may have come between the check above and the start.
-  if (await wasUnitStoppedAgain(unit, systemd)) await systemd.stopAlone(stopMarkerName(unit));
+  // The second stop may have come between the check above and the start. Its job then waits for that start.
+  if ((await isSecondStopQueued(unit, systemd)) || (await wasUnitStoppedAgain(unit, systemd)))
+    await systemd.stopAlone(stopMarkerName(unit));
+}
+
+async function isSecondStopQueued(unit: string, systemd: Systemd): Promise<boolean> {
+  if (!isUnitName(secondStopMarkerName(unit))) return false;
+  const [state, secondMarker] = await systemd.list([unit, secondStopMarkerName(unit)]);
+  return state?.activeState === 'inactive' && secondMarker?.job?.type === 'stop';
+}
+
+/**
+ * A stop of the cluster may end muster-unpark.service after it has listed units as queued, but before its request.
+ * Returns them as parked, or their own stop would later be taken for that of the cluster.
+ */
+export async function parkUnrequestedUnits(listed: readonly ParkedUnit[], systemd: Systemd): Promise<ParkedUnit[]> {
+  const entries: ParkedUnit[] = [];
+  for (const entry of listed.filter(({ role, isWatched, wasQueued }) => role === 'needs' && isWatched && wasQueued)) {
+    const [unpark, state, marker] = await systemd.list([unparkUnit, entry.unit, stopMarkerName(entry.unit)]);
+    if (unpark?.job || state?.job || !isUpWithoutJob(marker)) continue;
+    const { conditionAt } = await systemd.unit(entry.unit);
+    if (!(await isInThisBoot(conditionAt, systemd))) entries.push({ ...entry, wasQueued: false });
+  }
+  return entries;
 }
 
 export async function wasUnitStoppedAgain(unit: string, systemd: Systemd): Promise<boolean> {
