@@ -153,7 +153,7 @@ compareBesideEnable([
           ...bootAndPark,
           withMuster(`${replaceProgram('journalctl', 'exec sleep infinity')}; ${cutShort}`),
           withMuster(`systemctl restart --no-block muster; ${isIn('muster-fallback', 'failed')}`),
-          withMuster('umount --lazy /usr/bin/journalctl'),
+          withMuster('umount --lazy "$(command -v journalctl)"'),
         ],
         wanted: 'up',
         fallsBack: true,
@@ -161,7 +161,9 @@ compareBesideEnable([
     ],
   },
   {
-    ...onDummies,
+    lab: onDummies.lab,
+    // On Debian 11, a stop also ends a frozen muster.
+    suites: ['trixie'],
     title: 'muster hangs so that it cannot end',
     config: parksSoon,
     files: unitFiles({ 'muster.service.d/slow-stop.conf': '[Service]\nTimeoutStopSec=infinity\n' }),

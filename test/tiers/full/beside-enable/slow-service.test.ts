@@ -73,7 +73,7 @@ const hanging: Life = {
   ],
 };
 
-const keepsFailing = `ExecStartPre=/bin/test -e /run/repaired
+const keepsFailing = `ExecStartPre=/usr/bin/test -e /run/repaired
 ExecStart=/bin/sleep infinity
 Restart=on-failure
 RestartSec=3s`;
