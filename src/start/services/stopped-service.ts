@@ -1,6 +1,6 @@
 /**
- * Somebody may stop a hanging or failing service before pacemaker in order to repair it. The boot then neither undoes
- * that stop nor gives up, and starts the cluster once the service runs.
+ * Somebody may stop a hanging or failing service before pacemaker in order to repair it. The boot then waits for that
+ * person's start. Between the daemons it waits for only one deadline, because corosync runs alone meanwhile.
  */
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
