@@ -26,16 +26,20 @@ record_start_by_hand() {
 # systemd itself has started the current invocation.
 read_logged_starts() {
   scheduled_entry=MESSAGE_ID=5eb03494b6584870a536b337290809b3 starting_entry=MESSAGE_ID=7d4958e842da4a758f6c1cdc7b36dcc5
-  logged=$(run_within 3 journalctl --boot --quiet --lines=20 --output=export --output-fields=MESSAGE_ID,INVOCATION_ID \
-    _PID=1 UNIT=muster.service "$scheduled_entry" "$starting_entry")
-  logged_by_hand_at=0 is_logged_restart='' previous_entry=''
+  logged=$(run_within 3 journalctl --boot --quiet --lines=20 --output=export \
+    --output-fields=MESSAGE,MESSAGE_ID,INVOCATION_ID _PID=1 UNIT=muster.service "$scheduled_entry" "$starting_entry")
+  logged_by_hand_at=0 is_logged_restart='' previous_entry='' is_requested=''
   for logged_field in $logged; do
     case $logged_field in
       __MONOTONIC_TIMESTAMP=*) logged_at=${logged_field#*=} ;;
       "$scheduled_entry") previous_entry=scheduled is_logged_restart=yes ;;
+      # From version 257, systemd carries out a start during RestartSec= as its own restart, "on client request,".
+      request,) is_requested=yes ;;
       "$starting_entry")
-        [ "$previous_entry" != starting ] || logged_by_hand_at=$logged_at is_logged_restart=''
-        previous_entry=starting
+        if [ "$previous_entry" = starting ] || [ -n "$is_requested" ]; then
+          logged_by_hand_at=$logged_at is_logged_restart=''
+        fi
+        previous_entry=starting is_requested=''
         ;;
     esac
   done

@@ -15,6 +15,7 @@ type Step =
   | 'crash and reset'
   | 'restart'
   | 'restart in RestartSec'
+  | 'start in RestartSec'
   | 'reset-failed'
   | 'kill fallback';
 
@@ -43,6 +44,7 @@ function applyStep(traces: Traces, step: Step, at: number): Traces {
     case 'stop':
       return { ...traces, target: { ...traces.target, activeState: 'inactive', activeExitAt: at } };
     case 'crash':
+    case 'start in RestartSec':
       return { ...traces, target, invokedAt: at, restarts: traces.restarts + 1 };
     case 'crash and reset':
     case 'restart':
@@ -90,6 +92,7 @@ async function doesStopCount(
     traces = applyStep(traces, step, (index + 1) * secondsPerStep * 1000);
     if (hasJournal && (isCrash || step.startsWith('restart')))
       starts.push({ at: traces.invokedAt, isRestart: isCrash });
+    if (step === 'start in RestartSec') starts.push({ at: traces.invokedAt, isRestart: true, isRequested: true });
     second += secondsPerStep;
     const now = traces;
     node.at(second, () => {
@@ -137,6 +140,9 @@ test.each<[Step[], boolean]>([
   [['stop', 'crash', 'kill fallback', 'crash', 'reset-failed'], true],
   [['stop', 'crash', 'restart'], false],
   [['stop', 'crash', 'crash', 'restart in RestartSec'], false],
+  [['stop', 'start in RestartSec'], false],
+  [['stop', 'start in RestartSec', 'crash'], false],
+  [['start in RestartSec', 'stop', 'crash'], true],
 ])('after %j, the journal tells both whether the stop counts: %s', async (steps, counts) => {
   expect(await doesStopCount(steps)).toEqual({ forMuster: counts, forFallback: counts });
 });

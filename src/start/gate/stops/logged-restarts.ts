@@ -17,9 +17,12 @@ export interface LoggedRestarts {
 export const restartScheduledId = '5eb03494b6584870a536b337290809b3';
 export const unitStartingId = '7d4958e842da4a758f6c1cdc7b36dcc5';
 
+/** From version 257, systemd carries out a start during `RestartSec=` as its own restart, and only this text tells. */
+const requestedRestartText = 'on client request,';
+
 const command = [
   ...['journalctl', '--boot', '--quiet', '--no-pager', '--lines=20', '--output=export'],
-  '--output-fields=MESSAGE_ID,INVOCATION_ID',
+  '--output-fields=MESSAGE,MESSAGE_ID,INVOCATION_ID',
   ...['_PID=1', `UNIT=${musterServiceUnit}`, `MESSAGE_ID=${restartScheduledId}`, `MESSAGE_ID=${unitStartingId}`],
 ];
 
@@ -29,7 +32,8 @@ export async function readLoggedRestarts({
   systemd,
 }: Pick<Ports, 'commands' | 'systemd'>): Promise<LoggedRestarts | undefined> {
   const { stdout } = await commands.run(command, { timeout: 3000, signal: new AbortController().signal });
-  const entries = stdout.trim().split('\n\n');
+  const logged = stdout.trim().split('\n\n');
+  const entries = logged.filter(entry => !entry.includes(requestedRestartText));
   const read = (index: number, field: string): string | undefined =>
     new RegExp(`^${field}=(.+)`, 'm').exec(entries[index] ?? '')?.[1];
   const isStart = (index: number): boolean => read(index, 'MESSAGE_ID') === unitStartingId;

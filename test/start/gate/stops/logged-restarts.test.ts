@@ -14,6 +14,11 @@ test.for([
     starts: [{ at: 1 }, restart(5), { at: 9 }],
     found: { count: 0, since: 9, followsStartByHand: true },
   },
+  {
+    has: 'a restart on request',
+    starts: [{ at: 1 }, restart(5), { ...restart(9), isRequested: true }],
+    found: { count: 0, since: 9, followsStartByHand: true },
+  },
   { has: 'only earlier invocations', starts: [{ at: 1 }, restart(5)] },
   {
     has: 'two restarts',

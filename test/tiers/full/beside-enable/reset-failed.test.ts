@@ -89,6 +89,27 @@ compareBesideEnable([
   },
   {
     ...onDummies,
+    // An older systemd logs the same entries for this start as for its own restart.
+    suites: ['trixie'],
+    title: 'a start by hand during RestartSec=',
+    config: parksSoon,
+    files: unitFiles({ 'muster.service.d/pause.conf': '[Service]\nRestartSec=1h\n' }),
+    events: [
+      {
+        title: 'undoes a stop',
+        steps: [
+          ...stopUnseen,
+          withMuster(`${kill} muster; ${until('[ "$(systemctl show -P SubState muster)" = auto-restart ]')}`),
+          withMuster('systemctl start muster'),
+          withEnable('start', 'pacemaker'),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+    ],
+  },
+  {
+    ...onDummies,
     title: 'a reset after a kill of the fallback',
     config: parksSoon,
     files: unitFiles({ 'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }) }),
