@@ -47,6 +47,11 @@ export class AdminRequestQueue {
     }
   }
 
+  /** Empties the queue of a wait that accepts nothing but `muster skip`. */
+  takeSkips(): Extract<AdminRequest, { is: 'skip' }>[] {
+    return this.queue.splice(0).filter(request => request.is === 'skip');
+  }
+
   /**
    * Sets whether the run currently accepts `muster skip`, a reload of muster.yaml, both or neither. It refuses the
    * other requests, even those already queued.

@@ -81,15 +81,3 @@ export function relaxTimeoutsAfterRestart(config: Config, run: RunSettings): Con
   );
   return { ...config, deadline: Math.max(config.deadline, minDeadlineMs), prerequisites };
 }
-
-/** After `systemctl daemon-reload`, systemd gives muster.service one hour, and that has to cover the start too. */
-const maxWaitMs: Milliseconds = 50 * 60_000;
-
-/**
- * True if a restarted run may wait for one more deadline. So each invocation waits up to twice as long as all before it.
- */
-export function mayRenewDeadline(context: RunContext, renewedBy: Milliseconds): boolean {
-  const { config, identity, progress } = context;
-  if (!wasRestartedBySystemd(context) || !progress.hasRequestedNothing) return false;
-  return renewedBy + 2 * config.deadline <= Math.min(maxWaitMs, 2 * (identity.attempt?.triedMs ?? 0));
-}

@@ -6,6 +6,7 @@ import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { emitWarning, isBootRun, type ClusterStackState, type RunContext } from '../context/run-context.ts';
 import type { OutsideStartTime } from '../events/run-event.ts';
 import { listSkippedPrerequisites, startAndVerify } from '../services/start-in-order.ts';
+import { listAwaitedBy } from '../wait/awaited-prerequisites.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { PrerequisiteWatchlist } from '../wait/watchlist.ts';
 import { isSuccessfulEnding, suggestCheckCommand, type RunEnding } from './ending.ts';
@@ -35,7 +36,7 @@ export async function continueWithRunningCluster(
 
   const skipReason =
     when === 'during-wait' ? startedExternallyMessage : 'not waited for, because the cluster is already running';
-  const checking = waiter.watchlist.checkOnce(waiter.listAwaitedBy(dryRun ? [] : config.services), skipReason);
+  const checking = waiter.watchlist.checkOnce(listAwaitedBy(context, dryRun ? [] : config.services), skipReason);
   if (dryRun) {
     const outcome = listSkippedPrerequisites(context).length > 0 ? 'degraded' : 'ready';
     const reason = 'dry run: the cluster is already running; muster up would start what is down';

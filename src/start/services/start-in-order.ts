@@ -32,6 +32,8 @@ import {
 } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
+import { mustWaitBefore } from '../wait/awaited-prerequisites.ts';
+import { waitBeforeService } from '../wait/service-wait.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { waitForDaemonsToReturn } from './auto-restart.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
@@ -133,7 +135,7 @@ export class ServiceStartSequence implements Disposable {
     const waiter = this.#waiter;
     const findReason = () => findReasonNotToStart(context, service, waiter.queue.bootWait.firstInvocationAt);
     const reason = waiter.queue.hasJobFor(service.unit) ? undefined : await findReason();
-    const mustWait = waiter.mustWaitBefore(service);
+    const mustWait = mustWaitBefore(context, service);
     // The `requires` of a finished oneshot still hold for the services after it.
     const isSettled = reason?.is === 'stays-down' || !mustWait;
     if (reason && isSettled) return this.#results.addUnstarted(service, reason);
@@ -141,7 +143,8 @@ export class ServiceStartSequence implements Disposable {
     const notLoaded = createEndingIfUnitNotLoaded(service.unit, context.unitStates.get(service.unit));
     if (mustWait) this.#verifyPrevious();
     const alongside = this.#joint && service.unit === corosync ? [pacemaker] : [];
-    const blocked = notLoaded ? undefined : await waiter.waitBeforeService(service, this.#verification, alongside);
+    const turn = { service, alongside, verifier: this.#verification };
+    const blocked = notLoaded ? undefined : await waitBeforeService(context, waiter, turn);
     if (blocked) return 'outcome' in blocked ? blocked : this.#results.addUnstarted(service, blocked);
     const newReason = mustWait ? await findReason() : undefined;
     if (newReason) return this.#results.addUnstarted(service, newReason);

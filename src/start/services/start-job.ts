@@ -145,7 +145,7 @@ const cancelTimeoutMs: Milliseconds = 2000;
  */
 const pingIntervalMs: Milliseconds = 10_000;
 
-interface StartAttempt {
+export interface StartAttempt {
   readonly service: Service;
   readonly attempt: number;
   /** True once somebody has stopped the cluster that waits for this start. */

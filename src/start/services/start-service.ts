@@ -1,46 +1,34 @@
 /** Starts one service, and tries again after a failed attempt. */
 import pRetry, { AbortError, type Options as RetryOptions, type RetryContext } from 'p-retry';
-import { getUnitInvocation, readFinalUnitLog } from '../../cluster/logs/unit-log.ts';
-import { clusterDaemonUnits, corosync, getResourceManagerUnit, pacemaker, qdevice } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker, qdevice } from '../../cluster/unit-names.ts';
 import type { BackoffSettings, Service } from '../../config/config.ts';
-import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { joinClauses } from '../../lib/text/phrasing.ts';
 import { gateUnit } from '../../system/muster-units.ts';
-import {
-  isUp,
-  SystemdError,
-  type FinishedJob,
-  type SystemdJob,
-  type SystemdRefusal,
-} from '../../system/systemd/systemd.ts';
+import { isUp, SystemdError, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
 import {
   getClusterStackState,
   isBootRun,
   isGateShut,
-  listServiceUnits,
   wasRestartedBySystemd,
   type RunContext,
 } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
-import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
-import { createUnitFailureEnding, type FailedService, type RunEnding } from '../run/ending.ts';
+import type { FailedService, RunEnding } from '../run/ending.ts';
 import { throwIfShuttingDown } from '../run/shutdown.ts';
-import { appendExitReasonFromLog, isDownWithoutRestart } from '../verify/service-failure.ts';
+import { isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { describeEndlessRestarts, waitForAutoRestarts, type AutoRestartResult } from './auto-restart.ts';
+import { describeFailedStart, explainFailedAttempt } from './failed-start.ts';
 import type { CorosyncPacemakerJointStart } from './joint-start.ts';
+import { waitAfterRefusal } from './refused-request.ts';
 import { requestServiceStart, type ServiceRequestResult } from './request-service.ts';
-import { explainPermanentSbdFailure } from './sbd-failure.ts';
-import { describeStopOfService } from './service-history.ts';
+import { RetryCheck } from './retry-check.ts';
 import {
-  classifyRefusedStart,
   classifyStartJobResult,
   createUnretryableFailure,
-  findInactiveDependencies,
-  findStoppingUnitBlockingStart,
   throwIfDenied,
   waitForStartJob,
-  waitUntilUnitHasNoJob,
   type StartFailure,
 } from './start-job.ts';
 import {
@@ -56,22 +44,10 @@ import {
  */
 const minQueueTimeMs: Milliseconds = 30_000;
 
-/**
- * After this time, an optional service gets no further attempt while corosync runs without pacemaker. It is pacemaker's
- * default dc-deadtime.
- */
-const maxOptionalDelayMs: Milliseconds = 20_000;
-
 /** A successful start of a service. It is `finished` for a oneshot unit that has done its work and is inactive. */
 type Started = { readonly is: 'active' | 'finished' };
 
 export type ServiceStartResult = Started | { readonly is: 'failed'; readonly failure: FailedService };
-
-interface AttemptNotes {
-  /** When the attempt began, by the wall clock. */
-  readonly since: Date;
-  readonly pacemakerNote: string | undefined;
-}
 
 class AttemptFailed extends Error {
   readonly failure: StartFailure;
@@ -95,17 +71,15 @@ class StartHeld extends Error {
 /** The start of one service, with all its attempts. */
 export class ServiceStarter {
   readonly service: Service;
+  readonly retry: RetryCheck;
   /**
    * The number of the current attempt to start this service. The count continues when muster retries the whole cluster.
    */
   attempt: number;
   queueTime: Milliseconds;
   readonly #context: RunContext;
-  readonly #createdAt: Milliseconds;
   readonly #waiter: PrerequisiteWaiter | undefined;
   readonly #joint: CorosyncPacemakerJointStart | undefined;
-  /** The run's result if an unmet prerequisite or somebody's stop has prevented another attempt to start a daemon. */
-  #retryBlocker: RunEnding | undefined;
   /** The failure of the previous attempt. It becomes the result if muster decides against the retry after the pause. */
   #lastFailure: AttemptFailed | undefined;
   /** The attempts of this start, without those of earlier attempts of the stack. */
@@ -113,12 +87,12 @@ export class ServiceStarter {
 
   constructor(context: RunContext, service: Service, waiter?: PrerequisiteWaiter, joint?: CorosyncPacemakerJointStart) {
     this.service = service;
+    this.retry = new RetryCheck(context, service, waiter);
     this.attempt = context.progress.attempts.get(service.unit) ?? 0;
     // The services after an optional corosync-qdevice must not wait long for a tunnel to its server.
     const isDispensable = !service.required && (service.unit === qdevice || context.progress.hasGivenUpOptionalJobs);
     this.queueTime = isDispensable ? minQueueTimeMs : Math.max(context.config.deadline, minQueueTimeMs);
     this.#context = context;
-    this.#createdAt = context.ports.clock.now();
     this.#waiter = waiter;
     this.#joint = joint;
   }
@@ -165,7 +139,7 @@ export class ServiceStarter {
       this.#attemptsMade > 0 &&
       this.#attemptsMade < attempts &&
       !clusterDaemonUnits.includes(unit) &&
-      !this.#findLostDaemon()
+      !this.retry.lostDaemon
     );
   }
 
@@ -214,7 +188,7 @@ export class ServiceStarter {
     }
 
     const isLeftStarting = this.#context.unitStates.get(unit)?.activeState === 'activating';
-    if (result === 'held' || (isLeftStarting && this.isHeld)) this.#retryBlocker = this.#waiter?.stopRequests.hold;
+    if (result === 'held' || (isLeftStarting && this.isHeld)) this.retry.blocker = this.#waiter?.stopRequests.hold;
     emit({ type: 'service-failed', unit, detail, log: [] });
     const ending = this.#describeEnd(result, failure);
     if (ending.outcome === 'failed' && this.#attemptsMade >= this.service.attempts)
@@ -236,20 +210,12 @@ export class ServiceStarter {
     const { unit } = this.service;
     if (result === 'late') return describeEndlessRestarts(unit, failure.detail);
     if (result === 'stopped' || result === 'due') return describeStoppedService(unit, result);
-    return describeFailedStart(unit, failure, this.#retryBlocker);
-  }
-
-  get #delaysPacemaker(): boolean {
-    const isSlow = this.#context.ports.clock.now() - this.#createdAt >= maxOptionalDelayMs;
-    if (!isSlow || this.service.required) return false;
-    const units = listServiceUnits(this.#context.config);
-    const isAhead = units.indexOf(this.service.unit) < units.indexOf(pacemaker);
-    return isAhead && getClusterStackState(this.#context) === 'corosync-alone';
+    return describeFailedStart(unit, failure, this.retry.blocker);
   }
 
   /** Returns true if a retry can help after this error. It then announces p-retry's pause, and adds the jitter to it. */
   async #planRetry({ error, retryDelay }: RetryContext): Promise<boolean> {
-    if (!(error instanceof AttemptFailed) || this.#findLostDaemon() || this.#delaysPacemaker) return false;
+    if (!(error instanceof AttemptFailed) || this.retry.lostDaemon || this.retry.delaysPacemaker) return false;
     this.#lastFailure = error;
 
     const { ports, emit, stop } = this.#context;
@@ -266,40 +232,10 @@ export class ServiceStarter {
    */
   async #prepareRetry(lastFailure: AttemptFailed): Promise<void> {
     const { ports, stop } = this.#context;
-    if (await this.#waitUntilRetryAllowed()) throw new AbortError(lastFailure);
+    if (await this.retry.waitUntilAllowed()) throw new AbortError(lastFailure);
 
     await ports.systemd.resetFailed(this.service.unit);
     stop.signal.throwIfAborted();
-  }
-
-  /** Waits for corosync's prerequisites before a further request. Returns a reason not to make it, if there is one. */
-  async #waitUntilRetryAllowed(): Promise<string | undefined> {
-    const lost = this.#findLostDaemon();
-    if (lost) return `${lost} went down`;
-    const waiter = this.#waiter;
-    const { unit } = this.service;
-    if (!waiter) return undefined;
-    if (!clusterDaemonUnits.includes(unit))
-      return describeStopOfService(this.#context, unit, waiter.queue.bootWait.firstInvocationAt);
-    this.#retryBlocker = await (unit === corosync ? waiter.waitBeforeRetry() : waiter.stopRequests.checkForHold());
-    return this.#retryBlocker?.reason;
-  }
-
-  /**
-   * Returns a daemon before this service that has gone down. muster then must not retry, because systemd could start
-   * that daemon again, without the prerequisites or against somebody's stop.
-   */
-  #findLostDaemon(): string | undefined {
-    const { config, unitStates, progress } = this.#context;
-    const { unit, evenIfHeld } = this.service;
-    if (evenIfHeld) return undefined;
-
-    const units = listServiceUnits(config);
-    const earlier = units.slice(0, units.indexOf(unit)).filter(other => progress.handled.has(other));
-    if (earlier.includes(corosync) && !isUp(unitStates.get(corosync))) return corosync;
-    return earlier.find(
-      other => other === getResourceManagerUnit(config) && isDownWithoutRestart(unitStates.get(other)),
-    );
   }
 
   /** Makes one attempt, and throws if that fails. */
@@ -328,32 +264,8 @@ export class ServiceStarter {
     // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
     // corosync, keep pacemaker from running.
     const pacemakerNote = end.result === 'queue-timeout' ? undefined : await joint?.keepPacemakerDown(job, end);
-    return this.#explainAndFail(end, verdict, { since, pacemakerNote });
-  }
-
-  /** Adds the failed dependencies and the log to the verdict, and throws. */
-  async #explainAndFail(
-    end: FinishedJob,
-    verdict: StartFailure,
-    { since, pacemakerNote }: AttemptNotes,
-  ): Promise<never> {
-    const context = this.#context;
-    const { ports } = context;
-    const down = end.result === 'dependency' ? await findInactiveDependencies(context, end) : [];
-
-    const failed = down.find(({ activeState }) => activeState === 'failed');
-    // If a dependency has failed, show the log of that dependency, because the service's own log shows nothing wrong.
-    const source = failed ? await ports.systemd.details(failed.id) : end.unit;
-    const invocation = { ...getUnitInvocation(source, context.identity.bootId), since };
-    // If systemd skipped the start because of an unmet Condition…=, no process ran, so there is no log to read.
-    const log = source.conditionResult ? await readFinalUnitLog(ports, invocation, context.finished) : [];
-
-    const culprits = down.map(({ id, activeState }) => `${id} (${activeState})`);
-    const summary = verdict.detail + formatLabelledList(':', culprits);
-    const sbdReason = await explainPermanentSbdFailure(context, down, since);
-    const reason = sbdReason ? `${summary}, because ${sbdReason}` : summary;
-    const detail = appendExitReasonFromLog(joinClauses(reason, pacemakerNote), source.id, log);
-    return this.#fail(end.result, sbdReason ? createUnretryableFailure(detail) : { ...verdict, detail }, log);
+    const { failure, log } = await explainFailedAttempt(context, { end, verdict, since, pacemakerNote });
+    return this.#fail(end.result, failure, log);
   }
 
   /** The service is not at fault, so the lost job does not count against its `attempts`. */
@@ -396,7 +308,7 @@ export class ServiceStarter {
       joint?.request(onRequest) ?? requestServiceStart(this.#context, { unit, onRequest }, this.#waiter);
     let request = await sendRequest(() => this.#recordRequest());
     if ('held' in request) {
-      this.#retryBlocker = request.held;
+      this.retry.blocker = request.held;
       throw new AbortError(this.#lastFailure ?? new StartHeld(request.held));
     }
 
@@ -404,7 +316,7 @@ export class ServiceStarter {
       while ('refused' in request) {
         progress.requested.delete(unit);
         if (this.service.required && isBootRun(this.#context)) throwIfDenied(unit, request.refused);
-        const failure = await this.#waitForBlockingStop(request.refused);
+        const failure = await waitAfterRefusal(this.#context, this, request.refused);
         const pacemakerNote = joint && `systemd starts it only together with ${pacemaker}`;
         if (failure) this.#fail('refused', { ...failure, detail: joinClauses(failure.detail, pacemakerNote) }, []);
         request = await sendRequest(() => undefined);
@@ -416,7 +328,7 @@ export class ServiceStarter {
       throw error;
     }
     if ('held' in request) {
-      this.#retryBlocker = request.held;
+      this.retry.blocker = request.held;
       this.#fail('refused', createUnretryableFailure('systemd refused the start until something else had stopped'), []);
     }
     progress.requested.add(unit);
@@ -431,58 +343,6 @@ export class ServiceStarter {
     progress.requested.add(unit);
     progress.handled.add(unit);
     if (unit === corosync && this.#joint?.joined !== true) progress.earlierRuns.record('requested', corosync);
-  }
-
-  /**
-   * Waits for another unit's stop job that made systemd refuse this start. Returns undefined if muster may request the
-   * start again, and otherwise the failure.
-   */
-  async #waitForBlockingStop(refusal: SystemdRefusal): Promise<StartFailure | undefined> {
-    const { ports, emit, progress, stop } = this.#context;
-    const { unit } = this.service;
-    const stoppingUnit = await findStoppingUnitBlockingStart(this.#context, refusal);
-    if (stoppingUnit === undefined) return this.#waitForJobsOfBoot(refusal);
-    if (progress.started.has(stoppingUnit))
-      return createUnretryableFailure(
-        `somebody stops ${stoppingUnit}, which this run has started, and muster does not override that`,
-      );
-
-    const began = ports.clock.now();
-    const limit = Math.max(0, this.queueTime);
-    const stopLimit = (await ports.systemd.settings(stoppingUnit))?.timeoutStopMs ?? Infinity;
-    const limitNote = Number.isFinite(stopLimit) ? ` (it has ${formatDuration(stopLimit)} for that)` : '';
-    const reason = `waits for ${stoppingUnit}, which still stops${limitNote}: systemd refuses the start until then`;
-    emit({ type: 'service-observed', unit, status: 'unmet', reason });
-
-    if (!(await waitUntilUnitHasNoJob(this.#context, stoppingUnit, began + limit, stop.signal)))
-      return createUnretryableFailure(
-        `${stoppingUnit} still stops after ${formatDuration(limit)}, and systemd refuses the start until it has`,
-      );
-
-    this.queueTime -= ports.clock.now() - began;
-    const objection = await this.#waitUntilRetryAllowed();
-    if (!objection) return undefined;
-    return createUnretryableFailure(
-      `systemd refused the start until ${stoppingUnit} had stopped, and meanwhile: ${objection}`,
-    );
-  }
-
-  /** A daemon gets no new request, because it must not overrule a conflicting unit that is about to start. */
-  async #waitForJobsOfBoot(refusal: SystemdRefusal): Promise<StartFailure | undefined> {
-    const { ports, emit, stop } = this.#context;
-    const { unit } = this.service;
-    const failure = classifyRefusedStart(unit, refusal);
-    if (clusterDaemonUnits.includes(unit)) return failure;
-    const blocker = await findBootJobBlockingStart(this.#context, refusal);
-    if (blocker === undefined) return failure;
-
-    const reason = `systemd refuses the start until the job of ${blocker} has ended`;
-    emit({ type: 'service-observed', unit, status: 'unmet', reason });
-    const deadlineAt = ports.clock.now() + this.queueTime;
-    const isDue = await waitForBootJob(this.#context, blocker, deadlineAt, stop.signal);
-    if (!isDue) return ports.clock.now() < deadlineAt ? failure : createUnretryableFailure(reason, 'late');
-    this.#retryBlocker = await this.#waiter?.stopRequests.checkBeforeStart();
-    return this.#retryBlocker && failure;
   }
 
   /**
@@ -503,25 +363,4 @@ export class ServiceStarter {
 function toRetryOptions({ initial, max, factor, jitter }: BackoffSettings): RetryOptions {
   const fixedShare = jitter ? 0.5 : 1;
   return { minTimeout: initial * fixedShare, maxTimeout: max * fixedShare, factor };
-}
-
-function describeFailedStart(
-  unit: string,
-  { is, detail, outcome = 'failed', reasonCode }: StartFailure,
-  retryBlocker?: RunEnding,
-): RunEnding {
-  // If an unmet prerequisite has prevented the retry, report that prerequisite first, because it may also have caused
-  // the failed start.
-  const notAgain = `${unit} was not started again; it had not started, because ${detail}`;
-  if (retryBlocker) return { ...retryBlocker, reason: `${retryBlocker.reason}, so ${notAgain}` };
-  if (outcome !== 'late')
-    return {
-      ...createUnitFailureEnding(unit, `${unit} did not start, because ${detail}`),
-      outcome,
-      reasonCode,
-      hopeless: is === 'hopeless',
-    };
-
-  const advice = 'see what it waits for: systemctl list-jobs --before';
-  return { ...createUnitFailureEnding(unit, `${unit} has not started yet, because ${detail}`), outcome, advice };
 }

@@ -206,3 +206,7 @@ export function needsLongerDeadline(
     prerequisites.some(({ name, required, timeout }) => isChecked(name) && (required || timeout !== undefined))
   );
 }
+
+export function listUnmet(names: ReadonlySet<string>, statuses: WaitStatusByPrerequisite): string[] {
+  return [...names].filter(name => statuses.get(name)?.is !== 'holds');
+}

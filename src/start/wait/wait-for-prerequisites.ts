@@ -13,6 +13,7 @@ import type { RunEnding } from '../run/ending.ts';
 import { classifyOutsideStartTime } from '../run/outside-start.ts';
 import { reviewMissingServices } from '../services/unusable-service.ts';
 import { listSkippedPrerequisites } from '../services/start-in-order.ts';
+import { mustWaitBefore } from './awaited-prerequisites.ts';
 import { findHoldForDisabledCluster } from './disabled-cluster.ts';
 import { watchJobsAhead } from './jobs-ahead.ts';
 import type { PrerequisiteWaiter, WaitForPrerequisitesResult } from './waiter.ts';
@@ -84,7 +85,7 @@ function warnOfUnverified(context: RunContext, { watchlist }: PrerequisiteWaiter
 function describeDryRun(context: RunContext, waiter: PrerequisiteWaiter): RunEnding {
   const skips = context.progress.skippedPrerequisites;
   const isUnmet = (name: string) => !skips.has(name) && waiter.watchlist.getObservation(name).status !== 'met';
-  const waiting = context.config.services.filter(service => waiter.mustWaitBefore(service));
+  const waiting = context.config.services.filter(service => mustWaitBefore(context, service));
   const laterWaits = joinClauses(
     ...waiting.map(service =>
       formatLabelledList(`${service.unit} would then wait for`, service.requires.filter(isUnmet)),

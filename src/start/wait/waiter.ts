@@ -1,12 +1,10 @@
 /**
- * Waits for prerequisites. Each wait is a loop that asks decide-wait.ts and then sleeps until something changes. All
- * prerequisites must be met at the same moment, so a prerequisite that is lost meanwhile is waited for again.
+ * Waits for the prerequisites of corosync. The wait is a loop that asks decide-wait.ts and then sleeps until something
+ * changes. All prerequisites must be met at the same moment, so a prerequisite that is lost meanwhile is waited for again.
  */
-import { clusterDaemonUnits, corosync, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
-import type { Config, Prerequisite, Service } from '../../config/config.ts';
-import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
+import { corosync } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isUp } from '../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
   getClusterStackState,
@@ -17,30 +15,31 @@ import type { OutsideStartTime } from '../events/run-event.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { CorosyncFailurePredictor } from '../gate/parking/expected-corosync-failure.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
-import {
-  applyReloadedConfig,
-  findUnreloadableChanges,
-  mayRenewDeadline,
-  relaxTimeoutsAfterRestart,
-} from '../run/apply-config.ts';
-import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
-import { findStopOfWaitingService, type StaysDown } from '../services/service-history.ts';
+import { applyReloadedConfig, findUnreloadableChanges, relaxTimeoutsAfterRestart } from '../run/apply-config.ts';
+import type { RunEnding } from '../run/ending.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
-import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
-import type { ServiceVerifier } from '../verify/verify-services.ts';
+import {
+  listAwaitedAheadOfDaemons,
+  listAwaitedBy,
+  selectClusterPrerequisites,
+  type ClusterPrerequisites,
+} from './awaited-prerequisites.ts';
 import { LinkCarrierWait } from './carrier-wait.ts';
+import { DeadlineRenewal } from './deadline-renewal.ts';
 import {
   hasWaitFailed,
   isStillAwaited,
+  listUnmet,
   needsLongerDeadline,
   type WaitDecision,
   type WaitStatusByPrerequisite,
 } from './decide-wait.ts';
 import { findHoldForDisabledCluster } from './disabled-cluster.ts';
-import { describeBlockedStart, describeUnmet } from './failed-wait.ts';
+import { describeBlockedStart } from './failed-wait.ts';
 import { PeerStartWatcher } from './follow-peers.ts';
 import { createBlockedByJobsEnding, type JobsAheadWatcher } from './jobs-ahead.ts';
 import { requirementPollMs, StoppedRequirementWait } from './requirement-wait.ts';
+import { WaitReporter } from './wait-reporter.ts';
 import { PrerequisiteWatchlist } from './watchlist.ts';
 
 /** The result of the wait for everything that must come before corosync starts. */
@@ -59,29 +58,15 @@ export type WaitForPrerequisitesResult =
 /** muster.yaml was reloaded, so the wait for prerequisites begins again. */
 type Reloaded = { readonly is: 'reloaded' };
 
-/** The prerequisites that muster waits for before it starts corosync. */
-interface ClusterPrerequisites {
-  /** The names of all prerequisites that come before corosync. */
-  readonly all: ReadonlySet<string>;
-  /** The names of the prerequisites that this wait is for. A retry of corosync waits only for the required ones. */
-  readonly awaited: ReadonlySet<string>;
-  /**
-   * The awaited prerequisites in reverse order, which speeds up the search for an unmet one. In a chain of `after`, the
-   * last one stays unmet longest.
-   */
-  readonly lastFirst: readonly Prerequisite[];
-  /** The awaited prerequisites that have `required: false`, in reverse order. */
-  readonly optional: readonly Prerequisite[];
-}
-
 /**
- * Waits for prerequisites during one attempt to start the cluster: before corosync, before its retries, and before
- * later services.
+ * Waits before corosync and before its retries, during one attempt to start the cluster. The waits of later services, in
+ * service-wait.ts, continue with its checks.
  */
 export class PrerequisiteWaiter {
   readonly watchlist: PrerequisiteWatchlist;
   readonly queue: BootJobQueue;
   readonly stopRequests: StopRequestWatcher;
+  readonly renewal: DeadlineRenewal;
   /** The prerequisites that the run went on without: optional or skipped ones. */
   missing = new Set<string>();
   readonly #context: RunContext;
@@ -99,19 +84,13 @@ export class PrerequisiteWaiter {
    * crash does not count.
    */
   #waitedMs: Milliseconds = 0;
-  /** The time by which this run has extended its deadline. */
-  #renewedBy: Milliseconds = 0;
-  #needsLongerDeadline = false;
-  /** The unmet prerequisites that were last reported, so that the same list is not reported twice. */
-  #reportedNames = '';
-  /** The blocking systemd jobs that were last reported, so that the same list is not reported twice. */
-  #reportedJobs = '';
 
   constructor(context: RunContext, queue: BootJobQueue, stopRequests: StopRequestWatcher) {
     this.#context = context;
     this.queue = queue;
     this.stopRequests = stopRequests;
     this.watchlist = new PrerequisiteWatchlist(context);
+    this.renewal = new DeadlineRenewal(context);
     this.#peers = new PeerStartWatcher(context);
     this.#carrier = new LinkCarrierWait(context, this.watchlist);
     this.#failurePredictor = new CorosyncFailurePredictor(context, this.watchlist);
@@ -172,15 +151,14 @@ export class PrerequisiteWaiter {
     // The random delay of `stack.stagger` applies only before the first start of corosync, and not before a retry.
     let startAt = isFirst ? undefined : 0;
     let wokenAt = ports.clock.now();
-    this.#reportedJobs = '';
-    this.#reportedNames = '';
+    const reporter = new WaitReporter(context.emit);
 
     for (;;) {
       const interruption = this.#applyAdminRequests() ?? this.#findResultFromUnits();
       if (interruption) return interruption;
 
-      const deadlineAt = this.#renewDeadlineIfDue(began + config.deadline + this.#renewedBy - this.#waitedMs);
-      const { verdict, statuses } = this.#advanceWait(prerequisites, jobsAhead, deadlineAt);
+      const deadlineAt = this.renewal.renewIfDue(began + config.deadline + this.renewal.renewedBy - this.#waitedMs);
+      const { verdict, statuses } = this.#advanceWait(prerequisites, jobsAhead, deadlineAt, reporter);
       if (hasWaitFailed(verdict))
         return { is: 'ended', ending: describeBlockedStart(context, this.watchlist, { verdict, statuses }) };
       const wakeAt = this.#getWakeTime(verdict);
@@ -190,7 +168,7 @@ export class PrerequisiteWaiter {
       }
 
       const jobs = jobsAhead.listBlockingJobs();
-      this.#reportJobs(jobs);
+      reporter.reportJobs(jobs);
       if (jobs.length > 0) {
         const isDeadline = ports.clock.now() >= deadlineAt;
         if (await jobsAhead.giveUp(isDeadline)) continue;
@@ -211,7 +189,7 @@ export class PrerequisiteWaiter {
       }
 
       // A repeated check or a new request may change the decision.
-      const hasRechecked = await this.watchlist.refresh(wokenAt, awaited, this.#listAwaitedAheadOfDaemons());
+      const hasRechecked = await this.watchlist.refresh(wokenAt, awaited, listAwaitedAheadOfDaemons(context));
       if (hasRechecked || context.adminRequests.queue.length > 0) continue;
 
       this.#finishWait(jobsAhead, all, statuses, deadlineAt);
@@ -229,20 +207,6 @@ export class PrerequisiteWaiter {
     if (!(await this.#requirements.isWorthWaiting())) return false;
     await this.#sleep(this.#context.ports.clock.now() + requirementPollMs);
     return true;
-  }
-
-  /**
-   * Returns the time at which the wait ends. In a long wait at boot the deadline begins anew, because
-   * systemd logs six lines for each restart of muster.service, and each `stable` time would begin again.
-   */
-  #renewDeadlineIfDue(deadlineAt: Milliseconds): Milliseconds {
-    const { config, ports, emit } = this.#context;
-    const isRenewed =
-      this.#needsLongerDeadline && ports.clock.now() >= deadlineAt && mayRenewDeadline(this.#context, this.#renewedBy);
-    if (!isRenewed) return deadlineAt;
-    this.#renewedBy += config.deadline;
-    emit({ type: 'deadline-renewed' });
-    return deadlineAt + config.deadline;
   }
 
   /** Returns a result if somebody has started, masked or stopped the cluster's units, so that waiting is pointless. */
@@ -266,18 +230,19 @@ export class PrerequisiteWaiter {
     { awaited, lastFirst, optional }: ClusterPrerequisites,
     jobsAhead: JobsAheadWatcher,
     deadlineAt: Milliseconds,
+    reporter: WaitReporter,
   ): WaitDecision {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
     this.#peers.watchIf(optional.some(({ name }) => isStillAwaited(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
-    this.#needsLongerDeadline = needsLongerDeadline(lastFirst, statuses);
+    this.renewal.isNeeded = needsLongerDeadline(lastFirst, statuses);
     this.#context.progress.lacksPrerequisite = lastFirst
       .filter(({ name, required }) => required && statuses.get(name)?.is !== 'skipped')
       .some(({ name }) => ['unmet', 'broken'].includes(this.watchlist.getObservation(name).status));
     const failure = this.#failurePredictor.predict(lastFirst, statuses, jobsAhead.delaysCorosync);
-    if (failure) this.#noteMetPrerequisites();
+    if (failure) this.noteMetPrerequisites();
     this.queue.expectedFailure = failure;
-    if (verdict.is === 'waiting' && this.#firstWait) this.#reportWait(corosync, awaited, statuses);
+    if (verdict.is === 'waiting' && this.#firstWait) reporter.reportPrerequisites(corosync, awaited, statuses);
     return { verdict, statuses };
   }
 
@@ -285,22 +250,9 @@ export class PrerequisiteWaiter {
   #getWakeTime(verdict: WaitDecision['verdict']): Milliseconds | undefined {
     const { ports, progress } = this.#context;
     if (verdict.is === 'waiting') return verdict.wakeAt;
-    const endOfChecks = this.watchlist.findEndOfFirstChecks(this.#listAwaitedAheadOfDaemons());
+    const endOfChecks = this.watchlist.findEndOfFirstChecks(listAwaitedAheadOfDaemons(this.#context));
     const delayedUntil = Math.max(progress.pausedUntil, endOfChecks);
     return ports.clock.now() < delayedUntil ? delayedUntil : undefined;
-  }
-
-  /** Whether a later service keeps its Before= on a daemon must not depend on the timing of its checks. */
-  #listAwaitedAheadOfDaemons(): ReadonlySet<string> {
-    const { config, progress } = this.#context;
-    const precedesDaemon = ({ unit }: Service): boolean =>
-      progress.unitFacts.get(unit)?.before.some(later => clusterDaemonUnits.includes(later)) === true;
-    return this.listAwaitedBy(config.services.filter(precedesDaemon));
-  }
-
-  #reportJobs(jobs: readonly string[]): void {
-    if (jobs.length > 0 && jobs.join() !== this.#reportedJobs) this.#context.emit({ type: 'gate-blocked', jobs });
-    this.#reportedJobs = jobs.join();
   }
 
   /**
@@ -324,113 +276,10 @@ export class PrerequisiteWaiter {
     this.watchlist.mute(all);
   }
 
-  /** True if the service waits for prerequisites of its own when its turn comes. */
-  mustWaitBefore(service: Service): boolean {
-    const { config, unitStates, progress } = this.#context;
-    if (progress.earlierRuns.have('finished', service.unit)) return false;
-    const isBehind = listServicesAfterDaemons(config.services).includes(service);
-    return isBehind && service.requires.length > 0 && !isUp(unitStates.get(service.unit));
-  }
-
-  /**
-   * Clears the way for a service, and for the units that its request starts `alongside`. Returns the run's result if it
-   * must not start, or a reason that keeps only this service down.
-   */
-  async waitBeforeService(
-    service: Service,
-    verifier: ServiceVerifier,
-    alongside: readonly string[],
-  ): Promise<RunEnding | StaysDown | undefined> {
-    const held = (await this.#findHoldAfterEarlierService()) ?? (await this.stopRequests.checkBeforeStart());
-    if (held) return held;
-    this.#noteMetPrerequisites();
-    await this.queue.letThrough(service.unit);
-    if (this.mustWaitBefore(service)) {
-      // A unit ahead of the service may provide what it waits for.
-      await this.queue.startUnitsAheadOf({
-        units: [service.unit],
-        isDue: false,
-        awaited: this.listAwaitedBy([service]),
-      });
-      const unmet = await this.#waitForRequires(service, verifier);
-      if (unmet) return unmet;
-      this.#noteMetPrerequisites();
-    }
-    return this.queue.hasJobFor(service.unit) ? undefined : this.#prepareRequest([service.unit, ...alongside]);
-  }
-
-  /** A service before the daemons may take so long that somebody disables the cluster meanwhile. */
-  async #findHoldAfterEarlierService(): Promise<RunEnding | undefined> {
-    const context = this.#context;
-    const isBeforeCluster = getClusterStackState(context) === 'down' && !this.queue.bootWait.isRequested;
-    const hasStartedDaemon = clusterDaemonUnits.some(unit => context.progress.handled.has(unit));
-    if (context.progress.hasRequestedNothing || hasStartedDaemon || !isBeforeCluster) return undefined;
-    return findHoldForDisabledCluster(context, this.queue);
-  }
-
   /** A later service whose `requires` are met may start before its turn, if the unit files order it so. */
-  #noteMetPrerequisites(): void {
+  noteMetPrerequisites(): void {
     const { config, progress } = this.#context;
-    progress.metPrerequisites = this.watchlist.listMet(this.listAwaitedBy(config.services));
-  }
-
-  async #prepareRequest(units: readonly string[]): Promise<RunEnding | undefined> {
-    const down = units.filter(unit => !isUp(this.#context.unitStates.get(unit)));
-    await this.queue.startUnitsAheadOf({ units: down, isDue: true });
-    // muster may have waited for a prerequisite or for parking, and a new request would overrule a stop of that time.
-    return this.stopRequests.checkBeforeStart();
-  }
-
-  /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */
-  async #waitForRequires(service: Service, verifier: ServiceVerifier): Promise<RunEnding | StaysDown | undefined> {
-    const { unit, requires } = service;
-    const { config, ports, unitStates, adminRequests, progress, emit } = this.#context;
-    const awaited = new Set(requires);
-    let wokenAt = ports.clock.now();
-    let deadlineAt = wokenAt + config.deadline;
-    const names = this.listAwaitedBy([service]);
-    const required = config.prerequisites.filter(entry => entry.required && names.has(entry.name));
-    this.#reportedNames = '';
-    adminRequests.acceptOnly(['skip']);
-
-    try {
-      for (;;) {
-        this.#applyAdminRequests();
-        // Somebody else has started the service meanwhile, so stop waiting for its prerequisites.
-        if (isUp(unitStates.get(unit))) return undefined;
-
-        deadlineAt = this.#renewDeadlineIfDue(deadlineAt);
-        const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited);
-        // Only a new run reads the file again, so a missing prerequisite is no reason.
-        this.#needsLongerDeadline = required.some(({ name }) => statuses.get(name)?.is === 'settling');
-        if (hasWaitFailed(verdict)) {
-          const ending = describeUnmet(this.#context, this.watchlist, { verdict, statuses });
-          const reason = `${unit} was not started: ${ending.reason}`;
-          progress.handled.add(unit);
-          emit({ type: 'service-skipped', unit, cause: 'requires', detail: reason });
-          return { ...ending, reason, culprit: unit, retriesAtBoot: isBootWithRunningDaemons(this.#context) };
-        }
-
-        if (verdict.is === 'holds') {
-          const hasRechecked = await this.watchlist.refresh(wokenAt, awaited);
-          if (hasRechecked || adminRequests.queue.length > 0) continue;
-          for (const name of listUnmet(awaited, statuses)) this.missing.add(name);
-          return undefined;
-        }
-
-        if (await verifier.hasFailed()) {
-          const ending = createUnitFailureEnding(unit, `${unit} was not started: a service before it does not work`);
-          return { ...ending, retriesAtBoot: isBootWithRunningDaemons(this.#context) };
-        }
-        this.#reportWait(unit, awaited, statuses);
-        const { firstInvocationAt } = this.queue.bootWait;
-        const stop = await findStopOfWaitingService(this.#context, unit, firstInvocationAt);
-        if (stop) return stop;
-        wokenAt = await this.#sleep(verdict.wakeAt);
-      }
-    } finally {
-      adminRequests.acceptOnly([]);
-    }
+    progress.metPrerequisites = this.watchlist.listMet(listAwaitedBy(this.#context, config.services));
   }
 
   /**
@@ -440,18 +289,7 @@ export class PrerequisiteWaiter {
   dropUnneededWatches(service: Service): void {
     const { services } = this.#context.config;
     const later = services.slice(services.indexOf(service) + 1);
-    if (!later.some(({ unit }) => unit === corosync)) this.watchlist.keepOnly(this.listAwaitedBy(later));
-  }
-
-  /**
-   * Returns the prerequisites that these services will wait for (`requires`), and recursively those in their `after`
-   * lists.
-   */
-  listAwaitedBy(services: readonly Service[]): ReadonlySet<string> {
-    const afterByName = new Map(this.#context.config.prerequisites.map(({ name, after }) => [name, after]));
-    const names = new Set(services.flatMap(service => (this.mustWaitBefore(service) ? service.requires : [])));
-    for (const name of names) for (const earlier of afterByName.get(name) ?? []) names.add(earlier);
-    return names;
+    if (!later.some(({ unit }) => unit === corosync)) this.watchlist.keepOnly(listAwaitedBy(this.#context, later));
   }
 
   /** Sleeps until the given time or the next change, and returns the time of waking. */
@@ -481,24 +319,6 @@ export class PrerequisiteWaiter {
     }
     return undefined;
   }
-
-  #reportWait(unit: string, awaited: ReadonlySet<string>, statuses: WaitStatusByPrerequisite): void {
-    const prerequisites = listUnmet(awaited, statuses).filter(name => statuses.get(name)?.is !== 'skipped');
-    if (prerequisites.join() !== this.#reportedNames)
-      this.#context.emit({ type: 'service-waiting', unit, prerequisites });
-    this.#reportedNames = prerequisites.join();
-  }
-}
-
-function selectClusterPrerequisites(config: Config, isFirst: boolean): ClusterPrerequisites {
-  const ofLaterServices = findDeferredPrerequisites(config);
-  const beforeCorosync = config.prerequisites.filter(({ name }) => !ofLaterServices.has(name));
-  const all = new Set(beforeCorosync.map(({ name }) => name));
-
-  // The failed start has cost time, so a retry does not wait for an optional prerequisite that was lost meanwhile.
-  const awaited = isFirst ? all : new Set(beforeCorosync.filter(({ required }) => required).map(({ name }) => name));
-  const lastFirst = beforeCorosync.filter(({ name }) => awaited.has(name)).toReversed();
-  return { all, awaited, lastFirst, optional: lastFirst.filter(({ required }) => !required) };
 }
 
 /**
@@ -510,8 +330,4 @@ function beginStagger({ config, ports, dryRun, emit }: RunContext): Milliseconds
   const delay = Math.round(ports.random() * config.stack.stagger);
   emit({ type: 'stack-staggered', delay });
   return delay;
-}
-
-function listUnmet(names: ReadonlySet<string>, statuses: WaitStatusByPrerequisite): string[] {
-  return [...names].filter(name => statuses.get(name)?.is !== 'holds');
 }

@@ -84,7 +84,7 @@ src/start/wait/waiter.ts:
   test: test/start/wait/waiter/waiting.test.ts
   no-fresh-look:
     means: corosync is started on the word of a poll that is a minute old
-    code: await this.watchlist.refresh(wokenAt, awaited, this.#listAwaitedAheadOfDaemons()); if (hasRechecked || context.
+    code: await this.watchlist.refresh(wokenAt, awaited, listAwaitedAheadOfDaemons(context)); if (hasRechecked || context.
     becomes: false; if (context.
   refresh-not-judged-again:
     means: what the fresh look found is not heard, because nobody judges again
@@ -114,21 +114,6 @@ src/start/wait/waiter.ts:
     means: a timeout or a `stable` that ends is noticed only at the deadline
     code: await this.#sleep(wakeAt);
     becomes: "await this.#sleep(verdict.is === 'waiting' ? deadlineAt : wakeAt);"
-  own-wait-skipped:
-    test: test/start/wait/waiter/requires.test.ts
-    means: a service is started without what it requires
-    code: if (this.mustWaitBefore(service))
-    becomes: if (false)
-  own-wait-without-fresh-look:
-    test: test/start/wait/waiter/requires.test.ts
-    means: a service is started on the word of an old poll
-    code: await this.watchlist.refresh(wokenAt, awaited); if (hasRechecked || adminRequests.
-    becomes: false; if (adminRequests.
-  waits-on-after-failure:
-    test: test/start/wait/waiter/requires.test.ts
-    means: the verdict on a dead pacemaker waits for what pcsd requires
-    code: if (await verifier.hasFailed())
-    becomes: if (false)
   deadline-per-wait:
     test: test/start/services/start-service/starting.test.ts
     means: each wait before another attempt of corosync has the whole deadline anew
@@ -138,6 +123,21 @@ src/start/wait/waiter.ts:
     means: what happens to a prerequisite after corosync was requested reads as if the run still waited
     code: this.watchlist.mute(all);
     becomes: ''
+
+src/start/wait/service-wait.ts:
+  test: test/start/wait/service-wait/requires.test.ts
+  own-wait-skipped:
+    means: a service is started without what it requires
+    code: if (mustWaitBefore(context, service))
+    becomes: if (false)
+  own-wait-without-fresh-look:
+    means: a service is started on the word of an old poll
+    code: await watchlist.refresh(wokenAt, awaited); if (hasRechecked || adminRequests.
+    becomes: false; if (adminRequests.
+  waits-on-after-failure:
+    means: the verdict on a dead pacemaker waits for what pcsd requires
+    code: if (await verifier.hasFailed())
+    becomes: if (false)
 
 src/start/run/apply-config.ts:
   test: test/start/run/apply-config.test.ts
@@ -248,7 +248,7 @@ src/start/wait/jobs-ahead.ts:
     code: if (dryRun || isUp(state)
     becomes: if (isUp(state)
   what-stops-is-not-seen:
-    test: test/start/services/start-service/outlast-stops.test.ts
+    test: test/start/services/refused-request/outlast-stops.test.ts
     means: corosync is started though systemd would refuse pacemaker
     code: isBeingStopped(unitStates.get(unit))
     becomes: 'false'
@@ -302,7 +302,7 @@ src/start/wait/decide-wait.ts:
     code: "is: broken.length > 0 ? 'broken' : 'late', names"
     becomes: "is: 'late', names"
   unawaited-decide:
-    test: test/start/wait/waiter/requires.test.ts
+    test: test/start/wait/service-wait/requires.test.ts
     means: what only pcsd requires holds up corosync
     code: snapshots.filter(({ awaited }) => awaited !== false)
     becomes: snapshots
@@ -403,7 +403,7 @@ src/start/verify/verify-services.ts:
     code: while (checks.some(wasRestarted))
     becomes: if (checks.some(wasRestarted))
   optional-ends-waits:
-    test: test/start/wait/waiter/requires.test.ts
+    test: test/start/wait/service-wait/requires.test.ts
     means: a service that is not required and does not work keeps later ones from being started
     code: check.required && check.result !== undefined
     becomes: check.result !== undefined
@@ -424,7 +424,7 @@ src/start/verify/verify-services.ts:
     becomes: this.#abandoned = context.finished;
 
 src/start/run/end-run.ts:
-  test: test/start/services/start-service/outlast-stops.test.ts
+  test: test/start/services/refused-request/outlast-stops.test.ts
   pcsd-forgotten:
     means: a node whose cluster does not come up cannot be looked after either
     code: await startClusterIndependentServices(context, queue.bootWait.firstInvocationAt).catch(ignoreStopOrLostBus);
@@ -463,21 +463,6 @@ src/start/services/start-in-order.ts:
 
 src/start/services/start-service.ts:
   test: test/start/services/start-service/starting.test.ts
-  own-stop-overridden:
-    test: test/start/services/start-service/own-stop.test.ts
-    means: what an administrator stops while the run starts it comes up again
-    code: if (progress.started.has(stoppingUnit))
-    becomes: if (false)
-  outlasted-without-end:
-    test: test/start/services/start-service/outlast-stops.test.ts
-    means: systemd's refusal is waited for without a limit
-    code: this.queueTime -= ports.clock.now() - began;
-    becomes: this.queueTime += 3_600_000;
-  asked-again-unseen:
-    test: test/start/services/start-service/outlast-stops.test.ts
-    means: corosync is asked for again though a prerequisite was lost while something stopped
-    code: const objection = await this.#waitUntilRetryAllowed();
-    becomes: const objection = undefined as string | undefined;
   asked-for-apart:
     test: test/start/services/joint-start.test.ts
     means: a muster that is killed while corosync starts leaves it without pacemaker
@@ -488,10 +473,6 @@ src/start/services/start-service.ts:
     means: a stack that somebody started between two attempts is stopped as if it were ours
     code: "progress.attempts.delete(unit); return { is: 'active' };"
     becomes: "return { is: 'active' };"
-  retry-not-awaited:
-    means: another attempt does not wait for the gate
-    code: waiter.waitBeforeRetry()
-    becomes: void waiter.waitBeforeRetry()
   no-reset-failed:
     means: systemd's own start limit ends the attempts early
     code: await ports.systemd.resetFailed(this.service.unit);
@@ -524,16 +505,39 @@ src/start/services/start-service.ts:
     means: a masked unit is asked for again and again
     code: new AbortError(new AttemptFailed(failure))
     becomes: new AttemptFailed(failure)
-  pacemaker-pulls-corosync-in:
-    test: test/start/services/start-service/hopeless.test.ts
-    means: another attempt of pacemaker brings up a corosync that nobody has looked at
-    code: earlier.includes(corosync) && !isUp(unitStates.get(corosync))
-    becomes: 'false'
   found-active-started:
     test: test/start/run/outside-start.test.ts
     means: what is up already is asked for, and told as started by this run
     code: if (isUp(unitStates.get(unit)) && !isOwnStart) {
     becomes: if (false) {
+
+src/start/services/refused-request.ts:
+  test: test/start/services/refused-request/outlast-stops.test.ts
+  own-stop-overridden:
+    test: test/start/services/refused-request/own-stop.test.ts
+    means: what an administrator stops while the run starts it comes up again
+    code: if (progress.started.has(stoppingUnit))
+    becomes: if (false)
+  outlasted-without-end:
+    means: systemd's refusal is waited for without a limit
+    code: start.queueTime -= ports.clock.now() - began;
+    becomes: start.queueTime += 3_600_000;
+  asked-again-unseen:
+    means: corosync is asked for again though a prerequisite was lost while something stopped
+    code: const objection = await start.retry.waitUntilAllowed();
+    becomes: const objection = undefined as string | undefined;
+
+src/start/services/retry-check.ts:
+  test: test/start/services/start-service/starting.test.ts
+  retry-not-awaited:
+    means: another attempt does not wait for the gate
+    code: waiter.waitBeforeRetry()
+    becomes: void waiter.waitBeforeRetry()
+  pacemaker-pulls-corosync-in:
+    test: test/start/services/start-service/hopeless.test.ts
+    means: another attempt of pacemaker brings up a corosync that nobody has looked at
+    code: earlier.includes(corosync) && !isUp(unitStates.get(corosync))
+    becomes: 'false'
 
 src/start/services/joint-start.ts:
   test: test/start/services/start-service/hopeless.test.ts
@@ -611,7 +615,7 @@ src/start/wait/watchlist.ts:
     code: after.every(isDone) &&
     becomes: ''
   watched-for-ever:
-    test: test/start/wait/waiter/requires.test.ts
+    test: test/start/wait/service-wait/requires.test.ts
     means: prerequisites that nobody waits for are polled until the run ends
     code: PrerequisiteWatcher.end(others); const reason
     becomes: const reason

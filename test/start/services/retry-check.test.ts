@@ -1,9 +1,9 @@
 /** While muster tries a service between the daemons, corosync votes without pacemaker. */
 import { expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { enablementSymlinkPath } from '../../../../src/start/gate/cluster-enabled.ts';
-import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { boot } from '../../gate/support/boot.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { enablementSymlinkPath } from '../../../src/start/gate/cluster-enabled.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { boot } from '../gate/support/boot.ts';
 
 async function bootWith(starts: NonNullable<VirtualUnit['starts']>, later = ', pacemaker') {
   const file = `version: 1\nservices: [corosync, { unit: agent, required: false }${later}]`;

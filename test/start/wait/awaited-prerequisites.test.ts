@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { boot } from '../../gate/support/boot.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { boot } from '../gate/support/boot.ts';
 
 const app = 'app.service';
 const checks = ['command: [/opt/check]', 'any: [{ command: [/opt/check] }, { path: /never }]'];
