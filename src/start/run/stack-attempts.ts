@@ -32,10 +32,12 @@ import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { parkServicesStoppedBy } from '../gate/parking/watched-services.ts';
 import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
+import { watchStopsOfLaterServices } from '../services/later-stops.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { disownCorosyncWheneverDown } from '../stop/lone-corosync.ts';
 import { rollBackStartedStack } from '../stop/stop-in-order.ts';
 import { describeServiceExit, isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
+import { hasEndedForGood } from '../verify/unit-down.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { convertErrorToEnding } from './end-run.ts';
@@ -65,6 +67,7 @@ export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps
     queue.startMonitoring();
     stopGuardWheneverUnneeded(context);
     disownCorosyncWheneverDown(context);
+    watchStopsOfLaterServices(context);
     const held = await untilAborted(enforceRejoinGuard(context), context.stop.signal);
     if (held) return held;
 
@@ -232,11 +235,13 @@ async function isWaitingForPeers({ config, probes, stop, unitStates }: RunContex
 
 /** Returns why restarting corosync and pacemaker is pointless, or undefined if it may help. */
 async function findObjectionToRetry(
-  { probes, stop }: RunContext,
+  context: RunContext,
   { hopeless }: RunEnding,
   stopRequests: StopRequestWatcher,
 ): Promise<string | undefined> {
-  if (hopeless) return 'not started again: another attempt would not help';
+  const { config, probes, stop } = context;
+  if (hopeless || (await hasEndedForGood(context, getResourceManagerUnit(config))))
+    return 'not started again: another attempt would not help';
   if (await stopRequests.checkForHold()) return stoppedMeanwhile;
   if (!(await probes.waitsForAll(stop.signal))) return undefined;
   return 'not started again: without quorum it only waits for its peers (wait_for_all, which two_node implies)';

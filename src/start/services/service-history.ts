@@ -50,6 +50,7 @@ export async function findReasonNotToStart(
   firstRunAt: Milliseconds,
 ): Promise<ReasonNotToStart | undefined> {
   const { progress, unitStates } = context;
+  if (progress.stoppedByHand.has(unit)) return { is: 'stays-down', detail: 'somebody has stopped it' };
   // Another attempt of the whole stack runs the oneshots again.
   const isNew = !clusterDaemonUnits.includes(unit) && !progress.attempts.has(unit);
   if (!isNew || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
@@ -61,7 +62,14 @@ export async function findReasonNotToStart(
   if (await hasFinishedBeforeTurn(context, unit, firstRunAt)) return { is: 'finished' };
   if (progress.earlierRuns.have('failed', unit) && isBootWithRunningDaemons(context)) return failedEarlier;
   if (evenIfHeld) return await findStopOfIndependentService(context, unit, firstRunAt);
+  return await findStopOfGatedService(context, unit, firstRunAt);
+}
 
+async function findStopOfGatedService(
+  context: RunContext,
+  unit: string,
+  firstRunAt: Milliseconds,
+): Promise<StaysDown | undefined> {
   const stop = await describeStopOfService(context, unit, firstRunAt);
   if (stop !== undefined) return { is: 'stays-down', detail: stop };
   if (await wasDisabledDuringWait(context, unit)) return { is: 'stays-down', detail: 'somebody has disabled it' };

@@ -25,12 +25,14 @@ import {
 import {
   createUnitFailureEnding,
   isRetriedAtBoot,
+  isSuccessfulEnding,
   restartClusterCommand,
   suggestCheckCommand,
   type FailedService,
   type RunEnding,
 } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
+import { hasEndedForGood } from '../verify/unit-down.ts';
 import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
 import { mustWaitBefore } from '../wait/awaited-prerequisites.ts';
 import { waitBeforeService } from '../wait/service-wait.ts';
@@ -41,6 +43,9 @@ import { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { failedEarlier, findReasonNotToStart, type ReasonNotToStart } from './service-history.ts';
 import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
 import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
+
+/** Without a limit, a corosync that keeps crashing and coming back could keep the run from ending. */
+const maxNewStarts = 10;
 
 /**
  * Starts each service as soon as the one before is active, and verifies all of them at the same time. The verification
@@ -98,17 +103,16 @@ export class ServiceStartSequence implements Disposable {
   }
 
   /**
-   * Waits until each started service is ready or has failed. That ends the sequence. If somebody has stopped the cluster
-   * and started it again meanwhile, a new sequence continues with that cluster.
+   * Waits until each started service is ready or has failed. That ends the sequence. If the daemons have started
+   * anew meanwhile, a new sequence continues with them.
    */
   async verify(): Promise<RunEnding> {
     const verified = await this.#verification.finish(this.#context.config.stack.settle);
-    const ending = this.#results.ending(this.#startFailure, verified);
+    const ending = await this.#holdIfStopIsQueued(this.#results.ending(this.#startFailure, verified));
     this[Symbol.dispose]();
     const continuesBoot = this.#mayContinue && (await waitForDaemonsToReturn(this.#context));
 
-    const isStartedAgain = this.#waiter.stopRequests.newStarts > this.#earlierNewStarts;
-    if (isStartedAgain && (ending.outcome === 'failed' || ending.outcome === 'held')) {
+    if (await this.#isOutdated(ending)) {
       forgetStoppedServices(this.#context);
       return startAndVerify(this.#context, this.#waiter);
     }
@@ -118,6 +122,20 @@ export class ServiceStartSequence implements Disposable {
   [Symbol.dispose](): void {
     this.#joint?.reportPendingPacemaker();
     this.#scope[Symbol.dispose]();
+  }
+
+  /** The stop of a daemon may wait for minutes behind a unit that requires it. */
+  async #holdIfStopIsQueued(ending: RunEnding): Promise<RunEnding> {
+    if (!isSuccessfulEnding(ending)) return ending;
+    return (await this.#waiter.stopRequests.findStopOfRunningDaemon()) ?? ending;
+  }
+
+  /** True if the daemons have started anew since this sequence began, so that its failure may be about the old ones. */
+  async #isOutdated({ outcome }: RunEnding): Promise<boolean> {
+    const { newStarts } = this.#waiter.stopRequests;
+    if (outcome !== 'failed' && outcome !== 'held') return false;
+    if (newStarts === this.#earlierNewStarts || this.#earlierNewStarts >= maxNewStarts) return false;
+    return !(await hasEndedForGood(this.#context, getResourceManagerUnit(this.#context.config)));
   }
 
   async #startUntilFailure(services: readonly Service[]): Promise<RunEnding | undefined> {

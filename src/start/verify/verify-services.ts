@@ -13,7 +13,7 @@
  * 5. systemd does not restart muster, unless a later service still waits for its `requires`.
  */
 import { getUnitInvocation, readFinalUnitLog } from '../../cluster/logs/unit-log.ts';
-import { corosync, pacemaker } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
@@ -21,13 +21,12 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { ClusterObstacle, Finding } from '../../lib/messages/findings/findings.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import { formatUnitState } from '../../system/systemd/down-reasons.ts';
-import { ignoreSystemdError, retryUntilAnswered } from '../../system/systemd/retry.ts';
 import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
 import { selectReadinessCheck } from '../context/probes.ts';
 import type { RunContext } from '../context/run-context.ts';
 import type { ReadinessResult } from '../daemons/readiness.ts';
-import type { ObservedClusterState } from '../events/run-event.ts';
 import { createUnitFailureEnding, type FailedService } from '../run/ending.ts';
+import { ClusterObserver } from './cluster-observer.ts';
 import { leaveStandbyIfConfigured } from './leave-standby.ts';
 import {
   appendExitReasonFromLog,
@@ -37,6 +36,7 @@ import {
   watchForManualStop,
   type ServiceFailureReason,
 } from './service-failure.ts';
+import { confirmDown, runUnlessDown, whenConfirmedDown } from './unit-down.ts';
 
 /**
  * The result of a service's readiness check. It is `abandoned` if muster gave up because a service that it needs has
@@ -62,13 +62,12 @@ interface Attempts {
 
 interface ServiceCheck extends Service {
   readonly start: Attempts | undefined;
-  /**
-   * The time at which the service's `readyTimeout` ends. It is extended only by the time that muster takes to start the
-   * service again.
-   */
+  /** The time at which the service's `readyTimeout` ends. */
   giveUpAt: Milliseconds;
   /** Whether the service has become ready or has failed. It is unset while muster first waits for that. */
   result?: CheckResult;
+  /** The latest answer of its readiness check. */
+  latest?: { readonly answer: ReadinessResult; readonly at: Milliseconds };
   /** True if the service went down since it was last ready. */
   wentDown?: boolean;
   /** True while muster is starting the service that follows this one in muster.yaml. */
@@ -83,34 +82,29 @@ const failsTheRun = (check: ServiceCheck): boolean => check.required && check.re
  * new coordinator (DC), which takes some seconds.
  */
 const electionGraceMs: Milliseconds = 10_000;
+const maxLossesInSettle = 3;
 /** After muster has started pacemaker, its first check waits at most this long for the start of the next service. */
 const headStartMs: Milliseconds = 2000;
 /** muster watches a service for this long after its start, unless it has a built-in check for it. */
 const earlyExitWindowMs: Milliseconds = 3000;
-const unknownCluster = {
-  quorate: undefined,
-  waitForAll: undefined,
-  dc: undefined,
-  standby: undefined,
-  maintenance: undefined,
-};
+/** At the end of the run, muster checks a daemon again if its result is older than this. */
+const maxResultAgeMs: Milliseconds = 10_000;
 
 /** Verifies all services at the same time. */
 export class ServiceVerifier {
   readonly #context: RunContext;
   readonly #abandoned: AbortSignal;
+  readonly #cluster: ClusterObserver;
   readonly #checks: ServiceCheck[] = [];
   readonly #verifications: Promise<void>[] = [];
   /** Aborts when corosync has gone down or can never work, so that muster stops waiting for pacemaker to join. */
   readonly #corosyncLost = new AbortController();
-  #corosyncSeenAt: Milliseconds = -Infinity;
-  #pacemakerResult: ReadinessResult | undefined;
-  #cluster: ObservedClusterState = unknownCluster;
 
   /** When the signal `abandoned` aborts, all readiness checks end, and this object reports no more events. */
   constructor(context: RunContext, abandoned: AbortSignal) {
     this.#context = context;
     this.#abandoned = abandoned;
+    this.#cluster = new ClusterObserver(context.emit);
   }
 
   /** Begins to verify a service, which must be active. */
@@ -139,7 +133,7 @@ export class ServiceVerifier {
     // A service without a result may get another attempt. Its check wakes the run if it fails.
     const reliedOn = this.#checks.filter(({ unit }) => !failsAlone(this.#context, unit));
     const decided = reliedOn.filter(({ required, result }) => required && result !== undefined);
-    const exits = await Promise.all(decided.map(check => this.#confirmDown(check)));
+    const exits = await Promise.all(decided.map(check => confirmDown(this.#context, check.unit)));
     return reliedOn.some(failsTheRun) || exits.some(Boolean);
   }
 
@@ -147,21 +141,15 @@ export class ServiceVerifier {
    * Waits until every service is ready or has failed. The ready ones must then keep working for the duration `settle`.
    */
   async finish(settle: Milliseconds): Promise<ServiceVerificationResult> {
-    const { unitStates, advisor, ports, stop, finished } = this.#context;
+    const { unitStates, finished } = this.#context;
     const checks = this.#checks;
     await Promise.all(this.#verifications);
     if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
+    if (!checks.some(failsTheRun)) await this.#renewOldResults();
 
     // Looking for problems in the running cluster may take seconds. Do it before the last check of the services, so
     // that their result is fresh.
-    const running = {
-      units: checks.filter(isReady).map(({ unit }) => unit),
-      view: settle === 0 ? this.#pacemakerResult?.view : undefined,
-      node: this.#pacemakerResult?.node,
-    };
-    const signal = AbortSignal.any([stop.signal, finished]);
-    const onNote = (finding: Finding): void => this.#context.emit({ type: 'finding', finding });
-    const obstacles = checks.some(failsTheRun) ? [] : await advisor.findObstacles(running, ports, signal, onNote);
+    const obstacles = checks.some(failsTheRun) ? [] : await this.#findObstacles();
     await this.#reportQuorum();
 
     // If systemd has restarted a service (Restart=) since it was ready, check its readiness again.
@@ -174,12 +162,20 @@ export class ServiceVerifier {
     // before its effects.
     const failed: FailedService[] = [];
     for (const check of checks) {
-      const exit = isReady(check) ? await this.#confirmDown(check) : undefined;
+      const exit = isReady(check) ? await confirmDown(this.#context, check.unit) : undefined;
       const failure = exit ?? this.#findFailureByCorosync(check, failed);
       if (failure) await this.#fail(check, failure, finished);
       if (check.result?.is === 'failed') failed.push(check.result.failure);
     }
     return { failed, obstacles };
+  }
+
+  #findObstacles(): Promise<readonly ClusterObstacle[]> {
+    const { advisor, ports, emit, stop, finished } = this.#context;
+    const { view, node } = this.#checks.find(({ unit }) => unit === pacemaker)?.latest?.answer ?? {};
+    const running = { units: this.#checks.filter(isReady).map(({ unit }) => unit), view, node };
+    const onNote = (finding: Finding): void => emit({ type: 'finding', finding });
+    return advisor.findObstacles(running, ports, AbortSignal.any([stop.signal, finished]), onNote);
   }
 
   /** Returns a failure for a pacemaker that has lost its corosync. `earlier` are the failures of earlier services. */
@@ -206,9 +202,8 @@ export class ServiceVerifier {
     try {
       const failure = await this.#waitUntilWorking(check, signal);
       if (!failure) {
-        if (unit === corosync) this.#whenConfirmedDown(check, onCorosyncDown);
-        const hasLeftStandby = unit === pacemaker && (await leaveStandbyIfConfigured(this.#context, signal));
-        if (hasLeftStandby) this.#reportCluster({ standby: false });
+        if (unit === corosync) whenConfirmedDown(this.#context, unit, onCorosyncDown, this.#abandoned);
+        if (unit === pacemaker) await this.#leaveStandbyAtFirstJoin(check, signal);
         check.result = { is: 'ready' };
       } else if ('is' in failure) {
         check.result = failure;
@@ -225,6 +220,12 @@ export class ServiceVerifier {
       check.result = { is: 'abandoned' };
     }
     if (failsTheRun(check)) wakeup.notify();
+  }
+
+  /** At a later check, the standby may be one that somebody has set since. */
+  async #leaveStandbyAtFirstJoin({ result }: ServiceCheck, signal: AbortSignal): Promise<void> {
+    if (result !== undefined) return;
+    if (await leaveStandbyIfConfigured(this.#context, signal)) this.#cluster.report({ standby: false });
   }
 
   /** Waits until the service is ready. One that dies straight after its start gets its remaining attempts. */
@@ -266,8 +267,8 @@ export class ServiceVerifier {
     // A service with a result is checked again because systemd has restarted it, so its start is long past.
     if (check.result !== undefined || probes.readiness(unit, config.stack)) return undefined;
 
-    await this.#runUnlessDown(unit, signal, sleeping => ports.clock.sleep(remainingMs, sleeping));
-    return this.#confirmDown(check);
+    await runUnlessDown(this.#context, unit, signal, sleeping => ports.clock.sleep(remainingMs, sleeping));
+    return confirmDown(this.#context, check.unit);
   }
 
   /**
@@ -282,14 +283,12 @@ export class ServiceVerifier {
     await this.#letNextStart(check, readiness.every, signal);
 
     for (;;) {
-      const result = await this.#runUnlessDown(unit, signal, checking => readiness.check(checking));
+      const result = await runUnlessDown(this.#context, unit, signal, checking => readiness.check(checking));
       if (result) {
         const { status, reason, reasonCode } = result;
-        this.#cacheResult(unit, result);
-        // When pacemaker reports a new coordinator (DC), read the quorum again. Quorum usually comes first, so the
-        // stored value is probably outdated.
-        if (this.#cluster.quorate === false && isNewDc(result.cluster, this.#cluster)) await this.#reportQuorum();
-        this.#reportCluster(result.cluster);
+        check.latest = { answer: result, at: clock.now() };
+        if (this.#cluster.outdatesQuorum(result.cluster)) await this.#reportQuorum();
+        this.#cluster.report(result.cluster);
 
         if (status === 'met' && isUp(unitStates.get(unit))) {
           progress.ready.add(unit);
@@ -312,7 +311,7 @@ export class ServiceVerifier {
 
       if (clock.now() >= giveUpAt) break;
       const pause = Math.min(readiness.every, Math.max(1, giveUpAt - clock.now()));
-      if (result) await this.#runUnlessDown(unit, signal, sleeping => clock.sleep(pause, sleeping));
+      if (result) await runUnlessDown(this.#context, unit, signal, sleeping => clock.sleep(pause, sleeping));
       else await clock.sleep(pause, signal);
     }
     return describeTimeout(check, unitStates.get(unit), last);
@@ -330,44 +329,7 @@ export class ServiceVerifier {
     const pause = (sleeping: AbortSignal) => clock.sleep(intervalMs, sleeping).then(() => true);
 
     while (check.isNextStarting() && clock.now() + intervalMs <= until) {
-      if (!(await this.#runUnlessDown(check.unit, signal, pause))) return;
-    }
-  }
-
-  /**
-   * Stores when corosync was last checked and what crm_mon showed, so that the end of the run need not query them
-   * again.
-   */
-  #cacheResult(unit: string, result: ReadinessResult): void {
-    if (unit === corosync) this.#corosyncSeenAt = this.#context.ports.clock.now();
-    if (unit === pacemaker) this.#pacemakerResult = result;
-  }
-
-  /**
-   * Runs the callback `work` and resolves with its result. If the systemd unit goes down first, it aborts the callback
-   * and resolves with false.
-   */
-  async #runUnlessDown<T>(
-    unit: string,
-    signal: AbortSignal,
-    work: (until: AbortSignal) => Promise<T>,
-  ): Promise<T | false> {
-    signal.throwIfAborted();
-    using listening = createAbortScope();
-    const wentDown = new AbortController();
-    this.#context.unitStates.when(
-      unit,
-      isDownWithoutRestart,
-      () => wentDown.abort(new Error('fallen')),
-      listening.signal,
-    );
-
-    try {
-      return !wentDown.signal.aborted && (await work(AbortSignal.any([signal, wentDown.signal])));
-    } catch (error) {
-      signal.throwIfAborted();
-      if (wentDown.signal.aborted) return false;
-      throw error;
+      if (!(await runUnlessDown(this.#context, check.unit, signal, pause))) return;
     }
   }
 
@@ -382,72 +344,90 @@ export class ServiceVerifier {
     this.#context.unitStates.when(check.unit, state => !isUp(state) && !check.wentDown, report, this.#abandoned);
   }
 
-  /** Returns a failure if the unit is down, and systemd confirms that when muster asks again. */
-  async #confirmDown({ unit }: ServiceCheck): Promise<ServiceFailureReason | undefined> {
-    const { unitStates, ports } = this.#context;
-    if (!isDownWithoutRestart(unitStates.get(unit))) return undefined;
-    const details = await ports.systemd.details(unit);
-    return isDownWithoutRestart(details) ? describeServiceExit(details) : undefined;
-  }
-
-  #whenConfirmedDown(check: ServiceCheck, listener: () => void): void {
-    const confirm = async (): Promise<void> => {
-      if (await this.#confirmDown(check)) listener();
-    };
-    this.#context.unitStates.when(
-      check.unit,
-      isDownWithoutRestart,
-      () => void retryUntilAnswered(confirm, this.#abandoned).catch(ignoreSystemdError),
-      this.#abandoned,
-    );
-  }
-
-  /** Waits for `duration`, and then checks each ready service again. Ends early if one goes down. */
+  /** Waits until the required services have stayed up for `duration`, and then checks each ready service again. */
   async #settle(duration: Milliseconds): Promise<void> {
-    const { unitStates, emit, stop, ports } = this.#context;
-    const ready = this.#checks.filter(isReady);
-    emit({ type: 'stack-settling', duration });
-    const exit = Promise.withResolvers<UnitState>();
-    for (const { unit } of ready) unitStates.when(unit, isDownWithoutRestart, exit.resolve, this.#abandoned);
-    if ((await withTimeout(exit.promise, duration, ports.clock, stop.signal)) !== timedOut) return;
+    const { unitStates, stop, ports } = this.#context;
+    if (!(await this.#waitUntilSteady(duration))) return;
 
     const checkAgain = async (check: ServiceCheck): Promise<void> => {
       const readiness = selectReadinessCheck(this.#context, check);
       const giveUpAt = ports.clock.now() + electionGraceMs;
       for (;;) {
-        const { status, reason, reasonCode } = await readiness.check(stop.signal);
+        const { status, reason, reasonCode } = await this.#checkOnce(check);
         if (status === 'met' || isDownWithoutRestart(unitStates.get(check.unit))) return;
         const detail = `it was ready, but no longer ${formatDuration(duration)} later (settle): ${reason}`;
         if (ports.clock.now() >= giveUpAt) return this.#fail(check, { detail, reasonCode }, stop.signal);
         await ports.clock.sleep(readiness.every, stop.signal);
       }
     };
-    await Promise.all(ready.map(checkAgain));
+    await Promise.all(this.#checks.filter(isReady).map(checkAgain));
   }
 
-  /**
-   * Reads corosync's quorum again and reports a change. A node may gain or lose quorum after corosync has passed its
-   * readiness check.
-   */
-  async #reportQuorum(): Promise<void> {
+  /** The time begins anew if a service goes down and becomes ready again. Returns false if the run has failed. */
+  async #waitUntilSteady(duration: Milliseconds): Promise<boolean> {
+    const { ports, stop } = this.#context;
+    for (let losses = 1; ; losses += 1) {
+      const lost = await this.#waitForLoss(duration);
+      if (!lost) return true;
+
+      lost.giveUpAt = ports.clock.now() + lost.readyTimeout;
+      await this.#verifyService(lost);
+      if (isReady(lost) && losses === maxLossesInSettle) {
+        const detail = `it went down again and again, so the services never stayed up for ${formatDuration(duration)} (settle)`;
+        await this.#fail(lost, { detail }, stop.signal);
+      }
+      if (this.#checks.some(failsTheRun)) return false;
+    }
+  }
+
+  /** Returns the first required service that goes down within `duration`. */
+  async #waitForLoss(duration: Milliseconds): Promise<ServiceCheck | undefined> {
     const { unitStates, emit, stop, ports } = this.#context;
-    const corosyncCheck = this.#checks.find(({ unit }) => unit === corosync);
-    if (!corosyncCheck || !isReady(corosyncCheck) || isDownWithoutRestart(unitStates.get(corosync))) return;
-    const readiness = selectReadinessCheck(this.#context, corosyncCheck);
-    // Skip this query if corosync was checked a moment ago, as happens when all services were already running.
-    if (ports.clock.now() - this.#corosyncSeenAt < readiness.every) return;
-    const { status, reason, cluster } = await readiness.check(stop.signal);
-    const hasChanged = this.#reportCluster(cluster);
-    if (hasChanged && status === 'met') emit({ type: 'service-observed', unit: corosync, status, reason });
+    emit({ type: 'stack-settling', duration });
+    using listening = createAbortScope();
+    const { promise, resolve } = Promise.withResolvers<ServiceCheck>();
+    for (const check of this.#checks.filter(({ required }) => required))
+      unitStates.when(
+        check.unit,
+        state => !isUp(state),
+        () => resolve(check),
+        listening.signal,
+      );
+    const lost = await withTimeout(promise, duration, ports.clock, stop.signal);
+    return lost === timedOut ? undefined : lost;
   }
 
-  /** Merges what one check has seen into the view of the cluster. If that changes, reports it and returns true. */
-  #reportCluster(seen: ReadinessResult['cluster']): boolean {
-    const cluster = { ...this.#cluster, ...seen };
-    if (JSON.stringify(cluster) === JSON.stringify(this.#cluster)) return false;
-    this.#cluster = cluster;
-    this.#context.emit({ type: 'cluster-observed', cluster });
-    return true;
+  /** Another service may have taken minutes, in which the node has lost its quorum or has become unclean. */
+  async #renewOldResults(): Promise<void> {
+    const { ports, unitStates } = this.#context;
+    for (const check of this.#checks.filter(({ unit }) => clusterDaemonUnits.includes(unit))) {
+      const isOld = ports.clock.now() - (check.latest?.at ?? 0) > maxResultAgeMs;
+      if (!isOld || !isReady(check) || !isUp(unitStates.get(check.unit))) continue;
+      if ((await this.#checkOnce(check)).status === 'met') continue;
+      check.giveUpAt = Math.max(check.giveUpAt, ports.clock.now() + electionGraceMs);
+      await this.#verifyService(check);
+    }
+  }
+
+  /** A node may gain or lose quorum after corosync has passed its readiness check. */
+  async #reportQuorum(): Promise<void> {
+    const { unitStates, ports } = this.#context;
+    const check = this.#checks.find(({ unit }) => unit === corosync);
+    if (!check?.latest || !isReady(check) || isDownWithoutRestart(unitStates.get(corosync))) return;
+    // Skip this query if corosync was checked a moment ago, as happens when all services were already running.
+    if (ports.clock.now() - check.latest.at < selectReadinessCheck(this.#context, check).every) return;
+    await this.#checkOnce(check);
+  }
+
+  /** Repeats the check of a ready service, and reports what has changed in the cluster. */
+  async #checkOnce(check: ServiceCheck): Promise<ReadinessResult> {
+    const { emit, stop, ports } = this.#context;
+    const answer = await selectReadinessCheck(this.#context, check).check(stop.signal);
+    const { status, reason, cluster } = answer;
+    check.latest = { answer, at: ports.clock.now() };
+    const hasChanged = this.#cluster.report(cluster);
+    if (hasChanged && status === 'met') emit({ type: 'service-observed', unit: check.unit, status, reason });
+    return answer;
   }
 
   async #readLog(unit: string, signal: AbortSignal): Promise<readonly string[]> {
@@ -484,8 +464,4 @@ function describeTimeout(
   const now = isUp(state) || !state ? '' : ` and is ${formatUnitState(state)} now`;
   const detail = `it was not ready within ${formatDuration(service.readyTimeout)}${now}: ${last?.reason ?? 'not checked yet'}`;
   return { detail, reasonCode: last?.reasonCode };
-}
-
-function isNewDc(seen: ReadinessResult['cluster'], known: ObservedClusterState): boolean {
-  return seen?.dc !== undefined && seen.dc !== known.dc;
 }

@@ -109,7 +109,7 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
     kill: (name, death) => manager.known(name).die(death),
     release: name => manager.units.get(name)?.release(),
     tryRestart(name) {
-      if (!manager.known(name).isDown) throw new Error('the virtual systemd cannot restart a running unit');
+      if (!manager.known(name).isDown) manager.restart(manager.known(name) as FullUnit);
     },
     names: { ...systemd.names, makeActivatable: name => void activatable.add(name) },
     loseBus() {
@@ -145,7 +145,17 @@ type FullJob = VirtualJob & { readonly unit: FullUnit; cancelTimeout?: () => voi
 class FullManager extends VirtualJobManager {
   declare readonly units: Map<string, FullUnit>;
   isOf239 = false;
+  readonly #restarts = new Set<VirtualJob>();
   readonly #signalled = new Map<VirtualUnitInstance, string>();
+
+  restart(unit: FullUnit): void {
+    const earlier = new Set(this.queue.values());
+    this.request('stop', unit);
+    for (const job of [...this.queue.values()].filter(queued => !earlier.has(queued))) {
+      this.#restarts.add(job);
+      job.unit.job = { id: job.id, type: 'restart' };
+    }
+  }
 
   /** muster's client learns of such an end only from JobRemoved, and reads the unit a moment later. */
   override changed(unit: VirtualUnitInstance): void {
@@ -172,6 +182,13 @@ class FullManager extends VirtualJobManager {
 
   override finish(job: FullJob, result: string, options?: { isReplaced?: boolean }): void {
     job.cancelTimeout?.();
+    // A restart job keeps its id, and becomes a start job once the unit has stopped.
+    if (this.#restarts.delete(job) && result === 'done' && this.queue.get(job.unit) === job) {
+      this.queue.delete(job.unit);
+      super.enqueue({ id: job.id, type: 'start', unit: job.unit });
+      this.requestAlone('start', job.unit, false);
+      return;
+    }
     super.finish(job, result, options);
   }
 

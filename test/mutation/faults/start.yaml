@@ -410,7 +410,7 @@ src/start/verify/verify-services.ts:
   fall-after-ready-ignored:
     test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: the run ends ready with a daemon that died a second before
-    code: 'const exit = isReady(check) ? await this.#confirmDown(check) : undefined;'
+    code: 'const exit = isReady(check) ? await confirmDown(this.#context, check.unit) : undefined;'
     becomes: const exit = undefined;
   lost-corosync-unheard:
     test: test/start/stop/lone-corosync/lone-corosync.test.ts

@@ -48,18 +48,19 @@ describe('standby: leave', () => {
     ['it hangs', () => 'hangs', /no answer within 10s/],
     ['it is not installed', () => ({ exitCode: undefined, spawnError: 'ENOENT' }), /crm_attribute: ENOENT$/],
     ['it says nothing', () => ({ exitCode: 105 }), /crm_attribute: exit status 105$/],
-    [
-      'pacemaker answers no more',
-      (_, world) => {
-        world.cluster.hangs = true;
-        return {};
-      },
-      /crm_mon did not answer within 10s/,
-    ],
   ])('%s: a finding, and the run ends ready', async (_, answer, says) => {
     const { result, state, codes } = await playWithAttributes({ ...standby, publish: false }, answer);
     expect([result.outcome, codes]).toEqual(['ready', ['standby-kept']]);
     expect(state.findings[0]?.message).toMatch(says);
+  });
+
+  test('a pacemaker that answers no more gets the finding, and is not called ready', async () => {
+    const { result, state } = await playWithAttributes({ ...standby, publish: false }, (_, world) => {
+      world.cluster.hangs = true;
+      return {};
+    });
+    expect(result.outcome).toBe('failed');
+    expect(state.findings[0]?.message).toMatch(/crm_mon did not answer within 10s/);
   });
 
   test('pacemaker stops answering as soon as it is ready: a finding, and the run ends ready', async () => {

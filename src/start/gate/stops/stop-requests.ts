@@ -88,7 +88,7 @@ export class StopRequestWatcher implements Disposable {
     return this.#watchedDaemons;
   }
 
-  /** How often somebody has started a daemon again after stopping it. */
+  /** How often a daemon has started again, other than by its own `Restart=`. */
   get newStarts(): number {
     return this.#stoppedDaemons.newStarts;
   }
@@ -103,14 +103,20 @@ export class StopRequestWatcher implements Disposable {
 
   /** Returns the outcome `held` if a start of a service could undo somebody's stop of the cluster. */
   async checkBeforeStart(): Promise<RunEnding | undefined> {
-    const { config, progress, stop } = this.#context;
-    const stopped = await untilAborted(this.#stoppedDaemons.find(), stop.signal);
-    if (stopped !== undefined) return this.#explainStopOfRunning(stopped);
+    const { config, progress } = this.#context;
+    const stopped = await this.findStopOfRunningDaemon();
+    if (stopped) return stopped;
     // The wait has just looked at the other units, and a boot with nothing to wait for must not pay for that twice.
     const hold = progress.hasRequestedNothing
       ? undefined
       : await this.#findHoldByOtherUnit(listConfiguredDaemons(config));
     return hold ?? this.#checkForHoldUnlessStartedSince();
+  }
+
+  /** Returns the run's result if a daemon that was running has stopped, or has a stop job. */
+  async findStopOfRunningDaemon(): Promise<RunEnding | undefined> {
+    const stopped = await untilAborted(this.#stoppedDaemons.find(), this.#context.stop.signal);
+    return stopped === undefined ? undefined : this.#explainStopOfRunning(stopped);
   }
 
   /** Also finds a stop that systemd has accepted but not reported yet, and a conflict that has come during parking. */

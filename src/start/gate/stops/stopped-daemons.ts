@@ -1,17 +1,17 @@
 /**
- * Detects that somebody stops a daemon that is running, and starts it again. A daemon that is stopped gets a job first,
- * and one that dies gets none.
+ * Detects that somebody stops a daemon that is running, and that a daemon starts anew. A daemon that is stopped gets a
+ * job first, and one that dies gets none.
  */
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isInactiveWithoutJob, isUp, isUpWithoutJob, type UnitState } from '../../../system/systemd/systemd.ts';
+import { isAutoRestartPending, isUp, isUpWithoutJob, type UnitState } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 
 export class StoppedDaemonTracker {
   readonly #context: RunContext;
   /** When each daemon got a job while it ran, if it has not begun to start again. That job may be a restart. */
   readonly #jobSeenAt = new Map<string, Milliseconds>();
-  /** The daemons that somebody has surely stopped, and not started since. */
-  readonly #stopped = new Set<string>();
+  /** The daemons that have gone down, and that their own `Restart=` does not bring back. */
+  readonly #ended = new Set<string>();
   #newStarts = 0;
 
   constructor(context: RunContext, signal: AbortSignal) {
@@ -19,7 +19,7 @@ export class StoppedDaemonTracker {
     for (const unit of listConfiguredDaemons(context.config)) this.#watch(unit, signal);
   }
 
-  /** How often somebody has started a daemon again after stopping it. */
+  /** How often a daemon has started again, other than by its own `Restart=`. */
   get newStarts(): number {
     return this.#newStarts;
   }
@@ -35,14 +35,14 @@ export class StoppedDaemonTracker {
     // Signals omit the type of a job.
     const states = await this.#context.ports.systemd.list([...this.#jobSeenAt.keys()]);
     const stopped = states.filter(isStoppedOrStopping).map(({ name }) => name);
-    for (const unit of stopped) this.#stopped.add(unit);
+    for (const unit of stopped) this.#ended.add(unit);
     return stopped[0];
   }
 
   /** Call this when muster's own stop of the daemon has ended, so that it does not count. */
   forget(unit: string): void {
     this.#jobSeenAt.delete(unit);
-    this.#stopped.delete(unit);
+    this.#ended.delete(unit);
   }
 
   #watch(unit: string, signal: AbortSignal): void {
@@ -60,11 +60,12 @@ export class StoppedDaemonTracker {
   #record(unit: string, before: UnitState | undefined, state: UnitState): void {
     const hasNewJob = state.job !== undefined && state.job.id !== before?.job?.id;
     if (isUp(before) && hasNewJob) this.#jobSeenAt.set(unit, this.#context.ports.clock.now());
-    if (this.#jobSeenAt.has(unit) && isInactiveWithoutJob(state)) this.#stopped.add(unit);
+    if (isUp(before) && !isUp(state)) this.#ended.add(unit);
+    if (isAutoRestartPending(state)) this.#ended.delete(unit);
 
     const hasStarted = state.activeState === 'activating' || isUpWithoutJob(state);
     if (!hasStarted) return;
-    if (this.#stopped.has(unit)) this.#newStarts += 1;
+    if (this.#ended.has(unit)) this.#newStarts += 1;
     this.forget(unit);
   }
 }

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
+import { app, bootWith, isActive, stopAndStartCluster, withSlowWeb } from '../support/verifying.ts';
+
+const twoAttempts = 'stack: { attempts: 2 }\nservices: [corosync, pacemaker, pcsd, app]';
+
+test.each([pcsd, app.name])('a stopped %s stays down at the next attempt of the stack', async unit => {
+  const node = await bootWith(twoAttempts);
+  node.world.cluster.joins = Infinity;
+  node.systemctl(30_000, 'stop', unit);
+  await node.run('up');
+  expect([node.startsOf(pacemaker).length, node.startsOf(unit).length]).toEqual([2, 1]);
+});
+
+test.each([12_000, 60_000])('a service that is stopped at %i ms stays down after a new start at 26 s', async time => {
+  const node = await bootWith(withSlowWeb);
+  node.systemctl(time, 'stop', app.name);
+  stopAndStartCluster(node, 20_000);
+  const { out, err } = await node.run('up');
+  expect([isActive(node, pacemaker), isActive(node, app.name)]).toEqual([true, false]);
+  expect(out + err).toContain('app.service was not started, because somebody has stopped it');
+});
+
+test('a service that has stopped with the cluster starts again, also after an earlier stop and start of its own', async () => {
+  const node = await bootWith(twoAttempts, { enabled: [{ ...app, requires: [pacemaker] }] });
+  node.world.cluster.joins = Infinity;
+  node.systemctl(30_000, 'stop', app.name);
+  node.systemctl(40_000, 'start', app.name);
+  await node.run('up');
+  expect([node.startsOf(pacemaker).length, isActive(node, app.name)]).toEqual([2, true]);
+});

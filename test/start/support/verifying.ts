@@ -1,0 +1,34 @@
+/** A boot whose daemons are active at once, and whose verification takes minutes. */
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { Milliseconds } from '../../../src/lib/duration.ts';
+import { boot, type Boot, type BootOptions } from '../gate/support/boot.ts';
+
+export const app = { name: 'app.service', type: 'simple', after: [pacemaker] } as const;
+const web = { ...app, name: 'web.service' } as const;
+
+/** This service becomes ready after 100 s. */
+export const slowWeb = '{ unit: web, ready: { path: /srv/web } }';
+export const withSlowWeb = `services: [corosync, pacemaker, pcsd, app, ${slowWeb}]`;
+
+export async function bootWith(yaml: string, options: BootOptions = {}): Promise<Boot> {
+  const listed = [app, web].filter(({ name }) => yaml.includes(name.replace('.service', '')));
+  const node = await boot({
+    file: `version: 1\n${yaml}\n`,
+    enabled: listed,
+    gated: listed.map(({ name }) => name),
+    daemons: { pacemaker: { restartAfter: 1000, stopTakes: 1000, successStatus: 100 } },
+    ...options,
+  });
+  node.at(100_000, () => node.world.host.files.put('/srv/web'));
+  return node;
+}
+
+/** Does what `pcs cluster stop` and `pcs cluster start` do. */
+export function stopAndStartCluster(node: Boot, time: Milliseconds): void {
+  node.systemctl(time, 'stop', pacemaker);
+  node.systemctl(time + 2000, 'stop', corosync);
+  node.systemctl(time + 5000, 'start', corosync);
+  node.systemctl(time + 6000, 'start', pacemaker);
+}
+
+export const isActive = (node: Boot, unit: string): boolean => node.world.systemd.activeUnits([unit]).length > 0;

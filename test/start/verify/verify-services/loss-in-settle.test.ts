@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { reportOf } from '../../gate/support/boot.ts';
+import { app, bootWith } from '../../support/verifying.ts';
+
+const settleMs = 300_000;
+const settles = 'stack: { settle: 5min }';
+
+test.each([15_000, 290_000])('settle begins anew after a crash at %i ms that Restart= repairs', async time => {
+  const node = await bootWith(settles);
+  node.at(time, () => node.world.systemd.kill(pacemaker, { signal: 11 }));
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.world.host.clock.now()).toBeGreaterThan(time + settleMs);
+});
+
+test('the third crash fails the run', async () => {
+  const node = await bootWith(settles);
+  for (const time of [15_000, 45_000, 75_000]) node.at(time, () => node.world.systemd.kill(pacemaker, { signal: 11 }));
+  expect((await node.run('up')).code).toBe(1);
+  expect(await reportOf(node)).toContain('pacemaker.service does not work, because it went down again and again');
+});
+
+test('the stop of an optional service does not cut settle short', async () => {
+  const node = await bootWith(`${settles}\nservices: [corosync, pacemaker, { unit: app, required: false }]`);
+  node.systemctl(15_000, 'stop', app.name);
+  await node.run('up');
+  expect(JSON.parse(await reportOf(node))).toMatchObject({ outcome: 'degraded' });
+  expect(node.world.host.clock.now()).toBeGreaterThan(settleMs);
+});
+
+test('standby: clear keeps a standby that somebody sets before a restart of pacemaker', async () => {
+  const node = await bootWith('stack: { standby: clear, settle: 2min }');
+  const deletions: string[] = [];
+  node.world.takesAttributes = argv => {
+    if (argv.includes('--delete')) deletions.push(argv.join(' '));
+    return Promise.resolve({
+      exitCode: 0,
+      signal: undefined,
+      timedOut: false,
+      spawnError: undefined,
+      stdout: '',
+      stderr: '',
+    });
+  };
+  node.at(30_000, () => void (node.world.cluster.standby = true));
+  node.at(60_000, () => node.world.systemd.tryRestart(pacemaker));
+  await node.run('up');
+  expect(deletions.filter(command => command.includes('standby'))).toEqual([]);
+});
