@@ -51,6 +51,8 @@ export interface StatusView {
   readonly crashes?: { readonly count: number; readonly most: number | undefined };
   /** True if the cluster is down here because somebody has stopped or disabled it. */
   readonly isStoppedOnPurpose?: boolean;
+  /** True if the cluster has run since the last run, and somebody has stopped it again. */
+  readonly isRunOutdated?: boolean;
   /** The cause and the remedy, if a service has failed since a run that went well. */
   readonly laterFailure?: { readonly reason: string; readonly remedy: string } | undefined;
   /** Whether the node would start after a reboot. muster predicts that only while the cluster runs on this node. */

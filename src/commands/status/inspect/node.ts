@@ -26,7 +26,7 @@ import type { StatusCheckContext } from './context.ts';
 import { inspectDaemons, readFallbackStartWarning, type DaemonsStatus } from './daemons.ts';
 import { inspectOtherFailedUnits } from './failed-units.ts';
 import { diagnoseFailureAfterRun, recheckLastRunProblems } from './recheck.ts';
-import { isClusterStoppedOnPurpose } from './stopped-on-purpose.ts';
+import { hasClusterStartedSinceRun, isClusterStoppedOnPurpose } from './stopped-on-purpose.ts';
 import { describeUnitsLeftDown, inspectWaitingUnits, noWaitingUnits } from './waiting-units.ts';
 
 /** How long `muster status` waits for a daemon's answer. A busy daemon must not count as one that hangs. */
@@ -128,7 +128,8 @@ async function withEvidence(view: StatusView, inspection: StatusCheckContext): P
     ),
     isClusterStoppedOnPurpose(view, inspection.ports),
   ]);
-  return { ...view, ...evidence, isStoppedOnPurpose: isStopped };
+  const isRunOutdated = isStopped && (await hasClusterStartedSinceRun(view, inspection.ports));
+  return { ...view, ...evidence, isStoppedOnPurpose: isStopped, isRunOutdated };
 }
 
 function noteUnchecked({ unchecked = [] }: StatusView, subject: string, error: unknown): Pick<StatusView, 'unchecked'> {

@@ -26,6 +26,14 @@ export async function isClusterStoppedOnPurpose(
   return !(await hasLostDependency(units, ports)) && !(await hasGuardSeenCrash(ports));
 }
 
+export async function hasClusterStartedSinceRun(
+  { daemons, writtenAtMs = Infinity }: Facts,
+  { systemd }: Pick<Ports, 'systemd'>,
+): Promise<boolean> {
+  const last = findLastClusterDaemon(daemons.map(({ unit }) => unit));
+  return last !== undefined && (await systemd.unit(last)).activeEnterAt > writtenAtMs;
+}
+
 /** systemd counts pacemaker's exit status 100, as after a fencing, as a success. */
 function hasEndedBadly({ activeState, service }: UnitDetails): boolean {
   return (

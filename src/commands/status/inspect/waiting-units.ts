@@ -97,6 +97,8 @@ async function mayHaveComeUp(facts: UnitFacts, systemd: Systemd): Promise<boolea
   if (facts.activeEnterAt === 0 && facts.triggeredBy.length === 0) return false;
   if (facts.activeExitAt - facts.activeEnterAt >= minUptimeMs) return true;
   const daemons = await Promise.all(clusterDaemonUnits.map(daemon => systemd.unit(daemon)));
+  // A later start of the cluster has overwritten the time of the first.
+  if (daemons.some(({ activeExitAt }) => activeExitAt > facts.inactiveExitAt)) return true;
   return daemons.every(({ activeEnterAt }) => facts.inactiveExitAt > activeEnterAt + firstStartWindowMs);
 }
 

@@ -212,10 +212,11 @@ function updateAfterBadRun(view: StatusView, report: Report, head: StatusHeadlin
   const isProved = daemons.every(daemon => isKnownToWork(daemon, report) || finished.includes(daemon.unit));
   if (isProved && daemons.length > finished.length) return working;
 
+  const bad = listNonWorkingDaemons(view);
+  if (view.isRunOutdated) return describeBrokenDaemons(view, bad);
   if (report.outcome === 'interrupted') return head;
   if (rechecks.length === 0) return updateByFailedService(view, report, head);
 
-  const bad = listNonWorkingDaemons(view);
   const then = bootUnit?.isStarting ? keepsTrying : 'muster up';
   const facts = dropEmpty(...rechecks.map(({ fact }) => fact));
   const unresolved = rechecks.filter(({ isResolved }) => !isResolved);

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { isClusterStoppedOnPurpose } from '../../../../src/commands/status/inspect/stopped-on-purpose.ts';
 import type { StatusView } from '../../../../src/commands/status/view.ts';
+import { musterServiceUnit } from '../../../../src/system/muster-units.ts';
 import type { UnitDetails } from '../../../../src/system/systemd/systemd.ts';
+import { lateBy } from '../../../start/gate/support/boot.ts';
 import { plainService } from '../../../support/unit-details.ts';
 import { node } from '../../support/node.ts';
 import { daemon, notRunning, workingNode } from '../support/view.ts';
@@ -26,4 +29,19 @@ test.each<[string, boolean, Partial<StatusView>, Partial<UnitDetails>]>([
   expect(await world.host.clock.run(isClusterStoppedOnPurpose(facts, { systemd, files: system.host.files }))).toBe(
     expected,
   );
+});
+
+test('the outcome of a held boot is no headline once the cluster has run and is stopped again', async () => {
+  const machine = await lateBy(300_000);
+  machine.systemctl(200_000, 'stop', pacemaker, corosync);
+  await machine.run('up');
+  machine.world.systemd.administrator.stop(musterServiceUnit);
+  machine.trigger = 'manual';
+  await machine.pass(60_000);
+  expect((await machine.run('status')).out).toMatch(/^HELD on n1/);
+
+  machine.systemctl(400_000, 'start', pacemaker);
+  machine.systemctl(500_000, 'stop', pacemaker, corosync);
+  await machine.pass(300_000);
+  expect((await machine.run('status')).out).toMatch(/^DOWN on n1/);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { afterBoot, failsAtFirst, follows, lateBy, needs, type Boot } from '../../../start/gate/support/boot.ts';
 
@@ -67,6 +68,17 @@ describe('once the cluster runs', () => {
     ['a failed unit of a boot without a wait', { ...follows, ...failsAtFirst }, 0],
   ])('%s is no warning', async (_, unit, dataAt) => {
     expect(await check(await startedWith(unit, dataAt))).not.toContain('did not come up');
+  });
+
+  test('a job of a timer that fails weeks later is no warning after a new start of the cluster', async () => {
+    const starts = [{}, { takes: 10, ends: { exitStatus: 1 } }];
+    const node = await startedWith({ ...follows, type: 'oneshot', triggeredBy: ['follows.timer'], starts });
+    const later = 21 * 86_400_000;
+    node.systemctl(later, 'start', follows.name);
+    node.systemctl(later + 10_000, 'stop', corosync);
+    node.systemctl(later + 20_000, 'start', pacemaker);
+    await node.pass(later + 60_000);
+    expect(await check(node)).not.toContain('did not come up');
   });
 
   test('a unit that fails much later is no warning, even if its next start fails at once', async () => {
