@@ -19,7 +19,13 @@ import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import { classifyUnitsParkedByScript } from './parking/script-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
+import {
+  getServiceId,
+  listServicesById,
+  listServicesWithOwnWait,
+  readAwaitedUnitIds,
+  releaseServicesNotInFile,
+} from './unit-ids.ts';
 
 export class JobsBehindGate {
   readonly #context: RunContext;
@@ -96,8 +102,9 @@ export class JobsBehindGate {
     const adopt = async (): Promise<void> => {
       await this.#waitingUnits.load();
       if (this.#waitingUnits.all.length === 0) return;
-      const hasChanged = await classifyUnitsParkedByScript(this.#context, graph => this.#readQueued(graph));
-      if (hasChanged) await this.#waitingUnits.load();
+      const hasReleased = await releaseServicesNotInFile(this.#context);
+      const hasClassified = await classifyUnitsParkedByScript(this.#context, graph => this.#readQueued(graph));
+      if (hasReleased || hasClassified) await this.#waitingUnits.load();
     };
     await retryUntilAnswered(adopt, AbortSignal.any([stop.signal, finished]));
   }

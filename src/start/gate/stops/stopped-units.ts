@@ -282,12 +282,13 @@ async function isSecondStopQueued(unit: string, systemd: Systemd): Promise<boole
 }
 
 /**
- * A stop of the cluster may end muster-unpark.service after it has listed units as queued, but before its request.
- * Returns them as parked, or their own stop would later be taken for that of the cluster.
+ * A unit may be listed as queued although it has no job: a failed daemon has taken that job, or a stop has ended
+ * muster-unpark.service. Returns such units as parked, or their own stop would later be taken for that of the cluster.
  */
 export async function parkUnrequestedUnits(listed: readonly ParkedUnit[], systemd: Systemd): Promise<ParkedUnit[]> {
   const entries: ParkedUnit[] = [];
-  for (const entry of listed.filter(({ role, isWatched, wasQueued }) => role === 'needs' && isWatched && wasQueued)) {
+  const queued = listed.filter(({ isWatched, wasQueued }) => isWatched && wasQueued);
+  for (const entry of queued.filter(({ role }) => role === 'needs' || role === 'own')) {
     const [unpark, state, marker] = await systemd.list([unparkUnit, entry.unit, stopMarkerName(entry.unit)]);
     if (unpark?.job || state?.job || !isUpWithoutJob(marker)) continue;
     const { conditionAt } = await systemd.unit(entry.unit);

@@ -44,3 +44,14 @@ test('nor does one that a stop has reached', async () => {
   const { world } = await bootWith();
   expect(await parkUnrequestedUnits([entry], world.systemd)).toEqual([]);
 });
+
+test('a service of the file counts as parked once a failed corosync has taken its job', async () => {
+  const node = await boot({
+    file: 'version: 1\nservices: [corosync, pacemaker, needs]',
+    enabled: [needs],
+    gated: [needs.name],
+    daemons: { corosync: { starts: [{ takes: 100, ends: { exitStatus: 8 } }] } },
+  });
+  await node.run('up');
+  expect(await node.parked()).toContain(`${needs.name} own`);
+});
