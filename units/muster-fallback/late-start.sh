@@ -147,7 +147,7 @@ catch_up() {
   remove_marks
   allow_stop_when_unneeded
   # A later restart of the cluster runs the oneshots, as on any node. But the watcher may still have units to request.
-  [ ! -e "$folder/unpark" ] || mv -f "$folder/once" "$folder/once.$boot" 2>/dev/null
+  [ ! -e "$folder/unpark" ] || set_oneshots_aside
   rm -f "$folder/once"
   if [ -e "$folder/muster-fallback" ]; then remove_handed_back; fi
 }

@@ -9,7 +9,24 @@ once() {
     rm -f "$folder/once"
     return 0
   fi
-  if find_parked_list; then mark_finished; fi
+  find_parked_list || return 0
+  if is_new_start_by_hand; then set_oneshots_aside; else mark_finished; fi
+}
+
+# Once a daemon has had the start of the boot, somebody may have repaired what a oneshot prepares for it. A run decides
+# that itself, because it may only be retrying.
+is_new_start_by_hand() {
+  ! is_run_in_progress && ! is_active muster-fallback.service || return 1
+  for down_daemon in $(those_not_active "$(listed_daemons)"); do
+    if is_in_this_boot "$(property "$down_daemon" InactiveExitTimestampMonotonic)"; then return 0; fi
+  done
+  return 1
+}
+
+# A start of the cluster then runs the oneshots, as on any node. A request for the parked units brings the list back.
+set_oneshots_aside() {
+  mv -f "$folder/once" "$folder/once.$boot" 2>/dev/null
+  return 0
 }
 
 mark_finished() {

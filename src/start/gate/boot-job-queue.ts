@@ -23,13 +23,14 @@ import { GateMonitor, type OpenedFor } from './gate-monitor.ts';
 import { JobsBehindGate } from './gated-jobs.ts';
 import { isStartedByMusterAtBoot } from './queued-units.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
+import { setOneshotsAside } from './parking/finished-oneshots.ts';
 import { cancelGateJob } from './parking/park-jobs.ts';
 import { readParkedUnits } from './parking/parked-list.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
 import { isTrigger } from './parking/triggers.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { resumeFallback } from './stops/last-start.ts';
+import { followsEarlierStartOfDaemon, resumeFallback } from './stops/last-start.ts';
 import { unwatchTransientUnits } from './stops/transient-units.ts';
 import { getServiceId, listDispensableServices, recordServicesWithOwnWait } from './unit-ids.ts';
 
@@ -261,7 +262,7 @@ export class BootJobQueue {
 
     const daemons = states.filter(({ name }) => clusterDaemonUnits.includes(name));
     const areDaemonsQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
-    if (!areDaemonsQueued) await this.#monitor.prepareLateStart();
+    if (!areDaemonsQueued) await this.#prepareRequestOfDaemons();
     stop.signal.throwIfAborted();
     if (this.#monitor.isGateEnding) {
       await this.#monitor.waitWhileGateIsEnding();
@@ -276,5 +277,15 @@ export class BootJobQueue {
       this.#monitor.runInBackground(this.#monitor.serialize(() => this.#waitingUnits.recordStops({ isOpening: true })));
     }
     if (areDaemonsQueued) this.#jobs.follow(states);
+  }
+
+  /** Once a daemon has had the start of the boot, somebody may have repaired what a oneshot prepares for it. */
+  async #prepareRequestOfDaemons(): Promise<void> {
+    await this.#monitor.prepareLateStart();
+    if (this.#waitingUnits.all.length === 0) return;
+    if (!(await followsEarlierStartOfDaemon(this.#context, this.bootWait.firstInvocationAt))) return;
+    await setOneshotsAside(this.#context.ports);
+    // A retry has to skip the oneshots again.
+    this.#monitor.expireLateStart();
   }
 }

@@ -8,7 +8,9 @@ import { createWorld } from '../support/world.ts';
 
 async function withRunningPacemaker(file: Partial<VirtualUnit> = {}) {
   const daemons = { pacemaker: file };
-  const world = createWorld({ needs: {}, daemons, units: [], cluster: {}, cmdline: 'quiet' });
+  // systemd would forget the exit status of a unit that nothing refers to.
+  const units = [{ name: 'multi-user.target', initially: 'active', wants: [pacemaker] }] as const;
+  const world = createWorld({ needs: {}, daemons, units, cluster: {}, cmdline: 'quiet' });
   const context: RunContext = contextOf({ clock: world.ports.clock, systemd: world.ports.systemd });
   world.systemd.administrator.start(pacemaker);
   const following = context.unitStates.follow([pacemaker]);

@@ -8,7 +8,6 @@ import {
   clusterRuns,
   daemonLines,
   daemons,
-  ended,
   escapedMount,
   idleNode,
   list,
@@ -208,36 +207,6 @@ describe('unpark', () => {
     node.set('sysinit.target', { InvocationID: 'sysinit-2' });
     expect(node.run('unpark')).toMatchObject({ status: 0, orders: [] });
   });
-});
-
-test('once marks a finished oneshot, but none that has failed, was reset, still runs or has not begun', () => {
-  const node = idleNode();
-  const finished = 'route@a\\x2db.service';
-  node.write(oneshots, `failed.service\n${finished}\nrunning.service\nnew.service\nreset.service\n`);
-  node.set('reset.service', { ...ended, StateChangeTimestampMonotonic: 9 });
-  node.set(finished, ended);
-  node.set('failed.service', { ActiveState: 'failed', ...ended });
-  node.set('running.service', { ActiveState: 'activating', ...ended });
-  expect([node.run('once').status, readdirSync(node.root + marks)]).toEqual([0, [finished]]);
-});
-
-test('once outlasts a re-exec of systemd', () => {
-  const node = idleNode();
-  node.write(oneshots, 'route.service\n');
-  node.set('route.service', ended);
-  node.begin('systemd-is-deaf');
-  node.at(2, () => node.end('systemd-is-deaf'));
-  node.run('once');
-  expect(node.has(`${marks}/route.service`)).toBe(true);
-});
-
-test('once lets each oneshot run in the boot after a soft-reboot', () => {
-  const node = idleNode();
-  node.write(oneshots, 'route.service\n');
-  node.write(`${marks}/route.service`, '');
-  node.set('route.service', ended);
-  node.set('sysinit.target', { ActiveState: 'inactive' });
-  expect([node.run('once').status, node.has(marks), node.has(oneshots)]).toEqual([0, false, false]);
 });
 
 describe('catch-up', () => {

@@ -60,6 +60,18 @@ export async function runWithFinishedOneshotsSkipped<Result>(
   }
 }
 
+/**
+ * Lets the next request for the cluster run the oneshots, as on any node. The script brings the list back for its own
+ * requests.
+ */
+export async function setOneshotsAside(ports: OneshotPorts): Promise<void> {
+  const { files } = ports;
+  const list = await files.read(listPath).catch(logError);
+  if (list === undefined) return;
+  await files.write(await resolvePerBootPath('once', ports), list).catch(logError);
+  await files.remove(listPath).catch(logError);
+}
+
 /** True if systemd has skipped the last start of the unit for its flag. */
 export function wasSkippedAsFinished({ conditions }: UnitFacts): boolean {
   return conditions.some(
