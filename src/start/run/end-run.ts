@@ -9,7 +9,7 @@ import { findRemedyForUnmeetablePrerequisite, type ServiceSkipCause } from '../e
 import { readParkedDaemons } from '../gate/parking/parked-list.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { clearGuardWaitingRecord, ensureRejoinGuardIsRunning } from '../rejoin/rejoin-guard.ts';
-import { startClusterIndependentServices } from '../services/start-in-order.ts';
+import { startClusterIndependentServices } from '../services/independent-services.ts';
 import { stopLoneCorosync } from '../stop/lone-corosync.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { reportCrashesAndFailedUnits } from './diagnostics.ts';

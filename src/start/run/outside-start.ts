@@ -5,7 +5,8 @@ import { formatLabelledList, joinClauses, joinNames, maxListedNames } from '../.
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { emitWarning, isBootRun, type ClusterStackState, type RunContext } from '../context/run-context.ts';
 import type { OutsideStartTime } from '../events/run-event.ts';
-import { listSkippedPrerequisites, startAndVerify } from '../services/start-in-order.ts';
+import { startAndVerify } from '../services/start-in-order.ts';
+import { listSkippedPrerequisites } from '../services/start-results.ts';
 import { listAwaitedBy } from '../wait/awaited-prerequisites.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { PrerequisiteWatchlist } from '../wait/watchlist.ts';

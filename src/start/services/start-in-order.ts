@@ -1,47 +1,28 @@
-/** Starts the services of the file one after the other, and decides the outcome from their results. */
+/** Starts the services of the file one after the other, and verifies them. */
 import {
   clusterDaemonUnits,
   corosync,
   getResourceManagerUnit,
   listServicesAfterDaemons,
   pacemaker,
-  pacemakerRemote,
-  qdevice,
 } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
-import type { Milliseconds } from '../../lib/duration.ts';
-import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
-import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
-import { findUnmetRequiredPrerequisites } from '../context/probes.ts';
-import {
-  configOmitsGatedDaemons,
-  getClusterStackState,
-  isBootRun,
-  listServiceUnits,
-  type RunContext,
-} from '../context/run-context.ts';
-import {
-  createUnitFailureEnding,
-  isRetriedAtBoot,
-  isSuccessfulEnding,
-  restartClusterCommand,
-  suggestCheckCommand,
-  type FailedService,
-  type RunEnding,
-} from '../run/ending.ts';
-import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
+import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { isRetriedAtBoot, isSuccessfulEnding, type RunEnding } from '../run/ending.ts';
+import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { hasEndedForGood } from '../verify/unit-down.ts';
-import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
+import { ServiceVerifier } from '../verify/verify-services.ts';
 import { mustWaitBefore } from '../wait/awaited-prerequisites.ts';
 import { waitBeforeService } from '../wait/service-wait.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { waitForDaemonsToReturn } from './auto-restart.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
-import { failedEarlier, findReasonNotToStart, type ReasonNotToStart } from './service-history.ts';
-import { ServiceStarter, type ServiceStartResult } from './start-service.ts';
+import { findReasonNotToStart } from './service-history.ts';
+import { StartResults } from './start-results.ts';
+import { ServiceStarter } from './start-service.ts';
 import { createEndingIfUnitNotLoaded } from './unusable-service.ts';
 
 /** Without a limit, a corosync that keeps crashing and coming back could keep the run from ending. */
@@ -220,185 +201,6 @@ async function startWaitingUnits(
   return failure;
 }
 
-/** Collects the results of the starts, and decides which of them end the run. */
-class StartResults {
-  /** The active services whose verification has not begun. */
-  readonly unverified: ServiceStarter[] = [];
-  readonly #context: RunContext;
-  readonly #waiter: PrerequisiteWaiter;
-  readonly #isStartedElsewhere: boolean;
-  /** The optional services that did not start. */
-  readonly #failedOptional: FailedService[] = [];
-  /** The failure of the first required service that has not kept the others from starting. */
-  #deferredFailure: RunEnding | undefined;
-
-  constructor(context: RunContext, waiter: PrerequisiteWaiter) {
-    this.#context = context;
-    this.#waiter = waiter;
-    this.#isStartedElsewhere = waiter.queue.bootWait.isRequested || getClusterStackState(context) !== 'down';
-  }
-
-  get hasFailures(): boolean {
-    return this.#deferredFailure !== undefined || this.#failedOptional.length > 0;
-  }
-
-  /**
-   * Records how one service's start went. Returns the run's result if no later service may start. `notLoaded` is set if
-   * the unit is masked or missing.
-   */
-  add(start: ServiceStarter, result: ServiceStartResult, notLoaded: RunEnding | undefined): RunEnding | undefined {
-    const { service } = start;
-    switch (result.is) {
-      case 'active':
-        this.#waiter.dropUnneededWatches(service);
-        this.unverified.push(start);
-        return undefined;
-      case 'finished':
-        this.#addFinished(service, 'finished');
-        return undefined;
-      case 'failed':
-        return this.#addFailure(service, result.failure, notLoaded);
-    }
-  }
-
-  /** Like `add`, for a service that gets no start. */
-  addUnstarted(service: Service, reason: ReasonNotToStart): RunEnding | undefined {
-    const { unit } = service;
-    this.#context.progress.handled.add(unit);
-    if (reason.is === 'finished') {
-      this.#addFinished(service, 'finished earlier in this boot');
-      return undefined;
-    }
-
-    const { detail } = reason;
-    this.#context.emit({ type: 'service-failed', unit, detail, log: [] });
-    const ending = createUnitFailureEnding(unit, `${unit} was not started, because ${detail}`);
-    return this.#addFailure(service, { unit, detail, ending }, undefined);
-  }
-
-  defer(failure: RunEnding): void {
-    this.#deferredFailure ??= { ...failure, isDeferred: true };
-  }
-
-  #addFinished(service: Service, detail: string): void {
-    const { config, progress } = this.#context;
-    progress.finished.add(service.unit);
-    // Another attempt of the stack has to run the services before the daemons again.
-    const isAfterDaemons = listServicesAfterDaemons(config.services).includes(service);
-    progress.earlierRuns.record(isAfterDaemons ? 'finished' : 'ran', service.unit);
-    this.#waiter.dropUnneededWatches(service);
-    this.#context.emit({ type: 'service-ready', unit: service.unit, detail });
-  }
-
-  #addFailure(service: Service, failure: FailedService, notLoaded: RunEnding | undefined): RunEnding | undefined {
-    if (!service.required) {
-      this.#failedOptional.push(failure);
-      return undefined;
-    }
-
-    // Without a stop marker, a request for the next service could overrule the stop that has cancelled this one.
-    const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
-    if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit)) return failure.ending;
-    const isNotLoaded = notLoaded !== undefined;
-    const isSpared = sparesNextServices(this.#context, service, failure, isNotLoaded);
-    if (!isSpared && !this.#isOverruled(failure, isNotLoaded)) return failure.ending;
-    this.defer(notLoaded ?? failure.ending);
-    return undefined;
-  }
-
-  /** True if somebody else brings the cluster up in spite of this service. Only this run can start the later ones. */
-  #isOverruled({ unit, ending }: FailedService, isNotLoaded: boolean): boolean {
-    if (!this.#isStartedElsewhere || !isBootRun(this.#context) || clusterDaemonUnits.includes(unit)) return false;
-    if (isNotLoaded) return true;
-    return ending.outcome === 'failed' && getClusterStackState(this.#context) === 'starting';
-  }
-
-  /** Returns the run's result, based on which services have started and which have passed their readiness checks. */
-  ending(startFailure: RunEnding | undefined, { failed, obstacles }: ServiceVerificationResult): RunEnding {
-    const context = this.#context;
-    const required = context.config.services.filter(service => service.required).map(({ unit }) => unit);
-
-    // If one service has failed its readiness check and another did not start, report the first. It may be the reason
-    // why the later one did not start. But a boot has to go on waiting for a service that is only late.
-    const retriesAtBoot =
-      startFailure !== undefined && isRetriedAtBoot(startFailure) && isBootWithRunningDaemons(context);
-    const later = listServicesAfterDaemons(context.config.services).map(({ unit }) => unit);
-    const isDecisive = ({ unit }: FailedService): boolean =>
-      required.includes(unit) && !(retriesAtBoot && later.includes(unit));
-    const failure = failed.find(isDecisive)?.ending ?? startFailure ?? this.#deferredFailure;
-    if (failure) return adaptAdviceToRunningCluster(context, { retriesAtBoot, ...failure });
-    return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
-  }
-}
-
-/** True for a failure of a required service that fails the run, but is no reason to leave the next services down. */
-function sparesNextServices(
-  context: RunContext,
-  service: Service,
-  { satisfiesSystemd, ending }: FailedService,
-  isNotLoaded: boolean,
-): boolean {
-  if (clusterDaemonUnits.includes(service.unit)) return false;
-  const isAfterDaemons = listServicesAfterDaemons(context.config.services).includes(service);
-  if (satisfiesSystemd === true || (isAfterDaemons && (isNotLoaded || service.evenIfHeld))) return true;
-  // The next run continues a start that is only late.
-  if (ending.outcome !== 'failed') return false;
-  return service.evenIfHeld || isBootWithRunningDaemons(context);
-}
-
-/**
- * Starts and checks the services that must run even if the cluster does not. One is pcsd, through which an
- * administrator manages the node.
- */
-export async function startClusterIndependentServices(context: RunContext, firstRunAt: Milliseconds): Promise<void> {
-  const { config, progress, emit, probes, stop } = context;
-  if (context.dryRun) return;
-
-  using verifying = createAbortScope(context.finished);
-  const verification = new ServiceVerifier(context, verifying.signal);
-  for (const service of config.services) {
-    const { unit, evenIfHeld, requires } = service;
-    if (!evenIfHeld || progress.handled.has(unit)) continue;
-
-    // A typed run asks only about a service that has been up, so that a lost bus does not end it before the attempt.
-    const hasHistory = isBootRun(context) || isUp(progress.unitFacts.get(unit));
-    if (hasHistory && (await reportIfSettled(context, service, firstRunAt))) continue;
-
-    const names = requires.filter(name => !progress.skippedPrerequisites.has(name));
-    const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));
-    const unmet = await findUnmetRequiredPrerequisites(needed, config, probes, stop.signal);
-    const detail = formatLabelledList('not started without what it requires:', unmet);
-    if (detail) {
-      progress.handled.add(unit);
-      emit({ type: 'service-skipped', unit, cause: 'requires', detail });
-      continue;
-    }
-
-    const start = new ServiceStarter(context, service);
-    const result = await start.run();
-    if (result.is === 'active') verification.begin(service, undefined, start);
-    if (result.is !== 'finished') continue;
-    progress.earlierRuns.record('finished', unit);
-    emit({ type: 'service-ready', unit, detail: 'finished' });
-  }
-  await verification.finish(0);
-}
-
-/** Returns true if a service has finished, has failed or has been stopped, so that it gets no start before its turn. */
-async function reportIfSettled(context: RunContext, service: Service, firstRunAt: Milliseconds): Promise<boolean> {
-  const { progress, unitStates, emit } = context;
-  const { unit } = service;
-  const hasFailed = progress.earlierRuns.have('failed-early', unit) && isDownWithoutRestart(unitStates.get(unit));
-  // A daemon such as pcsd may work later, and another start of it repeats no job.
-  const isFailedJob = hasFailed && (await context.ports.systemd.settings(unit))?.type === 'oneshot';
-  const reason = isFailedJob ? failedEarlier : await findReasonNotToStart(context, service, firstRunAt);
-  if (reason === undefined) return false;
-  progress.handled.add(unit);
-  if (reason.is === 'finished') emit({ type: 'service-ready', unit, detail: 'finished earlier in this boot' });
-  else emit({ type: 'service-failed', unit, detail: reason.detail, log: [] });
-  return true;
-}
-
 /**
  * True if corosync is up but pacemaker never started. corosync is stopped next, so verifying it is pointless. If
  * corosync itself went down, that is the failure to report.
@@ -409,62 +211,4 @@ function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): bool
     !progress.started.has(pacemaker) &&
     !isUp(unitStates.get(pacemaker));
   return isMissing && isUp(unitStates.get(corosync));
-}
-
-const qdeviceAdvice =
-  'see why the quorum device does not vote for this node: corosync-qdevice-tool -s; journalctl -b -u corosync-qdevice; on its server: corosync-qnetd-tool -l';
-
-/**
- * Returns the result (`ready` or `degraded`) of a run whose required services all work. `failedOptional` lists the optional
- * services that do not work.
- */
-function describeSuccess(
-  context: RunContext,
-  { missing }: PrerequisiteWaiter,
-  failedOptional: readonly FailedService[],
-): RunEnding {
-  const { progress, config, unitStates } = context;
-  const works = (unit: string) => isUp(unitStates.get(unit)) && !failedOptional.some(other => other.unit === unit);
-  const working = listServiceUnits(config).filter(works);
-  const names = working.join(', ');
-  const started = `${names} ${working.length === 1 ? 'is up and works' : 'are up and work'}`;
-  const up = progress.started.size > 0 ? started : `everything was already running and works: ${names}`;
-
-  const skipped = listSkippedPrerequisites(context);
-  const unmet = [...missing].filter(name => !progress.skippedPrerequisites.has(name));
-  const failureNotes = failedOptional.map(
-    ({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`,
-  );
-  const shortcomings = joinClauses(
-    formatLabelledList('skipped on request:', skipped),
-    formatLabelledList('missing but optional:', unmet),
-    ...failureNotes,
-  );
-
-  const remedies = failedOptional.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
-  const advice = joinClauses(suggestCheckCommand([...skipped, ...unmet]), ...remedies);
-  return { outcome: shortcomings ? 'degraded' : 'ready', reason: joinClauses(up, shortcomings), advice };
-}
-
-/** Returns the names of the skipped prerequisites, in the order of muster.yaml. */
-export function listSkippedPrerequisites({ config, progress }: RunContext): string[] {
-  return config.prerequisites.map(({ name }) => name).filter(name => progress.skippedPrerequisites.has(name));
-}
-
-/**
- * Adjusts the advice for a failure while pacemaker runs. If a later service failed, it says that the cluster works. If
- * an earlier one failed, it says to stop pacemaker first.
- */
-function adaptAdviceToRunningCluster({ config, unitStates, progress }: RunContext, ending: RunEnding): RunEnding {
-  const manager = getResourceManagerUnit(config);
-  const culpritAt = listServiceUnits(config).indexOf(ending.culprit ?? '');
-  const managerAt = listServiceUnits(config).indexOf(manager);
-  if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
-  const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
-  const sparesCluster = culpritAt > managerAt || ending.isDeferred === true;
-  if (sparesCluster && progress.ready.has(manager)) return { ...ending, clusterNote };
-  // Do not advise stopping the cluster for a service that is only late, because it may still start.
-  return culpritAt < managerAt && ending.outcome !== 'late'
-    ? { ...ending, rerunCommand: restartClusterCommand }
-    : ending;
 }

@@ -12,7 +12,7 @@ import type { RunDiagnostics } from '../run/diagnostics.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { classifyOutsideStartTime } from '../run/outside-start.ts';
 import { reviewMissingServices } from '../services/unusable-service.ts';
-import { listSkippedPrerequisites } from '../services/start-in-order.ts';
+import { listSkippedPrerequisites } from '../services/start-results.ts';
 import { mustWaitBefore } from './awaited-prerequisites.ts';
 import { findHoldForDisabledCluster } from './disabled-cluster.ts';
 import { watchJobsAhead } from './jobs-ahead.ts';

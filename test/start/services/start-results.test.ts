@@ -1,8 +1,8 @@
 /** These services fail the run, but the services after them start, as they would with `systemctl enable`. */
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../../src/cluster/unit-names.ts';
-import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { lateBy, waitsForData } from '../../gate/support/boot.ts';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { lateBy, waitsForData } from '../gate/support/boot.ts';
 
 const app: VirtualUnit = { name: 'app.service' };
 const skipped: VirtualUnit = { name: 'login.service', starts: [{ ends: 'condition-unmet' }] };

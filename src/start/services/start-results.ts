@@ -1,0 +1,209 @@
+/** Collects the results of the starts, decides which of them end the run, and describes that end. */
+import {
+  clusterDaemonUnits,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+  pacemakerRemote,
+  qdevice,
+} from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
+import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
+import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
+import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import {
+  createUnitFailureEnding,
+  isRetriedAtBoot,
+  restartClusterCommand,
+  suggestCheckCommand,
+  type FailedService,
+  type RunEnding,
+} from '../run/ending.ts';
+import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
+import { type ServiceVerificationResult } from '../verify/verify-services.ts';
+import type { PrerequisiteWaiter } from '../wait/waiter.ts';
+import type { ReasonNotToStart } from './service-history.ts';
+import type { ServiceStarter, ServiceStartResult } from './start-service.ts';
+
+export class StartResults {
+  /** The active services whose verification has not begun. */
+  readonly unverified: ServiceStarter[] = [];
+  readonly #context: RunContext;
+  readonly #waiter: PrerequisiteWaiter;
+  readonly #isStartedElsewhere: boolean;
+  /** The optional services that did not start. */
+  readonly #failedOptional: FailedService[] = [];
+  /** The failure of the first required service that has not kept the others from starting. */
+  #deferredFailure: RunEnding | undefined;
+
+  constructor(context: RunContext, waiter: PrerequisiteWaiter) {
+    this.#context = context;
+    this.#waiter = waiter;
+    this.#isStartedElsewhere = waiter.queue.bootWait.isRequested || getClusterStackState(context) !== 'down';
+  }
+
+  get hasFailures(): boolean {
+    return this.#deferredFailure !== undefined || this.#failedOptional.length > 0;
+  }
+
+  /**
+   * Records how one service's start went. Returns the run's result if no later service may start. `notLoaded` is set if
+   * the unit is masked or missing.
+   */
+  add(start: ServiceStarter, result: ServiceStartResult, notLoaded: RunEnding | undefined): RunEnding | undefined {
+    const { service } = start;
+    switch (result.is) {
+      case 'active':
+        this.#waiter.dropUnneededWatches(service);
+        this.unverified.push(start);
+        return undefined;
+      case 'finished':
+        this.#addFinished(service, 'finished');
+        return undefined;
+      case 'failed':
+        return this.#addFailure(service, result.failure, notLoaded);
+    }
+  }
+
+  /** Like `add`, for a service that gets no start. */
+  addUnstarted(service: Service, reason: ReasonNotToStart): RunEnding | undefined {
+    const { unit } = service;
+    this.#context.progress.handled.add(unit);
+    if (reason.is === 'finished') {
+      this.#addFinished(service, 'finished earlier in this boot');
+      return undefined;
+    }
+
+    const { detail } = reason;
+    this.#context.emit({ type: 'service-failed', unit, detail, log: [] });
+    const ending = createUnitFailureEnding(unit, `${unit} was not started, because ${detail}`);
+    return this.#addFailure(service, { unit, detail, ending }, undefined);
+  }
+
+  defer(failure: RunEnding): void {
+    this.#deferredFailure ??= { ...failure, isDeferred: true };
+  }
+
+  #addFinished(service: Service, detail: string): void {
+    const { config, progress } = this.#context;
+    progress.finished.add(service.unit);
+    // Another attempt of the stack has to run the services before the daemons again.
+    const isAfterDaemons = listServicesAfterDaemons(config.services).includes(service);
+    progress.earlierRuns.record(isAfterDaemons ? 'finished' : 'ran', service.unit);
+    this.#waiter.dropUnneededWatches(service);
+    this.#context.emit({ type: 'service-ready', unit: service.unit, detail });
+  }
+
+  #addFailure(service: Service, failure: FailedService, notLoaded: RunEnding | undefined): RunEnding | undefined {
+    if (!service.required) {
+      this.#failedOptional.push(failure);
+      return undefined;
+    }
+
+    // Without a stop marker, a request for the next service could overrule the stop that has cancelled this one.
+    const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
+    if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit)) return failure.ending;
+    const isNotLoaded = notLoaded !== undefined;
+    const isSpared = sparesNextServices(this.#context, service, failure, isNotLoaded);
+    if (!isSpared && !this.#isOverruled(failure, isNotLoaded)) return failure.ending;
+    this.defer(notLoaded ?? failure.ending);
+    return undefined;
+  }
+
+  /** True if somebody else brings the cluster up in spite of this service. Only this run can start the later ones. */
+  #isOverruled({ unit, ending }: FailedService, isNotLoaded: boolean): boolean {
+    if (!this.#isStartedElsewhere || !isBootRun(this.#context) || clusterDaemonUnits.includes(unit)) return false;
+    if (isNotLoaded) return true;
+    return ending.outcome === 'failed' && getClusterStackState(this.#context) === 'starting';
+  }
+
+  /** Returns the run's result, based on which services have started and which have passed their readiness checks. */
+  ending(startFailure: RunEnding | undefined, { failed, obstacles }: ServiceVerificationResult): RunEnding {
+    const context = this.#context;
+    const required = context.config.services.filter(service => service.required).map(({ unit }) => unit);
+
+    // If one service has failed its readiness check and another did not start, report the first. It may be the reason
+    // why the later one did not start. But a boot has to go on waiting for a service that is only late.
+    const retriesAtBoot =
+      startFailure !== undefined && isRetriedAtBoot(startFailure) && isBootWithRunningDaemons(context);
+    const later = listServicesAfterDaemons(context.config.services).map(({ unit }) => unit);
+    const isDecisive = ({ unit }: FailedService): boolean =>
+      required.includes(unit) && !(retriesAtBoot && later.includes(unit));
+    const failure = failed.find(isDecisive)?.ending ?? startFailure ?? this.#deferredFailure;
+    if (failure) return adaptAdviceToRunningCluster(context, { retriesAtBoot, ...failure });
+    return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
+  }
+}
+
+/** True for a failure of a required service that fails the run, but is no reason to leave the next services down. */
+function sparesNextServices(
+  context: RunContext,
+  service: Service,
+  { satisfiesSystemd, ending }: FailedService,
+  isNotLoaded: boolean,
+): boolean {
+  if (clusterDaemonUnits.includes(service.unit)) return false;
+  const isAfterDaemons = listServicesAfterDaemons(context.config.services).includes(service);
+  if (satisfiesSystemd === true || (isAfterDaemons && (isNotLoaded || service.evenIfHeld))) return true;
+  // The next run continues a start that is only late.
+  if (ending.outcome !== 'failed') return false;
+  return service.evenIfHeld || isBootWithRunningDaemons(context);
+}
+
+const qdeviceAdvice =
+  'see why the quorum device does not vote for this node: corosync-qdevice-tool -s; journalctl -b -u corosync-qdevice; on its server: corosync-qnetd-tool -l';
+
+/**
+ * Returns the result (`ready` or `degraded`) of a run whose required services all work. `failedOptional` lists the optional
+ * services that do not work.
+ */
+function describeSuccess(
+  context: RunContext,
+  { missing }: PrerequisiteWaiter,
+  failedOptional: readonly FailedService[],
+): RunEnding {
+  const { progress, config, unitStates } = context;
+  const works = (unit: string) => isUp(unitStates.get(unit)) && !failedOptional.some(other => other.unit === unit);
+  const working = listServiceUnits(config).filter(works);
+  const names = working.join(', ');
+  const started = `${names} ${working.length === 1 ? 'is up and works' : 'are up and work'}`;
+  const up = progress.started.size > 0 ? started : `everything was already running and works: ${names}`;
+
+  const skipped = listSkippedPrerequisites(context);
+  const unmet = [...missing].filter(name => !progress.skippedPrerequisites.has(name));
+  const failureNotes = failedOptional.map(
+    ({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`,
+  );
+  const shortcomings = joinClauses(
+    formatLabelledList('skipped on request:', skipped),
+    formatLabelledList('missing but optional:', unmet),
+    ...failureNotes,
+  );
+
+  const remedies = failedOptional.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
+  const advice = joinClauses(suggestCheckCommand([...skipped, ...unmet]), ...remedies);
+  return { outcome: shortcomings ? 'degraded' : 'ready', reason: joinClauses(up, shortcomings), advice };
+}
+
+/** Returns the names of the skipped prerequisites, in the order of muster.yaml. */
+export function listSkippedPrerequisites({ config, progress }: RunContext): string[] {
+  return config.prerequisites.map(({ name }) => name).filter(name => progress.skippedPrerequisites.has(name));
+}
+
+/**
+ * Adjusts the advice for a failure while pacemaker runs. If a later service failed, it says that the cluster works. If
+ * an earlier one failed, it says to stop pacemaker first.
+ */
+function adaptAdviceToRunningCluster({ config, unitStates, progress }: RunContext, ending: RunEnding): RunEnding {
+  const manager = getResourceManagerUnit(config);
+  const culpritAt = listServiceUnits(config).indexOf(ending.culprit ?? '');
+  const managerAt = listServiceUnits(config).indexOf(manager);
+  if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
+  const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
+  const sparesCluster = culpritAt > managerAt || ending.isDeferred === true;
+  if (sparesCluster && progress.ready.has(manager)) return { ...ending, clusterNote };
+  // Do not advise stopping the cluster for a service that is only late, because it may still start.
+  return culpritAt < managerAt && ending.outcome !== 'late'
+    ? { ...ending, rerunCommand: restartClusterCommand }
+    : ending;
+}
