@@ -1,5 +1,5 @@
 import type { CommandContext } from '../shared/command-context.ts';
-import { acquireRunLock } from '../shared/lock.ts';
+import { acquireRunLock, isBootRunningBesideCluster } from '../shared/lock.ts';
 import { createInterruptSignal, reportInterruptedStop } from '../shared/stop-services.ts';
 import { createNeedsRootError } from '../shared/usage-errors.ts';
 import type { VerbOptions } from '../verbs.ts';
@@ -24,12 +24,22 @@ export async function runDownCommand(context: CommandContext<VerbOptions<'down'>
       return refusal.exitCode;
     }
   }
-  const lock = dryRun ? undefined : await acquireRunLock(context, 'down');
+  let lock: { release(): void } | undefined;
+  const takeLock = async (): Promise<void> => {
+    lock = await acquireRunLock(context, 'down');
+  };
+  const locksLate = await mustLockLate(context, dryRun);
+  if (!dryRun && !locksLate) await takeLock();
 
   try {
     const result = await context.withPorts(async ports => {
       await context.expectSystemd(ports);
-      return stopNode(context, request, ports, createInterruptSignal(context.system));
+      return stopNode(
+        context,
+        { ...request, ...(locksLate && { takeLock }) },
+        ports,
+        createInterruptSignal(context.system),
+      );
     });
     context.print(buildDownDocument(result, dryRun));
     return result.exitCode;
@@ -38,6 +48,12 @@ export async function runDownCommand(context: CommandContext<VerbOptions<'down'>
   } finally {
     lock?.release();
   }
+}
+
+/** Taking the lock ends the run of the boot, and a refused stop must leave the later services their start. */
+async function mustLockLate(context: CommandContext, dryRun: boolean): Promise<boolean> {
+  if (dryRun || context.bus === 'user') return false;
+  return context.withPorts(isBootRunningBesideCluster);
 }
 
 function buildDownDocument({ objections, services, nextBoot, losses }: NodeStopResult, dryRun: boolean): object {

@@ -39,6 +39,8 @@ interface NodeStopRequest extends NodeStopPolicy {
   readonly services: ConfiguredServiceUnits;
   readonly dryRun: boolean;
   readonly force: boolean;
+  /** Set if the caller does not hold the lock yet. It is called once nothing speaks against the stop. */
+  readonly takeLock?: () => Promise<void>;
 }
 
 export interface NodeStopResult extends NodeStopAssessment {
@@ -82,15 +84,16 @@ export async function stopNode(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<NodeStopResult> {
-  const { services, dryRun } = request;
+  const { services, dryRun, takeLock } = request;
   const strict = request.strict && !request.force;
   // Remove the cluster daemons' start jobs that are still queued from the boot, behind muster-gate.service. Otherwise
   // they could start the cluster after `muster down`.
   const parkBootJobs = async () => {
     if (!dryRun && context.bus === 'system') await keepClusterDown(services, ports, { isBrief: true });
   };
-  // `--strict` may refuse while the boot waits, and must then leave that boot as it is.
-  if (!strict) await parkBootJobs();
+  // A stop that may be refused while the boot waits must leave that boot as it is.
+  const sparesBoot = strict || takeLock !== undefined;
+  if (!sparesBoot) await parkBootJobs();
 
   const before = await surveyServices(services, ports);
   const running = before.stuck ? [...before.running, before.stuck.unit] : before.running;
@@ -99,9 +102,10 @@ export async function stopNode(
   // A refused stop exits with the status for a failure, not for wrong usage, because the command line was valid.
   if (refusal) return { ...assessed, objections: refusal, exitCode: exitStatus.failure };
 
-  if (strict) await parkBootJobs();
+  await takeLock?.();
+  if (sparesBoot) await parkBootJobs();
   if (!dryRun) await withdrawBootUnit(context, ports);
-  const survey = strict ? await surveyServices(services, ports) : before;
+  const survey = sparesBoot ? await surveyServices(services, ports) : before;
   if (survey.isAllDown) return { ...assessed, ...reportAllDown(context, survey) };
   if (dryRun) return { ...assessed, ...describeStop(context, survey) };
   return { ...assessed, ...(await performStop(context, survey, ports, signal)) };

@@ -68,6 +68,16 @@ describe('while muster.service waits', () => {
     expect(err).toContain('boot-run-ended: muster.service has stopped waiting');
   });
 
+  test.each([
+    { options: ['--force'], code: 0, requests: ['stop muster'] },
+    { options: [], code: 1, requests: [] },
+  ])('under a running cluster, muster down $options ends the run only if it stops', async ({ options, ...end }) => {
+    const testNode = waiting({ daemons: { corosync: { initially: 'active' }, pacemaker: { initially: 'active' } } });
+    testNode.world.cluster.hangs = true;
+    const { code } = await testNode.run('down', ...options);
+    expect({ code, requests: ofBootUnit(testNode) }).toEqual(end);
+  });
+
   test('muster down also ends a takeover that was interrupted', async () => {
     const testNode = waiting();
     await testNode.stores.files.write(stopNotePath('takeover', 77), '');
