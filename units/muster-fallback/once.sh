@@ -10,17 +10,23 @@ once() {
     return 0
   fi
   find_parked_list || return 0
-  if is_new_start_by_hand; then set_oneshots_aside; else mark_finished; fi
+  # A run decides this itself, because it may only be retrying.
+  if ! is_run_in_progress && ! is_active muster-fallback.service && has_daemon_failed_to_start; then
+    set_oneshots_aside
+  else
+    mark_finished
+  fi
 }
 
-# Once a daemon has had the start of the boot, somebody may have repaired what a oneshot prepares for it. A run decides
-# that itself, because it may only be retrying.
-is_new_start_by_hand() {
-  ! is_run_in_progress && ! is_active muster-fallback.service || return 1
+# Somebody may have repaired what a oneshot prepares for that daemon. But a daemon that has been active may be down only
+# because muster has stopped it. src/start/gate/parking/finished-oneshots.ts has the same rule.
+has_daemon_failed_to_start() {
+  was_tried=
   for down_daemon in $(those_not_active "$(listed_daemons)"); do
-    if is_in_this_boot "$(property "$down_daemon" InactiveExitTimestampMonotonic)"; then return 0; fi
+    if is_in_this_boot "$(property "$down_daemon" ActiveEnterTimestampMonotonic)"; then return 1; fi
+    if is_in_this_boot "$(property "$down_daemon" InactiveExitTimestampMonotonic)"; then was_tried=yes; fi
   done
-  return 1
+  [ -n "$was_tried" ]
 }
 
 # A start of the cluster then runs the oneshots, as on any node. A request for the parked units brings the list back.

@@ -129,8 +129,8 @@ export class RunProgress {
   readonly started = new Set<string>();
   /** Units that this run started and stopped again. */
   readonly stopped = new Set<string>();
-  /** The services after the daemons that somebody has stopped after their turn. */
-  readonly stoppedByHand = new Set<string>();
+  /** The services that somebody has stopped after their turn, and whether the daemons ran without a job then. */
+  readonly laterStops = new Map<string, { readonly wasClusterSteady: boolean }>();
   /** The oneshot services that have done their work, and are inactive. */
   readonly finished = new Set<string>();
   /** The services that have passed their readiness check. */

@@ -12,6 +12,7 @@ import {
   getClusterStackState,
   isBootRun,
   isGateShut,
+  listConfiguredDaemons,
   type RunContext,
 } from '../context/run-context.ts';
 import type { RunEnding } from '../run/ending.ts';
@@ -23,14 +24,14 @@ import { GateMonitor, type OpenedFor } from './gate-monitor.ts';
 import { JobsBehindGate } from './gated-jobs.ts';
 import { isStartedByMusterAtBoot } from './queued-units.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
-import { setOneshotsAside } from './parking/finished-oneshots.ts';
+import { hasDaemonFailedToStart, setOneshotsAside } from './parking/finished-oneshots.ts';
 import { cancelGateJob } from './parking/park-jobs.ts';
 import { readParkedUnits } from './parking/parked-list.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
 import { isTrigger } from './parking/triggers.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { followsEarlierStartOfDaemon, resumeFallback } from './stops/last-start.ts';
+import { findLastStartByHand, resumeFallback } from './stops/last-start.ts';
 import { unwatchTransientUnits } from './stops/transient-units.ts';
 import { getServiceId, listDispensableServices, recordServicesWithOwnWait } from './unit-ids.ts';
 
@@ -118,7 +119,10 @@ export class BootJobQueue {
   async parkStackStoppedBy<Result extends { readonly stopped?: boolean }>(
     stop: () => Promise<Result>,
   ): Promise<Result> {
-    if (!isBootRun(this.#context) || !this.#isInUse) return stop();
+    if (!this.#isInUse) return stop();
+    if (getClusterStackState(this.#context) === 'running')
+      await this.#monitor.serialize(() => this.#waitingUnits.forgetStoppedUnits()).catch(logError);
+    if (!isBootRun(this.#context)) return stop();
     const isListed = await this.#monitor.serialize(() => this.#waitingUnits.parkStack()).catch(logError);
     if (isListed) await resumeFallback(this.#context).catch(logError);
 
@@ -279,12 +283,14 @@ export class BootJobQueue {
     if (areDaemonsQueued) this.#jobs.follow(states);
   }
 
-  /** Once a daemon has had the start of the boot, somebody may have repaired what a oneshot prepares for it. */
+  /** A start by hand after a failed one runs the oneshots again, as on any node. */
   async #prepareRequestOfDaemons(): Promise<void> {
     await this.#monitor.prepareLateStart();
     if (this.#waitingUnits.all.length === 0) return;
-    if (!(await followsEarlierStartOfDaemon(this.#context, this.bootWait.firstInvocationAt))) return;
-    await setOneshotsAside(this.#context.ports);
+    const { config, ports } = this.#context;
+    const byHandAt = await findLastStartByHand(this.#context, this.bootWait.firstInvocationAt);
+    if (byHandAt === 0 || !(await hasDaemonFailedToStart(listConfiguredDaemons(config), byHandAt, ports))) return;
+    await setOneshotsAside(ports);
     // A retry has to skip the oneshots again.
     this.#monitor.expireLateStart();
   }

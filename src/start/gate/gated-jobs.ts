@@ -14,18 +14,13 @@ import {
 import type { BootWaitTracker } from './boot-wait.ts';
 import { jobWaitsForAnyUnit, readJobsBehindGate, type WaitingJobGraph } from './job-graph.ts';
 import { readUnitsBehindGate, type UnitQueuedBehindGate } from './queued-units.ts';
+import { adaptRolesToFile } from './parking/changed-services.ts';
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import { classifyUnitsParkedByScript } from './parking/script-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
-import {
-  getServiceId,
-  listServicesById,
-  listServicesWithOwnWait,
-  readAwaitedUnitIds,
-  releaseServicesNotInFile,
-} from './unit-ids.ts';
+import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
 
 export class JobsBehindGate {
   readonly #context: RunContext;
@@ -102,9 +97,9 @@ export class JobsBehindGate {
     const adopt = async (): Promise<void> => {
       await this.#waitingUnits.load();
       if (this.#waitingUnits.all.length === 0) return;
-      const hasReleased = await releaseServicesNotInFile(this.#context);
+      const hasNewRoles = await adaptRolesToFile(this.#context);
       const hasClassified = await classifyUnitsParkedByScript(this.#context, graph => this.#readQueued(graph));
-      if (hasReleased || hasClassified) await this.#waitingUnits.load();
+      if (hasNewRoles || hasClassified) await this.#waitingUnits.load();
     };
     await retryUntilAnswered(adopt, AbortSignal.any([stop.signal, finished]));
   }

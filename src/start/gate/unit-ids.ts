@@ -8,7 +8,7 @@ import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { listServiceUnits, usesOtherFile, type RunContext } from '../context/run-context.ts';
-import { readParkedUnits, resolvePerBootPath, writeParkedList, type ParkedUnit } from './parking/parked-list.ts';
+import { resolvePerBootPath } from './parking/parked-list.ts';
 import { ignoreStopsOfServices } from './parking/watched-services.ts';
 
 export function getServiceId({ progress }: RunContext, unit: string): string {
@@ -66,19 +66,6 @@ export async function recordUnitIdsOfFile(context: RunContext): Promise<void> {
     .map(({ unit }) => unit)
     .filter(unit => !dispensable.includes(unit));
   await ignoreStopsOfServices(needed, context.ports);
-}
-
-/** An enabled service that has left the file gets no turn, so it has to start with the other waiting units. */
-export async function releaseServicesNotInFile(context: RunContext): Promise<boolean> {
-  if (usesOtherFile(context)) return false;
-  const kept = [...clusterDaemonUnits, ...listServicesById(context).map(({ unit }) => unit)];
-  const hasLeft = ({ unit, role, wasEnabled }: ParkedUnit): boolean =>
-    role === 'own' && wasEnabled === true && !kept.includes(unit);
-  const listed = await readParkedUnits(context.ports);
-  if (!listed.some(hasLeft)) return false;
-  const release = (entry: ParkedUnit): ParkedUnit => (hasLeft(entry) ? { ...entry, role: 'needs' } : entry);
-  await writeParkedList(listed.map(release), context.ports);
-  return true;
 }
 
 /** muster-unpark.service would otherwise start such a service for a unit that is ordered after it. */

@@ -32,10 +32,10 @@ import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { parkServicesStoppedBy } from '../gate/parking/watched-services.ts';
 import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
-import { watchStopsOfLaterServices } from '../services/later-stops.ts';
+import { watchStopsOfServices } from '../services/later-stops.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { disownCorosyncWheneverDown } from '../stop/lone-corosync.ts';
-import { rollBackStartedStack } from '../stop/stop-in-order.ts';
+import { rollBackStartedStack, type RollbackResult } from '../stop/stop-in-order.ts';
 import { describeServiceExit, isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { hasEndedForGood } from '../verify/unit-down.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
@@ -67,7 +67,7 @@ export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps
     queue.startMonitoring();
     stopGuardWheneverUnneeded(context);
     disownCorosyncWheneverDown(context);
-    watchStopsOfLaterServices(context);
+    watchStopsOfServices(context);
     const held = await untilAborted(enforceRejoinGuard(context), context.stop.signal);
     if (held) return held;
 
@@ -117,13 +117,16 @@ async function retryWhileStackFails(
 
     const rollBack = () => rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
     const stopStack = () => parkServicesStoppedBy(rollBack, context.ports);
-    const { stuck, stopped } = await (isLast ? stopStack() : queue.parkStackStoppedBy(stopStack));
-    if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
-    if (isLast || (await wouldRetryResetNode(context))) return giveUp(stopped ? 'the stack was stopped' : '');
+    const result = await (isLast ? stopStack() : queue.parkStackStoppedBy(stopStack));
+    if (isLast || !(await mayRetryAfter(result, context))) return giveUp(describeRollback(result));
 
     if (await stopRequests.checkForHold()) return giveUp(stoppedMeanwhile);
     stop.signal.throwIfAborted();
-    prepareRetry(context, queue, { attempt: attempt + 1, reason: ending.reason, hasStoppedStack: stopped === true });
+    prepareRetry(context, queue, {
+      attempt: attempt + 1,
+      reason: ending.reason,
+      hasStoppedStack: result.stopped === true,
+    });
   }
 }
 
@@ -148,6 +151,11 @@ function hasOwnStackFailed(
   const { dryRun, progress, unitStates } = context;
   if (dryRun || isDeferred || outcome !== 'failed' || !stack.includes(culprit)) return false;
   return stack.every(unit => progress.attempts.has(unit) || !isUp(unitStates.get(unit)));
+}
+
+function describeRollback({ stuck, stopped }: RollbackResult): string {
+  if (stuck !== undefined) return `left as it is: ${stuck}`;
+  return stopped ? 'the stack was stopped' : '';
 }
 
 function describeAttempt(attempt: number, attempts: number): string {
@@ -220,12 +228,11 @@ async function findFatalExitBetweenRuns(context: RunContext): Promise<RunEnding 
   return { ...createUnitFailureEnding(unit, `${unit} does not work, because ${detail}`), reasonCode };
 }
 
-/**
- * If DLM (the kernel's cluster lock manager) still has a lockspace after the stop, starting the cluster again would
- * reboot the node. So muster retries in that case only at boot.
- */
-async function wouldRetryResetNode(context: RunContext): Promise<boolean> {
-  return !isBootRun(context) && (await findAbandonedDlmLockspace(context.ports.files)) !== undefined;
+async function mayRetryAfter({ stuck, stopped }: RollbackResult, context: RunContext): Promise<boolean> {
+  // A service that does not stop is no reason to leave the daemons down.
+  if (stuck !== undefined && !stopped) return false;
+  // If DLM, the kernel's cluster lock manager, still has a lockspace, a new start reboots the node. Only a boot may do that.
+  return isBootRun(context) || (await findAbandonedDlmLockspace(context.ports.files)) === undefined;
 }
 
 async function isWaitingForPeers({ config, probes, stop, unitStates }: RunContext): Promise<boolean> {

@@ -5,11 +5,11 @@
  */
 import { corosync, findLastClusterDaemon, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
-import { createAbortScope } from '../../lib/async.ts';
+import { createAbortScope, untilAborted } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isAutoRestartPending, isUp, type UnitDetails, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
-import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { isBootRun, listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
@@ -86,6 +86,17 @@ export function findEndOfWaitForService(
   if (isStarting && service.conditionAt <= deadlineAt) return undefined;
   const hasLostCorosync = [service, unitStates.get(corosync)].every(isDownWithoutRestart);
   return isLate || hasLostCorosync ? 'given-up' : undefined;
+}
+
+/** A restart of pacemaker may stop resources for minutes. systemd limits that time. */
+export async function waitForRestartJobs({ config, ports, unitStates, stop }: RunContext): Promise<void> {
+  for (const daemon of listConfiguredDaemons(config).filter(unit => unitStates.get(unit)?.job)) {
+    // Signals omit the type of a job.
+    const [state] = await ports.systemd.list([daemon]);
+    if (state?.job?.type !== 'restart') continue;
+    const job = await ports.systemd.follow(daemon);
+    await untilAborted(job.ended, stop.signal);
+  }
 }
 
 /** After a crash, the Restart= of pacemaker brings corosync back too. Returns true if the daemons run again. */

@@ -1,10 +1,12 @@
 /** Decides about the services before pacemaker that are down, if the cluster has started without this run. */
-import { clusterDaemonUnits, getResourceManagerUnit } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isInThisBoot, isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/unit-results.ts';
+import { listServicesById } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { ServiceStarter } from './start-service.ts';
@@ -24,18 +26,25 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
   if (stack === 'down' || (context.recover && !isRunning)) return [];
 
   const startsNothing = isRunning && !context.recover;
-  const continuesBoot = wasRestartedBySystemd(context) && isBootWithRunningDaemons(context);
   const deferred: RunEnding[] = [];
   for (const { unit, required, evenIfHeld } of listDownBeforeLastDaemon(context)) {
     const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
     const isNeeded = required && !evenIfHeld;
     if (history === 'went-down' && startsNothing && isNeeded) {
-      if (!continuesBoot) return [await failBelowPacemaker(context, unit)];
+      if (!(await continuesBoot(context))) return [await failBelowPacemaker(context, unit)];
       deferred.push({ ...reportWentDown(context, unit), isDeferred: true });
     }
     if (countsAsFinished(history, isRunning)) markFinished(context, unit);
   }
   return deferred;
+}
+
+/** A run that somebody has started anew does so too, as long as a service of the boot waits for its turn. */
+async function continuesBoot(context: RunContext): Promise<boolean> {
+  if (!isBootWithRunningDaemons(context)) return false;
+  if (wasRestartedBySystemd(context)) return true;
+  const later = listServicesAfterDaemons(listServicesById(context)).map(({ unit }) => unit);
+  return (await readParkedUnits(context.ports)).some(({ unit, wasQueued }) => !wasQueued && later.includes(unit));
 }
 
 function countsAsFinished(history: ServiceHistory, isClusterRunning: boolean): boolean {

@@ -1,26 +1,48 @@
 /**
- * Records that somebody stops a service after the daemons once it has had its turn. A run goes through the services
- * again after a new start of the cluster, and must then start only those that have stopped with the cluster.
+ * Records that somebody stops a service once it has had its turn. A run goes through the services again after a new
+ * start of the cluster, and must then start only those that have stopped with the cluster.
  */
-import { listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import { isUpWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
+import { listStopPropagatingDependencies } from '../gate/stops/stop-markers.ts';
+import { getServiceId, listServicesById } from '../gate/unit-ids.ts';
 import { isDownWithoutRestart, watchForManualStop } from '../verify/service-failure.ts';
 
-export function watchStopsOfLaterServices(context: RunContext): void {
+/** The cluster needs its required services, so this watches only the others. */
+export function watchStopsOfServices(context: RunContext): void {
   const { config, unitStates, progress, finished } = context;
-  const isClusterUntouched = (): boolean =>
+  const later = listServicesAfterDaemons(config.services);
+  const dispensable = config.services.filter(service => !service.required || later.includes(service));
+  const isClusterSteady = (): boolean =>
     listConfiguredDaemons(config).every(daemon => isUpWithoutJob(unitStates.get(daemon)));
 
-  for (const { unit } of listServicesAfterDaemons(config.services)) {
+  for (const { unit } of dispensable.filter(service => !clusterDaemonUnits.includes(service.unit))) {
     const wasStopped = watchForManualStop(unit, context, finished);
     let wasDown = isDownWithoutRestart(unitStates.get(unit));
     const record = (state: UnitState): void => {
       const hasGoneDown = !wasDown && isDownWithoutRestart(state);
       wasDown = isDownWithoutRestart(state);
-      if (!wasStopped()) progress.stoppedByHand.delete(unit);
-      else if (hasGoneDown && progress.handled.has(unit) && isClusterUntouched()) progress.stoppedByHand.add(unit);
+      if (!wasStopped()) progress.laterStops.delete(unit);
+      else if (hasGoneDown && progress.handled.has(unit) && !progress.stopped.has(unit))
+        progress.laterStops.set(unit, { wasClusterSteady: isClusterSteady() });
     };
     unitStates.onChange(unit, record);
   }
+}
+
+/** False if the stop may have come from a daemon, or from a service before pacemaker that muster has stopped. */
+export async function wasStoppedAfterTurn(context: RunContext, unit: string): Promise<boolean> {
+  const stop = context.progress.laterStops.get(unit);
+  if (stop === undefined) return false;
+  if (stop.wasClusterSteady) return true;
+
+  const id = getServiceId(context, unit);
+  const services = listServicesById(context);
+  const later = listServicesAfterDaemons(services);
+  const stack = services.filter(service => service.unit !== id && !later.includes(service));
+  const readUnit = createCachedUnitReader(context.ports.systemd);
+  const sources = await findReachableUnits([id], readUnit, listStopPropagatingDependencies);
+  return !stack.some(service => sources.has(service.unit));
 }

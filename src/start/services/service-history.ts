@@ -29,6 +29,7 @@ import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { findUnitsLostUnderCluster, mayHaveBeenStopped, wasStoppedWithCluster } from '../gate/stops/stopped-units.ts';
 import { getServiceId, listDispensableServices } from '../gate/unit-ids.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
+import { wasStoppedAfterTurn } from './later-stops.ts';
 
 export interface StaysDown {
   readonly is: 'stays-down';
@@ -50,7 +51,7 @@ export async function findReasonNotToStart(
   firstRunAt: Milliseconds,
 ): Promise<ReasonNotToStart | undefined> {
   const { progress, unitStates } = context;
-  if (progress.stoppedByHand.has(unit)) return { is: 'stays-down', detail: 'somebody has stopped it' };
+  if (await wasStoppedAfterTurn(context, unit)) return { is: 'stays-down', detail: 'somebody has stopped it' };
   // Another attempt of the whole stack runs the oneshots again.
   const isNew = !clusterDaemonUnits.includes(unit) && !progress.attempts.has(unit);
   if (!isNew || !isDownWithoutRestart(unitStates.get(unit))) return undefined;

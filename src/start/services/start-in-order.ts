@@ -11,13 +11,12 @@ import { createAbortScope } from '../../lib/async.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { isRetriedAtBoot, isSuccessfulEnding, type RunEnding } from '../run/ending.ts';
-import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
-import { hasEndedForGood } from '../verify/unit-down.ts';
+import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { ServiceVerifier } from '../verify/verify-services.ts';
 import { mustWaitBefore } from '../wait/awaited-prerequisites.ts';
 import { waitBeforeService } from '../wait/service-wait.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
-import { waitForDaemonsToReturn } from './auto-restart.ts';
+import { waitForDaemonsToReturn, waitForRestartJobs } from './auto-restart.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
 import { findReasonNotToStart } from './service-history.ts';
@@ -88,12 +87,18 @@ export class ServiceStartSequence implements Disposable {
    * anew meanwhile, a new sequence continues with them.
    */
   async verify(): Promise<RunEnding> {
+    for (const service of this.#results.takeRepaired()) {
+      // For a service that is up, this only reports it.
+      await new ServiceStarter(this.#context, service).run();
+      this.#verification.begin(service);
+    }
     const verified = await this.#verification.finish(this.#context.config.stack.settle);
-    const ending = await this.#holdIfStopIsQueued(this.#results.ending(this.#startFailure, verified));
+    const ending = await this.#overruleByQueuedStop(this.#results.ending(this.#startFailure, verified));
     this[Symbol.dispose]();
+    if (!isSuccessfulEnding(ending)) await waitForRestartJobs(this.#context);
     const continuesBoot = this.#mayContinue && (await waitForDaemonsToReturn(this.#context));
 
-    if (await this.#isOutdated(ending)) {
+    if (this.#isOutdated(ending)) {
       forgetStoppedServices(this.#context);
       return startAndVerify(this.#context, this.#waiter);
     }
@@ -106,17 +111,19 @@ export class ServiceStartSequence implements Disposable {
   }
 
   /** The stop of a daemon may wait for minutes behind a unit that requires it. */
-  async #holdIfStopIsQueued(ending: RunEnding): Promise<RunEnding> {
+  async #overruleByQueuedStop(ending: RunEnding): Promise<RunEnding> {
     if (!isSuccessfulEnding(ending)) return ending;
     return (await this.#waiter.stopRequests.findStopOfRunningDaemon()) ?? ending;
   }
 
   /** True if the daemons have started anew since this sequence began, so that its failure may be about the old ones. */
-  async #isOutdated({ outcome }: RunEnding): Promise<boolean> {
-    const { newStarts } = this.#waiter.stopRequests;
+  #isOutdated({ outcome }: RunEnding): boolean {
+    const { config, unitStates } = this.#context;
+    const { newStarts, hasDeadDaemon, watchedDaemons } = this.#waiter.stopRequests;
     if (outcome !== 'failed' && outcome !== 'held') return false;
-    if (newStarts === this.#earlierNewStarts || this.#earlierNewStarts >= maxNewStarts) return false;
-    return !(await hasEndedForGood(this.#context, getResourceManagerUnit(this.#context.config)));
+    if (hasDeadDaemon || newStarts === this.#earlierNewStarts || this.#earlierNewStarts >= maxNewStarts) return false;
+    // Only a run that waits for the boot hears of each stop.
+    return watchedDaemons.length > 0 || !isDownWithoutRestart(unitStates.get(getResourceManagerUnit(config)));
   }
 
   async #startUntilFailure(services: readonly Service[]): Promise<RunEnding | undefined> {

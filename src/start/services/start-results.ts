@@ -20,7 +20,7 @@ import {
   type RunEnding,
 } from '../run/ending.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
-import { type ServiceVerificationResult } from '../verify/verify-services.ts';
+import type { ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ReasonNotToStart } from './service-history.ts';
 import type { ServiceStarter, ServiceStartResult } from './start-service.ts';
@@ -32,9 +32,9 @@ export class StartResults {
   readonly #waiter: PrerequisiteWaiter;
   readonly #isStartedElsewhere: boolean;
   /** The optional services that did not start. */
-  readonly #failedOptional: FailedService[] = [];
-  /** The failure of the first required service that has not kept the others from starting. */
-  #deferredFailure: RunEnding | undefined;
+  #failedOptional: FailedService[] = [];
+  /** The failures of the required services that have not kept the others from starting. */
+  #deferred: RunEnding[] = [];
 
   constructor(context: RunContext, waiter: PrerequisiteWaiter) {
     this.#context = context;
@@ -43,7 +43,7 @@ export class StartResults {
   }
 
   get hasFailures(): boolean {
-    return this.#deferredFailure !== undefined || this.#failedOptional.length > 0;
+    return this.#deferred.length > 0 || this.#failedOptional.length > 0;
   }
 
   /**
@@ -81,7 +81,18 @@ export class StartResults {
   }
 
   defer(failure: RunEnding): void {
-    this.#deferredFailure ??= { ...failure, isDeferred: true };
+    this.#deferred.push({ ...failure, isDeferred: true });
+  }
+
+  /** Forgets the failures of the services that somebody has started since, and returns those services. */
+  takeRepaired(): Service[] {
+    const { config, unitStates } = this.#context;
+    const failed = [...this.#deferred.map(({ culprit }) => culprit), ...this.#failedOptional.map(({ unit }) => unit)];
+    const repaired = config.services.filter(({ unit }) => failed.includes(unit) && isUp(unitStates.get(unit)));
+    const isRepaired = (name: string | undefined): boolean => repaired.some(({ unit }) => unit === name);
+    this.#deferred = this.#deferred.filter(({ culprit }) => !isRepaired(culprit));
+    this.#failedOptional = this.#failedOptional.filter(({ unit }) => !isRepaired(unit));
+    return repaired;
   }
 
   #addFinished(service: Service, detail: string): void {
@@ -129,7 +140,7 @@ export class StartResults {
     const later = listServicesAfterDaemons(context.config.services).map(({ unit }) => unit);
     const isDecisive = ({ unit }: FailedService): boolean =>
       required.includes(unit) && !(retriesAtBoot && later.includes(unit));
-    const failure = failed.find(isDecisive)?.ending ?? startFailure ?? this.#deferredFailure;
+    const failure = failed.find(isDecisive)?.ending ?? startFailure ?? this.#deferred[0];
     if (failure) return adaptAdviceToRunningCluster(context, { retriesAtBoot, ...failure });
     return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
   }

@@ -3,7 +3,13 @@
  * start.
  */
 import { describeDlmLockspacesInUse } from '../../cluster/storage/dlm.ts';
-import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import {
+  clusterDaemonUnits,
+  corosync,
+  getResourceManagerUnit,
+  pacemaker,
+  pacemakerRemote,
+} from '../../cluster/unit-names.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
@@ -204,15 +210,19 @@ async function reportResources(unit: string, ports: Ports, report: ReportStep, s
   }
 }
 
-/**
- * Stops the cluster services that this run has started, unless that is unsafe. If some still run, `stuck` says why.
- * Each request goes through `requestOwnStop`.
- */
+export interface RollbackResult {
+  /** Why some services still run. */
+  readonly stuck?: string;
+  /** Set if muster has stopped pacemaker, and no daemon has failed to stop. */
+  readonly stopped?: true;
+}
+
+/** Stops the cluster services that this run has started, unless that is unsafe. Each request goes through `requestOwnStop`. */
 export async function rollBackStartedStack(
   context: RunContext,
   stack: string[],
   requestOwnStop: Systemd['stop'],
-): Promise<{ stuck?: string; stopped?: true }> {
+): Promise<RollbackResult> {
   const { config, ports, probes, stop } = context;
   if ((await ports.systemd.list(stack)).every(isInactiveWithoutJob)) return {};
 
@@ -228,7 +238,9 @@ export async function rollBackStartedStack(
   // would be left without pacemaker.
   const results = await stopUnitsInReverseOrder(stack, { ...ports, systemd }, report, stop.shutdown);
   const failed = results.find(({ result }) => result === 'failed');
-  return failed ? { stuck: `${failed.unit} did not stop: ${failed.detail}` } : { stopped: true };
+  if (!failed) return { stopped: true };
+  const stuck = `${failed.unit} did not stop: ${failed.detail}`;
+  return clusterDaemonUnits.includes(failed.unit) ? { stuck } : { stuck, stopped: true };
 }
 
 function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): void {
@@ -243,6 +255,7 @@ function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): 
     case 'ended':
       if (step.result === 'stopped') {
         progress.stopped.add(unit);
+        progress.laterStops.delete(unit);
         emit({ type: 'service-stopped', unit });
       } else if (step.result === 'failed') {
         emit({ type: 'service-failed', unit, detail: `it did not stop: ${step.detail}`, log: [] });

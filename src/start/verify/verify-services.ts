@@ -13,7 +13,7 @@
  * 5. systemd does not restart muster, unless a later service still waits for its `requires`.
  */
 import { getUnitInvocation, readFinalUnitLog } from '../../cluster/logs/unit-log.ts';
-import { clusterDaemonUnits, corosync, pacemaker } from '../../cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
@@ -87,7 +87,7 @@ const maxLossesInSettle = 3;
 const headStartMs: Milliseconds = 2000;
 /** muster watches a service for this long after its start, unless it has a built-in check for it. */
 const earlyExitWindowMs: Milliseconds = 3000;
-/** At the end of the run, muster checks a daemon again if its result is older than this. */
+/** At the end of the run, muster checks a service again if its result is older than this. */
 const maxResultAgeMs: Milliseconds = 10_000;
 
 /** Verifies all services at the same time. */
@@ -144,8 +144,9 @@ export class ServiceVerifier {
     const { unitStates, finished } = this.#context;
     const checks = this.#checks;
     await Promise.all(this.#verifications);
+    await Promise.all(checks.filter(check => !isReady(check)).map(check => this.#renewIfOld(check)));
     if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
-    if (!checks.some(failsTheRun)) await this.#renewOldResults();
+    if (!checks.some(failsTheRun)) await Promise.all(checks.filter(isReady).map(check => this.#renewIfOld(check)));
 
     // Looking for problems in the running cluster may take seconds. Do it before the last check of the services, so
     // that their result is fresh.
@@ -224,7 +225,7 @@ export class ServiceVerifier {
 
   /** At a later check, the standby may be one that somebody has set since. */
   async #leaveStandbyAtFirstJoin({ result }: ServiceCheck, signal: AbortSignal): Promise<void> {
-    if (result !== undefined) return;
+    if (result?.is === 'ready') return;
     if (await leaveStandbyIfConfigured(this.#context, signal)) this.#cluster.report({ standby: false });
   }
 
@@ -243,7 +244,8 @@ export class ServiceVerifier {
       const failure =
         (await this.#pollUntilReady(check, signal)) ?? (await this.#watchForEarlyExit(check, activeAt, signal));
       if (!failure || failure.hopeless || !isDownWithoutRestart(unitStates.get(unit))) return failure;
-      if (wasStopped() || !start?.canRetryAfterDeath) return failure;
+      // A later check has not seen the stop that may have caused it.
+      if (check.result !== undefined || wasStopped() || !start?.canRetryAfterDeath) return failure;
 
       const diedAt = ports.clock.now();
       const log = await this.#readLog(unit, signal);
@@ -397,16 +399,16 @@ export class ServiceVerifier {
     return lost === timedOut ? undefined : lost;
   }
 
-  /** Another service may have taken minutes, in which the node has lost its quorum or has become unclean. */
-  async #renewOldResults(): Promise<void> {
+  /** Another service may have taken minutes, in which this one has stopped working or has become ready after all. */
+  async #renewIfOld(check: ServiceCheck): Promise<void> {
     const { ports, unitStates } = this.#context;
-    for (const check of this.#checks.filter(({ unit }) => clusterDaemonUnits.includes(unit))) {
-      const isOld = ports.clock.now() - (check.latest?.at ?? 0) > maxResultAgeMs;
-      if (!isOld || !isReady(check) || !isUp(unitStates.get(check.unit))) continue;
-      if ((await this.#checkOnce(check)).status === 'met') continue;
-      check.giveUpAt = Math.max(check.giveUpAt, ports.clock.now() + electionGraceMs);
-      await this.#verifyService(check);
-    }
+    const isOld = check.latest !== undefined && ports.clock.now() - check.latest.at > maxResultAgeMs;
+    // A service that has gone down since is checked again anyway.
+    if (!isOld || check.wentDown || check.result?.is === 'abandoned' || !isUp(unitStates.get(check.unit))) return;
+    const works = (await this.#checkOnce(check)).status === 'met';
+    if (works === isReady(check)) return;
+    check.giveUpAt = ports.clock.now() + check.readyTimeout;
+    await this.#verifyService(check);
   }
 
   /** A node may gain or lose quorum after corosync has passed its readiness check. */

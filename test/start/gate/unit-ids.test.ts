@@ -64,19 +64,3 @@ test('the fallback learns which services wait for a prerequisite of their own', 
   await node.run('up');
   expect(await node.ports.files.read(await resolvePerBootPath('own-wait', node.ports))).toBe(`${db.name}\n`);
 });
-
-test.each([
-  { unitFileState: 'enabled', starts: 1 },
-  { unitFileState: 'disabled', starts: 0 },
-] as const)(
-  'a parked service that leaves the file and is $unitFileState starts $starts times',
-  async ({ unitFileState, starts }) => {
-    const agent: VirtualUnit = { name: 'agent.service', after: [pacemaker], unitFileState };
-    const file = waitsForData('services: [corosync, pacemaker, agent]');
-    const node = await lateBy(300_000, { file, enabled: [agent], gated: [agent.name] });
-    node.at(200_000, () => node.world.host.files.put('/etc/muster/muster.yaml', { text: waitsForData() }));
-    expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
-    await node.pass(10_000);
-    expect(node.startsOf(agent.name)).toHaveLength(starts);
-  },
-);

@@ -111,7 +111,7 @@ describe('a daemon that crashes before the turn of a later service', () => {
 
   test('does not end the wait for its requires if systemd brings the daemons back', async () => {
     const node = await bootWithCrashOfCorosync({ restartAfter: 1000, starts: crashesAfter(20_200) });
-    expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
+    expect((await node.run('up')).code).toBe(0);
     expect(node.startsOf(app.name)).toEqual([expect.toSatisfy((at: number) => at >= 60_000)]);
   });
 

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { node, type CliNode } from '../../commands/support/node.ts';
+import { dataComes } from '../gate/support/boot.ts';
+import { bootWith, isActive, webWaitsForData } from '../support/verifying.ts';
 
 const early = 'early.service';
 const app = 'app.service';
@@ -47,4 +49,15 @@ test.each([oneshot, lasting])('a $type service that has not started yet starts b
 test('a service that has gone down under pacemaker fails the run, and nothing starts', async () => {
   const machine = await createNodeAfter([lasting, pullsItIn], ['start', early], ['start', pacemaker], ['stop', early]);
   expect(await readCodeAndStarts(machine)).toEqual([1, []]);
+});
+
+test('a restart of muster by hand keeps waiting for a later service, although an earlier one has died', async () => {
+  const enabled = [{ name: app }, { name: 'web.service', after: [pacemaker] }];
+  const machine = await bootWith(webWaitsForData('', 'app'), { enabled });
+  machine.at(50_000, () => machine.world.systemd.kill(app, { signal: 9 }));
+  machine.at(100_000, () => machine.world.signal('SIGTERM'));
+  dataComes(machine, 300_000);
+  await machine.run('up');
+  await machine.run('up');
+  expect(isActive(machine, 'web.service')).toBe(true);
 });

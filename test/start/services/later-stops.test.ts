@@ -29,3 +29,20 @@ test('a service that has stopped with the cluster starts again, also after an ea
   await node.run('up');
   expect([node.startsOf(pacemaker).length, isActive(node, app.name)]).toEqual([2, true]);
 });
+
+test('the stop of a service counts during a slow restart of pacemaker', async () => {
+  const node = await bootWith(withSlowWeb, { daemons: { pacemaker: { stopTakes: 20_000 } } });
+  node.at(20_000, () => node.world.systemd.tryRestart(pacemaker));
+  node.systemctl(30_000, 'stop', app.name);
+  await node.run('up');
+  expect([node.startsOf(pacemaker).length, isActive(node, app.name)]).toEqual([2, false]);
+});
+
+test.each([true, false])('an optional service before corosync returns unless it was stopped: %s', async isStopped => {
+  const services = 'services: [{ unit: app, required: false }, corosync, pacemaker]';
+  const node = await bootWith(`stack: { attempts: 2 }\n${services}`, { enabled: [{ name: app.name }] });
+  node.world.cluster.joins = Infinity;
+  if (isStopped) node.systemctl(30_000, 'stop', app.name);
+  await node.run('up');
+  expect([node.startsOf(pacemaker).length, isActive(node, app.name)]).toEqual([2, !isStopped]);
+});

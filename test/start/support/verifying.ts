@@ -32,3 +32,16 @@ export function stopAndStartCluster(node: Boot, time: Milliseconds): void {
 }
 
 export const isActive = (node: Boot, unit: string): boolean => node.world.systemd.activeUnits([unit]).length > 0;
+
+/** Returns a file whose last service waits for /srv/data. */
+export function webWaitsForData(earlier: string, first = ''): string {
+  const services = [first, 'corosync', 'pacemaker', earlier, '{ unit: web, requires: [data] }'].filter(Boolean);
+  return `prerequisites: { data: { path: /srv/data } }\nservices: [${services.join(', ')}]`;
+}
+
+/** Repeats the run as systemd does, and returns the last exit status. */
+export async function runUntilEnd(node: Boot, runsLeft = 5): Promise<number> {
+  const { code } = await node.run('up');
+  await node.pass(1000);
+  return code === 124 && runsLeft > 1 ? runUntilEnd(node, runsLeft - 1) : code;
+}

@@ -227,6 +227,14 @@ describe('catch-up', () => {
     expect([node.has(marks), node.has(oneshots), run.orders.includes('daemon-reload')]).toEqual([false, false, false]);
   });
 
+  test.each([false, true])('removes a list of only the daemons, unless a run needs it: %s', hasRun => {
+    const node = parkedNode();
+    node.set('muster-fallback.service', { ActiveState: 'inactive' });
+    if (hasRun) musterRuns(node);
+    clusterRuns(node);
+    expect([node.run('catch-up').status, node.has(listPath)]).toEqual([0, hasRun]);
+  });
+
   test('waits for the second request of `pcs cluster start`, and then for a parked mount', () => {
     const node = startingNode();
     node.set(pacemaker, { Job: '' });

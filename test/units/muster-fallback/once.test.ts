@@ -44,7 +44,8 @@ const hasFailed = { ...queued, ActiveState: 'failed', InactiveExitTimestampMonot
 test.each<[string, boolean, (node: Machine) => void]>([
   ['corosync has not been tried', true, node => node.set(corosync, { InactiveExitTimestampMonotonic: 0 })],
   ['corosync runs, and pacemaker is requested now', true, node => node.set(corosync, { ...hasFailed, ...active })],
-  ['corosync has failed', false, () => undefined],
+  ['corosync has been active', true, node => node.set(corosync, { ActiveEnterTimestampMonotonic: 6_000_000 })],
+  ['corosync has failed to start', false, () => undefined],
   ['a run retries corosync', true, musterRuns],
   ['the fallback is at work', true, node => node.set(fallbackUnit, active)],
 ])('if %s, once skips the oneshot: %s', (_, isSkipped, arrange) => {

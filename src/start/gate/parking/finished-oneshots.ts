@@ -11,7 +11,7 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { catchUpUnit, isMusterUnit, musterRunFolder, skipOneshotsUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInThisBoot, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { resolvePerBootPath } from './parked-list.ts';
 
@@ -58,6 +58,22 @@ export async function runWithFinishedOneshotsSkipped<Result>(
   } finally {
     await systemd.startAlone(catchUpUnit);
   }
+}
+
+/**
+ * True if a daemon has failed to start before that time, so that somebody may have repaired what a oneshot prepares for
+ * it. But a daemon that has been active may be down only because muster has stopped it.
+ */
+export async function hasDaemonFailedToStart(
+  daemons: readonly string[],
+  before: Milliseconds,
+  { systemd }: OneshotPorts,
+): Promise<boolean> {
+  const down = (await Promise.all(daemons.map(unit => systemd.unit(unit)))).filter(daemon => !isUp(daemon));
+  const triedAt = Math.max(0, ...down.map(({ inactiveExitAt }) => inactiveExitAt));
+  const activeAt = Math.max(0, ...down.map(({ activeEnterAt }) => activeEnterAt));
+  if (triedAt >= before || (await isInThisBoot(activeAt, systemd))) return false;
+  return isInThisBoot(triedAt, systemd);
 }
 
 /**

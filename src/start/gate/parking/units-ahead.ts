@@ -5,7 +5,7 @@
 import { clusterDaemonUnits, resourceAgentsDepsTarget } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isUp, listUnitsThatStart, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInThisBoot, isUp, listUnitsThatStart, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { listRunningDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
@@ -13,7 +13,7 @@ import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId, listServicesWithOwnWait, readAwaitedUnitIds } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 import { prepareUnitRequest } from '../unit-request.ts';
-import { startParkedUnits, waitForUnparking } from './pending-starts.ts';
+import { requestPendingStarts, startParkedUnits, waitForUnparking } from './pending-starts.ts';
 
 export interface NextServices {
   readonly units: readonly string[];
@@ -34,6 +34,40 @@ export async function startParkedUnitsAheadOf(
     await requestUnitAhead(unit, daemons, context, firstRunAt);
     await waitForUnparking(context.ports, context.stop.signal);
   }
+  if (next.awaited === undefined || daemons.length === 0) return;
+
+  const listed = await readParkedUnits(context.ports);
+  const due = await findProvidersAfterBootTargets(next.awaited, listed, context);
+  await requestPendingStarts({ due, listed, daemons }, context.ports, context.stop.signal);
+}
+
+/**
+ * Returns the units that have failed without the cluster, and that the service may be about to wait for. A unit that has
+ * run is left out unless it is awaited, because it gets only one more start and may need that service.
+ */
+async function findProvidersAfterBootTargets(
+  awaited: ReadonlySet<string>,
+  listed: readonly ParkedUnit[],
+  context: RunContext,
+): Promise<ParkedUnit[]> {
+  const { systemd } = context.ports;
+  const readUnit = createCachedUnitReader(systemd);
+  const awaitedIds = await readUnitIdsOf(awaited, context);
+  const waitingServices = listed.filter(({ role, wasQueued }) => role === 'own' && !wasQueued).map(({ unit }) => unit);
+  const providers: ParkedUnit[] = [];
+  for (const entry of listed.filter(({ role }) => role === 'beyond')) {
+    const { unit } = entry;
+    const hasRun = await isInThisBoot((await readUnit(unit)).inactiveExitAt, systemd);
+    if (hasRun && !awaitedIds.has(unit) && !unit.endsWith('.mount')) continue;
+    const started = await findReachableUnits([unit], readUnit, listUnitsStartedWith);
+    if (!waitingServices.some(service => started.has(service))) providers.push(entry);
+  }
+  return providers;
+}
+
+function readUnitIdsOf(names: ReadonlySet<string>, context: RunContext): Promise<ReadonlySet<string>> {
+  const prerequisites = context.config.prerequisites.filter(({ name }) => names.has(name));
+  return readAwaitedUnitIds({ ...context, config: { ...context.config, prerequisites } });
 }
 
 async function requestUnitAhead(
@@ -109,8 +143,7 @@ async function findAwaitedLateUnits(
   context: RunContext,
 ): Promise<string[]> {
   if (awaited === undefined) return [];
-  const prerequisites = context.config.prerequisites.filter(({ name }) => awaited.has(name));
-  const ids = await readAwaitedUnitIds({ ...context, config: { ...context.config, prerequisites } });
+  const ids = await readUnitIdsOf(awaited, context);
   const late = parked.filter(entry => entry.isLate && !wouldStartDaemon(entry, context));
   return late.map(({ unit }) => unit).filter(unit => ids.has(unit));
 }

@@ -26,7 +26,13 @@ import {
   startStopMarker,
   writeStopMarkerDropIns,
 } from '../stops/stop-markers.ts';
-import { isUpOrStarting, parkUnitsThatLostTheirJob, parkUnrequestedUnits } from '../stops/stopped-units.ts';
+import {
+  findUnitsLostUnderCluster,
+  isUpOrStarting,
+  mayHaveBeenStopped,
+  parkUnitsThatLostTheirJob,
+  parkUnrequestedUnits,
+} from '../stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
 import { preventOneshotRerun } from './finished-oneshots.ts';
 import { writeOrderDropIns } from './order-drop-ins.ts';
@@ -203,6 +209,20 @@ export class WaitingUnitTracker {
     if (!this.#wasReloadRefused) return;
     await this.#reload();
     await this.recordStoppedBoundUnits();
+  }
+
+  /** Call this before muster stops a running stack, so that its next start brings back only what that stop takes down. */
+  async forgetStoppedUnits(): Promise<void> {
+    const started = (await this.#readAll()).filter(({ role, wasQueued }) => role !== 'own' && wasQueued);
+    const lost = await findUnitsLostUnderCluster(
+      started.map(({ unit }) => unit),
+      this.#ports.systemd,
+    );
+    const stopped = lost.filter(mayHaveBeenStopped).map(({ name }) => name);
+    if (stopped.length === 0) return;
+    const isKept = ({ unit }: ParkedUnit): boolean => !stopped.includes(unit);
+    this.#units = this.#units.filter(isKept);
+    await writeParkedList((await readParkedUnits(this.#ports)).filter(isKept), this.#ports);
   }
 
   /** Lists the daemons and the services that they need as parked again. Returns false if no boot has listed them. */

@@ -9,13 +9,7 @@ import {
 } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isInThisBoot, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import {
-  getClusterStackState,
-  isBootRun,
-  listConfiguredDaemons,
-  wasRestartedBySystemd,
-  type RunContext,
-} from '../../context/run-context.ts';
+import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../../context/run-context.ts';
 import { readStopNote, writeStopNote } from './stop-notes.ts';
 
 type StartPorts = Pick<Ports, 'files' | 'systemd'>;
@@ -36,16 +30,6 @@ export async function findLastStartOfMuster(context: RunContext, firstRunAt: Mil
 /** Returns 0 if only the boot has started muster. */
 export async function findLastStartByHand(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
   return isBootRun(context) ? readStartByHand(context.ports) : firstRunAt;
-}
-
-/** True if a daemon that is not up has had a start in this boot, and somebody has started muster since. */
-export async function followsEarlierStartOfDaemon(context: RunContext, firstRunAt: Milliseconds): Promise<boolean> {
-  const { systemd } = context.ports;
-  const byHandAt = await findLastStartByHand(context, firstRunAt);
-  if (byHandAt === 0) return false;
-  const daemons = await Promise.all(listConfiguredDaemons(context.config).map(unit => systemd.unit(unit)));
-  const startedAt = Math.max(0, ...daemons.filter(daemon => !isUp(daemon)).map(({ inactiveExitAt }) => inactiveExitAt));
-  return startedAt < byHandAt && isInThisBoot(startedAt, systemd);
 }
 
 /** False if only the boot has started muster. */

@@ -93,6 +93,10 @@ export class StopRequestWatcher implements Disposable {
     return this.#stoppedDaemons.newStarts;
   }
 
+  get hasDeadDaemon(): boolean {
+    return this.#stoppedDaemons.hasDeadDaemon;
+  }
+
   /** Like `hold`, but it first finishes evaluating a stop that has just come. */
   async checkForHold(): Promise<RunEnding | undefined> {
     const { config, ports, stop } = this.#context;

@@ -24,6 +24,11 @@ export class StoppedDaemonTracker {
     return this.#newStarts;
   }
 
+  /** True if a daemon has gone down by itself, and stays down. */
+  get hasDeadDaemon(): boolean {
+    return [...this.#ended].some(unit => !this.#jobSeenAt.has(unit));
+  }
+
   /** Returns when the daemon got a job while it ran, or undefined if it has started again since. */
   getTimeOfJob(unit: string): Milliseconds | undefined {
     return this.#jobSeenAt.get(unit);
@@ -34,9 +39,7 @@ export class StoppedDaemonTracker {
     if (this.#jobSeenAt.size === 0) return undefined;
     // Signals omit the type of a job.
     const states = await this.#context.ports.systemd.list([...this.#jobSeenAt.keys()]);
-    const stopped = states.filter(isStoppedOrStopping).map(({ name }) => name);
-    for (const unit of stopped) this.#ended.add(unit);
-    return stopped[0];
+    return states.find(isStoppedOrStopping)?.name;
   }
 
   /** Call this when muster's own stop of the daemon has ended, so that it does not count. */

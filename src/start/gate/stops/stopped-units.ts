@@ -196,7 +196,7 @@ export async function parkUnitsThatLostTheirJob(
   for (const entry of listed.filter(({ unit }) => stopped.includes(unit))) {
     const targets = await findUpstreamStopMarkers(entry.unit, watched, readUnit);
     const stopsWithCluster = targets.includes(musterWaitingTarget);
-    const isRolledBack = hasStoppedStack && stopsWithCluster;
+    const isRolledBack = hasStoppedStack && (stopsWithCluster || (await stopsWithService(entry, listed, readUnit)));
     const facts = await readUnit(entry.unit);
     const hasRun = await isInThisBoot(facts.inactiveExitAt, ports.systemd);
     if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
@@ -204,12 +204,26 @@ export async function parkUnitsThatLostTheirJob(
     const isUnrequested = isRolledBack || (await hasServiceLostUnwatchedUnit(entry, watched, readUnit));
     const sources = await omitStopOfOtherDaemon(entry.unit, targets, readUnit, ports.systemd);
     if (isUnrequested || (await wasStopOnlyPropagated(entry.unit, sources, ports.systemd))) propagated.push(entry.unit);
-    // A unit that stops with the cluster must not start without it, although other parked units may.
-    const role = stopsWithCluster && !['own', 'beyond'].includes(entry.role) ? 'needs' : entry.role;
-    entries.push({ ...entry, role, wasQueued: false });
+    const parked = { ...entry, wasQueued: false };
+    entries.push(stopsWithCluster || isRolledBack ? tieToCluster(parked) : parked);
   }
   await Promise.all(propagated.map(unit => restoreStopMarker(unit, ports.systemd)));
   return entries;
+}
+
+/** A unit that stops with the cluster must not start without it, although other parked units may. */
+function tieToCluster(entry: ParkedUnit): ParkedUnit {
+  return entry.role === 'own' || entry.role === 'beyond' ? entry : { ...entry, role: 'needs' };
+}
+
+/** muster's stop of the stack includes the services before the daemons. */
+async function stopsWithService(
+  { unit }: ParkedUnit,
+  listed: readonly ParkedUnit[],
+  readUnit: UnitFactsReader,
+): Promise<boolean> {
+  const sources = await findReachableUnits([unit], readUnit, listStopPropagatingDependencies);
+  return listed.some(other => other.role === 'own' && other.unit !== unit && sources.has(other.unit));
 }
 
 /** muster-waiting.target also shows a stop of pacemaker, which does not reach a unit that requires only corosync. */

@@ -123,3 +123,13 @@ test('the retry of such a `muster up` skips the oneshot again', async () => {
   node.trigger = 'manual';
   expect([(await node.run('up')).code, node.stores.text(list)]).toEqual([0, `${route.name}\n`]);
 });
+
+test('`muster up` skips the oneshot of a corosync that muster has stopped because it was alone', async () => {
+  const { units, daemons } = requiring(route);
+  const pacemakerStarts = { type: 'notify', starts: [fails, fails, fails, {}] } as const;
+  const node = await lateBy(200_000, { units: units ?? [], daemons: { ...daemons, pacemaker: pacemakerStarts } });
+  expect((await node.run('up')).code).toBe(1);
+  await node.pass(60_000);
+  node.trigger = 'manual';
+  expect([(await node.run('up')).code, node.stores.text(list)]).toEqual([0, `${route.name}\n`]);
+});

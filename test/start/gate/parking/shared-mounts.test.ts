@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { fstabPath } from '../../../../src/cluster/storage/fstab.ts';
+import type { UnitState } from '../../../../src/system/systemd/systemd.ts';
 import { failsAtFirst, lateBy } from '../support/boot.ts';
 
 const [volume, mount, app] = ['dev-vg-shared.device', 'srv.mount', 'app.service'];
@@ -20,6 +21,27 @@ test.each([
   await node.run('up');
   await node.pass(10_000);
   expect(node.world.systemd.activeUnits([mount, app])).toEqual(active);
+});
+
+test('a service after pacemaker may wait for such a mount', async () => {
+  const agent = { name: 'agent.service', after: ['pacemaker.service'] };
+  const prerequisites = 'prerequisites: { data: { path: /srv/data }, shared: { path: /srv/shared } }';
+  const node = await lateBy(200_000, {
+    file: `version: 1\n${prerequisites}\nservices: [corosync, pacemaker, { unit: agent, requires: [shared] }]`,
+    units: [{ name: volume, starts: [{ takes: 85_000, ends: { exitStatus: 1 } }, { takes: 3000 }] }],
+    enabled: [
+      { name: mount, requires: [volume], after: [volume] },
+      { name: app, requires: [mount], after: [mount] },
+      agent,
+    ],
+    gated: [agent.name],
+  });
+  await node.ports.files.write(fstabPath, '/dev/vg/shared /srv gfs2 _netdev 0 0\n');
+  const showFiles = ({ activeState }: UnitState): void => {
+    if (activeState === 'active') node.world.host.files.put('/srv/shared');
+  };
+  node.world.systemd.watch(app, showFiles, new AbortController().signal);
+  expect([(await node.run('up')).code, node.startsOf(agent.name).length]).toEqual([0, 1]);
 });
 
 test('a boot without a wait repeats no mount', async () => {

@@ -1,8 +1,16 @@
 /** The daemons start anew while muster verifies the node, so its verdict on the old ones no longer counts. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { stops, type Boot } from '../../gate/support/boot.ts';
-import { bootWith, isActive, stopAndStartCluster, withSlowWeb } from '../../support/verifying.ts';
+import { dataComes, stops, type Boot } from '../../gate/support/boot.ts';
+import {
+  app,
+  bootWith,
+  isActive,
+  runUntilEnd,
+  stopAndStartCluster,
+  webWaitsForData,
+  withSlowWeb,
+} from '../../support/verifying.ts';
 
 const daemonStops = (node: Boot): string[] => stops(node).filter(request => /corosync|pacemaker/.test(request));
 
@@ -60,4 +68,23 @@ describe('pacemaker stays down after its exit status 100', () => {
     node.at(30_000, () => node.world.systemd.kill(pacemaker, { exitStatus: 100 }));
     expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([1, 1]);
   });
+});
+
+test('muster does not start a corosync again that has crashed after a restart', async () => {
+  const node = await bootWith(withSlowWeb, { daemons: {} });
+  node.at(20_000, () => node.world.systemd.tryRestart(corosync));
+  node.at(60_000, () => node.world.systemd.kill(corosync, { signal: 11 }));
+  expect([(await node.run('up')).code, isActive(node, corosync)]).toEqual([1, false]);
+});
+
+test.each([
+  { restartAt: 590_000, isAppStopped: false },
+  { restartAt: 300_000, isAppStopped: true },
+])('a slow restart at $restartAt ms does not end the wait of a service', async ({ restartAt, isAppStopped }) => {
+  const node = await bootWith(webWaitsForData('app'), { daemons: { pacemaker: { stopTakes: 60_000 } } });
+  if (isAppStopped) node.systemctl(50_000, 'stop', app.name);
+  node.at(restartAt, () => node.world.systemd.tryRestart(pacemaker));
+  dataComes(node, 900_000);
+  await runUntilEnd(node);
+  expect(node.startsOf('web.service')[0]).toBeGreaterThanOrEqual(900_000);
 });

@@ -47,3 +47,10 @@ test('standby: clear keeps a standby that somebody sets before a restart of pace
   await node.run('up');
   expect(deletions.filter(command => command.includes('standby'))).toEqual([]);
 });
+
+test('a stopped service stays down although its stop ends as a failure', async () => {
+  const enabled = [{ ...app, stopFails: 'exit-code' }];
+  const node = await bootWith(`${settles}\nservices: [corosync, pacemaker, app]`, { enabled });
+  node.systemctl(30_000, 'stop', app.name);
+  expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([1, 1]);
+});

@@ -1,8 +1,8 @@
 /** Something changes after a daemon has passed its check, while muster still waits for another service. */
 import { expect, test } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { needs, reportOf } from '../../gate/support/boot.ts';
-import { bootWith, withSlowWeb } from '../../support/verifying.ts';
+import { dataComes, needs, reportOf } from '../../gate/support/boot.ts';
+import { app, bootWith, webWaitsForData, withSlowWeb } from '../../support/verifying.ts';
 
 test('a node that has lost its quorum is not ready with requireQuorum', async () => {
   const node = await bootWith('stack: { requireQuorum: true }');
@@ -39,4 +39,37 @@ test('a node is held, and not ready, while the stop of pacemaker waits for anoth
   node.world.cluster.joins = 25_000;
   node.systemctl(10_000, 'stop', pacemaker);
   expect((await node.run('up')).code).toBe(3);
+});
+
+test('a service whose own check has failed for minutes is not ready', async () => {
+  const node = await bootWith(webWaitsForData('{ unit: app, ready: { path: /srv/app } }'));
+  node.world.host.files.put('/srv/app');
+  node.at(50_000, () => node.world.host.files.remove('/srv/app'));
+  dataComes(node, 400_000);
+  expect((await node.run('up')).code).toBe(1);
+});
+
+test('a pacemaker that has come online after its readyTimeout is no failure', async () => {
+  const node = await bootWith(webWaitsForData(''));
+  node.world.cluster.joins = 240_000;
+  dataComes(node, 400_000);
+  expect((await node.run('up')).code).toBe(0);
+});
+
+test('nor is an election at the end of a long wait', async () => {
+  const node = await bootWith(`stack: { onFailure: stop }\n${webWaitsForData('')}`);
+  node.at(395_000, () => void (node.world.cluster.joins = Infinity));
+  node.at(420_000, () => void (node.world.cluster.joins = 0));
+  dataComes(node, 400_000);
+  expect((await node.run('up')).code).toBe(0);
+});
+
+test('nor is a failed service that somebody has started since', async () => {
+  const fails = { takes: 10, ends: { exitStatus: 1 } } as const;
+  const web = { ...app, name: 'web.service' };
+  const enabled = [{ ...app, type: 'notify', starts: [fails, fails, fails, {}] } as const, web];
+  const node = await bootWith(webWaitsForData('app'), { enabled });
+  node.systemctl(100_000, 'start', app.name);
+  dataComes(node, 400_000);
+  expect((await node.run('up')).code).toBe(0);
 });

@@ -1,0 +1,36 @@
+/** For another attempt of the stack, muster also stops the services before corosync. */
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { needs, type Boot } from '../../gate/support/boot.ts';
+import { bootWith, isActive } from '../../support/verifying.ts';
+
+const store: VirtualUnit = { name: 'store.service', before: [corosync], stopTakes: 10 };
+const user: VirtualUnit = { name: 'user.service', requires: [store.name], after: [store.name], stopTakes: 10 };
+
+async function joinAtSecondAttempt(...enabled: VirtualUnit[]): Promise<Boot> {
+  const file = 'stack: { attempts: 2 }\nservices: [store, corosync, pacemaker]';
+  const node = await bootWith(file, { enabled, gated: [store.name] });
+  node.world.cluster.joins = Infinity;
+  node.at(200_000, () => void (node.world.cluster.joins = 2000));
+  return node;
+}
+
+test.each([false, true])('a unit that requires such a service returns, unless it was stopped: %s', async isStopped => {
+  const node = await joinAtSecondAttempt(store, user);
+  if (isStopped) node.systemctl(60_000, 'stop', user.name);
+  expect((await node.run('up')).code).toBe(0);
+  await node.pass(1000);
+  expect([node.startsOf(store.name).length, isActive(node, user.name)]).toEqual([2, !isStopped]);
+});
+
+test('a stopped unit that requires pacemaker stays down too', async () => {
+  const node = await joinAtSecondAttempt(store, { ...needs, stopTakes: 10 });
+  node.systemctl(60_000, 'stop', needs.name);
+  expect([(await node.run('up')).code, node.startsOf(needs.name).length]).toEqual([0, 1]);
+});
+
+test('a service that refuses its stop does not keep the daemons down', async () => {
+  const node = await joinAtSecondAttempt({ ...store, refuseManualStop: true });
+  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 2]);
+});
