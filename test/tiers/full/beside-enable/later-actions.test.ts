@@ -4,6 +4,7 @@ import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts'
 import {
   boot,
   bootAndPark,
+  bootWithoutSan,
   onDummies,
   parksSoon,
   sanReturns,
@@ -150,4 +151,59 @@ const listsAgent: Life = {
   ],
 };
 
-compareBesideEnable([stopsOnFailure, hasTwoAttempts, stopsSlowly, generator, listsAgent]);
+const waitsForSan =
+  'prerequisites: { san: { path: /srv/san } }\nservices: [corosync, pacemaker, pcsd, { unit: agent, requires: [san] }]';
+const agentWaits = [...bootWithoutSan, waitFor('pacemaker.service'), withEnable('stop', 'agent')] as const;
+
+const laterWait: Life = {
+  ...onDummies,
+  title: 'a later service waits',
+  config: `version: 1\n${waitsForSan}\n`,
+  site: { 'agent.service': oneshot({ unit: ['After=pacemaker.service'] }) },
+  events: [
+    {
+      title: 'muster down stops the cluster',
+      steps: [
+        ...agentWaits,
+        withMuster('muster down --force'),
+        withEnable('stop', 'pacemaker', 'corosync', 'pcsd'),
+        sanReturns,
+      ],
+      wanted: 'down',
+      checks: [hasState('agent.service', 'inactive')],
+    },
+  ],
+};
+
+const storeFirst = `version: 1\nstack: { attempts: 2 }\nservices: [store, corosync, ${neverJoins}, pcsd]\n`;
+
+function retriesWithStore(title: string, lines: readonly string[]): Life {
+  return {
+    ...onDummies,
+    title: 'the second attempt with an earlier service',
+    config: storeFirst,
+    site: {
+      'store.service': oneshot({ unit: ['Before=corosync.service', ...lines] }),
+      'user.service': oneshot({ unit: ['Requires=store.service', 'After=store.service'] }),
+    },
+    events: [
+      {
+        title,
+        steps: [...verifies, hasReported('stack-retry'), 'touch /run/joined'],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+    ],
+  };
+}
+
+compareBesideEnable([
+  laterWait,
+  retriesWithStore('brings back what requires it', []),
+  retriesWithStore('comes although it refuses a stop', ['RefuseManualStop=yes']),
+  stopsOnFailure,
+  hasTwoAttempts,
+  stopsSlowly,
+  generator,
+  listsAgent,
+]);
