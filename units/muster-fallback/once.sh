@@ -13,6 +13,8 @@ once() {
   # A run decides this itself, because it may only be retrying.
   if ! is_run_in_progress && ! is_active muster-fallback.service && has_daemon_failed_to_start; then
     set_oneshots_aside
+    # muster-catch-up.service removes the marks of the failed start only after some seconds.
+    rm -rf "$folder/finished.$boot"
   else
     mark_finished
   fi

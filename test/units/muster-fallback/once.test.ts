@@ -52,6 +52,7 @@ test.each<[string, boolean, (node: Machine) => void]>([
   const node = parkedNode();
   node.write(oneshots, 'route.service\n');
   node.set('route.service', ended);
+  if (!isSkipped) node.write(`${marks}/route.service`, '');
   node.set(fallbackUnit, { ActiveState: 'inactive' });
   node.set(corosync, hasFailed);
   arrange(node);

@@ -86,6 +86,9 @@ export async function setOneshotsAside(ports: OneshotPorts): Promise<void> {
   if (list === undefined) return;
   await files.write(await resolvePerBootPath('once', ports), list).catch(logError);
   await files.remove(listPath).catch(logError);
+  // muster-catch-up.service removes the flags of the failed start only after some seconds.
+  const flagFolder = await resolvePerBootPath('finished', ports);
+  await settleAllLoggingErrors((list.match(/.+/g) ?? []).map(unit => files.remove(`${flagFolder}/${unit}`)));
 }
 
 /** True if systemd has skipped the last start of the unit for its flag. */

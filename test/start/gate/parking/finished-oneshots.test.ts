@@ -108,8 +108,10 @@ test.each([
   if (isSkipped) node.systemctl(100_000, 'stop', pacemaker, corosync);
   await node.run('up');
   await node.pass(200_000);
+  const flag = `${await resolvePerBootPath('finished', node.ports)}/${route.name}`;
+  await node.ports.files.write(flag, '');
   node.trigger = 'manual';
-  expect((await node.run('up')).code).toBe(0);
+  expect([(await node.run('up')).code, node.stores.names().includes(flag)]).toEqual([0, isSkipped]);
   const setAside = node.stores.text(await resolvePerBootPath('once', node.ports));
   expect([node.stores.text(list), setAside]).toEqual(
     isSkipped ? [`${route.name}\n`, undefined] : [undefined, `${route.name}\n`],
