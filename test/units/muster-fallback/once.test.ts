@@ -1,10 +1,14 @@
 /** The verb that marks the finished oneshots when somebody requests the cluster. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { corosync } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { hasDaemonFailedToStart } from '../../../src/start/gate/parking/finished-oneshots.ts';
 import { fallbackUnit } from '../../../src/system/muster-units.ts';
+import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import { showUnits, systemdOf, type Facts } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
-import { active, ended, idleNode, musterRuns, parkedNode, queued, sysinitId } from './support/scenes.ts';
+import { filesOf } from './support/muster-side.ts';
+import { active, ended, idleNode, musterRuns, parkedNode, sysinitId } from './support/scenes.ts';
 
 const oneshots = '/run/muster/once';
 const marks = `/run/muster/finished.${sysinitId}`;
@@ -39,23 +43,46 @@ test('once lets each oneshot run in the boot after a soft-reboot', () => {
   expect([node.run('once').status, node.has(marks), node.has(oneshots)]).toEqual([0, false, false]);
 });
 
-const hasFailed = { ...queued, ActiveState: 'failed', InactiveExitTimestampMonotonic: 5_000_000 };
+const failedStart: Facts = { activeState: 'failed', inactiveExitAt: 5000 };
+const running: Facts = { activeState: 'active', inactiveExitAt: 5000, activeEnterAt: 6000 };
+const stopped: Facts = { ...running, activeState: 'inactive' };
 
-test.each<[string, boolean, (node: Machine) => void]>([
-  ['corosync has not been tried', true, node => node.set(corosync, { InactiveExitTimestampMonotonic: 0 })],
-  ['corosync runs, and pacemaker is requested now', true, node => node.set(corosync, { ...hasFailed, ...active })],
-  ['corosync has been active', true, node => node.set(corosync, { ActiveEnterTimestampMonotonic: 6_000_000 })],
-  ['corosync has failed to start', false, () => undefined],
-  ['a run retries corosync', true, musterRuns],
-  ['the fallback is at work', true, node => node.set(fallbackUnit, active)],
-])('if %s, once skips the oneshot: %s', (_, isSkipped, arrange) => {
+function nodeWith(daemons: Record<string, Facts>): Machine {
   const node = parkedNode();
   node.write(oneshots, 'route.service\n');
   node.set('route.service', ended);
-  if (!isSkipped) node.write(`${marks}/route.service`, '');
   node.set(fallbackUnit, { ActiveState: 'inactive' });
-  node.set(corosync, hasFailed);
+  showUnits(node, daemons);
+  return node;
+}
+
+test.each<[string, boolean, Record<string, Facts>]>([
+  ['no daemon has been tried', false, {}],
+  ['corosync runs, and pacemaker is requested now', false, { [corosync]: running }],
+  ['corosync has failed to start', true, { [corosync]: failedStart }],
+  ['pacemaker has failed to start beside corosync', true, { [corosync]: running, [pacemaker]: failedStart }],
+  ['corosync has been stopped after that', false, { [corosync]: stopped, [pacemaker]: failedStart }],
+])('if %s, muster and the script agree that the oneshots run again: %s', async (_, runsAgain, daemons) => {
+  const node = nodeWith(daemons);
+  node.run('once');
+  const ports = { systemd: systemdOf(daemons) as Systemd, files: filesOf(node) };
+  expect({
+    forScript: !node.has(`${marks}/route.service`),
+    forMuster: await hasDaemonFailedToStart([corosync, pacemaker], Infinity, ports),
+  }).toEqual({ forScript: runsAgain, forMuster: runsAgain });
+});
+
+test('a start after a failed one finds neither the list nor the marks of that one', () => {
+  const node = nodeWith({ [corosync]: failedStart });
+  node.write(`${marks}/route.service`, '');
+  expect([node.run('once').status, node.has(marks), node.has(oneshots)]).toEqual([0, false, false]);
+});
+
+test.each<[string, (node: Machine) => void]>([
+  ['a run', musterRuns],
+  ['the fallback', node => node.set(fallbackUnit, active)],
+])('%s may only be retrying, so the oneshots stay skipped', (_, arrange) => {
+  const node = nodeWith({ [corosync]: failedStart });
   arrange(node);
-  expect(node.run('once').status).toBe(0);
-  expect([node.has(`${marks}/route.service`), node.has(oneshots)]).toEqual([isSkipped, isSkipped]);
+  expect([node.run('once').status, node.has(`${marks}/route.service`)]).toEqual([0, true]);
 });
