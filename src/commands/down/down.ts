@@ -1,9 +1,19 @@
+import { pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import type { ConfiguredServiceUnits } from '../../start/gate/queued-units.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
 import type { CommandContext } from '../shared/command-context.ts';
-import { acquireRunLock, isBootRunningBesideCluster } from '../shared/lock.ts';
+import { acquireRunLock, isMusterServiceStarting } from '../shared/lock.ts';
 import { createInterruptSignal, reportInterruptedStop } from '../shared/stop-services.ts';
 import { createNeedsRootError } from '../shared/usage-errors.ts';
 import type { VerbOptions } from '../verbs.ts';
-import { loadServicesToStop, refuseUnsafeStopDuringBoot, stopNode, type NodeStopResult } from './stop-node.ts';
+import {
+  loadServicesToStop,
+  refuseUnsafeStopDuringBoot,
+  stopNode,
+  type NodeStopRequest,
+  type NodeStopResult,
+} from './stop-node.ts';
 
 /**
  * Stops the services in reverse order, each within the TimeoutStopSec= of its unit (30 min for pacemaker). Stops
@@ -24,22 +34,25 @@ export async function runDownCommand(context: CommandContext<VerbOptions<'down'>
       return refusal.exitCode;
     }
   }
-  let lock: { release(): void } | undefined;
-  const takeLock = async (): Promise<void> => {
-    lock = await acquireRunLock(context, 'down');
-  };
-  const locksLate = await mustLockLate(context, dryRun);
-  if (!dryRun && !locksLate) await takeLock();
+  return stopUnderLock(context, request);
+}
 
+async function stopUnderLock(context: CommandContext, request: NodeStopRequest): Promise<number> {
+  const { dryRun } = request;
+  let lock: { release(): void } | undefined;
+  const isBootIdle = (): Promise<boolean> => isBootIdleBesideCluster(context, request.services);
+  const takeLock = async (): Promise<void> => {
+    lock = await acquireRunLock(context, 'down', { evenIfStarted: await isBootIdle() });
+  };
+  // Taking the lock ends such a run, and a refused stop must leave the later services their start.
+  const locksLate = !dryRun && (await isBootIdle());
+  if (!dryRun && !locksLate) lock = await acquireRunLock(context, 'down');
+
+  const stopRequest = locksLate ? { ...request, takeLock } : request;
   try {
     const result = await context.withPorts(async ports => {
       await context.expectSystemd(ports);
-      return stopNode(
-        context,
-        { ...request, ...(locksLate && { takeLock }) },
-        ports,
-        createInterruptSignal(context.system),
-      );
+      return stopNode(context, stopRequest, ports, createInterruptSignal(context.system));
     });
     context.print(buildDownDocument(result, dryRun));
     return result.exitCode;
@@ -50,10 +63,20 @@ export async function runDownCommand(context: CommandContext<VerbOptions<'down'>
   }
 }
 
-/** Taking the lock ends the run of the boot, and a refused stop must leave the later services their start. */
-async function mustLockLate(context: CommandContext, dryRun: boolean): Promise<boolean> {
-  if (dryRun || context.bus === 'user') return false;
-  return context.withPorts(isBootRunningBesideCluster);
+/**
+ * True if muster.service only verifies a running cluster, or waits for what a later service requires. While a unit
+ * starts, systemd may refuse the stop, and the node would stay half up without that run.
+ */
+async function isBootIdleBesideCluster(context: CommandContext, services: ConfiguredServiceUnits): Promise<boolean> {
+  if (context.bus === 'user') return false;
+  return context.withPorts(async ports => {
+    const { systemd } = ports;
+    if (!(await isMusterServiceStarting(ports))) return false;
+    if (!(await systemd.list([pacemaker, pacemakerRemote])).some(isUp)) return false;
+    const units = services.map(({ unit }) => unit);
+    const stopping = await findReachableUnits(units, createCachedUnitReader(systemd), listUnitsStoppedWith);
+    return (await systemd.list([...stopping])).every(({ job }) => job === undefined);
+  });
 }
 
 function buildDownDocument({ objections, services, nextBoot, losses }: NodeStopResult, dryRun: boolean): object {

@@ -35,7 +35,7 @@ import {
 type StopOutput = Pick<CommandContext, 'console' | 'printError' | 'errStyle' | 'error' | 'notice' | 'printProgress'>;
 type StopContext = ReadOnlyCommandContext & StopOutput & Pick<CommandContext, 'system'>;
 
-interface NodeStopRequest extends NodeStopPolicy {
+export interface NodeStopRequest extends NodeStopPolicy {
   readonly services: ConfiguredServiceUnits;
   readonly dryRun: boolean;
   readonly force: boolean;

@@ -3,7 +3,7 @@
  * time.
  */
 import * as z from 'zod/mini';
-import { clusterDaemonUnits, corosync } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { createAbortScope, ignoreAbort, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -18,7 +18,7 @@ import { removeStopNote, writeStopNote } from '../../start/gate/stops/stop-notes
 import type { HeartbeatStatus } from '../../system/heartbeat-file.ts';
 import { gateUnit, musterServiceUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
-import { isInactive, isInactiveWithoutJob, isUpWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
+import { isInactive, isInactiveWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
 import type { CommandContext } from './command-context.ts';
 import type { HostSystemAccess, LockResult } from './process.ts';
 import { disableCtrlZ } from './suspend.ts';
@@ -43,16 +43,20 @@ type Verb = 'up' | 'down' | 'release';
 
 /**
  * Takes the lock that lets only one muster process change the node. If muster.service holds it but only waits for
- * prerequisites, this command takes over. `muster down` also does under a running cluster. muster.service resumes
- * afterwards, except after `muster down`.
+ * prerequisites, this command takes over. muster.service resumes afterwards, except after `muster down`. With
+ * `evenIfStarted`, it also takes over from a run that has started the cluster.
  */
-export async function acquireRunLock(context: LockContext, verb: Verb): Promise<HeldLock> {
+export async function acquireRunLock(
+  context: LockContext,
+  verb: Verb,
+  { evenIfStarted = false } = {},
+): Promise<HeldLock> {
   const lock = await tryRunLock(context, verb);
   if (lock.acquired) return lock;
 
   const { holder, trigger } = parseHolder(lock.holder);
   const isOfBoot = trigger === 'boot' && context.bus === 'system';
-  const own = isOfBoot ? await context.withPorts(ports => takeOver(context, ports, verb)) : undefined;
+  const own = isOfBoot ? await context.withPorts(ports => takeOver(context, ports, verb, evenIfStarted)) : undefined;
   if (!own?.acquired) throw new UserError('run-in-progress', { holder });
 
   if (verb === 'down') context.notice('boot-run-ended');
@@ -64,13 +68,18 @@ export async function acquireRunLock(context: LockContext, verb: Verb): Promise<
  * Takes the lock from a waiting muster.service by stopping that unit, and starts it again except for `muster down`.
  * Unlike a failure, a stop triggers no alert hooks.
  */
-async function takeOver(context: LockContext, ports: Ports, verb: Verb): Promise<LockResult | undefined> {
+async function takeOver(
+  context: LockContext,
+  ports: Ports,
+  verb: Verb,
+  evenIfStarted: boolean,
+): Promise<LockResult | undefined> {
   const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemonUnits]);
   // The boot queues start jobs for the cluster daemons, which wait behind muster-gate.service. Such a job does not mean
   // that muster has started a daemon, so this command may still take over.
   const hasStartedNothing = daemons.every(gate?.job ? isInactive : isInactiveWithoutJob);
-  const mayTakeOver = hasStartedNothing || (verb === 'down' && isResourceManagerUp(daemons));
-  if (!mayTakeOver || !(await isMusterServiceStarting(ports))) return undefined;
+  if (!hasStartedNothing && !evenIfStarted) return undefined;
+  if (!(await isMusterServiceStarting(ports))) return undefined;
   if (verb === 'down') return (await stopMusterServiceIfStarting(ports)) ? tryRunLock(context, verb) : undefined;
 
   // With this note, the fallback starts muster.service again if this process ends before it has done so.
@@ -85,15 +94,6 @@ async function takeOver(context: LockContext, ports: Ports, verb: Verb): Promise
     await ports.systemd.start(musterServiceUnit);
     await removeStopNote('takeover', ports.files);
   }
-}
-
-/** True if muster.service still runs although the cluster is up. It then verifies, or waits for a later service. */
-export async function isBootRunningBesideCluster(ports: Ports): Promise<boolean> {
-  return (await isMusterServiceStarting(ports)) && isResourceManagerUp(await ports.systemd.list(clusterDaemonUnits));
-}
-
-function isResourceManagerUp(daemons: readonly UnitState[]): boolean {
-  return daemons.some(daemon => daemon.name !== corosync && isUpWithoutJob(daemon));
 }
 
 /**

@@ -121,7 +121,7 @@ export class BootJobQueue {
   ): Promise<Result> {
     if (!this.#isInUse) return stop();
     if (getClusterStackState(this.#context) === 'running')
-      await this.#monitor.serialize(() => this.#waitingUnits.forgetStoppedUnits()).catch(logError);
+      await this.#monitor.serialize(() => this.#waitingUnits.parkStoppedUnits()).catch(logError);
     if (!isBootRun(this.#context)) return stop();
     const isListed = await this.#monitor.serialize(() => this.#waitingUnits.parkStack()).catch(logError);
     if (isListed) await resumeFallback(this.#context).catch(logError);

@@ -92,7 +92,8 @@ export class ServiceStartSequence implements Disposable {
       await new ServiceStarter(this.#context, service).run();
       this.#verification.begin(service);
     }
-    const verified = await this.#verification.finish(this.#context.config.stack.settle);
+    const haveAllStarted = this.#startFailure === undefined;
+    const verified = await this.#verification.finish(this.#context.config.stack.settle, { haveAllStarted });
     const ending = await this.#overruleByQueuedStop(this.#results.ending(this.#startFailure, verified));
     this[Symbol.dispose]();
     if (!isSuccessfulEnding(ending)) await waitForRestartJobs(this.#context);

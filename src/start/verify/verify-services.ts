@@ -13,7 +13,7 @@
  * 5. systemd does not restart muster, unless a later service still waits for its `requires`.
  */
 import { getUnitInvocation, readFinalUnitLog } from '../../cluster/logs/unit-log.ts';
-import { corosync, pacemaker } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, listServicesAfterDaemons, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
@@ -139,14 +139,15 @@ export class ServiceVerifier {
 
   /**
    * Waits until every service is ready or has failed. The ready ones must then keep working for the duration `settle`.
+   * Unless all services have started, the run cannot succeed, so it does not renew the results of the ready ones.
    */
-  async finish(settle: Milliseconds): Promise<ServiceVerificationResult> {
-    const { unitStates, finished } = this.#context;
+  async finish(settle: Milliseconds, { haveAllStarted = true } = {}): Promise<ServiceVerificationResult> {
+    const { unitStates } = this.#context;
     const checks = this.#checks;
     await Promise.all(this.#verifications);
     await Promise.all(checks.filter(check => !isReady(check)).map(check => this.#renewIfOld(check)));
     if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
-    if (!checks.some(failsTheRun)) await Promise.all(checks.filter(isReady).map(check => this.#renewIfOld(check)));
+    if (haveAllStarted && !checks.some(failsTheRun)) await this.#renewReadyResults();
 
     // Looking for problems in the running cluster may take seconds. Do it before the last check of the services, so
     // that their result is fresh.
@@ -159,16 +160,19 @@ export class ServiceVerifier {
     while (checks.some(wasRestarted))
       await Promise.all(checks.filter(wasRestarted).map(check => this.#verifyService(check)));
 
-    // A ready service still fails if systemd now shows it as down. Check in start order, so that the cause is reported
-    // before its effects.
+    return { failed: await this.#collectFailures(), obstacles };
+  }
+
+  /** A ready service still fails if systemd now shows it as down. The start order puts a cause before its effects. */
+  async #collectFailures(): Promise<FailedService[]> {
     const failed: FailedService[] = [];
-    for (const check of checks) {
+    for (const check of this.#checks) {
       const exit = isReady(check) ? await confirmDown(this.#context, check.unit) : undefined;
       const failure = exit ?? this.#findFailureByCorosync(check, failed);
-      if (failure) await this.#fail(check, failure, finished);
+      if (failure) await this.#fail(check, failure, this.#context.finished);
       if (check.result?.is === 'failed') failed.push(check.result.failure);
     }
-    return { failed, obstacles };
+    return failed;
   }
 
   #findObstacles(): Promise<readonly ClusterObstacle[]> {
@@ -225,7 +229,7 @@ export class ServiceVerifier {
 
   /** At a later check, the standby may be one that somebody has set since. */
   async #leaveStandbyAtFirstJoin({ result }: ServiceCheck, signal: AbortSignal): Promise<void> {
-    if (result?.is === 'ready') return;
+    if (result !== undefined) return;
     if (await leaveStandbyIfConfigured(this.#context, signal)) this.#cluster.report({ standby: false });
   }
 
@@ -397,6 +401,15 @@ export class ServiceVerifier {
       );
     const lost = await withTimeout(promise, duration, ports.clock, stop.signal);
     return lost === timedOut ? undefined : lost;
+  }
+
+  /** The failure of a required service before pacemaker could make muster stop a cluster that has long been working. */
+  async #renewReadyResults(): Promise<void> {
+    const later = listServicesAfterDaemons(this.#context.config.services).map(({ unit }) => unit);
+    const renewable = this.#checks.filter(
+      ({ unit, required }) => !required || later.includes(unit) || clusterDaemonUnits.includes(unit),
+    );
+    await Promise.all(renewable.filter(isReady).map(check => this.#renewIfOld(check)));
   }
 
   /** Another service may have taken minutes, in which this one has stopped working or has become ready after all. */

@@ -53,14 +53,19 @@ async function findProvidersAfterBootTargets(
   const { systemd } = context.ports;
   const readUnit = createCachedUnitReader(systemd);
   const awaitedIds = await readUnitIdsOf(awaited, context);
+  const afterTargets = listed.filter(({ role }) => role === 'beyond');
   const waitingServices = listed.filter(({ role, wasQueued }) => role === 'own' && !wasQueued).map(({ unit }) => unit);
+  const ranBefore: string[] = [];
+  for (const { unit } of afterTargets.filter(({ unit }) => !awaitedIds.has(unit) && !unit.endsWith('.mount'))) {
+    const facts = await readUnit(unit);
+    if (!isUp(facts) && (await isInThisBoot(facts.inactiveExitAt, systemd))) ranBefore.push(unit);
+  }
+
   const providers: ParkedUnit[] = [];
-  for (const entry of listed.filter(({ role }) => role === 'beyond')) {
-    const { unit } = entry;
-    const hasRun = await isInThisBoot((await readUnit(unit)).inactiveExitAt, systemd);
-    if (hasRun && !awaitedIds.has(unit) && !unit.endsWith('.mount')) continue;
-    const started = await findReachableUnits([unit], readUnit, listUnitsStartedWith);
-    if (!waitingServices.some(service => started.has(service))) providers.push(entry);
+  for (const entry of afterTargets) {
+    const started = await findReachableUnits([entry.unit], readUnit, listUnitsStartedWith);
+    const blockers = awaitedIds.has(entry.unit) ? waitingServices : [...waitingServices, ...ranBefore];
+    if (!blockers.some(unit => started.has(unit))) providers.push(entry);
   }
   return providers;
 }

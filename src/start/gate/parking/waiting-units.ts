@@ -211,18 +211,15 @@ export class WaitingUnitTracker {
     await this.recordStoppedBoundUnits();
   }
 
-  /** Call this before muster stops a running stack, so that its next start brings back only what that stop takes down. */
-  async forgetStoppedUnits(): Promise<void> {
+  /** Call this before muster stops a running stack, so that an earlier stop of a unit is not taken for part of that one. */
+  async parkStoppedUnits(): Promise<void> {
     const started = (await this.#readAll()).filter(({ role, wasQueued }) => role !== 'own' && wasQueued);
     const lost = await findUnitsLostUnderCluster(
       started.map(({ unit }) => unit),
       this.#ports.systemd,
     );
     const stopped = lost.filter(mayHaveBeenStopped).map(({ name }) => name);
-    if (stopped.length === 0) return;
-    const isKept = ({ unit }: ParkedUnit): boolean => !stopped.includes(unit);
-    this.#units = this.#units.filter(isKept);
-    await writeParkedList((await readParkedUnits(this.#ports)).filter(isKept), this.#ports);
+    await this.#saveEntries(started.filter(({ unit }) => stopped.includes(unit)).map(markParked));
   }
 
   /** Lists the daemons and the services that they need as parked again. Returns false if no boot has listed them. */

@@ -39,7 +39,10 @@ export class StoppedDaemonTracker {
     if (this.#jobSeenAt.size === 0) return undefined;
     // Signals omit the type of a job.
     const states = await this.#context.ports.systemd.list([...this.#jobSeenAt.keys()]);
-    return states.find(isStoppedOrStopping)?.name;
+    const stopped = states.filter(isStoppedOrStopping).map(({ name }) => name);
+    // The caller acts on this stop, so a start that cancels it has to count as a new one.
+    for (const unit of stopped) this.#ended.add(unit);
+    return stopped[0];
   }
 
   /** Call this when muster's own stop of the daemon has ended, so that it does not count. */

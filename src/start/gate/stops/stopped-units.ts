@@ -2,7 +2,7 @@
  * Finds the waiting units that somebody has stopped, directly or through another unit. units/muster-fallback/stops.sh
  * has the same rules, except that it starts the services of muster.yaml like any other unit.
  */
-import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
+import { clusterDaemonUnits, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { gateUnit, musterWaitingTarget, startRequestedTarget, unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
@@ -216,12 +216,14 @@ function tieToCluster(entry: ParkedUnit): ParkedUnit {
   return entry.role === 'own' || entry.role === 'beyond' ? entry : { ...entry, role: 'needs' };
 }
 
-/** muster's stop of the stack includes the services before the daemons. */
+/** muster stops the services before the daemons once pacemaker is down, so an earlier stop was somebody else's. */
 async function stopsWithService(
   { unit }: ParkedUnit,
   listed: readonly ParkedUnit[],
   readUnit: UnitFactsReader,
 ): Promise<boolean> {
+  const [facts, ...managers] = await Promise.all([readUnit(unit), readUnit(pacemaker), readUnit(pacemakerRemote)]);
+  if (managers.some(({ inactiveEnterAt }) => facts.activeExitAt < inactiveEnterAt)) return false;
   const sources = await findReachableUnits([unit], readUnit, listStopPropagatingDependencies);
   return listed.some(other => other.role === 'own' && other.unit !== unit && sources.has(other.unit));
 }

@@ -78,6 +78,13 @@ describe('while muster.service waits', () => {
     expect({ code, requests: ofBootUnit(testNode) }).toEqual(end);
   });
 
+  test('muster down leaves that run alone while a service still starts', async () => {
+    const running = { initially: 'active' } as const;
+    const pcsd = { initially: 'starting', starts: [{ takes: 60_000 }] } as const;
+    const testNode = waiting({ daemons: { corosync: running, pacemaker: running, pcsd } });
+    expect([(await testNode.run('down', '--force')).code, testNode.requests()]).toEqual([75, []]);
+  });
+
   test('muster down also ends a takeover that was interrupted', async () => {
     const testNode = waiting();
     await testNode.stores.files.write(stopNotePath('takeover', 77), '');

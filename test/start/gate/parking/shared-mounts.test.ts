@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { fstabPath } from '../../../../src/cluster/storage/fstab.ts';
 import type { UnitState } from '../../../../src/system/systemd/systemd.ts';
-import { failsAtFirst, lateBy } from '../support/boot.ts';
+import { failsAtFirst, lateBy, multiUser } from '../support/boot.ts';
 
 const [volume, mount, app] = ['dev-vg-shared.device', 'srv.mount', 'app.service'];
 
@@ -59,4 +59,26 @@ test('nor does a wait repeat a mount that has failed although its volume was the
   await node.ports.files.write(fstabPath, '/dev/vg/shared /srv gfs2 _netdev 0 0\n');
   await node.run('up');
   expect(node.requests()).not.toContain(`start ${mount}`);
+});
+
+test('a unit that has failed without the cluster keeps its one more start until the last service', async () => {
+  const agent = { name: 'agent.service', after: ['pacemaker.service'] };
+  const job = {
+    name: 'job.service',
+    type: 'oneshot',
+    remainAfterExit: true,
+    after: [multiUser],
+    ...failsAtFirst,
+  } as const;
+  const prerequisites = 'prerequisites: { data: { path: /srv/data }, shared: { path: /srv/shared } }';
+  const node = await lateBy(200_000, {
+    file: `version: 1\n${prerequisites}\nservices: [corosync, pacemaker, { unit: agent, requires: [shared] }]`,
+    enabled: [job, { name: app, requires: [job.name], after: [job.name, multiUser] }, agent],
+    gated: [agent.name],
+  });
+  node.at(400_000, () => node.world.host.files.put('/srv/shared'));
+  await node.run('up');
+  await node.pass(10_000);
+  expect(node.startsOf(job.name)[0]).toBeGreaterThanOrEqual(400_000);
+  expect(node.startsOf(app)).toHaveLength(1);
 });

@@ -1,7 +1,7 @@
 /** The daemons start anew while muster verifies the node, so its verdict on the old ones no longer counts. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { dataComes, stops, type Boot } from '../../gate/support/boot.ts';
+import { dataComes, needs, stops, type Boot } from '../../gate/support/boot.ts';
 import {
   app,
   bootWith,
@@ -87,4 +87,15 @@ test.each([
   dataComes(node, 900_000);
   await runUntilEnd(node);
   expect(node.startsOf('web.service')[0]).toBeGreaterThanOrEqual(900_000);
+});
+
+test('a start that cancels a queued stop of pacemaker lets the later services start', async () => {
+  const services =
+    'services: [corosync, pacemaker, { unit: app, ready: { path: /srv/web } }, { unit: web, requires: [data] }]';
+  const enabled = [app, { ...app, name: 'web.service' }, { ...needs, stopTakes: 60_000 }];
+  const node = await bootWith(`prerequisites: { data: { path: /srv/data } }\n${services}`, { enabled });
+  node.systemctl(20_000, 'stop', pacemaker);
+  dataComes(node, 30_000);
+  node.systemctl(40_000, 'start', pacemaker);
+  expect([await runUntilEnd(node), isActive(node, 'web.service')]).toEqual([0, true]);
 });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { dataComes, needs, reportOf } from '../../gate/support/boot.ts';
-import { app, bootWith, webWaitsForData, withSlowWeb } from '../../support/verifying.ts';
+import { app, bootWith, isActive, webWaitsForData, withSlowWeb } from '../../support/verifying.ts';
 
 test('a node that has lost its quorum is not ready with requireQuorum', async () => {
   const node = await bootWith('stack: { requireQuorum: true }');
@@ -72,4 +72,15 @@ test('nor is a failed service that somebody has started since', async () => {
   node.systemctl(100_000, 'start', app.name);
   dataComes(node, 400_000);
   expect((await node.run('up')).code).toBe(0);
+});
+
+test('a later failure of the check of a service before corosync stops no cluster', async () => {
+  const first = '{ unit: app, ready: { path: /srv/app } }';
+  const enabled = [{ name: app.name }, { ...app, name: 'web.service' }];
+  const node = await bootWith(`stack: { onFailure: stop }\n${webWaitsForData('', first)}`, { enabled });
+  node.world.host.files.put('/srv/app');
+  node.at(50_000, () => node.world.host.files.remove('/srv/app'));
+  dataComes(node, 400_000);
+  await node.run('up');
+  expect(isActive(node, pacemaker)).toBe(true);
 });
