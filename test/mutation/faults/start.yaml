@@ -375,8 +375,39 @@ src/start/verify/service-failure.ts:
 
 src/start/verify/verify-services.ts:
   test: test/start/verify/verify-services/proved-again.test.ts
+  proof-outlives-restart:
+    means: a run ends ready although pacemaker was killed meanwhile, and has not joined again
+    code: isReady(check) && check.wentDown && !isDownWithoutRestart(unitStates.get(check.service.unit))
+    becomes: 'false'
+  proved-once-more-only:
+    means: what goes down while another one is proved again counts as ready
+    code: while (checks.some(wasRestarted))
+    becomes: if (checks.some(wasRestarted))
+  optional-ends-waits:
+    test: test/start/wait/service-wait/requires.test.ts
+    means: a service that is not required and does not work keeps later ones from being started
+    code: check.service.required && check.result !== undefined
+    becomes: check.result !== undefined
+  fall-after-ready-ignored:
+    test: test/start/stop/lone-corosync/lone-corosync.test.ts
+    means: the run ends ready with a daemon that died a second before
+    code: 'const exit = isReady(check) ? await confirmDown(this.#context, check.service.unit) : undefined;'
+    becomes: const exit = undefined;
+  lost-corosync-unheard:
+    test: test/start/stop/lone-corosync/lone-corosync.test.ts
+    means: pacemaker is looked at for minutes although corosync is gone
+    code: 'unit === pacemaker ? [lost.signal] : []'
+    becomes: '[]'
+  verification-not-abandoned:
+    test: test/start/verify/verify-services/verifying.test.ts
+    means: looks at the daemons go on after the verdict
+    code: this.#abandoned = abandoned;
+    becomes: this.#abandoned = context.finished;
+
+src/start/verify/service-check.ts:
+  test: test/start/verify/verify-services/proved-again.test.ts
   ready-though-down:
-    test: test/start/verify/verify-services/verify-service.test.ts
+    test: test/start/verify/service-check/verify-service.test.ts
     means: a daemon that answered and is gone counts as working
     code: status === 'met' && isUp(unitStates.get(unit))
     becomes: status === 'met'
@@ -390,38 +421,10 @@ src/start/verify/verify-services.ts:
     means: a pacemaker that never joins is waited for without end
     code: if (clock.now() >= giveUpAt) break;
     becomes: ''
-  proof-outlives-restart:
-    means: a run ends ready although pacemaker was killed meanwhile, and has not joined again
-    code: isReady(check) && check.wentDown && !isDownWithoutRestart(unitStates.get(check.unit))
-    becomes: 'false'
   fall-not-told:
     means: a service that systemd starts again is told as ready all the while
-    code: "this.#context.emit({ type: 'service-observed', unit: check.unit, status: 'unmet', reason });"
+    code: "this.#context.emit({ type: 'service-observed', unit: this.service.unit, status: 'unmet', reason });"
     becomes: ''
-  proved-once-more-only:
-    means: what goes down while another one is proved again counts as ready
-    code: while (checks.some(wasRestarted))
-    becomes: if (checks.some(wasRestarted))
-  optional-ends-waits:
-    test: test/start/wait/service-wait/requires.test.ts
-    means: a service that is not required and does not work keeps later ones from being started
-    code: check.required && check.result !== undefined
-    becomes: check.result !== undefined
-  fall-after-ready-ignored:
-    test: test/start/stop/lone-corosync/lone-corosync.test.ts
-    means: the run ends ready with a daemon that died a second before
-    code: 'const exit = isReady(check) ? await confirmDown(this.#context, check.unit) : undefined;'
-    becomes: const exit = undefined;
-  lost-corosync-unheard:
-    test: test/start/stop/lone-corosync/lone-corosync.test.ts
-    means: pacemaker is looked at for minutes although corosync is gone
-    code: 'unit === pacemaker ? [lost.signal] : []'
-    becomes: '[]'
-  verification-not-abandoned:
-    test: test/start/verify/verify-services/verifying.test.ts
-    means: looks at the daemons go on after the verdict
-    code: this.#abandoned = abandoned;
-    becomes: this.#abandoned = context.finished;
 
 src/start/run/end-run.ts:
   test: test/start/services/refused-request/outlast-stops.test.ts

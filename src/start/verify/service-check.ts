@@ -1,0 +1,239 @@
+/** Checks one service until it works, goes down or has had its time. */
+import { getUnitInvocation, readFinalUnitLog } from '../../cluster/logs/unit-log.ts';
+import { pacemaker } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
+import { createAbortScope } from '../../lib/async.ts';
+import { logError } from '../../lib/debug-log.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { formatUnitState } from '../../system/systemd/down-reasons.ts';
+import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import { selectReadinessCheck } from '../context/probes.ts';
+import type { RunContext } from '../context/run-context.ts';
+import type { ReadinessResult } from '../daemons/readiness.ts';
+import { createUnitFailureEnding, type FailedService } from '../run/ending.ts';
+import type { ClusterObserver } from './cluster-observer.ts';
+import {
+  appendExitReasonFromLog,
+  describeServiceExit,
+  isDownWithoutRestart,
+  watchForManualStop,
+  type ServiceFailureReason,
+} from './service-failure.ts';
+import { confirmDown, runUnlessDown } from './unit-down.ts';
+
+/**
+ * The result of a service's readiness check. It is `abandoned` if muster gave up because a service that it needs has
+ * failed.
+ */
+type CheckResult = { readonly is: 'ready' | 'abandoned' } | Failed;
+type Failed = { readonly is: 'failed'; readonly failure: FailedService };
+
+/** The start of a service, with the attempts that it has left. */
+export interface Attempts {
+  readonly canRetryAfterDeath: boolean;
+  retryAfterDeath(
+    detail: string,
+    log: readonly string[],
+    signal: AbortSignal,
+  ): Promise<{ readonly is: 'active' | 'finished' } | Failed>;
+}
+
+interface CheckOptions {
+  readonly start: Attempts | undefined;
+  /** The start of the service that follows this one in muster.yaml. */
+  readonly nextStart: Promise<unknown> | undefined;
+  readonly cluster: ClusterObserver;
+  readonly renewQuorum: () => Promise<void>;
+  /** Once this aborts, the check reports no more events. */
+  readonly abandoned: AbortSignal;
+}
+
+/** After muster has started pacemaker, its first check waits at most this long for the start of the next service. */
+const headStartMs: Milliseconds = 2000;
+/** muster watches a service for this long after its start, unless it has a built-in check for it. */
+const earlyExitWindowMs: Milliseconds = 3000;
+
+export class ServiceCheck {
+  readonly service: Service;
+  /** The time at which the service's `readyTimeout` ends. */
+  giveUpAt: Milliseconds;
+  /** Whether the service has become ready or has failed. It is unset while muster first waits for that. */
+  result: CheckResult | undefined;
+  /** The latest answer of its readiness check. */
+  latest: { readonly answer: ReadinessResult; readonly at: Milliseconds } | undefined;
+  /** True if the service went down since it was last ready. */
+  wentDown = false;
+  readonly #context: RunContext;
+  readonly #options: CheckOptions;
+  #isNextStarting: boolean;
+
+  constructor(context: RunContext, service: Service, options: CheckOptions) {
+    this.service = service;
+    this.giveUpAt = context.ports.clock.now() + service.readyTimeout;
+    this.#context = context;
+    this.#options = options;
+    this.#isNextStarting = options.nextStart !== undefined;
+    void options.nextStart?.catch(logError).then(() => (this.#isNextStarting = false));
+  }
+
+  /** Waits until the service is ready. One that dies straight after its start gets its remaining attempts. */
+  async waitUntilWorking(signal: AbortSignal): Promise<ServiceFailureReason | Failed | undefined> {
+    const { unitStates, ports } = this.#context;
+    const { unit } = this.service;
+    const { start } = this.#options;
+    using listening = createAbortScope();
+    const wasStopped = watchForManualStop(unit, this.#context, listening.signal);
+
+    for (;;) {
+      const activeAt = ports.clock.now();
+      const failure = (await this.#pollUntilReady(signal)) ?? (await this.#watchForEarlyExit(activeAt, signal));
+      if (!failure || failure.hopeless || !isDownWithoutRestart(unitStates.get(unit))) return failure;
+      // A later check has not seen the stop that may have caused it.
+      if (this.result !== undefined || wasStopped() || !start?.canRetryAfterDeath) return failure;
+
+      const diedAt = ports.clock.now();
+      const log = await this.#readLog(unit, signal);
+      const result = await start.retryAfterDeath(appendExitReasonFromLog(failure.detail, unit, log), log, signal);
+      if (result.is === 'failed') return result;
+      this.giveUpAt += ports.clock.now() - diedAt;
+    }
+  }
+
+  /** Watches a ready service for its first seconds, because a start of Type=simple succeeds before the program has run. */
+  async #watchForEarlyExit(activeAt: Milliseconds, signal: AbortSignal): Promise<ServiceFailureReason | undefined> {
+    const { config, probes, progress, unitStates, ports } = this.#context;
+    const { unit } = this.service;
+    const remainingMs = Math.min(activeAt + earlyExitWindowMs, this.giveUpAt) - ports.clock.now();
+    if (remainingMs <= 0 || !progress.started.has(unit) || unitStates.get(unit)?.subState === 'exited')
+      return undefined;
+    // A service with a result is checked again because systemd has restarted it, so its start is long past.
+    if (this.result !== undefined || probes.readiness(unit, config.stack)) return undefined;
+
+    await runUnlessDown(this.#context, unit, signal, sleeping => ports.clock.sleep(remainingMs, sleeping));
+    return confirmDown(this.#context, unit);
+  }
+
+  /**
+   * Checks the service until it works, goes down or has had its time. Returns undefined if it works. Rejects on abort.
+   */
+  async #pollUntilReady(signal: AbortSignal): Promise<ServiceFailureReason | undefined> {
+    const { ports, emit, unitStates, progress } = this.#context;
+    const { unit } = this.service;
+    const { giveUpAt } = this;
+    const { clock } = ports;
+    const readiness = selectReadinessCheck(this.#context, this.service);
+    let last: ReadinessResult | undefined;
+    await this.#letNextStart(readiness.every, signal);
+
+    for (;;) {
+      const result = await runUnlessDown(this.#context, unit, signal, checking => readiness.check(checking));
+      if (result) {
+        const { status, reason, reasonCode } = result;
+        this.latest = { answer: result, at: clock.now() };
+        if (this.#options.cluster.outdatesQuorum(result.cluster)) await this.#options.renewQuorum();
+        this.#options.cluster.report(result.cluster);
+
+        if (status === 'met' && isUp(unitStates.get(unit))) {
+          progress.ready.add(unit);
+          emit({ type: 'service-ready', unit, detail: reason });
+          this.#reportWhenDown();
+          return undefined;
+        }
+
+        if (status !== last?.status || reason !== last.reason) emit({ type: 'service-observed', unit, status, reason });
+        // If muster's built-in check says that the service can never work, a retry is pointless. With the
+        // administrator's own `ready:` check, a retry may help.
+        if (status === 'broken')
+          return { detail: `it cannot become ready: ${reason}`, reasonCode, hopeless: !this.service.ready };
+        last = result;
+      } else {
+        const details = await ports.systemd.details(unit);
+        signal.throwIfAborted();
+        if (isDownWithoutRestart(details)) return describeServiceExit(details);
+      }
+
+      if (clock.now() >= giveUpAt) break;
+      const pause = Math.min(readiness.every, Math.max(1, giveUpAt - clock.now()));
+      if (result) await runUnlessDown(this.#context, unit, signal, sleeping => clock.sleep(pause, sleeping));
+      else await clock.sleep(pause, signal);
+    }
+    return describeTimeout(this.service, unitStates.get(unit), last);
+  }
+
+  /**
+   * Delays the first readiness check of pacemaker while the next service, usually pcsd, starts. pacemaker needs seconds
+   * to come online anyway, and running crm_mon would only slow that service's start.
+   */
+  async #letNextStart(intervalMs: Milliseconds, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#context.ports;
+    if (this.service.unit !== pacemaker || !this.#context.progress.started.has(pacemaker)) return;
+
+    const until = Math.min(clock.now() + headStartMs, this.giveUpAt);
+    const pause = (sleeping: AbortSignal) => clock.sleep(intervalMs, sleeping).then(() => true);
+
+    while (this.#isNextStarting && clock.now() + intervalMs <= until) {
+      if (!(await runUnlessDown(this.#context, this.service.unit, signal, pause))) return;
+    }
+  }
+
+  /** Watches a service that has passed its readiness check, and reports at once if it goes down again. */
+  #reportWhenDown(): void {
+    const report = (state: UnitState) => {
+      this.wentDown = true;
+      const reason = isDownWithoutRestart(state) ? 'it went down' : `it went down and is ${formatUnitState(state)} now`;
+      this.#context.emit({ type: 'service-observed', unit: this.service.unit, status: 'unmet', reason });
+    };
+    this.wentDown = false;
+    this.#context.unitStates.when(
+      this.service.unit,
+      state => !isUp(state) && !this.wentDown,
+      report,
+      this.#options.abandoned,
+    );
+  }
+
+  /** Repeats the check of a ready service, and reports what has changed in the cluster. */
+  async checkOnce(): Promise<ReadinessResult> {
+    const { emit, stop, ports } = this.#context;
+    const answer = await selectReadinessCheck(this.#context, this.service).check(stop.signal);
+    const { status, reason, cluster } = answer;
+    this.latest = { answer, at: ports.clock.now() };
+    const hasChanged = this.#options.cluster.report(cluster);
+    if (hasChanged && status === 'met') emit({ type: 'service-observed', unit: this.service.unit, status, reason });
+    return answer;
+  }
+
+  async #readLog(unit: string, signal: AbortSignal): Promise<readonly string[]> {
+    const { ports, identity, beganAt } = this.#context;
+    const invocation = getUnitInvocation(await ports.systemd.details(unit), identity.bootId);
+    return readFinalUnitLog(ports, { ...invocation, since: beganAt }, signal);
+  }
+
+  async fail(
+    { detail: plain, reasonCode, hopeless = false }: ServiceFailureReason,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { emit } = this.#context;
+    const { unit } = this.service;
+    const log = await this.#readLog(unit, signal);
+    const detail = appendExitReasonFromLog(plain, unit, log);
+    emit({ type: 'service-failed', unit, detail, log });
+    const ending = {
+      ...createUnitFailureEnding(unit, `${unit} does not work, because ${detail}`),
+      reasonCode,
+      hopeless,
+    };
+    this.result = { is: 'failed', failure: { unit, detail, ending } };
+  }
+}
+
+/** Describes a service that was not ready within its `readyTimeout`. `last` is the latest check of its readiness. */
+function describeTimeout(
+  service: Service,
+  state: UnitState | undefined,
+  last: ReadinessResult | undefined,
+): ServiceFailureReason {
+  const now = isUp(state) || !state ? '' : ` and is ${formatUnitState(state)} now`;
+  const detail = `it was not ready within ${formatDuration(service.readyTimeout)}${now}: ${last?.reason ?? 'not checked yet'}`;
+  return { detail, reasonCode: last?.reasonCode };
+}
