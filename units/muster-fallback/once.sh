@@ -23,12 +23,13 @@ once() {
 # Somebody may have repaired what a oneshot prepares for that daemon. But a daemon that has been active may be down only
 # because muster has stopped it. src/start/gate/parking/finished-oneshots.ts has the same rule.
 has_daemon_failed_to_start() {
-  was_tried=
+  has_failed_start=
   for down_daemon in $(those_not_active "$(listed_daemons)"); do
-    if is_in_this_boot "$(property "$down_daemon" ActiveEnterTimestampMonotonic)"; then return 1; fi
-    if is_in_this_boot "$(property "$down_daemon" InactiveExitTimestampMonotonic)"; then was_tried=yes; fi
+    read_facts "$(show_each "$fact_names" "$down_daemon")"
+    if is_in_this_boot "$active_enter"; then return 1; fi
+    if has_failed && is_in_this_boot "$inactive_exit"; then has_failed_start=yes; fi
   done
-  [ -n "$was_tried" ]
+  [ -n "$has_failed_start" ]
 }
 
 # A start of the cluster then runs the oneshots, as on any node. A request for the parked units brings the list back.

@@ -44,6 +44,7 @@ test('once lets each oneshot run in the boot after a soft-reboot', () => {
 });
 
 const failedStart: Facts = { activeState: 'failed', inactiveExitAt: 5000 };
+const cancelled: Facts = { activeState: 'inactive', inactiveExitAt: 5000, inactiveEnterAt: 5500, stateChangeAt: 5500 };
 const running: Facts = { activeState: 'active', inactiveExitAt: 5000, activeEnterAt: 6000 };
 const stopped: Facts = { ...running, activeState: 'inactive' };
 
@@ -60,6 +61,8 @@ test.each<[string, boolean, Record<string, Facts>]>([
   ['no daemon has been tried', false, {}],
   ['corosync runs, and pacemaker is requested now', false, { [corosync]: running }],
   ['corosync has failed to start', true, { [corosync]: failedStart }],
+  ['somebody has reset that failure', true, { [corosync]: { ...cancelled, stateChangeAt: 9000 } }],
+  ['a stop has ended the start of corosync', false, { [corosync]: cancelled }],
   ['pacemaker has failed to start beside corosync', true, { [corosync]: running, [pacemaker]: failedStart }],
   ['corosync has been stopped after that', false, { [corosync]: stopped, [pacemaker]: failedStart }],
 ])('if %s, muster and the script agree that the oneshots run again: %s', async (_, runsAgain, daemons) => {

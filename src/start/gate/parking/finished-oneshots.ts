@@ -14,6 +14,7 @@ import type { Ports } from '../../../system/ports.ts';
 import { isInThisBoot, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { resolvePerBootPath } from './parked-list.ts';
+import { hasUnitFailed } from './unit-results.ts';
 
 type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
 
@@ -70,7 +71,7 @@ export async function hasDaemonFailedToStart(
   { systemd }: OneshotPorts,
 ): Promise<boolean> {
   const down = (await Promise.all(daemons.map(unit => systemd.unit(unit)))).filter(daemon => !isUp(daemon));
-  const triedAt = Math.max(0, ...down.map(({ inactiveExitAt }) => inactiveExitAt));
+  const triedAt = Math.max(0, ...down.filter(hasUnitFailed).map(({ inactiveExitAt }) => inactiveExitAt));
   const activeAt = Math.max(0, ...down.map(({ activeEnterAt }) => activeEnterAt));
   if (triedAt >= before || (await isInThisBoot(activeAt, systemd))) return false;
   return isInThisBoot(triedAt, systemd);
