@@ -94,7 +94,7 @@ compareBesideEnable([
           'systemctl kill -s KILL corosync',
           withMuster(until('journalctl -b -u muster | grep -q "corosync.service: failed"')),
           'systemctl kill -s KILL pacemaker',
-          nextRunWaits,
+          withMuster(until('[ "$(journalctl -b -u muster | grep -c "pacemaker.service: ready")" -ge 2 ]')),
           withMuster('! systemctl -q is-active agent'),
           sanReturns,
           waitFor('agent.service'),
