@@ -44,7 +44,7 @@ async function stopUnderLock(context: CommandContext, request: NodeStopRequest):
   const takeLock = async (): Promise<void> => {
     lock = await acquireRunLock(context, 'down', { evenIfStarted: await isBootIdle() });
   };
-  // Taking the lock ends such a run, and a refused stop must leave the later services their start.
+  // Taking the lock ends the run of muster.service. If the stop is refused, that run must still start the later services.
   const locksLate = !dryRun && (await isBootIdle());
   if (!dryRun && !locksLate) lock = await acquireRunLock(context, 'down');
 

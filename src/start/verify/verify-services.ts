@@ -3,8 +3,8 @@
  *
  * This is what happens if a required service is active but never ready, such as a pacemaker that never comes online:
  *
- * 1. muster repeats the service's check until its `readyTimeout` has passed, 3 minutes by default. The check of
- *    pacemaker asks crm_mon (src/start/daemons/pacemaker.ts). Later services such as pcsd start meanwhile.
+ * 1. muster repeats the service's check until its `readyTimeout` has passed, 3 minutes by default (service-check.ts).
+ *    The check of pacemaker asks crm_mon (src/start/daemons/pacemaker.ts). Later services such as pcsd start meanwhile.
  * 2. The service is reported as failed, with the reason from its last check and its log. `attempts` of the service
  *    does not apply, because it still runs. It does apply if a service other than the daemons dies before it is ready.
  * 3. By default the stack has one attempt, and muster leaves corosync and pacemaker running. `stack.attempts` and

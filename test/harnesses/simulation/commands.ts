@@ -88,7 +88,7 @@ export function createVirtualCommands(
   };
 }
 
-const succeeded: CommandResult = {
+export const succeeded: CommandResult = {
   exitCode: 0,
   signal: undefined,
   timedOut: false,

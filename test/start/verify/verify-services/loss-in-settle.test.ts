@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { succeeded } from '../../../harnesses/simulation/commands.ts';
 import { reportOf } from '../../gate/support/boot.ts';
 import { app, bootWith } from '../../support/verifying.ts';
 
@@ -33,14 +34,7 @@ test('standby: clear keeps a standby that somebody sets before a restart of pace
   const deletions: string[] = [];
   node.world.takesAttributes = argv => {
     if (argv.includes('--delete')) deletions.push(argv.join(' '));
-    return Promise.resolve({
-      exitCode: 0,
-      signal: undefined,
-      timedOut: false,
-      spawnError: undefined,
-      stdout: '',
-      stderr: '',
-    });
+    return Promise.resolve(succeeded);
   };
   node.at(30_000, () => void (node.world.cluster.standby = true));
   node.at(60_000, () => node.world.systemd.tryRestart(pacemaker));
