@@ -5,7 +5,7 @@ import { gateUnit, isMusterUnit, musterWaitingTarget, startRequestedTarget } fro
 import { retryUntilAnswered } from '../../system/systemd/retry.ts';
 import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
-import { isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { getClusterStackState, isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import {
   doesSystemdKeepStackOrder,
   findLaterServicesToPark,
@@ -169,6 +169,8 @@ export class JobsBehindGate {
 
   async #mustParkAll(graph: WaitingJobGraph): Promise<boolean> {
     const { progress } = this.#context;
+    // The fallback may open the gate at any moment once the node votes, and parking would then cancel running jobs.
+    if (getClusterStackState(this.#context) !== 'down') return false;
     if (this.#bootWait.isRequested || clusterDaemonUnits.some(unit => progress.handled.has(unit))) return false;
     return !doesSystemdKeepStackOrder(this.#context, graph) || (await maySystemdSkipCorosync(this.#context));
   }

@@ -100,3 +100,13 @@ test('a request that comes while muster prepares to park for the order keeps its
   expect((await node.run('up')).code).toBe(0);
   expect(stops(node)).not.toContain('stop pacemaker');
 });
+
+test('a run that finds corosync running leaves the job of pacemaker behind a gate that has shut again', async () => {
+  const locks = { name: 'locks.service' };
+  const file = 'version: 1\nservices: [corosync, locks, pacemaker]';
+  const daemons = { corosync: { initially: 'active' } } as const;
+  const node = await boot({ file, daemons, enabled: [locks, follows], gated: [locks.name] });
+  expect((await node.run('up')).code).toBe(0);
+  expect(stops(node)).toEqual(['stop muster-gate']);
+  expect(node.started().filter(unit => [pacemaker, follows.name].includes(unit))).toEqual([pacemaker, follows.name]);
+});
