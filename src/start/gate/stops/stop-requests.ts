@@ -38,7 +38,7 @@ import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil, revokeDism
 import { recordStartIfTyped } from './last-start.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
 import { StopOriginTracker } from './stop-sources.ts';
-import { StoppedDaemonTracker } from './stopped-daemons.ts';
+import { DaemonChangeTracker } from './daemon-changes.ts';
 import { findHoldByStoppedRequirement } from './stopped-requirement.ts';
 
 /** A busy systemd answers calls before it has sent all signals. */
@@ -62,7 +62,7 @@ export class StopRequestWatcher implements Disposable {
   readonly #bootWait: BootWaitTracker;
   readonly #watchScope = createAbortScope();
   readonly #sources: StopOriginTracker;
-  readonly #stoppedDaemons: StoppedDaemonTracker;
+  readonly #daemonChanges: DaemonChangeTracker;
   #evaluation: Promise<void> = Promise.resolve();
   #watchedDaemons: readonly string[] = [];
   #isHeld = false;
@@ -71,7 +71,7 @@ export class StopRequestWatcher implements Disposable {
     this.#context = context;
     this.#bootWait = bootWait;
     this.#sources = new StopOriginTracker(context, this.#watchScope.signal);
-    this.#stoppedDaemons = new StoppedDaemonTracker(context, this.#watchScope.signal);
+    this.#daemonChanges = new DaemonChangeTracker(context, this.#watchScope.signal);
   }
 
   [Symbol.dispose](): void {
@@ -90,11 +90,11 @@ export class StopRequestWatcher implements Disposable {
 
   /** How often a daemon has started again, other than by its own `Restart=`. */
   get newStarts(): number {
-    return this.#stoppedDaemons.newStarts;
+    return this.#daemonChanges.newStarts;
   }
 
   get hasDeadDaemon(): boolean {
-    return this.#stoppedDaemons.hasDeadDaemon;
+    return this.#daemonChanges.hasDeadDaemon;
   }
 
   /** Like `hold`, but it first finishes evaluating a stop that has just come. */
@@ -119,7 +119,7 @@ export class StopRequestWatcher implements Disposable {
 
   /** Returns the run's result if a daemon that was running has stopped, or has a stop job. */
   async findStopOfRunningDaemon(): Promise<RunEnding | undefined> {
-    const stopped = await untilAborted(this.#stoppedDaemons.find(), this.#context.stop.signal);
+    const stopped = await untilAborted(this.#daemonChanges.find(), this.#context.stop.signal);
     return stopped === undefined ? undefined : this.#explainStopOfRunning(stopped);
   }
 
@@ -173,7 +173,7 @@ export class StopRequestWatcher implements Disposable {
     if (outcome !== 'failed' || !listConfiguredDaemons(config).includes(culprit) || reasonCode === 'ended-for-good')
       return ending;
 
-    if (this.#stoppedDaemons.getTimeOfJob(culprit) !== undefined && unitStates.get(culprit)?.activeState !== 'failed')
+    if (this.#daemonChanges.getTimeOfJob(culprit) !== undefined && unitStates.get(culprit)?.activeState !== 'failed')
       return this.#explainStopOfRunning(culprit);
     if (reasonCode !== 'start-cancelled') return ending;
 
@@ -218,7 +218,7 @@ export class StopRequestWatcher implements Disposable {
   }
 
   async #explainStopOfRunning(daemon: string): Promise<RunEnding> {
-    const stoppedAt = this.#stoppedDaemons.getTimeOfJob(daemon) ?? this.#context.ports.clock.now();
+    const stoppedAt = this.#daemonChanges.getTimeOfJob(daemon) ?? this.#context.ports.clock.now();
     const dead = await findDeadRequirement(this.#context, daemon, stoppedAt);
     if (dead === undefined) return { ...describeStopOf(daemon), keepsCorosync: true };
     return createUnitFailureEnding(dead, `${dead} went down, so systemd has stopped ${daemon} too (BindsTo=)`);
@@ -231,7 +231,7 @@ export class StopRequestWatcher implements Disposable {
     // After a kill, the note would make the next run ignore somebody's stop too.
     if (!this.#isHeld) await recordStopByThisInvocation(this.#context);
     const request = await ports.systemd.stop(unit);
-    if ('job' in request) request.job.ended.then(() => this.#stoppedDaemons.forget(unit), logError);
+    if ('job' in request) request.job.ended.then(() => this.#daemonChanges.forget(unit), logError);
     return request;
   }
 

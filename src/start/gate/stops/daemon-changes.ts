@@ -6,7 +6,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { isAutoRestartPending, isUp, isUpWithoutJob, type UnitState } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 
-export class StoppedDaemonTracker {
+export class DaemonChangeTracker {
   readonly #context: RunContext;
   /** When each daemon got a job while it ran, if it has not begun to start again. That job may be a restart. */
   readonly #jobSeenAt = new Map<string, Milliseconds>();
