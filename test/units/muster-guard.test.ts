@@ -179,7 +179,21 @@ describe('after the daemons', () => {
     const node = machine(unclean);
     node.run('running');
     node.states('muster-guard.service', 'InactiveExitTimestampMonotonic=2000\n');
-    node.states('corosync.service', `${inOrder}InactiveEnterTimestampMonotonic=${downSince}\n`);
+    node.states('corosync.service', `${inOrder}ActiveExitTimestampMonotonic=${downSince}\n`);
+    expect([node.run('clean'), node.content()]).toEqual([0, after]);
+  });
+
+  it.each([
+    ['corosync', 0, stopped, { clean: 'run-2\n' }],
+    ['corosync', 0, unclean, unclean],
+    ['pacemaker', 11_000, unclean, { clean: 'run-2\n' }],
+  ])('takes a stop during ExecStartPre= of %s for no crash', (unit, downSince, before, after) => {
+    const node = machine(before);
+    node.run('running');
+    const time = `ActiveExitTimestampMonotonic=${downSince}\n`;
+    node.states('muster-guard.service', 'InactiveExitTimestampMonotonic=2000\n');
+    node.states('corosync.service', `${inOrder}${time}`);
+    node.states(`${unit}.service`, `ActiveState=failed\nResult=signal\nExecMainStatus=0\n${time}`);
     expect([node.run('clean'), node.content()]).toEqual([0, after]);
   });
 
