@@ -16,6 +16,7 @@ import { heartbeatPath } from '../../system/heartbeat-file.ts';
 import { readStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { exitCodeForSystemdRestart } from '../../start/run/ending.ts';
 import type { Ports } from '../../system/ports.ts';
+import { isInThisBoot } from '../../system/systemd/earlier-boots.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import { readRunStateFile } from '../shared/latest-run.ts';
@@ -32,6 +33,9 @@ interface PreviousRunFacts {
   readonly finalRunEndedAt: Milliseconds | undefined;
 }
 
+/** A run can do without the answers to these questions, so each may delay the start by no more than this. */
+const systemdTimeoutMs: Milliseconds = 1000;
+
 const ignoreNotice = (): void => undefined;
 
 export async function readPreviousRun(
@@ -41,7 +45,7 @@ export async function readPreviousRun(
 ): Promise<PreviousRunFacts> {
   const changesCluster = !dryRun && context.bus === 'system';
   const [state, stoppingPid, cutOffPid] = await Promise.all([
-    dryRun ? undefined : readRunStateFile(context, ignoreNotice),
+    dryRun ? undefined : readStateOfPreviousRun(context, ports),
     changesCluster ? readStopNote('stopping', ports.files) : undefined,
     context.atBoot ? readStopNote('cut-off', ports.files) : undefined,
   ]);
@@ -57,6 +61,18 @@ export async function readPreviousRun(
   const isFinal = !invocation && stateAtBoot?.report.bootId === identity.bootId;
   const finalRunEndedAt = isFinal ? stateAtBoot.writtenAtMs : undefined;
   return { identity, stopsCountAfter, restartedAfter: invocation && state?.report, finalRunEndedAt };
+}
+
+/** A soft-reboot keeps /run and the boot id, but the new boot must not continue a run of the old one. */
+async function readStateOfPreviousRun(
+  context: PreviousRunContext,
+  ports: Ports,
+): Promise<StateFileContent | undefined> {
+  const state = await readRunStateFile(context, ignoreNotice);
+  if (state === undefined || !context.atBoot) return state;
+  const question = isInThisBoot(state.writtenAtMs, ports.systemd).catch(logError);
+  const isOfEarlierBoot = (await context.within(systemdTimeoutMs, question)) === false;
+  return isOfEarlierBoot ? undefined : state;
 }
 
 /**
@@ -101,9 +117,6 @@ function countInvocation(
   const last = (outcome ?? 'killed') + (lost.length > 0 ? `: ${joinNames(lost, 3)}` : '');
   return { number: (attempt?.number ?? 1) + 1, triedMs: Math.max(0, (attempt?.triedMs ?? 0) + sinceItBegan), last };
 }
-
-/** The question to systemd only improves the report, so it may delay the start by no more than this. */
-const systemdTimeoutMs: Milliseconds = 1000;
 
 /** Returns what this boot has done before the run that begins now, or undefined if muster.service has not run in it. */
 async function summariseEarlierRuns(

@@ -2,7 +2,7 @@
 import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
-import { isInThisBoot, isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
+import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/unit-results.ts';
@@ -69,7 +69,7 @@ async function readHistory(unit: string, systemd: Systemd): Promise<ServiceHisto
   if (job?.type === 'start') return 'not-started';
   if (activeState !== 'inactive') return 'went-down';
 
-  const hasRun = await isInThisBoot(inactiveExitAt, systemd);
+  const hasRun = inactiveExitAt > 0;
   if (service?.type !== 'oneshot' || service.remainAfterExit) return hasRun ? 'went-down' : 'not-started';
   if (hasRun) return hasUnitFailed(details) ? 'went-down' : 'finished';
   return listUnitsThatStart(details).length === 0 ? 'maybe-finished' : 'not-started';

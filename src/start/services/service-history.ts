@@ -9,7 +9,6 @@ import { readLoggedFinish } from '../../system/systemd/logged-finish.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   hasQueuedStartJob,
-  isInThisBoot,
   isUp,
   type JobRequestResult,
   type SystemdJob,
@@ -201,7 +200,7 @@ async function hasFinishedForThisStart(context: RunContext, unit: string, since:
   if (activeState !== 'inactive' || job !== undefined || hasUnitFailed(details)) return false;
   const daemonStops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
   const notBefore = Math.max(since, ...daemonStops);
-  if (inactiveExitAt > 0) return inactiveExitAt > notBefore && (await isInThisBoot(inactiveExitAt, ports.systemd));
+  if (inactiveExitAt > 0) return inactiveExitAt > notBefore;
 
   // An earlier run may have started the oneshot, which systemd has unloaded since.
   if (progress.earlierRuns.have('ran', unit) && daemonStops.every(time => time === 0)) return true;

@@ -8,7 +8,6 @@ import {
   isAutoRestartPending,
   isInactive,
   isInactiveWithoutJob,
-  isInThisBoot,
   isUp,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
@@ -35,7 +34,7 @@ export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome)
   const { config, progress, emit, stop } = context;
   const listsPacemaker = listServiceUnits(config).includes(pacemaker);
   if (!listsPacemaker || progress.ready.has(pacemaker) || stop.shuttingDown) return;
-  if (!progress.requested.has(corosync) && !(await hasInheritedCorosync(context))) return;
+  if (!progress.requested.has(corosync) && !hasInheritedCorosync(context)) return;
 
   // Query systemd instead of the cached states, because the D-Bus signal about a new start of pacemaker may not have
   // arrived yet.
@@ -54,10 +53,8 @@ export function disownCorosyncWheneverDown({ unitStates, progress, finished }: R
 }
 
 /** True if an earlier run of this boot was killed or lost systemd between the starts of corosync and pacemaker. */
-async function hasInheritedCorosync({ progress, ports }: RunContext): Promise<boolean> {
-  const pacemakerFacts = progress.unitFacts.get(pacemaker);
-  if (!progress.earlierRuns.have('requested', corosync) || !pacemakerFacts) return false;
-  return !(await isInThisBoot(pacemakerFacts.activeEnterAt, ports.systemd));
+function hasInheritedCorosync({ progress }: RunContext): boolean {
+  return progress.earlierRuns.have('requested', corosync) && progress.unitFacts.get(pacemaker)?.activeEnterAt === 0;
 }
 
 async function findReasonToLeaveCorosync(

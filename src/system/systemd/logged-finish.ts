@@ -2,7 +2,7 @@
 import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { isInThisBoot } from './systemd.ts';
+import { isInThisBoot } from './earlier-boots.ts';
 
 /** The ids of systemd's messages about the end of a unit. A stop logs `success` too, and then `stopped`. */
 export const endMessageIds = {

@@ -61,7 +61,7 @@ const list = (key: string) => (from: BusProperties) => (from[key] ?? []) as read
 
 /**
  * The readers for the D-Bus properties that units of every type have. Times are milliseconds on the monotonic clock
- * since boot, and 0 means never.
+ * since boot, and 0 means never. The client also reports 0 for a time of an earlier boot (earlier-boots.ts).
  */
 const unitFields = {
   description: text('Description'),

@@ -251,8 +251,3 @@ export function listUnitsThatStart({ wantedBy, requiredBy, boundBy, upheldBy, tr
 export function listActivatingSockets({ triggeredBy }: UnitFacts): string[] {
   return triggeredBy.filter(unit => unit.endsWith('.socket')).toSorted((first, second) => first.length - second.length);
 }
-
-/** A unit keeps its times through a soft-reboot, so only those count that follow the last stop of sysinit.target. */
-export async function isInThisBoot(time: Milliseconds, systemd: Pick<Systemd, 'unit'>): Promise<boolean> {
-  return time > 0 && time > (await systemd.unit('sysinit.target')).inactiveEnterAt;
-}

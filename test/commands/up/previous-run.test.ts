@@ -4,13 +4,14 @@ import type { CommandContext } from '../../../src/commands/shared/command-contex
 import type { HostSystemAccess } from '../../../src/commands/shared/process.ts';
 import { findTimeAfterWhichStopsCount } from '../../../src/commands/up/previous-run.ts';
 import type { StateFileContent } from '../../../src/report/files/state-file.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { bootId, node, type NodeOptions } from '../support/node.ts';
 
 const file = 'version: 1\ndeadline: 30s\nprerequisites: { san: { tcp: "10.9.0.1:3260" } }\n';
 
-function booting(trigger: 'boot' | 'manual' = 'boot', more: Partial<HostSystemAccess> = {}) {
+function booting(trigger: 'boot' | 'manual' = 'boot', more: Partial<HostSystemAccess> = {}, units: VirtualUnit[] = []) {
   const identity: HostSystemAccess['identity'] = () => ({ host: 'n1', bootId, trigger, pid: 401, version: '0.1.0' });
-  const options: NodeOptions = { file, system: { identity, ...more }, console: { errIsJournal: true } };
+  const options: NodeOptions = { file, units, system: { identity, ...more }, console: { errIsJournal: true } };
   const testNode = node(options);
   testNode.world.host.network.set('10.9.0.1:3260', 'refused');
   return testNode;
@@ -54,6 +55,16 @@ test('a run that crashed counts as an invocation', async () => {
   const { out, err } = await testNode.run('up', '--format', 'json');
   expect(JSON.parse(out)).toMatchObject({ attempt: { number: 2, last: 'killed' } });
   expect(err).toMatch(/; this boot has tried for 32s$/m);
+});
+
+test('a boot after a soft-reboot continues no run of the boot before', async () => {
+  const testNode = booting('boot', {}, [{ name: 'sysinit.target', initially: 'active' }]);
+  await testNode.run('up');
+  await testNode.world.host.clock.advance(1000);
+  testNode.world.systemd.vanish('sysinit.target');
+  await testNode.world.host.clock.advance(1000);
+  const { out } = await testNode.run('up', '--format', 'json');
+  expect(JSON.parse(out)).toMatchObject({ outcome: 'late', attempt: null });
 });
 
 describe('stops count only after those that muster may have made', () => {

@@ -328,7 +328,7 @@ src/start/stop/lone-corosync.ts:
   found-corosync-stopped:
     test: test/start/run/outside-start.test.ts
     means: muster stops a corosync that somebody else started
-    code: if (!progress.requested.has(corosync) && !(await hasInheritedCorosync(context))) return;
+    code: if (!progress.requested.has(corosync) && !hasInheritedCorosync(context)) return;
     becomes: ''
   stop-amid-shutdown:
     means: a request of ours comes between systemd and its shutdown

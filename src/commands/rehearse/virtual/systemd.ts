@@ -4,6 +4,7 @@
  */
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import { omitTimesOfEarlierBoots, sysinitTarget } from '../../../system/systemd/earlier-boots.ts';
 import {
   isSameUnitState,
   withQueuedJob,
@@ -106,7 +107,8 @@ export function exposeAsVirtualSystemd(
 
   function details(name: string): UnitDetails {
     if (!isUnitName(name)) throw new SystemdError('unit-name-invalid', { unit: name });
-    return unitNamed(name).details(name, manager.all);
+    const bootBeganAt = manager.find(sysinitTarget)?.wentDownAt ?? 0;
+    return omitTimesOfEarlierBoots(unitNamed(name).details(name, manager.all), bootBeganAt);
   }
 
   async function request(

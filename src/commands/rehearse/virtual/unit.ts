@@ -164,6 +164,10 @@ export class VirtualUnitInstance {
     return true;
   }
 
+  get wentDownAt(): Milliseconds {
+    return this.past.inactiveEnterAt;
+  }
+
   state(name: string): UnitState {
     const { script, activeState, subState, job } = this;
     return { name, id: script.name, loadState: script.loadState ?? 'loaded', activeState, subState, job };

@@ -12,7 +12,7 @@ import { classifyBoundUnitStops } from '../../../start/gate/stops/bound-units.ts
 import { findDeliberatelyStoppedUnits } from '../../../start/gate/stops/stopped-units.ts';
 import { catchUpUnit, musterRunFolder } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isInactive, isInThisBoot, isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInactive, isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 
 export interface UnitWaitingForCluster {
   readonly unit: string;
@@ -93,7 +93,7 @@ async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Prom
 
 /** A unit that has ended well, or that its own condition has skipped, counts too. */
 async function mayHaveComeUp(facts: UnitFacts, systemd: Systemd): Promise<boolean> {
-  if (!hasUnitFailed(facts)) return isInThisBoot(Math.max(facts.conditionAt, facts.inactiveExitAt), systemd);
+  if (!hasUnitFailed(facts)) return facts.conditionAt > 0 || facts.inactiveExitAt > 0;
   if (facts.activeEnterAt === 0 && facts.triggeredBy.length === 0) return false;
   if (facts.activeExitAt - facts.activeEnterAt >= minUptimeMs) return true;
   const daemons = await Promise.all(clusterDaemonUnits.map(daemon => systemd.unit(daemon)));

@@ -198,7 +198,7 @@ function findUnitsLackingPrerequisite(context: RunContext): Promise<ReadonlySet<
 async function findUnitsAfterUntried(services: readonly Service[], context: RunContext): Promise<ReadonlySet<string>> {
   const { systemd } = context.ports;
   const units = await Promise.all(services.map(({ unit }) => systemd.unit(getServiceId(context, unit))));
-  return findParkedUnitsAlong('before', await listUntried(units, systemd), context);
+  return findParkedUnitsAlong('before', listUntried(units), context);
 }
 
 /** Returns the parked `roots`, and the parked units that their Before= or After= leads to. */

@@ -11,7 +11,7 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { catchUpUnit, isMusterUnit, musterRunFolder, skipOneshotsUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isInThisBoot, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { resolvePerBootPath } from './parked-list.ts';
 import { hasUnitFailed } from './unit-results.ts';
@@ -72,9 +72,7 @@ export async function hasDaemonFailedToStart(
 ): Promise<boolean> {
   const down = (await Promise.all(daemons.map(unit => systemd.unit(unit)))).filter(daemon => !isUp(daemon));
   const triedAt = Math.max(0, ...down.filter(hasUnitFailed).map(({ inactiveExitAt }) => inactiveExitAt));
-  const activeAt = Math.max(0, ...down.map(({ activeEnterAt }) => activeEnterAt));
-  if (triedAt >= before || (await isInThisBoot(activeAt, systemd))) return false;
-  return isInThisBoot(triedAt, systemd);
+  return triedAt > 0 && triedAt < before && down.every(({ activeEnterAt }) => activeEnterAt === 0);
 }
 
 /**

@@ -6,6 +6,7 @@ import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import { musterRunFolder } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
+import { sysinitTarget } from '../../../system/systemd/earlier-boots.ts';
 
 const roles = ['own', 'needs', 'wants', 'follows', 'beyond'] as const;
 
@@ -56,7 +57,7 @@ const bootIds = new WeakMap<ListPorts['systemd'], string>();
  * sysinit.target, because a soft-reboot keeps /run and the boot id.
  */
 export async function resolvePerBootPath(name: string, { systemd }: ListPorts): Promise<string> {
-  const id = bootIds.get(systemd) ?? (await systemd.unit('sysinit.target')).invocationId;
+  const id = bootIds.get(systemd) ?? (await systemd.unit(sysinitTarget)).invocationId;
   if (id !== '') bootIds.set(systemd, id);
   return `${musterRunFolder}/${name}.${id}`;
 }

@@ -19,6 +19,6 @@ export async function startsInItsTurn(unit: UnitFacts, context: RunContext): Pro
   const entry = waiting.find(other => other.unit === unit.id);
   if (entry === undefined || entry.role === 'beyond' || isMaskedOrNewlyDisabled(entry, unit)) return false;
   const isStillParked = getClusterStackState(context) === 'down' || (entry.isLate && !entry.wasQueued);
-  if (!isStillParked || (await listUntried([unit], ports.systemd)).length === 0) return false;
+  if (!isStillParked || listUntried([unit]).length === 0) return false;
   return (await findUnitsWithStoppedMarker([unit.id], ports.systemd)).length === 0;
 }

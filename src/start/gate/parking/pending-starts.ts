@@ -9,7 +9,6 @@ import { unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import {
   hasEffectiveJob,
-  isInThisBoot,
   isUp,
   listUnitsThatStart,
   type Systemd,
@@ -163,7 +162,7 @@ async function needsStart(entry: ParkedUnit, systemd: Systemd): Promise<boolean>
   if (hasUnitFailed(facts)) return !(await wasTriedSinceClusterStart(facts, systemd));
   if (facts.activeState !== 'inactive') return false;
   if (!entry.wasQueued) return !(await isFinishedOneshot(facts, systemd));
-  const hasRun = await isInThisBoot(facts.inactiveExitAt, systemd);
+  const hasRun = facts.inactiveExitAt > 0;
   // systemd forgets that a unit has run if no other unit pulls it in, and such a unit must not run twice.
   const mayHaveRun = listUnitsThatStart(facts).length === 0;
   if (hasRun || mayHaveRun) return false;

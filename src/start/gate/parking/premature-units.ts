@@ -1,6 +1,6 @@
 /** A request also starts the units that it pulls in. systemd does not let those wait for a unit that is still parked. */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
-import { isInactiveWithoutJob, isInThisBoot, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInactiveWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { type ParkedUnit } from './parked-list.ts';
@@ -20,7 +20,7 @@ export async function findPrematureUnits(
   if (candidates.length === 0) return [];
 
   const others = await Promise.all(parked.filter(name => !requested.has(name)).map(readUnit));
-  const later = await findReachableUnits(await listUntried(others, systemd), readUnit, ({ before }) =>
+  const later = await findReachableUnits(listUntried(others), readUnit, ({ before }) =>
     before.filter(name => pulledIn.includes(name)),
   );
   const premature = candidates.filter(name => later.has(name));
@@ -32,9 +32,6 @@ export async function findPrematureUnits(
   return premature.filter(name => !needed.has(name));
 }
 
-export async function listUntried(units: readonly UnitFacts[], systemd: Systemd): Promise<string[]> {
-  const untried: string[] = [];
-  for (const { name, conditionAt } of units.filter(isInactiveWithoutJob))
-    if (!(await isInThisBoot(conditionAt, systemd))) untried.push(name);
-  return untried;
+export function listUntried(units: readonly UnitFacts[]): string[] {
+  return units.filter(unit => isInactiveWithoutJob(unit) && unit.conditionAt === 0).map(({ name }) => name);
 }

@@ -5,7 +5,7 @@
 import { clusterDaemonUnits, resourceAgentsDepsTarget } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isInThisBoot, isUp, listUnitsThatStart, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, listUnitsThatStart, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { listRunningDaemons, type RunContext } from '../../context/run-context.ts';
 import { requestAheadOfTurn } from '../../services/service-history.ts';
@@ -58,7 +58,7 @@ async function findProvidersAfterBootTargets(
   const ranBefore: string[] = [];
   for (const { unit } of afterTargets.filter(({ unit }) => !awaitedIds.has(unit) && !unit.endsWith('.mount'))) {
     const facts = await readUnit(unit);
-    if (!isUp(facts) && (await isInThisBoot(facts.inactiveExitAt, systemd))) ranBefore.push(unit);
+    if (!isUp(facts) && facts.inactiveExitAt > 0) ranBefore.push(unit);
   }
 
   const providers: ParkedUnit[] = [];

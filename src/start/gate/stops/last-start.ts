@@ -8,7 +8,8 @@ import {
   startRequestedTarget,
 } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isInThisBoot, isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInThisBoot } from '../../../system/systemd/earlier-boots.ts';
+import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../../context/run-context.ts';
 import { readStopNote, writeStopNote } from './stop-notes.ts';
 

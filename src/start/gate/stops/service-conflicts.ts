@@ -4,13 +4,7 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import {
-  isInactiveWithoutJob,
-  isInThisBoot,
-  isUpWithoutJob,
-  type Systemd,
-  type UnitFacts,
-} from '../../../system/systemd/systemd.ts';
+import { isInactiveWithoutJob, isUpWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import { isIndispensable, readParkedUnits } from '../parking/parked-list.ts';
@@ -104,5 +98,5 @@ async function isAwaitedByCluster(
   const { systemd } = context.ports;
   // The request skips a finished oneshot.
   if (hasUnitFailed(unit) || (await isFinishedOneshot(unit, systemd))) return false;
-  return !(await isInThisBoot((await systemd.unit(service)).conditionAt, systemd));
+  return (await systemd.unit(service)).conditionAt === 0;
 }

@@ -1,6 +1,6 @@
 /** A request for a service of muster.yaml would overrule a stop of that service, or of a unit that it pulls in. */
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { hasQueuedStartJob, isInThisBoot, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { hasQueuedStartJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import { mergeParkedLists, readParkedUnits, readUnitsThatWaited, type ParkedUnit } from '../parking/parked-list.ts';
@@ -185,8 +185,7 @@ async function isStoppedByRequest(facts: UnitFacts, records: WaitRecords, contex
   }
   // A service of the file stays on the list as parked if another unit pulls it in.
   const mayHaveRun = entry.wasQueued || entry.role === 'own';
-  if (mayHaveRun && (await isInThisBoot(facts.inactiveExitAt, systemd)))
-    return isDownByRequest(facts, stoppedAt, watched, systemd);
+  if (mayHaveRun && facts.inactiveExitAt > 0) return isDownByRequest(facts, stoppedAt, watched, systemd);
   // systemd passes no stop on to a unit without a job, so the stop of a parked unit was meant for it.
   if (!entry.wasQueued) return true;
   const sources = await findUpstreamStopMarkers(facts.name, watched, createCachedUnitReader(systemd));

@@ -9,7 +9,6 @@ import type { Ports } from '../../../system/ports.ts';
 import {
   hasEffectiveJob,
   hasQueuedStartJob,
-  isInThisBoot,
   isUp,
   isUpWithoutJob,
   type Systemd,
@@ -198,7 +197,7 @@ export async function parkUnitsThatLostTheirJob(
     const stopsWithCluster = targets.includes(musterWaitingTarget);
     const isRolledBack = hasStoppedStack && (stopsWithCluster || (await stopsWithService(entry, listed, readUnit)));
     const facts = await readUnit(entry.unit);
-    const hasRun = await isInThisBoot(facts.inactiveExitAt, ports.systemd);
+    const hasRun = facts.inactiveExitAt > 0;
     if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
 
     const isUnrequested = isRolledBack || (await hasServiceLostUnwatchedUnit(entry, watched, readUnit));
@@ -241,7 +240,7 @@ async function omitStopOfOtherDaemon(
   if (!daemons.every(hasQueuedStartJob)) return targets;
   // A request may have given a stopped daemon a new job.
   const { activeEnterAt: requestedAt } = await systemd.unit(startRequestedTarget);
-  if (await isInThisBoot(requestedAt, systemd)) return targets;
+  if (requestedAt > 0) return targets;
   return targets.filter(target => target !== musterWaitingTarget);
 }
 
@@ -277,9 +276,7 @@ export async function wasStopOnlyPropagated(
   if (sources.length === 0) return false;
   // A later stop of the restored stop marker starts the second one again, so only its time shows that stop.
   const secondMarker = await readSecondMarker(unit, systemd);
-  if (!isUp(secondMarker)) return false;
-  const hasStoppedAgain = await isInThisBoot(secondMarker?.activeExitAt ?? 0, systemd);
-  return !hasStoppedAgain;
+  return isUp(secondMarker) && secondMarker?.activeExitAt === 0;
 }
 
 /** Starts the stop marker again after a stop that was not meant for the unit, unless a second stop has followed. */
@@ -308,7 +305,7 @@ export async function parkUnrequestedUnits(listed: readonly ParkedUnit[], system
     const [unpark, state, marker] = await systemd.list([unparkUnit, entry.unit, stopMarkerName(entry.unit)]);
     if (unpark?.job || state?.job || !isUpWithoutJob(marker)) continue;
     const { conditionAt } = await systemd.unit(entry.unit);
-    if (!(await isInThisBoot(conditionAt, systemd))) entries.push({ ...entry, wasQueued: false });
+    if (conditionAt === 0) entries.push({ ...entry, wasQueued: false });
   }
   return entries;
 }
@@ -340,12 +337,12 @@ async function wasDownAt(stoppedAt: Milliseconds, target: string, systemd: Syste
   // systemd forgets the times of a stop marker that its unit does not want yet.
   if (stoppedAt === 0) {
     const isDownOrStopping = !isUp(source) || source.job?.type === 'stop';
-    return isDownOrStopping || isInThisBoot(source.activeExitAt, systemd);
+    return isDownOrStopping || source.activeExitAt > 0;
   }
   if (source.activeExitAt <= stoppedAt) return !isUp(source) || stoppedAt <= source.activeEnterAt;
   if (source.name !== musterWaitingTarget || source.activeEnterAt < stoppedAt) return false;
 
   // The target has started and stopped since, which has overwritten the time of any earlier stop.
   const { activeExitAt: firstStopAt } = await systemd.unit(firstClusterStopMarker);
-  return firstStopAt <= stoppedAt && isInThisBoot(firstStopAt, systemd);
+  return firstStopAt > 0 && firstStopAt <= stoppedAt;
 }

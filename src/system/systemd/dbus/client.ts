@@ -1,5 +1,6 @@
 /** Talks to systemd over one D-Bus connection, without a `systemctl` process and without polling. */
 import { basename } from 'node:path';
+import { omitTimesOfEarlierBoots } from '../earlier-boots.ts';
 import {
   createNotFoundUnitState,
   decodeServiceSettings,
@@ -8,7 +9,7 @@ import {
   decodeUnitListRow,
   serviceSettingProperties,
 } from '../properties.ts';
-import { SystemdError, type BusCallTimeouts, type Systemd, type UnitState } from '../systemd.ts';
+import { SystemdError, type BusCallTimeouts, type Systemd, type UnitFacts, type UnitState } from '../systemd.ts';
 import { isUnitName, parseUnitType, unitBusObjectPath } from '../unit-name.ts';
 import { prepareConditionalStart } from './conditional-start.ts';
 import { lacksSystemd, systemBusSocket } from './connection.ts';
@@ -72,6 +73,11 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     return units.map(name => states.get(name) ?? createNotFoundUnitState(name));
   }
 
+  async function readFacts<Facts extends UnitFacts>(read: () => Promise<Facts>): Promise<Facts> {
+    const [facts, bootBeganAt] = await Promise.all([readWithJobType(read), manager.readBeginOfBoot()]);
+    return omitTimesOfEarlierBoots(facts, bootBeganAt);
+  }
+
   /** The properties of a unit do not say whether its job is a start or a stop, so a job costs one more call. */
   async function readWithJobType<Facts extends UnitState>(read: () => Promise<Facts>): Promise<Facts> {
     for (let reads = 1; ; reads += 1) {
@@ -94,10 +100,9 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
       return { owned, activatable: activatable.includes(name) };
     },
     list,
-    details: unit =>
-      readWithJobType(async () => decodeUnitDetails(unit, ...(await manager.readUnit(requireUnitName(unit))))),
+    details: unit => readFacts(async () => decodeUnitDetails(unit, ...(await manager.readUnit(requireUnitName(unit))))),
     unit: unit =>
-      readWithJobType(async () => decodeUnit(unit, await manager.readAll(requireUnitName(unit), dbusInterfaces.unit))),
+      readFacts(async () => decodeUnit(unit, await manager.readAll(requireUnitName(unit), dbusInterfaces.unit))),
     async settings(unit) {
       if (parseUnitType(requireUnitName(unit)) !== 'service') return undefined;
       const read = (name: string) =>

@@ -1,4 +1,5 @@
 import { logError } from '../../../lib/debug-log.ts';
+import { omitTimesOfEarlierBoots } from '../earlier-boots.ts';
 import { createTimePropertyReader, decodeJob, decodeUnitDetails, type BusProperties } from '../properties.ts';
 import {
   SystemdError,
@@ -46,7 +47,7 @@ interface JobCall {
 /** The methods of the D-Bus client for systemd (`SystemdManagerClient`) that the class `SystemdJobTracker` uses. */
 export type JobTrackerBusClient = Pick<
   SystemdManagerClient,
-  'events' | 'isConnected' | 'batch' | 'send' | 'ask' | 'readUnit' | 'addMatch' | 'removeMatch'
+  'events' | 'isConnected' | 'batch' | 'send' | 'ask' | 'readUnit' | 'readBeginOfBoot' | 'addMatch' | 'removeMatch'
 >;
 
 /** Each RefUnit costs systemd a match rule, and dbus-daemon refuses more than 512. An older systemd then leaves the bus. */
@@ -261,7 +262,11 @@ export class SystemdJobTracker {
   }
 
   async #readAfterJob({ unit: name, changes, jobId }: TrackedJob): Promise<FinishedJob['unit']> {
-    let [unit, service] = await this.#manager.readUnit(name);
+    const [properties, bootBeganAt] = await Promise.all([
+      this.#manager.readUnit(name),
+      this.#manager.readBeginOfBoot(),
+    ]);
+    let [unit, service] = properties;
     // systemd may have unloaded the unit after the job, and then reports it without its last result. muster fills in
     // the values that earlier signals reported.
     if (
@@ -272,7 +277,7 @@ export class SystemdJobTracker {
       unit = { ...unit, ...changes[dbusInterfaces.unit] };
       service &&= { ...service, ...changes[dbusInterfaces.service] };
     }
-    const details = decodeUnitDetails(name, unit, service);
+    const details = omitTimesOfEarlierBoots(decodeUnitDetails(name, unit, service), bootBeganAt);
     return details.job?.id === jobId ? { ...details, job: undefined } : details;
   }
 

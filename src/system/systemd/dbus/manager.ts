@@ -1,5 +1,7 @@
 /** Sends D-Bus calls to systemd's Manager object, and turns systemd's D-Bus signals into Node events. */
 import { EventEmitter } from 'node:events';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { sysinitTarget } from '../earlier-boots.ts';
 import { unwrapVariants, type BusProperties } from '../properties.ts';
 import { SystemdError } from '../systemd.ts';
 import { parseUnitType, unitBusObjectPath } from '../unit-name.ts';
@@ -74,6 +76,7 @@ export class SystemdManagerClient extends BusConnection {
   readonly events = new EventEmitter<SystemdManagerEvents>();
   /** systemd's unique name on the bus. Signals of others are dropped: any local user may send ones like systemd's. */
   #owner: string | undefined;
+  #bootBeganAt: Promise<Milliseconds> | undefined;
 
   override submit(call: BusCall, options: BusSendOptions, settle: (end: BusCallResult) => void): void {
     super.submit(call, options, end => {
@@ -121,6 +124,21 @@ export class SystemdManagerClient extends BusConnection {
     const readService = () =>
       parseUnitType(unit) === 'service' ? this.readAll(unit, dbusInterfaces.service) : undefined;
     return this.batch(() => Promise.all([this.readAll(unit, dbusInterfaces.unit), readService()]));
+  }
+
+  /** Returns the time of the last stop of sysinit.target. No process of muster outlasts that stop, so one answer is enough. */
+  readBeginOfBoot(): Promise<Milliseconds> {
+    const read = async (): Promise<Milliseconds> => {
+      const path = unitBusObjectPath(sysinitTarget);
+      const call = buildGetPropertyCall(path, dbusInterfaces.unit, 'InactiveEnterTimestampMonotonic');
+      const { value } = await this.ask<{ value: bigint }>(`tell about ${sysinitTarget}`, call);
+      return Number(value) / 1000;
+    };
+    this.#bootBeganAt ??= read().catch((error: unknown) => {
+      this.#bootBeganAt = undefined;
+      throw error;
+    });
+    return this.#bootBeganAt;
   }
 
   /**

@@ -1,4 +1,5 @@
 /** Shows one description of units to muster as D-Bus would, and to the script as systemctl would. */
+import { omitTimesOfEarlierBoots } from '../../../../src/system/systemd/earlier-boots.ts';
 import type { Systemd, UnitDetails, UnitFacts } from '../../../../src/system/systemd/systemd.ts';
 import { plainUnit } from '../../../support/unit-details.ts';
 import type { Machine } from './machine.ts';
@@ -47,8 +48,9 @@ export function systemdOf(given: Units): Partial<Systemd> {
     ...given,
     'sysinit.target': { ...given['sysinit.target'], invocationId: sysinitId },
   };
+  const bootBeganAt = given['sysinit.target']?.inactiveEnterAt ?? 0;
   const details = (name: string): Promise<UnitDetails> =>
-    Promise.resolve({ ...plainUnit(name), ...withInverses(name, units) });
+    Promise.resolve(omitTimesOfEarlierBoots({ ...plainUnit(name), ...withInverses(name, units) }, bootBeganAt));
   return {
     details,
     unit: details,

@@ -28,6 +28,7 @@ function createManager(answers: BusCallResult[]) {
       } else settle({ kind: 'reply', sender: ':1.0', body: [{ value: properties['Job'] }] });
     },
     ask: () => Promise.reject(new Error('these tests follow no job of others')),
+    readBeginOfBoot: () => Promise.resolve(0),
     readUnit: () => Promise.resolve([properties, properties]),
   };
   const jobs = new SystemdJobTracker(manager);

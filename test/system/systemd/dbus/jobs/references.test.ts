@@ -39,6 +39,7 @@ function createManager() {
       else deliver();
     },
     ask: () => Promise.reject(new Error('these tests follow no job of others')),
+    readBeginOfBoot: () => Promise.resolve(0),
     readUnit: () => Promise.resolve([{}, {}]),
   };
   const jobs = new SystemdJobTracker(manager);

@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { omitTimesOfEarlierBoots, sysinitTarget } from '../../../src/system/systemd/earlier-boots.ts';
+import type { UnitFacts } from '../../../src/system/systemd/systemd.ts';
+import { boot } from '../../start/gate/support/boot.ts';
+import { plainUnit } from '../../support/unit-details.ts';
+
+const bootBeganAt = 1000;
+const oldStart = { conditionAt: 10, inactiveExitAt: 10, activeEnterAt: 20 };
+const oldStop = { activeExitAt: 900, inactiveEnterAt: 910, stateChangeAt: 910 };
+const noStart = { conditionAt: 0, inactiveExitAt: 0, activeEnterAt: 0 };
+const noStop = { activeExitAt: 0, inactiveEnterAt: 0 };
+
+test.for<[string, Partial<UnitFacts>, Partial<UnitFacts>]>([
+  ['has not run in this boot', { activeState: 'inactive', ...oldStart, ...oldStop }, { ...noStart, ...noStop }],
+  [
+    'starts for the first time in this boot',
+    { activeState: 'activating', ...oldStart, ...oldStop, inactiveExitAt: 2000 },
+    { inactiveExitAt: 2000, activeEnterAt: 0, ...noStop },
+  ],
+  [
+    'has stayed up since the earlier boot',
+    { activeState: 'active', ...oldStart, activeExitAt: 5, inactiveEnterAt: 6 },
+    { ...oldStart, ...noStop },
+  ],
+  ['marks the begin of this boot', { inactiveEnterAt: bootBeganAt }, { inactiveEnterAt: bootBeganAt }],
+])('the times of a unit that %s', ([, facts, times]) => {
+  expect(omitTimesOfEarlierBoots({ ...plainUnit('app.service'), ...facts }, bootBeganAt)).toMatchObject(times);
+});
+
+test('a oneshot with start: true runs again after a soft-reboot', async () => {
+  const attach = { name: 'attach.service', type: 'oneshot', starts: [{ takes: 100 }] } as const;
+  const keepsItLoaded = { name: 'order.target', after: [attach.name] };
+  const file = 'version: 1\nprerequisites: { attach: { unit: attach, start: true } }';
+  const node = await boot({ file, units: [attach, keepsItLoaded] });
+  node.systemctl(0, 'start', attach.name);
+  node.at(1000, () => node.world.systemd.vanish(sysinitTarget));
+  node.systemctl(2000, 'start', sysinitTarget);
+  await node.pass(3000);
+
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.requests()).toContain('start attach');
+  expect(node.startsOf(pacemaker)).toHaveLength(1);
+});
