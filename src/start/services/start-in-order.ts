@@ -10,6 +10,7 @@ import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { waitForEndOfUpgrade } from '../gate/stops/package-upgrade.ts';
 import { isRetriedAtBoot, isSuccessfulEnding, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { ServiceVerifier } from '../verify/verify-services.ts';
@@ -96,7 +97,10 @@ export class ServiceStartSequence implements Disposable {
     const verified = await this.#verification.finish(this.#context.config.stack.settle, { haveAllStarted });
     const ending = await this.#overruleByQueuedStop(this.#results.ending(this.#startFailure, verified));
     this[Symbol.dispose]();
-    if (!isSuccessfulEnding(ending)) await waitForRestartJobs(this.#context);
+    if (!isSuccessfulEnding(ending)) {
+      await waitForEndOfUpgrade(this.#context);
+      await waitForRestartJobs(this.#context);
+    }
     const continuesBoot = this.#mayContinue && (await waitForDaemonsToReturn(this.#context));
 
     if (this.#isOutdated(ending)) {

@@ -14,6 +14,7 @@ import {
   type RunContext,
 } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
+import { isRequestedAfterUpgrade } from '../gate/stops/package-upgrade.ts';
 import type { FailedService, RunEnding } from '../run/ending.ts';
 import { throwIfShuttingDown } from '../run/shutdown.ts';
 import { isDownWithoutRestart } from '../verify/service-failure.ts';
@@ -259,7 +260,10 @@ export class ServiceStarter {
     if (verdict.is === 'active') return this.#succeed(end, joint);
 
     if (isDownWithoutRestart(end.unit)) progress.requested.delete(unit);
-    if (wasGateShut && (await this.#waiter?.queue.resumeIfParked(unit, end))) return this.#tryAfterParking(end.result);
+    if (wasGateShut && (await this.#waiter?.queue.resumeIfParked(unit, end)))
+      return this.#tryAfterLostJob(end.result, `it lost its job when somebody ended ${gateUnit}`);
+    if (await this.#hasNewJobAfterStop(end))
+      return this.#tryAfterLostJob(end.result, 'it was stopped and started again');
 
     // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
     // corosync, keep pacemaker from running.
@@ -268,9 +272,14 @@ export class ServiceStarter {
     return this.#fail(end.result, failure, log);
   }
 
+  /** An upgrade stops and starts pacemaker, and that stop does not count. */
+  async #hasNewJobAfterStop({ result }: FinishedJob): Promise<boolean> {
+    if (result !== 'canceled' || !(await isRequestedAfterUpgrade(this.#context, this.service.unit))) return false;
+    return (await this.#waiter?.stopRequests.checkForHold()) === undefined;
+  }
+
   /** The service is not at fault, so the lost job does not count against its `attempts`. */
-  #tryAfterParking(jobResult: string): Promise<Started> {
-    const detail = `it lost its job when somebody ended ${gateUnit}`;
+  #tryAfterLostJob(jobResult: string, detail: string): Promise<Started> {
     const ended = { unit: this.service.unit, attempt: this.attempt, jobResult, log: [] };
     this.#context.emit({ type: 'service-attempt-ended', ...ended, active: false, detail });
     this.#lastFailure = new AttemptFailed(createUnretryableFailure(detail));

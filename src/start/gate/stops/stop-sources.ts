@@ -3,7 +3,7 @@
  * stop a unit that pacemaker requires, to repair it, or a daemon that this node does not use. pacemaker's package stops
  * the daemon for the time of an upgrade.
  */
-import { clusterDaemonUnits, corosync, pacemaker } from '../../../cluster/unit-names.ts';
+import { clusterDaemonUnits, pacemaker } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { musterWaitingTarget } from '../../../system/muster-units.ts';
 import {
@@ -17,6 +17,7 @@ import {
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from '../../context/run-context.ts';
 import { findDeadRequirement, sameStopWindowMs } from './dead-requirement.ts';
+import { isBeingUpgraded } from './package-upgrade.ts';
 import { listStopSources, startStopMarkerUnlessUp, stopMarkerName } from './stop-markers.ts';
 
 /** `systemctl stop` with several units has requested them all after this time. */
@@ -194,17 +195,9 @@ export class StopOriginTracker {
 
   /** Says whether a stop that began with this job is a person's stop of the cluster. */
   async #isStopByPerson({ unit, wasInactive }: SeenJob, stoppedAt: Milliseconds): Promise<boolean> {
-    if (!this.#daemons.includes(unit) || (await this.#isBeingUpgraded(unit))) return false;
+    if (!this.#daemons.includes(unit) || (await isBeingUpgraded(unit, this.#context.ports, this.#signal))) return false;
     // The death of a unit stops only those bound units that run.
     return wasInactive || (await findDeadRequirement(this.#context, unit, stoppedAt)) === undefined;
-  }
-
-  /** Only Debian's packages of Pacemaker stop their daemon. That of corosync and all .rpm packages restart it. */
-  async #isBeingUpgraded(daemon: string): Promise<boolean> {
-    if (daemon === corosync) return false;
-    const argv = ['dpkg-query', '--status', daemon === pacemaker ? 'pacemaker' : 'pacemaker-remote'];
-    const { stdout } = await this.#context.ports.commands.run(argv, { timeout: 5000, signal: this.#signal });
-    return /^Status: install \w+ (half-|unpacked)/m.test(stdout);
   }
 
   /**
