@@ -10,7 +10,7 @@ import { findShutdownCycles } from '../../../advice/node/shutdown-cycles.ts';
 import type { ClusterCheckResult } from '../../../advice/resources/check-resources.ts';
 import { readExitReasonFromLog } from '../../../cluster/logs/unit-log.ts';
 import { findAbandonedDlmLockspace } from '../../../cluster/storage/dlm.ts';
-import { corosync, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
+import { corosync, pacemaker, pacemakerRemote, pcsd } from '../../../cluster/unit-names.ts';
 import type { Config } from '../../../config/config.ts';
 import { detectOptionalServices } from '../../../config/load/load-config.ts';
 import { logError } from '../../../lib/debug-log.ts';
@@ -103,13 +103,17 @@ async function checkUnitsOfFile(config: Config, { ports, signal }: StatusCheckCo
   };
 }
 
-/**
- * Returns corosync, pacemaker and, if it is installed, pcsd. `muster status` shows these units if it cannot read the
- * list of services from muster.yaml.
- */
-async function installedDaemons({ files }: Pick<Ports, 'files'>): Promise<string[]> {
+/** `muster status` shows these units if it cannot read the list of services from muster.yaml. */
+async function installedDaemons({ files, systemd }: Ports): Promise<string[]> {
   const { pcsd: hasPcsd } = await detectOptionalServices(files);
-  return ['corosync.service', 'pacemaker.service', ...(hasPcsd ? ['pcsd.service'] : [])];
+  const daemons = (await isRemoteNode(systemd)) ? [pacemakerRemote] : [corosync, pacemaker];
+  return hasPcsd ? [...daemons, pcsd] : daemons;
+}
+
+async function isRemoteNode(systemd: Ports['systemd']): Promise<boolean> {
+  const [remote, member] = await Promise.all([systemd.unit(pacemakerRemote), systemd.unit(pacemaker)]);
+  if (isUp(remote) || isUp(member)) return isUp(remote);
+  return remote.unitFileState === 'enabled' && member.unitFileState !== 'enabled';
 }
 
 /**

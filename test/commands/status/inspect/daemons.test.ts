@@ -200,3 +200,9 @@ describe('a check of the running node that does not finish', () => {
     expect((await statusOf(busy)).obstacles).toEqual([]);
   });
 });
+
+test('without a valid file, a remote node shows pacemaker_remote in place of the other daemons', async () => {
+  const remote: VirtualUnit = { name: 'pacemaker_remote.service', type: 'simple', initially: 'active' };
+  const { daemons } = await statusOf(node({ file: 'version: 1\nprerequisite: {', units: [remote] }));
+  expect(daemons.map(({ unit }) => unit).filter(unit => unit !== 'pcsd.service')).toEqual([remote.name]);
+});
