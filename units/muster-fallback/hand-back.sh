@@ -5,7 +5,7 @@ hand_back() {
   find_parked_list || return 0
   park_gated_jobs 'follows wants'
   open_gate
-  if [ ! -e "$parked" ] || cluster_is is_active; then
+  if ! is_any_unit_waiting; then
     remove_stop_markers
     return 0
   fi
@@ -20,12 +20,19 @@ hand_back() {
     printf '%s\n' "$text" | sed "s|/bin/sh [^ ]*/muster-fallback |/bin/sh $folder/muster-fallback |" >"$runtime_units/$unit"
   done
   # Without its file, a waiting run would get the default start timeout of 90 s, and systemd would end it.
-  [ "$(property muster.service ActiveState)" = activating ] || return 0
+  is_muster_starting || return 0
   cp "$(property muster.service FragmentPath)" "$runtime_units/muster.service"
 }
 
+# Under a running cluster, a later service may still wait for its prerequisites.
+is_any_unit_waiting() {
+  [ -e "$parked" ] || return 1
+  ! cluster_is is_active || is_muster_starting
+}
+
 remove_handed_back() {
-  while is_run_in_progress; do sleep 1; done
+  # The fallback needs the stop markers if it has to start the units of a run whose program is gone.
+  while is_run_in_progress || is_active muster-fallback.service; do sleep 1; done
   remove_marks
   for daemon in $daemons; do
     # Up to 0.4.0, a link did the work of the drop-in.

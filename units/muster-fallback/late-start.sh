@@ -2,11 +2,21 @@
 
 still_parked='(own|needs|wants|follows)( late)?( enabled)?( watched)?'
 
+is_muster_starting() {
+  [ "$(property muster.service ActiveState)" = activating ]
+}
+
 # The lock names the process of a run, also of one by hand. To try the lock itself would disturb a run that begins.
 is_run_in_progress() {
-  [ "$(property muster.service ActiveState)" != activating ] || return 0
+  if is_muster_starting; then return 0; fi
   holder=$(sed -n 's/^{"pid":\([0-9]*\),.*/\1/p' "$folder/lock" 2>/dev/null)
-  [ -n "$holder" ] && [ -d "$root/proc/$holder" ]
+  [ -n "$holder" ] && [ -d "$root/proc/$holder" ] && ! is_lock_of_stopped_service
+}
+
+# A stopped muster.service requests nothing more, but keeps its lock for minutes if it hangs.
+is_lock_of_stopped_service() {
+  grep -qs '"trigger":"boot"' "$folder/lock" && ! is_takeover_under_way || return 1
+  case $(job_of muster.service) in 'restart '*) return 1 ;; esac
 }
 
 unpark() {

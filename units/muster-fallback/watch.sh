@@ -6,9 +6,9 @@ fall_back() { # REASON
   only_corosync=$(may_only_corosync_start && echo yes)
   left_down=$(why_left_down)
   # Each further invocation of muster would start this unit again, and hide its failure.
-  [ "$(property muster.service ActiveState)" != activating ] || with_retries systemctl stop --no-block muster.service
+  if is_muster_starting; then with_retries systemctl stop --no-block muster.service; fi
   if [ -n "$left_down" ]; then
-    message="$1, and the cluster stays down on this node because $left_down"
+    message="$1, and the fallback has left the cluster down on this node because $left_down"
     leave_down follows
     { mkdir -p "${login_message%/*}" && printf '%s.\n' "$message" >"$login_message"; } 2>/dev/null
   elif [ -n "$only_corosync" ] || may_only_corosync_start; then
@@ -21,6 +21,8 @@ fall_back() { # REASON
     message="$1, so systemd has started the enabled cluster without waiting for any prerequisite"
     if is_in_cluster; then message="$1, so systemd has started the remaining units"; fi
     let_through
+    # muster-catch-up.service has left these units to the run.
+    if cluster_is is_active; then request beyond; fi
   fi
   # <2>: critical in the journal.
   echo "<2>$message; see: journalctl -b -u muster"
@@ -144,12 +146,23 @@ is_alive() {
   [ "$state" = running ] && [ "$heartbeat" != "${heartbeat#alive }" ] && [ -d "$root/proc/$pid" ] && [ "$silent" -lt 1000 ]
 }
 
-# Fails if systemd does not answer. To end the watch then would open the gate.
+# Nothing is left to start. But each restart of muster would start this unit again, which looks like a start by hand.
+outlast_restarts_of_muster() {
+  read_muster_state || return 0
+  [ "$active" = activating ] || exit 0
+  crashes=0 silent=0
+}
+
+# Fails if there is nothing to judge, as when systemd does not answer. To end the watch then would open the gate.
 poll() {
   [ -n "$parked" ] || find_parked_list || return 1
   gate_job=$(property "$gate" Job) || return 1
+  [ "$gate_job" != 0 ] || gate_job=
   # muster writes the list before it opens the gate.
-  case $gate_job in '' | 0) gate_job='' && [ -e "$parked" ] || exit 0 ;; esac
+  if [ -z "$gate_job" ] && [ ! -e "$parked" ]; then
+    outlast_restarts_of_muster
+    return 1
+  fi
   finish_dead_takeover
   read_muster_state || return 1
   [ -n "$gate_job" ] || return 0

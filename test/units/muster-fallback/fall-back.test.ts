@@ -106,7 +106,7 @@ describe('the cluster stays down', () => {
     const node = parkedNode('a.service needs', 'b.service wants', 'c.service follows late enabled');
     prepare(node);
     expect(fallBack(node)).toMatchObject({ status: 1, started: ['c.service'] });
-    expect(node.read(loginMessage)).toContain(`the cluster stays down on this node because ${reason}.`);
+    expect(node.read(loginMessage)).toContain(`the fallback has left the cluster down on this node because ${reason}.`);
     expect(node.lines(listPath)).toEqual([
       ...daemonLines,
       'a.service needs',

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { clusterDaemonUnits } from '../../../src/cluster/unit-names.ts';
 import {
   catchUpUnit,
+  fallbackUnit,
   musterServiceUnit,
   musterWaitingTarget,
   skipOneshotsUnit,
@@ -11,6 +12,7 @@ import {
 } from '../../../src/system/muster-units.ts';
 import type { Machine, Run } from './support/machine.ts';
 import {
+  active,
   clusterRuns,
   daemonLines,
   daemons,
@@ -104,8 +106,12 @@ test('the drop-ins for the stop markers are removed, even if no list names their
   expect(dropIns.map(path => node.has(path))).toEqual([false, true]);
 });
 
-test('a waiting run keeps its unit file until it has ended', () => {
+test.each<[string, (node: Machine) => void]>([
+  ['the cluster', () => undefined],
+  ['a later service', clusterRuns],
+])('a run that waits for %s keeps its unit file until it has ended', (_, prepare) => {
   const node = parkedNode();
+  prepare(node);
   node.write(`/usr/${musterServiceUnit}`, 'TimeoutStartSec=1h');
   node.set(musterServiceUnit, { FragmentPath: `${node.root}/usr/${musterServiceUnit}` });
   musterRuns(node);
@@ -115,4 +121,13 @@ test('a waiting run keeps its unit file until it has ended', () => {
   clusterRuns(node);
   node.at(20, () => musterEnds(node));
   expect([startCopy(node, catchUpUnit)?.at, node.has(`${runtimeUnits}/${musterServiceUnit}`)]).toEqual([20, false]);
+});
+
+test('the stop markers outlast the fallback, which may still have to start a service', () => {
+  const node = parkedNode();
+  handBack(node);
+  clusterRuns(node);
+  node.set(fallbackUnit, active);
+  node.at(20, () => node.set(fallbackUnit, { ActiveState: 'failed' }));
+  expect(startCopy(node, catchUpUnit)?.at).toBe(20);
 });

@@ -193,7 +193,9 @@ test('corosync overrules nothing if its job was queued before the stop', async (
 
 test('the fallback names the stopped unit', () => {
   const { said } = fallBack(nodeOf({ units: stopOf(store) }));
-  expect(said).toContain('stays down on this node because somebody has stopped store.service, which it depends on');
+  expect(said).toContain(
+    'left the cluster down on this node because somebody has stopped store.service, which it depends on',
+  );
 });
 
 describe('a unit that pacemaker only wants', () => {

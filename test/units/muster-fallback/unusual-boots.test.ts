@@ -17,8 +17,10 @@ import {
   musterLives,
   musterRuns,
   parkedNode,
+  queued,
   waitingNode,
   wantedTarget,
+  writeHeartbeat,
 } from './support/scenes.ts';
 
 const untilSilence = { slowness: 5, seconds: 170 };
@@ -113,4 +115,55 @@ describe('a typed run has stopped muster.service to take over', () => {
     node.set(wantedTarget, inactive);
     expect(node.run('watch')).toMatchObject({ status: 0, started: [] });
   });
+});
+
+describe('beside a muster that hangs and keeps its lock', () => {
+  function hungNode(): Machine {
+    const node = parkedNode('app.service own enabled', 'web.service beyond enabled queued');
+    node.set('web.service', { ActiveState: 'failed', ConditionTimestampMonotonic: 5 });
+    musterLives(node, 3);
+    node.write('/run/muster/lock', '{"pid":101,"verb":"up","trigger":"boot"}');
+    return node;
+  }
+
+  function startCluster(node: Machine): string[] {
+    for (const unit of daemons) node.set(unit, queued);
+    const { started } = node.run('unpark');
+    clusterRuns(node);
+    return [...started, ...node.run('catch-up').started];
+  }
+
+  test('a start of the cluster brings all waiting units once muster.service is being stopped', () => {
+    const node = hungNode();
+    beginStopOfMuster(node);
+    expect(startCluster(node)).toEqual(['app.service', 'web.service']);
+  });
+
+  test('a restart of muster.service leaves them to the next run', () => {
+    const node = hungNode();
+    node.set(musterServiceUnit, { ActiveState: 'deactivating', Job: '80', JobType: 'restart', JobState: 'running' });
+    expect(startCluster(node)).toEqual([]);
+  });
+
+  test('the fallback starts them if somebody has started the cluster before', () => {
+    const node = hungNode();
+    clusterRuns(node);
+    expect(node.run('watch', untilSilence).started).toEqual(['app.service', 'web.service']);
+  });
+});
+
+test('without waiting units, the watch outlasts the restarts of muster and steps in for none', () => {
+  const node = idleNode();
+  musterRuns(node);
+  writeHeartbeat(node, 'alive');
+  for (let attempt = 2; attempt <= 8; attempt += 1) {
+    node.at(3 * attempt - 3, () => {
+      musterRuns(node, attempt);
+      writeHeartbeat(node, 'alive', 1, attempt);
+    });
+  }
+  node.at(30, () => node.remove('/proc/108'));
+  node.at(30, () => musterEnds(node));
+  const { status, at, orders } = node.run('watch');
+  expect([status, at >= 30, orders]).toEqual([0, true, []]);
 });

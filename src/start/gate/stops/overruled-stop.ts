@@ -32,6 +32,8 @@ export async function wasMusterStartedAfterStop(
   const wasPreviousStartByHand = restarts === 1;
   if (!hasThisInvocationStartedTarget && wasPreviousStartByHand) return true;
 
+  if (logged && logged.since < target.activeExitAt) return false;
+
   // The fallback ends soon after a stop, and starts with the next start of muster.service.
   const fallback = await systemd.unit(fallbackUnit);
   return fallback.activeEnterAt > target.activeExitAt && !(await wasFallbackRestarted(fallback, ports));

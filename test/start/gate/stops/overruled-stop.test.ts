@@ -42,3 +42,15 @@ test.each<[string, boolean, History]>([
   const ports = { systemd, files: files({}), commands: journalWith([]) };
   expect(await wasMusterStartedAfterStop(await systemd.unit(musterWaitingTarget), ports)).toBe(isOverruled);
 });
+
+test('a fallback that an automatic restart has started overrules no stop', async () => {
+  const systemd = systemdOf({
+    [musterWaitingTarget]: { activeState: 'active', activeExitAt: 10, activeEnterAt: 20 },
+    [musterServiceUnit]: { inactiveEnterAt: 30, inactiveExitAt: 40, invocationId: 'at-40' },
+    [fallbackUnit]: { activeEnterAt: 20 },
+  }) as Systemd;
+  systemd.restarts = unit => Promise.resolve(unit === fallbackUnit ? 0 : 2);
+  const commands = journalWith([{ at: 1 }, { at: 20, isRestart: true }, { at: 40, isRestart: true }]);
+  const ports = { systemd, files: files({}), commands };
+  expect(await wasMusterStartedAfterStop(await systemd.unit(musterWaitingTarget), ports)).toBe(false);
+});

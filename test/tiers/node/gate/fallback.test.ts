@@ -272,7 +272,7 @@ describe.concurrent('systemd does not start the cluster', () => {
     await node.boot();
     await expectDownUntilStartedByHand(node, 'failed');
     expect(await node.read('/run/muster/fallback')).toContain(
-      'stays down on this node because the file has fallback: hold',
+      'left the cluster down on this node because the file has fallback: hold',
     );
   });
 
@@ -282,7 +282,9 @@ describe.concurrent('systemd does not start the cluster', () => {
     await removeProgram(node);
     await node.boot();
     await untilFallbackHasEnded(node);
-    expect(await node.read('/run/muster/fallback')).toContain('stays down on this node because it has crashed');
+    expect(await node.read('/run/muster/fallback')).toContain(
+      'left the cluster down on this node because it has crashed',
+    );
     expect(await node.read(crashMark)).toBe(mark);
     await expectDownUntilStartedByHand(node, 'failed');
   });
