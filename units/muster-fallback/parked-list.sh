@@ -30,11 +30,12 @@ is_any_in_file() { # UNITS
   [ -n "$(only "$(units_in_file)" "$1")" ]
 }
 
-# A unit keeps its times through a soft-reboot.
+# A unit may keep its times through a soft-reboot or rescue.target. src/system/systemd/earlier-boots.ts has the same rule.
 is_in_this_boot() { # TIME
   [ "$1" != 0 ] || return 1
-  last_boot_end=$(property sysinit.target InactiveEnterTimestampMonotonic)
-  [ "$1" -gt "${last_boot_end:-0}" ]
+  for boot_boundary in $(units_in 'sysinit.target rescue.target' InactiveEnterTimestampMonotonic); do
+    [ "$1" -gt "$boot_boundary" ] || return 1
+  done
 }
 
 # Replaces the list with the lines of the input. muster-unpark.service runs only if it has more than the daemons.

@@ -5,6 +5,7 @@
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
+import { isInThisBoot } from '../../system/systemd/earlier-boots.ts';
 import { readLoggedFinish } from '../../system/systemd/logged-finish.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
@@ -204,7 +205,9 @@ async function hasFinishedForThisStart(context: RunContext, unit: string, since:
 
   // An earlier run may have started the oneshot, which systemd has unloaded since.
   if (progress.earlierRuns.have('ran', unit) && daemonStops.every(time => time === 0)) return true;
-  return wasRestartedBySystemd(context) && (await readLoggedFinish(details.id, ports, stop.signal)) > notBefore;
+  if (!wasRestartedBySystemd(context)) return false;
+  const finishedAt = await readLoggedFinish(details.id, ports, stop.signal);
+  return finishedAt > notBefore && isInThisBoot(finishedAt, ports.systemd);
 }
 
 /**

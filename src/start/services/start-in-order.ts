@@ -10,7 +10,6 @@ import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
-import { waitForEndOfUpgrade } from '../gate/stops/package-upgrade.ts';
 import { isRetriedAtBoot, isSuccessfulEnding, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { ServiceVerifier } from '../verify/verify-services.ts';
@@ -98,7 +97,7 @@ export class ServiceStartSequence implements Disposable {
     const ending = await this.#overruleByQueuedStop(this.#results.ending(this.#startFailure, verified));
     this[Symbol.dispose]();
     if (!isSuccessfulEnding(ending)) {
-      await waitForEndOfUpgrade(this.#context);
+      await this.#waiter.stopRequests.waitIfStoppedByUpgrade();
       await waitForRestartJobs(this.#context);
     }
     const continuesBoot = this.#mayContinue && (await waitForDaemonsToReturn(this.#context));

@@ -1,18 +1,19 @@
 /**
- * A unit keeps its times through a soft-reboot and through the switch from the initrd. Both stop sysinit.target, so the
- * last stop of that target separates this boot from the earlier ones.
+ * A unit may keep its times through a soft-reboot and through the switch from the initrd, which both stop sysinit.target.
+ * When the node leaves rescue.target, systemd repeats the jobs of the boot too. So a boot begins at the last of these stops.
  */
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isInactive, type Systemd, type UnitFacts } from './systemd.ts';
 
 export const sysinitTarget = 'sysinit.target';
+export const bootBoundaryTargets: readonly string[] = [sysinitTarget, 'rescue.target'];
 
-/** Sets the times from before `bootBeganAt` to 0. A unit that has stayed up since then keeps the times of its start. */
+/** Sets the times from before `bootBeganAt` to 0. A unit that was still up then keeps the times of its start. */
 export function omitTimesOfEarlierBoots<Facts extends UnitFacts>(facts: Facts, bootBeganAt: Milliseconds): Facts {
   const inThisBoot = (time: Milliseconds): Milliseconds => (time < bootBeganAt ? 0 : time);
   const lastStop = { activeExitAt: inThisBoot(facts.activeExitAt), inactiveEnterAt: inThisBoot(facts.inactiveEnterAt) };
-  const hasStayedUp = !isInactive(facts) && facts.inactiveExitAt < bootBeganAt;
-  if (hasStayedUp) return { ...facts, ...lastStop };
+  const wasUpInThisBoot = !isInactive(facts) || facts.inactiveEnterAt > bootBeganAt;
+  if (wasUpInThisBoot && facts.inactiveExitAt < bootBeganAt) return { ...facts, ...lastStop };
   return {
     ...facts,
     ...lastStop,
@@ -24,6 +25,12 @@ export function omitTimesOfEarlierBoots<Facts extends UnitFacts>(facts: Facts, b
 }
 
 /** Judges a time from a record or from the journal, which both outlast a soft-reboot. */
-export async function isInThisBoot(time: Milliseconds, systemd: Pick<Systemd, 'unit'>): Promise<boolean> {
-  return time > 0 && time > (await systemd.unit(sysinitTarget)).inactiveEnterAt;
+export async function isInThisBoot(
+  time: Milliseconds,
+  systemd: Pick<Systemd, 'unit'>,
+  boundaries = bootBoundaryTargets,
+): Promise<boolean> {
+  if (time <= 0) return false;
+  const targets = await Promise.all(boundaries.map(target => systemd.unit(target)));
+  return targets.every(({ inactiveEnterAt }) => time > inactiveEnterAt);
 }

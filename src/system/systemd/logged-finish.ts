@@ -2,7 +2,7 @@
 import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { isInThisBoot } from './earlier-boots.ts';
+import { isInThisBoot, sysinitTarget } from './earlier-boots.ts';
 
 /** The ids of systemd's messages about the end of a unit. A stop logs `success` too, and then `stopped`. */
 export const endMessageIds = {
@@ -25,7 +25,8 @@ export async function readLoggedFinish(
   const result = await commands.run(command, { timeout: 3000, signal }).catch(logError);
   if (!result?.stdout.includes(`MESSAGE_ID=${endMessageIds.success}`)) return 0;
   const at = Number(/^__MONOTONIC_TIMESTAMP=(\d+)/m.exec(result.stdout)?.[1]) / 1000;
+  // A run before rescue.target counts, because nothing repeats the start by a device or a timer.
   // Only a soft-reboot leaves older entries, so in doubt the job does not run again.
-  const isRecent = await isInThisBoot(at, systemd).catch(logErrorAndUse(true));
+  const isRecent = await isInThisBoot(at, systemd, [sysinitTarget]).catch(logErrorAndUse(true));
   return isRecent ? at : 0;
 }

@@ -23,6 +23,11 @@ test.for<[string, Partial<UnitFacts>, Partial<UnitFacts>]>([
     { activeState: 'active', ...oldStart, activeExitAt: 5, inactiveEnterAt: 6 },
     { ...oldStart, ...noStop },
   ],
+  [
+    'has stayed up, and has stopped in this boot',
+    { activeState: 'inactive', ...oldStart, activeExitAt: 2000, inactiveEnterAt: 2010 },
+    { ...oldStart, activeExitAt: 2000, inactiveEnterAt: 2010 },
+  ],
   ['marks the begin of this boot', { inactiveEnterAt: bootBeganAt }, { inactiveEnterAt: bootBeganAt }],
 ])('the times of a unit that %s', ([, facts, times]) => {
   expect(omitTimesOfEarlierBoots({ ...plainUnit('app.service'), ...facts }, bootBeganAt)).toMatchObject(times);

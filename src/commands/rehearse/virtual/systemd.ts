@@ -4,7 +4,7 @@
  */
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { omitTimesOfEarlierBoots, sysinitTarget } from '../../../system/systemd/earlier-boots.ts';
+import { bootBoundaryTargets, omitTimesOfEarlierBoots } from '../../../system/systemd/earlier-boots.ts';
 import {
   isSameUnitState,
   withQueuedJob,
@@ -107,7 +107,7 @@ export function exposeAsVirtualSystemd(
 
   function details(name: string): UnitDetails {
     if (!isUnitName(name)) throw new SystemdError('unit-name-invalid', { unit: name });
-    const bootBeganAt = manager.find(sysinitTarget)?.wentDownAt ?? 0;
+    const bootBeganAt = Math.max(...bootBoundaryTargets.map(target => manager.find(target)?.wentDownAt ?? 0));
     return omitTimesOfEarlierBoots(unitNamed(name).details(name, manager.all), bootBeganAt);
   }
 

@@ -2,10 +2,10 @@
  * Debian's packages of Pacemaker stop their daemon before an upgrade and start it afterwards, so that stop is no request
  * to stay down. The package of corosync and all .rpm packages restart their daemon instead.
  */
-import { getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
+import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isInactive, isUpWithoutJob } from '../../../system/systemd/systemd.ts';
+import { isInactive, isInactiveWithoutJob, isUpWithoutJob } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 
 const packages: Readonly<Record<string, string>> = { [pacemaker]: 'pacemaker', [pacemakerRemote]: 'pacemaker-remote' };
@@ -23,14 +23,13 @@ export async function isBeingUpgraded(
   return /^Status: install \w+ (half-|unpacked)/m.test(stdout);
 }
 
-/** Waits for at most one `deadline` until an upgrade starts the daemon again that it has stopped. */
+/** Call this after a stop of pacemaker. It waits for at most one `deadline` until an upgrade starts the daemon again. */
 export async function waitForEndOfUpgrade(context: RunContext): Promise<void> {
   const { config, ports, wakeup, stop } = context;
   const daemon = getResourceManagerUnit(config);
-  if (!listConfiguredDaemons(config).includes(daemon)) return;
   const giveUpAt = ports.clock.now() + config.deadline;
   while (ports.clock.now() < giveUpAt && (await isDownOrStopping(context, daemon))) {
-    if (!(await isBeingUpgraded(daemon, ports, stop.signal))) return;
+    if (isCorosyncStopped(context) || !(await isBeingUpgraded(daemon, ports, stop.signal))) return;
     await wakeup.waitForChange(ports.clock, ports.clock.now() + pollIntervalMs, stop.signal);
   }
 }
@@ -41,6 +40,12 @@ export async function isRequestedAfterUpgrade(context: RunContext, unit: string)
   await waitForEndOfUpgrade(context);
   const [state] = await context.ports.systemd.list([unit]);
   return isUpWithoutJob(state) || state?.job?.type === 'start';
+}
+
+/** An upgrade only restarts corosync, so somebody has stopped the whole cluster. */
+function isCorosyncStopped({ config, unitStates }: RunContext): boolean {
+  const state = listConfiguredDaemons(config).includes(corosync) ? unitStates.get(corosync) : undefined;
+  return state !== undefined && isInactiveWithoutJob(state);
 }
 
 async function isDownOrStopping({ ports, unitStates }: RunContext, daemon: string): Promise<boolean> {

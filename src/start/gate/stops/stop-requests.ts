@@ -2,7 +2,7 @@
  * Detects that somebody stops the cluster during a run, because the last instruction wins. While no daemon runs, muster
  * watches muster-waiting.target, which systemd stops along with each daemon (PartOf=).
  */
-import { corosync, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
+import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
 import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
@@ -33,12 +33,13 @@ import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
 import { readParkedDaemons } from '../parking/parked-list.ts';
 import { findHoldByConflictingUnit } from './conflicting-unit.ts';
+import { DaemonChangeTracker } from './daemon-changes.ts';
 import { findDeadRequirement } from './dead-requirement.ts';
 import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil, revokeDismissal } from './dismissed-stops.ts';
 import { recordStartIfTyped } from './last-start.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
+import { waitForEndOfUpgrade } from './package-upgrade.ts';
 import { StopOriginTracker } from './stop-sources.ts';
-import { DaemonChangeTracker } from './daemon-changes.ts';
 import { findHoldByStoppedRequirement } from './stopped-requirement.ts';
 
 /** A busy systemd answers calls before it has sent all signals. */
@@ -121,6 +122,12 @@ export class StopRequestWatcher implements Disposable {
   async findStopOfRunningDaemon(): Promise<RunEnding | undefined> {
     const stopped = await untilAborted(this.#daemonChanges.find(), this.#context.stop.signal);
     return stopped === undefined ? undefined : this.#explainStopOfRunning(stopped);
+  }
+
+  /** Waits for the new start of a daemon that was running, if the upgrade of its package has stopped it. */
+  async waitIfStoppedByUpgrade(): Promise<void> {
+    const daemon = getResourceManagerUnit(this.#context.config);
+    if (this.#daemonChanges.getTimeOfJob(daemon) !== undefined) await waitForEndOfUpgrade(this.#context);
   }
 
   /** Also finds a stop that systemd has accepted but not reported yet, and a conflict that has come during parking. */

@@ -1,7 +1,7 @@
 /** Sends D-Bus calls to systemd's Manager object, and turns systemd's D-Bus signals into Node events. */
 import { EventEmitter } from 'node:events';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { sysinitTarget } from '../earlier-boots.ts';
+import { bootBoundaryTargets } from '../earlier-boots.ts';
 import { unwrapVariants, type BusProperties } from '../properties.ts';
 import { SystemdError } from '../systemd.ts';
 import { parseUnitType, unitBusObjectPath } from '../unit-name.ts';
@@ -126,18 +126,24 @@ export class SystemdManagerClient extends BusConnection {
     return this.batch(() => Promise.all([this.readAll(unit, dbusInterfaces.unit), readService()]));
   }
 
-  /** Returns the time of the last stop of sysinit.target. No process of muster outlasts that stop, so one answer is enough. */
+  /** muster.service stops before the next boot begins, so one answer is enough. */
   readBeginOfBoot(): Promise<Milliseconds> {
-    const read = async (): Promise<Milliseconds> => {
-      const path = unitBusObjectPath(sysinitTarget);
-      const call = buildGetPropertyCall(path, dbusInterfaces.unit, 'InactiveEnterTimestampMonotonic');
-      const { value } = await this.ask<{ value: bigint }>(`tell about ${sysinitTarget}`, call);
+    const readLastStop = async (target: string): Promise<Milliseconds> => {
+      const call = buildGetPropertyCall(
+        unitBusObjectPath(target),
+        dbusInterfaces.unit,
+        'InactiveEnterTimestampMonotonic',
+      );
+      const { value } = await this.ask<{ value: bigint }>(`tell about ${target}`, call);
       return Number(value) / 1000;
     };
-    this.#bootBeganAt ??= read().catch((error: unknown) => {
-      this.#bootBeganAt = undefined;
-      throw error;
-    });
+    this.#bootBeganAt ??= Promise.all(bootBoundaryTargets.map(readLastStop)).then(
+      stops => Math.max(...stops),
+      (error: unknown) => {
+        this.#bootBeganAt = undefined;
+        throw error;
+      },
+    );
     return this.#bootBeganAt;
   }
 

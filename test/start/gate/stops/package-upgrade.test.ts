@@ -61,3 +61,20 @@ test('the stop counts after one deadline if the upgrade never ends', async () =>
   expect(Math.floor(node.world.host.clock.now() / 60_000)).toBe(10);
   expect(node.startsOf(pacemaker)).toHaveLength(1);
 });
+
+test('the stop counts at once if somebody stops corosync too', async () => {
+  const node = await lateBy(dataAt, dbWaits);
+  beginUpgrade(node);
+  node.systemctl(stopAt + 1000, 'stop', corosync);
+  expect((await node.run('up')).code).toBe(3);
+  expect(node.world.host.clock.now()).toBeLessThan(stopAt + 5000);
+});
+
+test('an interrupted upgrade does not delay the next attempt after a failure', async () => {
+  const fails = { takes: 100, ends: { exitStatus: 8 } };
+  const daemons = { corosync: { starts: [fails, fails, fails, {}] } };
+  const node = await lateBy(0, { file: waitsForData('stack: { attempts: 2 }'), daemons });
+  setPackageState(node, 0, 'half-configured');
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(10_000);
+});

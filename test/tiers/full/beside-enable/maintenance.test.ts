@@ -5,13 +5,16 @@ import { endsHeld, endsReady, hasState, onBoth, startsOnce } from '../../lab/sup
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
+  bootAndPark,
   bootWithoutSan,
   debian11To13,
   debian12And13,
   onDummies,
+  parksSoon,
   sanReturns,
   waitFor,
   withMuster,
+  type Check,
   type Life,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
@@ -120,6 +123,11 @@ function rebootDuringStartOf(unit: string): Life {
   };
 }
 
+const countsItsRuns = (name: string, unit: string, install: string): string =>
+  `[Unit]\n${unit}\n[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo >>/run/${name}'\n[Install]\n${install}\n`;
+const hasRun = (name: string, times: number): Check =>
+  onBoth(async (node, which) => expect(await node.read(`/run/${name}`), which).toBe('\n'.repeat(times)));
+
 const softReboot: Step = async node => {
   await node.systemctl('soft-reboot');
   const count = async (): Promise<string> => (await node.exec(['systemctl', 'show', '-P', 'SoftRebootsCount'])).stdout;
@@ -132,7 +140,9 @@ const attaches: Life = {
   suites: ['trixie'],
   config: 'version: 1\nprerequisites: { attach: { unit: attach, start: true } }\n',
   files: unitFiles({
-    'attach.service': `[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo >>/run/attached'\n[Install]\nWantedBy=multi-user.target\n`,
+    // A unit keeps its times only if one that stays loaded during the shutdown refers to it.
+    'sysinit.target.d/order.conf': '[Unit]\nBefore=attach.service\n',
+    'attach.service': countsItsRuns('attach', '', 'WantedBy=multi-user.target'),
   }),
   events: [
     {
@@ -146,15 +156,48 @@ const attaches: Life = {
         waitFor('pacemaker.service'),
       ],
       wanted: 'up',
-      checks: [
-        hasState('muster.service', 'active'),
-        onBoth(async (node, which) => expect(await node.read('/run/attached'), which).toBe('\n\n')),
-      ],
+      checks: [hasState('muster.service', 'active'), hasRun('attach', 2)],
+    },
+  ],
+};
+
+/** Nobody sits at the console of the lab, so the real rescue shell would end at once. */
+const rescueShell = '[Unit]\nDefaultDependencies=no\n[Service]\nExecStart=/bin/sleep infinity\n';
+const rescueAndBack = (repair: string): readonly Step[] => [
+  'systemctl isolate rescue.target',
+  until('[ -z "$(systemctl list-jobs --no-legend)" ]'),
+  repair,
+  'systemctl isolate --no-block multi-user.target',
+  waitFor('multi-user.target'),
+];
+
+const rescue: Life = {
+  ...onDummies,
+  title: 'rescue.target',
+  config: parksSoon,
+  files: unitFiles({ 'rescue.service': rescueShell }),
+  site: {
+    'route.service': countsItsRuns('route', 'Before=corosync.service', 'RequiredBy=corosync.service'),
+    'register.service': countsItsRuns('register', 'After=pacemaker.service', 'WantedBy=multi-user.target'),
+  },
+  events: [
+    {
+      title: 'during the wait runs the oneshots of corosync again',
+      steps: [...bootAndPark, ...rescueAndBack(sanReturns)],
+      wanted: 'up',
+      checks: [hasRun('route', 2)],
+    },
+    {
+      title: 'and a wait run the oneshots after pacemaker again',
+      steps: [boot, waitFor('multi-user.target'), ...rescueAndBack('rm /srv/san'), sanReturns],
+      wanted: 'up',
+      checks: [hasRun('route', 2), hasRun('register', 2)],
     },
   ],
 };
 
 compareBesideEnable([
+  rescue,
   upgrade,
   removal,
   crashLoop,

@@ -1,5 +1,5 @@
 /** Shows one description of units to muster as D-Bus would, and to the script as systemctl would. */
-import { omitTimesOfEarlierBoots } from '../../../../src/system/systemd/earlier-boots.ts';
+import { bootBoundaryTargets, omitTimesOfEarlierBoots } from '../../../../src/system/systemd/earlier-boots.ts';
 import type { Systemd, UnitDetails, UnitFacts } from '../../../../src/system/systemd/systemd.ts';
 import { plainUnit } from '../../../support/unit-details.ts';
 import type { Machine } from './machine.ts';
@@ -48,7 +48,7 @@ export function systemdOf(given: Units): Partial<Systemd> {
     ...given,
     'sysinit.target': { ...given['sysinit.target'], invocationId: sysinitId },
   };
-  const bootBeganAt = given['sysinit.target']?.inactiveEnterAt ?? 0;
+  const bootBeganAt = Math.max(...bootBoundaryTargets.map(target => given[target]?.inactiveEnterAt ?? 0));
   const details = (name: string): Promise<UnitDetails> =>
     Promise.resolve(omitTimesOfEarlierBoots({ ...plainUnit(name), ...withInverses(name, units) }, bootBeganAt));
   return {
