@@ -1,4 +1,6 @@
 /** Reloads muster.yaml when it changes while muster.service still waits for prerequisites. */
+import { defaultCorosyncConfPath } from '../../cluster/corosync-conf.ts';
+import type { Config } from '../../config/config.ts';
 import { formatDiagnosticLine } from '../../config/errors/diagnostic.ts';
 import { formatConfigDiagnostics } from '../../config/errors/format-diagnostics.ts';
 import { configFragmentFolder, defaultConfigPath, type LoadConfigResult } from '../../config/load/load-config.ts';
@@ -19,6 +21,12 @@ const pollInterval: Milliseconds = 1000;
 
 type ReloadContext = Pick<CommandContext, 'givenFile' | 'system' | 'host' | 'printError'>;
 
+interface ReadFile {
+  readonly sources: readonly ConfigFileText[];
+  /** It is undefined if the file is invalid. */
+  readonly config?: Config | undefined;
+}
+
 export class ConfigFileReloader {
   /**
    * The texts of muster.yaml and its fragments at the last successful reload. It is undefined before the first reload.
@@ -27,12 +35,10 @@ export class ConfigFileReloader {
   readonly #context: ReloadContext;
   #lastContent: string;
 
-  /**
-   * `read` holds the texts of muster.yaml and its fragments at the start of the run, against which changes are detected.
-   */
-  constructor(context: ReloadContext, read: readonly ConfigFileText[], wasValid = true) {
+  /** Changes are detected against what the run has read at its start. */
+  constructor(context: ReloadContext, read: ReadFile) {
     this.#context = context;
-    this.#lastContent = serialiseSources(read, wasValid);
+    this.#lastContent = serialise(read);
   }
 
   /** Returns the handler for SIGHUP, which reloads muster.yaml at once. */
@@ -50,7 +56,8 @@ export class ConfigFileReloader {
       if (loaded && !runEnded.aborted) this.#passToRun(loaded, requests, true);
     });
     const paths = givenFile === undefined ? [defaultConfigPath, `${configFragmentFolder}/*`] : [givenFile];
-    for (const path of paths) host.files.watch(path, changed, runEnded, { mounts: false });
+    for (const path of [...paths, defaultCorosyncConfPath])
+      host.files.watch(path, changed, runEnded, { mounts: false });
   }
 
   /**
@@ -64,7 +71,7 @@ export class ConfigFileReloader {
     for (;;) {
       await clock.sleep(pollInterval, runEnded);
       const loaded = await loadCallerConfig(this.#context);
-      const content = serialiseSources(loaded.sources, loaded.config !== undefined);
+      const content = serialise(loaded);
       if (content === this.#lastContent) return undefined;
       if (content !== latest.content) latest = { content, since: clock.now() };
       else if (clock.now() - latest.since >= settleTime) return loaded;
@@ -80,7 +87,7 @@ export class ConfigFileReloader {
     requests: AdminRequestQueue,
     mayRestart: boolean,
   ): void {
-    this.#lastContent = serialiseSources(sources, config !== undefined);
+    this.#lastContent = serialise({ sources, config });
     if (config) {
       this.reloadedSources = sources;
       requests.submit({ is: 'reload', config, mayRestart });
@@ -96,7 +103,10 @@ export class ConfigFileReloader {
   }
 }
 
-/** A refused file is not among the sources, so only the validity shows that somebody has removed it. */
-function serialiseSources(sources: readonly ConfigFileText[], isValid: boolean): string {
-  return JSON.stringify([isValid, sources.map(({ file, text }) => [file, text])]);
+/**
+ * A refused file is not among the sources, so only the services show that somebody has removed it. They also show a new
+ * quorum device in corosync.conf.
+ */
+function serialise({ sources, config }: ReadFile): string {
+  return JSON.stringify([config?.services.map(({ unit }) => unit), sources.map(({ file, text }) => [file, text])]);
 }

@@ -60,7 +60,10 @@ export async function waitStartAndVerify(
   const outputs = new RunEventOutputs(context, config, ports, progress);
   // A fallback that holds the node would only end a wait that a repair can still finish.
   if (config.fallback === 'start') heartbeat.watchChecks(outputs);
-  const reloader = new ConfigFileReloader(context, file.sources, file.finding === undefined);
+  const reloader = new ConfigFileReloader(context, {
+    sources: file.sources,
+    config: file.finding ? undefined : config,
+  });
   const runEnded = new AbortController();
 
   const forwardRequests: StartupRunOptions['onBegin'] = (stop, requests) => {

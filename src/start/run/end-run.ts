@@ -82,7 +82,7 @@ async function stopCorosyncUnlessHandedOver(context: RunContext, ending: RunEndi
   if (keepsCorosync || (outcome === 'interrupted' && (await isRestartQueued(context)))) return;
   // The fallback starts the parked daemons if muster cannot go on, but it would take a stop for somebody's request.
   if (lostSystemd && isBootRun(context) && (await readParkedDaemons(context.ports)).length > 0) return;
-  await stopLoneCorosync(context, outcome);
+  await stopLoneCorosync(context, ending);
 }
 
 function reportSkippedServices(context: RunContext, ending: RunEnding): void {

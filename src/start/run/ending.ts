@@ -33,6 +33,8 @@ export interface RunEnding {
   readonly reasonCode?: ReasonCode | undefined;
   /** True if somebody has stopped a running daemon. muster then leaves corosync as that person has left it. */
   readonly keepsCorosync?: true;
+  /** True if the node is held by a stop or start of another unit, so that nobody has asked for a stop of corosync. */
+  readonly isHeldByOtherUnit?: true;
   /** True if another start cannot help. */
   readonly hopeless?: boolean;
   /** Tells the administrator that the cluster works although the run has failed. muster prints it before the advice. */

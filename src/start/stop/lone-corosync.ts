@@ -16,6 +16,7 @@ import { notQuorateExitCode, runQuorumTool } from '../daemons/corosync.ts';
 import type { RunOutcome } from '../events/run-event.ts';
 import { isSiteUnit } from '../gate/job-graph.ts';
 import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
+import type { RunEnding } from '../run/ending.ts';
 import {
   describeLeftoverProcesses,
   recordOwnStopForGuard,
@@ -25,12 +26,14 @@ import {
 } from './stop-in-order.ts';
 import { predictQuorumLoss } from './stop-objections.ts';
 
+type EndOfRun = Pick<RunEnding, 'outcome' | 'isHeldByOtherUnit'>;
+
 /**
  * Stops the corosync that muster has started if pacemaker is down, because such a node must not vote. Does nothing if
  * pacemaker has worked before, because resources may still run and peers might fence the node. Also does nothing during
  * a shutdown.
  */
-export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome): Promise<void> {
+export async function stopLoneCorosync(context: RunContext, ending: EndOfRun): Promise<void> {
   const { config, progress, emit, stop } = context;
   const listsPacemaker = listServiceUnits(config).includes(pacemaker);
   if (!listsPacemaker || progress.ready.has(pacemaker) || stop.shuttingDown) return;
@@ -41,8 +44,8 @@ export async function stopLoneCorosync(context: RunContext, outcome: RunOutcome)
   const [corosyncState, pacemakerState] = await querySettledStates(context);
   if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
 
-  const leftAlone = await findReasonToLeaveCorosync(context, [corosyncState, pacemakerState], outcome);
-  const reason = leftAlone ?? (await stopCorosync(context, corosyncState, outcome));
+  const leftAlone = await findReasonToLeaveCorosync(context, [corosyncState, pacemakerState], ending);
+  const reason = leftAlone ?? (await stopCorosync(context, corosyncState, ending.outcome));
   if (reason === undefined) progress.stopped.add(corosync);
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
 }
@@ -60,7 +63,7 @@ function hasInheritedCorosync({ progress }: RunContext): boolean {
 async function findReasonToLeaveCorosync(
   context: RunContext,
   [corosyncState, pacemakerState]: readonly [UnitState, UnitState | undefined],
-  outcome: RunOutcome,
+  { outcome, isHeldByOtherUnit }: EndOfRun,
 ): Promise<string | undefined> {
   if (!context.config.stack.stopLoneCorosync)
     return 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
@@ -71,7 +74,7 @@ async function findReasonToLeaveCorosync(
   const leftovers = pacemakerState && (await describeLeftoverProcesses(pacemakerState, context.ports));
   const danger = leftovers ?? (await describeDlmLockspacesInUse(context.ports.files));
   // Ctrl-C or a lost terminal ends a typed run, but asks for no stop of the cluster.
-  const isStopWanted = outcome === 'held' || (outcome === 'interrupted' && isBootRun(context));
+  const isStopWanted = (outcome === 'held' && !isHeldByOtherUnit) || (outcome === 'interrupted' && isBootRun(context));
   if (danger !== undefined || isStopWanted) return danger;
   return (await describeUsersOfCorosync(context)) ?? describeNeedForVote(context);
 }

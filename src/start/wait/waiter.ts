@@ -311,7 +311,7 @@ export class PrerequisiteWaiter {
 
       const unreloadable = findUnreloadableChanges(this.#context.config, request.config);
       if (unreloadable.length > 0 && request.mayRestart && this.#context.progress.hasRequestedNothing) {
-        const reason = `${unreloadable.join(' and ')} changed in the file, so muster begins again with the new one`;
+        const reason = `${unreloadable.join(' and ')} changed, so muster begins again with the new settings`;
         return { is: 'ended', ending: { outcome: 'late', reason, advice: '' } };
       }
       applyReloadedConfig(this.#context, this.watchlist, relaxTimeoutsAfterRestart(request.config, this.#context));

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { defaultCorosyncConfPath } from '../../../src/cluster/corosync-conf.ts';
 import { saveLastValidConfig } from '../../../src/config/load/last-valid-copy.ts';
 import { memoryTree } from '../install/support/memory-tree.ts';
 import { configFile, node, type CliNode, type Running } from '../support/node.ts';
@@ -81,7 +82,7 @@ test('changed services end the run, so that systemd restarts muster with them', 
   await write(`${mended}services: [corosync, pacemaker]\n`, 7);
   const { code, out } = await run.end();
   expect([code, hasStarted(testNode)]).toEqual([124, false]);
-  expect(out).toContain('services changed in the file');
+  expect(out).toContain('services changed, so');
 });
 
 test('a run by hand keeps its file', async () => {
@@ -95,4 +96,14 @@ test('the status and the end of a run name muster skip', async () => {
   const advice = /to start without it:\s+muster skip data/;
   expect((await testNode.run('status')).out).toMatch(advice);
   expect((await run.end()).out).toMatch(advice);
+});
+
+test('a waiting boot begins again if corosync.conf gets a quorum device, but not at another change', async () => {
+  const { run, write } = await waitingBoot();
+  const conf = (device: string): string => `quorum {\n provider: corosync_votequorum\n${device}}\n`;
+  await write(conf(''), 10, defaultCorosyncConfPath);
+  expect(run.err).not.toMatch(/read again|begins again/);
+  await write(conf(' device {\n model: net\n }\n'), 10, defaultCorosyncConfPath);
+  expect(run.err).toContain('services changed, so muster begins again');
+  expect((await run.end()).code).toBe(124);
 });

@@ -260,8 +260,8 @@ export class LabNode extends SystemdNode {
     const membership = await readFile(`/proc/${leader}/cgroup`, 'utf8');
     const payload = /^0::\/(?<path>.*)\/init\.scope$/m.exec(membership)?.groups?.['path'] ?? '';
     // Joins the node's cgroup (nsenter enters the cgroup namespace only); the command dies with nsenter, which is what
-    // a timeout kills.
-    const joined = ['sh', '-c', 'echo 0 >"$0/cgroup.procs" && exec "$@"'];
+    // a timeout kills. A soft-reboot removes the cgroup if it is empty.
+    const joined = ['sh', '-c', '{ [ -d "$0" ] || mkdir -p "$0"; } && echo 0 >"$0/cgroup.procs" && exec "$@"'];
     const entered = ['nsenter', `--target=${leader}`, ...'-m -u -i -n -p -C'.split(' '), '--root', '--wd', '--'];
     const folder = this.box.path(`/sys/fs/cgroup/${payload}/lab.exec`);
     const withheld = withheldCapabilities.map(name => `-${name}`).join(',');

@@ -435,7 +435,7 @@ src/start/run/end-run.ts:
   lone-corosync-forgotten:
     test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: a node without pacemaker goes on voting after a failed run
-    code: await stopLoneCorosync(context, outcome);
+    code: await stopLoneCorosync(context, ending);
     becomes: ''
   findings-not-awaited:
     test: test/start/run/diagnostics/set-up-checks.test.ts

@@ -67,7 +67,7 @@ const parked: readonly Case[] = [
   ['restarts', 'stays down', { activeState: 'activating' }],
   ['is a oneshot that somebody has run', 'stays down', { ...ended, isOneshot: true }],
   ['is a oneshot that ran before a soft-reboot', 'starts', { ...ended, isOneshot: true }, softReboot],
-  ['ran before rescue', 'starts', { ...ended, isOneshot: true }, { 'rescue.target': softReboot['sysinit.target'] }],
+  ['ran before rescue', 'starts', { ...ended, isOneshot: true }, { 'rescue.target': { inactiveEnterAt: 10 } }],
   ['has stopped with its daemon', 'starts', { ...ended, activeEnterAt: 6, isOneshot: true }],
   ['was stopped', 'stays down', {}, stopOf(app)],
   ...(['requires', 'bindsTo', 'requisite', 'partOf'] as const).map((key): Case => [

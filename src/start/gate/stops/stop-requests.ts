@@ -387,7 +387,8 @@ export async function findHoldByOtherUnit(
     findHoldByConflictingUnit(context, daemons, firstRunAt),
     findHoldByStoppedRequirement(context, daemons, firstRunAt),
   ]);
-  return conflict ?? stop;
+  const hold = conflict ?? stop;
+  return hold && { ...hold, isHeldByOtherUnit: true };
 }
 
 /**

@@ -27,7 +27,7 @@ async function stoppedWith(pacemaker: readonly Partial<UnitState>[], ready: read
   const context = contextOf({ clock, systemd });
   context.progress.requested.add('corosync.service');
   for (const unit of ready) context.progress.ready.add(unit);
-  await clock.run(stopLoneCorosync(context, 'failed'));
+  await clock.run(stopLoneCorosync(context, { outcome: 'failed' }));
   return stopped;
 }
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { boot, type Boot, type BootOptions } from '../../gate/support/boot.ts';
+import { boot, lateBy, waitsForData, type Boot, type BootOptions } from '../../gate/support/boot.ts';
 
 const failing: Partial<VirtualUnit> = { type: 'notify', starts: [{ takes: 10, ends: { exitStatus: 1 } }] };
 const bootWithFailingPacemaker = (options: BootOptions = {}): Promise<Boot> =>
@@ -64,4 +64,18 @@ test('Ctrl-C in a typed run does not cost the other node its quorum', async () =
   node.trigger = 'manual';
   node.at(900, () => node.world.signal('SIGINT'));
   expect((await runAndReadActive(node)).slice(0, 2)).toEqual([130, [corosync]]);
+});
+
+test('corosync keeps a needed vote if a stop of another unit has taken the job of pacemaker', async () => {
+  const store = { name: 'store.service' };
+  const daemons = {
+    corosync: { starts: [{ takes: 80_000 }] },
+    pacemaker: { requires: [corosync, store.name], after: [corosync, store.name] },
+  };
+  const locks = { name: 'locks.service', after: [corosync], before: [pacemaker] };
+  const file = waitsForData('services: [corosync, locks, pacemaker]');
+  const cluster = { members: 2, quorum: 2 };
+  const node = await lateBy(120_000, { file, enabled: [store, locks], gated: [locks.name], cluster, daemons });
+  node.systemctl(160_000, 'stop', store.name);
+  expect(await runAndReadActive(node)).toEqual([3, [corosync], expect.stringContaining('without this node')]);
 });
