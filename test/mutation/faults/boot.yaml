@@ -245,10 +245,9 @@ src/start/gate/parking/expected-corosync-failure.ts:
     code: if (!isBootRun(context)) return;
     becomes: ''
 
-src/start/gate/stops/stop-sources.ts:
-  test: test/start/gate/stops/stop-sources.test.ts
+src/start/gate/stops/package-upgrade.ts:
+  test: test/start/gate/stops/package-upgrade.test.ts
   unpacked-is-no-upgrade:
-    test: test/start/gate/stops/stop-requests/holds.test.ts
     means: the stop by an unpacked pacemaker package holds the node
     code: '(half-|unpacked)'
     becomes: '(half-)'
