@@ -144,8 +144,8 @@ describe('after the daemons', () => {
 
   it.each([
     ['corosync was killed', 'corosync', 'ActiveState=failed\nResult=signal\nExecMainStatus=9\n'],
-    ['corosync still runs', 'corosync', 'ActiveState=active\nResult=success\nExecMainStatus=0\n'],
-    ['the stop of corosync failed', 'corosync', 'ActiveState=failed\nResult=exit-code\nExecMainStatus=0\n'],
+    ['pacemaker runs without corosync', 'pacemaker', 'ActiveState=active\nResult=success\nExecMainStatus=0\n'],
+    ['ExecStartPre= of corosync failed', 'corosync', 'ActiveState=failed\nResult=exit-code\nExecMainStatus=0\n'],
     ['pacemaker ended with 100', 'pacemaker', 'ActiveState=inactive\nResult=success\nExecMainStatus=100\n'],
     ['pacemaker still stops', 'pacemaker', 'ActiveState=deactivating\nResult=success\nExecMainStatus=0\n'],
     ['pacemaker ran into its time limit', 'pacemaker', 'ActiveState=failed\nResult=timeout\nExecMainStatus=0\n'],
@@ -197,9 +197,22 @@ describe('after the daemons', () => {
     expect([node.run('clean'), node.content()]).toEqual([0, after]);
   });
 
-  it.each([15, 143])('takes the status %i of a wrapper for a proper stop', status => {
+  const oldTimes = 'InactiveExitTimestampMonotonic=800\nInactiveEnterTimestampMonotonic=900\n';
+  it.each([
+    ['a wrapper has died of the signal', 'corosync', inOrder.replace('=0', '=15')],
+    ['a wrapper has exited with 143', 'corosync', inOrder.replace('=0', '=143')],
+    ['ExecCondition= has skipped a daemon', 'pacemaker', inOrder.replace('success', 'exec-condition')],
+    [
+      'corosync has left by itself',
+      'corosync',
+      'ActiveState=failed\nResult=exit-code\nExecMainStatus=0\nExecMainCode=1\n',
+    ],
+    ['pacemaker has failed before the guard started', 'pacemaker', `${inOrder.replace('=0', '=100')}${oldTimes}`],
+    ['somebody stops only the guard', 'corosync', inOrder.replace('inactive', 'active')],
+  ])('sees no crash if %s', (_, unit, text) => {
     const node = machine(unclean);
-    node.states('corosync.service', inOrder.replace('=0', `=${status}`));
+    node.states('muster-guard.service', 'InactiveExitTimestampMonotonic=2000\n');
+    node.states(`${unit}.service`, text);
     expect([node.run('clean'), node.content()]).toEqual([0, stopped]);
   });
 

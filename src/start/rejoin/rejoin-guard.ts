@@ -222,6 +222,5 @@ export async function recordStartForGuard({ config, ports, progress }: RunContex
     if (isRejoinGuardConfigured(config.rejoin)) progress.earlierRuns.record('admitted', corosync);
     return;
   }
-  const activeAt = progress.unitFacts.get(corosync)?.activeEnterAt ?? 0;
-  await ports.files.write(trialFlagPath, `${Math.round(activeAt * 1000)}\n`).catch(logError);
+  await ports.files.write(trialFlagPath, `${Math.round(ports.clock.now() * 1000)}\n`).catch(logError);
 }

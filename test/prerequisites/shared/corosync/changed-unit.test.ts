@@ -92,7 +92,10 @@ describe('without the ring address', () => {
   test('the rejoin guard learns that the start is a trial', async () => {
     const node = await bootWithoutRing(ifup, '', `${plain}rejoin: { afterUncleanShutdown: hold }`);
     await node.run('up');
-    expect([node.startsOf(corosync).length, node.stores.text(trialFlagPath)]).toEqual([1, '0\n']);
+    expect([node.startsOf(corosync).length, node.stores.text(trialFlagPath)]).toEqual([
+      1,
+      expect.stringMatching(/^\d+\n$/),
+    ]);
   });
 
   test('after a failed start, muster waits for the address and tries again', async () => {

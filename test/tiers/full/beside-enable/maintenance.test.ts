@@ -7,7 +7,6 @@ import {
   boot,
   bootAndPark,
   bootWithoutSan,
-  debian11To13,
   debian12And13,
   onDummies,
   parksSoon,
@@ -18,6 +17,7 @@ import {
   type Life,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
+import { isInSlowStart, slowMark, slowStartOf } from '../../lab/support/beside-enable/slow-start.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
@@ -31,13 +31,6 @@ services: [corosync, pacemaker, pcsd, { unit: agent, requires: [san] }]
 const agentWaits: readonly Step[] = [...bootWithoutSan, waitFor('pacemaker.service')];
 const agentStillWaits = withMuster('! systemctl is-active agent');
 const upgradePacemaker = 'dpkg --install /opt/packages/pacemaker_*.deb';
-
-/** The unit stays in its ExecStartPre= for as long as this file exists. */
-const slowMark = '/srv/slow';
-const slowStartOf = (unit: string): Record<string, string> => ({
-  [`/etc/systemd/system/${unit}.service.d/slow.conf`]: `[Service]\nExecStartPre=/bin/sh -c '! rm ${slowMark} || exec sleep 1000'\n`,
-});
-const isInSlowStart = until(`[ ! -e ${slowMark} ]`);
 
 const upgrade: Life = {
   ...agentNeedsSan,
@@ -105,23 +98,6 @@ const crashLoop: Life = {
     },
   ],
 };
-
-function rebootDuringStartOf(unit: string): Life {
-  return {
-    title: `a reboot during ExecStartPre= of ${unit}`,
-    suites: debian11To13,
-    config: 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n',
-    files: slowStartOf(unit),
-    events: [
-      {
-        title: 'holds no node',
-        steps: [`touch ${slowMark}`, boot, isInSlowStart, boot],
-        wanted: 'up',
-        checks: [endsReady],
-      },
-    ],
-  };
-}
 
 const countsItsRuns = (name: string, unit: string, install: string): string =>
   `[Unit]\n${unit}\n[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo >>/run/${name}'\n[Install]\n${install}\n`;
@@ -196,12 +172,4 @@ const rescue: Life = {
   ],
 };
 
-compareBesideEnable([
-  rescue,
-  upgrade,
-  removal,
-  crashLoop,
-  rebootDuringStartOf('corosync'),
-  rebootDuringStartOf('pacemaker'),
-  attaches,
-]);
+compareBesideEnable([rescue, upgrade, removal, crashLoop, attaches]);
