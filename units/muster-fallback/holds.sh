@@ -49,7 +49,7 @@ is_admitted() {
   grep -qsx 'admitted corosync.service' "$folder/results" || return 1
   # That file outlasts a soft-reboot.
   is_in_this_boot "$(property corosync.service ConditionTimestampMonotonic)" || return 1
-  [ "$(property corosync.service ActiveEnterTimestampMonotonic)" = 0 ]
+  ! is_in_this_boot "$(property corosync.service ActiveEnterTimestampMonotonic)"
 }
 
 has_crashed() {

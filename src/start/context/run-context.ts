@@ -105,6 +105,8 @@ export class RunProgress {
   lacksPrerequisite = false;
   /** Set if services after the daemons have waited since the boot. A typed run then starts them as the boot would. */
   finishesBoot = false;
+  /** Set for a typed run if muster.service waits for its end, and then continues the boot. */
+  hasTakenOverBoot = false;
   /** Set if the check of corosync.conf has passed without proof, so that the start of corosync is only a trial. */
   isCorosyncOnTrial = false;
   /** Set if a job has delayed optional services until the deadline, so that the cluster waits no longer for their jobs. */

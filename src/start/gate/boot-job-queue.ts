@@ -13,6 +13,7 @@ import {
   isBootRun,
   isGateShut,
   listConfiguredDaemons,
+  usesOtherFile,
   type RunContext,
 } from '../context/run-context.ts';
 import type { RunEnding } from '../run/ending.ts';
@@ -33,7 +34,7 @@ import { isTrigger } from './parking/triggers.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
 import { findLastStartByHand, resumeFallback } from './stops/last-start.ts';
 import { unwatchTransientUnits } from './stops/transient-units.ts';
-import { getServiceId, listDispensableServices, recordServicesWithOwnWait } from './unit-ids.ts';
+import { getServiceId, listDispensableServices, listServicesById, recordServicesWithOwnWait } from './unit-ids.ts';
 
 /**
  * Manages the start jobs that wait behind muster-gate.service at boot. Does nothing in a dry run, or on a node without
@@ -230,7 +231,7 @@ export class BootJobQueue {
       isBootRun(this.#context) ||
       configOmitsGatedDaemons(this.#context) ||
       clusterDaemonUnits.some(unit => isUp(unitStates.get(unit)));
-    if (!this.#isInUse || !hasCluster) return;
+    if (!this.#isInUse || !hasCluster || (await this.#leavesServiceToBoot())) return;
     const required = config.services.filter(service => service.required).map(({ unit }) => unit);
     const daemons = clusterDaemonUnits.filter(unit => required.includes(unit) || isUp(unitStates.get(unit)));
     await this.#monitor.serialize(async () => {
@@ -242,6 +243,15 @@ export class BootJobQueue {
   /** Implements `GateLivenessProbe`. The heartbeat stops if this takes too long. */
   whenWorking(): Promise<unknown> {
     return this.#monitor.whenWorking();
+  }
+
+  /** A file of `--config` may lack a parked service. The units after it must wait until muster.service has started it. */
+  async #leavesServiceToBoot(): Promise<boolean> {
+    const { progress, ports } = this.#context;
+    if (!progress.hasTakenOverBoot || !usesOtherFile(this.#context)) return false;
+    const known = [...clusterDaemonUnits, ...listServicesById(this.#context).map(({ unit }) => unit)];
+    const listed = await readParkedUnits(ports);
+    return listed.some(({ unit, role, wasQueued }) => role === 'own' && !wasQueued && !known.includes(unit));
   }
 
   get #isInUse(): boolean {

@@ -120,10 +120,17 @@ async function findStopOfIndependentService(
   return { is: 'stays-down', detail: 'it has gone down during the wait, and somebody may have stopped it' };
 }
 
-/** A start of muster by hand repeats the oneshots that have run before it. */
+/** A start of muster by hand repeats the oneshots that have run before it, because somebody may have repaired their input. */
 async function hasFinishedBeforeTurn(context: RunContext, unit: string, firstRunAt: Milliseconds): Promise<boolean> {
-  const since = context.progress.startedAhead.has(unit) ? 0 : await findLastStartByHand(context, firstRunAt);
-  return hasFinishedForThisStart(context, unit, since);
+  const byHandAt = context.progress.startedAhead.has(unit) ? 0 : await findLastStartByHand(context, firstRunAt);
+  const isRepeated = byHandAt > 0 && !(await continuesSoundBoot(context));
+  return hasFinishedForThisStart(context, unit, isRepeated ? byHandAt : 0);
+}
+
+/** True if the daemons of the boot still wait, and no service has failed. Nothing then needs a repair. */
+async function continuesSoundBoot({ ports, progress }: RunContext): Promise<boolean> {
+  if ([...progress.unitFacts.values()].some(hasUnitFailed)) return false;
+  return (await readParkedUnits(ports)).some(({ unit }) => clusterDaemonUnits.includes(unit));
 }
 
 /**
@@ -205,7 +212,7 @@ async function hasFinishedForThisStart(context: RunContext, unit: string, since:
 
   // An earlier run may have started the oneshot, which systemd has unloaded since.
   if (progress.earlierRuns.have('ran', unit) && daemonStops.every(time => time === 0)) return true;
-  if (!wasRestartedBySystemd(context)) return false;
+  if (!wasRestartedBySystemd(context) && context.identity.earlier === undefined) return false;
   const finishedAt = await readLoggedFinish(details.id, ports, stop.signal);
   return finishedAt > notBefore && isInThisBoot(finishedAt, ports.systemd);
 }

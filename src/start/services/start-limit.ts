@@ -43,7 +43,8 @@ export async function readStartLimit(context: RunContext, service: Service): Pro
 export function mayExceedStartLimit(context: RunContext, service: Service): boolean {
   const { config, progress } = context;
   const { unit, required, evenIfHeld, startTimeout } = service;
-  if (!isBootRun(context) || !required || startTimeout !== undefined) return false;
+  const isOfBoot = isBootRun(context) || progress.hasTakenOverBoot;
+  if (!isOfBoot || !required || startTimeout !== undefined) return false;
   if (clusterDaemonUnits.includes(unit)) return true;
   if (evenIfHeld || isBootWithRunningDaemons(context)) return false;
   if (comesBeforeDaemons(unit, config)) return true;

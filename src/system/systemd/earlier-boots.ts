@@ -6,7 +6,8 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { isInactive, type Systemd, type UnitFacts } from './systemd.ts';
 
 export const sysinitTarget = 'sysinit.target';
-export const bootBoundaryTargets: readonly string[] = [sysinitTarget, 'rescue.target'];
+const rescueTarget = 'rescue.target';
+export const bootBoundaryTargets: readonly string[] = [sysinitTarget, rescueTarget];
 
 /** Sets the times from before `bootBeganAt` to 0. A unit that was still up then keeps the times of its start. */
 export function omitTimesOfEarlierBoots<Facts extends UnitFacts>(facts: Facts, bootBeganAt: Milliseconds): Facts {
@@ -33,4 +34,9 @@ export async function isInThisBoot(
   if (time <= 0) return false;
   const targets = await Promise.all(boundaries.map(target => systemd.unit(target)));
   return targets.every(({ inactiveEnterAt }) => time > inactiveEnterAt);
+}
+
+/** If so, a time of 0 may also mean that the event came before rescue.target. */
+export async function hasReturnedFromRescue(systemd: Pick<Systemd, 'unit'>): Promise<boolean> {
+  return (await systemd.unit(rescueTarget)).inactiveEnterAt > 0;
 }

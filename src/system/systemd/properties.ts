@@ -318,7 +318,7 @@ interface ExecCommand {
 }
 
 /** CLD_EXITED of waitid(2). */
-const exitedCode = 1;
+export const exitedCode = 1;
 
 function decodeCommands(service: BusProperties, key: string): ExecCommand[] {
   const rows = (service[key] ?? []) as CommandRow[];

@@ -128,3 +128,18 @@ describe('a corosync that fails once', () => {
     expect(await reportOf(node)).not.toContain('parked');
   });
 });
+
+test('a typed run with another file leaves the units after a service of the boot to muster.service', async () => {
+  const app = { name: 'app.service', after: [pacemaker] };
+  const front = { name: 'front.service', after: [app.name] };
+  const file = waitsForData('services: [corosync, pacemaker, app]');
+  const node = await lateBy(900_000, { file, enabled: [app, front], gated: [app.name] });
+  node.at(150_000, () => node.world.signal('SIGTERM'));
+  await node.run('up');
+  node.world.host.files.put('/root/other.yaml', { text: 'version: 1\n' });
+  node.trigger = 'manual';
+  expect((await node.run('up', '--config', '/root/other.yaml')).code).toBe(0);
+  node.trigger = 'boot';
+  await node.run('up');
+  expect(node.started().filter(unit => [app.name, front.name].includes(unit))).toEqual([app.name, front.name]);
+});

@@ -4,6 +4,7 @@ import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { delayQueries, failsAtFirst, lateBy, waitsForData, type Boot } from '../gate/support/boot.ts';
 
 const vlan: VirtualUnit = { name: 'vlan.service', type: 'oneshot' };
+const fails = { takes: 10, ends: { exitStatus: 1 } } as const;
 
 /** The gate does not hold the unit back, so systemd runs it at once. */
 function bootWith(unit: VirtualUnit): Promise<Boot> {
@@ -24,12 +25,18 @@ test('it repeats one that has failed, even after `systemctl reset-failed`', asyn
   expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, 1]);
 });
 
-test('a typed run repeats it', async () => {
-  const node = await bootWith(vlan);
+test.for([
+  { when: 'while the boot only waits', starts: [{}], requests: 0 },
+  { when: 'after a failure of a service', starts: [fails, fails, fails, {}], requests: 1 },
+])('a typed run $when requests it $requests times', async ({ starts, requests }) => {
+  const store: VirtualUnit = { name: 'store.service', starts };
+  const file = waitsForData('services: [vlan, store, corosync, pacemaker]');
+  const node = await lateBy(20_000, { file, enabled: [vlan, store], gated: [store.name] });
   node.systemctl(1000, 'start', vlan.name);
   await node.pass(2000);
+  if (requests > 0) await node.run('up');
   node.trigger = 'manual';
-  expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, 1]);
+  expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, requests]);
 });
 
 test('muster.service does not repeat a oneshot of the typed run that has taken over from it', async () => {

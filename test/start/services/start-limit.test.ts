@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { musterServiceUnit } from '../../../src/system/muster-units.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { boot, type Boot } from '../gate/support/boot.ts';
 
@@ -42,8 +43,16 @@ test('a startTimeout still fails the run', async () => {
   expect((await node.run('up')).code).toBe(1);
 });
 
-test('a typed run fails after five minutes', async () => {
+test('a typed run that has taken over from the boot waits as long as that would', async () => {
   const node = await bootWith('drbd, corosync, pacemaker');
+  node.trigger = 'manual';
+  expect([(await node.run('up')).code, node.startsOf(corosync)]).toEqual([0, [400_300]]);
+});
+
+test('any other typed run fails after five minutes', async () => {
+  const node = await bootWith('drbd, corosync, pacemaker');
+  node.systemctl(0, 'stop', musterServiceUnit);
+  await node.pass(1000);
   node.trigger = 'manual';
   const { code, err } = await node.run('up');
   expect([code, err]).toEqual([1, expect.stringContaining('within 5min (it has no time limit of its own)')]);

@@ -229,6 +229,7 @@ export class VirtualUnitInstance {
 
   protected started({ dies }: VirtualStartBehaviour, stays = this.script.type !== 'oneshot'): void {
     this.process.mainPid = stays && this.script.type !== 'oneshot' ? this.process.lastPid : 0;
+    if (this.script.type === 'oneshot') this.process.mainExitCode = 1;
     this.enter(stays ? 'active' : 'inactive');
     if (stays && dies) this.plan(dies.after, () => this.die(dies));
     this.settleStart('done');

@@ -1,7 +1,8 @@
 /** Decides whether a service has finished, also after systemd has unloaded it because no other unit refers to it. */
 import type { Ports } from '../../../system/ports.ts';
+import { hasReturnedFromRescue } from '../../../system/systemd/earlier-boots.ts';
 import { readLoggedFinish } from '../../../system/systemd/logged-finish.ts';
-import type { UnitDetails } from '../../../system/systemd/systemd.ts';
+import { exitedCode, type UnitDetails } from '../../../system/systemd/properties.ts';
 import type { WaitingRun } from '../../condition.ts';
 import type { UnitConditionContext, UnitConditionRules } from './unit-condition.ts';
 
@@ -32,7 +33,10 @@ export function withForgottenFinish(
   async function hasRunUnseen(details: UnitDetails, signal: AbortSignal): Promise<boolean> {
     const mayBeForgotten = details.inactiveEnterAt === 0 && hasFinished(details, { ran: true }, wanted);
     if (!mayBeForgotten) return false;
-    return run?.hasSeenFinish(details.name) === true || (await readLoggedFinish(details.id, ports, signal)) > 0;
+    if (run?.hasSeenFinish(details.name)) return true;
+    const hasExited = details.service?.mainExitCode === exitedCode && details.service.mainExitStatus === 0;
+    if (hasExited && (await hasReturnedFromRescue(ports.systemd))) return true;
+    return (await readLoggedFinish(details.id, ports, signal)) > 0;
   }
 
   return {

@@ -157,8 +157,9 @@ export class StopRequestWatcher implements Disposable {
 
   /** Begins to watch for a stop of the waiting cluster. Resolves once it has also checked for one before this run. */
   async startWatching(): Promise<void> {
-    const { unitStates } = this.#context;
+    const { unitStates, progress } = this.#context;
     if (!(await isWaitOfBoot(this.#context, this.#bootWait.firstInvocationAt))) return;
+    progress.hasTakenOverBoot = !isBootRun(this.#context);
     const daemons = await findDaemonsInUse(this.#context);
     if (daemons.length === 0) return;
     await unitStates.follow([musterWaitingTarget]);

@@ -1,5 +1,6 @@
 /** A request for a service of muster.yaml would overrule a stop of that service, or of a unit that it pulls in. */
 import type { Milliseconds } from '../../../lib/duration.ts';
+import { hasReturnedFromRescue } from '../../../system/systemd/earlier-boots.ts';
 import { hasQueuedStartJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
@@ -175,7 +176,7 @@ async function isStoppedByRequest(facts: UnitFacts, records: WaitRecords, contex
   const marker = await systemd.unit(stopMarkerName(facts.name));
   // systemd forgets the time of the marker unless the cluster itself has waited.
   const stoppedAt = marker.activeExitAt || facts.activeExitAt || facts.stateChangeAt;
-  const isOverruled = stoppedAt === 0 ? await wasStartedByHand(context) : stoppedAt <= lastStartAt;
+  const isOverruled = stoppedAt === 0 ? await mayStartHaveFollowed(context) : stoppedAt <= lastStartAt;
   if (isOverruled) return false;
 
   const entry = entries.find(({ unit, isWatched }) => unit === facts.name && isWatched);
@@ -190,4 +191,9 @@ async function isStoppedByRequest(facts: UnitFacts, records: WaitRecords, contex
   if (!entry.wasQueued) return true;
   const sources = await findUpstreamStopMarkers(facts.name, watched, createCachedUnitReader(systemd));
   return !(await wasStopOnlyPropagated(facts.name, sources, systemd));
+}
+
+/** The return from rescue.target starts muster again, and overrules the stops on the way there. */
+async function mayStartHaveFollowed(context: RunContext): Promise<boolean> {
+  return (await wasStartedByHand(context)) || hasReturnedFromRescue(context.ports.systemd);
 }

@@ -1,5 +1,5 @@
 /** An administrator acts while a required service before pacemaker hangs or keeps failing. */
-import { endsHeld, endsReady, neverStarts, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { endsHeld, endsReady, neverStarts, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
@@ -23,6 +23,11 @@ const stopLogin = [
 const startsLater: Pick<Event, 'wanted' | 'checks'> = { wanted: 'up', checks: [endsReady] };
 const startLogin = [`${repair}; systemctl start login`, waitFor('pacemaker.service')] as const;
 const loginHangs = [boot, isIn('login', 'activating')] as const;
+const untilNoOtherJobRuns = until('! systemctl list-jobs --no-legend | grep -v -e login -e muster | grep -q running');
+const startsByHand = [
+  "setsid -f script -qec 'systemctl start pacemaker' /dev/null >/dev/null 2>&1",
+  withMuster(until('! systemctl list-jobs | grep -q muster-gate')),
+] as const;
 
 const hanging: Life = {
   ...onDummies,
@@ -69,6 +74,43 @@ const hanging: Life = {
       ],
       wanted: 'down',
       checks: [endsHeld, neverStarts('corosync.service')],
+    },
+  ],
+};
+
+const hasFollower: Life = {
+  ...onDummies,
+  title: 'a slow service with a follower',
+  config: 'version: 1\nservices: [link, login, corosync, pacemaker]\n',
+  site: {
+    'link.service': '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/link\n[Install]\nWantedBy=multi-user.target\n',
+    'login.service': oneshot({ unit: ['Before=corosync.service'], start: until('test -e /run/repaired') }),
+    'data.service': oneshot({ unit: ['After=login.service'], start: 'test -e /run/repaired' }),
+  },
+  events: [
+    {
+      title: 'keeps the order at a reload',
+      steps: [...loginHangs, 'systemctl daemon-reload', untilNoOtherJobRuns, repair],
+      wanted: 'up',
+      checks: [startInOrder('login', 'data'), startInOrder('login', 'corosync')],
+    },
+    {
+      title: 'keeps it at a start by hand',
+      steps: [...loginHangs, ...startsByHand, untilNoOtherJobRuns, repair],
+      wanted: 'up',
+      checks: [startInOrder('login', 'data'), startInOrder('login', 'corosync')],
+    },
+    {
+      title: 'muster up repeats no oneshot',
+      steps: [
+        ...loginHangs,
+        withMuster('systemd-run --unit=typed muster up'),
+        withMuster(until('grep -qs \'"trigger":"manual"\' /run/muster/lock')),
+        repair,
+        waitFor('pacemaker.service'),
+      ],
+      wanted: 'up',
+      checks: [startsOnce('link.service')],
     },
   ],
 };
@@ -128,6 +170,7 @@ const oneshotLines = 'Type=oneshot\nRemainAfterExit=yes\n';
 
 compareBesideEnable([
   hanging,
+  hasFollower,
   failing,
   betweenDaemons(
     'a stop and a start of it',
