@@ -15,13 +15,7 @@ import type { Ports } from '../../system/ports.ts';
 import { isUp, type Systemd, type UnitCondition, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
-import {
-  isNeverParked,
-  isSiteUnit,
-  jobWaitsForAnyUnit,
-  waitsForJobOutsideGate,
-  type WaitingJobGraph,
-} from '../gate/job-graph.ts';
+import { isNeverParked, jobWaitsForAnyUnit, type WaitingJobGraph } from '../gate/job-graph.ts';
 import { isStartedByMusterAtBoot } from '../gate/queued-units.ts';
 import { getServiceId, listServicesWithOwnWait } from '../gate/unit-ids.ts';
 
@@ -48,12 +42,7 @@ export async function letServicePassGate(unit: string, graph: WaitingJobGraph, s
   const job = atGate.find(queued => queued.unit === unit);
   if (!job || jobWaitsForAnyUnit(graph, unit, gated)) return false;
   if ((await systemd.jobsBefore(job.id)).length !== 1) return true;
-
-  // Since systemd 247, a job that ignores its ordering holds no other job back. systemd would notice that when another
-  // job ahead of one ends.
-  const followers = (graph.get(unit) ?? []).filter(queued => isSiteUnit(queued.unit) && !gated.includes(queued.unit));
-  if (await waitsForJobOutsideGate(followers, graph, systemd)) return false;
-  return (await systemd.startAtOnce(unit)) === undefined;
+  return (await systemd.releaseJob(job)) === undefined;
 }
 
 /** True if the daemons are all that muster starts, and nothing can put their jobs out of order. */

@@ -169,6 +169,8 @@ export interface Systemd {
    * job that the unit has already stops waiting.
    */
   startAtOnce(unit: string): Promise<SystemdRefusal | undefined>;
+  /** Lets a queued start job run without waiting for other jobs. The jobs that are ordered after it still wait for it. */
+  releaseJob(job: ListedJob): Promise<SystemdRefusal | undefined>;
   /** Cancels a job. Returns false if the job is already gone. */
   cancel(jobId: number): Promise<boolean>;
   /** Resets a failure and the start-limit counter. A unit that is not loaded has neither, and causes no error. */

@@ -49,6 +49,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
     stop: unit => ask('stop', systemd.stop(unit)),
     stopReplacingJobs: unit => ask('stopReplacingJobs', systemd.stopReplacingJobs(unit)),
     stopAlone: unit => ask('stopAlone', systemd.stopAlone(unit)),
+    releaseJob: job => ask('releaseJob', systemd.releaseJob(job)),
     startAlone: unit => ask('startAlone', systemd.startAlone(unit)),
     startAloneAndFollow: unit => ask('startAloneAndFollow', systemd.startAloneAndFollow(unit)),
     startAtOnce: unit => ask('startAtOnce', systemd.startAtOnce(unit)),

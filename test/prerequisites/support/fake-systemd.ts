@@ -113,6 +113,7 @@ const others = {
   start: never,
   stop: never,
   prepareStart: never,
+  releaseJob: never,
   startAlone: never,
   startAloneAndFollow: never,
   startAtOnce: never,

@@ -78,7 +78,7 @@ describe('services of the file', () => {
     expect(startsOfAll(machine, [app.name, corosync])).toEqual([[0], [300]]);
   });
 
-  test('one before the daemons does not pass the gate if another job could then overtake it', async () => {
+  test('one before the daemons passes the gate, and the units after it keep their jobs', async () => {
     const slow: VirtualUnit = { name: 'slow.service', starts: [{ takes: 500 }] };
     const enabled = [{ ...app, starts: [{ takes: 2000 }] }, slow, { ...afterApp, after: [app.name, slow.name] }];
     const machine = await boot({
@@ -86,7 +86,8 @@ describe('services of the file', () => {
       enabled,
       gated: [app.name],
     });
-    expect([(await machine.run('up')).code, stops(machine)]).toEqual([0, expect.arrayContaining(['stop after-app'])]);
+    expect([(await machine.run('up')).code, stops(machine)]).toEqual([0, ['stop muster-gate']]);
+    expect(machine.startsOf(afterApp.name)).toEqual(machine.startsOf(app.name));
   });
 
   test('a stop while one before the daemons starts keeps the cluster down', async () => {

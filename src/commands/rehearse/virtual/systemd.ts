@@ -209,6 +209,7 @@ export function exposeAsVirtualSystemd(
       return refused ? { refused } : { job: follow(name) };
     },
     startAtOnce: name => requestAlone('start', name, true),
+    releaseJob: ({ unit }) => requestAlone('start', unit, true),
     async cancel(id) {
       await bus.ready('cancel');
       recordRequest('cancel', String(id));

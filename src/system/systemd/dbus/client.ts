@@ -22,6 +22,7 @@ import {
   managerObjectPath,
   SystemdManagerClient,
 } from './manager.ts';
+import { releaseJob } from './released-job.ts';
 import { BusNameWatcher, UnitStateWatcher } from './watch.ts';
 
 export type BusType = 'system' | 'user';
@@ -73,6 +74,12 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     return units.map(name => states.get(name) ?? createNotFoundUnitState(name));
   }
 
+  async function order(unit: string, direction: 'after' | 'before'): Promise<readonly string[]> {
+    const name = direction === 'after' ? 'After' : 'Before';
+    const path = unitBusObjectPath(requireUnitName(unit));
+    return readProperty(`tell what ${unit} is ordered ${direction}`, path, dbusInterfaces.unit, name);
+  }
+
   async function readFacts<Facts extends UnitFacts>(read: () => Promise<Facts>): Promise<Facts> {
     const [facts, bootBeganAt] = await Promise.all([readWithJobType(read), manager.readBeginOfBoot()]);
     return omitTimesOfEarlierBoots(facts, bootBeganAt);
@@ -117,15 +124,7 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
         dbusInterfaces.service,
         'NRestarts',
       ),
-    async order(unit, direction) {
-      const name = direction === 'after' ? 'After' : 'Before';
-      return readProperty(
-        `tell what ${unit} is ordered ${direction}`,
-        unitBusObjectPath(requireUnitName(unit)),
-        dbusInterfaces.unit,
-        name,
-      );
-    },
+    order,
     expectStarts: units => jobs.expect(units),
     start: (unit, signal) => jobs.request('StartUnit', unit, signal),
     prepareStart: async (unit, links, signal) =>
@@ -137,6 +136,7 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     startAlone: async unit => jobs.queue('StartUnit', requireUnitName(unit), 'ignore-requirements'),
     startAloneAndFollow: (unit, signal) => jobs.request('StartUnit', unit, signal, 'ignore-requirements'),
     startAtOnce: async unit => jobs.queue('StartUnit', requireUnitName(unit), 'ignore-dependencies'),
+    releaseJob: async job => releaseJob(job, await order(job.unit, 'before'), { manager, jobs }),
     cancel: async id =>
       (await manager.ask<unknown>(`cancel job ${id}`, buildManagerCall('CancelJob', 'u', id), jobMayBeGone)) !== null,
     async resetFailed(unit) {

@@ -12,9 +12,7 @@ async function runWith(event: (node: Boot) => Promise<unknown>): Promise<[number
   const file = waitsForData('services: [{ unit: keys, attempts: 1 }, corosync, pacemaker]');
   const node = await lateBy(30_000, { file, enabled: [{ name: keys }], gated: [keys] });
   const { systemd } = node.world;
-  const startAtOnce = systemd.startAtOnce.bind(systemd);
-  vi.spyOn(systemd, 'startAtOnce').mockImplementation(async unit => {
-    if (unit !== keys) return startAtOnce(unit);
+  vi.spyOn(systemd, 'releaseJob').mockImplementation(async () => {
     await event(node);
     return undefined;
   });

@@ -113,6 +113,20 @@ export function describeGate(open: () => Promise<World>): void {
       expect([(await world.wait(job.ended)).result, await stateOf(gate)]).toEqual(['done', 'activating start']);
     });
 
+    it('keeps the jobs behind a released one waiting, even at a reload', async () => {
+      await load({ ...behind, type: 'oneshot', starts: [{ ends: 'never' }] }, { ...onTop, requires: [] });
+      await jobOf(world, gate);
+      const { id } = await jobOf(world, daemon);
+      const later = await jobOf(world, app);
+      expect(await world.wait(world.systemd.releaseJob({ id, unit: daemon, type: 'start' }))).toBeUndefined();
+      await untilState(world, daemon, state => state.activeState === 'activating');
+      await world.daemonReload();
+      expect(await stateOf(app)).toBe('inactive start');
+
+      await world.wait(world.systemd.stopAlone(daemon));
+      expect((await world.wait(later.ended)).result).toBe('done');
+    });
+
     it('pulls nothing in at a start at once', async () => {
       await load();
       await world.wait(world.systemd.startAtOnce(app));

@@ -24,9 +24,10 @@ const startsLater: Pick<Event, 'wanted' | 'checks'> = { wanted: 'up', checks: [e
 const startLogin = [`${repair}; systemctl start login`, waitFor('pacemaker.service')] as const;
 const loginHangs = [boot, isIn('login', 'activating')] as const;
 const untilNoOtherJobRuns = until('! systemctl list-jobs --no-legend | grep -v -e login -e muster | grep -q running');
+const gateHasOpened = withMuster(until('! systemctl list-jobs | grep -q muster-gate'));
 const startsByHand = [
   "setsid -f script -qec 'systemctl start pacemaker' /dev/null >/dev/null 2>&1",
-  withMuster(until('! systemctl list-jobs | grep -q muster-gate')),
+  gateHasOpened,
 ] as const;
 
 const hanging: Life = {
@@ -78,10 +79,12 @@ const hanging: Life = {
   ],
 };
 
+const keepsOrder = [startsOnce('data.service'), startInOrder('login', 'data'), startInOrder('login', 'corosync')];
+
 const hasFollower: Life = {
   ...onDummies,
   title: 'a slow service with a follower',
-  config: 'version: 1\nservices: [link, login, corosync, pacemaker]\n',
+  config: 'version: 1\nbootWait: 3s\ndeadline: 20s\nservices: [link, login, corosync, pacemaker]\n',
   site: {
     'link.service': '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/link\n[Install]\nWantedBy=multi-user.target\n',
     'login.service': oneshot({ unit: ['Before=corosync.service'], start: until('test -e /run/repaired') }),
@@ -92,19 +95,31 @@ const hasFollower: Life = {
       title: 'keeps the order at a reload',
       steps: [...loginHangs, 'systemctl daemon-reload', untilNoOtherJobRuns, repair],
       wanted: 'up',
-      checks: [startInOrder('login', 'data'), startInOrder('login', 'corosync')],
+      checks: keepsOrder,
     },
     {
       title: 'keeps it at a start by hand',
       steps: [...loginHangs, ...startsByHand, untilNoOtherJobRuns, repair],
       wanted: 'up',
-      checks: [startInOrder('login', 'data'), startInOrder('login', 'corosync')],
+      checks: keepsOrder,
+    },
+    {
+      title: 'keeps it if muster is killed',
+      steps: [...loginHangs, withMuster(`${kill} muster; ${nextRunHasBegun}`), 'systemctl daemon-reload', repair],
+      wanted: 'up',
+      checks: keepsOrder,
+    },
+    {
+      title: 'keeps it at parking',
+      steps: [...loginHangs, gateHasOpened, untilNoOtherJobRuns, repair],
+      wanted: 'up',
+      checks: keepsOrder,
     },
     {
       title: 'muster up repeats no oneshot',
       steps: [
         ...loginHangs,
-        withMuster('systemd-run --unit=typed muster up'),
+        withMuster('setsid -f muster up >/dev/null 2>&1'),
         withMuster(until('grep -qs \'"trigger":"manual"\' /run/muster/lock')),
         repair,
         waitFor('pacemaker.service'),
