@@ -274,7 +274,7 @@ export class GateMonitor {
       case 'watch-for-stops':
         return this.#watchForStopsOnce();
       case 'keep-queued':
-        return this.#prepareForRequest();
+        return this.prepareLateStart();
       case 'listen':
         return this.#listenOrPark();
       case 'accept-request':
@@ -300,20 +300,15 @@ export class GateMonitor {
 
   /** The rest of `prepareLateStart` comes later, because it judges mounts and triggers that are still on their way. */
   async #watchForStopsOnce(): Promise<void> {
-    if (this.#watchesForStops || this.passingUnit !== undefined) return;
+    if (this.#watchesForStops) return;
     await this.#waitingUnits.watchForStops();
     this.#watchesForStops = true;
   }
 
   async #listenOrPark(): Promise<void> {
-    await this.#prepareForRequest();
+    await this.prepareLateStart();
     await this.#bootWait.startListening();
     if (!this.#bootWait.isListening && !this.isStarting) await this.#parkAll();
-  }
-
-  async #prepareForRequest(): Promise<void> {
-    // A reload would let the jobs run that wait for the passing service.
-    if (this.passingUnit === undefined) await this.prepareLateStart();
   }
 
   async #checkParkedIfDue(): Promise<void> {
@@ -321,7 +316,7 @@ export class GateMonitor {
   }
 
   async #parkAll(): Promise<void> {
-    if (this.passingUnit === undefined) await this.#waitingUnits.repeatRefusedReload();
+    await this.#waitingUnits.repeatRefusedReload();
     await this.prepareLateStart();
     const parked = await this.#gatedJobs.parkAll(this.passingUnit);
     if (parked === undefined) return;

@@ -79,16 +79,17 @@ const hanging: Life = {
   ],
 };
 
+const followsLogin = oneshot({ unit: ['After=login.service'], start: 'test -e /run/repaired' });
 const keepsOrder = [startsOnce('data.service'), startInOrder('login', 'data'), startInOrder('login', 'corosync')];
 
 const hasFollower: Life = {
   ...onDummies,
   title: 'a slow service with a follower',
-  config: 'version: 1\nbootWait: 3s\ndeadline: 20s\nservices: [link, login, corosync, pacemaker]\n',
+  config: 'version: 1\nservices: [link, login, corosync, pacemaker]\n',
   site: {
     'link.service': '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/link\n[Install]\nWantedBy=multi-user.target\n',
     'login.service': oneshot({ unit: ['Before=corosync.service'], start: until('test -e /run/repaired') }),
-    'data.service': oneshot({ unit: ['After=login.service'], start: 'test -e /run/repaired' }),
+    'data.service': followsLogin,
   },
   events: [
     {
@@ -110,12 +111,6 @@ const hasFollower: Life = {
       checks: keepsOrder,
     },
     {
-      title: 'keeps it at parking',
-      steps: [...loginHangs, gateHasOpened, untilNoOtherJobRuns, repair],
-      wanted: 'up',
-      checks: keepsOrder,
-    },
-    {
       title: 'muster up repeats no oneshot',
       steps: [
         ...loginHangs,
@@ -126,6 +121,20 @@ const hasFollower: Life = {
       ],
       wanted: 'up',
       checks: [startsOnce('link.service')],
+    },
+  ],
+};
+
+const isParkedBeside: Life = {
+  ...hasFollower,
+  config: 'version: 1\nbootWait: 3s\nservices: [login, corosync, pacemaker]\n',
+  site: { 'login.service': oneshot({ start: until('test -e /run/repaired') }), 'data.service': followsLogin },
+  events: [
+    {
+      title: 'keeps it at parking',
+      steps: [...loginHangs, gateHasOpened, untilNoOtherJobRuns, repair],
+      wanted: 'up',
+      checks: [startsOnce('data.service'), startInOrder('login', 'data', 'multi-user.target')],
     },
   ],
 };
@@ -186,6 +195,7 @@ const oneshotLines = 'Type=oneshot\nRemainAfterExit=yes\n';
 compareBesideEnable([
   hanging,
   hasFollower,
+  isParkedBeside,
   failing,
   betweenDaemons(
     'a stop and a start of it',

@@ -47,7 +47,7 @@ case $scope in
 esac
 mkdir -p "$root$written"
 mount --bind /run/box/written "$root$written"
-export UNIT_PATH=$written:$runtime:/base
+export UNIT_PATH=${runtime%/*}/transient:$written:$runtime:/base
 head -c 16 /dev/urandom | od -An -tx1 | tr -d ' \n' >"$root/etc/machine-id"
 
 cgroup=/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/1/cgroup)/manager
