@@ -252,18 +252,24 @@ export class GateMonitor {
     this.#checkParkedAt = 0;
     const graph = await this.#gatedJobs.update();
     if (graph.size === 0) return { is: 'ending' };
-    const passing = this.passingUnit;
-    let isBlocked = false;
-    if (passing !== undefined) {
-      const hasPassed = await letServicePassGate(passing, graph, this.#context.ports.systemd);
-      isBlocked = !hasPassed;
-    }
+    const next = this.#servicesThatMayPass.find(unit => graph.has(unit));
+    const isBlocked = next !== undefined && !(await letServicePassGate(next, graph, this.#context.ports.systemd));
     await this.#bootWait.update(graph);
     const state: GateState = isBlocked ? { is: 'blocked' } : await this.#bootWait.readState(graph);
 
     // The prerequisites or a request may have come while muster asked systemd. `letThrough` then opens the gate.
     if (this.isStarting) return { is: 'starting', hasHandledService: false };
     return this.#bootWait.isRequested ? { is: 'requested' } : state;
+  }
+
+  /** Each restart of an earlier service is a new job behind the gate, and the passing service may need that one. */
+  get #servicesThatMayPass(): string[] {
+    if (this.phase.is !== 'passing') return [];
+    const { config, progress } = this.#context;
+    const units = listServiceUnits(config);
+    const hasRun = (unit: string): boolean => progress.attempts.has(unit) || isUp(progress.unitFacts.get(unit));
+    const earlier = units.slice(0, units.indexOf(this.phase.unit)).filter(hasRun);
+    return [...earlier, this.phase.unit].map(unit => getServiceId(this.#context, unit));
   }
 
   async #perform(action: GateAction): Promise<void> {

@@ -36,7 +36,6 @@ export function comesBetweenDaemons(unit: string, config: Config): boolean {
  * the other jobs instead.
  */
 export async function letServicePassGate(unit: string, graph: WaitingJobGraph, systemd: Systemd): Promise<boolean> {
-  if (!graph.has(unit)) return true;
   const atGate = graph.get(gateUnit) ?? [];
   const gated = atGate.map(queued => queued.unit);
   const job = atGate.find(queued => queued.unit === unit);

@@ -19,6 +19,7 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, type UnitFacts, type UnitState } from '../../system/systemd/systemd.ts';
+import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import {
   emitWarning,
   isBootRun,
@@ -29,7 +30,8 @@ import {
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
-import { readParkedDaemons, readUnitsThatWaited } from '../gate/parking/parked-list.ts';
+import { readParkedDaemons, readParkedUnits, readUnitsThatWaited } from '../gate/parking/parked-list.ts';
+import { listUntried } from '../gate/parking/premature-units.ts';
 import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
@@ -270,10 +272,8 @@ async function startDepsTargetWithout(
   dispensable: ReadonlySet<string>,
   context: RunContext,
 ): Promise<boolean> {
-  const { unitStates, ports, stop, dryRun } = context;
-  const job = unitStates.get(resourceAgentsDepsTarget)?.job;
-  const before = job ? await ports.systemd.jobsBefore(job.id) : [];
-  const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
+  const { ports, stop, dryRun } = context;
+  const units = new Set([...busy, ...(await findUnitsAheadOfDepsTarget(context))]);
   units.delete(resourceAgentsDepsTarget);
   if (units.size === 0 || [...units].some(unit => !dispensable.has(unit))) return false;
 
@@ -288,6 +288,20 @@ async function startDepsTargetWithout(
     emitWarning(context, 'job-given-up', message, `see what it waits for: systemctl status ${shellQuote(unit)}`);
   }
   return true;
+}
+
+/** A parked target has no job, but its next one would wait for the units that have not had their start either. */
+async function findUnitsAheadOfDepsTarget({ unitStates, ports }: RunContext): Promise<string[]> {
+  const { systemd } = ports;
+  const job = unitStates.get(resourceAgentsDepsTarget)?.job;
+  if (job) return (await systemd.jobsBefore(job.id)).map(name => name.slice(0, name.lastIndexOf('/')));
+
+  const [target, parked] = await Promise.all([systemd.unit(resourceAgentsDepsTarget), readParkedUnits(ports)]);
+  const starting = [...listPulledInUnits(target), ...parked.map(({ unit }) => unit)];
+  const earlier = await Promise.all(
+    target.after.filter(unit => starting.includes(unit)).map(unit => systemd.unit(unit)),
+  );
+  return listUntried(earlier.filter(({ loadState }) => loadState === 'loaded'));
 }
 
 /**

@@ -210,3 +210,12 @@ test('the boot ends after `bootWait` although systemd refuses every stop', async
   expect((await node.run('up')).code).toBe(0);
   expect(startsOfAll(node, [multiUser, pacemaker])).toEqual([[3000], [10_300]]);
 });
+
+test('the restart of a service that has passed the gate does not wait for the next service', async () => {
+  const link = { name: 'link.service', restartAfter: 100, starts: [{ dies: { after: 10_000, exitStatus: 1 } }, {}] };
+  const store = { name: 'store.service', after: [link.name], before: [corosync], starts: [{ takes: 60_000 }] };
+  const file = 'version: 1\nservices: [link, store, corosync, pacemaker]';
+  const node = await boot({ file, enabled: [link, store], gated: [link.name, store.name] });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(link.name)[1]).toBeLessThan(11_000);
+});

@@ -1,6 +1,6 @@
 /** An enabled node starts corosync beside these jobs. */
 import { expect, test } from 'vitest';
-import { corosync, pacemaker, qdevice } from '../../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker, qdevice, resourceAgentsDepsTarget } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { boot, lateBy, waitsForData } from '../../gate/support/boot.ts';
 
@@ -20,4 +20,21 @@ test.each([0, 200_000])('a job before an optional corosync-qdevice does not dela
   const units = [{ name: qdevice, requires: [corosync], after: [corosync, endless.name] }];
   const node = await lateBy(time, { file, units, enabled: [endless] });
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [time + 300]]);
+});
+
+test('giving up a unit ahead of a parked resource-agents-deps.target lets pacemaker overtake no other', async () => {
+  const slow: VirtualUnit = { ...endless, remainAfterExit: true, timeoutStart: Infinity, starts: [{ takes: 700_000 }] };
+  const locks = { name: 'locks.service', after: [corosync], starts: [{ takes: 5000 }] };
+  const ahead = [slow.name, locks.name];
+  const target = { name: resourceAgentsDepsTarget, wants: ahead, after: ahead };
+  const file = 'version: 1\nprerequisites: { slow: { unit: endless, required: false, timeout: 5s } }';
+  const node = await boot({ file, units: [slow, locks, target] });
+  const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', target.name];
+  node.world.host.commands.answer(argv, () => {
+    void node.world.systemd.startAtOnce(target.name);
+    return {};
+  });
+
+  if ((await node.run('up')).code === 124) await node.run('up');
+  expect(node.started().filter(unit => [locks.name, pacemaker].includes(unit))).toEqual([locks.name, pacemaker]);
 });

@@ -139,6 +139,30 @@ const isParkedBeside: Life = {
   ],
 };
 
+const isTried = until('test -e /run/tried');
+
+const needsRestart: Life = {
+  ...onDummies,
+  title: 'a service before corosync needs an earlier one',
+  config: 'version: 1\nservices: [link, login, corosync, pacemaker]\n',
+  site: {
+    'link.service': `[Service]
+ExecStart=/bin/sh -c 'if mkdir /run/tried; then exec sleep infinity; fi; ${repair}; exec sleep infinity'
+Restart=always
+[Install]
+WantedBy=multi-user.target
+`,
+    'login.service': oneshot({
+      unit: ['After=link.service', 'Before=corosync.service'],
+      start: until('test -e /run/repaired'),
+    }),
+  },
+  events: [
+    { title: 'that crashes', steps: [...loginHangs, isTried, `${kill} link`], ...startsLater },
+    { title: 'that somebody restarts', steps: [...loginHangs, isTried, 'systemctl restart link'], ...startsLater },
+  ],
+};
+
 const keepsFailing = `ExecStartPre=/usr/bin/test -e /run/repaired
 ExecStart=/bin/sleep infinity
 Restart=on-failure
@@ -196,6 +220,7 @@ compareBesideEnable([
   hanging,
   hasFollower,
   isParkedBeside,
+  needsRestart,
   failing,
   betweenDaemons(
     'a stop and a start of it',
