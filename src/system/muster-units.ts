@@ -80,6 +80,12 @@ const ownUnits: ReadonlySet<string> = new Set([
 /** True for the units that muster installs. A site may have others that begin with `muster-`. */
 export const isMusterUnit = (unit: string): boolean => ownUnits.has(unit) || unit.startsWith(stopMarkerPrefix);
 
+/**
+ * The transient unit that keeps the order after a service which passes the gate. It shares the prefix of the checks, so
+ * one drop-in exempts both from the settings for all services.
+ */
+export const orderHolderPrefix = 'muster-look-at-';
+
 /** Returns the path of the drop-in that muster writes for a unit from the prerequisites file. */
 export const generatedDropInPath = (unit: string): string => `/etc/systemd/system/${unit}.d/60-muster.conf`;
 

@@ -76,6 +76,8 @@ it.each([
   expect('record.json' in node.content()).toBe(isKept);
 });
 
+const oldTimes = 'InactiveEnterTimestampMonotonic=900\n';
+
 describe('before corosync', () => {
   it.each([
     ['for the first time', {}],
@@ -144,7 +146,7 @@ describe('after the daemons', () => {
 
   it.each([
     ['corosync was killed', 'corosync', 'ActiveState=failed\nResult=signal\nExecMainStatus=9\n'],
-    ['pacemaker runs without corosync', 'pacemaker', 'ActiveState=active\nResult=success\nExecMainStatus=0\n'],
+    ['pacemaker runs without corosync', 'pacemaker', `${inOrder.replace('inactive', 'active')}${oldTimes}`],
     ['ExecStartPre= of corosync failed', 'corosync', 'ActiveState=failed\nResult=exit-code\nExecMainStatus=0\n'],
     ['pacemaker ended with 100', 'pacemaker', 'ActiveState=inactive\nResult=success\nExecMainStatus=100\n'],
     ['pacemaker still stops', 'pacemaker', 'ActiveState=deactivating\nResult=success\nExecMainStatus=0\n'],
@@ -153,6 +155,7 @@ describe('after the daemons', () => {
     ['systemd says nothing of it', 'pacemaker', ''],
   ])('leaves the mark when %s', (_, unit, text) => {
     const node = machine(unclean);
+    node.states('muster-guard.service', 'InactiveExitTimestampMonotonic=2000\n');
     node.states(`${unit}.service`, text);
     expect(node.run('clean')).toBe(0);
     expect(node.content()).toEqual(unclean);
@@ -197,7 +200,6 @@ describe('after the daemons', () => {
     expect([node.run('clean'), node.content()]).toEqual([0, after]);
   });
 
-  const oldTimes = 'InactiveExitTimestampMonotonic=800\nInactiveEnterTimestampMonotonic=900\n';
   it.each([
     ['a wrapper has died of the signal', 'corosync', inOrder.replace('=0', '=15')],
     ['a wrapper has exited with 143', 'corosync', inOrder.replace('=0', '=143')],

@@ -10,8 +10,11 @@ import { readLoggedFinish } from '../../system/systemd/logged-finish.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   hasQueuedStartJob,
+  isAutoRestartPending,
+  isInactive,
   isUp,
   type JobRequestResult,
+  type Systemd,
   type SystemdJob,
   type UnitFacts,
 } from '../../system/systemd/systemd.ts';
@@ -127,10 +130,19 @@ async function hasFinishedBeforeTurn(context: RunContext, unit: string, firstRun
   return hasFinishedForThisStart(context, unit, isRepeated ? byHandAt : 0);
 }
 
-/** True if the daemons of the boot still wait, and no service has failed. Nothing then needs a repair. */
+/** True if the daemons of the boot still wait, and no service has had trouble. Nothing then needs a repair. */
 async function continuesSoundBoot({ ports, progress }: RunContext): Promise<boolean> {
-  if ([...progress.unitFacts.values()].some(hasUnitFailed)) return false;
-  return (await readParkedUnits(ports)).some(({ unit }) => clusterDaemonUnits.includes(unit));
+  if (!(await readParkedUnits(ports)).some(({ unit }) => clusterDaemonUnits.includes(unit))) return false;
+  const troubles = await Promise.all([...progress.unitFacts.values()].map(unit => hasHadTrouble(unit, ports.systemd)));
+  return !troubles.includes(true);
+}
+
+async function hasHadTrouble(unit: UnitFacts, systemd: Systemd): Promise<boolean> {
+  if (isUp(unit) || (await isFinishedOneshot(unit, systemd))) return false;
+  const isRestarting = isAutoRestartPending(unit) || (unit.activeState === 'activating' && unit.inactiveEnterAt > 0);
+  if (isRestarting || (isInactive(unit) && unit.conditionAt > 0)) return true;
+  const requirements = await systemd.list([...unit.requires, ...unit.bindsTo]);
+  return requirements.some(({ activeState }) => activeState === 'failed');
 }
 
 /**

@@ -18,6 +18,7 @@ import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
+import { orderHolderPrefix } from '../../system/muster-units.ts';
 import { isUp, type UnitFacts, type UnitState } from '../../system/systemd/systemd.ts';
 import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import {
@@ -83,7 +84,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
     sbdUnits.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)),
   );
   const after = [...facts, ...sbdFacts].flatMap(unit => unit.after);
-  const ahead = new Set(after.filter(unit => !services.includes(unit)));
+  const ahead = new Set(after.filter(unit => !services.includes(unit) && !unit.startsWith(orderHolderPrefix)));
   // Also wait for stop jobs of the services and of the units that they require. systemd would refuse to start pacemaker
   // meanwhile, and corosync would run alone.
   const mayBeStopping = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));

@@ -39,6 +39,20 @@ test.for([
   expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, requests]);
 });
 
+test.for<[string, Partial<VirtualUnit>]>([
+  ['a requirement of a service has failed', { requires: ['disk.service'], after: ['disk.service'] }],
+  ['a service keeps restarting', { restartAfter: 20_000, starts: [fails] }],
+])('a typed run repeats it if %s', async ([, more]) => {
+  const store: VirtualUnit = { name: 'store.service', ...more };
+  const file = waitsForData('services: [vlan, store, corosync, pacemaker]');
+  const units = [{ name: 'disk.service', starts: [fails] }];
+  const node = await lateBy(20_000, { file, enabled: [vlan, store], units, gated: [store.name] });
+  await node.run('up');
+  node.trigger = 'manual';
+  await node.run('up');
+  expect(countRequests(node)).toBe(1);
+});
+
 test('muster.service does not repeat a oneshot of the typed run that has taken over from it', async () => {
   const file = waitsForData('services: [corosync, pacemaker, vlan]');
   const node = await lateBy(200_000, { file, enabled: [{ ...vlan, after: [pacemaker] }], gated: [vlan.name] });

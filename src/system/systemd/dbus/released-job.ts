@@ -3,6 +3,7 @@
  * reload, or as soon as another job ahead of them ends. So a transient unit holds them until the released job has ended.
  */
 import { logError } from '../../../lib/debug-log.ts';
+import { orderHolderPrefix } from '../../muster-units.ts';
 import { SystemdError, type ListedJob, type SystemdRefusal } from '../systemd.ts';
 import { toVariant } from './connection.ts';
 import type { SystemdJobTracker } from './jobs.ts';
@@ -15,15 +16,13 @@ interface Bus {
 
 /** muster stops the unit, so this script matters only after a kill. No answer from systemd is no end of the job. */
 const waitForEndOfJob = 'while sleep 1; do systemctl show --property=Job -- "$1" | grep -qvx "Job=$2" && break; done';
-const sigterm = 15;
 
 export async function releaseJob(
   job: ListedJob,
   laterUnits: readonly string[],
   { manager, jobs }: Bus,
 ): Promise<SystemdRefusal | undefined> {
-  // The manual tells how to exempt the units with this prefix from a drop-in for all services.
-  const holder = `muster-look-at-${job.unit.replaceAll(/\W/g, '_').slice(0, 100)}-${job.id}.service`;
+  const holder = `${orderHolderPrefix}${job.unit.replaceAll(/\W/g, '_').slice(0, 100)}-${job.id}.service`;
   const properties = describeHolder(job, laterUnits);
   const call = buildManagerCall(
     'StartTransientUnit',
@@ -51,15 +50,17 @@ export async function releaseJob(
 
 function describeHolder({ id, unit }: ListedJob, laterUnits: readonly string[]): unknown[] {
   const command = ['/bin/sh', '-c', waitForEndOfJob, 'sh', unit, String(id)];
+  // The signal of muster's stop would fail a oneshot.
+  const ignoresFailure = true;
   return [
     ['Description', toVariant('s', `Wait for the start of ${unit} (muster)`)],
     ['DefaultDependencies', toVariant('b', false)],
     ['Conflicts', toVariant('as', ['shutdown.target'])],
     ['Before', toVariant('as', laterUnits)],
     ['Type', toVariant('s', 'oneshot')],
-    ['ExecStart', toVariant('a(sasb)', [['/bin/sh', command, false]])],
+    ['ExecStart', toVariant('a(sasb)', [['/bin/sh', command, ignoresFailure]])],
     ['Environment', toVariant('as', ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'])],
-    ['SuccessExitStatus', toVariant('(aiai)', [[], [sigterm]])],
+    ['IgnoreOnIsolate', toVariant('b', true)],
     ['CollectMode', toVariant('s', 'inactive-or-failed')],
   ];
 }

@@ -52,6 +52,17 @@ const hanging: Life = {
       ...startsLater,
     },
     {
+      title: 'the same in a new run',
+      steps: [
+        ...loginHangs,
+        withMuster(`${kill} muster; ${nextRunHasBegun}`),
+        withMuster(until('grep -qs \'"state": *"starting"\' /run/muster/state.json')),
+        ...stopLogin,
+        ...startLogin,
+      ],
+      ...startsLater,
+    },
+    {
       title: 'a stop of what pacemaker requires',
       steps: [
         ...loginHangs,
@@ -101,6 +112,12 @@ const hasFollower: Life = {
     {
       title: 'keeps it at a start by hand',
       steps: [...loginHangs, ...startsByHand, untilNoOtherJobRuns, repair],
+      wanted: 'up',
+      checks: keepsOrder,
+    },
+    {
+      title: 'keeps it at an isolate',
+      steps: [...loginHangs, 'systemctl isolate --no-block multi-user.target', untilNoOtherJobRuns, repair],
       wanted: 'up',
       checks: keepsOrder,
     },
