@@ -56,7 +56,7 @@ const hanging: Life = {
       steps: [
         ...loginHangs,
         withMuster(`${kill} muster; ${nextRunHasBegun}`),
-        withMuster(until('grep -qs \'"state": *"starting"\' /run/muster/state.json')),
+        withMuster(until('journalctl -b -u muster | grep -q "login.service: start requested"')),
         ...stopLogin,
         ...startLogin,
       ],
