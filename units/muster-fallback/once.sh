@@ -27,9 +27,16 @@ has_daemon_failed_to_start() {
   for down_daemon in $(those_not_active "$(listed_daemons)"); do
     read_facts "$(show_each "$fact_names" "$down_daemon")"
     if is_in_this_boot "$active_enter"; then return 1; fi
-    if has_failed && is_in_this_boot "$inactive_exit"; then has_failed_start=yes; fi
+    if has_failed && is_in_this_boot "$inactive_exit" && ! was_stopped_before_main_process "$down_daemon"; then
+      has_failed_start=yes
+    fi
   done
   [ -n "$has_failed_start" ]
+}
+
+# A stop kills a running ExecStartPre=, which fails the unit.
+was_stopped_before_main_process() { # UNIT
+  [ "$(property "$1" Result)" = signal ] && [ "$(property "$1" ExecMainStatus)" = 0 ]
 }
 
 # A start of the cluster then runs the oneshots, as on any node. A request for the parked units brings the list back.

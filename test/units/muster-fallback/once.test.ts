@@ -5,6 +5,7 @@ import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { hasDaemonFailedToStart } from '../../../src/start/gate/parking/finished-oneshots.ts';
 import { fallbackUnit } from '../../../src/system/muster-units.ts';
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import { plainUnit } from '../../support/unit-details.ts';
 import { showUnits, systemdOf, type Facts } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
@@ -72,6 +73,22 @@ test.each<[string, boolean, Record<string, Facts>]>([
   expect({
     forScript: !node.has(`${marks}/route.service`),
     forMuster: await hasDaemonFailedToStart([corosync, pacemaker], Infinity, ports),
+  }).toEqual({ forScript: runsAgain, forMuster: runsAgain });
+});
+
+test.each([
+  ['a stop has killed ExecStartPre=', 0, false],
+  ['a signal has killed the daemon', 9, true],
+])('if %s, muster and the script agree too', async (_, mainExitStatus, runsAgain) => {
+  const node = nodeWith({ [corosync]: failedStart });
+  node.set(corosync, { Result: 'signal', ExecMainStatus: mainExitStatus });
+  node.run('once');
+  const { service } = plainUnit(corosync);
+  const killed = { ...failedStart, service: service && { ...service, result: 'signal', mainExitStatus } };
+  const ports = { systemd: systemdOf({ [corosync]: killed }) as Systemd, files: filesOf(node) };
+  expect({
+    forScript: !node.has(`${marks}/route.service`),
+    forMuster: await hasDaemonFailedToStart([corosync], Infinity, ports),
   }).toEqual({ forScript: runsAgain, forMuster: runsAgain });
 });
 

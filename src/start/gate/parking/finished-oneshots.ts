@@ -11,7 +11,7 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { catchUpUnit, isMusterUnit, musterRunFolder, skipOneshotsUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, type UnitDetails, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { resolvePerBootPath } from './parked-list.ts';
 import { hasUnitFailed } from './unit-results.ts';
@@ -70,9 +70,15 @@ export async function hasDaemonFailedToStart(
   before: Milliseconds,
   { systemd }: OneshotPorts,
 ): Promise<boolean> {
-  const down = (await Promise.all(daemons.map(unit => systemd.unit(unit)))).filter(daemon => !isUp(daemon));
-  const triedAt = Math.max(0, ...down.filter(hasUnitFailed).map(({ inactiveExitAt }) => inactiveExitAt));
+  const down = (await Promise.all(daemons.map(unit => systemd.details(unit)))).filter(daemon => !isUp(daemon));
+  const failed = down.filter(daemon => hasUnitFailed(daemon) && !wasStoppedBeforeMainProcess(daemon));
+  const triedAt = Math.max(0, ...failed.map(({ inactiveExitAt }) => inactiveExitAt));
   return triedAt > 0 && triedAt < before && down.every(({ activeEnterAt }) => activeEnterAt === 0);
+}
+
+/** A stop kills a running ExecStartPre=, which fails the unit. */
+function wasStoppedBeforeMainProcess({ service }: UnitDetails): boolean {
+  return service?.result === 'signal' && service.mainExitStatus === 0;
 }
 
 /**
