@@ -10,9 +10,10 @@ const newCalls = 'rseq pidfd_open clone3 close_range openat2 faccessat2 epoll_pw
 const guard = '/etc/systemd/system/muster-guard';
 const oldFilter = `[Service]\nSystemCallFilter=~${newCalls}\n`;
 const daemon = '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n';
+const failsAtFault = 'ExecStop=/bin/sh -c "test ! -e /run/fault"\n';
 
 describe.each(contractSuites)('with a filter that knows no new system calls, on %s', suite => {
-  it('the guard tells an orderly stop of corosync from a failed one', async () => {
+  it('the guard tells an orderly stop of the cluster from a failed one', async () => {
     await using manager = await PrivateManager.start({
       suite,
       scope: 'system',
@@ -20,8 +21,8 @@ describe.each(contractSuites)('with a filter that knows no new system calls, on 
         'muster-guard': unitShellScripts['muster-guard']!,
         [rejoinGuardUnit]: fillUnitTemplate(unitFileTemplates[rejoinGuardUnit]!, { ...packageInstallPaths, guard }),
         [`${rejoinGuardUnit}.d/old.conf`]: oldFilter,
-        'corosync.service': `[Unit]\nWants=${rejoinGuardUnit}\n${daemon}ExecStop=/bin/sh -c "test ! -e /run/fault"\n`,
-        'pacemaker.service': `[Unit]\nRequires=corosync.service\nAfter=corosync.service\n${daemon}`,
+        'corosync.service': `[Unit]\nWants=${rejoinGuardUnit}\n${daemon}`,
+        'pacemaker.service': `[Unit]\nRequires=corosync.service\nAfter=corosync.service\n${daemon}${failsAtFault}`,
       },
     });
     const marks = async () => (await manager.exec(['ls', rejoinGuardFolder])).stdout.trim();
