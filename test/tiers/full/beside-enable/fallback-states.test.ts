@@ -165,7 +165,8 @@ compareBesideEnable([
     // On Debian 11, a stop also ends a frozen muster.
     suites: ['trixie'],
     title: 'muster hangs so that it cannot end',
-    config: parksSoon,
+    config: `${parksSoon}services: [corosync, pacemaker, app]\n`,
+    site: { 'app.service': afterCluster('Requires=pacemaker.service') },
     files: unitFiles({ 'muster.service.d/slow-stop.conf': '[Service]\nTimeoutStopSec=infinity\n' }),
     events: [
       {
@@ -181,6 +182,17 @@ compareBesideEnable([
         fallsBack: true,
         fallbackMessage: 'because somebody has stopped it',
         checks: [neverStarts('corosync.service')],
+      },
+      {
+        title: 'a start of the cluster brings the waiting units although muster keeps its lock',
+        steps: [
+          ...bootAndPark,
+          withMuster(`${freezeMuster}; systemctl stop --no-block muster; ${isIn('muster', 'deactivating')}`),
+          'systemctl start pacemaker',
+          waitFor('app.service'),
+          withMuster('systemctl kill -s KILL muster'),
+        ],
+        wanted: 'up',
       },
     ],
   },

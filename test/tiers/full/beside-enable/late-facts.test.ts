@@ -4,6 +4,7 @@ import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts'
 import {
   boot,
   bootAndPark,
+  bootWithoutSan,
   defaultConfig,
   onDummies,
   parksSoon,
@@ -182,6 +183,26 @@ compareBesideEnable([
         ],
         wanted: 'up',
         checks: [hasState('db.service', 'inactive'), hasState('backup.service', 'active')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a quorum device that somebody adds during the wait',
+    files: unitFiles({ 'corosync-qdevice.service': oneshot({ unit: ['After=corosync.service'] }) }),
+    events: [
+      {
+        title: 'starts with the cluster',
+        steps: [
+          ...bootWithoutSan,
+          `sed -i 's/^quorum {/&\\ndevice {\\nmodel: net\\n}/' ${conf}`,
+          withEnable('start', 'corosync-qdevice'),
+          withMuster(until('journalctl -b -u muster | grep -q "services changed"')),
+          sanReturns,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        checks: [hasState('corosync-qdevice.service', 'active')],
       },
     ],
   },

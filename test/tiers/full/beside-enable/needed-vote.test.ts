@@ -4,6 +4,7 @@ import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { Lab } from '../../../harnesses/lab/lab.ts';
 import { minTimeoutMs } from '../../../harnesses/lab/poll.ts';
 import { boot } from '../../lab/support/beside-enable/life.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { countStarts, story } from '../../lab/support/journal.ts';
 
@@ -60,5 +61,19 @@ it('and after Ctrl-C in a typed run', async () => {
   await node.systemctl('stop', 'corosync');
   const typed = await node.exec(['sh', '-c', 'echo $$ >/run/typed.pid; exec muster up'], { timeout: minTimeoutMs });
   expect(typed.exitCode, typed.stderr).toBe(130);
+  await expectNodeToVote();
+});
+
+it('and after a stop of a unit that pacemaker requires', async () => {
+  const units = unitFiles({
+    'store.service': oneshot({ unit: ['Before=pacemaker.service'], install: 'RequiredBy=pacemaker.service' }),
+    'locks.service': oneshot({ unit: ['After=corosync.service', 'Before=pacemaker.service'] }),
+    'corosync.service.d/slow.conf': `[Service]\nExecStartPost=/bin/sh -c '${until('test -e /run/go')}'\n`,
+  });
+  for (const [path, text] of Object.entries(units)) await node.write(path, text);
+  await node.write('/etc/muster/muster.yaml', 'version: 1\nservices: [corosync, locks, pacemaker]\n');
+  await run(node, 'systemctl enable store locks; muster install --refresh');
+  await boot(node);
+  await run(node, `${untilQuorate}; systemctl stop store; touch /run/go; ${isIn('muster', 'failed')}`);
   await expectNodeToVote();
 });

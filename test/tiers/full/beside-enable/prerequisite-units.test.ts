@@ -1,6 +1,7 @@
 /** The unit of a prerequisite is slow, is stopped while muster waits, or belongs to the cluster. */
 import { expect } from 'vitest';
 import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
+import { startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
@@ -99,6 +100,26 @@ const failingUnit: Life = {
   ],
 };
 
+const aheadOfTarget = { unit: ['Before=resource-agents-deps.target'], install: 'WantedBy=resource-agents-deps.target' };
+
+const givenUp: Life = {
+  ...onDummies,
+  title: 'with an optional unit that hangs ahead of resource-agents-deps.target',
+  config: 'version: 1\nbootWait: 3s\ndeadline: 8s\nprerequisites:\n  store: { unit: store, required: false }\n',
+  site: {
+    'store.service': oneshot({ ...aheadOfTarget, start: until('test -e /run/store') }),
+    'locks.service': oneshot({ ...aheadOfTarget, unit: [...aheadOfTarget.unit, 'After=corosync.service'] }),
+  },
+  events: [
+    {
+      title: 'pacemaker overtakes no other unit of that target',
+      steps: [boot, withMuster(until('journalctl -b -u muster | grep -q "within the deadline"')), 'touch /run/store'],
+      wanted: 'up',
+      checks: [startsOnce('locks.service'), startInOrder('corosync', 'locks', 'pacemaker')],
+    },
+  ],
+};
+
 /** It is stopped here, as it would be while a peer runs it. */
 const storeResource = `<primitive id="site" class="systemd" type="store"><meta_attributes id="site-meta">
 <nvpair id="site-role" name="target-role" value="Stopped"/></meta_attributes></primitive>`;
@@ -136,6 +157,7 @@ function becomesResource(title: string, unit: string): Life {
 compareBesideEnable([
   slowPrerequisite,
   failingUnit,
+  givenUp,
   becomesResource('with a unit that has start: true, and becomes a resource', 'store'),
   becomesResource('with a unit that has start: true, and requires a resource', 'shop'),
   ...phases.map(startedByMuster),

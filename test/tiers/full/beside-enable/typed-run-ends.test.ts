@@ -1,9 +1,17 @@
 /** A typed `muster up` has taken over the wait of the boot, and then cannot finish it. */
-import { endsReady } from '../../lab/support/beside-enable/checks.ts';
+import { endsReady, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { bootWithoutSan, onDummies, sanReturns, waitFor, withMuster } from '../../lab/support/beside-enable/life.ts';
-import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
-import { isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import {
+  bootAndPark,
+  bootWithoutSan,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  waitFor,
+  withMuster,
+} from '../../lab/support/beside-enable/life.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const typeMusterUp = 'setsid muster up </dev/null >/run/typed.log 2>&1 & echo $! >/run/typed.pid';
 const signalTypedRun = (name: string): string => `kill -s ${name} "$(cat /run/typed.pid)"`;
@@ -40,6 +48,21 @@ compareBesideEnable([
         ],
         wanted: 'up',
         checks: [endsReady],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a typed run with a file that lacks a service',
+    config: `${parksSoon}services: [corosync, pacemaker, app]\n`,
+    files: { '/root/other.yaml': 'version: 1\n' },
+    site: { 'app.service': afterCluster(), 'front.service': oneshot({ unit: ['After=app.service'] }) },
+    events: [
+      {
+        title: 'starts no unit ahead of that service',
+        steps: [...bootAndPark, withMuster('muster up --config /root/other.yaml'), waitFor('front.service')],
+        wanted: 'up',
+        checks: [startsOnce('front.service'), startInOrder('pacemaker', 'app', 'front')],
       },
     ],
   },
