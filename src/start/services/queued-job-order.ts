@@ -10,7 +10,7 @@ import {
 } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { gateUnit, isMusterUnit, orderHolderPrefix } from '../../system/muster-units.ts';
+import { gateUnit, isMusterUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isUp, type Systemd, type UnitCondition, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
@@ -40,9 +40,7 @@ export async function letServicePassGate(unit: string, graph: WaitingJobGraph, s
   const gated = atGate.map(queued => queued.unit);
   const job = atGate.find(queued => queued.unit === unit);
   if (!job || jobWaitsForAnyUnit(graph, unit, gated)) return false;
-  // An earlier service that still starts has been given up.
-  const ahead = (await systemd.jobsBefore(job.id)).filter(other => !other.startsWith(orderHolderPrefix));
-  if (ahead.length !== 1) return true;
+  if ((await systemd.jobsBefore(job.id)).length !== 1) return true;
   return (await systemd.releaseJob(job)) === undefined;
 }
 

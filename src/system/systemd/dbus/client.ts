@@ -22,7 +22,7 @@ import {
   managerObjectPath,
   SystemdManagerClient,
 } from './manager.ts';
-import { releaseJob } from './released-job.ts';
+import { releaseJob, replaceHolderJobs } from './released-job.ts';
 import { BusNameWatcher, UnitStateWatcher } from './watch.ts';
 
 export type BusType = 'system' | 'user';
@@ -146,7 +146,7 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     async jobsBefore(id) {
       const call = buildManagerCall('GetJobBefore', 'u', id);
       const rows = await manager.ask<JobRow[] | null>(`tell what job ${id} waits for`, call, jobMayBeGone);
-      return (rows ?? []).map(([, unit, type]) => `${unit}/${type}`);
+      return replaceHolderJobs((rows ?? []).map(([, unit, type]) => `${unit}/${type}`));
     },
     async jobsAfter(jobId) {
       const call = buildManagerCall('GetJobAfter', 'u', jobId);

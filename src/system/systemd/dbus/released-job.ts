@@ -22,7 +22,7 @@ export async function releaseJob(
   laterUnits: readonly string[],
   { manager, jobs }: Bus,
 ): Promise<SystemdRefusal | undefined> {
-  const holder = `${orderHolderPrefix}${job.unit.replaceAll(/\W/g, '_').slice(0, 100)}-${job.id}.service`;
+  const holder = `${orderHolderPrefix}${job.id}-${job.unit}.service`;
   const properties = describeHolder(job, laterUnits);
   const call = buildManagerCall(
     'StartTransientUnit',
@@ -46,6 +46,14 @@ export async function releaseJob(
   };
   stopHolderAfterJob().catch(logError);
   return refusal;
+}
+
+const holderJobPattern = new RegExp(`^${orderHolderPrefix}\\d+-(.+)\\.service/start$`);
+
+/** Shows the released job in the place of its holder. An older systemd lists both, and a holder that stops is no obstacle. */
+export function replaceHolderJobs(jobs: readonly string[]): string[] {
+  const shown = jobs.map(job => job.replace(holderJobPattern, '$1/start'));
+  return [...new Set(shown)].filter(job => !job.startsWith(orderHolderPrefix));
 }
 
 function describeHolder({ id, unit }: ListedJob, laterUnits: readonly string[]): unknown[] {

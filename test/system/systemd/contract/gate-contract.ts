@@ -122,6 +122,7 @@ export function describeGate(open: () => Promise<World>): void {
       await untilState(world, daemon, state => state.activeState === 'activating');
       await world.daemonReload();
       expect(await stateOf(app)).toBe('inactive start');
+      expect(await world.wait(world.systemd.jobsBefore(later.id))).toEqual([`${daemon}/start`]);
 
       await world.wait(world.systemd.stopAlone(daemon));
       expect((await world.wait(later.ended)).result).toBe('done');

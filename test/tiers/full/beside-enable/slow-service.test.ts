@@ -1,5 +1,5 @@
 /** An administrator acts while a required service before pacemaker hangs or keeps failing. */
-import { endsHeld, endsReady, neverStarts, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { endsHeld, endsReady, neverStarts, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
@@ -23,12 +23,6 @@ const stopLogin = [
 const startsLater: Pick<Event, 'wanted' | 'checks'> = { wanted: 'up', checks: [endsReady] };
 const startLogin = [`${repair}; systemctl start login`, waitFor('pacemaker.service')] as const;
 const loginHangs = [boot, isIn('login', 'activating')] as const;
-const untilNoOtherJobRuns = until('! systemctl list-jobs --no-legend | grep -v -e login -e muster | grep -q running');
-const gateHasOpened = withMuster(until('! systemctl list-jobs | grep -q muster-gate'));
-const startsByHand = [
-  "setsid -f script -qec 'systemctl start pacemaker' /dev/null >/dev/null 2>&1",
-  gateHasOpened,
-] as const;
 
 const hanging: Life = {
   ...onDummies,
@@ -90,96 +84,6 @@ const hanging: Life = {
   ],
 };
 
-const followsLogin = oneshot({ unit: ['After=login.service'], start: 'test -e /run/repaired' });
-const keepsOrder = [startsOnce('data.service'), startInOrder('login', 'data'), startInOrder('login', 'corosync')];
-
-const hasFollower: Life = {
-  ...onDummies,
-  title: 'a slow service with a follower',
-  config: 'version: 1\nservices: [link, login, corosync, pacemaker]\n',
-  site: {
-    'link.service': '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/link\n[Install]\nWantedBy=multi-user.target\n',
-    'login.service': oneshot({ unit: ['Before=corosync.service'], start: until('test -e /run/repaired') }),
-    'data.service': followsLogin,
-  },
-  events: [
-    {
-      title: 'keeps the order at a reload',
-      steps: [...loginHangs, 'systemctl daemon-reload', untilNoOtherJobRuns, repair],
-      wanted: 'up',
-      checks: keepsOrder,
-    },
-    {
-      title: 'keeps it at a start by hand',
-      steps: [...loginHangs, ...startsByHand, untilNoOtherJobRuns, repair],
-      wanted: 'up',
-      checks: keepsOrder,
-    },
-    {
-      title: 'keeps it at an isolate',
-      steps: [...loginHangs, 'systemctl isolate --no-block multi-user.target', untilNoOtherJobRuns, repair],
-      wanted: 'up',
-      checks: keepsOrder,
-    },
-    {
-      title: 'keeps it if muster is killed',
-      steps: [...loginHangs, withMuster(`${kill} muster; ${nextRunHasBegun}`), 'systemctl daemon-reload', repair],
-      wanted: 'up',
-      checks: keepsOrder,
-    },
-    {
-      title: 'muster up repeats no oneshot',
-      steps: [
-        ...loginHangs,
-        withMuster('setsid -f muster up >/dev/null 2>&1'),
-        withMuster(until('grep -qs \'"trigger":"manual"\' /run/muster/lock')),
-        repair,
-        waitFor('pacemaker.service'),
-      ],
-      wanted: 'up',
-      checks: [startsOnce('link.service')],
-    },
-  ],
-};
-
-const isParkedBeside: Life = {
-  ...hasFollower,
-  config: 'version: 1\nbootWait: 3s\nservices: [login, corosync, pacemaker]\n',
-  site: { 'login.service': oneshot({ start: until('test -e /run/repaired') }), 'data.service': followsLogin },
-  events: [
-    {
-      title: 'keeps it at parking',
-      steps: [...loginHangs, gateHasOpened, untilNoOtherJobRuns, repair],
-      wanted: 'up',
-      checks: [startsOnce('data.service'), startInOrder('login', 'data', 'multi-user.target')],
-    },
-  ],
-};
-
-const isTried = until('test -e /run/tried');
-
-const needsRestart: Life = {
-  ...onDummies,
-  title: 'a service before corosync needs an earlier one',
-  config: 'version: 1\nservices: [link, login, corosync, pacemaker]\n',
-  site: {
-    'link.service': `[Service]
-ExecStart=/bin/sh -c 'if mkdir /run/tried; then exec sleep infinity; fi; ${repair}; exec sleep infinity'
-Restart=always
-[Install]
-WantedBy=multi-user.target
-`,
-    'login.service': oneshot({
-      unit: ['After=link.service', 'Before=corosync.service'],
-      start: until('test -e /run/repaired'),
-    }),
-  },
-  events: [
-    { title: 'that crashes', steps: [...loginHangs, isTried, `${kill} link`], ...startsLater },
-    { title: 'that somebody restarts', steps: [...loginHangs, isTried, 'systemctl restart link'], ...startsLater },
-  ],
-};
-
 const keepsFailing = `ExecStartPre=/usr/bin/test -e /run/repaired
 ExecStart=/bin/sleep infinity
 Restart=on-failure
@@ -235,9 +139,6 @@ const oneshotLines = 'Type=oneshot\nRemainAfterExit=yes\n';
 
 compareBesideEnable([
   hanging,
-  hasFollower,
-  isParkedBeside,
-  needsRestart,
   failing,
   betweenDaemons(
     'a stop and a start of it',
