@@ -15,6 +15,8 @@ export interface StatusView {
   readonly bootId: string;
   /** The report of the run in progress, or else of the last known run. That run may belong to an earlier boot. */
   readonly report: Report | undefined;
+  /** True if a soft-reboot or rescue.target has come after that run. Neither changes the boot id. */
+  readonly isBeforeSoftReboot?: boolean;
   /**
    * True if /run/muster/state.json cannot be read, so that `muster status` does not know whether this boot had a run.
    */
@@ -144,4 +146,11 @@ export function isDaemonWorking({ active, ready }: DaemonStatus): boolean {
 /** True if the daemon runs, but muster could not ask it, for example without root. */
 export function isReadinessUnknown({ ready, detail }: DaemonStatus): boolean {
   return ready === undefined && detail !== '';
+}
+
+export function getReportOfThisBoot(
+  view: Pick<StatusView, 'report' | 'bootId' | 'isBeforeSoftReboot'>,
+): Report | undefined {
+  const { report, bootId, isBeforeSoftReboot } = view;
+  return report?.bootId === bootId && !isBeforeSoftReboot ? report : undefined;
 }

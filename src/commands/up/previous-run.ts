@@ -13,7 +13,7 @@ import type { StateFileContent } from '../../report/files/state-file.ts';
 import type { BootRunsSummary, MusterRestartInfo, RunIdentity } from '../../start/events/run-event.ts';
 import { readLoggedRestarts } from '../../start/gate/stops/logged-restarts.ts';
 import { heartbeatPath } from '../../system/heartbeat-file.ts';
-import { readStopNote } from '../../start/gate/stops/stop-notes.ts';
+import { readStopNote, removeStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { exitCodeForSystemdRestart } from '../../start/run/ending.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isInThisBoot } from '../../system/systemd/earlier-boots.ts';
@@ -44,8 +44,8 @@ export async function readPreviousRun(
   dryRun: boolean,
 ): Promise<PreviousRunFacts> {
   const changesCluster = !dryRun && context.bus === 'system';
-  const [state, stoppingPid, cutOffPid] = await Promise.all([
-    dryRun ? undefined : readStateOfPreviousRun(context, ports),
+  const state = dryRun ? undefined : await readStateOfPreviousRun(context, ports);
+  const [stoppingPid, cutOffPid] = await Promise.all([
     changesCluster ? readStopNote('stopping', ports.files) : undefined,
     context.atBoot ? readStopNote('cut-off', ports.files) : undefined,
   ]);
@@ -72,7 +72,11 @@ async function readStateOfPreviousRun(
   if (state === undefined || !context.atBoot) return state;
   const question = isInThisBoot(state.writtenAtMs, ports.systemd).catch(logError);
   const isOfEarlierBoot = (await context.within(systemdTimeoutMs, question)) === false;
-  return isOfEarlierBoot ? undefined : state;
+  if (!isOfEarlierBoot) return state;
+
+  // This note would make muster take a stop in the new boot for its own.
+  await removeStopNote('stopping', ports.files);
+  return undefined;
 }
 
 /**

@@ -4,6 +4,7 @@ import type { CommandContext } from '../../../src/commands/shared/command-contex
 import type { HostSystemAccess } from '../../../src/commands/shared/process.ts';
 import { findTimeAfterWhichStopsCount } from '../../../src/commands/up/previous-run.ts';
 import type { StateFileContent } from '../../../src/report/files/state-file.ts';
+import { readStopNote, stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { bootId, node, type NodeOptions } from '../support/node.ts';
 
@@ -63,8 +64,10 @@ test('a boot after a soft-reboot continues no run of the boot before', async () 
   await testNode.world.host.clock.advance(1000);
   testNode.world.systemd.vanish('sysinit.target');
   await testNode.world.host.clock.advance(1000);
+  testNode.world.host.files.put(stopNotePath('stopping', 401));
   const { out } = await testNode.run('up', '--format', 'json');
   expect(JSON.parse(out)).toMatchObject({ outcome: 'late', attempt: null });
+  expect(await readStopNote('dismissed', testNode.world.ports.files)).toBeUndefined();
 });
 
 describe('stops count only after those that muster may have made', () => {

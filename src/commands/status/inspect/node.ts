@@ -12,16 +12,16 @@ import { logError, logErrorAndUse } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { getErrorMessage } from '../../../lib/text/phrasing.ts';
 import { readLastRun } from '../../../report/history/store.ts';
-import type { Report } from '../../../report/json-report.ts';
 import type { NextBootVerdict } from '../../../report/next-boot-verdict.ts';
 import { isClusterDisabled } from '../../../start/gate/cluster-enabled.ts';
 import { countCrashes } from '../../../start/rejoin/crash-records.ts';
+import { isInThisBoot } from '../../../system/systemd/earlier-boots.ts';
 import { isUp, SystemdError } from '../../../system/systemd/systemd.ts';
 import { loadCallerConfig } from '../../shared/config-and-guard.ts';
 import { getStateFilePath, readLatestRunOfBoot } from '../../shared/latest-run.ts';
 import type { ReadOnlyCommandContext } from '../../shared/read-only-context.ts';
 import { assessNodeHealth } from '../output/nagios.ts';
-import type { ConfigFileStatus, StatusView } from '../view.ts';
+import { getReportOfThisBoot, type ConfigFileStatus, type StatusView } from '../view.ts';
 import type { StatusCheckContext } from './context.ts';
 import { inspectDaemons, readFallbackStartWarning, type DaemonsStatus } from './daemons.ts';
 import { inspectOtherFailedUnits } from './failed-units.ts';
@@ -45,9 +45,6 @@ export async function gatherNodeStatus(
   const { host, bootId } = caller.system.identity();
   const [lastRun, loaded] = await Promise.all([readRun(caller), loadCallerConfig(caller)]);
   const config = loaded.config ?? (caller.usesBootFile ? await readLastValidConfig(caller.host.files) : undefined);
-  // Only root checks again what the last run was missing, because other users may lack the rights to see a
-  // prerequisite.
-  const ended = caller.isPrivileged ? endedInBoot(lastRun.report, bootId) : undefined;
 
   const optional = config?.services.filter(({ required }) => !required).map(({ unit }) => unit) ?? [];
   const count = caller.bus === 'system' ? await countCrashes(caller.host.files) : 0;
@@ -68,6 +65,12 @@ export async function gatherNodeStatus(
 
   const gathering = caller.withReadOnlyPorts(async ports => {
     const inspection = { caller, ports, signal, timeoutMs, ...options };
+    const { writtenAtMs = 0 } = lastRun;
+    const isBeforeSoftReboot = writtenAtMs > 0 && !(await isInThisBoot(writtenAtMs, ports.systemd));
+    const report = getReportOfThisBoot({ ...stored, isBeforeSoftReboot });
+    // Only root checks again what the last run was missing, because other users may lack the rights to see a
+    // prerequisite.
+    const ended = caller.isPrivileged && report?.outcome ? report : undefined;
     const [units, rechecks, nextBoot, { waiting, isBootWaiting, stopped, leftDown }] = await Promise.all([
       inspectDaemons(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
       ended && config ? recheckLastRunProblems(ended, config, inspection) : [],
@@ -83,6 +86,7 @@ export async function gatherNodeStatus(
       nextBoot,
       waiting,
       isBootWaiting,
+      isBeforeSoftReboot,
       isDisabled: disabled === true,
       sawSystemd: true,
     };
@@ -135,11 +139,6 @@ async function withEvidence(view: StatusView, inspection: StatusCheckContext): P
 function noteUnchecked({ unchecked = [] }: StatusView, subject: string, error: unknown): Pick<StatusView, 'unchecked'> {
   logError(error);
   return { unchecked: [...unchecked, { subject, reason: getErrorMessage(error) }] };
-}
-
-/** Returns the report if its run belongs to this boot and has an outcome. */
-function endedInBoot(report: Report | undefined, bootId: string): Report | undefined {
-  return report?.bootId === bootId && report.outcome ? report : undefined;
 }
 
 /**

@@ -5,9 +5,12 @@ import { hasRunSucceeded } from '../../../report/phrases/outcome.ts';
 import { hasClusterRunningMarker, rejoinGuardUnit } from '../../../start/rejoin/crash-records.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, type UnitDetails } from '../../../system/systemd/systemd.ts';
-import type { StatusView } from '../view.ts';
+import { getReportOfThisBoot, type StatusView } from '../view.ts';
 
-type Facts = Pick<StatusView, 'daemons' | 'report' | 'bootId' | 'running' | 'writtenAtMs' | 'bootUnit' | 'isDisabled'>;
+type Facts = Pick<
+  StatusView,
+  'daemons' | 'report' | 'bootId' | 'isBeforeSoftReboot' | 'running' | 'writtenAtMs' | 'bootUnit' | 'isDisabled'
+>;
 
 export async function isClusterStoppedOnPurpose(
   facts: Facts,
@@ -44,18 +47,20 @@ function hasEndedBadly({ activeState, service }: UnitDetails): boolean {
 }
 
 /** True if the last start of the cluster went well, which rules out a rollback by muster. */
-function hasWorked({ report, bootId, writtenAtMs = Infinity }: Facts, startedAt: number): boolean {
-  if (report?.bootId !== bootId) return startedAt > 0;
-  return hasRunSucceeded(report) || startedAt > writtenAtMs;
+function hasWorked(facts: Facts, startedAt: number): boolean {
+  const report = getReportOfThisBoot(facts);
+  if (!report) return startedAt > 0;
+  return hasRunSucceeded(report) || startedAt > (facts.writtenAtMs ?? Infinity);
 }
 
 /** True if a person has ended or prevented the start. The rejoin guard holds a node because it has crashed. */
-function isKeptDown({ report, bootId, bootUnit, isDisabled }: Facts): boolean {
-  if (report?.bootId !== bootId) return isDisabled === true;
+function isKeptDown(facts: Facts): boolean {
+  const report = getReportOfThisBoot(facts);
+  if (!report) return facts.isDisabled === true;
   if (report.outcome === 'held')
     return report.events.findLast(event => event.type === 'run-ended')?.heldBy !== rejoinGuardUnit;
   // muster.service tries again after a late run, until somebody stops it.
-  if (report.outcome === 'late') return report.trigger === 'boot' && bootUnit?.active === 'inactive';
+  if (report.outcome === 'late') return report.trigger === 'boot' && facts.bootUnit?.active === 'inactive';
   return report.outcome === 'interrupted';
 }
 

@@ -21,6 +21,7 @@ import { stripServiceSuffix } from '../../../report/phrases/states.ts';
 import { dropEmpty, prefixIfPresent, type StatusTone } from '../../../report/text/layout.ts';
 import { formatNodeState, type NodeState } from '../node-state.ts';
 import {
+  getReportOfThisBoot,
   findObstacleRequiringReboot,
   isDaemonWorking,
   isReadinessUnknown,
@@ -118,13 +119,12 @@ export function buildStatusHeadline(view: StatusView): StatusHeadline {
  * Returns the reason and the remedy for a daemon that is down, if muster knows them. They come from the diagnosis of a
  * failure after a successful run, or else from this boot's last run.
  */
-function knownCause(
-  { report, bootId, laterFailure }: StatusView,
-  then: string,
-): Pick<StatusHeadline, 'reason' | 'remedy'> | undefined {
+function knownCause(view: StatusView, then: string): Pick<StatusHeadline, 'reason' | 'remedy'> | undefined {
+  const { laterFailure } = view;
   if (laterFailure) return { reason: laterFailure.reason, remedy: `${laterFailure.remedy}; then: ${then}` };
+  const report = getReportOfThisBoot(view);
   const cause = report?.diagnosis?.cause;
-  if (!cause || report.bootId !== bootId) return undefined;
+  if (!cause) return undefined;
   return { reason: `in the last run, ${appendCodeToMessage(cause)}`, remedy: report.advice || then };
 }
 
@@ -132,8 +132,8 @@ function knownCause(
  * Returns the headline for the outcome of the last run, updated with the current state of services and prerequisites.
  */
 function describeLastRun(view: StatusView): StatusHeadline {
-  const { report, bootId, bootUnit } = view;
-  if (report?.bootId !== bootId) return withoutRun(view, 'in this boot');
+  const report = getReportOfThisBoot(view);
+  if (!report) return withoutRun(view, 'in this boot');
   if (hasFailedSince(view, report)) return withoutRun(view, 'at the last start');
 
   const { outcome, reason, advice, diagnosis } = report;
@@ -141,7 +141,7 @@ function describeLastRun(view: StatusView): StatusHeadline {
     const message = `muster was killed or the machine went down${prefixIfPresent('; last state: ', reason)}`;
     // The run was killed, so advise `muster up`, unless systemd is already restarting muster.service. Nothing restarts
     // a run that was started from a shell.
-    const remedy = bootUnit?.isStarting
+    const remedy = view.bootUnit?.isStarting
       ? `nothing, because ${keepsTrying}`
       : 'continue from the current state: muster up';
     return { ...createHeadline(view, 'ended-without-a-report', 'doubtful', message), remedy, isOfRun: true };

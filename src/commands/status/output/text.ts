@@ -25,7 +25,7 @@ import { PageWithoutRepeatedCauses } from '../../../report/text/repeated-causes.
 import { displayWidth, padEnd } from '../../../report/text/wrap.ts';
 import { applyRunEvent, initialRunState, type RunState } from '../../../start/events/run-state.ts';
 import { maxFailedUnitsShown } from '../inspect/failed-units.ts';
-import { findRepeatedCrashWarning, type DaemonStatus, type StatusView } from '../view.ts';
+import { getReportOfThisBoot, findRepeatedCrashWarning, type DaemonStatus, type StatusView } from '../view.ts';
 import { buildStatusHeadline, formatHeadlineState, type StatusHeadline } from './headline.ts';
 
 /** The most progress lines that `muster status` shows for a run in progress. `muster report` shows all of them. */
@@ -72,9 +72,9 @@ function addHeadline(page: TerminalPage, head: StatusHeadline): void {
   page.addRemedy('  to do:   ', remedy);
 }
 
-function addLastRun(page: TerminalPage, report: Report, { bootId }: StatusView, { isOfRun }: StatusHeadline): void {
+function addLastRun(page: TerminalPage, report: Report, view: StatusView, { isOfRun }: StatusHeadline): void {
   const shown = buildWholeBootReport(report);
-  const isThisBoot = report.bootId === bootId;
+  const isThisBoot = getReportOfThisBoot(view) !== undefined;
   const outcome = !isOfRun && (report.outcome ? formatOutcomeLabel(report) : 'ended without a report');
   const facts = dropEmpty(outcome, !isThisBoot && 'in an earlier boot', describeRunStart(shown));
   page.addWrapped('  last start: ', `${facts.join(', ')}, took ${formatDuration(shown.durationMs)}`);

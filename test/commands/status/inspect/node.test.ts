@@ -209,3 +209,13 @@ test('a node without crashes needs nothing of /var/log, which may hang', async (
   expect((await machine.run('status', '--check')).code).toBe(0);
   expect(type).not.toHaveBeenCalledWith('/var/log/messages');
 });
+
+test('a run from before a soft-reboot is one of an earlier boot', async () => {
+  const file = 'version: 1\ndeadline: 30s\nprerequisites: { san: { path: /srv/san } }\n';
+  const machine = node({ file, units: [{ name: 'sysinit.target', ...up }] });
+  await machine.run('up');
+  await machine.world.host.clock.advance(1000);
+  machine.world.systemd.vanish('sysinit.target');
+  const { out } = await machine.run('status');
+  expect(out).toMatch(/^NO RUN in this boot.*last start: .*in an earlier boot/s);
+});
