@@ -7,6 +7,10 @@ export function isoTimeToDate(time: string): Date {
   return new Date(time);
 }
 
+export function epochMsToDate(milliseconds: number): Date {
+  return new Date(milliseconds);
+}
+
 /** Formats milliseconds since the epoch as an ISO 8601 time in UTC. */
 export function epochMsToIsoTime(milliseconds: number): string {
   return new Date(milliseconds).toISOString();

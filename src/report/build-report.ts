@@ -33,7 +33,7 @@ export function buildReport(state: RunState, now: Milliseconds = state.at): Repo
     trigger: run.trigger,
     dryRun: run.dryRun,
     ...getBootFields(run),
-    startedAt: run.startedAt,
+    startedAt: end?.startedAt ?? run.startedAt,
     durationMs: round(until - run.at),
     outcome: end?.outcome ?? null,
     exitCode: end?.exitCode ?? null,

@@ -1,5 +1,5 @@
 import type { Milliseconds } from '../../lib/duration.ts';
-import type { Clock, FileSystemPort } from '../../system/ports.ts';
+import type { FileSystemPort } from '../../system/ports.ts';
 
 /**
  * The search for changed configuration files descends at most this many folder levels. That is enough for the deepest
@@ -21,11 +21,6 @@ export async function readLatestChangeTimeInTree(
   const names = (await files.list(path)) ?? [];
   const below = await Promise.all(names.map(name => readLatestChangeTimeInTree(`${path}/${name}`, files, depth + 1)));
   return Math.max(entry.changedAt, ...below);
-}
-
-/** Converts a time since the boot to the wall clock, which the times of files follow. */
-export function monotonicToWallTime(sinceBoot: Milliseconds, clock: Clock): Milliseconds {
-  return clock.wallTime().getTime() - (clock.now() - sinceBoot);
 }
 
 const backupName = /(~|\.(bak|old|orig|swp|dpkg-\w+|rpm(new|save)))$|^\./;

@@ -8,10 +8,12 @@ import type {
 import { clusterDaemonUnits, corosync, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
+import { epochMsToDate } from '../../lib/iso-time.ts';
 import type { ClusterObstacle, Finding, WarningCode } from '../../lib/messages/findings/findings.ts';
 import { gateUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { monotonicToWallTime } from '../../system/wall-time.ts';
 import type { EmitRunEvent, RunIdentity } from '../events/run-event.ts';
 import type { RunState } from '../events/run-state.ts';
 import type { RejoinGuard } from '../rejoin/crash-records.ts';
@@ -82,8 +84,9 @@ export interface RunContext extends RunSettings {
   readonly progress: RunProgress;
   /** The deadline as the file has it. `config` has a longer one after a restart of muster.service. */
   readonly configuredDeadline: Milliseconds;
-  /** The wall-clock time at which the run began. */
-  readonly beganAt: Date;
+  readonly beganAt: Milliseconds;
+  /** What the wall clock showed then. It may have been set since. */
+  readonly wallTimeAtBegin: Date;
   /** Aborts when the run is over, which ends all monitoring of units and prerequisites. */
   readonly finished: AbortSignal;
 }
@@ -226,4 +229,9 @@ export function isGateShut({ unitStates }: RunContext): boolean {
 
 export function listRunningDaemons({ config, unitStates }: RunContext): string[] {
   return listConfiguredDaemons(config).filter(daemon => isUp(unitStates.get(daemon)));
+}
+
+/** Returns the begin of the run by the present setting of the wall clock, which later log lines and files follow. */
+export function getStartTime({ beganAt, ports }: RunContext): Date {
+  return epochMsToDate(monotonicToWallTime(beganAt, ports.clock));
 }

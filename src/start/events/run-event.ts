@@ -218,8 +218,11 @@ interface Events {
    * stop.
    */
   'stop-requested': { cause: RunStopCause; deferred: boolean };
-  /** The run is over. If muster kept the node out of the cluster, `heldBy` names the unit that caused that. */
-  'run-ended': Verdict & { outcome: RunOutcome; exitCode: number; heldBy?: string };
+  /**
+   * The run is over. If muster kept the node out of the cluster, `heldBy` names the unit that caused that. If the clock
+   * was set during the run, `startedAt` replaces that of `run-started`.
+   */
+  'run-ended': Verdict & { outcome: RunOutcome; exitCode: number; heldBy?: string; startedAt?: string };
 }
 
 export type EmitRunEvent = (body: RunEventBody) => void;

@@ -78,13 +78,14 @@ function createContext(
     unitStates: createUnitStateCache(ports.systemd, wakeup, finished),
     adminRequests: new AdminRequestQueue({ wakeup, emit, finished }),
     progress: new RunProgress(),
-    beganAt: ports.clock.wallTime(),
+    beganAt: ports.clock.now(),
+    wallTimeAtBegin: ports.clock.wallTime(),
     finished,
   };
 }
 
-function announceRun({ config, identity, dryRun, beganAt, emit }: RunContext): void {
-  const startedAt = beganAt.toISOString();
+function announceRun({ config, identity, dryRun, wallTimeAtBegin, emit }: RunContext): void {
+  const startedAt = wallTimeAtBegin.toISOString();
   emit({
     type: 'run-started',
     ...identity,

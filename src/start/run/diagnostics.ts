@@ -7,7 +7,7 @@ import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { createNotCheckedFinding } from '../../lib/messages/findings/not-checked.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
-import { listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { getStartTime, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { restartClusterCommand, type RunEnding } from './ending.ts';
 
 const adviceTimeoutMs: Milliseconds = 5000;
@@ -115,7 +115,7 @@ async function diagnose(context: RunContext, ending: RunEnding): Promise<Partial
 
   using diagnosing = createAbortScope(context.stop.signal, context.finished);
   const { reason, reasonCode, rerunCommand = 'muster up' } = ending;
-  const request = { reason, reasonCode, culprit, services: listServiceUnits(config), since: context.beganAt };
+  const request = { reason, reasonCode, culprit, services: listServiceUnits(config), since: getStartTime(context) };
   const check = () => advisor.diagnose(ports, request, diagnosing.signal);
   const found = await runAdvisoryCheck(context, 'the cause of the failure', check);
   if (found === undefined) return {};

@@ -1,9 +1,10 @@
 /** Ends one `muster up`: cleans up after a failure, and reports the outcome with its advice. */
 import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatLabelledList, joinClauses, maxListedNames } from '../../lib/text/phrasing.ts';
 import { SystemdError } from '../../system/systemd/systemd.ts';
-import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { getStartTime, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { findRemedyForUnmeetablePrerequisite, type ServiceSkipCause } from '../events/run-event.ts';
 import { readParkedDaemons } from '../gate/parking/parked-list.ts';
@@ -112,8 +113,17 @@ function reportResult(context: RunContext, ending: RunEnding, findings: readonly
     : getExitCodeForOutcome(outcome, context.stop.cause);
   const advice = findRemedyForUnmeetablePrerequisite(findings, culprit) ?? composeAdvice(context, ending, findings);
   const held = outcome === 'held' && culprit !== undefined ? { heldBy: culprit } : {};
-  context.emit({ type: 'run-ended', outcome, exitCode, reason, advice, ...held, ...(step && { step }) });
+  const details = { ...held, ...(step && { step }), ...correctStartTime(context) };
+  context.emit({ type: 'run-ended', outcome, exitCode, reason, advice, ...details });
   return { ...ending, advice, exitCode };
+}
+
+const minClockStepMs: Milliseconds = 1000;
+
+function correctStartTime(context: RunContext): { readonly startedAt?: string } {
+  const startTime = getStartTime(context);
+  const stepMs = Math.abs(startTime.getTime() - context.wallTimeAtBegin.getTime());
+  return stepMs < minClockStepMs ? {} : { startedAt: startTime.toISOString() };
 }
 
 /**

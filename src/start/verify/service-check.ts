@@ -8,7 +8,7 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatUnitState } from '../../system/systemd/down-reasons.ts';
 import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
 import { selectReadinessCheck } from '../context/probes.ts';
-import type { RunContext } from '../context/run-context.ts';
+import { getStartTime, type RunContext } from '../context/run-context.ts';
 import type { ReadinessResult } from '../daemons/readiness.ts';
 import { createUnitFailureEnding, type FailedService } from '../run/ending.ts';
 import type { ClusterObserver } from './cluster-observer.ts';
@@ -204,9 +204,9 @@ export class ServiceCheck {
   }
 
   async #readLog(unit: string, signal: AbortSignal): Promise<readonly string[]> {
-    const { ports, identity, beganAt } = this.#context;
+    const { ports, identity } = this.#context;
     const invocation = getUnitInvocation(await ports.systemd.details(unit), identity.bootId);
-    return readFinalUnitLog(ports, { ...invocation, since: beganAt }, signal);
+    return readFinalUnitLog(ports, { ...invocation, since: getStartTime(this.#context) }, signal);
   }
 
   async fail(

@@ -1,9 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  listFilesRecursively,
-  monotonicToWallTime,
-  readLatestChangeTimeInTree,
-} from '../../../src/advice/next-boot/file-changes.ts';
+import { listFilesRecursively, readLatestChangeTimeInTree } from '../../../src/advice/next-boot/file-changes.ts';
 import { askNode } from './support/running-node.ts';
 
 it.each([
@@ -19,11 +15,6 @@ it.each([
 
 it('a missing path has never changed', async () => {
   expect(await askNode({}, ({ files }) => readLatestChangeTimeInTree('/a', files))).toBe(0);
-});
-
-it('converts a time since the boot', async () => {
-  const { clock } = await askNode({}, ({ ports }) => Promise.resolve(ports));
-  expect(monotonicToWallTime(30, { ...clock, now: () => 100, wallTime: () => new Date(5000) })).toBe(4930);
 });
 
 it('lists files without their backups', async () => {

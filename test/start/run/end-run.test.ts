@@ -1,4 +1,6 @@
-import { describe } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import type { Report } from '../../../src/report/json-report.ts';
+import { node, type NodeOptions } from '../../commands/support/node.ts';
 import { event, polled, unit } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { bringsUp } from '../support/stories.ts';
@@ -100,4 +102,32 @@ describe('many prerequisites', () => {
   const many = (count: number) =>
     Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index}`, needOf(index)]));
   schedules([{ title: 'three hundred of all kinds', needs: many(300), comes: bringsUp('3s') }]);
+});
+
+describe.each([-2, 2])('the clock is set by %i hours during the wait', hours => {
+  async function runWithStep(
+    daemons: NodeOptions['daemons'] = {},
+  ): Promise<{ report: Report; beganAt: number; words: string[] }> {
+    const testNode = node({ file: 'version: 1\nprerequisites: { san: { path: /srv/san } }\n', daemons });
+    const { clock, files } = testNode.world.host;
+    const wallTime = clock.wallTime.bind(clock);
+    const beganAt = wallTime().getTime() + hours * 3_600_000;
+    const programs = vi.spyOn(testNode.world.ports.commands, 'run');
+    const run = await testNode.begin('up', '--format', 'json');
+    await clock.advance(1000);
+    vi.spyOn(clock, 'wallTime').mockImplementation(() => new Date(wallTime().getTime() + hours * 3_600_000));
+    files.put('/srv/san');
+    const report = JSON.parse((await run.end()).out) as Report;
+    return { report, beganAt, words: programs.mock.calls.flatMap(([argv]) => argv) };
+  }
+
+  test('the report has the start by the new time', async () => {
+    const { report, beganAt } = await runWithStep();
+    expect(Date.parse(report.startedAt)).toBe(beganAt);
+  });
+
+  test('muster looks for the cause of a failure from that time on', async () => {
+    const { words, beganAt } = await runWithStep({ corosync: { starts: [{ ends: { exitStatus: 8 } }] } });
+    expect(words).toContain(`--since=@${beganAt / 1000}`);
+  });
 });

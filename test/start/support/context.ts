@@ -37,7 +37,8 @@ export function contextOf({ clock, systemd, ...changes }: Changes = {}): RunCont
     wakeup,
     adminRequests: new AdminRequestQueue({ wakeup, emit, finished }),
     progress: new RunProgress(),
-    beganAt: ports.clock.wallTime(),
+    beganAt: ports.clock.now(),
+    wallTimeAtBegin: ports.clock.wallTime(),
     finished,
     ...changes,
   };

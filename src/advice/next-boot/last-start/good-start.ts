@@ -16,12 +16,12 @@ import { getBootSummaryBeforeRun, summarizeBoot } from '../../../report/boot/boo
 import type { Report } from '../../../report/json-report.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
+import { monotonicToWallTime } from '../../../system/wall-time.ts';
 import { createNodeFacts, type NodeFacts } from '../../checks/node-facts.ts';
 import { checkPassed, combineCheckOutcomes, inconclusiveOutcome, type CheckOutcome } from '../check-outcome.ts';
 import { trackAsCacheInputs, type NextBootContext } from '../context.ts';
 import { hasConfiguredPeers, hasSeenNoPeer, readCorosyncMembership } from '../corosync/running-settings.ts';
 import { readFileChangeTime } from '../daily-cache.ts';
-import { monotonicToWallTime } from '../file-changes.ts';
 import { isMountedBySystemd } from '../prerequisites/mounts.ts';
 import {
   goodStartRecordPath,

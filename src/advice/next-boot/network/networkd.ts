@@ -14,7 +14,7 @@ import {
   readUnitFileSections,
   type UnitFileSection,
 } from '../../../system/systemd/unit-file.ts';
-import { monotonicToWallTime } from '../file-changes.ts';
+import { monotonicToWallTime } from '../../../system/wall-time.ts';
 import type { PrerequisiteForecastContext } from '../prerequisites/prerequisite-forecast.ts';
 import { willUnitRunAtBoot } from '../prerequisites/units.ts';
 import { extractFirstOutputLine, InconclusiveCheckError, runForecastTool } from '../run-tool.ts';

@@ -1,7 +1,8 @@
 /** Describes what a network manager would set up on one interface at the next boot. */
 import { canonicalizeIpAddress, computeNetworkAddress } from '../../../lib/ip-address.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
-import { monotonicToWallTime, readLatestChangeTimeInTree } from '../file-changes.ts';
+import { monotonicToWallTime } from '../../../system/wall-time.ts';
+import { readLatestChangeTimeInTree } from '../file-changes.ts';
 import type { PrerequisiteForecastContext } from '../prerequisites/prerequisite-forecast.ts';
 
 export interface SavedLinkSettings extends LinkAddressing {

@@ -7,6 +7,7 @@ import { areListedDaemonsDisabled, findDaemonOfOtherRole } from '../../../start/
 import { rejoinGuardUnit } from '../../../start/rejoin/crash-records.ts';
 import { musterServiceUnit } from '../../../system/muster-units.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
+import { monotonicToWallTime } from '../../../system/wall-time.ts';
 import type { NodeFacts } from '../../checks/node-facts.ts';
 import {
   createCannotRunResourceEffect,
@@ -26,7 +27,6 @@ import {
   type CheckOutcome,
 } from '../check-outcome.ts';
 import type { NextBootContext } from '../context.ts';
-import { monotonicToWallTime } from '../file-changes.ts';
 import { forecastUnitLoadFailure, isUnitPulledInAtBoot } from '../prerequisites/units.ts';
 
 export async function checkClusterStartsAtBoot(node: NextBootContext): Promise<CheckOutcome> {

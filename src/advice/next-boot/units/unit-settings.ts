@@ -3,6 +3,7 @@ import { flatMapAsync } from '../../../lib/flat-map-async.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
 import { listSectionSettings, listSettingValues } from '../../../system/systemd/unit-file.ts';
+import { monotonicToWallTime } from '../../../system/wall-time.ts';
 import { createNextBootWarning } from '../../checks/result.ts';
 import {
   checkNotApplicable,
@@ -13,7 +14,6 @@ import {
   type CheckOutcome,
 } from '../check-outcome.ts';
 import type { NextBootContext } from '../context.ts';
-import { monotonicToWallTime } from '../file-changes.ts';
 import { forecastPath } from '../prerequisites/paths.ts';
 import { judgeMissingResourcePath } from '../resources/missing-paths.ts';
 import { downgradeAlarmUnlessNodeIsNeeded, isUnitNeededOnThisNode } from '../resources/placement.ts';
