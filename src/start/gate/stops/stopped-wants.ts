@@ -4,7 +4,8 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import type { StartLinks, Systemd } from '../../../system/systemd/systemd.ts';
+import { flatMapAsync } from '../../../lib/flat-map-async.ts';
+import type { StartLinks, Systemd, UnitDetails } from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
   findReachableUnits,
@@ -12,6 +13,7 @@ import {
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
+import { readUnitIdsOfFile } from '../unit-ids.ts';
 import {
   findUnitsWithStoppedMarker,
   listStopPropagatingDependencies,
@@ -21,6 +23,9 @@ import {
 import { findStopsAmong, readWaitRecords } from './stopped-dependencies.ts';
 import { findCausesOfStop, hasStoppedAroundOrAfter } from './stopped-requirement.ts';
 import { isUpOrStarting } from './stopped-units.ts';
+
+/** SIGKILL and SIGTERM. */
+const killSignals = [9, 15];
 
 type Omission = Pick<StartLinks, 'conflicts' | 'wants'>;
 
@@ -49,11 +54,36 @@ export async function omitStoppedWants(
     // systemd ignores a conflict with an inactive unit that the request does not pull in, as with PartOf=.
     conflicts.push(...(requested.has(unit) ? [unit] : reached.filter(name => requested.has(name))));
   }
+  conflicts.push(...(await findKilledStarts(daemon, requested, records.lastStartAt, context)));
   if (conflicts.length === 0) return { conflicts };
 
   // The daemon may pull in a waiting unit only through a stopped one.
   const waiting = records.entries.map(({ unit }) => unit);
   return { conflicts, wants: waiting.filter(unit => requested.has(unit) && !conflicts.includes(unit)) };
+}
+
+/** Somebody may have killed a hanging start ahead of a daemon. An enabled node does not repeat it. */
+async function findKilledStarts(
+  daemon: string,
+  requested: ReadonlySet<string>,
+  since: Milliseconds,
+  context: RunContext,
+): Promise<string[]> {
+  const { systemd } = context.ports;
+  const readUnit = createCachedUnitReader(systemd);
+  const [states, inFile] = await Promise.all([systemd.list([...requested]), readUnitIdsOfFile(context)]);
+  const failed = states.filter(({ activeState, job }) => activeState === 'failed' && job === undefined);
+  return flatMapAsync(failed, async ({ name }) => {
+    if (!wasKilledDuringStart(await systemd.details(name), since)) return [];
+    const reached = [...(await findReachableUnits([name], readUnit, listUnitsStoppedWith))];
+    const isNeeded = reached.some(unit => unit === daemon || inFile.includes(unit));
+    return !isNeeded && (await isStopHarmless(reached, readUnit)) ? [name] : [];
+  });
+}
+
+function wasKilledDuringStart({ service, activeEnterAt, inactiveEnterAt }: UnitDetails, since: Milliseconds): boolean {
+  if (activeEnterAt > 0 || inactiveEnterAt <= since) return false;
+  return service?.result === 'signal' && killSignals.includes(service.mainExitStatus);
 }
 
 /** The cluster must not lack a unit such as dlm because a device or the network has been away during the wait. */

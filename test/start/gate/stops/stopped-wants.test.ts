@@ -127,3 +127,25 @@ describe('a stopped prerequisite that resource-agents-deps.target requires', () 
     expect([node.startsOf(agent).at(-1), node.startsOf(pacemaker)]).toEqual([900_000, [900_300]]);
   });
 });
+
+describe('a unit ahead of pacemaker whose start has failed during the wait', () => {
+  const endingBy = (ends: { signal: number } | { exitStatus: number }, next = {}): VirtualUnit => ({
+    name: agent,
+    before: [pacemaker],
+    timeoutStart: Infinity,
+    starts: [{ takes: 50_000, ends }, next],
+  });
+
+  test.each([9, 15])('does not hang again after signal %d', async signal => {
+    expect(await runAndListActive(await bootWith([endingBy({ signal }, { ends: 'never' })]))).toEqual([pacemaker]);
+  });
+
+  test('starts again if it has failed by itself', async () => {
+    expect(await runAndListActive(await bootWith([endingBy({ exitStatus: 1 })]))).toEqual([pacemaker, agent]);
+  });
+
+  test('starts again after a kill if pacemaker requires it', async () => {
+    const node = await bootWith([endingBy({ signal: 9 })], { requires: [corosync, agent] });
+    expect(await runAndListActive(node)).toEqual([pacemaker, agent]);
+  });
+});
