@@ -22,6 +22,7 @@ import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { describeEndlessRestarts, waitForAutoRestarts, type AutoRestartResult } from './auto-restart.ts';
 import { describeFailedStart, explainFailedAttempt } from './failed-start.ts';
 import type { CorosyncPacemakerJointStart } from './joint-start.ts';
+import { comesBetweenDaemons } from './queued-job-order.ts';
 import { waitAfterRefusal } from './refused-request.ts';
 import { requestServiceStart, type ServiceRequestResult } from './request-service.ts';
 import { RetryCheck } from './retry-check.ts';
@@ -181,7 +182,13 @@ export class ServiceStarter {
     const { emit, progress } = this.#context;
     const { unit, readyTimeout } = this.service;
     const { detail, satisfiesSystemd } = failure;
-    const result = await this.#waitForStartByOthers(failure);
+    let result = await this.#waitForStartByOthers(failure);
+    // Each further run would leave corosync alone for another deadline, so the service gets only its attempts of this one.
+    if (result === 'due' && comesBetweenDaemons(unit, this.#context.config)) {
+      if (this.#attemptsMade < this.service.attempts && !this.retry.lostDaemon)
+        return this.#runWithRetries(() => Promise.reject(new AttemptFailed(failure)), this.#context.stop.signal);
+      result = 'given-up';
+    }
     if (result === 'active' || result === 'finished') {
       emit({ type: 'service-active', unit, limit: readyTimeout });
       progress.started.add(unit);

@@ -81,7 +81,7 @@ async function findDependenciesLostWith(facts: UnitFacts, systemd: Systemd): Pro
 }
 
 async function findEndOfStop(
-  { config, ports }: RunContext,
+  { ports }: RunContext,
   facts: UnitFacts,
   { hasStarted, lost }: { readonly hasStarted: boolean; readonly lost: readonly string[] },
 ): Promise<StoppedServiceResult | undefined> {
@@ -92,9 +92,7 @@ async function findEndOfStop(
 
   const isSkipped = hasStarted;
   const areDependenciesBack = lost.length > 0 && (await ports.systemd.list(lost)).every(isUp);
-  if (!isSkipped && !areDependenciesBack) return undefined;
-  // Each further run would leave corosync alone for another deadline.
-  return comesBeforeDaemons(facts.name, config) ? 'due' : 'given-up';
+  return isSkipped || areDependenciesBack ? 'due' : undefined;
 }
 
 /** systemd restarts muster after this result, and the next run goes on. */

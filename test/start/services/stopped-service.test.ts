@@ -155,6 +155,20 @@ describe('a required service between the daemons', () => {
     expect([await readCodeAndDaemons(node), node.startsOf(corosync).length]).toEqual([[0, daemons], 1]);
   });
 
+  test.each([
+    { crashes: 1, end: [0, daemons] },
+    { crashes: 9, end: [1, []] },
+  ])('gets its remaining attempts if its dependency crashes $crashes times', async ({ crashes, end }) => {
+    const disk = 'disk.service';
+    const thenWorks = (start: StartScript): StartScript[] => [...Array.from({ length: crashes }, () => start), {}];
+    const enabled = [
+      { name: dlm, bindsTo: [disk], after: [corosync, disk], starts: thenWorks({ ends: 'never' }) },
+      { name: disk, restartAfter: 2000, starts: thenWorks({ dies: { after: 30_000, exitStatus: 1 } }) },
+    ];
+    const node = await boot({ file: 'version: 1\nservices: [corosync, dlm, pacemaker]', enabled, gated: [dlm] });
+    expect(await readCodeAndDaemons(node)).toEqual(end);
+  });
+
   test('brings pacemaker if its restart also brings a crashed corosync back', async () => {
     const node = await bootWithDlm({
       restartAfter: 20_000,
