@@ -179,14 +179,14 @@ export class ServiceStarter {
 
   /** muster has made its last attempt, but systemd or a person may still start the service again. */
   async #endAttempts(failure: StartFailure): Promise<ServiceStartResult> {
-    const { emit, progress } = this.#context;
-    const { unit, readyTimeout } = this.service;
+    const { config, emit, progress, stop } = this.#context;
+    const { unit, readyTimeout, attempts } = this.service;
     const { detail, satisfiesSystemd } = failure;
     let result = await this.#waitForStartByOthers(failure);
-    // Each further run would leave corosync alone for another deadline, so the service gets only its attempts of this one.
-    if (result === 'due' && comesBetweenDaemons(unit, this.#context.config)) {
-      if (this.#attemptsMade < this.service.attempts && !this.retry.lostDaemon)
-        return this.#runWithRetries(() => Promise.reject(new AttemptFailed(failure)), this.#context.stop.signal);
+    // Each further run would leave corosync alone for another deadline, so the service gets only its remaining attempts.
+    if (result === 'due' && comesBetweenDaemons(unit, config)) {
+      const canRetry = this.#attemptsMade < attempts && !this.retry.lostDaemon;
+      if (canRetry) return this.#runWithRetries(() => Promise.reject(new AttemptFailed(failure)), stop.signal);
       result = 'given-up';
     }
     if (result === 'active' || result === 'finished') {
@@ -199,7 +199,7 @@ export class ServiceStarter {
     if (result === 'held' || (isLeftStarting && this.isHeld)) this.retry.blocker = this.#waiter?.stopRequests.hold;
     emit({ type: 'service-failed', unit, detail, log: [] });
     const ending = this.#describeEnd(result, failure);
-    if (ending.outcome === 'failed' && this.#attemptsMade >= this.service.attempts)
+    if (ending.outcome === 'failed' && this.#attemptsMade >= attempts)
       progress.earlierRuns.record(this.#waiter ? 'failed' : 'failed-early', unit);
     return { is: 'failed', failure: { unit, detail, ending, satisfiesSystemd } };
   }

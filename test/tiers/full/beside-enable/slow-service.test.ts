@@ -135,11 +135,39 @@ WantedBy=multi-user.target
   };
 }
 
+const losesDependency: Life = {
+  ...onDummies,
+  title: 'a service between the daemons',
+  config: 'version: 1\nservices: [corosync, login, pacemaker]\n',
+  site: {
+    'link.service': '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n',
+    'login.service': oneshot({
+      unit: ['Requires=link.service', 'After=link.service corosync.service'],
+      start: until('test -e /run/repaired'),
+    }),
+  },
+  events: [
+    {
+      title: 'it starts again with its dependency',
+      steps: [
+        ...loginHangs,
+        'systemctl stop link',
+        stopLogin[1],
+        `${repair}; systemctl start link`,
+        withEnable('start', 'login'),
+        waitFor('pacemaker.service'),
+      ],
+      ...startsLater,
+    },
+  ],
+};
+
 const oneshotLines = 'Type=oneshot\nRemainAfterExit=yes\n';
 
 compareBesideEnable([
   hanging,
   failing,
+  losesDependency,
   betweenDaemons(
     'a stop and a start of it',
     `${oneshotLines}ExecStart=/bin/sh -c '${until('test -e /run/repaired')}'`,
