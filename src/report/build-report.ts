@@ -22,7 +22,7 @@ export function buildReport(state: RunState, now: Milliseconds = state.at): Repo
   const { run, end } = state;
   if (!run) return undefined;
 
-  const until = end?.at ?? Math.max(now, state.at);
+  const until = end ? end.at : Math.max(now, state.at);
   const toRunTime: ToRunTime = at => (at === undefined ? null : round(at - run.at));
 
   return {
