@@ -172,4 +172,19 @@ const rescue: Life = {
   ],
 };
 
-compareBesideEnable([rescue, upgrade, removal, crashLoop, attaches]);
+const isolate: Life = {
+  ...onDummies,
+  title: 'an isolate',
+  config: parksSoon,
+  site: { 'store.service': oneshot({ install: 'WantedBy=resource-agents-deps.target' }) },
+  events: [
+    {
+      title: 'leaves the storage of resource-agents-deps.target running',
+      steps: [...bootAndPark, sanReturns, waitFor('pacemaker.service'), 'systemctl isolate multi-user.target'],
+      wanted: 'up',
+      checks: [hasState('store.service', 'active'), startsOnce('store.service')],
+    },
+  ],
+};
+
+compareBesideEnable([rescue, isolate, upgrade, removal, crashLoop, attaches]);
