@@ -114,8 +114,6 @@ export class RunProgress {
   isCorosyncOnTrial = false;
   /** Set if a job has delayed optional services until the deadline, so that the cluster waits no longer for their jobs. */
   hasGivenUpOptionalJobs = false;
-  /** Set if the services before the daemons start although jobs are still ahead of the cluster. */
-  startsBesideJobs = false;
   /** The `requires` of the services after the daemons that were met or skipped when the run last asked. */
   metPrerequisites: ReadonlySet<string> = new Set();
   /** The services that this run has started before their turn, because another unit or a check needs them. */

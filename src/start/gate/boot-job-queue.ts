@@ -138,6 +138,11 @@ export class BootJobQueue {
     this.#monitor.expectedFailure = failure;
   }
 
+  /** Set this while the cluster waits for nothing but jobs of systemd. */
+  set isBlockedByJobs(isBlocked: boolean) {
+    this.#monitor.isBlockedByJobs = isBlocked;
+  }
+
   /**
    * Call this before the start of each service, and start the service before awaiting anything else. A service before
    * the daemons passes the shut gate alone. For any other service the gate opens.

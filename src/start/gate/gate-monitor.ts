@@ -96,6 +96,13 @@ export class GateMonitor {
     this.#requestParkedCheck();
   }
 
+  set isBlockedByJobs(isBlocked: boolean) {
+    const wasBlocked = this.#parkedStarter.blockedByJobsSince !== undefined;
+    if (isBlocked === wasBlocked) return;
+    this.#parkedStarter.blockedByJobsSince = isBlocked ? this.#context.ports.clock.now() : undefined;
+    if (!isGateShut(this.#context)) this.#requestParkedCheck();
+  }
+
   start(): void {
     const { unitStates, config } = this.#context;
     const earlier = listServiceUnits(config).filter(unit => comesBeforeDaemons(unit, config));
@@ -123,6 +130,7 @@ export class GateMonitor {
   async finishWithoutCluster(ending: RunEnding): Promise<void> {
     const willRestart = willSystemdRestartMuster(this.#context, ending);
     if (!willRestart) this.#parkedStarter.expectedFailure = undefined;
+    this.#parkedStarter.blockedByJobsSince = undefined;
     if (this.phase.is === 'passing') this.phase = { is: 'waiting' };
     await this.serialize(async () => {
       const stack = getClusterStackState(this.#context);

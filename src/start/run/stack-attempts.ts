@@ -33,7 +33,6 @@ import { parkServicesStoppedBy } from '../gate/parking/watched-services.ts';
 import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { watchStopsOfServices } from '../services/later-stops.ts';
-import { comesBeforeDaemons } from '../services/queued-job-order.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
 import { disownCorosyncWheneverDown } from '../stop/lone-corosync.ts';
 import { rollBackStartedStack, type RollbackResult } from '../stop/stop-in-order.ts';
@@ -72,18 +71,10 @@ export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps
     const held = await untilAborted(enforceRejoinGuard(context), context.stop.signal);
     if (held) return held;
 
-    const ending = await retryWhileStackFails(activeRun, steps);
-    return await keepWaitingAfterTrial(context, keepWaitingAfterEarlyStart(context, ending));
+    return await keepWaitingAfterTrial(context, await retryWhileStackFails(activeRun, steps));
   } catch (error) {
     return convertErrorToEnding(context, error);
   }
-}
-
-/** A service that has failed beside a job may have needed that job, so the next run tries again. */
-function keepWaitingAfterEarlyStart({ config, progress }: RunContext, ending: RunEnding): RunEnding {
-  const { outcome, culprit } = ending;
-  if (!progress.startsBesideJobs || outcome !== 'failed' || culprit === undefined) return ending;
-  return comesBeforeDaemons(culprit, config) ? { ...ending, retriesAtBoot: true } : ending;
 }
 
 /** A boot does not give up a corosync that it has only tried. The next run waits until the check really passes. */

@@ -1,5 +1,6 @@
 /** Watches the jobs that systemd has queued ahead of the cluster, which delay it even if all prerequisites are met. */
 import {
+  clusterDaemonUnits,
   corosync,
   getResourceManagerUnit,
   qdevice,
@@ -18,9 +19,16 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { orderHolderPrefix } from '../../system/muster-units.ts';
-import { isUp, type UnitState } from '../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts, type UnitState } from '../../system/systemd/systemd.ts';
 import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
-import { emitWarning, isBootRun, isGateShut, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import {
+  emitWarning,
+  isBootRun,
+  isGateShut,
+  listServiceUnits,
+  wasRestartedBySystemd,
+  type RunContext,
+} from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { readParkedDaemons, readParkedUnits, readUnitsThatWaited } from '../gate/parking/parked-list.ts';
@@ -29,7 +37,6 @@ import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from '../services/start-job.ts';
-import { getOverdueTime, leaveJobs } from './leave-jobs.ts';
 
 /**
  * corosync and pacemaker pull these targets in. muster starts them while it waits for prerequisites, so that they do
@@ -50,11 +57,10 @@ export interface JobsAheadWatcher {
   recheckDuring<Result>(sleep: Promise<Result>): Promise<Result>;
   /**
    * Stops waiting for the jobs of skipped prerequisites, and at the deadline for those of optional ones too. A boot
-   * that has timed out before also stops waiting for jobs that may wait for muster. Returns true if the start goes on.
+   * that has timed out before also stops waiting for the jobs that delay only pacemaker. Returns true if corosync no
+   * longer waits for them.
    */
   giveUp(isDeadline: boolean): Promise<boolean>;
-  /** Returns the next time at which `giveUp` may decide otherwise, apart from the deadline. */
-  getGiveUpTime(): Milliseconds;
 }
 
 /**
@@ -105,8 +111,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
     return job ? [`${unit}/${job.type ?? 'job'}`] : [];
   };
 
-  let overdueAt: Milliseconds | undefined;
-  let isOverdue = false;
+  let blockedAt: Milliseconds | undefined;
   return {
     listBlockingJobs: () => [
       ...[...ahead].flatMap(describeJob),
@@ -115,7 +120,6 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
     delaysCorosync: () =>
       listUnitsAheadOfCorosync(context).some(unit => ahead.has(unit) && describeJob(unit).length > 0),
     recheckDuring: createJobRechecker(context, [...ahead, ...mayBeStopping], starting),
-    getGiveUpTime: () => (isOverdue ? Infinity : (overdueAt ?? Infinity)),
     async giveUp(isDeadline) {
       const dispensable = await readDispensableUnits(context, isDeadline);
       // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in
@@ -123,14 +127,65 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
       for (const unit of after) dispensable.delete(unit);
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
       const hasStarted = dispensable.size > 0 && (await startDepsTargetWithout(busy, dispensable, context));
-      overdueAt ??= getOverdueTime(context, ports.clock.now());
-      isOverdue = ports.clock.now() >= overdueAt;
-      const mayLeave = isDeadline || isOverdue;
-      if (!hasStarted && !(mayLeave && leaveJobs(context, busy, [...facts, ...sbdFacts], isOverdue))) return false;
+      blockedAt ??= ports.clock.now();
+      if (!hasStarted && !(isDeadline && leaveJobs(context, busy, [...facts, ...sbdFacts], blockedAt))) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
   };
+}
+
+/** Returns true if the cluster starts beside all these jobs. */
+function leaveJobs(
+  context: RunContext,
+  busy: readonly string[],
+  stack: readonly UnitFacts[],
+  blockedAt: Milliseconds,
+): boolean {
+  const ofOptional = listJobsOfOptionalServices(context, busy, stack);
+  const others = busy.filter(unit => !ofOptional.includes(unit));
+  if (ofOptional.length === 0) return leaveJobsToPacemaker(context, others, blockedAt);
+  if (others.length > 0 && !leaveJobsToPacemaker(context, others, blockedAt)) return false;
+
+  context.progress.hasGivenUpOptionalJobs = true;
+  const message = `an optional service still waits for ${formatShortList(ofOptional)}, so the cluster may start without it`;
+  emitWarning(context, 'job-given-up', message, 'see what it waits for: systemctl list-jobs --before');
+  return true;
+}
+
+/** The cluster starts without an optional service, so a job that delays only such services must not keep it down. */
+function listJobsOfOptionalServices(
+  context: RunContext,
+  busy: readonly string[],
+  stack: readonly UnitFacts[],
+): string[] {
+  const optional = context.config.services.filter(({ required }) => !required).map(({ unit }) => unit);
+  const needed = new Set(stack.filter(({ name }) => !optional.includes(name) || clusterDaemonUnits.includes(name)));
+  for (const { after } of needed)
+    for (const earlier of stack.filter(({ id }) => after.includes(id))) needed.add(earlier);
+  const delaysOnlyOptional = (unit: string): boolean => {
+    const delayed = stack.filter(({ after }) => after.includes(unit));
+    return delayed.length > 0 && !delayed.some(service => needed.has(service));
+  };
+  return busy.filter(delaysOnlyOptional);
+}
+
+/**
+ * A job that delays only pacemaker may itself wait for corosync, as a script that waits for quorum does. So corosync
+ * starts beside such jobs, as on an enabled node, once they have blocked a further run of the boot for long.
+ */
+function leaveJobsToPacemaker(context: RunContext, busy: readonly string[], blockedAt: Milliseconds): boolean {
+  const { config, progress, ports } = context;
+  const hasWaitedLong = wasRestartedBySystemd(context) && ports.clock.now() - blockedAt >= config.deadline / 2;
+  const services = listServiceUnits(config);
+  if (busy.length === 0 || !hasWaitedLong || !services.includes(corosync)) return false;
+  const upToCorosync = services.slice(0, services.indexOf(corosync) + 1);
+  const aheadOfCorosync = upToCorosync.flatMap(unit => progress.unitFacts.get(unit)?.after ?? []);
+  if (busy.some(unit => aheadOfCorosync.includes(unit))) return false;
+
+  const message = `pacemaker still waits for ${formatShortList(busy)}, which may need corosync, so corosync starts alone`;
+  emitWarning(context, 'job-given-up', message, 'see what it waits for: systemctl list-jobs --before');
+  return true;
 }
 
 /** Returns the units that systemd orders before corosync, directly or through services of the file. */

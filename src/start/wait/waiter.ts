@@ -162,18 +162,19 @@ export class PrerequisiteWaiter {
       if (hasWaitFailed(verdict))
         return { is: 'ended', ending: describeBlockedStart(context, this.watchlist, { verdict, statuses }) };
       const wakeAt = this.#getWakeTime(verdict);
+      const jobs = jobsAhead.listBlockingJobs();
+      this.queue.isBlockedByJobs = wakeAt === undefined && jobs.length > 0;
       if (wakeAt !== undefined) {
         wokenAt = await this.#sleep(wakeAt);
         continue;
       }
 
-      const jobs = jobsAhead.listBlockingJobs();
       reporter.reportJobs(jobs);
       if (jobs.length > 0) {
         const isDeadline = ports.clock.now() >= deadlineAt;
         if (await jobsAhead.giveUp(isDeadline)) continue;
         if (isDeadline) return { is: 'ended', ending: await createBlockedByJobsEnding(context, jobs) };
-        wokenAt = await jobsAhead.recheckDuring(this.#sleep(Math.min(deadlineAt, jobsAhead.getGiveUpTime())));
+        wokenAt = await jobsAhead.recheckDuring(this.#sleep(deadlineAt));
         continue;
       }
 

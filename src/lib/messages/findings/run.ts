@@ -12,8 +12,8 @@ export const runFindings = {
     'Check `df /var/lib/muster/guard` and `findmnt -T /var/lib/muster/guard`. Then run `systemctl restart muster-guard.service`, or `muster up` if the cluster is down.',
   ),
   'job-given-up': defineWarningFinding(
-    'resource-agents-deps.target waited for a unit that the file does not require. That unit was still starting at the deadline, or when it was skipped. muster started the cluster without it. muster also warns if a job has delayed only pacemaker for long. That job may need corosync, so muster started corosync beside it. In the same way, muster starts your services before corosync beside a job that may need them. A job that delays only an optional service is given up at the deadline.',
-    'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`, or `After=` on corosync or on the service that it needs.',
+    'resource-agents-deps.target waited for a unit that the file does not require. That unit was still starting at the deadline, or when it was skipped. muster started the cluster without it. muster also warns if a job has delayed only pacemaker for minutes. That job may need corosync, so muster started corosync beside it. A job that delays only an optional service is given up at the deadline.',
+    'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`, or `After=corosync.service` if it needs corosync.',
   ),
   'failed-units': defineNoteFinding(
     'The run has ended with a problem, and these units have failed in this boot. One of them may be the cause.',

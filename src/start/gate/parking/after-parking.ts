@@ -18,6 +18,8 @@ interface GateLoop {
 export class ParkedUnitStarter {
   /** Why corosync would fail even without muster. The units that do not need it then start, such as a web interface. */
   expectedFailure: ExpectedCorosyncFailure | undefined;
+  /** Since when the cluster waits for nothing but jobs of systemd. */
+  blockedByJobsSince: Milliseconds | undefined;
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
   readonly #providers: CorosyncProviders;
@@ -27,7 +29,8 @@ export class ParkedUnitStarter {
     this.#bootWait = bootWait;
     this.#providers = new CorosyncProviders(context, {
       bootWait,
-      isNeeded: () => this.#areProvidersNeeded,
+      isNeeded: () => this.#areProvidersNeeded || this.#areJobsOverdue,
+      isNeededForCheck: () => this.#areProvidersNeeded,
       isFailureConfirmed: () => this.#isFailureConfirmed,
       startOtherUnits: () => loop.serialize(() => this.#startOtherUnits()),
       onChange: loop.onDue,
@@ -38,7 +41,7 @@ export class ParkedUnitStarter {
   get nextDueAt(): Milliseconds {
     const { ports, progress } = this.#context;
     const times = this.expectedFailure ? [this.#bootWait.parkingDueAt, progress.pausedUntil] : [];
-    return Math.min(...times.filter(time => time > ports.clock.now()));
+    return Math.min(...[...times, this.#jobsOverdueAt].filter(time => time > ports.clock.now()));
   }
 
   /** Call this only while the jobs are parked. */
@@ -52,6 +55,7 @@ export class ParkedUnitStarter {
       const isSureToFail = this.expectedFailure?.isRejected === true && !this.#providers.areStarting;
       if (isSureToFail && this.#isFailureConfirmed) await startCorosyncToExposeFailure(this.#context);
     }
+    if (this.#areJobsOverdue) await this.#providers.startIfNeeded();
     await this.#startOtherUnits();
   }
 
@@ -74,6 +78,16 @@ export class ParkedUnitStarter {
   get #areProvidersNeeded(): boolean {
     if (!this.#isFailureExpected || !this.#context.progress.hasRequestedNothing) return false;
     return this.expectedFailure?.isOnlyCause === true;
+  }
+
+  /** A job ahead of the daemons may wait for a service before them, as a script waits for the device of a login. */
+  get #areJobsOverdue(): boolean {
+    const { ports, progress } = this.#context;
+    return progress.hasRequestedNothing && ports.clock.now() >= this.#jobsOverdueAt;
+  }
+
+  get #jobsOverdueAt(): Milliseconds {
+    return (this.blockedByJobsSince ?? Infinity) + this.#context.configuredDeadline / 2;
   }
 
   get #isFailureConfirmed(): boolean {

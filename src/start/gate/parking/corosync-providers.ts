@@ -1,6 +1,6 @@
 /**
- * A service before the daemons may provide what the check of corosync.conf lacks: the ring address, a name or a key. It
- * and muster would then wait for each other, so muster starts those services if nothing but that check is unmet.
+ * A service before the daemons may provide what the check of corosync.conf lacks, or what a job ahead waits for. It and
+ * muster would then wait for each other, so muster starts those services early if nothing else is missing.
  */
 import { clusterDaemonUnits, corosync, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
@@ -31,6 +31,7 @@ const resultPollMs: Milliseconds = 1000;
 interface ProviderHost {
   readonly bootWait: BootWaitTracker;
   readonly isNeeded: () => boolean;
+  readonly isNeededForCheck: () => boolean;
   readonly isFailureConfirmed: () => boolean;
   /** Requests the other parked units that can start by now, because the next service may be ordered after them. */
   readonly startOtherUnits: () => Promise<void>;
@@ -142,7 +143,7 @@ export class CorosyncProviders {
     const context = this.#context;
     const { ports, finished } = context;
     const ahead = [...(await findParkedUnitsAlong('after', [corosync], context))];
-    while (this.#host.isNeeded()) {
+    while (this.#host.isNeededForCheck()) {
       const isStarting = (await ports.systemd.list(ahead)).some(hasQueuedStartJob);
       if (!isStarting && (await repeatCorosyncCheck(context))?.status !== 'met') return;
       await ports.clock.sleep(resultPollMs, finished);

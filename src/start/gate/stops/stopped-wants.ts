@@ -5,7 +5,7 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { flatMapAsync } from '../../../lib/flat-map-async.ts';
-import type { StartLinks, Systemd, UnitDetails } from '../../../system/systemd/systemd.ts';
+import { isUp, type StartLinks, type Systemd } from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
   findReachableUnits,
@@ -74,16 +74,20 @@ async function findKilledStarts(
   const [states, inFile] = await Promise.all([systemd.list([...requested]), readUnitIdsOfFile(context)]);
   const failed = states.filter(({ activeState, job }) => activeState === 'failed' && job === undefined);
   return flatMapAsync(failed, async ({ name }) => {
-    if (!wasKilledDuringStart(await systemd.details(name), since)) return [];
+    if (!(await wasKilledDuringStart(name, since, systemd))) return [];
     const reached = [...(await findReachableUnits([name], readUnit, listUnitsStoppedWith))];
     const isNeeded = reached.some(unit => unit === daemon || inFile.includes(unit));
     return !isNeeded && (await isStopHarmless(reached, readUnit)) ? [name] : [];
   });
 }
 
-function wasKilledDuringStart({ service, activeEnterAt, inactiveEnterAt }: UnitDetails, since: Milliseconds): boolean {
+async function wasKilledDuringStart(unit: string, since: Milliseconds, systemd: Systemd): Promise<boolean> {
+  const { service, activeEnterAt, inactiveEnterAt } = await systemd.details(unit);
   if (activeEnterAt > 0 || inactiveEnterAt <= since) return false;
-  return service?.result === 'signal' && killSignals.includes(service.mainExitStatus);
+  if (service?.result !== 'signal' || !killSignals.includes(service.mainExitStatus)) return false;
+  // A stop job sends the same signal, but also ends the marker.
+  const marker = await systemd.unit(stopMarkerName(unit));
+  return isUp(marker) && marker.activeEnterAt < inactiveEnterAt;
 }
 
 /** The cluster must not lack a unit such as dlm because a device or the network has been away during the wait. */

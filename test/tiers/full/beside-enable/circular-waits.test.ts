@@ -4,7 +4,7 @@ import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts'
 import { boot, onDummies, sanReturns, waitFor, withMuster, type Life } from '../../lab/support/beside-enable/life.ts';
 import { kill } from '../../lab/support/beside-enable/relayed-life.ts';
 import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
-import { isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 function jobAhead(title: string, daemon: string, start: string): Life {
   return {
@@ -20,7 +20,12 @@ function jobAhead(title: string, daemon: string, start: string): Life {
   };
 }
 
-const untilActive = (unit: string): string => until(`systemctl -q is-active ${unit}`);
+const agentHangs = [
+  'rm /srv/san',
+  boot,
+  isIn('agent', 'activating'),
+  withMuster(until('! systemctl list-jobs | grep -q muster-gate')),
+] as const;
 
 const killed: Life = {
   ...onDummies,
@@ -36,24 +41,42 @@ const killed: Life = {
   events: [
     {
       title: 'does not hang again after a kill',
-      steps: [
-        'rm /srv/san',
-        boot,
-        isIn('agent', 'activating'),
-        withMuster(until('systemctl show -P NRestarts muster | grep -qvx 0')),
-        `${kill} agent; ${isIn('agent', 'failed')}`,
-        sanReturns,
-        waitFor('pacemaker.service'),
-      ],
+      steps: [...agentHangs, `${kill} agent; ${isIn('agent', 'failed')}`, sanReturns, waitFor('pacemaker.service')],
       wanted: 'up',
       checks: [startsOnce('agent.service')],
     },
   ],
 };
 
+const losesDevice: Life = {
+  ...killed,
+  site: {
+    'link.service':
+      '[Service]\nExecStart=/bin/sleep infinity\nRestart=always\nRestartSec=2s\n[Install]\nWantedBy=multi-user.target\n',
+    'agent.service': oneshot({
+      unit: ['BindsTo=link.service', 'After=link.service', 'Before=pacemaker.service'],
+      start: 'test -e /run/repaired || exec sleep infinity',
+      install: 'WantedBy=pacemaker.service',
+    }),
+  },
+  events: [
+    {
+      title: 'starts again if systemd has ended its start',
+      steps: [
+        ...agentHangs,
+        `touch /run/repaired; ${kill} link; ${isIn('agent', 'failed')}; ${isIn('link', 'active')}`,
+        withEnable('start', 'agent'),
+        sanReturns,
+        waitFor('pacemaker.service'),
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 compareBesideEnable([
-  jobAhead('waits for an earlier service', 'corosync', untilActive('login')),
-  jobAhead('waits for corosync', 'pacemaker', untilActive('corosync')),
+  jobAhead('waits for an earlier service', 'corosync', until('systemctl -q is-active login')),
   jobAhead('starts a later service', 'pacemaker', 'systemctl start app || true'),
   killed,
+  losesDevice,
 ]);

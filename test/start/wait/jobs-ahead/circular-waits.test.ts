@@ -1,7 +1,7 @@
 /** A job ahead of the daemons waits for a unit that muster starts only after that job. */
 import { expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import { boot, type Boot } from '../gate/support/boot.ts';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { boot, waitsForData, type Boot } from '../../gate/support/boot.ts';
 
 const waiting = {
   name: 'waiting.service',
@@ -32,18 +32,16 @@ test.each([corosync, pacemaker])('a later run starts an earlier service beside a
   expect(node.startsOf(login)[0]).toBeLessThan(910_000);
 });
 
-test('a service that fails beside a slow job gets new attempts after it', async () => {
+test('a service that fails beside a slow job gets its attempts after that job', async () => {
   const fails = { takes: 10, ends: { exitStatus: 1 } } as const;
   const slow = { ...waiting, remainAfterExit: true, before: [corosync], starts: [{ takes: 1_100_000 }] };
-  const enabled = [{ name: login, starts: [fails, fails, fails, {}] }, slow];
-  const node = await boot({ file, enabled, gated: [login] });
-  const run = async (): Promise<number> => (await node.run('up')).code;
-  expect([await run(), await run(), await run()]).toEqual([124, 124, 0]);
+  const node = await boot({ file, enabled: [{ name: login, starts: [fails, {}] }, slow], gated: [login] });
+  expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
+  expect(node.startsOf(login)).toEqual([1_100_000]);
 });
 
-test('a service that is ordered after the job does not start beside it', async () => {
-  const enabled = [{ name: login, after: [waiting.name] }, waiting];
-  const node = await boot({ file, enabled, gated: [login] });
-  await node.run('up');
-  expect((await node.run('up')).err).not.toContain('may need');
+test('no service starts beside the job while a prerequisite is missing', async () => {
+  const enabled = [{ name: login }, { ...waiting, before: [corosync] }];
+  const node = await boot({ file: waitsForData('services: [login, corosync, pacemaker]'), enabled, gated: [login] });
+  expect([(await node.run('up')).code, (await node.run('up')).code, node.startsOf(login)]).toEqual([124, 124, []]);
 });
