@@ -97,7 +97,7 @@ async function retryWhileStackFails(
   for (let attempt = 1; ; attempt += 1) {
     using stopRequests = new StopRequestWatcher(context, queue.bootWait);
     const ending = await runAttempt(new PrerequisiteWaiter(context, queue, stopRequests), steps);
-    if (stopRequests.newStarts > 0 || !hasOwnStackFailed(context, stack, ending)) return ending;
+    if (stopRequests.isRestartedByOthers || !hasOwnStackFailed(context, stack, ending)) return ending;
 
     const objection = attempt < attempts ? await findObjectionToRetry(context, ending, stopRequests) : undefined;
     const isLast = attempt >= attempts || objection !== undefined;

@@ -279,10 +279,10 @@ export class ServiceStarter {
     return this.#fail(end.result, failure, log);
   }
 
-  /** An upgrade stops and starts pacemaker, and that stop does not count. */
+  /** An upgrade or a person stops and starts pacemaker, and that stop does not count. */
   async #hasNewJobAfterStop({ result }: FinishedJob): Promise<boolean> {
     if (result !== 'canceled' || !(await isRequestedAfterUpgrade(this.#context, this.service.unit))) return false;
-    return (await this.#waiter?.stopRequests.checkForHold()) === undefined;
+    return (await this.#waiter?.stopRequests.checkForHoldAfterNewStart()) === undefined;
   }
 
   /** The service is not at fault, so the lost job does not count against its `attempts`. */

@@ -67,6 +67,7 @@ export class StopRequestWatcher implements Disposable {
   #evaluation: Promise<void> = Promise.resolve();
   #watchedDaemons: readonly string[] = [];
   #isHeld = false;
+  #hasLiftedHold = false;
 
   constructor(context: RunContext, bootWait: BootWaitTracker) {
     this.#context = context;
@@ -94,6 +95,11 @@ export class StopRequestWatcher implements Disposable {
     return this.#daemonChanges.newStarts;
   }
 
+  /** If so, the daemons are no longer muster's to stop. */
+  get isRestartedByOthers(): boolean {
+    return this.newStarts > 0 || this.#hasLiftedHold;
+  }
+
   get hasDeadDaemon(): boolean {
     return this.#daemonChanges.hasDeadDaemon;
   }
@@ -104,6 +110,18 @@ export class StopRequestWatcher implements Disposable {
     const result = await withTimeout(this.#evaluation, config.deadline, ports.clock, stop.signal);
     if (result === timedOut) throw new SystemdError('systemd-late');
     return this.hold;
+  }
+
+  /** Call this if pacemaker has got a new start after a stop. That start ends the hold, unless another stop follows. */
+  checkForHoldAfterNewStart(): Promise<RunEnding | undefined> {
+    this.#evaluateInTurn(async () => {
+      if (!this.#isHeld || !(await this.#acceptStartRequest())) return;
+      this.#hasLiftedHold = true;
+      await this.#dismissStop();
+      // Until the target is up again, only the end of the request shows a further stop.
+      this.#isHeld = !(await this.#acceptStartRequest());
+    });
+    return this.checkForHold();
   }
 
   /** Returns the outcome `held` if a start of a service could undo somebody's stop of the cluster. */

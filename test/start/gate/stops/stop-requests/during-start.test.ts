@@ -3,7 +3,8 @@ import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker } from '../../../../../src/cluster/unit-names.ts';
 import { readStopNote } from '../../../../../src/start/gate/stops/stop-notes.ts';
 import { gateUnit } from '../../../../../src/system/muster-units.ts';
-import { delayQueries, failsAtFirst, lateBy, needs, waitsForData } from '../../support/boot.ts';
+import type { VirtualUnit } from '../../../../harnesses/simulation/unit.ts';
+import { delayQueries, failsAtFirst, lateBy, needs, waitsForData, type Boot } from '../../support/boot.ts';
 
 test.each(['corosync', 'pacemaker'])(
   'a stop in the pause before another attempt of %s holds the node',
@@ -84,3 +85,43 @@ describe.each([corosync, pacemaker])('a run finds the cluster starting, and some
     expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
   });
 });
+
+describe.each([5000, 200_000])(
+  'after a wait of %i ms, pacemaker is stopped and started while corosync starts',
+  time => {
+    const app = { name: 'app.service', after: [pacemaker] };
+
+    async function stopAndStart(ofPacemaker: Partial<VirtualUnit> = {}, more = ''): Promise<Boot> {
+      const node = await lateBy(time, {
+        file: waitsForData(`services: [corosync, pacemaker, app]\n${more}`),
+        units: [app],
+        daemons: { corosync: { starts: [{ takes: 20_000 }] }, pacemaker: ofPacemaker },
+      });
+      node.systemctl(time + 3000, 'stop', pacemaker);
+      node.systemctl(time + 8000, 'start', pacemaker);
+      return node;
+    }
+
+    test.each<[string, Partial<VirtualUnit>]>([
+      ['works', {}],
+      ['fails at first', failsAtFirst],
+    ])('the run goes on if pacemaker %s', async (_, ofPacemaker) => {
+      const node = await stopAndStart(ofPacemaker);
+      const { code } = await node.run('up');
+      expect([code, ...[corosync, pacemaker, app.name].map(unit => node.startsOf(unit).length)]).toEqual([0, 1, 1, 1]);
+    });
+
+    test('`onFailure: stop` spares the cluster that a person has started', async () => {
+      const node = await stopAndStart({}, 'stack: { onFailure: stop }');
+      node.world.cluster.joins = Infinity;
+      expect([(await node.run('up')).code, node.world.systemd.activeUnits([pacemaker])]).toEqual([1, [pacemaker]]);
+    });
+
+    test.each([10_000, 19_999, 20_000, 20_001, 25_000])('a second stop at %i ms holds the node', async delay => {
+      const node = await stopAndStart({ starts: [{ takes: 10_000 }] });
+      node.systemctl(time + delay, 'stop', pacemaker);
+      const { code } = await node.run('up');
+      expect([code, node.startsOf(pacemaker), node.startsOf(app.name)]).toEqual([3, [], []]);
+    });
+  },
+);
