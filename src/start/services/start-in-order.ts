@@ -45,6 +45,7 @@ export class ServiceStartSequence implements Disposable {
   #startFailure: RunEnding | undefined;
   /** True if the later services and waiting units need only running daemons to get their turn in a further run. */
   #mayContinue = false;
+  #hasLiftedHold = false;
 
   constructor(context: RunContext, waiter: PrerequisiteWaiter) {
     const lifetime = createAbortScope(context.finished);
@@ -75,7 +76,7 @@ export class ServiceStartSequence implements Disposable {
     if (CorosyncPacemakerJointStart.isPossible(context)) this.#joint = new CorosyncPacemakerJointStart(context, waiter);
     const failure = await this.#startUntilFailure(this.#joint?.order ?? services);
     this.#mayContinue = failure !== undefined && mayContinueAfter(context, failure);
-    if (failure && leavesCorosyncAlone(context)) return failure;
+    if (failure && leavesCorosyncAlone(context) && !(await this.#isStopOverruled(failure))) return failure;
 
     this.#verifyPrevious();
     this.#startFailure = await startWaitingUnits(context, waiter, failure);
@@ -102,7 +103,7 @@ export class ServiceStartSequence implements Disposable {
     }
     const continuesBoot = this.#mayContinue && (await waitForDaemonsToReturn(this.#context));
 
-    if (this.#isOutdated(ending)) {
+    if ((await this.#isStopOverruled(this.#startFailure)) || this.#isOutdated(ending)) {
       forgetStoppedServices(this.#context);
       return startAndVerify(this.#context, this.#waiter);
     }
@@ -118,6 +119,13 @@ export class ServiceStartSequence implements Disposable {
   async #overruleByQueuedStop(ending: RunEnding): Promise<RunEnding> {
     if (!isSuccessfulEnding(ending)) return ending;
     return (await this.#waiter.stopRequests.findStopOfRunningDaemon()) ?? ending;
+  }
+
+  /** True if a stop of the cluster has cut this sequence short, and somebody has started the cluster since. */
+  async #isStopOverruled(failure: RunEnding | undefined): Promise<boolean> {
+    if (failure?.outcome !== 'failed' && failure?.outcome !== 'held') return false;
+    this.#hasLiftedHold ||= await this.#waiter.stopRequests.liftHoldIfStartedAgain();
+    return this.#hasLiftedHold;
   }
 
   /** True if the daemons have started anew since this sequence began, so that its failure may be about the old ones. */

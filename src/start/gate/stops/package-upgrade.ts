@@ -38,8 +38,13 @@ export async function waitForEndOfUpgrade(context: RunContext): Promise<void> {
 export async function isRequestedAfterUpgrade(context: RunContext, unit: string): Promise<boolean> {
   if (unit !== getResourceManagerUnit(context.config)) return false;
   await waitForEndOfUpgrade(context);
-  const [state] = await context.ports.systemd.list([unit]);
-  return isUpWithoutJob(state) || state?.job?.type === 'start';
+  return isManagerRequested(context);
+}
+
+/** True if pacemaker runs or is about to start. */
+export async function isManagerRequested({ config, ports }: RunContext): Promise<boolean> {
+  const [state] = await ports.systemd.list([getResourceManagerUnit(config)]);
+  return isUpWithoutJob(state) || state?.job?.type === 'start' || state?.job?.type === 'restart';
 }
 
 /** An upgrade only restarts corosync, so somebody has stopped the whole cluster. */

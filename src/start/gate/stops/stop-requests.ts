@@ -38,7 +38,7 @@ import { findDeadRequirement } from './dead-requirement.ts';
 import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil, revokeDismissal } from './dismissed-stops.ts';
 import { recordStartIfTyped } from './last-start.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
-import { waitForEndOfUpgrade } from './package-upgrade.ts';
+import { isManagerRequested, waitForEndOfUpgrade } from './package-upgrade.ts';
 import { StopOriginTracker } from './stop-sources.ts';
 import { findHoldByStoppedRequirement } from './stopped-requirement.ts';
 
@@ -122,6 +122,12 @@ export class StopRequestWatcher implements Disposable {
       this.#isHeld = !(await this.#acceptStartRequest());
     });
     return this.checkForHold();
+  }
+
+  /** Ends the hold if somebody has requested pacemaker since the stop, and returns true in that case. */
+  async liftHoldIfStartedAgain(): Promise<boolean> {
+    if (!(await this.checkForHold()) || !(await isManagerRequested(this.#context))) return false;
+    return (await this.checkForHoldAfterNewStart()) === undefined;
   }
 
   /** Returns the outcome `held` if a start of a service could undo somebody's stop of the cluster. */

@@ -1,0 +1,46 @@
+/** Somebody stops the cluster in a slow phase of its start, and starts it again before the run has ended. */
+import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../../src/cluster/unit-names.ts';
+import { failsAtFirst, lateBy, waitsForData, type Boot, type BootOptions } from '../../support/boot.ts';
+
+const slowly = { starts: [{ takes: 20_000 }] };
+const app = { name: 'app.service', after: [pacemaker] };
+const early = { name: 'early.service', before: [corosync] };
+const longPause = '{ unit: pacemaker, backoff: { initial: 20s, max: 20s, jitter: false } }';
+
+const phases = {
+  'an earlier service starts': {
+    file: waitsForData('services: [early, corosync, pacemaker, app]'),
+    enabled: [{ ...early, ...slowly }, app],
+    gated: [early.name, app.name],
+  },
+  'pacemaker waits for its next attempt': {
+    file: waitsForData(`services: [corosync, ${longPause}, app]`),
+    units: [app],
+    daemons: { pacemaker: failsAtFirst },
+  },
+} satisfies Record<string, BootOptions>;
+
+describe.each([10_000, 200_000])('after a wait of %i ms', time => {
+  async function stopAndStart(options: BootOptions, stopped = pacemaker): Promise<Boot> {
+    const node = await lateBy(time, options);
+    node.systemctl(time + 2000, 'stop', stopped);
+    node.systemctl(time + 6000, 'start', pacemaker);
+    return node;
+  }
+
+  describe.each(Object.entries(phases))('while %s', (_, options) => {
+    test.each([corosync, pacemaker])('a start overrules the stop of %s', async stopped => {
+      const node = await stopAndStart(options, stopped);
+      expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([0, 1]);
+    });
+
+    test.each([7000, 19_999, 20_050])('a second stop at %i ms holds the node', async delay => {
+      const node = await stopAndStart(options);
+      node.systemctl(time + delay, 'stop', pacemaker);
+      const { code } = await node.run('up');
+      await node.pass(60_000);
+      expect([code, node.world.systemd.activeUnits([pacemaker])]).toEqual([3, []]);
+    });
+  });
+});
