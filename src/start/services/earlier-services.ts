@@ -42,7 +42,7 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
 /** A run that somebody has started anew does so too, as long as a service of the boot waits for its turn. */
 async function continuesBoot(context: RunContext): Promise<boolean> {
   if (!isBootWithRunningDaemons(context)) return false;
-  if (wasRestartedBySystemd(context)) return true;
+  if (wasRestartedBySystemd(context) || !context.progress.hasRequestedNothing) return true;
   const later = listServicesAfterDaemons(listServicesById(context)).map(({ unit }) => unit);
   return (await readParkedUnits(context.ports)).some(({ unit, wasQueued }) => !wasQueued && later.includes(unit));
 }

@@ -29,6 +29,13 @@ describe.each([10_000, 200_000])('after a wait of %i ms', time => {
     return node;
   }
 
+  test('a later service starts although the stop has ended one between the daemons', async () => {
+    const dlm = { name: 'dlm.service', requires: [corosync], after: [corosync], before: [pacemaker] };
+    const file = waitsForData(`services: [corosync, dlm, ${longPause}, app]`);
+    const node = await stopAndStart({ file, units: [dlm, app], daemons: { pacemaker: failsAtFirst } }, corosync);
+    expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([1, 1]);
+  });
+
   describe.each(Object.entries(phases))('while %s', (_, options) => {
     test.each([corosync, pacemaker])('a start overrules the stop of %s', async stopped => {
       const node = await stopAndStart(options, stopped);
