@@ -3,11 +3,13 @@ import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatLabelledList, joinClauses, maxListedNames } from '../../lib/text/phrasing.ts';
-import { SystemdError } from '../../system/systemd/systemd.ts';
+import { startRequestedTarget } from '../../system/muster-units.ts';
+import { isUp, SystemdError } from '../../system/systemd/systemd.ts';
 import { getStartTime, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { findRemedyForUnmeetablePrerequisite, type ServiceSkipCause } from '../events/run-event.ts';
 import { readParkedDaemons } from '../gate/parking/parked-list.ts';
+import { isManagerRequested } from '../gate/stops/package-upgrade.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { clearGuardWaitingRecord, ensureRejoinGuardIsRunning } from '../rejoin/rejoin-guard.ts';
 import { startClusterIndependentServices } from '../services/independent-services.ts';
@@ -41,7 +43,15 @@ export async function endRun(activeRun: ActiveRun, startEnding: RunEnding): Prom
   await clearGuardWaitingRecord(context);
   await context.progress.earlierRuns.flush();
   const [findings] = await Promise.all([diagnostics.checkSetUp(), publisher?.publishOutcome(context, ending.outcome)]);
-  return reportResult(context, mentionObstacles(ending), findings);
+  const retry = (await isStopOverruled(context, ending).catch(ignoreStopOrLostBus)) ? { retriesAtBoot: true } : {};
+  return reportResult(context, mentionObstacles({ ...ending, ...retry }), findings);
+}
+
+/** The clean-up may take seconds, and muster-unpark.service leaves the services to a run that has not exited yet. */
+async function isStopOverruled(context: RunContext, { outcome, isHeldByStop }: RunEnding): Promise<boolean> {
+  if (outcome !== 'held' || !isHeldByStop || !isBootRun(context)) return false;
+  const [requested] = await context.ports.systemd.list([startRequestedTarget]);
+  return isUp(requested) && isManagerRequested(context);
 }
 
 /**

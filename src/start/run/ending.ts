@@ -33,6 +33,8 @@ export interface RunEnding {
   readonly reasonCode?: ReasonCode | undefined;
   /** True if somebody has stopped a running daemon. muster then leaves corosync as that person has left it. */
   readonly keepsCorosync?: true;
+  /** True if a stop of the cluster holds the node, so that a later start overrules the outcome. */
+  readonly isHeldByStop?: true;
   /** True if the node is held by a stop or start of another unit, so that nobody has asked for a stop of corosync. */
   readonly isHeldByOtherUnit?: true;
   /** True if another start cannot help. */
@@ -51,7 +53,8 @@ export interface RunEnding {
   readonly step?: string | undefined;
   /**
    * True if a boot goes on waiting, because a prerequisite has ended the run before any start, a trial of corosync
-   * has failed, or a service or parked unit still waits under the running daemons. muster then exits with 124.
+   * has failed, a service or parked unit still waits under the running daemons, or a start has overruled the stop that
+   * has ended the run. muster then exits with 124.
    */
   readonly retriesAtBoot?: boolean;
   /** True if the culprit has not kept the other services from starting, so that a restart of them would not help. */

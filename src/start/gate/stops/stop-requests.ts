@@ -50,11 +50,12 @@ const heldInWait: RunEnding = {
   outcome: 'held',
   reason: 'the cluster was stopped on this node while muster waited, so muster does not start it in this boot',
   advice,
+  isHeldByStop: true,
 };
 
 function describeStopOf(daemon: string): RunEnding {
   const reason = `somebody stopped ${daemon} before muster had verified the node, so muster does not start it again`;
-  return { outcome: 'held', reason, advice };
+  return { outcome: 'held', reason, advice, isHeldByStop: true };
 }
 
 /** Watches during one attempt of the stack. While it does, muster stops a daemon only through `requestOwnStop`. */

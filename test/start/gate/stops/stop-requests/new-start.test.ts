@@ -36,6 +36,14 @@ describe.each([10_000, 200_000])('after a wait of %i ms', time => {
     expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([1, 1]);
   });
 
+  test('a start during the clean-up of the held run brings another run', async () => {
+    const daemons = { pacemaker: { type: 'notify', ...slowly, stopTakes: 15_000 } } as const;
+    const file = waitsForData('services: [corosync, pacemaker, app]');
+    const node = await stopAndStart({ file, enabled: [{ ...app, requires: [pacemaker] }], gated: [app.name], daemons });
+    const codes = [(await node.run('up')).code, (await node.run('up')).code];
+    expect([codes, node.startsOf(app.name).length]).toEqual([[124, 0], 1]);
+  });
+
   describe.each(Object.entries(phases))('while %s', (_, options) => {
     test.each([corosync, pacemaker])('a start overrules the stop of %s', async stopped => {
       const node = await stopAndStart(options, stopped);
