@@ -5,12 +5,14 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker, qdevice } from '../../../../../src/cluster/unit-names.ts';
 import type { Milliseconds } from '../../../../../src/lib/duration.ts';
-import { gateUnit } from '../../../../../src/system/muster-units.ts';
+import { gateUnit, startRequestedTarget } from '../../../../../src/system/muster-units.ts';
+import { isUp } from '../../../../../src/system/systemd/systemd.ts';
 import { below, choose, generator, type Random } from '../../../../config/fuzz/random.ts';
 import type { VirtualUnit } from '../../../../harnesses/simulation/unit.ts';
 import {
   delayQueries,
   failsAtFirst,
+  follows,
   lateBy,
   needs,
   waitsForData,
@@ -114,4 +116,46 @@ test.each(seeds)('a last stop wins with seed %i', async seed => {
 test.each(seeds)('a last start wins with seed %i', async seed => {
   const node = await play('start', healthyDaemons, generator(seed));
   expect(isRunning(node)).toBe(true);
+});
+
+const slowPhase = { starts: [{ takes: 20_000 }] };
+const longPause = 'backoff: { initial: 20s, max: 20s, jitter: false }';
+
+/** One unit starts slowly, or pauses before its second attempt. The cluster is stopped and started meanwhile. */
+async function stopAndStartInSlowPhase(random: Random): Promise<Boot> {
+  const listed = ['early.service', corosync, 'dlm.service', pacemaker, 'app.service', 'last.service'];
+  const slowUnit = choose(listed.slice(0, -1), random);
+  const script = { ...choose([slowPhase, failsAtFirst], random), stopTakes: choose([0, 15_000], random) };
+  const scriptOf = (unit: string) => ({ type: 'notify' as const, ...(unit === slowUnit && script) });
+  const own = [
+    { name: 'early.service', before: [corosync] },
+    { name: 'dlm.service', requires: [corosync], after: [corosync], before: [pacemaker] },
+    { name: 'app.service', after: [pacemaker] },
+    { name: 'last.service', after: [pacemaker] },
+  ].map(unit => ({ ...unit, ...scriptOf(unit.name) }));
+  const services = listed.map(unit => `{ unit: ${unit}, ${longPause} }`).join(', ');
+  const node = await lateBy(dataComesAt, {
+    file: waitsForData(`bootWait: ${choose(['4s', '1h'], random)}\nservices: [${services}]`),
+    daemons: { corosync: scriptOf(corosync), pacemaker: scriptOf(pacemaker) },
+    gated: own.map(({ name }) => name),
+    ...choose([{ enabled: [...own, follows] }, { enabled: [follows], units: own }], random),
+  });
+  delayQueries(node, 1);
+  const stoppedAt = dataComesAt + 1000 + below(10_000, random);
+  node.systemctl(stoppedAt, 'stop', choose([corosync, pacemaker], random));
+  node.systemctl(stoppedAt + 1 + below(6000, random), 'start', pacemaker);
+  return node;
+}
+
+test.each(seeds)('a last start during the run brings the later units with seed %i', async seed => {
+  const node = await stopAndStartInSlowPhase(generator(seed));
+  let { code } = await node.run('up');
+  if (code === 124) ({ code } = await node.run('up'));
+  // The virtual node lacks muster-unpark.service, which serves a start that comes after the run.
+  const [requested] = await node.world.host.clock.run(node.world.systemd.list([startRequestedTarget]));
+  if (!isUp(requested)) return;
+
+  await node.pass(60_000);
+  const later = [pacemaker, 'app.service', 'last.service', follows.name];
+  expect([code === 3, node.world.systemd.activeUnits(later).length]).toEqual([false, later.length]);
 });
