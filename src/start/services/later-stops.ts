@@ -3,10 +3,12 @@
  * start of the cluster, and must then start only those that have stopped with the cluster.
  */
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import { isUpWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
-import { listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
+import { isBootRun, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import { listStopPropagatingDependencies } from '../gate/stops/stop-markers.ts';
+import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { getServiceId, listServicesById } from '../gate/unit-ids.ts';
 import { isDownWithoutRestart, watchForManualStop } from '../verify/service-failure.ts';
 
@@ -21,14 +23,26 @@ export function watchStopsOfServices(context: RunContext): void {
   for (const { unit } of dispensable.filter(service => !clusterDaemonUnits.includes(service.unit))) {
     const wasStopped = watchForManualStop(unit, context, finished);
     let wasDown = isDownWithoutRestart(unitStates.get(unit));
+    // The job of the boot may start a service before muster's turn for it.
+    const hasHadTurn = (): boolean => progress.handled.has(unit) || (isBootRun(context) && isClusterSteady());
     const record = (state: UnitState): void => {
       const hasGoneDown = !wasDown && isDownWithoutRestart(state);
       wasDown = isDownWithoutRestart(state);
       if (!wasStopped()) progress.laterStops.delete(unit);
-      else if (hasGoneDown && progress.handled.has(unit) && !progress.stopped.has(unit))
+      else if (hasGoneDown && hasHadTurn() && !progress.stopped.has(unit))
         progress.laterStops.set(unit, { wasClusterSteady: isClusterSteady() });
     };
     unitStates.onChange(unit, record);
+  }
+}
+
+/** Call this before the stop markers go, because they alone show the stop of a service that has never run. */
+export async function rememberStoppedServices(context: RunContext, firstRunAt: Milliseconds): Promise<void> {
+  const { config, unitStates, progress } = context;
+  for (const { unit } of config.services.filter(service => isDownWithoutRestart(unitStates.get(service.unit)))) {
+    const { stop } = await findStoppedDependencies(context, unit, firstRunAt);
+    const isOwnStop = stop?.unit === getServiceId(context, unit) && !stop.conflicting;
+    if (isOwnStop) progress.laterStops.set(unit, { wasClusterSteady: true });
   }
 }
 

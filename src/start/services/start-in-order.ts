@@ -19,6 +19,7 @@ import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { waitForDaemonsToReturn, waitForRestartJobs } from './auto-restart.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
+import { rememberStoppedServices } from './later-stops.ts';
 import { findReasonNotToStart } from './service-history.ts';
 import { StartResults } from './start-results.ts';
 import { ServiceStarter } from './start-service.ts';
@@ -79,6 +80,8 @@ export class ServiceStartSequence implements Disposable {
     if (failure && leavesCorosyncAlone(context) && !(await this.#isStopOverruled(failure))) return failure;
 
     this.#verifyPrevious();
+    if (!failure && this.#results.hasFailures)
+      await rememberStoppedServices(context, waiter.queue.bootWait.firstInvocationAt);
     this.#startFailure = await startWaitingUnits(context, waiter, failure);
     return undefined;
   }

@@ -59,3 +59,27 @@ describe.each([10_000, 200_000])('after a wait of %i ms', time => {
     });
   });
 });
+
+describe('a restart of pacemaker during the run does not undo the stop of a service', () => {
+  const listed = { enabled: [app], gated: [app.name] };
+
+  test('that was stopped while it waited', async () => {
+    const file = waitsForData('services: [corosync, pacemaker, app]\nstack: { settle: 20s }');
+    const node = await lateBy(0, { ...listed, file, daemons: { corosync: slowly } });
+    node.systemctl(5000, 'stop', app.name);
+    node.at(30_000, () => node.world.systemd.tryRestart(pacemaker));
+    await node.run('up');
+    expect(node.startsOf(app.name)).toEqual([]);
+  });
+
+  test('that has started before its turn', async () => {
+    const dlm = { name: 'dlm.service', after: [corosync], before: [pacemaker], ...failsAtFirst };
+    const optional = '{ unit: dlm, required: false, backoff: { initial: 15s, jitter: false } }';
+    const file = waitsForData(`services: [corosync, ${optional}, pacemaker, app]`);
+    const node = await lateBy(0, { file, enabled: [dlm, app], gated: [dlm.name, app.name] });
+    node.systemctl(3000, 'stop', app.name);
+    node.at(6000, () => node.world.systemd.tryRestart(pacemaker));
+    await node.run('up');
+    expect([node.startsOf(app.name).length, node.world.systemd.activeUnits([app.name])]).toEqual([1, []]);
+  });
+});
