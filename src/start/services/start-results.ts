@@ -113,7 +113,8 @@ export class StartResults {
 
     // Without a stop marker, a request for the next service could overrule the stop that has cancelled this one.
     const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
-    if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit)) return failure.ending;
+    if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit) && !isBypassed(this.#context, service))
+      return failure.ending;
     const isNotLoaded = notLoaded !== undefined;
     const isSpared = sparesNextServices(this.#context, service, failure, isNotLoaded);
     if (!isSpared && !this.#isOverruled(failure, isNotLoaded)) return failure.ending;
@@ -144,6 +145,11 @@ export class StartResults {
     if (failure) return adaptAdviceToRunningCluster(context, { retriesAtBoot, ...failure });
     return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
   }
+}
+
+/** True if somebody has started the cluster without this earlier service. Only this run can start the later ones. */
+function isBypassed(context: RunContext, service: Service): boolean {
+  return isBootWithRunningDaemons(context) && !listServicesAfterDaemons(context.config.services).includes(service);
 }
 
 /** True for a failure of a required service that fails the run, but is no reason to leave the next services down. */

@@ -83,3 +83,12 @@ describe('a restart of pacemaker during the run does not undo the stop of a serv
     expect([node.startsOf(app.name).length, node.world.systemd.activeUnits([app.name])]).toEqual([1, []]);
   });
 });
+
+test('a start of pacemaker brings the later services after a stop of a hanging one that is not enabled', async () => {
+  const file = waitsForData('services: [early, corosync, pacemaker, app]');
+  const node = await lateBy(200_000, { file, units: [{ ...early, ...slowly }], enabled: [app], gated: [app.name] });
+  node.systemctl(205_000, 'stop', early.name);
+  node.systemctl(210_000, 'start', pacemaker);
+  const { code } = await node.run('up');
+  expect([code, node.startsOf(early.name), node.startsOf(app.name).length]).toEqual([1, [], 1]);
+});
