@@ -9,7 +9,7 @@ import { getStartTime, isBootRun, listServiceUnits, type RunContext } from '../c
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { findRemedyForUnmeetablePrerequisite, type ServiceSkipCause } from '../events/run-event.ts';
 import { readParkedDaemons } from '../gate/parking/parked-list.ts';
-import { isManagerRequested } from '../gate/stops/package-upgrade.ts';
+import { isManagerRequested } from '../gate/stops/daemon-changes.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { clearGuardWaitingRecord, ensureRejoinGuardIsRunning } from '../rejoin/rejoin-guard.ts';
 import { startClusterIndependentServices } from '../services/independent-services.ts';
@@ -43,9 +43,16 @@ export async function endRun(activeRun: ActiveRun, startEnding: RunEnding): Prom
   await clearGuardWaitingRecord(context);
   await context.progress.earlierRuns.flush();
   const [findings] = await Promise.all([diagnostics.checkSetUp(), publisher?.publishOutcome(context, ending.outcome)]);
-  const retry = (await isStopOverruled(context, ending).catch(ignoreStopOrLostBus)) ? { retriesAtBoot: true } : {};
-  return reportResult(context, mentionObstacles({ ...ending, ...retry }), findings);
+  const isOverruled = await isStopOverruled(context, ending).catch(ignoreStopOrLostBus);
+  return reportResult(context, isOverruled ? startedAgain : mentionObstacles(ending), findings);
 }
+
+const startedAgain: RunEnding = {
+  outcome: 'held',
+  reason: 'somebody has stopped the cluster and started it again, so the next run continues',
+  advice: '',
+  retriesAtBoot: true,
+};
 
 /** The clean-up may take seconds, and muster-unpark.service leaves the services to a run that has not exited yet. */
 async function isStopOverruled(context: RunContext, { outcome, isHeldByStop }: RunEnding): Promise<boolean> {

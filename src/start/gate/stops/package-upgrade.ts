@@ -5,8 +5,9 @@
 import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isInactive, isInactiveWithoutJob, isUpWithoutJob } from '../../../system/systemd/systemd.ts';
+import { isInactive, isInactiveWithoutJob } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
+import { isManagerRequested } from './daemon-changes.ts';
 
 const packages: Readonly<Record<string, string>> = { [pacemaker]: 'pacemaker', [pacemakerRemote]: 'pacemaker-remote' };
 const queryTimeoutMs: Milliseconds = 5000;
@@ -39,12 +40,6 @@ export async function isRequestedAfterUpgrade(context: RunContext, unit: string)
   if (unit !== getResourceManagerUnit(context.config)) return false;
   await waitForEndOfUpgrade(context);
   return isManagerRequested(context);
-}
-
-/** True if pacemaker runs or is about to start. */
-export async function isManagerRequested({ config, ports }: RunContext): Promise<boolean> {
-  const [state] = await ports.systemd.list([getResourceManagerUnit(config)]);
-  return isUpWithoutJob(state) || state?.job?.type === 'start' || state?.job?.type === 'restart';
 }
 
 /** An upgrade only restarts corosync, so somebody has stopped the whole cluster. */

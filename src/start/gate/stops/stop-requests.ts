@@ -33,12 +33,12 @@ import type { BootWaitTracker } from '../boot-wait.ts';
 import { findEnabledUnlistedDaemons } from '../cluster-enabled.ts';
 import { readParkedDaemons } from '../parking/parked-list.ts';
 import { findHoldByConflictingUnit } from './conflicting-unit.ts';
-import { DaemonChangeTracker } from './daemon-changes.ts';
+import { DaemonChangeTracker, isManagerRequested } from './daemon-changes.ts';
 import { findDeadRequirement } from './dead-requirement.ts';
 import { dismissOwnStopsUntil, dismissStopsUntil, readDismissedUntil, revokeDismissal } from './dismissed-stops.ts';
 import { recordStartIfTyped } from './last-start.ts';
 import { wasMusterStartedAfterStop } from './overruled-stop.ts';
-import { isManagerRequested, waitForEndOfUpgrade } from './package-upgrade.ts';
+import { waitForEndOfUpgrade } from './package-upgrade.ts';
 import { StopOriginTracker } from './stop-sources.ts';
 import { findHoldByStoppedRequirement } from './stopped-requirement.ts';
 

@@ -187,33 +187,4 @@ const isolate: Life = {
   ],
 };
 
-const corosyncStartsSlowly = [`touch ${slowMark}`, 'rm /srv/san', boot] as const;
-const restartPacemaker = [
-  sanReturns,
-  isInSlowStart,
-  'systemctl stop pacemaker',
-  withMuster(until('! systemctl -q is-active muster-waiting.target')),
-  'systemctl start --no-block pacemaker; touch /run/go',
-  withEnable('start', 'agent'),
-] as const;
-
-const stopAndStart: Life = {
-  ...onDummies,
-  title: 'a stop and a start of pacemaker',
-  config: `${parksSoon}services: [corosync, pacemaker, agent]\n`,
-  files: {
-    ...slowStartOf('corosync', until('test -e /run/go')),
-    ...unitFiles({ 'agent.service': oneshot({ unit: ['After=pacemaker.service'] }) }),
-  },
-  events: [
-    { title: 'while corosync starts', steps: [] },
-    { title: 'the same after parking', steps: [withMuster(waitFor('multi-user.target'))] },
-  ].map(({ title, steps }) => ({
-    title,
-    steps: [...corosyncStartsSlowly, ...steps, ...restartPacemaker],
-    wanted: 'up',
-    checks: [endsReady, hasState('agent.service', 'active')],
-  })),
-};
-
-compareBesideEnable([rescue, stopAndStart, isolate, upgrade, removal, crashLoop, attaches]);
+compareBesideEnable([rescue, isolate, upgrade, removal, crashLoop, attaches]);

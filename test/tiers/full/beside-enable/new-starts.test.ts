@@ -1,0 +1,112 @@
+/** Somebody stops a unit in a slow phase of the start, and then starts or restarts pacemaker. */
+import { endsReady, hasState, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import {
+  boot,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  waitFor,
+  withMuster,
+  type Life,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
+import { isInSlowStart, slowMark, slowStartOf } from '../../lab/support/beside-enable/slow-start.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const untilGo = until('test -e /run/go');
+const startPacemaker = 'systemctl start --no-block pacemaker';
+const login = oneshot({ unit: ['Before=corosync.service'] });
+const config = `${parksSoon}services: [login, corosync, pacemaker, agent]\n`;
+
+function bootSlowly(...duringWait: Step[]): Step[] {
+  return [`touch ${slowMark}; rm /srv/san`, boot, ...duringWait, sanReturns, isInSlowStart];
+}
+
+const phases = [
+  { title: 'while the jobs are queued', begin: bootSlowly() },
+  { title: 'after parking', begin: bootSlowly(withMuster(waitFor('multi-user.target'))) },
+];
+
+function stopAndStartDuring(slowUnit: string, stop: readonly Step[], files: Life['files'] = {}): Life {
+  return {
+    ...onDummies,
+    title: `a stop and a start while ${slowUnit} starts`,
+    config,
+    site: { 'login.service': login },
+    files: { ...slowStartOf(slowUnit, untilGo), ...unitFiles({ 'agent.service': afterCluster() }), ...files },
+    events: phases.map(({ title, begin }) => ({
+      title,
+      steps: [
+        ...begin,
+        ...stop,
+        `${startPacemaker}; touch /run/go`,
+        withEnable('start', 'agent'),
+        waitFor('agent.service'),
+      ],
+      wanted: 'up',
+      checks: [endsReady],
+    })),
+  };
+}
+
+const untilStopIsSeen = until('! systemctl -q is-active muster-waiting.target');
+const stopPacemaker = ['systemctl stop pacemaker', withMuster(untilStopIsSeen)];
+const slowStop = unitFiles({ 'pacemaker.service.d/stop.conf': `[Service]\nExecStopPost=/bin/sh -c '${untilGo}'\n` });
+const beginStop = `systemctl stop --no-block pacemaker; ${isIn('pacemaker', 'deactivating')}`;
+const untilHeld = withMuster(until('grep -qs run-held /run/muster/state.json'));
+
+const bypassed: Life = {
+  ...onDummies,
+  title: 'a stop of a hanging service that is not enabled',
+  config,
+  site: { 'agent.service': afterCluster() },
+  files: { ...slowStartOf('login'), ...unitFiles({ 'login.service': login }) },
+  events: [
+    {
+      title: 'and a start of pacemaker bring the later service',
+      steps: [
+        `touch ${slowMark}; rm /srv/san`,
+        boot,
+        waitFor('multi-user.target'),
+        sanReturns,
+        withMuster(`${isInSlowStart}; systemctl stop login; ${startPacemaker}`),
+        waitFor('agent.service'),
+      ],
+      wanted: 'up',
+      checks: [startsOnce('agent.service')],
+    },
+  ],
+};
+
+const restarted: Life = {
+  ...onDummies,
+  title: 'a restart of pacemaker during the run',
+  config: `${parksSoon}services: [corosync, { unit: pacemaker, ready: { path: /run/joined } }, agent]\n`,
+  site: { 'agent.service': afterCluster() },
+  events: [
+    {
+      title: 'undoes no stop from the wait',
+      steps: [
+        'rm /srv/san',
+        boot,
+        waitFor('multi-user.target'),
+        `systemctl stop agent; ${sanReturns}`,
+        waitFor('pacemaker.service'),
+        withMuster(until('journalctl -b -u muster | grep -q /run/joined')),
+        'systemctl restart pacemaker; touch /run/joined',
+      ],
+      wanted: 'up',
+      checks: [hasState('agent.service', 'inactive')],
+    },
+  ],
+};
+
+compareBesideEnable([
+  stopAndStartDuring('login', stopPacemaker),
+  stopAndStartDuring('corosync', stopPacemaker),
+  stopAndStartDuring('pacemaker', [beginStop, untilHeld], slowStop),
+  bypassed,
+  restarted,
+]);
