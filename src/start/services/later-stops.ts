@@ -4,7 +4,7 @@
  */
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isUpWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
+import { isUp, isUpWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import { listStopPropagatingDependencies } from '../gate/stops/stop-markers.ts';
@@ -23,11 +23,13 @@ export function watchStopsOfServices(context: RunContext): void {
   for (const { unit } of dispensable.filter(service => !clusterDaemonUnits.includes(service.unit))) {
     const wasStopped = watchForManualStop(unit, context, finished);
     let wasDown = isDownWithoutRestart(unitStates.get(unit));
-    // The job of the boot may start a service before muster's turn for it.
-    const hasHadTurn = (): boolean => progress.handled.has(unit) || (isBootRun(context) && isClusterSteady());
+    // The job of the boot may start a service before muster's turn for it. A job that muster parks has never been up.
+    let hasBeenUp = false;
+    const hasHadTurn = (): boolean => progress.handled.has(unit) || (hasBeenUp && isClusterSteady());
     const record = (state: UnitState): void => {
       const hasGoneDown = !wasDown && isDownWithoutRestart(state);
       wasDown = isDownWithoutRestart(state);
+      hasBeenUp ||= isBootRun(context) && isUp(state);
       if (!wasStopped()) progress.laterStops.delete(unit);
       else if (hasGoneDown && hasHadTurn() && !progress.stopped.has(unit))
         progress.laterStops.set(unit, { wasClusterSteady: isClusterSteady() });

@@ -4,6 +4,10 @@ import { node } from '../support/node.ts';
 const hour = 3_600_000;
 const waiting = 'version: 1\nprerequisites: { data: { path: /srv/data, timeout: 2min, stable: 3s } }\n';
 
+function omitStartTime(report: string): unknown {
+  return JSON.parse(report, (key, value: unknown) => (key === 'startedAt' ? undefined : value));
+}
+
 /** A run in which /srv/data comes after 40 s, and the wall clock is set 20 s before; its `muster status` 10 s after that. */
 async function runWithJump(jump: number) {
   const testNode = node({ file: waiting });
@@ -22,11 +26,11 @@ async function runWithJump(jump: number) {
   const report = await testNode.run('report', '--format', 'json');
   return {
     code,
-    out,
+    out: omitStartTime(out),
     err,
     status,
     requests: testNode.requests(),
-    report,
+    report: omitStartTime(report.out),
     bootedFor: began - clock.wallTime().getTime(),
   };
 }
@@ -36,7 +40,7 @@ describe('a wall clock that is set while a run waits', () => {
     ['an hour ahead', hour],
     ['an hour back', -hour],
     ['ten years back, as at a start without a battery', -10 * 365 * 24 * hour],
-  ])('%s changes nothing: the same waits, starts, report and exit status', async (_, jump) => {
+  ])('%s changes only the start time: the same waits, starts, report and exit status', async (_, jump) => {
     const undisturbed = await runWithJump(0);
     expect(undisturbed.code).toBe(0);
     expect(await runWithJump(jump)).toEqual(undisturbed);

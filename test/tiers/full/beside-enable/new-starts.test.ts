@@ -71,7 +71,8 @@ const bypassed: Life = {
         boot,
         waitFor('multi-user.target'),
         sanReturns,
-        withMuster(`${isInSlowStart}; systemctl stop login; ${startPacemaker}`),
+        withMuster(`${isInSlowStart}; systemctl stop login; ${until('grep -qs "^stopped login" /run/muster/results')}`),
+        startPacemaker,
         waitFor('agent.service'),
       ],
       wanted: 'up',
@@ -83,7 +84,7 @@ const bypassed: Life = {
 const restarted: Life = {
   ...onDummies,
   title: 'a restart of pacemaker during the run',
-  config: `${parksSoon}services: [corosync, { unit: pacemaker, ready: { path: /run/joined } }, agent]\n`,
+  config: `${parksSoon}stack: { settle: 10s }\nservices: [corosync, pacemaker, agent]\n`,
   site: { 'agent.service': afterCluster() },
   events: [
     {
@@ -94,8 +95,8 @@ const restarted: Life = {
         waitFor('multi-user.target'),
         `systemctl stop agent; ${sanReturns}`,
         waitFor('pacemaker.service'),
-        withMuster(until('journalctl -b -u muster | grep -q /run/joined')),
-        'systemctl restart pacemaker; touch /run/joined',
+        withMuster(until('journalctl -b -u muster | grep -q "pacemaker.service: ready"')),
+        'systemctl restart pacemaker',
       ],
       wanted: 'up',
       checks: [hasState('agent.service', 'inactive')],
