@@ -11,9 +11,11 @@ import {
   type Life,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
+import { bootInto, configFor } from '../../lab/support/beside-enable/phase-steps.ts';
 import { isInSlowStart, slowMark, slowStartOf } from '../../lab/support/beside-enable/slow-start.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { bootWaits } from '../../lab/support/boot-phases.ts';
 
 const untilGo = until('test -e /run/go');
 const startPacemaker = 'systemctl start --no-block pacemaker';
@@ -84,15 +86,13 @@ const bypassed: Life = {
 const restarted: Life = {
   ...onDummies,
   title: 'a restart of pacemaker during the run',
-  config: `${parksSoon}stack: { settle: 10s }\nservices: [corosync, pacemaker, agent]\n`,
+  config: `${configFor(bootWaits)}stack: { settle: 10s }\nservices: [corosync, pacemaker, agent]\n`,
   site: { 'agent.service': afterCluster() },
   events: [
     {
       title: 'undoes no stop from the wait',
       steps: [
-        'rm /srv/san',
-        boot,
-        waitFor('multi-user.target'),
+        ...bootInto(bootWaits),
         `systemctl stop agent; ${sanReturns}`,
         waitFor('pacemaker.service'),
         withMuster(until('journalctl -b -u muster | grep -q "pacemaker.service: ready"')),
