@@ -2,7 +2,7 @@
  * Detects that somebody stops a daemon that is running, and that a daemon starts anew. A daemon that is stopped gets a
  * job first, and one that dies gets none.
  */
-import { getResourceManagerUnit } from '../../../cluster/unit-names.ts';
+import { findLastClusterDaemon, pacemaker } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { isAutoRestartPending, isUp, isUpWithoutJob, type UnitState } from '../../../system/systemd/systemd.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
@@ -81,8 +81,8 @@ function isStoppedOrStopping(state: UnitState): boolean {
   return state.job ? state.job.type === 'stop' : !isUp(state);
 }
 
-/** True if pacemaker runs or is about to start. */
+/** True if pacemaker runs or is about to start. On a node without it, corosync counts. */
 export async function isManagerRequested({ config, ports }: RunContext): Promise<boolean> {
-  const [state] = await ports.systemd.list([getResourceManagerUnit(config)]);
+  const [state] = await ports.systemd.list([findLastClusterDaemon(listConfiguredDaemons(config)) ?? pacemaker]);
   return isUpWithoutJob(state) || state?.job?.type === 'start' || state?.job?.type === 'restart';
 }

@@ -1,6 +1,7 @@
 /** Somebody stops the cluster in a slow phase of its start, and starts it again before the run has ended. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../../src/cluster/unit-names.ts';
+import { enablementSymlinkPath } from '../../../../../src/start/gate/cluster-enabled.ts';
 import { failsAtFirst, lateBy, waitsForData, type Boot, type BootOptions } from '../../support/boot.ts';
 
 const slowly = { starts: [{ takes: 20_000 }] };
@@ -42,6 +43,15 @@ describe.each([10_000, 200_000])('after a wait of %i ms', time => {
     const node = await stopAndStart({ file, enabled: [{ ...app, requires: [pacemaker] }], gated: [app.name], daemons });
     const codes = [(await node.run('up')).code, (await node.run('up')).code];
     expect([codes, node.startsOf(app.name).length]).toEqual([[124, 0], 1]);
+  });
+
+  test('a start of corosync overrules its stop if the file lists no other daemon', async () => {
+    const options = phases['an earlier service starts'];
+    const node = await lateBy(time, { ...options, file: waitsForData('services: [early, corosync, app]') });
+    node.world.host.files.put(enablementSymlinkPath(corosync));
+    node.systemctl(time + 2000, 'stop', corosync);
+    node.systemctl(time + 6000, 'start', corosync);
+    expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([0, 1]);
   });
 
   describe.each(Object.entries(phases))('while %s', (_, options) => {
