@@ -1,5 +1,6 @@
 /** Ends one `muster up`: cleans up after a failure, and reports the outcome with its advice. */
 import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
+import { findLastClusterDaemon, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatLabelledList, joinClauses, maxListedNames } from '../../lib/text/phrasing.ts';
@@ -14,6 +15,7 @@ import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { clearGuardWaitingRecord, ensureRejoinGuardIsRunning } from '../rejoin/rejoin-guard.ts';
 import { startClusterIndependentServices } from '../services/independent-services.ts';
 import { stopLoneCorosync } from '../stop/lone-corosync.ts';
+import { isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { reportCrashesAndFailedUnits } from './diagnostics.ts';
 import {
@@ -33,6 +35,7 @@ export type RunResult = RunEnding & { readonly exitCode: number };
 export async function endRun(activeRun: ActiveRun, startEnding: RunEnding): Promise<RunResult> {
   const { context, diagnostics, publisher } = activeRun;
   context.adminRequests.acceptOnly([]);
+  const awaitsNewStart = startEnding.isHeldByStop === true || hasFailedWithoutCluster(context, startEnding);
   const ending = isSuccessfulEnding(startEnding) ? startEnding : await cleanUp(activeRun, startEnding);
 
   reportSkippedServices(context, ending);
@@ -43,8 +46,8 @@ export async function endRun(activeRun: ActiveRun, startEnding: RunEnding): Prom
   await clearGuardWaitingRecord(context);
   await context.progress.earlierRuns.flush();
   const [findings] = await Promise.all([diagnostics.checkSetUp(), publisher?.publishOutcome(context, ending.outcome)]);
-  const isOverruled = await isStopOverruled(context, ending).catch(ignoreStopOrLostBus);
-  return reportResult(context, isOverruled ? startedAgain : mentionObstacles(ending), findings);
+  const isOverruled = awaitsNewStart && (await isStartedAgain(context, ending).catch(ignoreStopOrLostBus));
+  return reportResult(context, isOverruled ? describeNewStart(ending) : mentionObstacles(ending), findings);
 }
 
 const startedAgain: RunEnding = {
@@ -54,9 +57,25 @@ const startedAgain: RunEnding = {
   retriesAtBoot: true,
 };
 
+function describeNewStart(ending: RunEnding): RunEnding {
+  if (ending.outcome === 'held') return startedAgain;
+  const reason = joinClauses(ending.reason, 'somebody has started the cluster since, so the next run continues');
+  return { ...ending, reason, retriesAtBoot: true };
+}
+
+/** True if only somebody else can start the cluster now, and muster has stopped it or still owes a service its turn. */
+function hasFailedWithoutCluster({ config, progress, unitStates }: RunContext, { outcome }: RunEnding): boolean {
+  const daemon = findLastClusterDaemon(listServiceUnits(config));
+  if (outcome !== 'failed' || daemon === undefined) return false;
+  if (progress.stopped.has(daemon)) return true;
+  const isDown = isDownWithoutRestart(unitStates.get(daemon));
+  return isDown && listServicesAfterDaemons(config.services).some(({ unit }) => !progress.handled.has(unit));
+}
+
 /** The clean-up may take seconds, and muster-unpark.service leaves the services to a run that has not exited yet. */
-async function isStopOverruled(context: RunContext, { outcome, isHeldByStop }: RunEnding): Promise<boolean> {
-  if (outcome !== 'held' || !isHeldByStop || !isBootRun(context)) return false;
+async function isStartedAgain(context: RunContext, { outcome }: RunEnding): Promise<boolean> {
+  if ((outcome !== 'held' && outcome !== 'failed') || !isBootRun(context)) return false;
+  if (outcome === 'failed') return isManagerRequested(context);
   const [requested] = await context.ports.systemd.list([startRequestedTarget]);
   return isUp(requested) && isManagerRequested(context);
 }

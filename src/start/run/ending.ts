@@ -53,8 +53,8 @@ export interface RunEnding {
   readonly step?: string | undefined;
   /**
    * True if a boot goes on waiting, because a prerequisite has ended the run before any start, a trial of corosync
-   * has failed, a service or parked unit still waits under the running daemons, or a start has overruled the stop that
-   * has ended the run. muster then exits with 124.
+   * has failed, a service or parked unit still waits under the running daemons, or somebody has started the cluster
+   * after a stop or failure. muster then exits with 124.
    */
   readonly retriesAtBoot?: boolean;
   /** True if the culprit has not kept the other services from starting, so that a restart of them would not help. */
