@@ -3,7 +3,12 @@
  * the prerequisites are met. If the boot must not wait any longer, muster parks them: it takes the jobs off the queue,
  * and those units start with the cluster. This file has the steps that a run calls, and gate-monitor.ts has the loop.
  */
-import { clusterDaemonUnits, listServicesAfterDaemons, type ServiceUnitList } from '../../cluster/unit-names.ts';
+import {
+  clusterDaemonUnits,
+  listServicesAfterDaemons,
+  pacemaker,
+  type ServiceUnitList,
+} from '../../cluster/unit-names.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { gateUnit } from '../../system/muster-units.ts';
 import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
@@ -128,7 +133,8 @@ export class BootJobQueue {
     if (isListed) await resumeFallback(this.#context).catch(logError);
 
     const result = await stop();
-    if (result.stopped)
+    // Somebody's start may cancel the stop of corosync.
+    if (result.stopped || this.#context.progress.stopped.has(pacemaker))
       await this.#monitor.serialize(() => this.#waitingUnits.parkUnitsStoppedWithStack()).catch(logError);
     return result;
   }

@@ -129,6 +129,12 @@ describe('while muster stops the stack after a crash', () => {
     expect([await runUntilEnd(node), node.startsOf(app.name).length]).toEqual([0, 1]);
   });
 
+  test('that start also brings the units that have stopped with pacemaker', async () => {
+    const node = await crashAndStart();
+    await runUntilEnd(node);
+    expect(node.world.systemd.activeUnits([needs.name])).toEqual([needs.name]);
+  });
+
   test.each([25_001, 25_500, 27_000])('a stop at %i ms after that start holds the node', async time => {
     const node = await crashAndStart();
     node.systemctl(time, 'stop', corosync);
