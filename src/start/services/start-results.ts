@@ -9,7 +9,7 @@ import {
 import type { Service } from '../../config/config.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
-import { isUp } from '../../system/systemd/systemd.ts';
+import { isUp, listUnitsThatStart } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import {
   createUnitFailureEnding,
@@ -113,7 +113,7 @@ export class StartResults {
 
     // Without a stop marker, a request for the next service could overrule the stop that has cancelled this one.
     const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
-    if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit) && !isBypassed(this.#context, service))
+    if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit) && !mayPassOver(this.#context, service))
       return failure.ending;
     const isNotLoaded = notLoaded !== undefined;
     const isSpared = sparesNextServices(this.#context, service, failure, isNotLoaded);
@@ -147,9 +147,15 @@ export class StartResults {
   }
 }
 
-/** True if somebody has started the cluster without this earlier service. Only this run can start the later ones. */
-function isBypassed(context: RunContext, service: Service): boolean {
-  return isBootWithRunningDaemons(context) && !listServicesAfterDaemons(context.config.services).includes(service);
+/**
+ * True if somebody has started the cluster without this earlier service, or if nothing pulls this later one in. Only this
+ * run can start the next ones.
+ */
+function mayPassOver(context: RunContext, service: Service): boolean {
+  if (!isBootWithRunningDaemons(context)) return false;
+  if (!listServicesAfterDaemons(context.config.services).includes(service)) return true;
+  const facts = context.progress.unitFacts.get(service.unit);
+  return facts !== undefined && listUnitsThatStart(facts).length === 0;
 }
 
 /** True for a failure of a required service that fails the run, but is no reason to leave the next services down. */

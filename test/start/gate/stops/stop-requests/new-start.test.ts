@@ -150,3 +150,34 @@ test('a unit that wants a failing pacemaker brings no further run', async () => 
   const node = await lateBy(200_000, { file, enabled: [app, wants], gated: [app.name], daemons });
   expect((await node.run('up')).code).toBe(1);
 });
+
+describe.each([0, 200_000])(
+  'after a wait of %i ms, somebody stops a hanging later service that is not enabled',
+  time => {
+    const slow = { ...app, ...slowly, name: 'slow.service' };
+    const file = waitsForData('services: [corosync, pacemaker, slow, app]');
+
+    test('the next service starts', async () => {
+      const node = await lateBy(time, { file, units: [slow], enabled: [app], gated: [app.name] });
+      node.systemctl(time + 5000, 'stop', slow.name);
+      expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([1, 1]);
+    });
+
+    test('a next service that wants it does not start it again', async () => {
+      const node = await lateBy(time, { file, units: [slow, { ...app, wants: [slow.name] }] });
+      node.systemctl(time + 5000, 'stop', slow.name);
+      await node.run('up');
+      await node.pass(60_000);
+      expect(node.startsOf(slow.name)).toEqual([]);
+    });
+
+    test('a stop of the cluster that cancels it holds the node', async () => {
+      const units = [{ ...slow, requires: [pacemaker], stopTakes: 15_000 }];
+      const node = await lateBy(time, { file, units, enabled: [{ ...app, wants: [pacemaker] }], gated: [app.name] });
+      node.systemctl(time + 5000, 'stop', pacemaker);
+      const { code } = await node.run('up');
+      await node.pass(60_000);
+      expect([code, node.world.systemd.activeUnits([pacemaker])]).toEqual([3, []]);
+    });
+  },
+);
