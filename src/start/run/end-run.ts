@@ -1,21 +1,17 @@
 /** Ends one `muster up`: cleans up after a failure, and reports the outcome with its advice. */
 import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
-import { findLastClusterDaemon, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatLabelledList, joinClauses, maxListedNames } from '../../lib/text/phrasing.ts';
-import { startRequestedTarget } from '../../system/muster-units.ts';
-import { isUp, SystemdError } from '../../system/systemd/systemd.ts';
+import { SystemdError } from '../../system/systemd/systemd.ts';
 import { getStartTime, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { findRemedyForUnmeetablePrerequisite, type ServiceSkipCause } from '../events/run-event.ts';
 import { readParkedDaemons } from '../gate/parking/parked-list.ts';
-import { isManagerRequested } from '../gate/stops/daemon-changes.ts';
 import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { clearGuardWaitingRecord, ensureRejoinGuardIsRunning } from '../rejoin/rejoin-guard.ts';
 import { startClusterIndependentServices } from '../services/independent-services.ts';
 import { stopLoneCorosync } from '../stop/lone-corosync.ts';
-import { isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { reportCrashesAndFailedUnits } from './diagnostics.ts';
 import {
@@ -27,6 +23,7 @@ import {
   willSystemdRestartMuster,
   type RunEnding,
 } from './ending.ts';
+import { findEndingAfterNewStart, leavesClusterToOthers } from './new-start.ts';
 import { isRestartQueued, stopRunIfShuttingDown } from './shutdown.ts';
 
 export type RunResult = RunEnding & { readonly exitCode: number };
@@ -35,7 +32,7 @@ export type RunResult = RunEnding & { readonly exitCode: number };
 export async function endRun(activeRun: ActiveRun, startEnding: RunEnding): Promise<RunResult> {
   const { context, diagnostics, publisher } = activeRun;
   context.adminRequests.acceptOnly([]);
-  const awaitsNewStart = startEnding.isHeldByStop === true || hasFailedWithoutCluster(context, startEnding);
+  const mayBeOverruled = leavesClusterToOthers(context, startEnding);
   const ending = isSuccessfulEnding(startEnding) ? startEnding : await cleanUp(activeRun, startEnding);
 
   reportSkippedServices(context, ending);
@@ -46,38 +43,10 @@ export async function endRun(activeRun: ActiveRun, startEnding: RunEnding): Prom
   await clearGuardWaitingRecord(context);
   await context.progress.earlierRuns.flush();
   const [findings] = await Promise.all([diagnostics.checkSetUp(), publisher?.publishOutcome(context, ending.outcome)]);
-  const isOverruled = awaitsNewStart && (await isStartedAgain(context, ending).catch(ignoreStopOrLostBus));
-  return reportResult(context, isOverruled ? describeNewStart(ending) : mentionObstacles(ending), findings);
-}
-
-const startedAgain: RunEnding = {
-  outcome: 'held',
-  reason: 'somebody has stopped the cluster and started it again, so the next run continues',
-  advice: '',
-  retriesAtBoot: true,
-};
-
-function describeNewStart(ending: RunEnding): RunEnding {
-  if (ending.outcome === 'held') return startedAgain;
-  const reason = joinClauses(ending.reason, 'somebody has started the cluster since, so the next run continues');
-  return { ...ending, reason, retriesAtBoot: true };
-}
-
-/** True if only somebody else can start the cluster now, and muster has stopped it or still owes a service its turn. */
-function hasFailedWithoutCluster({ config, progress, unitStates }: RunContext, { outcome }: RunEnding): boolean {
-  const daemon = findLastClusterDaemon(listServiceUnits(config));
-  if (outcome !== 'failed' || daemon === undefined) return false;
-  if (progress.stopped.has(daemon)) return true;
-  const isDown = isDownWithoutRestart(unitStates.get(daemon));
-  return isDown && listServicesAfterDaemons(config.services).some(({ unit }) => !progress.handled.has(unit));
-}
-
-/** The clean-up may take seconds, and muster-unpark.service leaves the services to a run that has not exited yet. */
-async function isStartedAgain(context: RunContext, { outcome }: RunEnding): Promise<boolean> {
-  if ((outcome !== 'held' && outcome !== 'failed') || !isBootRun(context)) return false;
-  if (outcome === 'failed') return isManagerRequested(context);
-  const [requested] = await context.ports.systemd.list([startRequestedTarget]);
-  return isUp(requested) && isManagerRequested(context);
+  const overruled = mayBeOverruled
+    ? await findEndingAfterNewStart(context, ending).catch(ignoreStopOrLostBus)
+    : undefined;
+  return reportResult(context, overruled ?? mentionObstacles(ending), findings);
 }
 
 /**

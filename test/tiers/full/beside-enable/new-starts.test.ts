@@ -69,7 +69,7 @@ const bypassed: Life = {
     {
       title: 'and a start of pacemaker bring the later service',
       steps: [
-        `touch ${slowMark}; rm /srv/san`,
+        `touch ${slowMark}; rm /srv/san; systemctl disable login`,
         boot,
         waitFor('multi-user.target'),
         sanReturns,
@@ -79,6 +79,60 @@ const bypassed: Life = {
       ],
       wanted: 'up',
       checks: [startsOnce('agent.service')],
+    },
+  ],
+};
+
+const passedOver: Life = {
+  ...onDummies,
+  title: 'a stop of a hanging later service that is not enabled',
+  config: 'version: 1\nservices: [corosync, pacemaker, login, agent]\n',
+  site: { 'agent.service': afterCluster() },
+  files: { ...slowStartOf('login'), ...unitFiles({ 'login.service': afterCluster() }) },
+  events: [
+    {
+      title: 'leaves the next one its start',
+      steps: [
+        `touch ${slowMark}; systemctl disable login`,
+        boot,
+        withMuster(`${isInSlowStart}; systemctl stop login`),
+        waitFor('agent.service'),
+      ],
+      wanted: 'up',
+      checks: [startsOnce('agent.service')],
+    },
+  ],
+};
+
+const rollsBack: Life = {
+  ...onDummies,
+  title: 'a start of pacemaker while muster stops corosync',
+  config: `version: 1
+prerequisites: { data: { path: /run/go } }
+stack: { attempts: 2 }
+services: [login, corosync, pacemaker, { unit: agent, requires: [data] }]
+`,
+  site: {
+    'login.service': '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n',
+    'agent.service': afterCluster(),
+    'needer.service': afterCluster('Requires=pacemaker.service'),
+  },
+  files: unitFiles({
+    'corosync.service.d/stop.conf': `[Service]\nExecStopPost=/bin/sh -c '! rm /run/slow-stop || ${untilGo}'\n`,
+  }),
+  events: [
+    {
+      title: 'brings all units',
+      steps: [
+        boot,
+        waitFor('needer.service'),
+        withMuster(until('journalctl -b -u muster | grep -q "agent.service: waiting for data"')),
+        'touch /run/slow-stop; systemctl kill -s KILL login',
+        withMuster(isIn('corosync', 'deactivating')),
+        `${isIn('login', 'failed')}; systemctl start login; ${startPacemaker}; touch /run/go`,
+        waitFor('agent.service'),
+      ],
+      wanted: 'up',
     },
   ],
 };
@@ -109,5 +163,7 @@ compareBesideEnable([
   stopAndStartDuring('corosync', stopPacemaker),
   stopAndStartDuring('pacemaker', [beginStop, untilHeld], slowStop),
   bypassed,
+  passedOver,
+  rollsBack,
   restarted,
 ]);

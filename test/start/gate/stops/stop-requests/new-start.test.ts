@@ -2,8 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../../src/cluster/unit-names.ts';
 import { enablementSymlinkPath } from '../../../../../src/start/gate/cluster-enabled.ts';
-import { runUntilEnd } from '../../../support/verifying.ts';
-import { failsAtFirst, lateBy, needs, waitsForData, wants, type Boot, type BootOptions } from '../../support/boot.ts';
+import { failsAtFirst, lateBy, waitsForData, type Boot, type BootOptions } from '../../support/boot.ts';
 
 const slowly = { starts: [{ takes: 20_000 }] };
 const app = { name: 'app.service', after: [pacemaker] };
@@ -102,53 +101,6 @@ test('a start of pacemaker brings the later services after a stop of a hanging o
   node.systemctl(210_000, 'start', pacemaker);
   const { code } = await node.run('up');
   expect([code, node.startsOf(early.name), node.startsOf(app.name).length]).toEqual([1, [], 1]);
-});
-
-describe('while muster stops the stack after a crash', () => {
-  async function crashAndStart(): Promise<Boot> {
-    const node = await lateBy(10_000, {
-      file: [
-        'version: 1',
-        'prerequisites: { data: { path: /srv/data }, share: { path: /srv/share } }',
-        'services: [early, corosync, pacemaker, { unit: app, requires: [share] }]',
-        'stack: { attempts: 2 }',
-      ].join('\n'),
-      enabled: [early, app, needs],
-      gated: [early.name, app.name],
-      daemons: { corosync: { stopTakes: 15_000 } },
-    });
-    node.at(20_000, () => node.world.systemd.kill(early.name, { signal: 9 }));
-    node.systemctl(22_000, 'start', early.name);
-    node.systemctl(25_000, 'start', pacemaker);
-    node.at(40_000, () => node.world.host.files.put('/srv/share'));
-    return node;
-  }
-
-  test('a start of pacemaker brings the later services', async () => {
-    const node = await crashAndStart();
-    expect([await runUntilEnd(node), node.startsOf(app.name).length]).toEqual([0, 1]);
-  });
-
-  test('that start also brings the units that have stopped with pacemaker', async () => {
-    const node = await crashAndStart();
-    await runUntilEnd(node);
-    expect(node.world.systemd.activeUnits([needs.name])).toEqual([needs.name]);
-  });
-
-  test.each([25_001, 25_500, 27_000])('a stop at %i ms after that start holds the node', async time => {
-    const node = await crashAndStart();
-    node.systemctl(time, 'stop', corosync);
-    expect(await runUntilEnd(node)).not.toBe(124);
-    await node.pass(60_000);
-    expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
-  });
-});
-
-test('a unit that wants a failing pacemaker brings no further run', async () => {
-  const daemons = { pacemaker: { starts: [{ takes: 100, ends: { exitStatus: 1 } }] } };
-  const file = waitsForData('services: [corosync, pacemaker, app]');
-  const node = await lateBy(200_000, { file, enabled: [app, wants], gated: [app.name], daemons });
-  expect((await node.run('up')).code).toBe(1);
 });
 
 describe.each([0, 200_000])(

@@ -1,0 +1,44 @@
+/**
+ * The clean-up of a run may take seconds, and muster-unpark.service leaves the services to a run that has not exited yet.
+ * So a start of the cluster in that time needs another run.
+ */
+import { findLastClusterDaemon, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { joinClauses } from '../../lib/text/phrasing.ts';
+import { startRequestedTarget } from '../../system/muster-units.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
+import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { isManagerRequested } from '../gate/stops/daemon-changes.ts';
+import { isDownWithoutRestart } from '../verify/service-failure.ts';
+import type { RunEnding } from './ending.ts';
+
+const startedAfterStop: RunEnding = {
+  outcome: 'held',
+  reason: 'somebody has stopped the cluster and started it again, so the next run continues',
+  advice: '',
+  retriesAtBoot: true,
+};
+
+/** Call this before the clean-up. It is true if the cluster is down, and its next start still needs muster. */
+export function leavesClusterToOthers(context: RunContext, { outcome, isHeldByStop }: RunEnding): boolean {
+  const { config, progress, unitStates } = context;
+  const daemon = findLastClusterDaemon(listServiceUnits(config));
+  if (!isBootRun(context)) return false;
+  if (isHeldByStop) return true;
+  if (outcome !== 'failed' || daemon === undefined) return false;
+  if (progress.stopped.has(daemon)) return true;
+  if (!isDownWithoutRestart(unitStates.get(daemon))) return false;
+  return listServicesAfterDaemons(config.services).some(({ unit }) => !progress.handled.has(unit));
+}
+
+/** Call this after the clean-up. Returns undefined unless somebody has started the cluster meanwhile. */
+export async function findEndingAfterNewStart(context: RunContext, ending: RunEnding): Promise<RunEnding | undefined> {
+  const { outcome } = ending;
+  if ((outcome !== 'held' && outcome !== 'failed') || !(await isManagerRequested(context))) return undefined;
+  if (outcome === 'held') {
+    const [requested] = await context.ports.systemd.list([startRequestedTarget]);
+    return isUp(requested) ? startedAfterStop : undefined;
+  }
+
+  const reason = joinClauses(ending.reason, 'somebody has started the cluster since, so the next run continues');
+  return { ...ending, reason, retriesAtBoot: true };
+}
