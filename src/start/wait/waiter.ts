@@ -162,13 +162,14 @@ export class PrerequisiteWaiter {
       if (hasWaitFailed(verdict))
         return { is: 'ended', ending: describeBlockedStart(context, this.watchlist, { verdict, statuses }) };
       const wakeAt = this.#getWakeTime(verdict);
-      const jobs = jobsAhead.listBlockingJobs();
-      this.queue.isBlockedByJobs = wakeAt === undefined && jobs.length > 0;
       if (wakeAt !== undefined) {
+        this.queue.isBlockedByJobs = false;
         wokenAt = await this.#sleep(wakeAt);
         continue;
       }
 
+      const jobs = jobsAhead.listBlockingJobs();
+      this.queue.isBlockedByJobs = jobs.length > 0;
       reporter.reportJobs(jobs);
       if (jobs.length > 0) {
         const isDeadline = ports.clock.now() >= deadlineAt;
