@@ -118,9 +118,7 @@ export class StopRequestWatcher implements Disposable {
     this.#evaluateInTurn(async () => {
       if (!this.#isHeld || !(await this.#acceptStartRequest())) return;
       this.#hasLiftedHold = true;
-      await this.#dismissStop();
-      // Until the target is up again, only the end of the request shows a further stop.
-      this.#isHeld = !(await this.#acceptStartRequest());
+      this.#isHeld = !(await this.#dismissOverruledStop());
     });
     return this.checkForHold();
   }
@@ -327,8 +325,14 @@ export class StopRequestWatcher implements Disposable {
 
   async #holdUnlessStartedSince(): Promise<void> {
     const isStartedSince = await this.#acceptStartRequest();
-    if (isStartedSince) await this.#dismissStop();
-    else this.#isHeld = true;
+    if (!isStartedSince || !(await this.#dismissOverruledStop())) this.#isHeld = true;
+  }
+
+  /** Returns false if a further stop has come. Until the target is up again, only the end of the request shows that. */
+  async #dismissOverruledStop(): Promise<boolean> {
+    await this.#dismissStop();
+    const [requested] = await this.#context.ports.systemd.list([startRequestedTarget]);
+    return requested?.job ? requested.job.type !== 'stop' : isUp(requested);
   }
 
   /** Until the target is up again, only the stop markers record a stop of the cluster. So this reads them once more. */

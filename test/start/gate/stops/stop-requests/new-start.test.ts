@@ -1,8 +1,9 @@
 /** Somebody stops the cluster in a slow phase of its start, and starts it again before the run has ended. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker } from '../../../../../src/cluster/unit-names.ts';
 import { enablementSymlinkPath } from '../../../../../src/start/gate/cluster-enabled.ts';
-import { failsAtFirst, lateBy, waitsForData, type Boot, type BootOptions } from '../../support/boot.ts';
+import { musterWaitingTarget } from '../../../../../src/system/muster-units.ts';
+import { delayQueries, failsAtFirst, lateBy, waitsForData, type Boot, type BootOptions } from '../../support/boot.ts';
 
 const slowly = { starts: [{ takes: 20_000 }] };
 const app = { name: 'app.service', after: [pacemaker] };
@@ -133,3 +134,21 @@ describe.each([0, 200_000])(
     });
   },
 );
+
+test('a second stop counts while muster still dismisses the first', async () => {
+  const node = await lateBy(200_000);
+  const { systemd, host } = node.world;
+  const start = systemd.start.bind(systemd);
+  delayQueries(node, 50);
+  node.systemctl(60_000, 'stop', pacemaker);
+  node.systemctl(60_020, 'start', pacemaker);
+  node.at(60_000, () => {
+    vi.spyOn(systemd, 'start').mockImplementation(async (unit, signal) => {
+      if (unit !== musterWaitingTarget) return start(unit, signal);
+      node.systemctl(host.clock.now(), 'stop', corosync);
+      await host.clock.sleep(1, new AbortController().signal);
+      return start(unit, signal);
+    });
+  });
+  expect([(await node.run('up')).code, systemd.activeUnits([corosync, pacemaker])]).toEqual([3, []]);
+});
