@@ -163,8 +163,8 @@ src/start/gate/stops/stop-requests.ts:
     becomes: target.activeExitAt <= 0
   start-after-stop-ignored:
     means: a stop wins over the start that has followed it
-    code: if (isStartedSince)
-    becomes: if (false)
+    code: if (!isStartedSince ||
+    becomes: if (true ||
 
 src/start/gate/stops/conflicting-unit.ts:
   test: test/start/gate/stops/conflicting-unit.test.ts
