@@ -11,6 +11,7 @@ import { selectReadinessCheck } from '../context/probes.ts';
 import { getStartTime, type RunContext } from '../context/run-context.ts';
 import type { ReadinessResult } from '../daemons/readiness.ts';
 import { createUnitFailureEnding, type FailedService } from '../run/ending.ts';
+import type { AwakeClock } from './awake-clock.ts';
 import type { ClusterObserver } from './cluster-observer.ts';
 import {
   appendExitReasonFromLog,
@@ -43,6 +44,7 @@ interface CheckOptions {
   /** The start of the service that follows this one in muster.yaml. */
   readonly nextStart: Promise<unknown> | undefined;
   readonly cluster: ClusterObserver;
+  readonly awake: AwakeClock;
   readonly renewQuorum: () => Promise<void>;
   /** Once this aborts, the check reports no more events. */
   readonly abandoned: AbortSignal;
@@ -55,7 +57,7 @@ const earlyExitWindowMs: Milliseconds = 3000;
 
 export class ServiceCheck {
   readonly service: Service;
-  /** The time at which the service's `readyTimeout` ends. */
+  /** The time at which the service's `readyTimeout` ends, on the clock that leaves out freezes. */
   giveUpAt: Milliseconds;
   /** Whether the service has become ready or has failed. It is unset while muster first waits for that. */
   result: CheckResult | undefined;
@@ -69,7 +71,7 @@ export class ServiceCheck {
 
   constructor(context: RunContext, service: Service, options: CheckOptions) {
     this.service = service;
-    this.giveUpAt = context.ports.clock.now() + service.readyTimeout;
+    this.giveUpAt = options.awake.now() + service.readyTimeout;
     this.#context = context;
     this.#options = options;
     this.#isNextStarting = options.nextStart !== undefined;
@@ -78,24 +80,24 @@ export class ServiceCheck {
 
   /** Waits until the service is ready. One that dies straight after its start gets its remaining attempts. */
   async waitUntilWorking(signal: AbortSignal): Promise<ServiceFailureReason | Failed | undefined> {
-    const { unitStates, ports } = this.#context;
+    const { unitStates } = this.#context;
     const { unit } = this.service;
-    const { start } = this.#options;
+    const { start, awake } = this.#options;
     using listening = createAbortScope();
     const wasStopped = watchForManualStop(unit, this.#context, listening.signal);
 
     for (;;) {
-      const activeAt = ports.clock.now();
+      const activeAt = awake.now();
       const failure = (await this.#pollUntilReady(signal)) ?? (await this.#watchForEarlyExit(activeAt, signal));
       if (!failure || failure.hopeless || !isDownWithoutRestart(unitStates.get(unit))) return failure;
       // A later check has not seen the stop that may have caused it.
       if (this.result !== undefined || wasStopped() || !start?.canRetryAfterDeath) return failure;
 
-      const diedAt = ports.clock.now();
+      const diedAt = awake.now();
       const log = await this.#readLog(unit, signal);
       const result = await start.retryAfterDeath(appendExitReasonFromLog(failure.detail, unit, log), log, signal);
       if (result.is === 'failed') return result;
-      this.giveUpAt += ports.clock.now() - diedAt;
+      this.giveUpAt += awake.now() - diedAt;
     }
   }
 
@@ -103,7 +105,7 @@ export class ServiceCheck {
   async #watchForEarlyExit(activeAt: Milliseconds, signal: AbortSignal): Promise<ServiceFailureReason | undefined> {
     const { config, probes, progress, unitStates, ports } = this.#context;
     const { unit } = this.service;
-    const remainingMs = Math.min(activeAt + earlyExitWindowMs, this.giveUpAt) - ports.clock.now();
+    const remainingMs = Math.min(activeAt + earlyExitWindowMs, this.giveUpAt) - this.#options.awake.now();
     if (remainingMs <= 0 || !progress.started.has(unit) || unitStates.get(unit)?.subState === 'exited')
       return undefined;
     // A service with a result is checked again because systemd has restarted it, so its start is long past.
@@ -121,11 +123,13 @@ export class ServiceCheck {
     const { unit } = this.service;
     const { giveUpAt } = this;
     const { clock } = ports;
+    const { awake } = this.#options;
     const readiness = selectReadinessCheck(this.#context, this.service);
     let last: ReadinessResult | undefined;
     await this.#letNextStart(readiness.every, signal);
 
     for (;;) {
+      const frozenBefore = awake.frozenMs;
       const result = await runUnlessDown(this.#context, unit, signal, checking => readiness.check(checking));
       if (result) {
         const { status, reason, reasonCode } = result;
@@ -152,8 +156,9 @@ export class ServiceCheck {
         if (isDownWithoutRestart(details)) return describeServiceExit(details);
       }
 
-      if (clock.now() >= giveUpAt) break;
-      const pause = Math.min(readiness.every, Math.max(1, giveUpAt - clock.now()));
+      // A freeze makes a check time out, so that check proves nothing.
+      if (awake.now() >= giveUpAt && awake.frozenMs === frozenBefore) break;
+      const pause = Math.min(readiness.every, Math.max(1, giveUpAt - awake.now()));
       if (result) await runUnlessDown(this.#context, unit, signal, sleeping => clock.sleep(pause, sleeping));
       else await clock.sleep(pause, signal);
     }
@@ -166,12 +171,13 @@ export class ServiceCheck {
    */
   async #letNextStart(intervalMs: Milliseconds, signal: AbortSignal): Promise<void> {
     const { clock } = this.#context.ports;
+    const { awake } = this.#options;
     if (this.service.unit !== pacemaker || !this.#context.progress.started.has(pacemaker)) return;
 
-    const until = Math.min(clock.now() + headStartMs, this.giveUpAt);
+    const until = Math.min(awake.now() + headStartMs, this.giveUpAt);
     const pause = (sleeping: AbortSignal) => clock.sleep(intervalMs, sleeping).then(() => true);
 
-    while (this.#isNextStarting && clock.now() + intervalMs <= until) {
+    while (this.#isNextStarting && awake.now() + intervalMs <= until) {
       if (!(await runUnlessDown(this.#context, this.service.unit, signal, pause))) return;
     }
   }

@@ -23,6 +23,7 @@ import { isUp } from '../../system/systemd/systemd.ts';
 import { selectReadinessCheck } from '../context/probes.ts';
 import type { RunContext } from '../context/run-context.ts';
 import type { FailedService } from '../run/ending.ts';
+import { AwakeClock } from './awake-clock.ts';
 import { ClusterObserver } from './cluster-observer.ts';
 import { leaveStandbyIfConfigured } from './leave-standby.ts';
 import { ServiceCheck, type Attempts } from './service-check.ts';
@@ -52,6 +53,7 @@ export class ServiceVerifier {
   readonly #context: RunContext;
   readonly #abandoned: AbortSignal;
   readonly #cluster: ClusterObserver;
+  readonly #awake: AwakeClock;
   readonly #checks: ServiceCheck[] = [];
   readonly #verifications: Promise<void>[] = [];
   /** Aborts when corosync has gone down or can never work, so that muster stops waiting for pacemaker to join. */
@@ -62,6 +64,7 @@ export class ServiceVerifier {
     this.#context = context;
     this.#abandoned = abandoned;
     this.#cluster = new ClusterObserver(context.emit);
+    this.#awake = new AwakeClock(context.ports.clock, abandoned);
   }
 
   /** Begins to verify a service, which must be active. */
@@ -70,6 +73,7 @@ export class ServiceVerifier {
       start,
       nextStart,
       cluster: this.#cluster,
+      awake: this.#awake,
       renewQuorum: () => this.#reportQuorum(),
       abandoned: this.#abandoned,
     });
@@ -192,12 +196,14 @@ export class ServiceVerifier {
 
     const checkAgain = async (check: ServiceCheck): Promise<void> => {
       const readiness = selectReadinessCheck(this.#context, check.service);
-      const giveUpAt = ports.clock.now() + electionGraceMs;
+      const giveUpAt = this.#awake.now() + electionGraceMs;
       for (;;) {
+        const frozenBefore = this.#awake.frozenMs;
         const { status, reason, reasonCode } = await check.checkOnce();
         if (status === 'met' || isDownWithoutRestart(unitStates.get(check.service.unit))) return;
         const detail = `it was ready, but no longer ${formatDuration(duration)} later (settle): ${reason}`;
-        if (ports.clock.now() >= giveUpAt) return check.fail({ detail, reasonCode }, stop.signal);
+        const wasFrozen = this.#awake.frozenMs !== frozenBefore;
+        if (this.#awake.now() >= giveUpAt && !wasFrozen) return check.fail({ detail, reasonCode }, stop.signal);
         await ports.clock.sleep(readiness.every, stop.signal);
       }
     };
@@ -206,12 +212,12 @@ export class ServiceVerifier {
 
   /** The time begins anew if a service goes down and becomes ready again. Returns false if the run has failed. */
   async #waitUntilSteady(duration: Milliseconds): Promise<boolean> {
-    const { ports, stop } = this.#context;
+    const { stop } = this.#context;
     for (let losses = 1; ; losses += 1) {
       const lost = await this.#waitForLoss(duration);
       if (!lost) return true;
 
-      lost.giveUpAt = ports.clock.now() + lost.service.readyTimeout;
+      lost.giveUpAt = this.#awake.now() + lost.service.readyTimeout;
       await this.#verifyService(lost);
       if (isReady(lost) && losses === maxLossesInSettle) {
         const detail = `it went down again and again, so the services never stayed up for ${formatDuration(duration)} (settle)`;
@@ -256,7 +262,7 @@ export class ServiceVerifier {
       return;
     const works = (await check.checkOnce()).status === 'met';
     if (works === isReady(check)) return;
-    check.giveUpAt = ports.clock.now() + check.service.readyTimeout;
+    check.giveUpAt = this.#awake.now() + check.service.readyTimeout;
     await this.#verifyService(check);
   }
 
