@@ -8,9 +8,10 @@ import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import { wasTriedInVain } from '../../prerequisites/shared/corosync/changed-unit.ts';
-import { ownStopFlagPath, trialFlagPath } from '../../system/muster-units.ts';
+import { musterRunFolder, ownStopFlagPath, trialFlagPath } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { parseProcessStat } from '../../system/process-stat.ts';
+import { isInThisBoot } from '../../system/systemd/earlier-boots.ts';
 import {
   isInactive,
   isInactiveWithoutJob,
@@ -44,6 +45,8 @@ const corosyncTimeoutMs: Milliseconds = 90_000;
  * muster waits only this long for file access in /var/lib/muster/guard, so that a hanging disk does not block the boot.
  */
 const diskTimeoutMs: Milliseconds = 20_000;
+/** This file has the monotonic time at which the last run began that was allowed to start corosync. */
+const admissionPath = `${musterRunFolder}/admitted`;
 
 /**
  * systemd ignores StopWhenUnneeded= if corosync only loses its job, as when a unit that it requires fails. The marker
@@ -70,7 +73,7 @@ export async function enforceRejoinGuard(context: RunContext): Promise<RunEnding
   const { rejoin } = context.config;
   if (!guard || !isRejoinGuardConfigured(rejoin) || getClusterStackState(context) !== 'down') return undefined;
   const hasSettled = await waitUntilGuardSettles(context);
-  if (!hasSettled || hasStartBegun(context)) return undefined;
+  if (!hasSettled || (await hasStartBegun(context))) return undefined;
 
   const unit = { isLeftUp: isUpWithoutJob(context.unitStates.get(rejoinGuardUnit)) };
   const answer = await withTimeout(
@@ -106,12 +109,25 @@ export async function enforceRejoinGuard(context: RunContext): Promise<RunEnding
   return undefined;
 }
 
-/** A failed attempt of corosync leaves the marker of a crash. That must not cost the next run its further attempts. */
-function hasStartBegun(context: RunContext): boolean {
-  if (getClusterStackState(context) !== 'down') return true;
-  const { earlierRuns, unitFacts } = context.progress;
-  const facts = unitFacts.get(corosync);
-  return earlierRuns.have('admitted', corosync) && facts !== undefined && wasTriedInVain(facts);
+async function hasStartBegun(context: RunContext): Promise<boolean> {
+  if (!(await hasAdmittedStartFailed(context))) return getClusterStackState(context) !== 'down';
+  // The fallback needs this result too, and a new start of muster.service has removed it.
+  context.progress.earlierRuns.record('admitted', corosync);
+  return true;
+}
+
+/**
+ * True if an earlier run of this boot was allowed to start corosync, and corosync has only failed to start since. Such a
+ * failure leaves the marker of a crash, which must not cost the next run its attempts.
+ */
+async function hasAdmittedStartFailed({ ports }: RunContext): Promise<boolean> {
+  const admittedAt = Number(await ports.files.read(admissionPath).catch(logError));
+  if (Number.isNaN(admittedAt) || !(await isInThisBoot(admittedAt, ports.systemd))) return false;
+
+  const facts = await ports.systemd.unit(corosync);
+  const hasRunSince = Math.max(facts.activeEnterAt, facts.activeExitAt) > admittedAt;
+  if (hasRunSince) return false;
+  return wasTriedInVain(facts) || facts.inactiveExitAt > facts.activeEnterAt;
 }
 
 /**
@@ -170,6 +186,8 @@ export async function ensureRejoinGuardIsRunning(context: RunContext): Promise<v
   // Remove /run/muster/own-stop, which may be left from muster's own stop of the cluster. With that file,
   // muster-guard.service would not record the next stop as a clean one.
   if (isRejoinGuardConfigured(config.rejoin)) await ports.files.remove(ownStopFlagPath).catch(logError);
+  // systemd forgets that corosync has run if it unloads the unit, so the admission must end here.
+  if (isRejoinGuardConfigured(config.rejoin)) await ports.files.remove(admissionPath).catch(logError);
 
   const unit = await ports.systemd.unit(rejoinGuardUnit);
   // Start muster-guard.service only if it is enabled, because systemd would otherwise stop it again at once. The
@@ -217,10 +235,12 @@ async function startGuard(context: RunContext): Promise<string | undefined> {
 }
 
 /** Call this at the end of the wait. If the check of corosync has not passed, a failure of its start is no crash. */
-export async function recordStartForGuard({ config, ports, progress }: RunContext): Promise<void> {
-  if (!progress.isCorosyncOnTrial) {
-    if (isRejoinGuardConfigured(config.rejoin)) progress.earlierRuns.record('admitted', corosync);
+export async function recordStartForGuard({ guard, config, ports, progress, beganAt }: RunContext): Promise<void> {
+  if (progress.isCorosyncOnTrial) {
+    await ports.files.write(trialFlagPath, `${Math.round(ports.clock.now() * 1000)}\n`).catch(logError);
     return;
   }
-  await ports.files.write(trialFlagPath, `${Math.round(ports.clock.now() * 1000)}\n`).catch(logError);
+  if (!guard || !isRejoinGuardConfigured(config.rejoin)) return;
+  progress.earlierRuns.record('admitted', corosync);
+  await ports.files.write(admissionPath, `${beganAt}\n`).catch(logError);
 }
