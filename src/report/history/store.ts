@@ -3,6 +3,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod/mini';
+import { logError } from '../../lib/debug-log.ts';
 import type { MessageCodeAndValues } from '../../lib/messages/catalogue.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
@@ -33,7 +34,14 @@ const schema = z.looseObject({
 const bootIdPattern = /^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/;
 
 /** Matches the name of the temporary file that muster leaves behind if it is killed while it stores a report. */
-const temporaryPattern = /^\..*\.json\.\d+\.\d+\.tmp$/;
+const temporaryPattern = /^\.(.*\.json|order)\.\d+\.\d+\.tmp$/;
+
+/**
+ * This file names the files of the boots, the newest first, because their times mislead once the clock is set back. It
+ * has no extension, so that a script that reads `*.json` gets only boots.
+ */
+const orderName = 'order';
+const orderSchema = z.array(z.string());
 
 export interface RunHistoryStore {
   readonly files: Pick<FileSystemPort, 'list' | 'entry' | 'read' | 'write' | 'remove'>;
@@ -68,7 +76,9 @@ export async function appendRunToHistory(history: RunHistoryStore, report: Repor
     return false;
   }
 
-  await removeOldBoots(history, name);
+  const names = await listNewestFirst(history);
+  await removeOldBoots(history, names, name);
+  await saveOrder(history, names, name);
   return true;
 }
 
@@ -127,8 +137,7 @@ async function readUnvalidatedRecord(
 
 const invalidRecordReason = "it is not a record of muster's (schema muster.boot/1), or damaged";
 
-async function removeOldBoots(history: RunHistoryStore, justWritten: string): Promise<void> {
-  const names = await listNewestFirst(history);
+async function removeOldBoots(history: RunHistoryStore, names: readonly string[], justWritten: string): Promise<void> {
   const others = names.filter(name => isRecordName(name) && name !== justWritten);
   const halfWritten = names.filter(name => temporaryPattern.test(name));
   const old = others.slice(maxStoredBoots - 1);
@@ -142,8 +151,30 @@ async function removeOldBoots(history: RunHistoryStore, justWritten: string): Pr
   }
 }
 
-/** Lists the names of the files in the folder of stored runs, the most recently modified first. */
-async function listNewestFirst({ files, folder, notice }: RunHistoryStore): Promise<string[]> {
+async function saveOrder(history: RunHistoryStore, names: readonly string[], justWritten: string): Promise<void> {
+  // If the folder could not be listed, the new order would lack all other boots.
+  if (!names.includes(justWritten)) return;
+  const order = [justWritten, ...names.filter(name => isRecordName(name) && name !== justWritten)];
+  if (isDeepStrictEqual(order, await readOrder(history))) return;
+  await history.files.write(`${history.folder}/${orderName}`, `${JSON.stringify(order)}\n`).catch(logError);
+}
+
+async function readOrder({ files, folder }: RunHistoryStore): Promise<string[]> {
+  const text = await files.read(`${folder}/${orderName}`).catch(logError);
+  if (text === undefined) return [];
+  return orderSchema.safeParse(parseJsonOrUndefined(text)).data ?? [];
+}
+
+/**
+ * Lists the names of the files in the folder of stored runs, the newest first. A file that the saved order lacks was
+ * written after it, as by an earlier version of muster. Such files come first, in the order of their times.
+ */
+async function listNewestFirst(history: RunHistoryStore): Promise<string[]> {
+  const [names, order] = await Promise.all([listByModificationTime(history), readOrder(history)]);
+  return names.toSorted((a, b) => order.indexOf(a) - order.indexOf(b));
+}
+
+async function listByModificationTime({ files, folder, notice }: RunHistoryStore): Promise<string[]> {
   try {
     const found = ((await files.list(folder)) ?? []).map(async name => {
       const entry = await files.entry(`${folder}/${name}`);

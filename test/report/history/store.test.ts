@@ -4,6 +4,7 @@ import { formatCodeAndMessage, formatMessageText } from '../../../src/lib/messag
 import { assignBootOffsets, findMatchingBoots } from '../../../src/report/history/boot-numbers.ts';
 import {
   appendRunToHistory,
+  readLastBootRun,
   readLastRun,
   readStoredBoots,
   type RunHistoryStore,
@@ -59,7 +60,8 @@ function setUp(failing: Partial<Record<'list' | 'read' | 'write' | 'remove', str
     },
   };
   const put = (name: string, text: string) => files.set(basename(name), { text, modifiedMs: ++now });
-  return { history, files, notices, put };
+  const setClockBack = (): void => void (now -= 1_000_000);
+  return { history, files, notices, put, setClockBack };
 }
 
 describe('the history', () => {
@@ -67,7 +69,7 @@ describe('the history', () => {
     const { history, files } = setUp();
     await appendRunToHistory(history, report(1, 'first'));
     await appendRunToHistory(history, report(1, 'second'));
-    expect([...files.keys()]).toEqual([`${bootId(1)}.json`]);
+    expect([...files.keys()]).toEqual([`${bootId(1)}.json`, 'order']);
     expect((await readBoot(history, 0, bootId(1)))?.runs.map(({ reason }) => reason)).toEqual(['first', 'second']);
     expect((await readLastRun(history))?.reason).toBe('second');
   });
@@ -98,7 +100,7 @@ describe('the history', () => {
     const kept = (await readBoot(history, 0, bootId(1)))?.runs.map(({ reason }) => reason);
     expect([kept?.length, kept?.[0], kept?.at(-1)]).toEqual([20, 'run 4', 'run 23']);
     for (let boot = 2; boot <= 53; boot++) await appendRunToHistory(history, report(boot));
-    expect(files.size).toBe(50);
+    expect(files.size).toBe(51);
     const boots = (await readStoredBoots(history)).map(record => record.bootId);
     expect([boots[0], boots.at(-1)]).toEqual([bootId(53), bootId(4)]);
   });
@@ -113,7 +115,7 @@ describe('the history', () => {
       report(51),
     );
     expect([files.size, told]).toEqual([
-      51,
+      52,
       [
         `record-not-removed: the old report ${bootId(1)}.json could not be removed, which does no harm: EPERM: not permitted`,
       ],
@@ -123,9 +125,10 @@ describe('the history', () => {
   it('removes what a killed run left half-written, and nothing of others', async () => {
     const { history, files, put } = setUp();
     put(`.${bootId(1)}.json.105.10.tmp`, '{"schema":');
+    put('.order.105.11.tmp', '[');
     put('notes.tmp', 'mine');
     await appendRunToHistory(history, report(1));
-    expect([...files.keys()]).toEqual(['notes.tmp', `${bootId(1)}.json`]);
+    expect([...files.keys()]).toEqual(['notes.tmp', `${bootId(1)}.json`, 'order']);
   });
 
   it('keeps the current boot even if its file has the oldest timestamp', async () => {
@@ -143,7 +146,7 @@ describe('the history', () => {
       },
     };
     await appendRunToHistory(backwards, report(99));
-    expect([files.size, files.has(`${bootId(99)}.json`), files.has(`${bootId(1)}.json`)]).toEqual([50, true, false]);
+    expect([files.size, files.has(`${bootId(99)}.json`), files.has(`${bootId(1)}.json`)]).toEqual([51, true, false]);
   });
 
   it('never touches files that are not its own', async () => {
@@ -151,7 +154,7 @@ describe('the history', () => {
     for (const name of ['README', 'notes.json', '.hidden', 'x.json.bak']) put(name, 'mine');
     for (let boot = 1; boot <= 55; boot++) await appendRunToHistory(history, report(boot));
     expect(['README', 'notes.json', '.hidden', 'x.json.bak'].filter(name => !files.has(name))).toEqual([]);
-    expect(files.size).toBe(54);
+    expect(files.size).toBe(55);
   });
 
   it.each([
@@ -218,5 +221,50 @@ describe('the history', () => {
   it('is empty where nothing was ever written', async () => {
     const { history, notices } = setUp();
     expect([await readLastRun(history), await readStoredBoots(history), notices]).toEqual([undefined, [], []]);
+  });
+});
+
+describe('after the clock was set back', () => {
+  const listBoots = async (history: RunHistoryStore) => (await readStoredBoots(history)).map(record => record.bootId);
+
+  it('the boot that was stored last is the newest', async () => {
+    const { history, setClockBack } = setUp();
+    for (const boot of [1, 2, 3]) {
+      await appendRunToHistory(history, { ...report(boot), trigger: 'boot' });
+      setClockBack();
+    }
+    expect(await listBoots(history)).toEqual([3, 2, 1].map(bootId));
+    expect((await readLastRun(history))?.bootId).toBe(bootId(3));
+    expect((await readLastBootRun(history))?.bootId).toBe(bootId(3));
+  });
+
+  it('the oldest boots are removed, and not the newest', async () => {
+    const { history, setClockBack } = setUp();
+    for (let boot = 1; boot <= 50; boot++) await appendRunToHistory(history, report(boot));
+    setClockBack();
+    for (const boot of [51, 52]) await appendRunToHistory(history, report(boot));
+    const boots = await listBoots(history);
+    expect([boots.length, boots[0], boots[1], boots.at(-1)]).toEqual([50, ...[52, 51, 3].map(bootId)]);
+  });
+
+  it.each(['', '[7]', '{}'])('a damaged order (%j) hides no boot', async text => {
+    const { history, notices, put } = setUp();
+    for (const boot of [1, 2]) await appendRunToHistory(history, report(boot));
+    put('order', text);
+    expect([await listBoots(history), notices]).toEqual([[2, 1].map(bootId), []]);
+  });
+
+  it('the boots of an earlier version keep their order, also after a downgrade', async () => {
+    const { history, put, setClockBack } = setUp();
+    const putAsEarlierVersion = (boot: number) =>
+      put(
+        `${bootId(boot)}.json`,
+        JSON.stringify({ schema: 'muster.boot/1', bootId: bootId(boot), runs: [report(boot)] }),
+      );
+    for (const boot of [1, 2]) putAsEarlierVersion(boot);
+    setClockBack();
+    await appendRunToHistory(history, report(3));
+    for (const boot of [4, 5]) putAsEarlierVersion(boot);
+    expect(await listBoots(history)).toEqual([5, 4, 3, 2, 1].map(bootId));
   });
 });
