@@ -3,12 +3,7 @@
  * the prerequisites are met. If the boot must not wait any longer, muster parks them: it takes the jobs off the queue,
  * and those units start with the cluster. This file has the steps that a run calls, and gate-monitor.ts has the loop.
  */
-import {
-  clusterDaemonUnits,
-  listServicesAfterDaemons,
-  pacemaker,
-  type ServiceUnitList,
-} from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons, type ServiceUnitList } from '../../cluster/unit-names.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { gateUnit } from '../../system/muster-units.ts';
 import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
@@ -33,11 +28,12 @@ import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failur
 import { hasDaemonFailedToStart, setOneshotsAside } from './parking/finished-oneshots.ts';
 import { cancelGateJob } from './parking/park-jobs.ts';
 import { readParkedUnits } from './parking/parked-list.ts';
+import { StackRollback } from './parking/stack-rollback.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
 import { isTrigger } from './parking/triggers.ts';
 import { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { findLastStartByHand, resumeFallback } from './stops/last-start.ts';
+import { findLastStartByHand } from './stops/last-start.ts';
 import { unwatchTransientUnits } from './stops/transient-units.ts';
 import { getServiceId, listDispensableServices, listServicesById, recordServicesWithOwnWait } from './unit-ids.ts';
 
@@ -47,12 +43,12 @@ import { getServiceId, listDispensableServices, listServicesById, recordServices
  */
 export class BootJobQueue {
   readonly bootWait: BootWaitTracker;
+  readonly rollback: StackRollback;
   readonly #context: RunContext;
   readonly #waitingUnits: WaitingUnitTracker;
   readonly #gatedJobs: JobsBehindGate;
   readonly #monitor: GateMonitor;
   readonly #jobs: FollowedJobs;
-  #hasStoppedStack = false;
 
   constructor(context: RunContext) {
     this.#context = context;
@@ -60,6 +56,7 @@ export class BootJobQueue {
     this.#waitingUnits = new WaitingUnitTracker(context.ports, () => listDispensableServices(context));
     this.#gatedJobs = new JobsBehindGate(context, this.bootWait, this.#waitingUnits);
     this.#monitor = new GateMonitor(context, this.bootWait, this.#waitingUnits, this.#gatedJobs);
+    this.rollback = new StackRollback(context, this.#waitingUnits, this.#monitor);
     this.#jobs = new FollowedJobs(context, work => this.#monitor.runInBackground(work));
   }
 
@@ -110,33 +107,6 @@ export class BootJobQueue {
     this.#jobs.clear();
     this.#monitor.wake();
     await this.#monitor.serialize(() => this.#monitor.prepareLateStart());
-  }
-
-  /**
-   * Records that muster has stopped corosync and pacemaker for a retry. systemd has stopped the units that require them
-   * too, so muster starts those again later.
-   */
-  recordStoppedStack(): void {
-    this.#hasStoppedStack = true;
-    this.#monitor.expireLateStart();
-  }
-
-  /** Wraps muster's stop of the stack before a retry, because the fallback or a later run may have to make that retry. */
-  async parkStackStoppedBy<Result extends { readonly stopped?: boolean }>(
-    stop: () => Promise<Result>,
-  ): Promise<Result> {
-    if (!this.#isInUse) return stop();
-    if (getClusterStackState(this.#context) === 'running')
-      await this.#monitor.serialize(() => this.#waitingUnits.parkStoppedUnits()).catch(logError);
-    if (!isBootRun(this.#context)) return stop();
-    const isListed = await this.#monitor.serialize(() => this.#waitingUnits.parkStack()).catch(logError);
-    if (isListed) await resumeFallback(this.#context).catch(logError);
-
-    const result = await stop();
-    // Somebody's start may cancel the stop of corosync.
-    if (result.stopped || this.#context.progress.stopped.has(pacemaker))
-      await this.#monitor.serialize(() => this.#waitingUnits.parkUnitsStoppedWithStack()).catch(logError);
-    return result;
   }
 
   /** Set this while corosync would fail even without muster. */
@@ -246,7 +216,7 @@ export class BootJobQueue {
     const required = config.services.filter(service => service.required).map(({ unit }) => unit);
     const daemons = clusterDaemonUnits.filter(unit => required.includes(unit) || isUp(unitStates.get(unit)));
     await this.#monitor.serialize(async () => {
-      await this.#waitingUnits.start({ daemons, hasStoppedStack: this.#hasStoppedStack }, stop.signal);
+      await this.#waitingUnits.start(daemons, stop.signal);
       await allowStopWhenUnneeded(this.#context);
     });
   }

@@ -171,10 +171,10 @@ export class GateMonitor {
     await unitStates.refresh([gateUnit]);
   }
 
-  serialize<T>(operation: () => Promise<T>): Promise<T> {
+  serialize<T>(operation: () => Promise<T>, signal = this.#context.stop.signal): Promise<T> {
     const result = this.#lastOperation.then(operation);
     this.#lastOperation = result.catch(logError);
-    return untilAborted(result, this.#context.stop.signal);
+    return untilAborted(result, signal);
   }
 
   /** A bug stays an unhandled rejection. muster then crashes and starts again, so the gate is never left unwatched. */

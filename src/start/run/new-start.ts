@@ -19,13 +19,16 @@ const startedAfterStop: RunEnding = {
 };
 
 /** Call this before the clean-up. It is true if the cluster is down, and its next start still needs muster. */
-export function leavesClusterToOthers(context: RunContext, { outcome, isHeldByStop }: RunEnding): boolean {
+export function leavesClusterToOthers(
+  context: RunContext,
+  { outcome, isHeldByStop, isRolledBack }: RunEnding,
+): boolean {
   const { config, progress, unitStates } = context;
   const daemon = findLastClusterDaemon(listServiceUnits(config));
   if (!isBootRun(context)) return false;
   if (isHeldByStop) return true;
   if (outcome !== 'failed' || daemon === undefined) return false;
-  if (progress.stopped.has(daemon)) return true;
+  if (isRolledBack) return true;
   if (!isDownWithoutRestart(unitStates.get(daemon))) return false;
   return listServicesAfterDaemons(config.services).some(({ unit }) => !progress.handled.has(unit));
 }

@@ -28,8 +28,6 @@ import {
   wasRestartedBySystemd,
   type RunContext,
 } from '../context/run-context.ts';
-import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { parkServicesStoppedBy } from '../gate/parking/watched-services.ts';
 import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { watchStopsOfServices } from '../services/later-stops.ts';
@@ -61,6 +59,7 @@ type AttemptSteps = (waiter: PrerequisiteWaiter) => Promise<RunEnding>;
 export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps): Promise<RunEnding> {
   const { context, queue } = activeRun;
   try {
+    await untilAborted(queue.rollback.finishAfterEarlierRun(), context.stop.signal);
     const preflightEnding = await untilAborted(preflight(context), context.stop.signal);
     if (preflightEnding) return preflightEnding;
 
@@ -115,18 +114,14 @@ async function retryWhileStackFails(
       if (await isWaitingForPeers(context)) return giveUp('left as it is: its peers need this node for their quorum');
     }
 
-    const rollBack = () => rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
-    const stopStack = () => parkServicesStoppedBy(rollBack, context.ports);
-    const result = await (isLast ? stopStack() : queue.parkStackStoppedBy(stopStack));
-    if (isLast || !(await mayRetryAfter(result, context))) return giveUp(describeRollback(result));
+    const stopStack = () => rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
+    const result = await queue.rollback.wrap(stack, stopStack, { willRetry: !isLast });
+    const isRolledBack = result.hasBegun === true;
+    if (isLast || !(await mayRetryAfter(result, context))) return { ...giveUp(describeRollback(result)), isRolledBack };
 
-    if (await stopRequests.checkForHold()) return giveUp(stoppedMeanwhile);
+    if (await stopRequests.checkForHold()) return { ...giveUp(stoppedMeanwhile), isRolledBack };
     stop.signal.throwIfAborted();
-    prepareRetry(context, queue, {
-      attempt: attempt + 1,
-      reason: ending.reason,
-      hasStoppedStack: result.stopped === true,
-    });
+    prepareRetry(context, attempt + 1, ending.reason);
   }
 }
 
@@ -162,19 +157,10 @@ function describeAttempt(attempt: number, attempts: number): string {
   return attempts === 1 ? '' : `attempt ${attempt} of ${attempts} of the stack`;
 }
 
-interface Retry {
-  /** The number of the attempt that begins. */
-  readonly attempt: number;
-  /** The reason why the previous attempt failed. */
-  readonly reason: string;
-  readonly hasStoppedStack: boolean;
-}
-
 /** Reports that muster starts the cluster again, and clears its records of the services that need a new start. */
-function prepareRetry(context: RunContext, queue: BootJobQueue, retry: Retry): void {
+function prepareRetry(context: RunContext, attempt: number, reason: string): void {
   const { config, unitStates, progress, emit } = context;
-  if (retry.hasStoppedStack) queue.recordStoppedStack();
-  emit({ type: 'stack-retry', attempt: retry.attempt, of: config.stack.attempts, reason: retry.reason });
+  emit({ type: 'stack-retry', attempt, of: config.stack.attempts, reason });
 
   // Clear the records of all services, except those that this run has started and that are still up, such as pcsd.
   for (const unit of listServiceUnits(config)) {

@@ -215,6 +215,8 @@ export interface RollbackResult {
   readonly stuck?: string;
   /** Set if muster has stopped pacemaker, and no daemon has failed to stop. */
   readonly stopped?: true;
+  /** True if systemd has accepted a stop. It stays true if somebody's start has cancelled that stop. */
+  readonly hasBegun?: boolean;
 }
 
 /** Stops the cluster services that this run has started, unless that is unsafe. Each request goes through `requestOwnStop`. */
@@ -233,14 +235,20 @@ export async function rollBackStartedStack(
 
   const report: ReportStep = step => emitStopStep(context, step);
   await recordOwnStopForGuard(context);
-  const systemd = { ...ports.systemd, stop: requestOwnStop };
+  let hasBegun = false;
+  const requestAndRecord: Systemd['stop'] = async unit => {
+    const request = await requestOwnStop(unit);
+    hasBegun ||= 'job' in request;
+    return request;
+  };
+  const systemd = { ...ports.systemd, stop: requestAndRecord };
   // Only a shutdown may interrupt these stops, because it stops both daemons anyway. After SIGINT or SIGTERM, corosync
   // would be left without pacemaker.
   const results = await stopUnitsInReverseOrder(stack, { ...ports, systemd }, report, stop.shutdown);
   const failed = results.find(({ result }) => result === 'failed');
-  if (!failed) return { stopped: true };
+  if (!failed) return { stopped: true, hasBegun };
   const stuck = `${failed.unit} did not stop: ${failed.detail}`;
-  return clusterDaemonUnits.includes(failed.unit) ? { stuck } : { stuck, stopped: true };
+  return clusterDaemonUnits.includes(failed.unit) ? { stuck, hasBegun } : { stuck, stopped: true, hasBegun };
 }
 
 function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): void {

@@ -146,10 +146,13 @@ src/start/gate/boot-job-queue.ts:
     means: a dry run changes the jobs of the boot
     code: return !dryRun && (unitStates
     becomes: return (unitStates
+
+src/start/gate/parking/stack-rollback.ts:
+  test: test/start/gate/parking/stack-rollback.test.ts
   stopped-stack-forgotten:
     means: units that need the cluster stay down after a retry
-    code: this.#hasStoppedStack = true;
-    becomes: ''
+    code: if (result.hasBegun) await this.#finish(running ?? []).catch(logError); else await
+    becomes: await
 
 src/start/gate/stops/stop-requests.ts:
   test: test/start/gate/stops/stop-requests/holds.test.ts

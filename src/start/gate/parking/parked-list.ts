@@ -78,9 +78,22 @@ export function readUnitsThatWaited(ports: ListPorts): Promise<ParkedUnit[]> {
 }
 
 export async function recordUnitsThatWaited(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
-  const merged = mergeParkedLists(units, await readUnitsThatWaited(ports));
-  const text = merged.map(formatEntry).join('');
-  await ports.files.write(await resolvePerBootPath('waited', ports), text).catch(logError);
+  await writeList('waited', mergeParkedLists(units, await readUnitsThatWaited(ports)), ports);
+}
+
+/** This list exists from just before muster's own stop of the stack until muster has parked what went down with it. */
+export function readRollbackList(ports: ListPorts): Promise<ParkedUnit[]> {
+  return readList('rollback', ports);
+}
+
+export function writeRollbackList(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
+  return writeList('rollback', units, ports);
+}
+
+async function writeList(name: string, units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
+  const path = await resolvePerBootPath(name, ports);
+  if (units.length === 0) await ports.files.remove(path).catch(logError);
+  else await ports.files.write(path, units.map(formatEntry).join('')).catch(logError);
 }
 
 async function readList(name: string, ports: ListPorts): Promise<ParkedUnit[]> {
@@ -112,10 +125,8 @@ function formatEntry({ unit, role, isLate, wasEnabled, isWatched, wasQueued }: P
  * Saves the list while systemd still has the jobs. It ignores write errors, because the run also has the list in
  * memory.
  */
-export async function writeParkedList(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
-  const path = await resolvePerBootPath('parked', ports);
-  if (units.length === 0) await ports.files.remove(path).catch(logError);
-  else await ports.files.write(path, units.map(formatEntry).join('')).catch(logError);
+export function writeParkedList(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
+  return writeList('parked', units, ports);
 }
 
 /** Saves the list, and has muster-unpark.service request its units at the next start of the cluster. */

@@ -58,13 +58,6 @@ type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 /** The units after the boot's targets wait at most this long for the parked ones. */
 const catchUpTimeoutMs: Milliseconds = 30_000;
 
-interface StartedCluster {
-  /** The daemons that have come up. */
-  readonly daemons: readonly string[];
-  /** True if muster has stopped them before, for another attempt. */
-  readonly hasStoppedStack: boolean;
-}
-
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;
   readonly #isStoppable: (entry: ParkedUnit) => boolean;
@@ -229,10 +222,22 @@ export class WaitingUnitTracker {
     return true;
   }
 
-  /** Call this only after the stop of the stack, because a stop that reaches a parked unit keeps it down. */
-  async parkUnitsStoppedWithStack(): Promise<void> {
+  /**
+   * Call this only after the stop of the stack, because a stop that reaches a parked unit keeps it down. The units of
+   * `running` ran before that stop.
+   */
+  async parkUnitsStoppedWithStack(running: readonly ParkedUnit[]): Promise<void> {
+    const { systemd } = this.#ports;
     await this.recordStops({ hasStoppedStack: true });
-    await this.#saveEntries((await this.#readAll()).filter(({ role }) => role === 'needs').map(markParked));
+    const states = await systemd.list(running.filter(({ isWatched }) => isWatched).map(({ unit }) => unit));
+    const down = states.filter(state => !isUpOrStarting(state)).map(({ name }) => name);
+    for (const unit of down) await startStopMarker(unit, systemd);
+
+    const stopped = running.filter(({ unit }) => down.includes(unit));
+    const listed = mergeParkedLists(await this.#readAll(), stopped);
+    const parked = listed.filter(({ unit, role }) => role === 'needs' || down.includes(unit)).map(markParked);
+    this.#units = mergeParkedLists(this.#units, stopped.map(markQueued));
+    await writeParkedListAndUnparkFlag(replaceParkedEntries(listed, parked), this.#ports);
   }
 
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
@@ -243,17 +248,14 @@ export class WaitingUnitTracker {
     await writeParkedListAndUnparkFlag(await this.#readAll(), this.#ports);
   }
 
-  /** Starts what still has to start, now that the cluster runs, and empties the saved list. */
-  async start({ daemons, hasStoppedStack }: StartedCluster, signal: AbortSignal): Promise<void> {
+  /** Starts what still has to start, now that these `daemons` run, and empties the saved list. */
+  async start(daemons: readonly string[], signal: AbortSignal): Promise<void> {
     const ports = this.#ports;
     await this.load();
     if (this.#units.length === 0) return;
     if (this.#units.some(({ role }) => role !== 'own')) await waitForUnparking(ports, signal);
-    await this.recordStops({ hasStoppedStack });
-    // With the cluster, systemd has also stopped the units that need it.
-    const markParkedIfStopped = (entry: ParkedUnit) =>
-      hasStoppedStack && entry.role === 'needs' ? markParked(entry) : entry;
-    const all = (await this.#readAll()).map(markParkedIfStopped);
+    await this.recordStops();
+    const all = await this.#readAll();
     const afterTargets = all.filter(({ role }) => role === 'beyond');
     const beforeTargets = all.filter(({ role }) => role !== 'beyond');
     const request = (due: readonly ParkedUnit[]) =>

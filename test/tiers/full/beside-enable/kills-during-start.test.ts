@@ -107,6 +107,22 @@ compareBesideEnable([
         checks: [endsReady],
       },
       {
+        title: 'nor does a restart of muster',
+        steps: [
+          boot,
+          isIn('corosync', 'failed'),
+          withMuster('systemctl restart muster'),
+          withEnable('start', 'pacemaker'),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+      {
+        title: 'nor does muster up',
+        steps: [boot, isIn('corosync', 'failed'), withMuster('muster up'), withEnable('start', 'pacemaker')],
+        wanted: 'up',
+      },
+      {
         title: 'nor does the fallback, if muster cannot run again',
         steps: [boot, isIn('corosync', 'failed'), breakMuster, withEnable('start', 'pacemaker'), repairMuster],
         wanted: 'up',

@@ -1,0 +1,86 @@
+/** A service before the daemons dies while a later one waits, and somebody interferes with what muster does about it. */
+import { startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { boot, onDummies, waitFor, withMuster, type Life, type Step } from '../../lab/support/beside-enable/life.ts';
+import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const config = `version: 1
+prerequisites: { data: { path: /run/data } }
+services: [login, corosync, pacemaker, { unit: agent, requires: [data] }]
+`;
+const daemon = '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n';
+const site = {
+  'login.service': daemon,
+  'agent.service': afterCluster(),
+  'needer.service': afterCluster('Requires=pacemaker.service'),
+  'unordered.service': `[Unit]\nRequires=pacemaker.service\n${daemon}`,
+};
+
+const untilLogged = (text: string, times = 1): string =>
+  until(`test "$(journalctl -b -u muster | grep -c "${text}")" -ge ${times}`);
+const agentWaits = [boot, waitFor('needer.service'), withMuster(untilLogged('agent.service: waiting for data'))];
+const killLogin = `systemctl kill -s KILL login; ${isIn('login', 'failed')}`;
+const dataArrives = ['touch /run/data', waitFor('agent.service')];
+const untilNextRun = untilLogged('prerequisites, then login', 2);
+
+const restartMuster = 'systemctl restart --no-block muster';
+const typeMusterUp = 'setsid muster up </dev/null >/run/typed.log 2>&1 &';
+
+const leftRunning: Life = {
+  ...onDummies,
+  title: 'a dead service under the daemons',
+  config,
+  site,
+  events: [
+    { title: 'muster up keeps the later one', command: `${typeMusterUp} ${until('test -s /run/typed.log')}` },
+    { title: 'so does a restart of muster', command: `${restartMuster}; ${untilNextRun}` },
+  ].map(({ title, command }) => ({
+    title,
+    steps: [...agentWaits, killLogin, withMuster(command), ...dataArrives],
+    wanted: 'up',
+    checks: [startsOnce('agent.service')],
+  })),
+};
+
+const interferences = {
+  'that stop': 'true',
+  'a kill of muster': `systemctl kill -s KILL muster; ${untilNextRun}`,
+  'a restart of muster': `${restartMuster}; ${untilLogged('told to stop')}`,
+  'a start of pacemaker': 'systemctl start --no-block pacemaker',
+};
+
+function duringStopOf(slowUnit: string, stack: string, titles: readonly (keyof typeof interferences)[]): Life {
+  const slowStop = `[Service]\nExecStopPost=/bin/sh -c '${until('! test -e /run/slow-stop')}'\n`;
+  const interfere = (command: string): Step => withMuster(`${isIn(slowUnit, 'deactivating')}; ${command}`);
+  return {
+    ...onDummies,
+    title: `${slowUnit} stops for ${stack}`,
+    config: `${config}stack: { ${stack} }\n`,
+    site,
+    files: unitFiles({ [`${slowUnit}.service.d/stop.conf`]: slowStop }),
+    events: titles.map(title => ({
+      title: `all units return after ${title}`,
+      steps: [
+        ...agentWaits,
+        `touch /run/slow-stop; ${killLogin}`,
+        interfere(interferences[title]),
+        'rm /run/slow-stop; systemctl start --no-block login',
+        waitFor('needer.service'),
+        waitFor('unordered.service'),
+        ...dataArrives,
+      ],
+      wanted: 'up',
+    })),
+  };
+}
+
+const interruptions = ['a kill of muster', 'a restart of muster', 'a start of pacemaker'] as const;
+
+compareBesideEnable([
+  leftRunning,
+  duringStopOf('needer', 'attempts: 2', ['that stop', ...interruptions]),
+  duringStopOf('pacemaker', 'attempts: 2', interruptions),
+  duringStopOf('corosync', 'attempts: 2', interruptions),
+  duringStopOf('needer', 'onFailure: stop', ['a start of pacemaker']),
+]);
