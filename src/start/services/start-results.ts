@@ -9,8 +9,10 @@ import {
 import type { Service } from '../../config/config.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
-import { isUp, listUnitsThatStart } from '../../system/systemd/systemd.ts';
+import { isUp, isUpWithoutJob, listUnitsThatStart } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { listStopPropagatingDependencies } from '../gate/stops/stop-markers.ts';
+import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
 import {
   createUnitFailureEnding,
   isRetriedAtBoot,
@@ -50,7 +52,11 @@ export class StartResults {
    * Records how one service's start went. Returns the run's result if no later service may start. `notLoaded` is set if
    * the unit is masked or missing.
    */
-  add(start: ServiceStarter, result: ServiceStartResult, notLoaded: RunEnding | undefined): RunEnding | undefined {
+  async add(
+    start: ServiceStarter,
+    result: ServiceStartResult,
+    notLoaded: RunEnding | undefined,
+  ): Promise<RunEnding | undefined> {
     const { service } = start;
     switch (result.is) {
       case 'active':
@@ -61,6 +67,7 @@ export class StartResults {
         this.#addFinished(service, 'finished');
         return undefined;
       case 'failed':
+        if (await this.#mustEndForStop(service, result.failure)) return result.failure.ending;
         return this.#addFailure(service, result.failure, notLoaded);
     }
   }
@@ -105,16 +112,19 @@ export class StartResults {
     this.#context.emit({ type: 'service-ready', unit: service.unit, detail });
   }
 
+  /** Without a stop marker, a request for the next service could overrule the stop that has cancelled this one. */
+  async #mustEndForStop(service: Service, { ending }: FailedService): Promise<boolean> {
+    if (ending.reasonCode !== 'start-cancelled' || !service.required || service.evenIfHeld) return false;
+    if (this.#waiter.queue.hasWaitedAtBoot(service.unit)) return false;
+    return !(await mayPassOver(this.#context, service));
+  }
+
   #addFailure(service: Service, failure: FailedService, notLoaded: RunEnding | undefined): RunEnding | undefined {
     if (!service.required) {
       this.#failedOptional.push(failure);
       return undefined;
     }
 
-    // Without a stop marker, a request for the next service could overrule the stop that has cancelled this one.
-    const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
-    if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit) && !mayPassOver(this.#context, service))
-      return failure.ending;
     const isNotLoaded = notLoaded !== undefined;
     const isSpared = sparesNextServices(this.#context, service, failure, isNotLoaded);
     if (!isSpared && !this.#isOverruled(failure, isNotLoaded)) return failure.ending;
@@ -148,14 +158,21 @@ export class StartResults {
 }
 
 /**
- * True if somebody has started the cluster without this earlier service, or if nothing pulls this later one in. Only this
- * run can start the next ones.
+ * True if somebody has started the cluster without this earlier service, or has stopped only this later one, which nothing
+ * pulls in. Only this run can start the next ones.
  */
-function mayPassOver(context: RunContext, service: Service): boolean {
+async function mayPassOver(context: RunContext, service: Service): Promise<boolean> {
   if (!isBootWithRunningDaemons(context)) return false;
   if (!listServicesAfterDaemons(context.config.services).includes(service)) return true;
   const facts = context.progress.unitFacts.get(service.unit);
-  return facts !== undefined && listUnitsThatStart(facts).length === 0;
+  if (facts === undefined || listUnitsThatStart(facts).length > 0) return false;
+
+  const { systemd } = context.ports;
+  // The next service looks for a stop of the cluster before its start.
+  const others = listStopPropagatingDependencies(facts).filter(unit => !clusterDaemonUnits.includes(unit));
+  const dependencies = await systemd.list(others);
+  const conflicting = await systemd.list([...facts.conflicts, ...facts.conflictedBy]);
+  return dependencies.every(isUpWithoutJob) && !conflicting.some(isUpOrStarting);
 }
 
 /** True for a failure of a required service that fails the run, but is no reason to leave the next services down. */

@@ -124,6 +124,26 @@ describe.each([0, 200_000])(
       expect(node.startsOf(slow.name)).toEqual([]);
     });
 
+    test('a stop of a unit that both require stays in force', async () => {
+      const db = { name: 'db.service' };
+      const onDb = { requires: [db.name], after: [pacemaker, db.name] };
+      const units = [slow, app].map(unit => ({ ...unit, ...onDb }));
+      const node = await lateBy(time, { file, units, enabled: [db] });
+      node.systemctl(time + 5000, 'stop', db.name);
+      await node.run('up');
+      await node.pass(60_000);
+      expect(node.world.systemd.activeUnits([db.name, app.name])).toEqual([]);
+    });
+
+    test('so does a start of a unit that conflicts with both', async () => {
+      const maintenance = { name: 'maintenance.service', conflicts: [slow.name, app.name] };
+      const node = await lateBy(time, { file, units: [slow, app, maintenance] });
+      node.systemctl(time + 5000, 'start', maintenance.name);
+      await node.run('up');
+      await node.pass(60_000);
+      expect(node.world.systemd.activeUnits([maintenance.name, app.name])).toEqual([maintenance.name]);
+    });
+
     test('a stop of the cluster that cancels it holds the node', async () => {
       const units = [{ ...slow, requires: [pacemaker], stopTakes: 15_000 }];
       const node = await lateBy(time, { file, units, enabled: [{ ...app, wants: [pacemaker] }], gated: [app.name] });
