@@ -186,7 +186,10 @@ export class ServiceStarter {
     // Each further run would leave corosync alone for another deadline, so the service gets only its remaining attempts.
     if (result === 'due' && comesBetweenDaemons(unit, config)) {
       const canRetry = this.#attemptsMade < attempts && !this.retry.lostDaemon;
-      if (canRetry) return this.#runWithRetries(() => Promise.reject(new AttemptFailed(failure)), stop.signal);
+      // If the failure was that of an earlier run, the first attempt of this one is still due.
+      const current = (): Promise<Started> =>
+        this.#attemptsMade === 0 ? this.#tryOnce() : Promise.reject(new AttemptFailed(failure));
+      if (canRetry) return this.#runWithRetries(current, stop.signal);
       result = 'given-up';
     }
     if (result === 'active' || result === 'finished') {

@@ -155,6 +155,18 @@ describe('a required service between the daemons', () => {
     expect([await readCodeAndDaemons(node), node.startsOf(corosync).length]).toEqual([[0, daemons], 1]);
   });
 
+  test('gets its only attempt in the next run once its stopped dependency is back', async () => {
+    const disk = 'disk.service';
+    const enabled = [{ name: dlm, requires: [disk], after: [corosync, disk], ...hangs }, { name: disk }];
+    const file = 'version: 1\nservices: [corosync, { unit: dlm, attempts: 1 }, pacemaker]';
+    const node = await boot({ file, enabled, gated: [dlm] });
+    node.systemctl(8000, 'stop', disk);
+    node.at(12_000, () => node.world.systemd.loseBus());
+    node.at(57_000, () => node.world.systemd.restoreBus());
+    node.systemctl(80_000, 'start', disk);
+    expect([(await node.run('up')).code, await readCodeAndDaemons(node)]).toEqual([124, [0, daemons]]);
+  });
+
   test.each([
     { crashes: 1, end: [0, daemons] },
     { crashes: 9, end: [1, []] },
