@@ -18,6 +18,8 @@ type Result =
   | 'admitted'
   /** A run has let corosync start, and it has not gone down since. */
   | 'requested'
+  /** Somebody has started the cluster while a failed run was ending. */
+  | 'started-again'
   /** Somebody has stopped the start of a required service before pacemaker. */
   | 'stopped'
   /** A service has failed all its attempts. */

@@ -2,8 +2,7 @@
  * Describes how a run ends: its outcome and its exit status.
  *
  * A required service that does not start or never becomes ready gives the outcome `failed` and exit status 1. systemd
- * does not restart muster then, unless the start of corosync was only a trial, or a later service still waits.
- * `willSystemdRestartMuster` has the rule.
+ * does not restart muster then, except in the cases of `retriesAtBoot`. `willSystemdRestartMuster` has the rule.
  */
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import type { ClusterObstacle } from '../../lib/messages/findings/findings.ts';

@@ -2,12 +2,14 @@
  * The clean-up of a run may take seconds, and muster-unpark.service leaves the services to a run that has not exited yet.
  * So a start of the cluster in that time needs another run.
  */
-import { findLastClusterDaemon, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { findLastClusterDaemon, listServicesAfterDaemons, pacemaker } from '../../cluster/unit-names.ts';
 import { joinClauses } from '../../lib/text/phrasing.ts';
-import { startRequestedTarget } from '../../system/muster-units.ts';
+import { musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
+import type { Ports } from '../../system/ports.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { isManagerRequested } from '../gate/stops/daemon-changes.ts';
+import { dismissOwnStopsUntil } from '../gate/stops/dismissed-stops.ts';
 import { isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { RunEnding } from './ending.ts';
 
@@ -35,13 +37,29 @@ export function leavesClusterToOthers(
 
 /** Call this after the clean-up. Returns undefined unless somebody has started the cluster meanwhile. */
 export async function findEndingAfterNewStart(context: RunContext, ending: RunEnding): Promise<RunEnding | undefined> {
-  const { outcome } = ending;
-  if ((outcome !== 'held' && outcome !== 'failed') || !(await isManagerRequested(context))) return undefined;
-  if (outcome === 'held') {
-    const [requested] = await context.ports.systemd.list([startRequestedTarget]);
-    return isUp(requested) ? startedAfterStop : undefined;
-  }
+  if (!(await isManagerRequested(context))) return undefined;
+  if (ending.outcome === 'failed') return continueAfterFailure(context, ending);
+  const [requested] = await context.ports.systemd.list([startRequestedTarget]);
+  return ending.outcome === 'held' && isUp(requested) ? startedAfterStop : undefined;
+}
 
+/** A restarting unit may request a broken cluster after each failure, so only the first such request counts. */
+async function continueAfterFailure(context: RunContext, ending: RunEnding): Promise<RunEnding | undefined> {
+  const { earlierRuns } = context.progress;
+  if (earlierRuns.have('started-again', pacemaker)) return undefined;
+  await watchForNextStop(context.ports);
+  if (!(await isManagerRequested(context))) return undefined;
+
+  earlierRuns.record('started-again', pacemaker);
+  await earlierRuns.flush();
   const reason = joinClauses(ending.reason, 'somebody has started the cluster since, so the next run continues');
   return { ...ending, reason, retriesAtBoot: true };
+}
+
+/** muster's stop of a lone corosync has ended the target, so a stop before the next run would leave no trace. */
+async function watchForNextStop({ systemd, files }: Ports): Promise<void> {
+  const target = await systemd.unit(musterWaitingTarget);
+  if (isUp(target)) return;
+  await dismissOwnStopsUntil(target.activeExitAt, files);
+  await systemd.start(musterWaitingTarget);
 }

@@ -52,3 +52,26 @@ test('a unit that wants a failing pacemaker brings no further run', async () => 
   const node = await lateBy(200_000, { file, enabled: [app, wants], gated: [app.name], daemons });
   expect((await node.run('up')).code).toBe(1);
 });
+
+describe('while muster stops a lone corosync', () => {
+  const fails = { takes: 100, ends: { exitStatus: 1 } };
+  const file = waitsForData('services: [corosync, pacemaker, app]');
+
+  test('the restarts of a unit that wants the cluster bring only one further run', async () => {
+    const restarting = { ...wants, restartAfter: 2000, starts: [{ dies: { after: 500, exitStatus: 1 } }] };
+    const daemons = { corosync: { stopTakes: 3000 }, pacemaker: { starts: [fails] } };
+    const node = await lateBy(0, { file, enabled: [app, restarting], gated: [app.name], daemons });
+    expect(await runUntilEnd(node, 2)).toBe(1);
+  });
+
+  test.each([pacemaker, corosync])('a start and a stop of %s before the next run hold the node', async daemon => {
+    const daemons = { corosync: { stopTakes: 20_000 }, pacemaker: { starts: [fails, fails, fails, {}] } };
+    const node = await lateBy(200_000, { file, enabled: [app], gated: [app.name], daemons });
+    node.systemctl(215_000, 'start', pacemaker);
+    expect((await node.run('up')).code).toBe(124);
+    await node.pass(500);
+    node.world.systemd.administrator.stop(daemon);
+    await node.pass(500);
+    expect([await runUntilEnd(node), node.startsOf(app.name)]).toEqual([3, []]);
+  });
+});
