@@ -111,7 +111,7 @@ compareBesideEnable([
         steps: [
           boot,
           isIn('corosync', 'failed'),
-          withMuster('systemctl restart muster'),
+          withMuster('systemctl restart --no-block muster'),
           withEnable('start', 'pacemaker'),
         ],
         wanted: 'up',
