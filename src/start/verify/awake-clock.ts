@@ -25,6 +25,16 @@ export class AwakeClock {
     return this.#clock.now() - this.frozenMs;
   }
 
+  /**
+   * Returns a function that says whether the result of this check is final. A freeze makes a check time out, so one that
+   * has begun in time is then repeated.
+   */
+  beginCheck(giveUpAt: Milliseconds): () => boolean {
+    const frozenBefore = this.frozenMs;
+    const isOverdue = this.now() > giveUpAt + tickMs;
+    return () => isOverdue || (this.now() >= giveUpAt && this.frozenMs === frozenBefore);
+  }
+
   /** The length of all freezes. It includes an overdue tick, because other timers may fire first after a freeze. */
   get frozenMs(): Milliseconds {
     return this.#earlierFreezesMs + Math.max(0, this.#clock.now() - this.#tickDueAt - toleranceMs);

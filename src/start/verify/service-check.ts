@@ -129,7 +129,7 @@ export class ServiceCheck {
     await this.#letNextStart(readiness.every, signal);
 
     for (;;) {
-      const frozenBefore = awake.frozenMs;
+      const isFinal = awake.beginCheck(giveUpAt);
       const result = await runUnlessDown(this.#context, unit, signal, checking => readiness.check(checking));
       if (result) {
         const { status, reason, reasonCode } = result;
@@ -156,8 +156,7 @@ export class ServiceCheck {
         if (isDownWithoutRestart(details)) return describeServiceExit(details);
       }
 
-      // A freeze makes a check time out, so that check proves nothing.
-      if (awake.now() >= giveUpAt && awake.frozenMs === frozenBefore) break;
+      if (isFinal()) break;
       const pause = Math.min(readiness.every, Math.max(1, giveUpAt - awake.now()));
       if (result) await runUnlessDown(this.#context, unit, signal, sleeping => clock.sleep(pause, sleeping));
       else await clock.sleep(pause, signal);

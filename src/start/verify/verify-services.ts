@@ -198,12 +198,11 @@ export class ServiceVerifier {
       const readiness = selectReadinessCheck(this.#context, check.service);
       const giveUpAt = this.#awake.now() + electionGraceMs;
       for (;;) {
-        const frozenBefore = this.#awake.frozenMs;
+        const isFinal = this.#awake.beginCheck(giveUpAt);
         const { status, reason, reasonCode } = await check.checkOnce();
         if (status === 'met' || isDownWithoutRestart(unitStates.get(check.service.unit))) return;
         const detail = `it was ready, but no longer ${formatDuration(duration)} later (settle): ${reason}`;
-        const wasFrozen = this.#awake.frozenMs !== frozenBefore;
-        if (this.#awake.now() >= giveUpAt && !wasFrozen) return check.fail({ detail, reasonCode }, stop.signal);
+        if (isFinal()) return check.fail({ detail, reasonCode }, stop.signal);
         await ports.clock.sleep(readiness.every, stop.signal);
       }
     };

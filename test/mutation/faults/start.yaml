@@ -419,7 +419,7 @@ src/start/verify/service-check.ts:
   ready-timeout-ignored:
     test: test/start/run/diagnostics/diagnosis.test.ts
     means: a pacemaker that never joins is waited for without end
-    code: if (awake.now() >= giveUpAt && awake.frozenMs === frozenBefore) break;
+    code: if (isFinal()) break;
     becomes: ''
   fall-not-told:
     means: a service that systemd starts again is told as ready all the while

@@ -70,3 +70,17 @@ test('a pacemaker that never joins fails after the rest of its time', async () =
   expect((await node.run('up')).code).toBe(1);
   expect((node.world.host.clock.now() - frozenMs) / 1000).toBeCloseTo(180, -1);
 });
+
+test('readyTimeout ends on a machine that stalls during every check', async () => {
+  const node = await bootWith('');
+  const { clock } = node.world.host;
+  const sleep = clock.sleep.bind(clock);
+  clock.sleep = async (duration, signal) => {
+    await sleep(duration, signal);
+    const stallLeft = 3000 - (clock.now() % 9000);
+    if (clock.now() > 5000 && stallLeft > 0) await sleep(stallLeft, signal);
+  };
+  node.world.cluster.hangs = true;
+  node.at(3_600_000, () => node.world.signal('SIGTERM'));
+  expect((await node.run('up')).code).toBe(1);
+});
