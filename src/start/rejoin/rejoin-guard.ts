@@ -183,11 +183,12 @@ export async function ensureRejoinGuardIsRunning(context: RunContext): Promise<v
   const { guard, config, unitStates, dryRun, ports, emit, stop } = context;
   if (!guard || dryRun || stop.signal.aborted || !isUp(unitStates.get(corosync))) return;
 
-  // Remove /run/muster/own-stop, which may be left from muster's own stop of the cluster. With that file,
-  // muster-guard.service would not record the next stop as a clean one.
-  if (isRejoinGuardConfigured(config.rejoin)) await ports.files.remove(ownStopFlagPath).catch(logError);
-  // systemd forgets that corosync has run if it unloads the unit, so the admission must end here.
-  if (isRejoinGuardConfigured(config.rejoin)) await ports.files.remove(admissionPath).catch(logError);
+  if (isRejoinGuardConfigured(config.rejoin)) {
+    // This file may be left from muster's own stop. With it, the guard would not record the next stop as a clean one.
+    await ports.files.remove(ownStopFlagPath).catch(logError);
+    // systemd forgets that corosync has run if it unloads the unit, so the admission must end here.
+    await ports.files.remove(admissionPath).catch(logError);
+  }
 
   const unit = await ports.systemd.unit(rejoinGuardUnit);
   // Start muster-guard.service only if it is enabled, because systemd would otherwise stop it again at once. The
