@@ -19,7 +19,7 @@ type Result =
   /** A run has let corosync start, and it has not gone down since. */
   | 'requested'
   /** Somebody has started the cluster while a failed run was ending. */
-  | 'started-again'
+  | 'continued'
   /** Somebody has stopped the start of a required service before pacemaker. */
   | 'stopped'
   /** A service has failed all its attempts. */

@@ -3,6 +3,7 @@
  * So a start of the cluster in that time needs another run.
  */
 import { findLastClusterDaemon, listServicesAfterDaemons, pacemaker } from '../../cluster/unit-names.ts';
+import { timedOut, withTimeout } from '../../lib/async.ts';
 import { joinClauses } from '../../lib/text/phrasing.ts';
 import { musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
@@ -39,21 +40,28 @@ export function leavesClusterToOthers(
 export async function findEndingAfterNewStart(context: RunContext, ending: RunEnding): Promise<RunEnding | undefined> {
   if (!(await isManagerRequested(context))) return undefined;
   if (ending.outcome === 'failed') return continueAfterFailure(context, ending);
+  if (ending.outcome !== 'held') return undefined;
   const [requested] = await context.ports.systemd.list([startRequestedTarget]);
-  return ending.outcome === 'held' && isUp(requested) ? startedAfterStop : undefined;
+  return isUp(requested) ? startedAfterStop : undefined;
 }
 
-/** A restarting unit may request a broken cluster after each failure, so only the first such request counts. */
+/** A restarting unit may request a broken cluster after each failure, so a further such request has to succeed first. */
 async function continueAfterFailure(context: RunContext, ending: RunEnding): Promise<RunEnding | undefined> {
   const { earlierRuns } = context.progress;
-  if (earlierRuns.have('started-again', pacemaker)) return undefined;
+  if (earlierRuns.have('continued', pacemaker) && !(await hasStartSucceeded(context))) return undefined;
   await watchForNextStop(context.ports);
   if (!(await isManagerRequested(context))) return undefined;
 
-  earlierRuns.record('started-again', pacemaker);
+  earlierRuns.record('continued', pacemaker);
   await earlierRuns.flush();
   const reason = joinClauses(ending.reason, 'somebody has started the cluster since, so the next run continues');
   return { ...ending, reason, retriesAtBoot: true };
+}
+
+async function hasStartSucceeded({ config, ports, stop }: RunContext): Promise<boolean> {
+  const job = await ports.systemd.follow(findLastClusterDaemon(listServiceUnits(config)) ?? pacemaker);
+  const ended = await withTimeout(job.ended, config.deadline, ports.clock, stop.signal);
+  return ended !== timedOut && isUp(ended.unit);
 }
 
 /** muster's stop of a lone corosync has ended the target, so a stop before the next run would leave no trace. */

@@ -64,6 +64,16 @@ describe('while muster stops a lone corosync', () => {
     expect(await runUntilEnd(node, 2)).toBe(1);
   });
 
+  test('a later one of those restarts brings the services if it succeeds', async () => {
+    const restarting = { ...wants, restartAfter: 2000, starts: [{ dies: { after: 500, exitStatus: 1 } }] };
+    const starts = [...Array.from({ length: 10 }, () => fails), { takes: 100 }];
+    const daemons = { corosync: { stopTakes: 3000 }, pacemaker: { type: 'notify', starts } } as const;
+    const enabled = [{ ...app, requires: [pacemaker] }, restarting];
+    const node = await lateBy(0, { file, enabled, gated: [app.name], daemons });
+    await runUntilEnd(node);
+    expect(node.world.systemd.activeUnits([pacemaker, app.name])).toEqual([pacemaker, app.name]);
+  });
+
   test.each([pacemaker, corosync])('a start and a stop of %s before the next run hold the node', async daemon => {
     const daemons = { corosync: { stopTakes: 20_000 }, pacemaker: { starts: [fails, fails, fails, {}] } };
     const node = await lateBy(200_000, { file, enabled: [app], gated: [app.name], daemons });
