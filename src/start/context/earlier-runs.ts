@@ -22,6 +22,8 @@ type Result =
   | 'continued'
   /** Somebody has stopped the start of a required service before pacemaker. */
   | 'stopped'
+  /** A stop or conflict has reached a unit without a stop marker. */
+  | 'cancelled'
   /** A service has failed all its attempts. */
   | 'failed'
   /** A service with `evenIfHeld` has failed before its turn, at which it gets new attempts. */

@@ -32,6 +32,7 @@ import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { findUnitsLostUnderCluster, mayHaveBeenStopped, wasStoppedWithCluster } from '../gate/stops/stopped-units.ts';
 import { getServiceId, listDispensableServices } from '../gate/unit-ids.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
+import { findCancelledUnitStartedWith } from './cancelled-start.ts';
 import { wasStoppedAfterTurn } from './later-stops.ts';
 
 export interface StaysDown {
@@ -78,10 +79,14 @@ async function findStopOfGatedService(
   if (stop !== undefined) return { is: 'stays-down', detail: stop };
   if (await wasDisabledDuringWait(context, unit)) return { is: 'stays-down', detail: 'somebody has disabled it' };
 
+  const describeSubject = (down: string): string =>
+    down === getServiceId(context, unit) ? 'it' : `it would start ${down} too, which`;
+  const cancelled = await findCancelledUnitStartedWith(context, unit);
+  if (cancelled !== undefined)
+    return { is: 'stays-down', detail: `${describeSubject(cancelled)} is down after somebody's stop or conflict` };
   const lost = await findLostServiceStartedWith(context, unit);
   if (lost === undefined) return undefined;
-  const subject = lost === getServiceId(context, unit) ? 'it' : `it would start ${lost} too, which`;
-  return { is: 'stays-down', detail: `${subject} has gone down since the cluster started` };
+  return { is: 'stays-down', detail: `${describeSubject(lost)} has gone down since the cluster started` };
 }
 
 /** Call this at each step of the wait for a service's `requires`. A stop of the service then causes another step. */

@@ -9,10 +9,8 @@ import {
 import type { Service } from '../../config/config.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
-import { isUp, isUpWithoutJob, listUnitsThatStart } from '../../system/systemd/systemd.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
-import { listStopPropagatingDependencies } from '../gate/stops/stop-markers.ts';
-import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
 import {
   createUnitFailureEnding,
   isRetriedAtBoot,
@@ -24,6 +22,7 @@ import {
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import type { ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
+import { rememberCancelledStart } from './cancelled-start.ts';
 import type { ReasonNotToStart } from './service-history.ts';
 import type { ServiceStarter, ServiceStartResult } from './start-service.ts';
 
@@ -67,8 +66,7 @@ export class StartResults {
         this.#addFinished(service, 'finished');
         return undefined;
       case 'failed':
-        if (await this.#mustEndForStop(service, result.failure)) return result.failure.ending;
-        return this.#addFailure(service, result.failure, notLoaded);
+        return this.#addFailedStart(service, result.failure, notLoaded);
     }
   }
 
@@ -113,10 +111,17 @@ export class StartResults {
   }
 
   /** Without a stop marker, a request for the next service could overrule the stop that has cancelled this one. */
-  async #mustEndForStop(service: Service, { ending }: FailedService): Promise<boolean> {
-    if (ending.reasonCode !== 'start-cancelled' || !service.required || service.evenIfHeld) return false;
-    if (this.#waiter.queue.hasWaitedAtBoot(service.unit)) return false;
-    return !(await mayPassOver(this.#context, service));
+  async #addFailedStart(
+    service: Service,
+    failure: FailedService,
+    notLoaded: RunEnding | undefined,
+  ): Promise<RunEnding | undefined> {
+    const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
+    if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit)) {
+      if (isBootWithRunningDaemons(this.#context)) await rememberCancelledStart(this.#context, service.unit);
+      else if (service.required) return failure.ending;
+    }
+    return this.#addFailure(service, failure, notLoaded);
   }
 
   #addFailure(service: Service, failure: FailedService, notLoaded: RunEnding | undefined): RunEnding | undefined {
@@ -155,24 +160,6 @@ export class StartResults {
     if (failure) return adaptAdviceToRunningCluster(context, { retriesAtBoot, ...failure });
     return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
   }
-}
-
-/**
- * True if somebody has started the cluster without this earlier service, or has stopped only this later one, which nothing
- * pulls in. Only this run can start the next ones.
- */
-async function mayPassOver(context: RunContext, service: Service): Promise<boolean> {
-  if (!isBootWithRunningDaemons(context)) return false;
-  if (!listServicesAfterDaemons(context.config.services).includes(service)) return true;
-  const facts = context.progress.unitFacts.get(service.unit);
-  if (facts === undefined || listUnitsThatStart(facts).length > 0) return false;
-
-  const { systemd } = context.ports;
-  // The next service looks for a stop of the cluster before its start.
-  const others = listStopPropagatingDependencies(facts).filter(unit => !clusterDaemonUnits.includes(unit));
-  const dependencies = await systemd.list(others);
-  const conflicting = await systemd.list([...facts.conflicts, ...facts.conflictedBy]);
-  return dependencies.every(isUpWithoutJob) && !conflicting.some(isUpOrStarting);
 }
 
 /** True for a failure of a required service that fails the run, but is no reason to leave the next services down. */

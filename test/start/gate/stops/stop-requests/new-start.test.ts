@@ -104,57 +104,6 @@ test('a start of pacemaker brings the later services after a stop of a hanging o
   expect([code, node.startsOf(early.name), node.startsOf(app.name).length]).toEqual([1, [], 1]);
 });
 
-describe.each([0, 200_000])(
-  'after a wait of %i ms, somebody stops a hanging later service that is not enabled',
-  time => {
-    const slow = { ...app, ...slowly, name: 'slow.service' };
-    const file = waitsForData('services: [corosync, pacemaker, slow, app]');
-
-    test('the next service starts', async () => {
-      const node = await lateBy(time, { file, units: [slow], enabled: [app], gated: [app.name] });
-      node.systemctl(time + 5000, 'stop', slow.name);
-      expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([1, 1]);
-    });
-
-    test('a next service that wants it does not start it again', async () => {
-      const node = await lateBy(time, { file, units: [slow, { ...app, wants: [slow.name] }] });
-      node.systemctl(time + 5000, 'stop', slow.name);
-      await node.run('up');
-      await node.pass(60_000);
-      expect(node.startsOf(slow.name)).toEqual([]);
-    });
-
-    test('a stop of a unit that both require stays in force', async () => {
-      const db = { name: 'db.service' };
-      const onDb = { requires: [db.name], after: [pacemaker, db.name] };
-      const units = [slow, app].map(unit => ({ ...unit, ...onDb }));
-      const node = await lateBy(time, { file, units, enabled: [db] });
-      node.systemctl(time + 5000, 'stop', db.name);
-      await node.run('up');
-      await node.pass(60_000);
-      expect(node.world.systemd.activeUnits([db.name, app.name])).toEqual([]);
-    });
-
-    test('so does a start of a unit that conflicts with both', async () => {
-      const maintenance = { name: 'maintenance.service', conflicts: [slow.name, app.name] };
-      const node = await lateBy(time, { file, units: [slow, app, maintenance] });
-      node.systemctl(time + 5000, 'start', maintenance.name);
-      await node.run('up');
-      await node.pass(60_000);
-      expect(node.world.systemd.activeUnits([maintenance.name, app.name])).toEqual([maintenance.name]);
-    });
-
-    test('a stop of the cluster that cancels it holds the node', async () => {
-      const units = [{ ...slow, requires: [pacemaker], stopTakes: 15_000 }];
-      const node = await lateBy(time, { file, units, enabled: [{ ...app, wants: [pacemaker] }], gated: [app.name] });
-      node.systemctl(time + 5000, 'stop', pacemaker);
-      const { code } = await node.run('up');
-      await node.pass(60_000);
-      expect([code, node.world.systemd.activeUnits([pacemaker])]).toEqual([3, []]);
-    });
-  },
-);
-
 test('a second stop counts while muster still dismisses the first', async () => {
   const node = await lateBy(200_000);
   const { systemd, host } = node.world;

@@ -1,0 +1,77 @@
+import { describe, expect, test } from 'vitest';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { follows, lateBy, waitsForData } from '../gate/support/boot.ts';
+
+const slowly = { type: 'notify', starts: [{ takes: 20_000 }] } as const;
+const app = { name: 'app.service', after: [pacemaker] };
+const slow = { ...app, ...slowly, name: 'slow.service' };
+const db = { name: 'db.service' };
+const onDb = { requires: [db.name], after: [pacemaker, db.name] };
+const file = waitsForData('services: [corosync, pacemaker, slow, app]');
+
+describe.each([0, 200_000])(
+  'after a wait of %i ms, somebody stops a hanging later service that is not enabled',
+  time => {
+    test('the next service starts', async () => {
+      const node = await lateBy(time, { file, units: [slow], enabled: [app], gated: [app.name] });
+      node.systemctl(time + 5000, 'stop', slow.name);
+      expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([1, 1]);
+    });
+
+    test('a next service that wants it does not start it again', async () => {
+      const node = await lateBy(time, { file, units: [slow, { ...app, wants: [slow.name] }] });
+      node.systemctl(time + 5000, 'stop', slow.name);
+      await node.run('up');
+      await node.pass(60_000);
+      expect(node.startsOf(slow.name)).toEqual([]);
+    });
+
+    test('a stop of a unit that both require stays in force', async () => {
+      const units = [slow, app].map(unit => ({ ...unit, ...onDb }));
+      const node = await lateBy(time, { file, units, enabled: [db] });
+      node.systemctl(time + 5000, 'stop', db.name);
+      await node.run('up');
+      await node.pass(60_000);
+      expect(node.world.systemd.activeUnits([db.name, app.name])).toEqual([]);
+    });
+
+    test('so does a start of a unit that conflicts with both', async () => {
+      const maintenance = { name: 'maintenance.service', conflicts: [slow.name, app.name] };
+      const node = await lateBy(time, { file, units: [slow, app, maintenance] });
+      node.systemctl(time + 5000, 'start', maintenance.name);
+      await node.run('up');
+      await node.pass(60_000);
+      expect(node.world.systemd.activeUnits([maintenance.name, app.name])).toEqual([maintenance.name]);
+    });
+
+    test('a stop of the cluster that cancels it holds the node', async () => {
+      const units = [{ ...slow, requires: [pacemaker], stopTakes: 15_000 }];
+      const node = await lateBy(time, { file, units, enabled: [{ ...app, wants: [pacemaker] }], gated: [app.name] });
+      node.systemctl(time + 5000, 'stop', pacemaker);
+      const { code } = await node.run('up');
+      await node.pass(60_000);
+      expect([code, node.world.systemd.activeUnits([pacemaker])]).toEqual([3, []]);
+    });
+  },
+);
+
+test.each<[string, VirtualUnit, Partial<VirtualUnit>]>([
+  ['a finished oneshot', { ...db, type: 'oneshot' }, onDb],
+  ['a unit that still starts', { ...db, ...slowly }, onDb],
+  ['a skipped unit', { ...db, starts: [{ ends: 'condition-unmet' }] }, onDb],
+  ['an idle target', { name: 'site.target' }, { partOf: ['site.target'] }],
+])('the next service starts although the stopped one depends on %s', async (_, dependency, relation) => {
+  const node = await lateBy(0, { file, units: [{ ...slow, ...relation }, app, dependency] });
+  node.systemctl(8000, 'stop', slow.name);
+  await node.run('up');
+  expect(node.startsOf(app.name)).toHaveLength(1);
+});
+
+test('the stop of a dependency leaves the other waiting units their start', async () => {
+  const waiting = { ...follows, after: [pacemaker, slow.name] };
+  const node = await lateBy(200_000, { file, units: [{ ...slow, ...onDb }, app], enabled: [db, waiting] });
+  node.systemctl(208_000, 'stop', db.name);
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([db.name, waiting.name])).toEqual([waiting.name]);
+});
