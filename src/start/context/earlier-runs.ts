@@ -22,6 +22,10 @@ type Result =
   | 'continued'
   /** Somebody has stopped the start of a required service before pacemaker. */
   | 'stopped'
+  /** Somebody has stopped a dispensable service under the running daemons, and it has not run since. */
+  | 'stopped-later'
+  /** muster's own stop of the stack has taken a service down, and it has not run since. */
+  | 'rolled-back'
   /** A stop or conflict has reached a unit without a stop marker. */
   | 'cancelled'
   /** A service has failed all its attempts. */

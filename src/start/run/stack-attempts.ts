@@ -114,8 +114,11 @@ async function retryWhileStackFails(
       if (await isWaitingForPeers(context)) return giveUp('left as it is: its peers need this node for their quorum');
     }
 
-    const stopStack = () => rollBackStartedStack(context, stack, unit => stopRequests.requestOwnStop(unit));
-    const result = await queue.rollback.wrap(stack, stopStack, { willRetry: !isLast });
+    const result = await queue.rollback.perform({
+      stopStack: request => rollBackStartedStack(context, stack, request),
+      requestStop: unit => stopRequests.requestOwnStop(unit),
+      willRetry: !isLast,
+    });
     const isRolledBack = result.hasBegun === true;
     if (isLast || !(await mayRetryAfter(result, context))) return { ...giveUp(describeRollback(result)), isRolledBack };
 

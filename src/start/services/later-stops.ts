@@ -30,27 +30,42 @@ export function watchStopsOfServices(context: RunContext): void {
       const hasGoneDown = !wasDown && isDownWithoutRestart(state);
       wasDown = isDownWithoutRestart(state);
       hasBeenUp ||= isBootRun(context) && isUp(state);
+      forgetEarlierStopIfUp(context, unit);
       if (!wasStopped()) progress.laterStops.delete(unit);
       else if (hasGoneDown && hasHadTurn() && !progress.stopped.has(unit))
-        progress.laterStops.set(unit, { wasClusterSteady: isClusterSteady() });
+        recordLaterStop(context, unit, { wasClusterSteady: isClusterSteady() });
     };
+    forgetEarlierStopIfUp(context, unit);
     unitStates.onChange(unit, record);
   }
 }
 
+function recordLaterStop({ progress }: RunContext, unit: string, stop: { readonly wasClusterSteady: boolean }): void {
+  progress.laterStops.set(unit, stop);
+  if (stop.wasClusterSteady) progress.earlierRuns.record('stopped-later', unit);
+}
+
+function forgetEarlierStopIfUp({ progress, unitStates }: RunContext, unit: string): void {
+  if (!isUpWithoutJob(unitStates.get(unit))) return;
+  progress.earlierRuns.forget('stopped-later', unit);
+  progress.earlierRuns.forget('rolled-back', unit);
+}
+
 /** Call this before the stop markers go, because they alone show the stop of a service that has never run. */
 export async function rememberStoppedServices(context: RunContext, firstRunAt: Milliseconds): Promise<void> {
-  const { config, unitStates, progress } = context;
+  const { config, unitStates } = context;
   for (const { unit } of config.services.filter(service => isDownWithoutRestart(unitStates.get(service.unit)))) {
     const { stop } = await findStoppedDependencies(context, unit, firstRunAt);
     const isOwnStop = stop?.unit === getServiceId(context, unit) && !stop.conflicting;
-    if (isOwnStop) progress.laterStops.set(unit, { wasClusterSteady: true });
+    if (isOwnStop) recordLaterStop(context, unit, { wasClusterSteady: true });
   }
 }
 
 /** False if the stop may have come from a daemon, or from a service before pacemaker that muster has stopped. */
 export async function wasStoppedAfterTurn(context: RunContext, unit: string): Promise<boolean> {
-  const stop = context.progress.laterStops.get(unit);
+  const { progress, unitStates } = context;
+  if (progress.earlierRuns.have('stopped-later', unit) && isDownWithoutRestart(unitStates.get(unit))) return true;
+  const stop = progress.laterStops.get(unit);
   if (stop === undefined) return false;
   if (stop.wasClusterSteady) return true;
 

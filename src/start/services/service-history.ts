@@ -245,7 +245,7 @@ async function findLostServiceStartedWith(context: RunContext, unit: string): Pr
   const down = config.services
     .filter(service => later.includes(service) || isBootWithRunningDaemons(context))
     .filter(service => wasRestartedBySystemd(context) || progress.handled.has(service.unit))
-    .filter(service => !isUp(unitStates.get(service.unit)))
+    .filter(service => !isUp(unitStates.get(service.unit)) && !progress.earlierRuns.have('rolled-back', service.unit))
     .map(service => getServiceId(context, service.unit));
   const lost = await findUnitsLostUnderCluster(down, ports.systemd);
   const id = getServiceId(context, unit);

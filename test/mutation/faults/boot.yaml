@@ -148,11 +148,11 @@ src/start/gate/boot-job-queue.ts:
     becomes: return (unitStates
 
 src/start/gate/parking/stack-rollback.ts:
-  test: test/start/gate/parking/stack-rollback.test.ts
+  test: test/start/gate/parking/stack-rollback/interruptions.test.ts
   stopped-stack-forgotten:
     means: units that need the cluster stay down after a retry
-    code: if (result.hasBegun) await this.#finish(running ?? []).catch(logError); else await
-    becomes: await
+    code: if (recorded.length > 0) await this.#finish(recorded, requested).catch(logError);
+    becomes: ''
 
 src/start/gate/stops/stop-requests.ts:
   test: test/start/gate/stops/stop-requests/holds.test.ts

@@ -3,7 +3,7 @@
  * units/muster-fallback/pending-starts.sh has the same rules.
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
-import { withTimeout } from '../../../lib/async.ts';
+import { settleAllLoggingErrors, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
@@ -36,6 +36,25 @@ export async function waitForUnparking({ systemd, clock }: PendingStartPorts, si
   if (unpark?.activeState !== 'activating') return;
   const job = await systemd.follow(unparkUnit);
   await withTimeout(job.ended, unparkTimeoutMs, clock, signal);
+}
+
+/** By default, systemd kills a stopping unit after 90 s. */
+const stopTimeoutMs: Milliseconds = 95_000;
+
+/** Such a unit can get no start job yet. It may have gone down with muster's own stop of the stack. */
+export async function findUnitsStillStopping(listed: readonly ParkedUnit[], systemd: Systemd): Promise<ParkedUnit[]> {
+  if (listed.length === 0) return [];
+  const states = await systemd.list(listed.map(({ unit }) => unit));
+  return listed.filter((_, index) => states[index]?.job?.type === 'stop');
+}
+
+export async function waitForStopJobs(
+  stopping: readonly ParkedUnit[],
+  { systemd, clock }: PendingStartPorts,
+  signal: AbortSignal,
+): Promise<void> {
+  const ends = stopping.map(async ({ unit }) => (await systemd.follow(unit)).ended);
+  if (ends.length > 0) await withTimeout(settleAllLoggingErrors(ends), stopTimeoutMs, clock, signal);
 }
 
 interface EarlyStarts extends Pick<PendingStarts, 'daemons' | 'startUnit'> {

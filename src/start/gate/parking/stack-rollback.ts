@@ -2,25 +2,33 @@
  * The units that go down with muster's own stop of the stack wait for its next start. muster records that stop
  * beforehand, because it may take minutes, and a kill or a restart of muster may leave the rest to the next run.
  */
-import { clusterDaemonUnits, getResourceManagerUnit } from '../../../cluster/unit-names.ts';
-import { settleAllLoggingErrors, untilAborted, withTimeout } from '../../../lib/async.ts';
+import { getResourceManagerUnit, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
+import { untilAborted } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
-import type { Milliseconds } from '../../../lib/duration.ts';
-import { isUpWithoutJob } from '../../../system/systemd/systemd.ts';
-import { getClusterStackState, isBootRun, listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
-import { findDependentsToRestart } from '../../stop/recover.ts';
+import { isUp, isUpWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  createCachedUnitReader,
+  findReachableUnits,
+  listUnitsStoppedWith,
+} from '../../../system/systemd/unit-graph.ts';
+import { isBootRun, listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import type { RollbackResult } from '../../stop/stop-in-order.ts';
 import type { GateMonitor } from '../gate-monitor.ts';
 import { isManagerRequested } from '../stops/daemon-changes.ts';
 import { resumeFallback } from '../stops/last-start.ts';
 import { isWatchable } from '../stops/stop-markers.ts';
-import { isUpOrStarting } from '../stops/stopped-units.ts';
-import { isIndispensable, readRollbackList, writeRollbackList, type ParkedUnit } from './parked-list.ts';
-import { startParkedUnits } from './pending-starts.ts';
+import { isUpOrStarting, tieToCluster } from '../stops/stopped-units.ts';
+import { getServiceId, listServicesById } from '../unit-ids.ts';
+import { mergeParkedLists, readRollbackList, writeRollbackList, type ParkedUnit } from './parked-list.ts';
+import { findUnitsStillStopping, startParkedUnits, waitForStopJobs } from './pending-starts.ts';
 import type { WaitingUnitTracker } from './waiting-units.ts';
 
-/** A unit that is still stopping can get no start job. By default, systemd kills it after 90 s. */
-const dependentStopTimeoutMs: Milliseconds = 95_000;
+interface StackStop {
+  /** Stops the units in turn, each through `request`. */
+  readonly stopStack: (request: Systemd['stop']) => Promise<RollbackResult>;
+  readonly requestStop: Systemd['stop'];
+  readonly willRetry: boolean;
+}
 
 export class StackRollback {
   readonly #context: RunContext;
@@ -33,90 +41,102 @@ export class StackRollback {
     this.#monitor = monitor;
   }
 
-  /** Wraps the `stop` of the `stack`. The fallback or a later run may have to make the retry that follows. */
-  async wrap(
-    stack: readonly string[],
-    stop: () => Promise<RollbackResult>,
-    { willRetry }: { readonly willRetry: boolean },
-  ): Promise<RollbackResult> {
-    if (this.#waitingUnits.all.length === 0) return stop();
+  async perform({ stopStack, requestStop, willRetry }: StackStop): Promise<RollbackResult> {
+    if (this.#waitingUnits.all.length === 0) return stopStack(requestStop);
     const context = this.#context;
-    const running = await this.#monitor.serialize(() => this.#record(stack)).catch(logError);
+    // The fallback or a later run may have to make the retry.
     if (willRetry && isBootRun(context)) {
       const isListed = await this.#monitor.serialize(() => this.#waitingUnits.parkStack()).catch(logError);
       if (isListed) await resumeFallback(context).catch(logError);
     }
 
-    const result = await stop();
-    if (result.hasBegun) await this.#finish(running ?? []).catch(logError);
-    else await writeRollbackList([], context.ports).catch(logError);
+    const requested: string[] = [];
+    let recorded: ParkedUnit[] = [];
+    const record = async (unit: string): Promise<void> => {
+      const lost = requested.length === 1 ? await this.#findUnitsLostAtCrash() : [];
+      const reached = [...lost, ...(await this.#readUnitsStoppedWith(unit)).filter(isUpOrStarting)];
+      this.#noteServices(reached);
+      const entries = reached.flatMap(facts => this.#toListEntry(facts) ?? []);
+      recorded = mergeParkedLists(recorded, entries);
+      await writeRollbackList(recorded, context.ports);
+    };
+    const result = await stopStack(async unit => {
+      requested.push(getServiceId(context, unit));
+      await record(unit).catch(logError);
+      return requestStop(unit);
+    });
+    if (recorded.length > 0) await this.#finish(recorded, requested).catch(logError);
     return result;
   }
 
   /** Call this before the run looks at the daemons, or it would take the stop job of an earlier run for a person's. */
   async finishAfterEarlierRun(): Promise<void> {
     const { config, dryRun, ports, stop, emit } = this.#context;
-    const running = dryRun ? [] : await readRollbackList(ports);
-    if (running.length === 0) return;
+    const recorded = dryRun ? [] : await readRollbackList(ports);
+    if (recorded.length === 0) return;
     // Under a cluster that runs again, somebody may have stopped the same units on purpose.
     const [manager] = await ports.systemd.list([getResourceManagerUnit(config)]);
     if (isUpWithoutJob(manager)) return writeRollbackList([], ports);
 
-    for (const unit of await this.#listStopping(listConfiguredDaemons(config).toReversed())) {
-      emit({ type: 'service-observed', unit, status: 'unmet', reason: 'is still stopping for an earlier run' });
-      await untilAborted(this.#waitForJob(unit), stop.signal);
+    const daemons = await ports.systemd.list(listConfiguredDaemons(config).toReversed());
+    for (const { name } of daemons.filter(({ job }) => job?.type === 'stop')) {
+      emit({ type: 'service-observed', unit: name, status: 'unmet', reason: 'is still stopping for an earlier run' });
+      const job = await ports.systemd.follow(name);
+      await untilAborted(job.ended, stop.signal);
     }
     await this.#waitingUnits.load();
-    await this.#finish(running);
+    await this.#finish(recorded);
   }
 
-  /** Saves the services and the unlisted units that the stop may reach, because no stop marker tells who stops those. */
-  async #record(stack: readonly string[]): Promise<ParkedUnit[]> {
+  /** Returns the units that systemd already stops or has stopped, if pacemaker has gone down by itself. */
+  async #findUnitsLostAtCrash(): Promise<UnitFacts[]> {
     const { config, ports } = this.#context;
-    if (getClusterStackState(this.#context) === 'running') await this.#waitingUnits.parkStoppedUnits();
-    const listed = this.#waitingUnits.all;
-    const services = listed.filter(({ role }) => role === 'own');
-    const states = await ports.systemd.list(services.map(({ unit }) => unit));
-    const runningServices = states.filter(isUpOrStarting).map(({ name }) => name);
-    const dependents = await findDependentsToRestart(config, stack, ports);
-    const unlisted = dependents.filter(unit => isWatchable(unit) && !listed.some(entry => entry.unit === unit));
-
-    const running: ParkedUnit[] = [
-      ...services.filter(entry => isIndispensable(entry) || runningServices.includes(entry.unit)),
-      ...unlisted.map(unit => ({ unit, role: 'needs', isLate: false, wasEnabled: true, isWatched: true }) as const),
-    ];
-    await writeRollbackList(running, ports);
-    return running;
+    const manager = await ports.systemd.unit(getResourceManagerUnit(config));
+    if (isUp(manager) || manager.activeExitAt === 0) return [];
+    const dependents = await this.#readUnitsStoppedWith(manager.id);
+    return dependents.filter(({ job, activeExitAt }) => job?.type === 'stop' || activeExitAt >= manager.activeExitAt);
   }
 
-  async #finish(running: readonly ParkedUnit[]): Promise<void> {
-    const { config, ports, stop } = this.#context;
-    // After `systemctl stop muster`, no further run does this.
-    await this.#monitor.serialize(() => this.#waitingUnits.parkUnitsStoppedWithStack(running), stop.shutdown);
-    this.#monitor.expireLateStart();
-    // A run that repeats these steps must not undo a later stop.
-    await writeRollbackList(running.filter(isIndispensable), ports);
+  async #readUnitsStoppedWith(unit: string): Promise<UnitFacts[]> {
+    const readUnit = createCachedUnitReader(this.#context.ports.systemd);
+    const reached = await findReachableUnits([(await readUnit(unit)).id], readUnit, listUnitsStoppedWith);
+    return Promise.all([...reached].map(readUnit));
+  }
 
-    const others = this.#waitingUnits.all.map(({ unit }) => unit).filter(unit => !clusterDaemonUnits.includes(unit));
-    const stops = (await this.#listStopping(others)).map(unit => this.#waitForJob(unit));
-    await withTimeout(settleAllLoggingErrors(stops), dependentStopTimeoutMs, ports.clock, stop.signal);
-
-    // Somebody's start of the cluster has come too early for muster-unpark.service to request these units.
-    if (await isManagerRequested(this.#context)) {
-      const isDue = ({ role, isLate }: ParkedUnit): boolean => role === 'needs' && !isLate;
-      const daemons = listConfiguredDaemons(config);
-      await this.#monitor.serialize(() => startParkedUnits({ isDue, daemons }, ports, stop.signal));
+  /** If somebody's start cancels the stop of pacemaker, the next run would take these services for lost under the cluster. */
+  #noteServices(reached: readonly UnitFacts[]): void {
+    const context = this.#context;
+    for (const { unit } of listServicesAfterDaemons(context.config.services)) {
+      const isReached = reached.some(({ id }) => id === getServiceId(context, unit));
+      if (isReached) context.progress.earlierRuns.record('rolled-back', unit);
     }
+  }
+
+  /** A unit without an order has not waited at boot. It counts if it is enabled, because any other may be a resource. */
+  #toListEntry({ name, unitFileState, refuseManualStart }: UnitFacts): ParkedUnit | undefined {
+    const listed = this.#waitingUnits.all.find(({ unit }) => unit === name);
+    if (listed) return tieToCluster(listed);
+    const isService = listServicesById(this.#context).some(({ unit }) => unit === name);
+    if (isService || unitFileState !== 'enabled' || refuseManualStart || !isWatchable(name)) return undefined;
+    return { unit: name, role: 'needs', isLate: false, wasEnabled: true, isWatched: true };
+  }
+
+  async #finish(recorded: readonly ParkedUnit[], requested: readonly string[] = []): Promise<void> {
+    const { ports, stop } = this.#context;
+    // After `systemctl stop muster`, no further run does this.
+    const park = (): Promise<void> => this.#waitingUnits.parkUnitsStoppedWithStack(recorded, requested);
+    await this.#monitor.serialize(park, stop.shutdown);
+    this.#monitor.expireLateStart();
     await writeRollbackList([], ports);
+    if (await isManagerRequested(this.#context)) await this.#followNewStart(recorded);
   }
 
-  async #listStopping(units: readonly string[]): Promise<string[]> {
-    const states = await this.#context.ports.systemd.list(units);
-    return states.filter(({ job }) => job?.type === 'stop').map(({ name }) => name);
-  }
-
-  async #waitForJob(unit: string): Promise<void> {
-    const job = await this.#context.ports.systemd.follow(unit);
-    await job.ended;
+  /** Somebody's start of the cluster has come too early for muster-unpark.service to request these units. */
+  async #followNewStart(recorded: readonly ParkedUnit[]): Promise<void> {
+    const { config, ports, stop } = this.#context;
+    const isDue = ({ role, isLate }: ParkedUnit): boolean => role === 'needs' && !isLate;
+    await waitForStopJobs(await findUnitsStillStopping(recorded.filter(isDue), ports.systemd), ports, stop.signal);
+    const daemons = listConfiguredDaemons(config);
+    await this.#monitor.serialize(() => startParkedUnits({ isDue, daemons }, ports, stop.signal));
   }
 }

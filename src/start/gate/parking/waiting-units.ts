@@ -27,11 +27,10 @@ import {
   writeStopMarkerDropIns,
 } from '../stops/stop-markers.ts';
 import {
-  findUnitsLostUnderCluster,
   isUpOrStarting,
-  mayHaveBeenStopped,
   parkUnitsThatLostTheirJob,
   parkUnrequestedUnits,
+  restoreStopMarker,
 } from '../stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
 import { preventOneshotRerun } from './finished-oneshots.ts';
@@ -48,7 +47,13 @@ import {
   writeParkedListAndUnparkFlag,
   type ParkedUnit,
 } from './parked-list.ts';
-import { findUnitsNeedingStart, requestPendingStarts, waitForUnparking } from './pending-starts.ts';
+import {
+  findUnitsNeedingStart,
+  findUnitsStillStopping,
+  requestPendingStarts,
+  waitForStopJobs,
+  waitForUnparking,
+} from './pending-starts.ts';
 import { readUnitsOfSharedMounts } from './shared-mounts.ts';
 import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
 import { readActiveTriggers } from './triggers.ts';
@@ -130,11 +135,11 @@ export class WaitingUnitTracker {
    * Records which units have lost their job to a stop. Call this soon after that stop, so that their markers can record
    * the next one.
    */
-  async recordStops({ hasStoppedStack = false, isOpening = false } = {}): Promise<void> {
+  async recordStops({ isOpening = false } = {}): Promise<void> {
     await this.recordStoppedBoundUnits({ isOpening });
     if (!this.#units.some(({ isWatched }) => isWatched)) return;
     const listed = await this.#readAll();
-    const parked = await parkUnitsThatLostTheirJob(listed, this.#ports, { hasStoppedStack });
+    const parked = await parkUnitsThatLostTheirJob(listed, this.#ports);
     await this.#saveEntries(parked);
     await settleStopsDuringParking(await readUnitsBeingParked(this.#ports), this.#ports);
   }
@@ -204,17 +209,6 @@ export class WaitingUnitTracker {
     await this.recordStoppedBoundUnits();
   }
 
-  /** Call this before muster stops a running stack, so that an earlier stop of a unit is not taken for part of that one. */
-  async parkStoppedUnits(): Promise<void> {
-    const started = (await this.#readAll()).filter(({ role, wasQueued }) => role !== 'own' && wasQueued);
-    const lost = await findUnitsLostUnderCluster(
-      started.map(({ unit }) => unit),
-      this.#ports.systemd,
-    );
-    const stopped = lost.filter(mayHaveBeenStopped).map(({ name }) => name);
-    await this.#saveEntries(started.filter(({ unit }) => stopped.includes(unit)).map(markParked));
-  }
-
   /** Lists the daemons and the services that they need as parked again. Returns false if no boot has listed them. */
   async parkStack(): Promise<boolean> {
     if (!this.#names.some(unit => clusterDaemonUnits.includes(unit))) return false;
@@ -223,21 +217,23 @@ export class WaitingUnitTracker {
   }
 
   /**
-   * Call this only after the stop of the stack, because a stop that reaches a parked unit keeps it down. The units of
-   * `running` ran before that stop.
+   * Call this only after the stop of the stack, because a stop that reaches a parked unit keeps it down. A second stop of
+   * a `requested` unit may be muster's own, so it does not count.
    */
-  async parkUnitsStoppedWithStack(running: readonly ParkedUnit[]): Promise<void> {
+  async parkUnitsStoppedWithStack(reached: readonly ParkedUnit[], requested: readonly string[]): Promise<void> {
     const { systemd } = this.#ports;
-    await this.recordStops({ hasStoppedStack: true });
-    const states = await systemd.list(running.filter(({ isWatched }) => isWatched).map(({ unit }) => unit));
-    const down = states.filter(state => !isUpOrStarting(state)).map(({ name }) => name);
-    for (const unit of down) await startStopMarker(unit, systemd);
+    const dispensable = reached.filter(entry => !isIndispensable(entry));
+    const states = await systemd.list(dispensable.map(({ unit }) => unit));
+    const running = states.filter(isUpOrStarting).map(({ name }) => name);
+    const stopped = dispensable.filter(({ unit }) => !running.includes(unit));
+    for (const { unit } of stopped.filter(({ isWatched }) => isWatched)) {
+      if (requested.includes(unit)) await startStopMarker(unit, systemd);
+      else await restoreStopMarker(unit, systemd);
+    }
 
-    const stopped = running.filter(({ unit }) => down.includes(unit));
-    const listed = mergeParkedLists(await this.#readAll(), stopped);
-    const parked = listed.filter(({ unit, role }) => role === 'needs' || down.includes(unit)).map(markParked);
-    this.#units = mergeParkedLists(this.#units, stopped.map(markQueued));
-    await writeParkedListAndUnparkFlag(replaceParkedEntries(listed, parked), this.#ports);
+    this.#units = mergeParkedLists(this.#units, stopped);
+    await this.#saveEntries(stopped.map(markParked));
+    await writeParkedListAndUnparkFlag(await this.#readAll(), this.#ports);
   }
 
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
@@ -260,10 +256,13 @@ export class WaitingUnitTracker {
     const beforeTargets = all.filter(({ role }) => role !== 'beyond');
     const request = (due: readonly ParkedUnit[]) =>
       requestPendingStarts({ due, listed: all, daemons, isAfterServices: true }, ports, signal);
+    const parked = all.filter(({ role, wasQueued }) => role !== 'own' && !wasQueued);
+    const stopping = await findUnitsStillStopping(parked, ports.systemd);
     const first = await request(beforeTargets);
+    await waitForStopJobs(stopping, ports, signal);
     const pendingAfterTargets = await findUnitsNeedingStart(afterTargets, ports.systemd);
     if (pendingAfterTargets.length > 0) await this.#waitForStartJobs(beforeTargets, signal);
-    const second = await request(afterTargets);
+    const second = await request(mergeParkedLists(stopping, afterTargets));
 
     // A unit without a request stays parked, or its own stop could later be taken for that of the cluster.
     const withoutCluster = [...first.withoutCluster, ...second.withoutCluster];

@@ -2,7 +2,7 @@
  * Finds the waiting units that somebody has stopped, directly or through another unit. units/muster-fallback/stops.sh
  * has the same rules, except that it starts the services of muster.yaml like any other unit.
  */
-import { clusterDaemonUnits, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
+import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { gateUnit, musterWaitingTarget, startRequestedTarget, unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
@@ -176,13 +176,11 @@ export function mayHaveBeenStopped({ activeExitAt, inactiveEnterAt, service }: U
 
 /**
  * Returns new entries for the units that have lost their job to a stop, and so are parked now. If that stop was meant
- * for the cluster or a dependency, the stop marker starts again. `hasStoppedStack` says that muster has stopped the
- * cluster.
+ * for the cluster or a dependency, the stop marker starts again.
  */
 export async function parkUnitsThatLostTheirJob(
   listed: readonly ParkedUnit[],
   ports: StopPorts,
-  { hasStoppedStack = false } = {},
 ): Promise<ParkedUnit[]> {
   const queued = listed.filter(({ isWatched, wasQueued }) => isWatched && wasQueued).map(({ unit }) => unit);
   const stopped = await findUnitsWithStoppedMarker(queued, ports.systemd);
@@ -195,36 +193,23 @@ export async function parkUnitsThatLostTheirJob(
   for (const entry of listed.filter(({ unit }) => stopped.includes(unit))) {
     const targets = await findUpstreamStopMarkers(entry.unit, watched, readUnit);
     const stopsWithCluster = targets.includes(musterWaitingTarget);
-    const isRolledBack = hasStoppedStack && (stopsWithCluster || (await stopsWithService(entry, listed, readUnit)));
     const facts = await readUnit(entry.unit);
     const hasRun = facts.inactiveExitAt > 0;
-    if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
+    if (isUpOrStarting(facts) || hasRun) continue;
 
-    const isUnrequested = isRolledBack || (await hasServiceLostUnwatchedUnit(entry, watched, readUnit));
+    const isUnrequested = await hasServiceLostUnwatchedUnit(entry, watched, readUnit);
     const sources = await omitStopOfOtherDaemon(entry.unit, targets, readUnit, ports.systemd);
     if (isUnrequested || (await wasStopOnlyPropagated(entry.unit, sources, ports.systemd))) propagated.push(entry.unit);
     const parked = { ...entry, wasQueued: false };
-    entries.push(stopsWithCluster || isRolledBack ? tieToCluster(parked) : parked);
+    entries.push(stopsWithCluster ? tieToCluster(parked) : parked);
   }
   await Promise.all(propagated.map(unit => restoreStopMarker(unit, ports.systemd)));
   return entries;
 }
 
 /** A unit that stops with the cluster must not start without it, although other parked units may. */
-function tieToCluster(entry: ParkedUnit): ParkedUnit {
+export function tieToCluster(entry: ParkedUnit): ParkedUnit {
   return entry.role === 'own' || entry.role === 'beyond' ? entry : { ...entry, role: 'needs' };
-}
-
-/** muster stops the services before the daemons once pacemaker is down, so an earlier stop was somebody else's. */
-async function stopsWithService(
-  { unit }: ParkedUnit,
-  listed: readonly ParkedUnit[],
-  readUnit: UnitFactsReader,
-): Promise<boolean> {
-  const [facts, ...managers] = await Promise.all([readUnit(unit), readUnit(pacemaker), readUnit(pacemakerRemote)]);
-  if (managers.some(({ inactiveEnterAt }) => facts.activeExitAt < inactiveEnterAt)) return false;
-  const sources = await findReachableUnits([unit], readUnit, listStopPropagatingDependencies);
-  return listed.some(other => other.role === 'own' && other.unit !== unit && sources.has(other.unit));
 }
 
 /** muster-waiting.target also shows a stop of pacemaker, which does not reach a unit that requires only corosync. */

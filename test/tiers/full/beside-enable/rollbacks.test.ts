@@ -50,8 +50,9 @@ const interferences = {
   'a start of pacemaker': 'systemctl start --no-block pacemaker',
 };
 
+const slowStop = `[Service]\nExecStopPost=/bin/sh -c '${until('! test -e /run/slow-stop')}'\n`;
+
 function duringStopOf(slowUnit: string, stack: string, titles: readonly (keyof typeof interferences)[]): Life {
-  const slowStop = `[Service]\nExecStopPost=/bin/sh -c '${until('! test -e /run/slow-stop')}'\n`;
   const interfere = (command: string): Step => withMuster(`${isIn(slowUnit, 'deactivating')}; ${command}`);
   return {
     ...onDummies,
@@ -75,10 +76,34 @@ function duringStopOf(slowUnit: string, stack: string, titles: readonly (keyof t
   };
 }
 
+const cancelledStop: Life = {
+  ...onDummies,
+  title: 'a start cancels the stop of pacemaker',
+  config: `${config.replace('pacemaker,', 'pacemaker, shop,')}stack: { attempts: 2 }\n`,
+  site: { ...site, 'shop.service': afterCluster('Requires=pacemaker.service') },
+  files: unitFiles({ 'unordered.service.d/stop.conf': `[Unit]\nAfter=pacemaker.service\n${slowStop}` }),
+  events: [
+    { title: 'a service that has gone down with it returns', before: 'true' },
+    { title: 'a service that was stopped before stays down', before: 'systemctl stop shop' },
+  ].map(({ title, before }) => ({
+    title,
+    steps: [
+      ...agentWaits,
+      waitFor('shop.service'),
+      `${before}; touch /run/slow-stop; ${killLogin}`,
+      withMuster(`${isIn('unordered', 'deactivating')}; ${isIn('shop', 'inactive')}`),
+      'systemctl start --no-block login pacemaker; rm /run/slow-stop',
+      ...dataArrives,
+    ],
+    wanted: 'up',
+  })),
+};
+
 const interruptions = ['a kill of muster', 'a restart of muster', 'a start of pacemaker'] as const;
 
 compareBesideEnable([
   leftRunning,
+  cancelledStop,
   duringStopOf('needer', 'attempts: 2', ['that stop', ...interruptions]),
   duringStopOf('pacemaker', 'attempts: 2', interruptions),
   duringStopOf('corosync', 'attempts: 2', interruptions),

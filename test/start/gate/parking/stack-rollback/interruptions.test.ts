@@ -1,16 +1,17 @@
+/** A start, a restart of muster or a kill interrupts muster's own stop of the stack. */
 import { describe, expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../../../src/cluster/unit-names.ts';
 import {
   readParkedUnits,
   readRollbackList,
   writeRollbackList,
   type ParkedUnit,
-} from '../../../../src/start/gate/parking/parked-list.ts';
-import { dismissStopsUntil } from '../../../../src/start/gate/stops/dismissed-stops.ts';
-import { musterWaitingTarget } from '../../../../src/system/muster-units.ts';
-import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { app, isActive, runUntilEnd } from '../../support/verifying.ts';
-import { lateBy, needs, type Boot } from '../support/boot.ts';
+} from '../../../../../src/start/gate/parking/parked-list.ts';
+import { dismissStopsUntil } from '../../../../../src/start/gate/stops/dismissed-stops.ts';
+import { musterWaitingTarget } from '../../../../../src/system/muster-units.ts';
+import type { VirtualUnit } from '../../../../harnesses/simulation/unit.ts';
+import { app, isActive, runUntilEnd } from '../../../support/verifying.ts';
+import { lateBy, needs, type Boot } from '../../support/boot.ts';
 
 const early: VirtualUnit = { name: 'early.service', before: [corosync] };
 const slowNeeds: VirtualUnit = { ...needs, stopTakes: 10_000 };
@@ -87,7 +88,7 @@ test('muster records its stop before it requests it', async () => {
   let recorded: ParkedUnit[] = [];
   node.at(crashAt + 1000, async () => void (recorded = await readRollbackList(node.ports)));
   await runUntilEnd(node);
-  expect(recorded.map(({ unit }) => unit)).toEqual([early.name, corosync, pacemaker, unordered.name]);
+  expect(recorded.map(({ unit }) => unit).toSorted()).toEqual([needs.name, pacemaker, unordered.name]);
 });
 
 describe('after a run that was killed during its stop of pacemaker', () => {
@@ -95,8 +96,8 @@ describe('after a run that was killed during its stop of pacemaker', () => {
     const node = await bootWithStack('attempts: 2');
     node.at(crashAt, () => node.world.signal('SIGTERM'));
     await node.run('up');
-    const daemons = (await readParkedUnits(node.ports)).filter(({ unit }) => [corosync, pacemaker].includes(unit));
-    await writeRollbackList(daemons, node.ports);
+    const reached = (await readParkedUnits(node.ports)).filter(({ unit }) => [pacemaker, needs.name].includes(unit));
+    await writeRollbackList(reached, node.ports);
     node.world.systemd.administrator.stop(pacemaker);
     await node.pass(1000);
     await dismissStopsUntil(node.ports.clock.now(), node.ports.files);
