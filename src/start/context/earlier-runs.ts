@@ -26,7 +26,7 @@ type Result =
   | 'stopped-later'
   /** muster's own stop of the stack has taken a service down, and it has not run since. */
   | 'rolled-back'
-  /** A stop or conflict has reached a unit without a stop marker. */
+  /** A stop or conflict has reached a unit without a stop marker. The time follows its name. */
   | 'cancelled'
   /** A service has failed all its attempts. */
   | 'failed'
@@ -35,7 +35,7 @@ type Result =
 
 const path = `${musterRunFolder}/results`;
 
-/** Until `open` is called, as in a typed run, this knows nothing and keeps nothing. */
+/** Until `open` is called, as in a typed run, this knows only the present run and stores nothing. */
 export class EarlierRuns {
   #files: Pick<FileSystemPort, 'write'> | undefined;
   #earlier = new Set<string>();
@@ -57,8 +57,12 @@ export class EarlierRuns {
   }
 
   list(result: Result): string[] {
-    const prefix = `${result} `;
-    return [...this.#earlier].filter(line => line.startsWith(prefix)).map(line => line.slice(prefix.length));
+    return listNames(result, [...this.#earlier]);
+  }
+
+  /** Unlike `list`, this also has the results of the present run. */
+  listRecorded(result: Result): string[] {
+    return listNames(result, [...this.#earlier, ...this.#added]);
   }
 
   /** Unlike `have`, this also knows the results of the present run. */
@@ -68,7 +72,7 @@ export class EarlierRuns {
 
   /** The result counts from the next run on. */
   record(result: Result, name: string): void {
-    if (this.#files === undefined || this.isRecorded(result, name)) return;
+    if (this.isRecorded(result, name)) return;
     this.#added.add(`${result} ${name}`);
     this.#queueWrite();
   }
@@ -94,4 +98,9 @@ export class EarlierRuns {
     this.#isWriteQueued = false;
     await this.#files?.write(path, [...this.#earlier, ...this.#added].join('\n')).catch(logError);
   }
+}
+
+function listNames(result: Result, lines: readonly string[]): string[] {
+  const prefix = `${result} `;
+  return lines.filter(line => line.startsWith(prefix)).map(line => line.slice(prefix.length));
 }

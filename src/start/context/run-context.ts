@@ -136,8 +136,6 @@ export class RunProgress {
   readonly stopped = new Set<string>();
   /** The services that somebody has stopped after their turn, and whether the daemons ran without a job then. */
   readonly laterStops = new Map<string, { readonly wasClusterSteady: boolean }>();
-  /** The units without a stop marker that a stop or conflict has reached while it cancelled the start of a service. */
-  readonly stoppedWithoutMarker = new Set<string>();
   /** The oneshot services that have done their work, and are inactive. */
   readonly finished = new Set<string>();
   /** The services that have passed their readiness check. */

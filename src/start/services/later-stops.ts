@@ -26,16 +26,18 @@ export function watchStopsOfServices(context: RunContext): void {
     // The job of the boot may start a service before muster's turn for it. A job that muster parks has never been up.
     let hasBeenUp = false;
     const hasHadTurn = (): boolean => progress.handled.has(unit) || (hasBeenUp && isClusterSteady());
+    const isStoppedByMuster = (): boolean =>
+      progress.stopped.has(unit) || progress.earlierRuns.isRecorded('rolled-back', unit);
     const record = (state: UnitState): void => {
       const hasGoneDown = !wasDown && isDownWithoutRestart(state);
       wasDown = isDownWithoutRestart(state);
       hasBeenUp ||= isBootRun(context) && isUp(state);
-      forgetEarlierStopIfUp(context, unit);
+      forgetStopsIfUp(context, unit);
       if (!wasStopped()) progress.laterStops.delete(unit);
-      else if (hasGoneDown && hasHadTurn() && !progress.stopped.has(unit))
+      else if (hasGoneDown && hasHadTurn() && !isStoppedByMuster())
         recordLaterStop(context, unit, { wasClusterSteady: isClusterSteady() });
     };
-    forgetEarlierStopIfUp(context, unit);
+    forgetStopsIfUp(context, unit);
     unitStates.onChange(unit, record);
   }
 }
@@ -45,7 +47,7 @@ function recordLaterStop({ progress }: RunContext, unit: string, stop: { readonl
   if (stop.wasClusterSteady) progress.earlierRuns.record('stopped-later', unit);
 }
 
-function forgetEarlierStopIfUp({ progress, unitStates }: RunContext, unit: string): void {
+function forgetStopsIfUp({ progress, unitStates }: RunContext, unit: string): void {
   if (!isUpWithoutJob(unitStates.get(unit))) return;
   progress.earlierRuns.forget('stopped-later', unit);
   progress.earlierRuns.forget('rolled-back', unit);

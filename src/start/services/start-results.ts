@@ -110,13 +110,13 @@ export class StartResults {
     this.#context.emit({ type: 'service-ready', unit: service.unit, detail });
   }
 
-  /** Without a stop marker, a request for the next service could overrule the stop that has cancelled this one. */
   async #addFailedStart(
     service: Service,
     failure: FailedService,
     notLoaded: RunEnding | undefined,
   ): Promise<RunEnding | undefined> {
     const isCancelled = failure.ending.reasonCode === 'start-cancelled' && !service.evenIfHeld;
+    // Without a stop marker, a request for the next service could overrule the stop that has cancelled this one.
     if (isCancelled && !this.#waiter.queue.hasWaitedAtBoot(service.unit)) {
       if (isBootWithRunningDaemons(this.#context)) await rememberCancelledStart(this.#context, service.unit);
       else if (service.required) return failure.ending;

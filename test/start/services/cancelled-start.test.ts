@@ -75,3 +75,20 @@ test('the stop of a dependency leaves the other waiting units their start', asyn
   await node.run('up');
   expect(node.world.systemd.activeUnits([db.name, waiting.name])).toEqual([waiting.name]);
 });
+
+test.each([0, 1])('a dependency that has exited with %i is not taken for stopped', async exitStatus => {
+  const exits = { ...db, type: 'simple', starts: [{ dies: { after: 500, exitStatus } }, {}] } as const;
+  const node = await lateBy(0, { file, units: [{ ...slow, ...onDb }, { ...app, wants: [db.name] }, exits] });
+  node.systemctl(8000, 'stop', slow.name);
+  await node.run('up');
+  expect(node.startsOf(app.name)).toHaveLength(1);
+});
+
+test('the stop of a dependency that still starts stays in force', async () => {
+  const units = [slow, app].map(unit => ({ ...unit, ...onDb }));
+  const node = await lateBy(0, { file, units: [...units, { ...db, ...slowly }] });
+  node.systemctl(8000, 'stop', db.name);
+  await node.run('up');
+  await node.pass(60_000);
+  expect(node.startsOf(db.name)).toEqual([]);
+});

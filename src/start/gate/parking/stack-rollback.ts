@@ -2,7 +2,7 @@
  * The units that go down with muster's own stop of the stack wait for its next start. muster records that stop
  * beforehand, because it may take minutes, and a kill or a restart of muster may leave the rest to the next run.
  */
-import { getResourceManagerUnit, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
+import { getResourceManagerUnit } from '../../../cluster/unit-names.ts';
 import { untilAborted } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import { isUp, isUpWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
@@ -53,7 +53,8 @@ export class StackRollback {
     const requested: string[] = [];
     let recorded: ParkedUnit[] = [];
     const record = async (unit: string): Promise<void> => {
-      const lost = requested.length === 1 ? await this.#findUnitsLostAtCrash() : [];
+      const isFirstStop = requested.length === 1;
+      const lost = isFirstStop ? await this.#findUnitsLostAtCrash() : [];
       const reached = [...lost, ...(await this.#readUnitsStoppedWith(unit)).filter(isUpOrStarting)];
       this.#noteServices(reached);
       const entries = reached.flatMap(facts => this.#toListEntry(facts) ?? []);
@@ -106,7 +107,7 @@ export class StackRollback {
   /** If somebody's start cancels the stop of pacemaker, the next run would take these services for lost under the cluster. */
   #noteServices(reached: readonly UnitFacts[]): void {
     const context = this.#context;
-    for (const { unit } of listServicesAfterDaemons(context.config.services)) {
+    for (const { unit } of context.config.services) {
       const isReached = reached.some(({ id }) => id === getServiceId(context, unit));
       if (isReached) context.progress.earlierRuns.record('rolled-back', unit);
     }

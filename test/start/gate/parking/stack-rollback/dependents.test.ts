@@ -16,11 +16,12 @@ const slowPart: VirtualUnit = {
 
 interface FailingBoot extends BootOptions {
   readonly stack?: string;
+  readonly before?: string;
   readonly after?: string;
 }
 
-async function bootAndFail({ stack = 'attempts: 2', after = '', ...options }: FailingBoot): Promise<Boot> {
-  const services = ['corosync', '{ unit: pacemaker, readyTimeout: 20s }', after].filter(Boolean).join(', ');
+async function bootAndFail({ stack = 'attempts: 2', before = '', after = '', ...options }: FailingBoot): Promise<Boot> {
+  const services = [before, 'corosync', '{ unit: pacemaker, readyTimeout: 20s }', after].filter(Boolean).join(', ');
   const node = await lateBy(0, { file: waitsForData(`services: [${services}]\nstack: { ${stack} }`), ...options });
   node.world.cluster.joins = Infinity;
   node.at(stopAt + 500, () => (node.world.cluster.joins = 2000));
@@ -74,6 +75,42 @@ describe.each(['enabled', 'units'])('if a start cancels the stop of pacemaker, a
     node.systemctl(8000, 'stop', app.name);
     expect([await runUntilEnd(node), isActive(node, app.name)]).toEqual([1, false]);
   });
+});
+
+describe('a start of pacemaker brings back a service that is still stopping for muster', () => {
+  test('if it is an optional one before corosync', async () => {
+    const early = { name: 'early.service', stopTakes: 15_000 };
+    const before = '{ unit: early, required: false }';
+    const options = { enabled: [early], units: [app], gated: [early.name] };
+    const node = await bootAndFail({ ...options, stack: 'onFailure: stop', before, after: 'app' });
+    node.systemctl(stopAt + 3500, 'start', pacemaker);
+    await runUntilEnd(node);
+    expect(isActive(node, early.name)).toBe(true);
+  });
+
+  test('if it is part of pacemaker but has no order', async () => {
+    const enabled = [{ name: app.name, partOf: [pacemaker], stopTakes: 6000 }, slowPart];
+    const options = { enabled, gated: [app.name], daemons: { corosync: { stopTakes: 2000 } } };
+    const node = await bootAndFail({ ...options, stack: 'onFailure: stop', after: 'app' });
+    node.systemctl(stopAt + 1000, 'start', pacemaker);
+    expect([await runUntilEnd(node), isActive(node, app.name)]).toEqual([0, true]);
+  });
+});
+
+test('a service returns if somebody has cancelled its first start, but has started it since', async () => {
+  const slow: VirtualUnit = {
+    ...app,
+    type: 'notify',
+    requires: [pacemaker],
+    starts: [{ takes: 12_000 }, { takes: 100 }],
+  };
+  const daemons = { corosync: { stopTakes: 5000 } };
+  const node = await bootAndFail({ units: [slow], daemons, stack: 'onFailure: stop', after: 'app' });
+  node.systemctl(6000, 'stop', app.name);
+  node.systemctl(8000, 'start', app.name);
+  node.systemctl(stopAt + 2500, 'start', pacemaker);
+  await runUntilEnd(node);
+  expect(isActive(node, app.name)).toBe(true);
 });
 
 describe('after onFailure: stop and a typed muster up', () => {
