@@ -52,18 +52,11 @@ export class StackRollback {
 
     const requested: string[] = [];
     let recorded: ParkedUnit[] = [];
-    const record = async (unit: string): Promise<void> => {
-      const isFirstStop = requested.length === 1;
-      const lost = isFirstStop ? await this.#findUnitsLostAtCrash() : [];
-      const reached = [...lost, ...(await this.#readUnitsStoppedWith(unit)).filter(isUpOrStarting)];
-      this.#noteServices(reached);
-      const entries = reached.flatMap(facts => this.#toListEntry(facts) ?? []);
-      recorded = mergeParkedLists(recorded, entries);
-      await writeRollbackList(recorded, context.ports);
-    };
     const result = await stopStack(async unit => {
+      const entries = await this.#listUnitsGoingDown(unit, { isFirstStop: requested.length === 0 });
       requested.push(getServiceId(context, unit));
-      await record(unit).catch(logError);
+      recorded = mergeParkedLists(recorded, entries);
+      await writeRollbackList(recorded, context.ports).catch(logError);
       return requestStop(unit);
     });
     if (recorded.length > 0) await this.#finish(recorded, requested).catch(logError);
@@ -87,6 +80,19 @@ export class StackRollback {
     }
     await this.#waitingUnits.load();
     await this.#finish(recorded);
+  }
+
+  /** If systemd does not answer, this returns all waiting units that need the cluster, so that none stays down. */
+  async #listUnitsGoingDown(unit: string, { isFirstStop }: { readonly isFirstStop: boolean }): Promise<ParkedUnit[]> {
+    try {
+      const lost = isFirstStop ? await this.#findUnitsLostAtCrash() : [];
+      const reached = [...lost, ...(await this.#readUnitsStoppedWith(unit)).filter(isUpOrStarting)];
+      this.#noteServices(reached);
+      return reached.flatMap(facts => this.#toListEntry(facts) ?? []);
+    } catch (error) {
+      logError(error);
+      return this.#waitingUnits.all.filter(({ role }) => role === 'needs');
+    }
   }
 
   /** Returns the units that systemd already stops or has stopped, if pacemaker has gone down by itself. */

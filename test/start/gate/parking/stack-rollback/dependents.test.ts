@@ -2,9 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../../src/cluster/unit-names.ts';
 import type { Milliseconds } from '../../../../../src/lib/duration.ts';
+import { SystemdError } from '../../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../../harnesses/simulation/unit.ts';
 import { app, isActive, runUntilEnd } from '../../../support/verifying.ts';
-import { afterBoot, lateBy, needs, waitsForData, type Boot, type BootOptions } from '../../support/boot.ts';
+import { afterBoot, lateBy, needs, stops, waitsForData, type Boot, type BootOptions } from '../../support/boot.ts';
 
 const stopAt: Milliseconds = 20_500;
 const slowPart: VirtualUnit = {
@@ -146,4 +147,17 @@ describe('after onFailure: stop and a typed muster up', () => {
     const script = { ...needs, starts: [{ dies: { after: 1000, exitStatus: 0 } }] };
     expect((await failAndStart(script, () => undefined)).startsOf(needs.name)).toHaveLength(1);
   });
+});
+
+test('a unit that requires pacemaker returns although muster could not read it before the stop', async () => {
+  const node = await bootAndFail({ enabled: [needs] });
+  const { systemd } = node.world;
+  const readUnit = systemd.unit.bind(systemd);
+  const isStopRequested = (): boolean => stops(node).includes('stop pacemaker');
+  node.at(15_000, () => {
+    systemd.unit = unit =>
+      unit === needs.name && !isStopRequested() ? Promise.reject(new SystemdError('systemd-late')) : readUnit(unit);
+  });
+  await runUntilEnd(node);
+  expect([node.startsOf(pacemaker).length, isActive(node, needs.name)]).toEqual([2, true]);
 });
