@@ -20,14 +20,14 @@ type Result =
   | 'requested'
   /** Somebody has started the cluster while a failed run was ending. */
   | 'continued'
-  /** Somebody has stopped the start of a required service before pacemaker. */
-  | 'stopped'
+  /** Somebody has stopped the start of a required service before pacemaker, so the cluster waits for its next one. */
+  | 'awaited-after-stop'
   /** Somebody has stopped a dispensable service under the running daemons, and it has not run since. */
-  | 'stopped-later'
+  | 'stopped-after-turn'
   /** muster's own stop of the stack has taken a service down, and it has not run since. */
   | 'rolled-back'
   /** A stop or conflict has reached a unit without a stop marker. The time follows its name. */
-  | 'cancelled'
+  | 'stopped-without-marker'
   /** A service has failed all its attempts. */
   | 'failed'
   /** A service with `evenIfHeld` has failed before its turn, at which it gets new attempts. */

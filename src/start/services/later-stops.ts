@@ -44,12 +44,12 @@ export function watchStopsOfServices(context: RunContext): void {
 
 function recordLaterStop({ progress }: RunContext, unit: string, stop: { readonly wasClusterSteady: boolean }): void {
   progress.laterStops.set(unit, stop);
-  if (stop.wasClusterSteady) progress.earlierRuns.record('stopped-later', unit);
+  if (stop.wasClusterSteady) progress.earlierRuns.record('stopped-after-turn', unit);
 }
 
 function forgetStopsIfUp({ progress, unitStates }: RunContext, unit: string): void {
   if (!isUpWithoutJob(unitStates.get(unit))) return;
-  progress.earlierRuns.forget('stopped-later', unit);
+  progress.earlierRuns.forget('stopped-after-turn', unit);
   progress.earlierRuns.forget('rolled-back', unit);
 }
 
@@ -66,7 +66,7 @@ export async function rememberStoppedServices(context: RunContext, firstRunAt: M
 /** False if the stop may have come from a daemon, or from a service before pacemaker that muster has stopped. */
 export async function wasStoppedAfterTurn(context: RunContext, unit: string): Promise<boolean> {
   const { progress, unitStates } = context;
-  if (progress.earlierRuns.have('stopped-later', unit) && isDownWithoutRestart(unitStates.get(unit))) return true;
+  if (progress.earlierRuns.have('stopped-after-turn', unit) && isDownWithoutRestart(unitStates.get(unit))) return true;
   const stop = progress.laterStops.get(unit);
   if (stop === undefined) return false;
   if (stop.wasClusterSteady) return true;

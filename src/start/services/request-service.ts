@@ -18,6 +18,7 @@ import {
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
 import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
+import { listDispensableServices } from '../gate/unit-ids.ts';
 import { prepareUnitRequest } from '../gate/unit-request.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
@@ -72,8 +73,8 @@ export async function requestServiceStart(
   } else if (gate && mayConflict(context, request.unit)) {
     const job = await requestAgainstConflicts(context, request, gate);
     if (job) return { job };
-  } else if (gate && mayServiceConflict(context, request.unit)) {
-    return requestServiceAgainstConflicts(context, request, gate);
+  } else if (gate && mayOverruleStop(context, request.unit)) {
+    return requestHeedingStops(context, request, gate);
   }
 
   // For a daemon, this gets the reason for a refusal. It also works where systemd takes no conditional request.
@@ -180,17 +181,19 @@ async function requestAgainstConflicts(
 }
 
 /** Behind the gate, a conflict that the run's facts do not show yet may have taken the service's job. */
-function mayServiceConflict(context: RunContext, unit: string): boolean {
+function mayOverruleStop(context: RunContext, unit: string): boolean {
   if (clusterDaemonUnits.includes(unit)) return false;
   const facts = context.progress.unitFacts.get(unit);
   // A request against conflicts would get around RefuseManualStart=.
   if (facts === undefined || facts.refuseManualStart) return false;
   if (isGateShut(context) || listConflictingUnits(facts).length > 0) return true;
-  // A dependency may have a conflict too, but an ordinary start must not wait for that search.
-  return unit !== pcsd && unit !== qdevice && listUnitsStartedWith(facts).length > 0;
+  // A dependency may have a stop or a conflict too, but an ordinary start must not wait for that search.
+  const dependencies = listUnitsStartedWith(facts);
+  if (unit !== pcsd && unit !== qdevice) return dependencies.length > 0;
+  return listDispensableServices(context).some(service => dependencies.includes(service));
 }
 
-async function requestServiceAgainstConflicts(
+async function requestHeedingStops(
   context: RunContext,
   request: ServiceRequest,
   { queue, stopRequests }: BootGate,
@@ -198,12 +201,16 @@ async function requestServiceAgainstConflicts(
   const { ports, stop } = context;
   const daemons = listRunningDaemons(context);
   const facts = await ports.systemd.unit(request.unit);
-  using prepared = await prepareUnitRequest(facts, context, queue.bootWait.firstInvocationAt);
+  const firstRunAt = queue.bootWait.firstInvocationAt;
+  using prepared = await prepareUnitRequest(facts, context, firstRunAt);
+  const stopped = await findStoppedDependencies(context, request.unit, firstRunAt);
+  // The request settles a conflict itself, and reports it better.
+  const omitted = stopped.stop?.conflicting ? [] : stopped.omitted;
   const held = await stopRequests.checkBeforeStart();
   if (held) return { held };
   stop.signal.throwIfAborted();
   request.onRequest();
-  return await startAndRepeatCrossedStops(() => prepared.send([]), { unstopped: [], daemons }, ports.systemd);
+  return await startAndRepeatCrossedStops(() => prepared.send(omitted), { ...stopped, daemons }, ports.systemd);
 }
 
 async function send(start: ConditionalStart, { onRequest }: ServiceRequest): Promise<SystemdJob | undefined> {

@@ -2,7 +2,7 @@
  * A service of muster.yaml may have run before its turn: by systemd, as a unit that another one needs, or in an earlier
  * run of the same boot. A second run may fail, as `ip link add` does, or may overrule somebody's stop.
  */
-import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isInThisBoot } from '../../system/systemd/earlier-boots.ts';
@@ -18,7 +18,6 @@ import {
   type SystemdJob,
   type UnitFacts,
 } from '../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listRunningDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { prepareUnitRequest } from '../gate/unit-request.ts';
@@ -27,12 +26,12 @@ import { hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.t
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand, findLastStartOfMuster } from '../gate/stops/last-start.ts';
-import { listUnitsStartedWith, readUnitsWithStopMarker, stopMarkerName } from '../gate/stops/stop-markers.ts';
+import { readUnitsWithStopMarker, stopMarkerName } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
-import { findUnitsLostUnderCluster, mayHaveBeenStopped, wasStoppedWithCluster } from '../gate/stops/stopped-units.ts';
+import { mayHaveBeenStopped, wasStoppedWithCluster } from '../gate/stops/stopped-units.ts';
+import { findLostServices } from '../gate/stops/unmarked-stops.ts';
 import { getServiceId, listDispensableServices } from '../gate/unit-ids.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
-import { findCancelledUnitStartedWith } from './cancelled-start.ts';
 import { wasStoppedAfterTurn } from './later-stops.ts';
 
 export interface StaysDown {
@@ -78,15 +77,13 @@ async function findStopOfGatedService(
   const stop = await describeStopOfService(context, unit, firstRunAt);
   if (stop !== undefined) return { is: 'stays-down', detail: stop };
   if (await wasDisabledDuringWait(context, unit)) return { is: 'stays-down', detail: 'somebody has disabled it' };
+  if (await isLostService(context, unit))
+    return { is: 'stays-down', detail: 'it has gone down since the cluster started' };
+  return undefined;
+}
 
-  const describeSubject = (down: string): string =>
-    down === getServiceId(context, unit) ? 'it' : `it would start ${down} too, which`;
-  const cancelled = await findCancelledUnitStartedWith(context, unit);
-  if (cancelled !== undefined)
-    return { is: 'stays-down', detail: `${describeSubject(cancelled)} is down after somebody's stop or conflict` };
-  const lost = await findLostServiceStartedWith(context, unit);
-  if (lost === undefined) return undefined;
-  return { is: 'stays-down', detail: `${describeSubject(lost)} has gone down since the cluster started` };
+async function isLostService(context: RunContext, unit: string): Promise<boolean> {
+  return (await findLostServices(context)).some(({ name }) => name === getServiceId(context, unit));
 }
 
 /** Call this at each step of the wait for a service's `requires`. A stop of the service then causes another step. */
@@ -198,7 +195,7 @@ export async function requestAheadOfTurn(
 ): Promise<JobRequestResult | undefined> {
   context.progress.startedAhead.add(unit);
   if (isUp(context.unitStates.get(unit)) || (await hasFinishedForThisStart(context, unit))) return undefined;
-  if ((await findLostServiceStartedWith(context, unit)) !== undefined) return undefined;
+  if (await isLostService(context, unit)) return undefined;
   if (await wasDisabledDuringWait(context, unit)) return undefined;
 
   const { ports, stop } = context;
@@ -232,32 +229,4 @@ async function hasFinishedForThisStart(context: RunContext, unit: string, since:
   if (!wasRestartedBySystemd(context) && context.identity.earlier === undefined) return false;
   const finishedAt = await readLoggedFinish(details.id, ports, stop.signal);
   return finishedAt > notBefore && isInThisBoot(finishedAt, ports.systemd);
-}
-
-/**
- * Returns a service that has had its turn and is down again: `unit` itself, or one that somebody may
- * have stopped and that would start with `unit`.
- */
-async function findLostServiceStartedWith(context: RunContext, unit: string): Promise<string | undefined> {
-  const { config, progress, unitStates, ports } = context;
-  if (!isBootRun(context)) return undefined;
-  const later = listServicesAfterDaemons(config.services);
-  const down = config.services
-    .filter(service => later.includes(service) || isBootWithRunningDaemons(context))
-    .filter(service => wasRestartedBySystemd(context) || progress.handled.has(service.unit))
-    .filter(service => !isUp(unitStates.get(service.unit)) && !progress.earlierRuns.have('rolled-back', service.unit))
-    .map(service => getServiceId(context, service.unit));
-  const lost = await findUnitsLostUnderCluster(down, ports.systemd);
-  const id = getServiceId(context, unit);
-  if (lost.some(({ name }) => name === id)) return id;
-  // `findStoppedDependencies` judges the services that have a stop marker.
-  const watched = (await readParkedUnits(ports)).filter(({ isWatched }) => isWatched).map(entry => entry.unit);
-  const stopped = lost
-    .filter(other => mayHaveBeenStopped(other) && !watched.includes(other.name))
-    .map(({ name }) => name);
-  if (stopped.length === 0) return undefined;
-
-  const readUnit = createCachedUnitReader(ports.systemd);
-  const started = await findReachableUnits([id], readUnit, listUnitsStartedWith);
-  return [...started].find(other => stopped.includes(other));
 }

@@ -11,6 +11,7 @@ import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { rememberCancelledStart } from '../gate/stops/unmarked-stops.ts';
 import {
   createUnitFailureEnding,
   isRetriedAtBoot,
@@ -22,7 +23,6 @@ import {
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import type { ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
-import { rememberCancelledStart } from './cancelled-start.ts';
 import type { ReasonNotToStart } from './service-history.ts';
 import type { ServiceStarter, ServiceStartResult } from './start-service.ts';
 

@@ -112,7 +112,7 @@ export class ServiceStarter {
     const isOwnStart = this.#joint?.hasPulledIn(unit) === true || this.#waiter?.queue.hasJobFor(unit) === true;
     if (isUp(unitStates.get(unit)) && !isOwnStart) {
       emit({ type: 'service-found-active', unit, limit: readyTimeout });
-      progress.earlierRuns.forget('stopped', unit);
+      progress.earlierRuns.forget('awaited-after-stop', unit);
       progress.handled.add(unit);
       // Somebody else has started the service, so forget muster's earlier attempts. muster must not stop it as if it
       // were its own.
@@ -120,7 +120,7 @@ export class ServiceStarter {
       return { is: 'active' };
     }
 
-    if (this.#waiter && progress.earlierRuns.have('stopped', unit)) {
+    if (this.#waiter && progress.earlierRuns.have('awaited-after-stop', unit)) {
       progress.handled.add(unit);
       return this.#endAttempts({
         ...createUnretryableFailure('somebody has stopped it'),

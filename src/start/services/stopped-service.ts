@@ -49,7 +49,7 @@ export async function waitForStartAfterStop(
 ): Promise<StoppedServiceResult> {
   const { ports, progress, stop, emit } = context;
   const began = ports.clock.now();
-  progress.earlierRuns.record('stopped', unit);
+  progress.earlierRuns.record('awaited-after-stop', unit);
   emit({ type: 'service-observed', unit, status: 'unmet', reason: `${stopNote}; ${adviseStart(unit)}` });
 
   let hasStarted = false;
@@ -63,7 +63,7 @@ export async function waitForStartAfterStop(
 
     const result = await findEndOfStop(context, facts, { hasStarted, lost });
     if (result) {
-      progress.earlierRuns.forget('stopped', unit);
+      progress.earlierRuns.forget('awaited-after-stop', unit);
       return result;
     }
     if (!isBootWithRunningDaemons(context) && (await stopRequests.checkForHold())) return 'held';

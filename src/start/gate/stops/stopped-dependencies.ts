@@ -20,6 +20,7 @@ import {
 } from './stop-markers.ts';
 import { isDownByRequest } from './stopped-requirement.ts';
 import { isUpOrStarting, wasStopOnlyPropagated, wasStoppedWithCluster } from './stopped-units.ts';
+import { findUnmarkedStops } from './unmarked-stops.ts';
 
 interface Stop {
   readonly unit: string;
@@ -33,6 +34,11 @@ interface StoppedDependencies {
   /** The stop that keeps the service down. */
   readonly stop?: Stop | undefined;
   /** The watched units that the start concerns, and that nobody has stopped so far. */
+  readonly unstopped: readonly string[];
+}
+
+interface MarkedStops {
+  readonly stops: readonly Stop[];
   readonly unstopped: readonly string[];
 }
 
@@ -55,14 +61,26 @@ export async function findStoppedDependencies(
   if (!listDispensableServices(context).includes(id)) return noStops;
   const conflict = await findConflictWithoutMarkers(unit, context, firstRunAt);
   if (conflict) return { omitted: [id], stop: conflict, unstopped: [] };
-  const records = await readWaitRecords(context, firstRunAt);
-  if (records === undefined) return noStops;
 
-  const { systemd } = context.ports;
-  const related = await findReachableUnits([id], createCachedUnitReader(systemd), listRelatedUnits);
+  const unmarked = await readUnmarkedStops(id, context, firstRunAt);
+  const { stops, unstopped } = await findMarkedStops(id, context, firstRunAt);
+  return { ...(await findEffectsOfStops(id, [...stops, ...unmarked], context.ports.systemd)), unstopped };
+}
+
+async function findMarkedStops(id: string, context: RunContext, firstRunAt: Milliseconds): Promise<MarkedStops> {
+  const records = await readWaitRecords(context, firstRunAt);
+  if (records === undefined) return { stops: [], unstopped: [] };
+  const related = await findReachableUnits([id], createCachedUnitReader(context.ports.systemd), listRelatedUnits);
   const stoppable = (await listStoppableUnits(records, context)).filter(name => related.has(name));
-  const { stops, unstopped } = await findStopsAmong(stoppable, records, context);
-  return { ...(await findEffectsOfStops(id, stops, systemd)), unstopped };
+  return findStopsAmong(stoppable, records, context);
+}
+
+async function readUnmarkedStops(id: string, context: RunContext, firstRunAt: Milliseconds): Promise<Stop[]> {
+  const toStop = async (unit: string): Promise<Stop> => {
+    const conflicting = await findStartedConflictingUnit(await context.ports.systemd.unit(unit), firstRunAt, context);
+    return conflicting === undefined ? { unit } : { unit, conflicting };
+  };
+  return Promise.all((await findUnmarkedStops(context, id)).map(toStop));
 }
 
 /** Outside a boot, a service has no stop marker. Nor has it one between two attempts, unless the boot has waited. */
@@ -96,7 +114,7 @@ export async function findStopsAmong(
   stoppable: readonly string[],
   records: WaitRecords,
   context: RunContext,
-): Promise<{ readonly stops: Stop[]; readonly unstopped: string[] }> {
+): Promise<MarkedStops> {
   const { systemd } = context.ports;
   const marked = await findUnitsWithStoppedMarker(stoppable, systemd);
   const stops: Stop[] = [];

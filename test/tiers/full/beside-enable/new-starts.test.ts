@@ -1,5 +1,5 @@
 /** Somebody stops a unit in a slow phase of the start, and then starts or restarts pacemaker. */
-import { endsReady, hasState, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { endsHeld, endsReady, hasState, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
@@ -73,29 +73,10 @@ const bypassed: Life = {
         boot,
         waitFor('multi-user.target'),
         sanReturns,
-        withMuster(`${isInSlowStart}; systemctl stop login; ${until('grep -qs "^stopped login" /run/muster/results')}`),
+        withMuster(
+          `${isInSlowStart}; systemctl stop login; ${until('grep -qs "^awaited-after-stop login" /run/muster/results')}`,
+        ),
         startPacemaker,
-        waitFor('agent.service'),
-      ],
-      wanted: 'up',
-      checks: [startsOnce('agent.service')],
-    },
-  ],
-};
-
-const passedOver: Life = {
-  ...onDummies,
-  title: 'a stop of a hanging later service that is not enabled',
-  config: 'version: 1\nservices: [corosync, pacemaker, login, agent]\n',
-  site: { 'agent.service': afterCluster() },
-  files: { ...slowStartOf('login'), ...unitFiles({ 'login.service': afterCluster() }) },
-  events: [
-    {
-      title: 'leaves the next one its start',
-      steps: [
-        `touch ${slowMark}; systemctl disable login`,
-        boot,
-        withMuster(`${isInSlowStart}; systemctl stop login`),
         waitFor('agent.service'),
       ],
       wanted: 'up',
@@ -158,12 +139,46 @@ const restarted: Life = {
   ],
 };
 
+const betweenRuns: Life = {
+  ...onDummies,
+  title: 'a start of pacemaker while muster stops a lone corosync',
+  config: 'version: 1\nservices: [corosync, { unit: pacemaker, attempts: 1 }, agent]\n',
+  site: { 'agent.service': afterCluster('Requires=pacemaker.service') },
+  files: unitFiles({
+    'pacemaker.service.d/broken.conf': '[Service]\nRestart=no\nExecStartPre=/bin/test ! -e /srv/broken\n',
+    'corosync.service.d/stop.conf': `[Service]\nExecStopPost=/bin/sh -c '! test -e /srv/broken || ${untilGo}'\n`,
+    'muster.service.d/pause.conf': `[Service]\nExecStartPre=/bin/sh -c '${until('! test -e /run/pause')}'\n`,
+  }),
+  events: [
+    {
+      title: 'and a stop before the next run hold the node',
+      next: 'true',
+      wanted: 'down',
+      checks: [endsHeld],
+    } as const,
+    { title: 'a stop and a start bring the later service', next: 'systemctl start pacemaker', wanted: 'up' } as const,
+  ].map(({ next, ...event }) => ({
+    ...event,
+    steps: [
+      'touch /srv/broken',
+      boot,
+      isIn('pacemaker', 'failed'),
+      withMuster(isIn('corosync', 'deactivating')),
+      `touch /run/pause; rm /srv/broken; ${startPacemaker}; touch /run/go`,
+      waitFor('pacemaker.service'),
+      withMuster(until('[ "$(systemctl show -P SubState muster)" = start-pre ]')),
+      `systemctl stop pacemaker corosync; ${next}; rm /run/pause`,
+      ...(event.wanted === 'up' ? [withEnable('start', 'agent')] : []),
+    ],
+  })),
+};
+
 compareBesideEnable([
   stopAndStartDuring('login', stopPacemaker),
   stopAndStartDuring('corosync', stopPacemaker),
   stopAndStartDuring('pacemaker', [beginStop, untilHeld], slowStop),
   bypassed,
-  passedOver,
   rollsBack,
   restarted,
+  betweenRuns,
 ]);

@@ -18,7 +18,7 @@ const config = 'version: 1\nservices: [login, corosync, pacemaker]\n';
 const repair = 'touch /run/repaired';
 const stopLogin = [
   'systemctl stop login',
-  withMuster(until('grep -qs "^stopped login.service" /run/muster/results')),
+  withMuster(until('grep -qs "^awaited-after-stop login.service" /run/muster/results')),
 ] as const;
 const startsLater: Pick<Event, 'wanted' | 'checks'> = { wanted: 'up', checks: [endsReady] };
 const startLogin = [`${repair}; systemctl start login`, waitFor('pacemaker.service')] as const;

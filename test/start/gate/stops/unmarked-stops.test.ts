@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
-import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { follows, lateBy, waitsForData } from '../gate/support/boot.ts';
+import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { follows, lateBy, waitsForData } from '../support/boot.ts';
 
 const slowly = { type: 'notify', starts: [{ takes: 20_000 }] } as const;
 const app = { name: 'app.service', after: [pacemaker] };
@@ -19,12 +19,29 @@ describe.each([0, 200_000])(
       expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([1, 1]);
     });
 
-    test('a next service that wants it does not start it again', async () => {
+    test('a next service that only wants it starts without it', async () => {
       const node = await lateBy(time, { file, units: [slow, { ...app, wants: [slow.name] }] });
       node.systemctl(time + 5000, 'stop', slow.name);
       await node.run('up');
       await node.pass(60_000);
-      expect(node.startsOf(slow.name)).toEqual([]);
+      expect([node.startsOf(slow.name), node.startsOf(app.name).length]).toEqual([[], 1]);
+    });
+
+    test('a next service that requires it stays down, and the report says why', async () => {
+      const node = await lateBy(time, { file, units: [slow, { ...app, requires: [slow.name] }] });
+      node.systemctl(time + 5000, 'stop', slow.name);
+      const { err } = await node.run('up');
+      expect([node.startsOf(slow.name), node.startsOf(app.name)]).toEqual([[], []]);
+      expect(err).toContain('somebody has stopped slow.service, which it depends on');
+    });
+
+    test('a stop of a unit that both are part of stays in force', async () => {
+      const site = { name: 'site.target' };
+      const units = [slow, app].map(unit => ({ ...unit, partOf: [site.name] }));
+      const node = await lateBy(time, { file, units, enabled: [site] });
+      node.systemctl(time + 5000, 'stop', site.name);
+      await node.run('up');
+      expect(node.startsOf(app.name)).toEqual([]);
     });
 
     test('a stop of a unit that both require stays in force', async () => {
@@ -91,4 +108,19 @@ test('the stop of a dependency that still starts stays in force', async () => {
   await node.run('up');
   await node.pass(60_000);
   expect(node.startsOf(db.name)).toEqual([]);
+});
+
+describe('somebody stops a running service that is not enabled while the next one starts', () => {
+  const first = { name: 'first.service', after: [pacemaker], stopTakes: 100 };
+
+  test.each([
+    { relation: 'wants', starts: 1 },
+    { relation: 'requires', starts: 0 },
+  ])('a later one that $relation it gets $starts starts', async ({ relation, starts }) => {
+    const units = [first, slow, { ...app, [relation]: [first.name] }];
+    const node = await lateBy(0, { file: waitsForData('services: [corosync, pacemaker, first, slow, app]'), units });
+    node.systemctl(8000, 'stop', first.name);
+    await node.run('up');
+    expect([node.startsOf(first.name).length, node.startsOf(app.name).length]).toEqual([1, starts]);
+  });
 });
