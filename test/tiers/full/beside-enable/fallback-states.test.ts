@@ -1,6 +1,5 @@
 /** muster breaks in a state that is not the usual wait before corosync. */
 import { executable } from '../../../harnesses/lab/lab-node.ts';
-import { minTimeoutMs, poll } from '../../../harnesses/lab/poll.ts';
 import { neverStarts, stepsInAfter } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { cutShort, program } from '../../lab/support/beside-enable/events/fallback.ts';
@@ -12,12 +11,18 @@ import {
   onDummies,
   parksSoon,
   sanReturns,
+  softReboot,
   waitFor,
   withMuster,
-  type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { onlyPacemakerStops } from '../../lab/support/beside-enable/node-state.ts';
-import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import {
+  afterCluster,
+  isIn,
+  statusSays,
+  until,
+  withEnable,
+} from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 
 /** A soft-reboot unmounts the checkout, whose program the checks run. */
@@ -29,12 +34,6 @@ const guardFolder = '/var/lib/muster/guard';
 
 /** Unlike SIGSTOP, this outlasts the SIGCONT of a stop. */
 const freezeMuster = 'echo 1 >/sys/fs/cgroup/system.slice/muster.service/cgroup.freeze';
-
-const softReboot: Step = async node => {
-  await node.systemctl('soft-reboot');
-  const count = async (): Promise<string> => (await node.exec(['systemctl', 'show', '-P', 'SoftRebootsCount'])).stdout;
-  await poll('it is up again', minTimeoutMs, async () => (await count()).trim() === '1', 100);
-};
 
 compareBesideEnable([
   {
@@ -203,7 +202,7 @@ compareBesideEnable([
     files: unitFiles({ 'muster.service.d/skip.conf': '[Unit]\nConditionPathExists=!/srv/skip-muster\n' }),
     events: [
       {
-        title: 'the fallback does not take the earlier run for one of this boot',
+        title: 'neither the fallback nor the status takes the earlier run for one of this boot',
         steps: [
           boot,
           waitFor('pacemaker.service'),
@@ -214,6 +213,7 @@ compareBesideEnable([
         ],
         wanted: 'up',
         fallsBack: true,
+        checks: [statusSays(/last start: .*in an earlier boot/)],
       },
     ],
   },

@@ -1,6 +1,5 @@
 /** An upgrade, a removal, a repair or a reboot meets a boot that is not over yet. */
 import { expect } from 'vitest';
-import { poll } from '../../../harnesses/lab/poll.ts';
 import { endsHeld, endsReady, hasState, onBoth, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
@@ -11,6 +10,7 @@ import {
   onDummies,
   parksSoon,
   sanReturns,
+  softReboot,
   waitFor,
   withMuster,
   type Check,
@@ -103,12 +103,6 @@ const countsItsRuns = (name: string, unit: string, install: string): string =>
   `[Unit]\n${unit}\n[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo >>/run/${name}'\n[Install]\n${install}\n`;
 const hasRun = (name: string, times: number): Check =>
   onBoth(async (node, which) => expect(await node.read(`/run/${name}`), which).toBe('\n'.repeat(times)));
-
-const softReboot: Step = async node => {
-  await node.systemctl('soft-reboot');
-  const count = async (): Promise<string> => (await node.exec(['systemctl', 'show', '-P', 'SoftRebootsCount'])).stdout;
-  await poll('it is up again', 60_000, async () => (await count()).trim() === '1', 100);
-};
 
 const attaches: Life = {
   ...onDummies,

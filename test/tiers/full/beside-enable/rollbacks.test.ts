@@ -3,7 +3,7 @@ import { startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { boot, onDummies, waitFor, withMuster, type Life, type Step } from '../../lab/support/beside-enable/life.ts';
 import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
-import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const config = `version: 1
 prerequisites: { data: { path: /run/data } }
@@ -99,11 +99,37 @@ const cancelledStop: Life = {
   })),
 };
 
+const crash: Life = {
+  ...onDummies,
+  title: 'pacemaker crashes behind a service between the daemons',
+  config: 'version: 1\nservices: [corosync, locks, pacemaker]\nstack: { attempts: 2, settle: 20s }\n',
+  site: {
+    'locks.service': `[Unit]\nRequires=corosync.service\nAfter=corosync.service\nBefore=pacemaker.service\n${daemon}`,
+    'bound.service': `[Unit]\nBindsTo=pacemaker.service\n${daemon}`,
+  },
+  files: unitFiles({ 'pacemaker.service.d/restart.conf': '[Service]\nRestart=no\n' }),
+  events: [
+    {
+      title: 'a unit that has stopped at the crash returns with the next attempt',
+      steps: [
+        boot,
+        waitFor('pacemaker.service'),
+        withMuster(untilLogged('pacemaker.service: ready')),
+        `systemctl kill -s KILL pacemaker; ${isIn('bound', 'inactive')}`,
+        withEnable('start', 'pacemaker', 'bound'),
+        waitFor('bound.service'),
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 const interruptions = ['a kill of muster', 'a restart of muster', 'a start of pacemaker'] as const;
 
 compareBesideEnable([
   leftRunning,
   cancelledStop,
+  crash,
   duringStopOf('needer', 'attempts: 2', ['that stop', ...interruptions]),
   duringStopOf('pacemaker', 'attempts: 2', interruptions),
   duringStopOf('corosync', 'attempts: 2', interruptions),

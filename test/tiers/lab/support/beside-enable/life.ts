@@ -73,6 +73,13 @@ export async function boot(node: LabNode): Promise<void> {
   await node.boot();
 }
 
+/** Use this once in a boot, from systemd 256 on. */
+export async function softReboot(node: LabNode): Promise<void> {
+  await node.systemctl('soft-reboot');
+  const count = async (): Promise<string> => (await node.exec(['systemctl', 'show', '-P', 'SoftRebootsCount'])).stdout;
+  await poll('it is up again', minTimeoutMs, async () => (await count()).trim() === '1', 100);
+}
+
 /** A step that the node with `systemctl enable` leaves out, because it has no muster. */
 export function withMuster(step: Step): Step {
   return async (node, way) => {

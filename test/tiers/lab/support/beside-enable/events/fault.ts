@@ -1,8 +1,7 @@
 /** What goes wrong around a node and its boot. */
-import { poll } from '../../../../../harnesses/lab/poll.ts';
 import { startNameServer } from '../../daemons.ts';
 import { cluster } from '../../site.ts';
-import { boot, start, type Event, type Life, type Step } from '../life.ts';
+import { boot, softReboot, start, type Event, type Life, type Step } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 
 const oneshot = '[Service]\nType=oneshot\nRemainAfterExit=yes\n';
@@ -122,13 +121,7 @@ ExecStart=/bin/sh -c 'sleep infinity & exit 1'
       { title: 'a boot', steps: [boot], wanted: 'up' },
       {
         title: 'a soft-reboot',
-        steps: [
-          async node => {
-            const count = async () => (await node.exec(['systemctl', 'show', '-P', 'SoftRebootsCount'])).stdout.trim();
-            await node.systemctl('soft-reboot');
-            await poll('it is up again', 60_000, async () => (await count()) === '1', 100);
-          },
-        ],
+        steps: [softReboot],
         wanted: 'up',
       },
     ],

@@ -1,8 +1,16 @@
 /** A stop that systemd passes on to a unit neither costs it its start, nor hides a stop by a person. */
-import { minTimeoutMs, poll } from '../../../../../harnesses/lab/poll.ts';
 import { bootHasEnded, bootWaits, phases, untilWaitIsRecorded } from '../../boot-phases.ts';
 import { neverStarts } from '../checks.ts';
-import { debian11To13, debian12And13, sanReturns, withMuster, type Event, type Life, type Step } from '../life.ts';
+import {
+  debian11To13,
+  debian12And13,
+  sanReturns,
+  softReboot,
+  withMuster,
+  type Event,
+  type Life,
+  type Step,
+} from '../life.ts';
 import { bootInto, configFor } from '../phase-steps.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
 import {
@@ -243,9 +251,8 @@ const stopsBetweenAttempts: Life = {
 };
 
 const softRebootIntoWait: Step = async (node, way) => {
-  await node.execChecked(['sh', '-c', 'rm -f /srv/san /run/muster/boot-waits.*; systemctl soft-reboot']);
-  const count = async (): Promise<string> => (await node.exec(['systemctl', 'show', '-P', 'SoftRebootsCount'])).stdout;
-  await poll('it is up again', minTimeoutMs, async () => (await count()).trim() === '1', 100);
+  await node.execChecked(['sh', '-c', 'rm -f /srv/san /run/muster/boot-waits.*']);
+  await softReboot(node);
   await (way === 'muster' ? untilWaitIsRecorded(node) : node.waitForBoot());
 };
 
