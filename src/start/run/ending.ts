@@ -36,6 +36,8 @@ export interface RunEnding {
   readonly isHeldByStop?: true;
   /** True if the node is held by a stop or start of another unit, so that nobody has asked for a stop of corosync. */
   readonly isHeldByOtherUnit?: true;
+  /** True if the culprit is a service that somebody keeps down, so that it needs no diagnosis. */
+  readonly isDownByRequest?: true;
   /** True if muster has begun to stop the stack, so that a daemon that runs afterwards is somebody else's. */
   readonly isRolledBack?: boolean;
   /** True if another start cannot help. */

@@ -37,7 +37,11 @@ import { wasStoppedAfterTurn } from './later-stops.ts';
 export interface StaysDown {
   readonly is: 'stays-down';
   readonly detail: string;
+  /** True if somebody has asked for that, so that there is no fault to look for. */
+  readonly isByRequest?: true;
 }
+
+const staysDownByRequest = (detail: string): StaysDown => ({ is: 'stays-down', detail, isByRequest: true });
 
 /** Why a service gets no start at its turn. */
 export type ReasonNotToStart = { readonly is: 'finished' } | StaysDown;
@@ -54,7 +58,7 @@ export async function findReasonNotToStart(
   firstRunAt: Milliseconds,
 ): Promise<ReasonNotToStart | undefined> {
   const { progress, unitStates } = context;
-  if (await wasStoppedAfterTurn(context, unit)) return { is: 'stays-down', detail: 'somebody has stopped it' };
+  if (await wasStoppedAfterTurn(context, unit)) return staysDownByRequest('somebody has stopped it');
   // Another attempt of the whole stack runs the oneshots again.
   const isNew = !clusterDaemonUnits.includes(unit) && !progress.attempts.has(unit);
   if (!isNew || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
@@ -75,8 +79,8 @@ async function findStopOfGatedService(
   firstRunAt: Milliseconds,
 ): Promise<StaysDown | undefined> {
   const stop = await describeStopOfService(context, unit, firstRunAt);
-  if (stop !== undefined) return { is: 'stays-down', detail: stop };
-  if (await wasDisabledDuringWait(context, unit)) return { is: 'stays-down', detail: 'somebody has disabled it' };
+  if (stop !== undefined) return staysDownByRequest(stop);
+  if (await wasDisabledDuringWait(context, unit)) return staysDownByRequest('somebody has disabled it');
   if (await isLostService(context, unit))
     return { is: 'stays-down', detail: 'it has gone down since the cluster started' };
   return undefined;
@@ -98,7 +102,7 @@ export async function findStopOfWaitingService(
   await context.unitStates.follow([marker]);
   if (isUp(context.unitStates.get(marker))) return undefined;
   const detail = await describeStopOfService(context, unit, firstRunAt).catch(ignoreSystemdError);
-  return detail === undefined ? undefined : { is: 'stays-down', detail };
+  return detail === undefined ? undefined : staysDownByRequest(detail);
 }
 
 /** Ansible sends no stop to an inactive unit, so of `state: stopped` and `enabled: false` only the second arrives. */

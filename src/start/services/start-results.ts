@@ -26,6 +26,8 @@ import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ReasonNotToStart } from './service-history.ts';
 import type { ServiceStarter, ServiceStartResult } from './start-service.ts';
 
+const downByRequest = { isDownByRequest: true, advice: 'to start it: muster up', rerunCommand: undefined } as const;
+
 export class StartResults {
   /** The active services whose verification has not begun. */
   readonly unverified: ServiceStarter[] = [];
@@ -81,7 +83,8 @@ export class StartResults {
 
     const { detail } = reason;
     this.#context.emit({ type: 'service-failed', unit, detail, log: [] });
-    const ending = createUnitFailureEnding(unit, `${unit} was not started, because ${detail}`);
+    const failure = createUnitFailureEnding(unit, `${unit} was not started, because ${detail}`);
+    const ending = reason.isByRequest ? { ...failure, ...downByRequest } : failure;
     return this.#addFailure(service, { unit, detail, ending }, undefined);
   }
 
@@ -207,9 +210,14 @@ function describeSuccess(
     ...failureNotes,
   );
 
-  const remedies = failedOptional.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
+  const remedies = new Set(failedOptional.map(adviseOnOptionalService));
   const advice = joinClauses(suggestCheckCommand([...skipped, ...unmet]), ...remedies);
   return { outcome: shortcomings ? 'degraded' : 'ready', reason: joinClauses(up, shortcomings), advice };
+}
+
+function adviseOnOptionalService({ unit, ending }: FailedService): string {
+  if (ending.isDownByRequest) return ending.advice;
+  return unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit);
 }
 
 /** Returns the names of the skipped prerequisites, in the order of muster.yaml. */

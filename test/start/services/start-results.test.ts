@@ -1,6 +1,7 @@
 /** These services fail the run, but the services after them start, as they would with `systemctl enable`. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { Report } from '../../../src/report/json-report.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { lateBy, waitsForData } from '../gate/support/boot.ts';
 
@@ -66,4 +67,29 @@ test('nor does its failure end the wait of a later service in the next run', asy
   const node = await lateBy(700_000, { file: waitsForData(`services: [${services}]`), units: [failing, app] });
   expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 1]);
   expect(node.startsOf(app.name)).toHaveLength(1);
+});
+
+describe.each([
+  { required: true, code: 1 },
+  { required: false, code: 0 },
+])('a service with required: $required that somebody keeps down', ({ required, code }) => {
+  const rival: VirtualUnit = { name: 'rival.service', conflicts: [app.name] };
+  const file = waitsForData(`services: [corosync, pacemaker, { unit: app, required: ${required} }]`);
+
+  test.each([
+    ['stop', app.name],
+    ['start', rival.name],
+  ] as const)('by a %s of %s gets no diagnosis, but the command that starts it', async (verb, unit) => {
+    const enabled = [{ ...app, after: [pacemaker] }];
+    const node = await lateBy(200_000, { file, enabled, units: [rival], gated: [app.name] });
+    node.systemctl(150_000, verb, unit);
+    const boot = await node.run('up', '--format', 'json');
+    const report = JSON.parse(boot.out) as Report;
+    expect([boot.code, report.diagnosis]).toEqual([code, null]);
+    expect(report.advice).toMatch(/(^|; )to start it: muster up$/);
+
+    await node.pass(60_000);
+    node.trigger = 'manual';
+    expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([0, 1]);
+  });
 });
