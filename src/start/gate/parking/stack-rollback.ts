@@ -65,21 +65,34 @@ export class StackRollback {
 
   /** Call this before the run looks at the daemons, or it would take the stop job of an earlier run for a person's. */
   async finishAfterEarlierRun(): Promise<void> {
-    const { config, dryRun, ports, stop, emit } = this.#context;
+    const { config, dryRun, ports } = this.#context;
     const recorded = dryRun ? [] : await readRollbackList(ports);
     if (recorded.length === 0) return;
-    // Under a cluster that runs again, somebody may have stopped the same units on purpose.
-    const [manager] = await ports.systemd.list([getResourceManagerUnit(config)]);
-    if (isUpWithoutJob(manager)) return writeRollbackList([], ports);
+    const manager = await ports.systemd.unit(getResourceManagerUnit(config));
+    if (!isUpWithoutJob(manager)) await this.#waitForStopOfDaemons();
+    const unfinished = isUpWithoutJob(manager) ? await this.#keepThoseDownBefore(manager, recorded) : recorded;
+    if (unfinished.length === 0) return writeRollbackList([], ports);
+    await this.#waitingUnits.load();
+    await this.#finish(unfinished);
+  }
 
+  /** Somebody may have stopped a unit on purpose if it has gone down under the new pacemaker. */
+  async #keepThoseDownBefore(manager: UnitFacts, recorded: readonly ParkedUnit[]): Promise<ParkedUnit[]> {
+    const units = await Promise.all(recorded.map(({ unit }) => this.#context.ports.systemd.unit(unit)));
+    const down = units.filter(
+      unit => !isUpOrStarting(unit) && Math.max(unit.activeExitAt, unit.inactiveExitAt) < manager.inactiveExitAt,
+    );
+    return recorded.filter(({ unit }) => down.some(({ name }) => name === unit));
+  }
+
+  async #waitForStopOfDaemons(): Promise<void> {
+    const { config, ports, stop, emit } = this.#context;
     const daemons = await ports.systemd.list(listConfiguredDaemons(config).toReversed());
     for (const { name } of daemons.filter(({ job }) => job?.type === 'stop')) {
       emit({ type: 'service-observed', unit: name, status: 'unmet', reason: 'is still stopping for an earlier run' });
       const job = await ports.systemd.follow(name);
       await untilAborted(job.ended, stop.signal);
     }
-    await this.#waitingUnits.load();
-    await this.#finish(recorded);
   }
 
   /** If systemd does not answer, this returns all waiting units that need the cluster, so that none stays down. */

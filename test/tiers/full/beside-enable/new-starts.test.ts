@@ -12,7 +12,14 @@ import {
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { bootInto, configFor } from '../../lab/support/beside-enable/phase-steps.ts';
-import { isInSlowStart, slowMark, slowStartOf } from '../../lab/support/beside-enable/slow-start.ts';
+import {
+  isInSlowStart,
+  pausedMuster,
+  pauseMark,
+  slowMark,
+  slowStartOf,
+  untilMusterPauses,
+} from '../../lab/support/beside-enable/slow-start.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { bootWaits } from '../../lab/support/boot-phases.ts';
@@ -147,7 +154,7 @@ const betweenRuns: Life = {
   files: unitFiles({
     'pacemaker.service.d/broken.conf': '[Service]\nRestart=no\nExecStartPre=/bin/test ! -e /srv/broken\n',
     'corosync.service.d/stop.conf': `[Service]\nExecStopPost=/bin/sh -c '! test -e /srv/broken || ${untilGo}'\n`,
-    'muster.service.d/pause.conf': `[Service]\nExecStartPre=/bin/sh -c '${until('! test -e /run/pause')}'\n`,
+    ...pausedMuster,
   }),
   events: [
     {
@@ -164,10 +171,10 @@ const betweenRuns: Life = {
       boot,
       isIn('pacemaker', 'failed'),
       withMuster(isIn('corosync', 'deactivating')),
-      `touch /run/pause; rm /srv/broken; ${startPacemaker}; touch /run/go`,
+      `touch ${pauseMark}; rm /srv/broken; ${startPacemaker}; touch /run/go`,
       waitFor('pacemaker.service'),
-      withMuster(until('[ "$(systemctl show -P SubState muster)" = start-pre ]')),
-      `systemctl stop pacemaker corosync; ${next}; rm /run/pause`,
+      withMuster(untilMusterPauses),
+      `systemctl stop pacemaker corosync; ${next}; rm ${pauseMark}`,
       ...(event.wanted === 'up' ? [withEnable('start', 'agent')] : []),
     ],
   })),

@@ -2,6 +2,7 @@
 import { startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { boot, onDummies, waitFor, withMuster, type Life, type Step } from '../../lab/support/beside-enable/life.ts';
+import { pausedMuster, pauseMark, untilMusterPauses } from '../../lab/support/beside-enable/slow-start.ts';
 import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
@@ -99,6 +100,29 @@ const cancelledStop: Life = {
   })),
 };
 
+const startBeforeNextRun: Life = {
+  ...onDummies,
+  title: 'muster is killed while it stops pacemaker',
+  config: `${config}stack: { attempts: 2 }\n`,
+  site,
+  files: unitFiles({ 'pacemaker.service.d/stop.conf': slowStop, ...pausedMuster }),
+  events: [
+    {
+      title: 'all units return although pacemaker runs before the next run',
+      steps: [
+        ...agentWaits,
+        `touch /run/slow-stop ${pauseMark}; ${killLogin}`,
+        withMuster(`${isIn('pacemaker', 'deactivating')}; systemctl kill -s KILL muster; ${untilMusterPauses}`),
+        `rm /run/slow-stop; systemctl start login pacemaker; rm ${pauseMark}`,
+        waitFor('needer.service'),
+        waitFor('unordered.service'),
+        ...dataArrives,
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 const crash: Life = {
   ...onDummies,
   title: 'pacemaker crashes behind a service between the daemons',
@@ -130,6 +154,7 @@ compareBesideEnable([
   leftRunning,
   cancelledStop,
   crash,
+  startBeforeNextRun,
   duringStopOf('needer', 'attempts: 2', ['that stop', ...interruptions]),
   duringStopOf('pacemaker', 'attempts: 2', interruptions),
   duringStopOf('corosync', 'attempts: 2', interruptions),

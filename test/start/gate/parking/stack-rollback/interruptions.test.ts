@@ -111,6 +111,18 @@ describe('after a run that was killed during its stop of pacemaker', () => {
     expect([pacemaker, needs.name, app.name].map(unit => isActive(node, unit))).toEqual([true, true, true]);
   });
 
+  test.each(['boot', 'manual'] as const)(
+    'a %s run starts the units although somebody has started pacemaker before it',
+    async trigger => {
+      const node = await leaveStopUnfinished();
+      node.systemctl(100_000, 'start', pacemaker);
+      await node.pass(300_000);
+      node.trigger = trigger;
+      expect([await runUntilEnd(node), isActive(node, needs.name)]).toEqual([0, true]);
+      expect(await readParkedUnits(node.ports)).toEqual([]);
+    },
+  );
+
   test('a much later run undoes no stop under the new cluster', async () => {
     const node = await leaveStopUnfinished();
     node.systemctl(100_000, 'start', pacemaker, needs.name);

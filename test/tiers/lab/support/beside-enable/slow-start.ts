@@ -1,4 +1,4 @@
-/** Keeps a daemon in its ExecStartPre= for one start. */
+/** Keeps a unit in its ExecStartPre= for one start. */
 import { unitFiles } from './unit-texts.ts';
 import { until } from './waiting-unit-steps.ts';
 
@@ -10,3 +10,10 @@ export function slowStartOf(unit: string, command = 'exec sleep 1000'): Record<s
   const dropIn = `[Service]\nExecStartPre=/bin/sh -c '! rm ${slowMark} || { ${command}; }'\n`;
   return unitFiles({ [`${unit}.service.d/slow.conf`]: dropIn });
 }
+
+/** While this file exists, the next run of muster.service does not begin. */
+export const pauseMark = '/run/pause';
+export const pausedMuster = {
+  'muster.service.d/pause.conf': `[Service]\nExecStartPre=/bin/sh -c '${until(`[ ! -e ${pauseMark} ]`)}'\n`,
+};
+export const untilMusterPauses = until('[ "$(systemctl show -P SubState muster)" = start-pre ]');
