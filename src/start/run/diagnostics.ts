@@ -139,9 +139,9 @@ async function diagnose(context: RunContext, ending: RunEnding): Promise<Partial
  */
 function pickDiagnosisSubject(
   { config, dryRun }: RunContext,
-  { outcome, culprit = '', lostSystemd, isDownByRequest }: RunEnding,
+  { outcome, culprit = '', lostSystemd, isDownOnPurpose }: RunEnding,
 ): string | undefined {
-  if (dryRun || isDownByRequest || !['failed', 'broken', 'late'].includes(outcome)) return undefined;
+  if (dryRun || isDownOnPurpose || !['failed', 'broken', 'late'].includes(outcome)) return undefined;
   if (listServiceUnits(config).includes(culprit)) return culprit;
   const kind = config.prerequisites.find(({ name }) => name === culprit)?.spec.kind;
   if (kind === 'corosync-config') return kind;

@@ -37,7 +37,7 @@ export interface RunEnding {
   /** True if the node is held by a stop or start of another unit, so that nobody has asked for a stop of corosync. */
   readonly isHeldByOtherUnit?: true;
   /** True if the culprit is a service that somebody keeps down, so that it needs no diagnosis. */
-  readonly isDownByRequest?: true;
+  readonly isDownOnPurpose?: true;
   /** True if muster has begun to stop the stack, so that a daemon that runs afterwards is somebody else's. */
   readonly isRolledBack?: boolean;
   /** True if another start cannot help. */

@@ -180,7 +180,10 @@ async function requestAgainstConflicts(
   return await send(start, request);
 }
 
-/** Behind the gate, a conflict that the run's facts do not show yet may have taken the service's job. */
+/**
+ * True if a plain request could undo a stop or a conflict. Behind the gate, a conflict that the run's facts do not show
+ * yet may have taken the service's job.
+ */
 function mayOverruleStop(context: RunContext, unit: string): boolean {
   if (clusterDaemonUnits.includes(unit)) return false;
   const facts = context.progress.unitFacts.get(unit);
@@ -204,7 +207,7 @@ async function requestHeedingStops(
   const firstRunAt = queue.bootWait.firstInvocationAt;
   using prepared = await prepareUnitRequest(facts, context, firstRunAt);
   const stopped = await findStoppedDependencies(context, request.unit, firstRunAt);
-  // The request settles a conflict itself, and reports it better.
+  // An omission of the service itself would hide a conflict, which the plain request settles or reports.
   const omitted = stopped.stop?.conflicting ? [] : stopped.omitted;
   const held = await stopRequests.checkBeforeStart();
   if (held) return { held };

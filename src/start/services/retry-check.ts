@@ -7,7 +7,7 @@ import { getClusterStackState, listServiceUnits, type RunContext } from '../cont
 import type { RunEnding } from '../run/ending.ts';
 import { isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
-import { describeStopOfService } from './service-history.ts';
+import { findStopOfService } from './service-history.ts';
 
 /**
  * After this time, an optional service gets no further attempt while corosync runs without pacemaker. It is pacemaker's
@@ -63,7 +63,7 @@ export class RetryCheck {
     const { unit } = this.#service;
     if (!waiter) return undefined;
     if (!clusterDaemonUnits.includes(unit))
-      return describeStopOfService(this.#context, unit, waiter.queue.bootWait.firstInvocationAt);
+      return (await findStopOfService(this.#context, unit, waiter.queue.bootWait.firstInvocationAt))?.detail;
     this.blocker = await (unit === corosync ? waiter.waitBeforeRetry() : waiter.stopRequests.checkForHold());
     return this.blocker?.reason;
   }

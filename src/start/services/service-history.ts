@@ -38,10 +38,10 @@ export interface StaysDown {
   readonly is: 'stays-down';
   readonly detail: string;
   /** True if somebody has asked for that, so that there is no fault to look for. */
-  readonly isByRequest?: true;
+  readonly isOnPurpose?: true;
 }
 
-const staysDownByRequest = (detail: string): StaysDown => ({ is: 'stays-down', detail, isByRequest: true });
+const staysDownOnPurpose = (detail: string): StaysDown => ({ is: 'stays-down', detail, isOnPurpose: true });
 
 /** Why a service gets no start at its turn. */
 export type ReasonNotToStart = { readonly is: 'finished' } | StaysDown;
@@ -58,10 +58,10 @@ export async function findReasonNotToStart(
   firstRunAt: Milliseconds,
 ): Promise<ReasonNotToStart | undefined> {
   const { progress, unitStates } = context;
-  if (await wasStoppedAfterTurn(context, unit)) return staysDownByRequest('somebody has stopped it');
+  if (await wasStoppedAfterTurn(context, unit)) return staysDownOnPurpose('somebody has stopped it');
+  if (clusterDaemonUnits.includes(unit) || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
   // Another attempt of the whole stack runs the oneshots again.
-  const isNew = !clusterDaemonUnits.includes(unit) && !progress.attempts.has(unit);
-  if (!isNew || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
+  if (progress.attempts.has(unit)) return findStopOfService(context, unit, firstRunAt);
 
   if (progress.earlierRuns.have('finished', unit)) {
     const hasFailedSince = unitStates.get(unit)?.activeState === 'failed';
@@ -78,9 +78,9 @@ async function findStopOfGatedService(
   unit: string,
   firstRunAt: Milliseconds,
 ): Promise<StaysDown | undefined> {
-  const stop = await describeStopOfService(context, unit, firstRunAt);
-  if (stop !== undefined) return staysDownByRequest(stop);
-  if (await wasDisabledDuringWait(context, unit)) return staysDownByRequest('somebody has disabled it');
+  const stop = await findStopOfService(context, unit, firstRunAt);
+  if (stop !== undefined) return stop;
+  if (await wasDisabledDuringWait(context, unit)) return staysDownOnPurpose('somebody has disabled it');
   if (await isLostService(context, unit))
     return { is: 'stays-down', detail: 'it has gone down since the cluster started' };
   return undefined;
@@ -101,8 +101,7 @@ export async function findStopOfWaitingService(
   const marker = stopMarkerName(id);
   await context.unitStates.follow([marker]);
   if (isUp(context.unitStates.get(marker))) return undefined;
-  const detail = await describeStopOfService(context, unit, firstRunAt).catch(ignoreSystemdError);
-  return detail === undefined ? undefined : staysDownByRequest(detail);
+  return (await findStopOfService(context, unit, firstRunAt).catch(ignoreSystemdError)) ?? undefined;
 }
 
 /** Ansible sends no stop to an inactive unit, so of `state: stopped` and `enabled: false` only the second arrives. */
@@ -172,17 +171,17 @@ export async function findJobOfOneshot(
 }
 
 /** Returns undefined unless somebody's stop or conflict keeps the service down. */
-export async function describeStopOfService(
+export async function findStopOfService(
   context: RunContext,
   unit: string,
   firstRunAt: Milliseconds,
-): Promise<string | undefined> {
+): Promise<StaysDown | undefined> {
   const { stop } = await findStoppedDependencies(context, unit, firstRunAt);
   if (stop === undefined) return undefined;
   const object = stop.unit === getServiceId(context, unit) ? 'it' : `${stop.unit}, which it depends on`;
-  return stop.conflicting
-    ? `the running ${stop.conflicting} conflicts with ${object}`
-    : `somebody has stopped ${object}`;
+  if (stop.conflicting) return staysDownOnPurpose(`the running ${stop.conflicting} conflicts with ${object}`);
+  if (stop.isPresumed) return { is: 'stays-down', detail: `somebody seems to have stopped ${object}` };
+  return staysDownOnPurpose(`somebody has stopped ${object}`);
 }
 
 interface EarlyRequest {

@@ -26,7 +26,7 @@ import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ReasonNotToStart } from './service-history.ts';
 import type { ServiceStarter, ServiceStartResult } from './start-service.ts';
 
-const downByRequest = { isDownByRequest: true, advice: 'to start it: muster up', rerunCommand: undefined } as const;
+const downOnPurpose = { isDownOnPurpose: true, advice: 'to start it: muster up', rerunCommand: undefined } as const;
 
 export class StartResults {
   /** The active services whose verification has not begun. */
@@ -84,7 +84,7 @@ export class StartResults {
     const { detail } = reason;
     this.#context.emit({ type: 'service-failed', unit, detail, log: [] });
     const failure = createUnitFailureEnding(unit, `${unit} was not started, because ${detail}`);
-    const ending = reason.isByRequest ? { ...failure, ...downByRequest } : failure;
+    const ending = reason.isOnPurpose ? { ...failure, ...downOnPurpose } : failure;
     return this.#addFailure(service, { unit, detail, ending }, undefined);
   }
 
@@ -216,7 +216,7 @@ function describeSuccess(
 }
 
 function adviseOnOptionalService({ unit, ending }: FailedService): string {
-  if (ending.isDownByRequest) return ending.advice;
+  if (ending.isDownOnPurpose) return ending.advice;
   return unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit);
 }
 

@@ -105,7 +105,7 @@ describe('while a later service waits through several runs', () => {
   test('that also holds for a service without a stop marker, because it is not enabled', async () => {
     const node = await lateBy(300_000, { file, units: [setup, { ...agent, requires: [setup.name] }] });
     node.systemctl(100_000, 'stop', setup.name);
-    expect((await node.run('up')).err).toContain('somebody has stopped setup.service');
+    expect((await node.run('up')).err).toContain('somebody seems to have stopped setup.service');
   });
 
   test('a service that only wants the stopped one starts without it', async () => {

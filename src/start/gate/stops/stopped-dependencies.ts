@@ -26,6 +26,8 @@ interface Stop {
   readonly unit: string;
   /** The unit whose start has the effect of that stop. */
   readonly conflicting?: string;
+  /** True if the unit has no stop marker, so that systemd itself may have stopped it. */
+  readonly isPresumed?: true;
 }
 
 interface StoppedDependencies {
@@ -34,11 +36,6 @@ interface StoppedDependencies {
   /** The stop that keeps the service down. */
   readonly stop?: Stop | undefined;
   /** The watched units that the start concerns, and that nobody has stopped so far. */
-  readonly unstopped: readonly string[];
-}
-
-interface MarkedStops {
-  readonly stops: readonly Stop[];
   readonly unstopped: readonly string[];
 }
 
@@ -62,25 +59,23 @@ export async function findStoppedDependencies(
   const conflict = await findConflictWithoutMarkers(unit, context, firstRunAt);
   if (conflict) return { omitted: [id], stop: conflict, unstopped: [] };
 
-  const unmarked = await readUnmarkedStops(id, context, firstRunAt);
-  const { stops, unstopped } = await findMarkedStops(id, context, firstRunAt);
-  return { ...(await findEffectsOfStops(id, [...stops, ...unmarked], context.ports.systemd)), unstopped };
-}
-
-async function findMarkedStops(id: string, context: RunContext, firstRunAt: Milliseconds): Promise<MarkedStops> {
   const records = await readWaitRecords(context, firstRunAt);
-  if (records === undefined) return { stops: [], unstopped: [] };
-  const related = await findReachableUnits([id], createCachedUnitReader(context.ports.systemd), listRelatedUnits);
-  const stoppable = (await listStoppableUnits(records, context)).filter(name => related.has(name));
-  return findStopsAmong(stoppable, records, context);
+  const marked = records ? await listStoppableUnits(records, context) : [];
+  // A stop marker is more exact than the other signs of a stop.
+  const unmarked = (await findUnmarkedStops(context, id)).filter(name => !marked.includes(name));
+  if (marked.length === 0 && unmarked.length === 0) return noStops;
+
+  const { systemd } = context.ports;
+  const presumed = await Promise.all(unmarked.map(name => presumeStop(name, firstRunAt, context)));
+  const related = await findReachableUnits([id], createCachedUnitReader(systemd), listRelatedUnits);
+  const stoppable = marked.filter(name => related.has(name));
+  const { stops = [], unstopped = [] } = records ? await findStopsAmong(stoppable, records, context) : {};
+  return { ...(await findEffectsOfStops(id, [...stops, ...presumed], systemd)), unstopped };
 }
 
-async function readUnmarkedStops(id: string, context: RunContext, firstRunAt: Milliseconds): Promise<Stop[]> {
-  const toStop = async (unit: string): Promise<Stop> => {
-    const conflicting = await findStartedConflictingUnit(await context.ports.systemd.unit(unit), firstRunAt, context);
-    return conflicting === undefined ? { unit } : { unit, conflicting };
-  };
-  return Promise.all((await findUnmarkedStops(context, id)).map(toStop));
+async function presumeStop(unit: string, firstRunAt: Milliseconds, context: RunContext): Promise<Stop> {
+  const conflicting = await findStartedConflictingUnit(await context.ports.systemd.unit(unit), firstRunAt, context);
+  return conflicting === undefined ? { unit, isPresumed: true } : { unit, conflicting };
 }
 
 /** Outside a boot, a service has no stop marker. Nor has it one between two attempts, unless the boot has waited. */
@@ -114,7 +109,7 @@ export async function findStopsAmong(
   stoppable: readonly string[],
   records: WaitRecords,
   context: RunContext,
-): Promise<MarkedStops> {
+): Promise<{ readonly stops: Stop[]; readonly unstopped: string[] }> {
   const { systemd } = context.ports;
   const marked = await findUnitsWithStoppedMarker(stoppable, systemd);
   const stops: Stop[] = [];

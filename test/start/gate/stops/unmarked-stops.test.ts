@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { follows, lateBy, waitsForData } from '../support/boot.ts';
+import { follows, lateBy, waitsForData, type Boot } from '../support/boot.ts';
 
 const slowly = { type: 'notify', starts: [{ takes: 20_000 }] } as const;
 const app = { name: 'app.service', after: [pacemaker] };
@@ -32,7 +32,7 @@ describe.each([0, 200_000])(
       node.systemctl(time + 5000, 'stop', slow.name);
       const { err } = await node.run('up');
       expect([node.startsOf(slow.name), node.startsOf(app.name)]).toEqual([[], []]);
-      expect(err).toContain('somebody has stopped slow.service, which it depends on');
+      expect(err).toContain('somebody seems to have stopped slow.service, which it depends on');
     });
 
     test('a stop of a unit that both are part of stays in force', async () => {
@@ -122,5 +122,43 @@ describe('somebody stops a running service that is not enabled while the next on
     node.systemctl(8000, 'stop', first.name);
     await node.run('up');
     expect([node.startsOf(first.name).length, node.startsOf(app.name).length]).toEqual([1, starts]);
+  });
+});
+
+describe('a later service that is not enabled', () => {
+  const mid = { ...slow, name: 'mid.service' };
+  const bootWith = (units: readonly VirtualUnit[], enabled: readonly VirtualUnit[] = []): Promise<Boot> => {
+    const names = units.map(({ name }) => name).join(', ');
+    return lateBy(0, { file: waitsForData(`services: [corosync, pacemaker, ${names}]`), units, enabled });
+  };
+  async function runAndListActive(node: Boot, ...units: readonly VirtualUnit[]): Promise<readonly string[]> {
+    await node.run('up');
+    await node.pass(60_000);
+    return node.world.systemd.activeUnits(units.map(({ name }) => name));
+  }
+
+  test.each([db, slow])('does not undo the second stop of $name', async stopped => {
+    const node = await bootWith([{ ...slow, ...onDb }, mid, { ...app, requires: [stopped.name] }], [db]);
+    node.systemctl(5000, 'stop', stopped.name);
+    node.systemctl(10_000, 'start', stopped.name);
+    node.systemctl(15_000, 'stop', stopped.name);
+    expect(await runAndListActive(node, stopped, app)).toEqual([]);
+  });
+
+  test('starts although it is part of a service that has crashed', async () => {
+    const first = { ...app, name: 'first.service', type: 'notify', remainAfterExit: true } as const;
+    const node = await bootWith([first, slow, { ...app, partOf: [first.name] }]);
+    node.at(8000, () => node.world.systemd.kill(first.name, { signal: 9 }));
+    expect(await runAndListActive(node, app)).toEqual([app.name]);
+  });
+
+  test.each<[string, VirtualUnit]>([
+    ['finished', { ...db, type: 'oneshot', starts: [{ takes: 100 }] }],
+    ['crashed', { ...db, type: 'simple', starts: [{ dies: { after: 300, exitStatus: 1 } }, {}] }],
+  ])('starts although its dependency has %s just before the stop of another service', async (_, dependency) => {
+    const units = [{ ...slow, ...onDb }, { ...app, ...onDb }, dependency];
+    const node = await lateBy(0, { file, units });
+    node.systemctl(900, 'stop', slow.name);
+    expect(await runAndListActive(node, app)).toEqual([app.name]);
   });
 });
