@@ -58,7 +58,7 @@ export async function rememberStoppedServices(context: RunContext, firstRunAt: M
   const { config, unitStates } = context;
   for (const { unit } of config.services.filter(service => isDownWithoutRestart(unitStates.get(service.unit)))) {
     const { stop } = await findStoppedDependencies(context, unit, firstRunAt);
-    const isOwnStop = stop?.unit === getServiceId(context, unit) && !stop.conflicting;
+    const isOwnStop = stop?.unit === getServiceId(context, unit) && !stop.conflicting && !stop.isPresumed;
     if (isOwnStop) recordLaterStop(context, unit, { wasClusterSteady: true });
   }
 }

@@ -180,8 +180,7 @@ export async function findStopOfService(
   if (stop === undefined) return undefined;
   const object = stop.unit === getServiceId(context, unit) ? 'it' : `${stop.unit}, which it depends on`;
   if (stop.conflicting) return staysDownOnPurpose(`the running ${stop.conflicting} conflicts with ${object}`);
-  if (stop.isPresumed) return { is: 'stays-down', detail: `somebody seems to have stopped ${object}` };
-  return staysDownOnPurpose(`somebody has stopped ${object}`);
+  return staysDownOnPurpose(`somebody ${stop.isPresumed ? 'seems to have' : 'has'} stopped ${object}`);
 }
 
 interface EarlyRequest {

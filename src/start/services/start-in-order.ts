@@ -228,9 +228,7 @@ async function startWaitingUnits(
  * corosync itself went down, that is the failure to report.
  */
 function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): boolean {
-  const isMissing =
-    listServiceUnits(config).includes(pacemaker) &&
-    !progress.started.has(pacemaker) &&
-    !isUp(unitStates.get(pacemaker));
-  return isMissing && isUp(unitStates.get(corosync));
+  const wasFoundRunning = progress.handled.has(pacemaker) && !progress.attempts.has(pacemaker);
+  if (!listServiceUnits(config).includes(pacemaker) || progress.started.has(pacemaker) || wasFoundRunning) return false;
+  return !isUp(unitStates.get(pacemaker)) && isUp(unitStates.get(corosync));
 }

@@ -1,5 +1,5 @@
 /** systemd restarts muster at each deadline. The next run must repeat no wait and no job, and undo no stop. */
-import { hasState, laterByAtMost, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { endsHeld, hasState, laterByAtMost, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
@@ -12,12 +12,19 @@ import {
 import { onlyPacemakerStops } from '../../lab/support/beside-enable/node-state.ts';
 import { bootLate } from '../../lab/support/beside-enable/relayed-life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
-import { afterCluster, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { afterCluster, isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const shortRuns = 'deadline: 10s\n';
 const nextRunWaits = withMuster(
   until(`grep -q '"number": *2' /run/muster/state.json && systemctl show -P StatusText muster | grep -q san`),
 );
+const stopDuringNextRun = [
+  ...bootLate,
+  waitFor('pacemaker.service'),
+  nextRunWaits,
+  'systemctl stop pacemaker',
+  withMuster(isIn('muster', 'failed')),
+];
 const agent = '{ unit: agent, requires: [san] }';
 const job = (command: string): string =>
   `[Service]\nType=oneshot\nExecStart=${command}\n[Install]\nWantedBy=multi-user.target\n`;
@@ -101,6 +108,26 @@ compareBesideEnable([
         ],
         wanted: 'up',
         checks: [startsOnce('agent.service')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a stop of pacemaker while a later run waits for a service',
+    config: `${defaultConfig}${shortRuns}services: [corosync, pacemaker, ${agent}]\n`,
+    site: { 'agent.service': afterCluster('Requires=pacemaker.service') },
+    events: [
+      { title: 'holds the node', steps: stopDuringNextRun, ...onlyPacemakerStops, checks: [endsHeld] },
+      {
+        title: 'leaves the service to the next start',
+        steps: [
+          ...stopDuringNextRun,
+          sanReturns,
+          'systemctl start pacemaker',
+          withEnable('start', 'agent'),
+          waitFor('agent.service'),
+        ],
+        wanted: 'up',
       },
     ],
   },
