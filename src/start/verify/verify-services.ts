@@ -56,6 +56,8 @@ export class ServiceVerifier {
   readonly #awake: AwakeClock;
   readonly #checks: ServiceCheck[] = [];
   readonly #verifications: Promise<void>[] = [];
+  /** The messages of the findings so far, because the repair of a service repeats the search. */
+  readonly #notes = new Set<string>();
   /** Aborts when corosync has gone down or can never work, so that muster stops waiting for pacemaker to join. */
   readonly #corosyncLost = new AbortController();
 
@@ -98,7 +100,6 @@ export class ServiceVerifier {
    * Unless all services have started, the run cannot succeed, so it does not renew the results of the ready ones.
    */
   async finish(settle: Milliseconds, { haveAllStarted = true } = {}): Promise<ServiceVerificationResult> {
-    const { unitStates } = this.#context;
     const checks = this.#checks;
     await Promise.all(this.#verifications);
     await Promise.all(checks.filter(check => !isReady(check)).map(check => this.#renewIfOld(check)));
@@ -110,13 +111,26 @@ export class ServiceVerifier {
     const obstacles = checks.some(failsTheRun) ? [] : await this.#findObstacles();
     await this.#reportQuorum();
 
-    // If systemd has restarted a service (Restart=) since it was ready, check its readiness again.
-    const wasRestarted = (check: ServiceCheck) =>
-      isReady(check) && check.wentDown && !isDownWithoutRestart(unitStates.get(check.service.unit));
-    while (checks.some(wasRestarted))
-      await Promise.all(checks.filter(wasRestarted).map(check => this.#verifyService(check)));
-
+    await this.#verifyRestartedServices();
     return { failed: await this.#collectFailures(), obstacles };
+  }
+
+  /** Each service gets a new `readyTimeout` only once, or one that keeps restarting would keep the run from ending. */
+  async #verifyRestartedServices(): Promise<void> {
+    const { unitStates } = this.#context;
+    const wasRestarted = (check: ServiceCheck): boolean =>
+      isReady(check) && check.wentDown && !isDownWithoutRestart(unitStates.get(check.service.unit));
+    const renewed = new Set<ServiceCheck>();
+    const verifyAgain = (check: ServiceCheck): Promise<void> => {
+      if (!renewed.has(check)) this.#renewTimeout(check);
+      renewed.add(check);
+      return this.#verifyService(check);
+    };
+    while (this.#checks.some(wasRestarted)) await Promise.all(this.#checks.filter(wasRestarted).map(verifyAgain));
+  }
+
+  #renewTimeout(check: ServiceCheck): void {
+    check.giveUpAt = this.#awake.now() + check.service.readyTimeout;
   }
 
   /** A ready service still fails if systemd now shows it as down. The start order puts a cause before its effects. */
@@ -135,7 +149,10 @@ export class ServiceVerifier {
     const { advisor, ports, emit, stop, finished } = this.#context;
     const { view, node } = this.#checks.find(({ service }) => service.unit === pacemaker)?.latest?.answer ?? {};
     const running = { units: this.#checks.filter(isReady).map(({ service }) => service.unit), view, node };
-    const onNote = (finding: Finding): void => emit({ type: 'finding', finding });
+    const onNote = (finding: Finding): void => {
+      if (!this.#notes.has(finding.message)) emit({ type: 'finding', finding });
+      this.#notes.add(finding.message);
+    };
     return advisor.findObstacles(running, ports, AbortSignal.any([stop.signal, finished]), onNote);
   }
 
@@ -216,7 +233,7 @@ export class ServiceVerifier {
       const lost = await this.#waitForLoss(duration);
       if (!lost) return true;
 
-      lost.giveUpAt = this.#awake.now() + lost.service.readyTimeout;
+      this.#renewTimeout(lost);
       await this.#verifyService(lost);
       if (isReady(lost) && losses === maxLossesInSettle) {
         const detail = `it went down again and again, so the services never stayed up for ${formatDuration(duration)} (settle)`;
@@ -256,12 +273,12 @@ export class ServiceVerifier {
   async #renewIfOld(check: ServiceCheck): Promise<void> {
     const { ports, unitStates } = this.#context;
     const isOld = check.latest !== undefined && ports.clock.now() - check.latest.at > maxResultAgeMs;
-    // A service that has gone down since is checked again anyway.
-    if (!isOld || check.wentDown || check.result?.is === 'abandoned' || !isUp(unitStates.get(check.service.unit)))
-      return;
+    if (!isOld || check.result?.is === 'abandoned' || !isUp(unitStates.get(check.service.unit))) return;
+    // A ready service that has gone down since is checked again anyway.
+    if (check.wentDown && isReady(check)) return;
     const works = (await check.checkOnce()).status === 'met';
     if (works === isReady(check)) return;
-    check.giveUpAt = this.#awake.now() + check.service.readyTimeout;
+    this.#renewTimeout(check);
     await this.#verifyService(check);
   }
 

@@ -68,7 +68,7 @@ describe('a service that dies straight after its start', () => {
         '1.25s': ({ systemd }) => systemd.administrator.start('api.service'),
         '1.3s': ({ host }) => host.files.remove('/needs/api'),
       },
-      comes: [...firstStart, '10.3s failed 1'],
+      comes: [...firstStart, '13.3s failed 1'],
     },
     {
       title: 'is not started again after a signal',

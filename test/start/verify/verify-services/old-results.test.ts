@@ -84,3 +84,30 @@ test('a later failure of the check of a service before corosync stops no cluster
   await node.run('up');
   expect(isActive(node, pacemaker)).toBe(true);
 });
+
+test.each(['', 'stack: { onFailure: stop }'])(
+  'a pacemaker that systemd restarts after its readyTimeout has time to join again, with %j',
+  async stack => {
+    const node = await bootWith(`${webWaitsForData('')}\n${stack}`);
+    node.world.cluster.joins = 20_000;
+    node.at(290_000, () => node.world.systemd.kill(pacemaker, { signal: 9 }));
+    dataComes(node, 300_000);
+    expect([(await node.run('up')).code, isActive(node, pacemaker)]).toEqual([0, true]);
+  },
+);
+
+test('a service that went down in its first seconds is ready once it is back', async () => {
+  const node = await bootWith(webWaitsForData('app'));
+  node.systemctl(2000, 'stop', app.name);
+  node.systemctl(20_000, 'start', app.name);
+  dataComes(node, 100_000);
+  expect((await node.run('up')).code).toBe(0);
+});
+
+test('so is a service that Restart= brings up after its attempts, while pacemaker still joins', async () => {
+  const fails = { takes: 100, ends: { exitStatus: 1 } };
+  const flaky = { ...app, type: 'notify', restartAfter: 10_000, starts: [fails, fails, fails, {}] } as const;
+  const node = await bootWith('services: [corosync, pacemaker, app]', { enabled: [flaky] });
+  node.world.cluster.joins = 20_000;
+  expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([0, 1]);
+});

@@ -33,7 +33,7 @@ describe('a service that goes down after it was ready, and that systemd starts a
       service: { readyTimeout: 20_000 },
       cluster: { joins: 9000 },
       daemons: { pcsd: { restartAfter: 3_600_000, starts: [{ takes: 300, dies: { after: 5000, exitStatus: 1 } }] } },
-      comes: [...starts, '20.6s failed 1'],
+      comes: [...starts, '29.3s failed 1'],
       says: /^pcsd\.service does not work, because it was not ready within 20s and is activating \(auto-restart\) now: /,
     },
     {
@@ -44,7 +44,7 @@ describe('a service that goes down after it was ready, and that systemd starts a
       units: [
         { name: 'app.service', restartAfter: 1000, starts: [{ takes: 2300, dies: { after: 1000, exitStatus: 1 } }] },
       ],
-      comes: [...starts, '0.6s start app', '20.6s failed 1'],
+      comes: [...starts, '0.6s start app', '23.9s failed 1'],
       says: /^(pcsd|app)\.service does not work, because it was not ready within 20s and is activating \((auto-restart|start)\) now: /,
     },
     {
