@@ -18,11 +18,13 @@ type Result =
   | 'admitted'
   /** A run has let corosync start, and it has not gone down since. */
   | 'requested'
+  /** A run has carried out `standby: clear`, so a later standby is somebody's request. */
+  | 'standby-handled'
   /** Somebody has started the cluster while a failed run was ending. */
   | 'continued'
   /** Somebody has stopped the start of a required service before pacemaker, so the cluster waits for its next one. */
   | 'awaited-after-stop'
-  /** Somebody has stopped a dispensable service under the running daemons, and it has not run since. */
+  /** Somebody has stopped a dispensable service itself and not just the cluster, and it has not run since. */
   | 'stopped-after-turn'
   /** muster's own stop of the stack has taken a service down, and it has not run since. */
   | 'rolled-back'

@@ -34,7 +34,8 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
       if (!(await continuesBoot(context))) return [await failBelowPacemaker(context, unit)];
       deferred.push({ ...reportWentDown(context, unit), isDeferred: true });
     }
-    if (countsAsFinished(history, isRunning)) markFinished(context, unit);
+    const wasStopped = context.progress.earlierRuns.have('stopped-after-turn', unit);
+    if (!wasStopped && countsAsFinished(history, isRunning)) markFinished(context, unit);
   }
   return deferred;
 }

@@ -10,7 +10,7 @@ import { isBootRun, listConfiguredDaemons, type RunContext } from '../context/ru
 import { listStopPropagatingDependencies } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { getServiceId, listServicesById } from '../gate/unit-ids.ts';
-import { isDownWithoutRestart, watchForManualStop } from '../verify/service-failure.ts';
+import { isBootWithRunningDaemons, isDownWithoutRestart, watchForManualStop } from '../verify/service-failure.ts';
 
 /** The cluster needs its required services, so this watches only the others. */
 export function watchStopsOfServices(context: RunContext): void {
@@ -60,6 +60,14 @@ export async function rememberStoppedServices(context: RunContext, firstRunAt: M
     const { stop } = await findStoppedDependencies(context, unit, firstRunAt);
     const isOwnStop = stop?.unit === getServiceId(context, unit) && !stop.conflicting && !stop.isPresumed;
     if (isOwnStop) recordLaterStop(context, unit, { wasClusterSteady: true });
+  }
+}
+
+/** Once the daemons run, the next runs have to know of the stops that came while they were still starting. */
+export async function rememberStopsBeforeDaemons(context: RunContext): Promise<void> {
+  if (!isBootWithRunningDaemons(context)) return;
+  for (const unit of [...context.progress.laterStops.keys()]) {
+    if (await wasStoppedAfterTurn(context, unit)) context.progress.earlierRuns.record('stopped-after-turn', unit);
   }
 }
 

@@ -2,7 +2,7 @@
  * A service of muster.yaml may have run before its turn: by systemd, as a unit that another one needs, or in an earlier
  * run of the same boot. A second run may fail, as `ip link add` does, or may overrule somebody's stop.
  */
-import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isInThisBoot } from '../../system/systemd/earlier-boots.ts';
@@ -132,7 +132,7 @@ async function findStopOfIndependentService(
 async function hasFinishedBeforeTurn(context: RunContext, unit: string, firstRunAt: Milliseconds): Promise<boolean> {
   const byHandAt = context.progress.startedAhead.has(unit) ? 0 : await findLastStartByHand(context, firstRunAt);
   const isRepeated = byHandAt > 0 && !(await continuesSoundBoot(context));
-  return hasFinishedForThisStart(context, unit, isRepeated ? byHandAt : 0);
+  return hasFinishedForThisStart(context, unit, firstRunAt, isRepeated ? byHandAt : 0);
 }
 
 /** True if the daemons of the boot still wait, and no service has had trouble. Nothing then needs a repair. */
@@ -196,7 +196,8 @@ export async function requestAheadOfTurn(
   { unit, firstRunAt, without = [] }: EarlyRequest,
 ): Promise<JobRequestResult | undefined> {
   context.progress.startedAhead.add(unit);
-  if (isUp(context.unitStates.get(unit)) || (await hasFinishedForThisStart(context, unit))) return undefined;
+  if (isUp(context.unitStates.get(unit)) || (await hasFinishedForThisStart(context, unit, firstRunAt)))
+    return undefined;
   if (await isLostService(context, unit)) return undefined;
   if (await wasDisabledDuringWait(context, unit)) return undefined;
 
@@ -204,7 +205,7 @@ export async function requestAheadOfTurn(
   const facts = await ports.systemd.unit(unit);
   const send = async (): Promise<JobRequestResult | undefined> => {
     // The wait for muster-catch-up.service may have lasted until somebody else's job has run the oneshot.
-    if (await hasFinishedForThisStart(context, unit)) return undefined;
+    if (await hasFinishedForThisStart(context, unit, firstRunAt)) return undefined;
     using unitRequest = await prepareUnitRequest(facts, context, firstRunAt);
     const stops = await findStoppedDependencies(context, unit, firstRunAt);
     if (stops.stop !== undefined) return undefined;
@@ -216,13 +217,18 @@ export async function requestAheadOfTurn(
 }
 
 /** True for a oneshot that has succeeded since that time, and since the cluster last ran. */
-async function hasFinishedForThisStart(context: RunContext, unit: string, since: Milliseconds = 0): Promise<boolean> {
+async function hasFinishedForThisStart(
+  context: RunContext,
+  unit: string,
+  firstRunAt: Milliseconds,
+  since: Milliseconds = 0,
+): Promise<boolean> {
   const { ports, progress, stop } = context;
   const details = await ports.systemd.details(unit);
   const { activeState, job, service, inactiveExitAt } = details;
   if (service?.type !== 'oneshot' || service.remainAfterExit || service.result !== 'success') return false;
   if (activeState !== 'inactive' || job !== undefined || hasUnitFailed(details)) return false;
-  const daemonStops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
+  const daemonStops = listStopsOfDaemons(context, unit, firstRunAt);
   const notBefore = Math.max(since, ...daemonStops);
   if (inactiveExitAt > 0) return inactiveExitAt > notBefore;
 
@@ -231,4 +237,11 @@ async function hasFinishedForThisStart(context: RunContext, unit: string, since:
   if (!wasRestartedBySystemd(context) && context.identity.earlier === undefined) return false;
   const finishedAt = await readLoggedFinish(details.id, ports, stop.signal);
   return finishedAt > notBefore && isInThisBoot(finishedAt, ports.systemd);
+}
+
+/** A stop of the daemons since the first run repeats only the oneshots that they need. */
+function listStopsOfDaemons({ config, progress }: RunContext, unit: string, firstRunAt: Milliseconds): Milliseconds[] {
+  const stops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
+  const isAfterDaemons = listServicesAfterDaemons(config.services).some(service => service.unit === unit);
+  return isAfterDaemons ? stops.filter(time => time <= firstRunAt) : stops;
 }

@@ -12,14 +12,14 @@ import { isUp } from '../../system/systemd/systemd.ts';
 import { configOmitsGatedDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { isRetriedAtBoot, isSuccessfulEnding, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
-import { ServiceVerifier } from '../verify/verify-services.ts';
+import { ServiceVerifier, type ServiceVerificationResult } from '../verify/verify-services.ts';
 import { mustWaitBefore } from '../wait/awaited-prerequisites.ts';
 import { waitBeforeService } from '../wait/service-wait.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { waitForDaemonsToReturn, waitForRestartJobs } from './auto-restart.ts';
 import { reviewEarlierServices } from './earlier-services.ts';
 import { CorosyncPacemakerJointStart } from './joint-start.ts';
-import { rememberStoppedServices } from './later-stops.ts';
+import { rememberStoppedServices, rememberStopsBeforeDaemons } from './later-stops.ts';
 import { findReasonNotToStart } from './service-history.ts';
 import { StartResults } from './start-results.ts';
 import { ServiceStarter } from './start-service.ts';
@@ -91,13 +91,13 @@ export class ServiceStartSequence implements Disposable {
    * anew meanwhile, a new sequence continues with them.
    */
   async verify(): Promise<RunEnding> {
-    for (const service of this.#results.takeRepaired()) {
-      // For a service that is up, this only reports it.
-      await new ServiceStarter(this.#context, service).run();
-      this.#verification.begin(service);
-    }
+    await this.#verifyRepaired();
     const haveAllStarted = this.#startFailure === undefined;
-    const verified = await this.#verification.finish(this.#context.config.stack.settle, { haveAllStarted });
+    const finish = (): Promise<ServiceVerificationResult> =>
+      this.#verification.finish(this.#context.config.stack.settle, { haveAllStarted });
+    let verified = await finish();
+    // Restart= or a person may have started a failed service during the verification.
+    while (await this.#verifyRepaired()) verified = await finish();
     const ending = await this.#overruleByQueuedStop(this.#results.ending(this.#startFailure, verified));
     this[Symbol.dispose]();
     if (!isSuccessfulEnding(ending)) {
@@ -116,6 +116,17 @@ export class ServiceStartSequence implements Disposable {
   [Symbol.dispose](): void {
     this.#joint?.reportPendingPacemaker();
     this.#scope[Symbol.dispose]();
+  }
+
+  /** Begins to verify the failed services that are up after all. Returns false if there are none. */
+  async #verifyRepaired(): Promise<boolean> {
+    const repaired = this.#results.takeRepaired();
+    for (const service of repaired) {
+      // For a service that is up, this only reports it.
+      await new ServiceStarter(this.#context, service).run();
+      this.#verification.begin(service);
+    }
+    return repaired.length > 0;
   }
 
   /** The stop of a daemon may wait for minutes behind a unit that requires it. */
@@ -145,6 +156,7 @@ export class ServiceStartSequence implements Disposable {
     for (const service of services.filter(({ unit }) => !this.#context.progress.finished.has(unit))) {
       const failure = await this.#startService(service);
       if (failure) return failure;
+      await rememberStopsBeforeDaemons(this.#context);
     }
     // The waiting units must stay on their list if a stop of the cluster has cancelled the last start.
     return this.#results.hasFailures ? this.#waiter.stopRequests.checkBeforeStart() : undefined;

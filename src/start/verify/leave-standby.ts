@@ -1,19 +1,20 @@
 /** Carries out `stack.standby`. */
 import { adaptCommandsToNode } from '../../cluster/remedies.ts';
-import { pacemaker } from '../../cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../cluster/unit-names.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { emitWarning, type RunContext } from '../context/run-context.ts';
 
 /**
- * With `standby: clear`, takes the node out of standby if this run has started pacemaker, and returns true on success.
+ * With `standby: clear`, takes the node out of standby if muster has started pacemaker, and returns true on success.
  * Later services may need resources, which a standby node does not get. A failure gives only a warning, because the
  * node still works.
  */
 export async function leaveStandbyIfConfigured(context: RunContext, signal: AbortSignal): Promise<boolean> {
   const { config, ports, probes, emit, progress } = context;
-  if (config.stack.standby === 'keep' || !progress.started.has(pacemaker)) return false;
+  if (config.stack.standby === 'keep' || !isFirstJoinAfterOwnStart(context)) return false;
 
   const result = await probes.leaveStandby(signal);
+  progress.earlierRuns.record('standby-handled', pacemaker);
   if (!result) return false;
   if (result.is === 'failed') {
     const message = `muster could not take this node out of standby, so it runs no resources: ${result.reason}`;
@@ -31,4 +32,10 @@ export async function leaveStandbyIfConfigured(context: RunContext, signal: Abor
   const remedy = await adaptCommandsToNode(`nothing to do; ${toKeep}`, ports.files);
   emit({ type: 'finding', finding: { code: 'standby-left', severity: 'note', message, remedy } });
   return true;
+}
+
+/** The run that has started the cluster may have been killed before the node joined. */
+function isFirstJoinAfterOwnStart({ progress: { started, earlierRuns } }: RunContext): boolean {
+  if (started.has(pacemaker)) return true;
+  return earlierRuns.have('requested', corosync) && !earlierRuns.isRecorded('standby-handled', pacemaker);
 }

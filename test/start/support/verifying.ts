@@ -45,3 +45,16 @@ export async function runUntilEnd(node: Boot, runsLeft = 5): Promise<number> {
   await node.pass(1000);
   return code === 124 && runsLeft > 1 ? runUntilEnd(node, runsLeft - 1) : code;
 }
+
+/** The simulation has no SIGKILL, so this undoes what the run has written after its SIGTERM. */
+export async function runUntilKilled(node: Boot, time: Milliseconds): Promise<void> {
+  const { stores, world } = node;
+  const files = new Map<string, string>();
+  node.at(time, () => {
+    for (const path of stores.names()) files.set(path, stores.text(path) ?? '');
+    world.signal('SIGTERM');
+  });
+  await node.run('up');
+  for (const [path, text] of files) stores.put(path, text);
+  await node.pass(1000);
+}

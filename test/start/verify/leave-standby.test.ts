@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { onlyCrmsh } from '../../support/only-crmsh.ts';
+import { dataComes, type Boot } from '../gate/support/boot.ts';
 import { allUp, playWithAttributes, type Answer } from '../support/node-attributes.ts';
 import type { Schedule } from '../support/schedule.ts';
+import { bootWith, runUntilEnd, runUntilKilled, webWaitsForData } from '../support/verifying.ts';
 
 const standby = { stack: { standby: 'leave' }, cluster: { standby: true } } as const;
 
@@ -70,5 +72,40 @@ describe('standby: leave', () => {
     const { result, state, codes } = await playWithAttributes({ ...standby, publish: false, onEvent });
     expect([result.outcome, codes]).toEqual(['ready', ['standby-kept']]);
     expect(state.findings[0]?.message).toMatch(/: crm_mon did not answer within 10s/);
+  });
+});
+
+describe('a later run of the boot', () => {
+  async function bootInStandby(): Promise<Boot> {
+    const node = await bootWith(`${webWaitsForData('')}\nstack: { standby: clear }`);
+    const { world } = node;
+    world.cluster.joins = 20_000;
+    world.cluster.standby = true;
+    world.takesAttributes = argv => {
+      if (argv.includes('--delete') && argv.includes('standby')) world.cluster.standby = false;
+      return Promise.resolve({
+        exitCode: 0,
+        stdout: '',
+        stderr: '',
+        timedOut: false,
+        signal: undefined,
+        spawnError: undefined,
+      });
+    };
+    dataComes(node, 700_000);
+    return node;
+  }
+
+  test('ends the standby if the first run was killed before the node joined', async () => {
+    const node = await bootInStandby();
+    await runUntilKilled(node, 10_000);
+    expect([await runUntilEnd(node), node.world.cluster.standby]).toEqual([0, false]);
+  });
+
+  test('keeps a standby that somebody has set since the first run ended it', async () => {
+    const node = await bootInStandby();
+    node.at(100_000, () => (node.world.cluster.standby = true));
+    await runUntilEnd(node);
+    expect(node.world.cluster.standby).toBe(true);
   });
 });
