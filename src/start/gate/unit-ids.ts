@@ -6,7 +6,6 @@ import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit
 import type { Service } from '../../config/config.ts';
 import { listAwaitedUnits } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import { listServiceUnits, usesOtherFile, type RunContext } from '../context/run-context.ts';
 import { resolvePerBootPath } from './parking/parked-list.ts';
 import { ignoreStopsOfServices } from './parking/watched-services.ts';
@@ -32,8 +31,8 @@ export function listDispensableServices(context: RunContext): string[] {
   const services = listServicesById(context);
   const later = listServicesAfterDaemons(services);
   const daemons = clusterDaemonUnits.flatMap(daemon => context.progress.unitFacts.get(daemon) ?? []);
-  const pulledIn = daemons.flatMap(listPulledInUnits);
-  const isOptional = ({ unit, required }: Service): boolean => !required && !pulledIn.includes(unit);
+  const needed = daemons.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
+  const isOptional = ({ unit, required }: Service): boolean => !required && !needed.includes(unit);
   const dispensable = services.filter(service => isOptional(service) || later.includes(service));
   return dispensable.map(({ unit }) => unit).filter(unit => !clusterDaemonUnits.includes(unit));
 }

@@ -149,3 +149,17 @@ describe('a unit ahead of pacemaker whose start has failed during the wait', () 
     expect(await runAndListActive(node)).toEqual([pacemaker, agent]);
   });
 });
+
+test.each([10_000, 200_000])(
+  'an optional service that pacemaker wants stays down after a stop, at %i ms',
+  async time => {
+    const node = await lateBy(time, {
+      file: waitsForData('services: [{ unit: agent, required: false }, corosync, pacemaker]'),
+      enabled: [{ name: agent, before: [pacemaker] }],
+      gated: [agent],
+      daemons: { pacemaker: { wants: [unparkUnit, agent] } },
+    });
+    node.systemctl(time - 3000, 'stop', agent);
+    expect(await runAndListActive(node)).toEqual([pacemaker]);
+  },
+);
