@@ -6,7 +6,7 @@ import { isUp, type JobRequestResult, type UnitFacts } from '../../system/system
 import { listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { requestUnitStart } from '../services/start-job.ts';
 import { runWithManualStartAllowed } from './parking/manual-start.ts';
-import { isStartJobDone } from './parking/unit-results.ts';
+import { findFinishedOneshots, isStartJobDone } from './parking/unit-results.ts';
 import { planPartialStart, type PartialStartPlan, type PlannedRequest } from './partial-start-plan.ts';
 import { isUpOrStarting } from './stops/stopped-units.ts';
 
@@ -129,8 +129,9 @@ async function findEarlyFailures(
 /** A start alone does not look at the requirements that get no request, such as a Requisite= or a running daemon. */
 async function findUnitsLackingRequirement(plan: PartialStartPlan, { ports }: RunContext): Promise<string[]> {
   const planned = [...plan.independent, ...plan.sequence].map(({ unit }) => unit.id);
+  const finished = (await findFinishedOneshots(plan.omitted, ports.systemd)).map(({ name }) => name);
   const lacksRequirement = async (unit: UnitFacts): Promise<boolean> => {
-    const required = [...unit.requires, ...unit.bindsTo].filter(
+    const required = [...unit.requires.filter(name => !finished.includes(name)), ...unit.bindsTo].filter(
       name => !plan.omitted.includes(name) || unit.after.includes(name),
     );
     const states = await ports.systemd.list([...required, ...unit.requisite].filter(name => !planned.includes(name)));

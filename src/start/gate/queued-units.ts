@@ -101,9 +101,13 @@ export async function readUnitsBehindGate(
     return listUnitsThatStart(facts).some(starter => inQueue.has(starter));
   };
 
+  const earlierWithoutJob = [...own].filter(
+    unit => !inQueue.has(unit) && !isPartOfStack(unit) && !laterUnits.includes(unit),
+  );
   // The daemon would bring such a unit too late for the units that muster requests before that daemon.
-  const mayBeNeededEarlier = ({ name, refuseManualStart }: UnitFacts): boolean => {
+  const mayBeNeededEarlier = ({ name, before, refuseManualStart }: UnitFacts): boolean => {
     if (own.size === ownDaemons.length || laterUnits.includes(name) || refuseManualStart) return false;
+    if (!isPartOfStack(name) && before.some(unit => earlierWithoutJob.includes(unit))) return true;
     return precedesOtherJobs(graph, name, pulledInByDaemons);
   };
 

@@ -31,7 +31,7 @@ import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import type { RunEnding } from '../run/ending.ts';
-import { findJobOfOneshot } from './service-history.ts';
+import { findFinishedDependencies, findJobOfOneshot } from './service-history.ts';
 import { requestUnitStart } from './start-job.ts';
 
 /** `held` means that somebody has just stopped the cluster, and that systemd has queued nothing. */
@@ -206,9 +206,10 @@ async function requestHeedingStops(
   const facts = await ports.systemd.unit(request.unit);
   const firstRunAt = queue.bootWait.firstInvocationAt;
   using prepared = await prepareUnitRequest(facts, context, firstRunAt);
+  const finished = await findFinishedDependencies(context, facts, firstRunAt);
   const stopped = await findStoppedDependencies(context, request.unit, firstRunAt);
   // An omission of the service itself would hide a conflict, which the plain request settles or reports.
-  const omitted = stopped.stop?.conflicting ? [] : stopped.omitted;
+  const omitted = stopped.stop?.conflicting ? [] : [...stopped.omitted, ...finished];
   const held = await stopRequests.checkBeforeStart();
   if (held) return { held };
   stop.signal.throwIfAborted();

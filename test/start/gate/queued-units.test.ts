@@ -3,7 +3,18 @@ import { corosync, pacemaker, pcsd, qdevice } from '../../../src/cluster/unit-na
 import { readJobsBehindGate } from '../../../src/start/gate/job-graph.ts';
 import { readUnitsBehindGate, type UnitQueuedBehindGate } from '../../../src/start/gate/queued-units.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type BootOptions } from './support/boot.ts';
+import {
+  boot,
+  follows,
+  lateBy,
+  multiUser,
+  needs,
+  sbdUnit,
+  waitsForData,
+  wants,
+  withSbd,
+  type BootOptions,
+} from './support/boot.ts';
 
 const other = 'other.service';
 
@@ -121,3 +132,19 @@ describe('the search for jobs behind the gate', () => {
     expect((await readUnitsBehindGate(graph, [], systemd)).map(({ unit }) => unit)).toEqual([corosync, pacemaker]);
   });
 });
+
+test.each([0, 10_000, 200_000])(
+  'a service that is not enabled keeps its order after a unit that pacemaker wants, after %i ms',
+  async time => {
+    const locks = { name: 'locks.service', after: [corosync], before: [pacemaker], starts: [{ takes: 1000 }] };
+    const app = { name: 'app.service', after: [corosync, locks.name], before: [pacemaker] };
+    const node = await lateBy(time, {
+      file: waitsForData('services: [corosync, app, pacemaker]'),
+      units: [locks, app],
+      gated: [app.name],
+      daemons: { pacemaker: { wants: [locks.name] } },
+    });
+    await node.run('up');
+    expect(node.started().filter(unit => [locks.name, app.name].includes(unit))).toEqual([locks.name, app.name]);
+  },
+);

@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker, pacemakerRemote } from '../../../src/cluster/unit-names.ts';
 import { SystemdError } from '../../../src/system/systemd/systemd.ts';
 import { failsAtFirst, lateBy, needs, waitsForData, type Boot, type BootOptions } from '../gate/support/boot.ts';
@@ -180,4 +180,23 @@ test('a daemon that has just come up gets no request, which would run its onesho
   });
   expect((await node.run('up')).code).toBe(0);
   expect(node.requests()).not.toContain('start pacemaker');
+});
+
+describe.each([0, 10_000])('after a wait of %i ms, a service that is not enabled', time => {
+  const setup = {
+    name: 'setup.service',
+    type: 'oneshot',
+    starts: [{ takes: 100 }, { ends: { exitStatus: 2 } }],
+  } as const;
+  const app = { name: 'app.service', requires: [setup.name], after: [setup.name] };
+
+  test.each([
+    { services: 'setup, app, corosync, pacemaker', units: [setup, app], enabled: [] },
+    { services: 'app, corosync, pacemaker', units: [app], enabled: [setup] },
+    { services: 'corosync, pacemaker, app', units: [app], enabled: [setup] },
+  ])('does not repeat the finished oneshot that it requires, in [$services]', async ({ services, ...units }) => {
+    const gated = units.units.map(({ name }) => name);
+    const node = await lateBy(time, { file: waitsForData(`services: [${services}]`), gated, ...units });
+    expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([0, 1]);
+  });
 });

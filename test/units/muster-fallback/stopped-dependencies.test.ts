@@ -75,6 +75,7 @@ test.for<[string, Outcome, string, Units]>([
     config: config(`services: [${services}]`),
     progress: new RunProgress(),
     ports: { files: filesOf(node), systemd: { ...systemdOf(units), restarts: () => 0 } },
+    unitStates: new Map(),
   } as unknown as RunContext;
   expect({ muster: await decideInMuster(context), fallback: decideInShell(node) }).toEqual({
     muster: outcome,

@@ -14,6 +14,12 @@ export async function isFinishedOneshot(facts: UnitFacts, systemd: Systemd): Pro
   return (await systemd.settings(facts.name))?.type === 'oneshot';
 }
 
+export async function findFinishedOneshots(units: readonly string[], systemd: Systemd): Promise<UnitFacts[]> {
+  const idle = (await Promise.all(units.map(unit => systemd.unit(unit)))).filter(({ job }) => job === undefined);
+  const areFinished = await Promise.all(idle.map(facts => isFinishedOneshot(facts, systemd)));
+  return idle.filter((_, index) => areFinished[index]);
+}
+
 /** muster misses the result of a job that ends while D-Bus is away. The unit then shows whether it has run or was skipped. */
 export function isStartJobDone({ result, unit }: FinishedJob): boolean {
   if (result !== 'lost') return result === 'done';

@@ -1,0 +1,88 @@
+/** A service of the file pulls in another unit, or pacemaker pulls in a service or what that service comes after. */
+import { endsReady, hasState, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { breakMuster } from '../../lab/support/beside-enable/fault-steps.ts';
+import {
+  boot,
+  bootAndPark,
+  defaultConfig,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  withMuster,
+  type Life,
+} from '../../lab/support/beside-enable/life.ts';
+import { bootInto } from '../../lab/support/beside-enable/phase-steps.ts';
+import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
+import { bootWaits } from '../../lab/support/boot-phases.ts';
+
+/** `muster install` enables the services, but not one that somebody adds to the file later. */
+const addedLater = withMuster('systemctl disable login');
+const betweenDaemons = ['After=corosync.service', 'Before=pacemaker.service'];
+const wantedByPacemaker = 'WantedBy=pacemaker.service';
+
+function repeatsNoOneshot(services: string): Life {
+  return {
+    ...onDummies,
+    title: `a service that is not enabled in [${services}]`,
+    config: `${parksSoon}services: [${services}]\n`,
+    site: {
+      'route.service':
+        '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/route\n[Install]\nWantedBy=multi-user.target\n',
+      'login.service': oneshot({ unit: ['Requires=route.service', 'After=route.service'] }),
+    },
+    events: [
+      { title: 'repeats no oneshot in an ordinary boot', steps: [addedLater, boot] },
+      { title: 'nor after parking', steps: [...bootAndPark, sanReturns] },
+    ].map(event => ({ ...event, wanted: 'up', checks: [endsReady, startsOnce('route.service')] })),
+  };
+}
+
+const keepsOrder: Life = {
+  ...onDummies,
+  title: 'a service between the daemons that is not enabled',
+  config: `${parksSoon}services: [corosync, login, pacemaker]\n`,
+  site: {
+    'locks.service': oneshot({ unit: betweenDaemons, start: 'sleep 1', install: wantedByPacemaker }),
+    'login.service': oneshot({ unit: [...betweenDaemons, 'After=locks.service'] }),
+  },
+  events: [
+    { title: 'comes after the unit that pacemaker wants', steps: [addedLater, boot] },
+    { title: 'also after parking', steps: [...bootAndPark, sanReturns] },
+  ].map(event => ({ ...event, wanted: 'up', checks: [startInOrder('locks', 'login', 'pacemaker')] })),
+};
+
+const stopLogin = 'systemctl stop login';
+const staysDown = { wanted: 'up', checks: [hasState('login.service', 'inactive')] } as const;
+const wantedService = {
+  ...onDummies,
+  title: 'a stop of an optional service that pacemaker wants',
+  site: { 'login.service': oneshot({ unit: ['Before=pacemaker.service'], install: wantedByPacemaker }) },
+} as const;
+const optionalLogin = 'services: [{ unit: login, required: false }, corosync, pacemaker]\n';
+
+compareBesideEnable([
+  repeatsNoOneshot('login, corosync, pacemaker'),
+  repeatsNoOneshot('corosync, pacemaker, login'),
+  keepsOrder,
+  {
+    ...wantedService,
+    config: `${defaultConfig}${optionalLogin}`,
+    events: [
+      { title: 'counts while the boot waits', steps: [...bootInto(bootWaits), stopLogin, sanReturns], ...staysDown },
+    ],
+  },
+  {
+    ...wantedService,
+    config: `${parksSoon}${optionalLogin}`,
+    events: [
+      { title: 'counts after parking', steps: [...bootAndPark, stopLogin, sanReturns], ...staysDown },
+      {
+        title: 'counts for the fallback',
+        steps: [...bootAndPark, stopLogin, breakMuster],
+        ...staysDown,
+        fallsBack: true,
+      },
+    ],
+  },
+]);
