@@ -9,6 +9,8 @@ import { readParkedUnits } from './parking/parked-list.ts';
 import { findPrematureUnits } from './parking/premature-units.ts';
 
 interface UnitRequest extends Disposable {
+  /** True if a running unit conflicts with the unit, or with one that it pulls in. */
+  readonly hasConflicts: boolean;
   /** The `omitted` units must not start with the unit. */
   send(omitted: readonly string[]): Promise<JobRequestResult>;
 }
@@ -22,7 +24,7 @@ export async function prepareUnitRequest(
   const { ports, stop } = context;
   const { systemd } = ports;
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
-  const { overruled, displaced } = await judgeServiceConflicts(unit.id, context, firstRunAt);
+  const { hasAny, overruled, displaced } = await judgeServiceConflicts(unit.id, context, firstRunAt);
   const due = overruled.filter(({ starting }) => !premature.includes(starting.id));
   // systemd refuses a request that would replace a job.
   const certain = due.filter(({ running, isRequired }) => isRequired && running.job === undefined);
@@ -39,6 +41,7 @@ export async function prepareUnitRequest(
     return result;
   };
   return {
+    hasConflicts: hasAny,
     async send(omitted) {
       const result = await requestWithout([...omitted, ...displaced, ...premature]);
       // The start matters more than the order of the premature units, but less than a stop.

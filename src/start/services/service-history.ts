@@ -180,7 +180,8 @@ export async function findFinishedDependencies(
   service: UnitFacts,
   firstRunAt: Milliseconds,
 ): Promise<string[]> {
-  if (!isBootRun(context) || service.conditionAt > 0 || context.progress.attempts.has(service.name)) return [];
+  const wasTried = service.conditionAt > 0 || context.progress.attempts.has(service.name);
+  if (!isBootRun(context) || wasTried) return [];
   const { systemd } = context.ports;
   const started = await findReachableUnits([service.id], createCachedUnitReader(systemd), listUnitsStartedWith);
   const dependencies = [...started].filter(unit => unit !== service.id);

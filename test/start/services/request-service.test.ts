@@ -199,4 +199,13 @@ describe.each([0, 10_000])('after a wait of %i ms, a service that is not enabled
     const node = await lateBy(time, { file: waitsForData(`services: [${services}]`), gated, ...units });
     expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([0, 1]);
   });
+
+  test('still stops the unit that it conflicts with', async () => {
+    const rival = { name: 'rival.service', initially: 'active', stopTakes: 3000 } as const;
+    const units = [{ ...app, conflicts: [rival.name], after: [setup.name, rival.name] }, rival];
+    const file = waitsForData('services: [app, corosync, pacemaker]');
+    const node = await lateBy(time, { file, enabled: [{ ...setup, starts: [{}] }], units, gated: [app.name] });
+    await node.run('up');
+    expect(node.world.systemd.activeUnits([app.name, rival.name])).toEqual([app.name]);
+  });
 });

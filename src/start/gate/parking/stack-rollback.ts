@@ -69,15 +69,16 @@ export class StackRollback {
     const recorded = dryRun ? [] : await readRollbackList(ports);
     if (recorded.length === 0) return;
     const manager = await ports.systemd.unit(getResourceManagerUnit(config));
-    if (!isUpWithoutJob(manager)) await this.#waitForStopOfDaemons();
-    const unfinished = isUpWithoutJob(manager) ? await this.#keepThoseDownBefore(manager, recorded) : recorded;
+    let unfinished = recorded;
+    if (isUpWithoutJob(manager)) unfinished = await this.#keepThoseDownBeforeStartOf(manager, recorded);
+    else await this.#waitForStopOfDaemons();
     if (unfinished.length === 0) return writeRollbackList([], ports);
     await this.#waitingUnits.load();
     await this.#finish(unfinished);
   }
 
   /** Somebody may have stopped a unit on purpose if it has gone down under the new pacemaker. */
-  async #keepThoseDownBefore(manager: UnitFacts, recorded: readonly ParkedUnit[]): Promise<ParkedUnit[]> {
+  async #keepThoseDownBeforeStartOf(manager: UnitFacts, recorded: readonly ParkedUnit[]): Promise<ParkedUnit[]> {
     const units = await Promise.all(recorded.map(({ unit }) => this.#context.ports.systemd.unit(unit)));
     const down = units.filter(
       unit => !isUpOrStarting(unit) && Math.max(unit.activeExitAt, unit.inactiveExitAt) < manager.inactiveExitAt,

@@ -24,6 +24,8 @@ interface Conflict {
 }
 
 interface JudgedConflicts {
+  /** True also for a conflict that muster leaves to systemd. */
+  readonly hasAny: boolean;
   /** The running unit has to stop. */
   readonly overruled: Conflict[];
   /** The units that the request only wants. It has to leave them out, because the later start wins. */
@@ -36,9 +38,9 @@ export async function judgeServiceConflicts(
   context: RunContext,
   firstRunAt: Milliseconds,
 ): Promise<JudgedConflicts> {
-  const judged: JudgedConflicts = { overruled: [], displaced: [] };
   const conflicts = await findConflicts(id, context);
-  if (conflicts.length === 0) return judged;
+  const judged: JudgedConflicts = { hasAny: conflicts.length > 0, overruled: [], displaced: [] };
+  if (!judged.hasAny) return judged;
 
   const spared = await findUnitsWhoseStopHarmsRun(context, clusterDaemonUnits);
   const startedByHandAt = await findLastStartByHand(context, firstRunAt);

@@ -69,7 +69,9 @@ export async function findStoppedDependencies(
   const presumed = await Promise.all(unmarked.map(name => presumeStop(name, firstRunAt, context)));
   const related = await findReachableUnits([id], createCachedUnitReader(systemd), listRelatedUnits);
   const stoppable = marked.filter(name => related.has(name));
-  const { stops = [], unstopped = [] } = records ? await findStopsAmong(stoppable, records, context) : {};
+  const { stops, unstopped } = records
+    ? await findStopsAmong(stoppable, records, context)
+    : { stops: [], unstopped: [] };
   return { ...(await findEffectsOfStops(id, [...stops, ...presumed], systemd)), unstopped };
 }
 

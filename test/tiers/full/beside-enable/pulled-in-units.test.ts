@@ -13,7 +13,7 @@ import {
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
 import { bootInto } from '../../lab/support/beside-enable/phase-steps.ts';
-import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, runsOnlyOnce } from '../../lab/support/beside-enable/unit-texts.ts';
 import { bootWaits } from '../../lab/support/boot-phases.ts';
 
 /** `muster install` enables the services, but not one that somebody adds to the file later. */
@@ -52,6 +52,17 @@ const keepsOrder: Life = {
   ].map(event => ({ ...event, wanted: 'up', checks: [startInOrder('locks', 'login', 'pacemaker')] })),
 };
 
+const onceForCorosync: Life = {
+  ...onDummies,
+  title: 'a oneshot of corosync before a service that is not enabled',
+  config: `${parksSoon}services: [route, login, corosync, pacemaker]\n`,
+  site: { 'route.service': runsOnlyOnce, 'login.service': oneshot({ unit: ['After=route.service'] }) },
+  events: [
+    { title: 'runs once in an ordinary boot', steps: [addedLater, boot] },
+    { title: 'runs once after parking', steps: [...bootAndPark, sanReturns] },
+  ].map(event => ({ ...event, wanted: 'up', checks: [endsReady, startsOnce('route.service')] })),
+};
+
 const stopLogin = 'systemctl stop login';
 const staysDown = { wanted: 'up', checks: [hasState('login.service', 'inactive')] } as const;
 const wantedService = {
@@ -65,6 +76,13 @@ compareBesideEnable([
   repeatsNoOneshot('login, corosync, pacemaker'),
   repeatsNoOneshot('corosync, pacemaker, login'),
   keepsOrder,
+  onceForCorosync,
+  {
+    ...onceForCorosync,
+    title: 'an unlisted oneshot of corosync behind the gate',
+    config: `${parksSoon}services: [store, login, corosync, pacemaker]\n`,
+    site: { ...onceForCorosync.site, 'store.service': oneshot({ unit: ['Before=route.service'] }) },
+  },
   {
     ...wantedService,
     config: `${defaultConfig}${optionalLogin}`,
