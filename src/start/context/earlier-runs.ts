@@ -18,8 +18,8 @@ type Result =
   | 'admitted'
   /** A run has let corosync start, and it has not gone down since. */
   | 'requested'
-  /** A run has carried out `standby: clear`, so a later standby is somebody's request. */
-  | 'standby-handled'
+  /** A run with `standby: clear` has requested pacemaker, and no run has checked it to the end. */
+  | 'standby-due'
   /** Somebody has started the cluster while a failed run was ending. */
   | 'continued'
   /** Somebody has stopped the start of a required service before pacemaker, so the cluster waits for its next one. */

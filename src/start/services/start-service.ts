@@ -361,7 +361,10 @@ export class ServiceStarter {
     progress.attempts.set(unit, this.attempt);
     progress.requested.add(unit);
     progress.handled.add(unit);
-    if (unit === corosync && this.#joint?.joined !== true) progress.earlierRuns.record('requested', corosync);
+    if (this.#joint?.joined === true) return;
+    if (unit === corosync) progress.earlierRuns.record('requested', corosync);
+    if (unit === pacemaker && this.#context.config.stack.standby !== 'keep')
+      progress.earlierRuns.record('standby-due', pacemaker);
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Carries out `stack.standby`. */
 import { adaptCommandsToNode } from '../../cluster/remedies.ts';
-import { corosync, pacemaker } from '../../cluster/unit-names.ts';
+import { pacemaker } from '../../cluster/unit-names.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { emitWarning, type RunContext } from '../context/run-context.ts';
 
@@ -10,11 +10,10 @@ import { emitWarning, type RunContext } from '../context/run-context.ts';
  * node still works.
  */
 export async function leaveStandbyIfConfigured(context: RunContext, signal: AbortSignal): Promise<boolean> {
-  const { config, ports, probes, emit, progress } = context;
+  const { config, ports, probes, emit } = context;
   if (config.stack.standby === 'keep' || !isFirstJoinAfterOwnStart(context)) return false;
 
   const result = await probes.leaveStandby(signal);
-  progress.earlierRuns.record('standby-handled', pacemaker);
   if (!result) return false;
   if (result.is === 'failed') {
     const message = `muster could not take this node out of standby, so it runs no resources: ${result.reason}`;
@@ -36,6 +35,5 @@ export async function leaveStandbyIfConfigured(context: RunContext, signal: Abor
 
 /** The run that has started the cluster may have been killed before the node joined. */
 function isFirstJoinAfterOwnStart({ progress: { started, earlierRuns } }: RunContext): boolean {
-  if (started.has(pacemaker)) return true;
-  return earlierRuns.have('requested', corosync) && !earlierRuns.isRecorded('standby-handled', pacemaker);
+  return started.has(pacemaker) || earlierRuns.have('standby-due', pacemaker);
 }

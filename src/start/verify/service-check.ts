@@ -57,8 +57,6 @@ const earlyExitWindowMs: Milliseconds = 3000;
 
 export class ServiceCheck {
   readonly service: Service;
-  /** The time at which the service's `readyTimeout` ends, on the clock that leaves out freezes. */
-  giveUpAt: Milliseconds;
   /** Whether the service has become ready or has failed. It is unset while muster first waits for that. */
   result: CheckResult | undefined;
   /** The latest answer of its readiness check. */
@@ -67,15 +65,23 @@ export class ServiceCheck {
   wentDown = false;
   readonly #context: RunContext;
   readonly #options: CheckOptions;
+  /** The time at which the service's `readyTimeout` ends, on the clock that leaves out freezes. */
+  #giveUpAt: Milliseconds;
+  /** True once a restart before the first result has renewed that time. */
+  #hasRestarted = false;
   #isNextStarting: boolean;
 
   constructor(context: RunContext, service: Service, options: CheckOptions) {
     this.service = service;
-    this.giveUpAt = options.awake.now() + service.readyTimeout;
+    this.#giveUpAt = options.awake.now() + service.readyTimeout;
     this.#context = context;
     this.#options = options;
     this.#isNextStarting = options.nextStart !== undefined;
     void options.nextStart?.catch(logError).then(() => (this.#isNextStarting = false));
+  }
+
+  renewTimeout(): void {
+    this.#giveUpAt = this.#options.awake.now() + this.service.readyTimeout;
   }
 
   /** Waits until the service is ready. One that dies straight after its start gets its remaining attempts. */
@@ -97,7 +103,7 @@ export class ServiceCheck {
       const log = await this.#readLog(unit, signal);
       const result = await start.retryAfterDeath(appendExitReasonFromLog(failure.detail, unit, log), log, signal);
       if (result.is === 'failed') return result;
-      this.giveUpAt += awake.now() - diedAt;
+      this.#giveUpAt += awake.now() - diedAt;
     }
   }
 
@@ -105,7 +111,7 @@ export class ServiceCheck {
   async #watchForEarlyExit(activeAt: Milliseconds, signal: AbortSignal): Promise<ServiceFailureReason | undefined> {
     const { config, probes, progress, unitStates, ports } = this.#context;
     const { unit } = this.service;
-    const remainingMs = Math.min(activeAt + earlyExitWindowMs, this.giveUpAt) - this.#options.awake.now();
+    const remainingMs = Math.min(activeAt + earlyExitWindowMs, this.#giveUpAt) - this.#options.awake.now();
     if (remainingMs <= 0 || !progress.started.has(unit) || unitStates.get(unit)?.subState === 'exited')
       return undefined;
     // A service with a result is checked again because systemd has restarted it, so its start is long past.
@@ -119,31 +125,22 @@ export class ServiceCheck {
    * Checks the service until it works, goes down or has had its time. Returns undefined if it works. Rejects on abort.
    */
   async #pollUntilReady(signal: AbortSignal): Promise<ServiceFailureReason | undefined> {
-    const { ports, emit, unitStates, progress } = this.#context;
+    const { ports, emit, unitStates } = this.#context;
     const { unit } = this.service;
-    const { giveUpAt } = this;
     const { clock } = ports;
     const { awake } = this.#options;
     const readiness = selectReadinessCheck(this.#context, this.service);
     let last: ReadinessResult | undefined;
+    using listening = createAbortScope();
+    this.#renewTimeoutAtFirstRestart(listening.signal);
     await this.#letNextStart(readiness.every, signal);
 
     for (;;) {
-      const isFinal = awake.beginCheck(giveUpAt);
+      const isFinal = awake.beginCheck(this.#giveUpAt);
       const result = await runUnlessDown(this.#context, unit, signal, checking => readiness.check(checking));
       if (result) {
+        if (await this.#acceptAnswer(result, isFinal)) return undefined;
         const { status, reason, reasonCode } = result;
-        this.latest = { answer: result, at: clock.now() };
-        if (this.#options.cluster.outdatesQuorum(result.cluster)) await this.#options.renewQuorum();
-        this.#options.cluster.report(result.cluster);
-
-        if (status === 'met' && isUp(unitStates.get(unit))) {
-          progress.ready.add(unit);
-          emit({ type: 'service-ready', unit, detail: reason });
-          this.#reportWhenDown();
-          return undefined;
-        }
-
         if (status !== last?.status || reason !== last.reason) emit({ type: 'service-observed', unit, status, reason });
         // If muster's built-in check says that the service can never work, a retry is pointless. With the
         // administrator's own `ready:` check, a retry may help.
@@ -157,11 +154,39 @@ export class ServiceCheck {
       }
 
       if (isFinal()) break;
-      const pause = Math.min(readiness.every, Math.max(1, giveUpAt - awake.now()));
+      const pause = Math.min(readiness.every, Math.max(1, this.#giveUpAt - awake.now()));
       if (result) await runUnlessDown(this.#context, unit, signal, sleeping => clock.sleep(pause, sleeping));
       else await clock.sleep(pause, signal);
     }
     return describeTimeout(this.service, unitStates.get(unit), last);
+  }
+
+  /** Records the answer of a check, and reports the service as ready if it is. */
+  async #acceptAnswer(answer: ReadinessResult, isFinal: () => boolean): Promise<boolean> {
+    const { ports, emit, unitStates, progress } = this.#context;
+    const { unit } = this.service;
+    this.latest = { answer, at: ports.clock.now() };
+    if (this.#options.cluster.outdatesQuorum(answer.cluster)) await this.#options.renewQuorum();
+    this.#options.cluster.report(answer.cluster);
+    if (answer.status !== 'met') return false;
+
+    // While D-Bus is away, no signal tells that the unit is back.
+    if (isFinal() && !isUp(unitStates.get(unit))) await unitStates.refresh([unit]);
+    if (!isUp(unitStates.get(unit))) return false;
+    progress.ready.add(unit);
+    emit({ type: 'service-ready', unit, detail: answer.reason });
+    this.#reportWhenDown();
+    return true;
+  }
+
+  /** A daemon that restarts before it is ready has to join from the beginning. */
+  #renewTimeoutAtFirstRestart(signal: AbortSignal): void {
+    const isRestarting = (state: UnitState): boolean => !isUp(state) && !isDownWithoutRestart(state);
+    const renew = (): void => {
+      if (!this.#hasRestarted && this.result === undefined) this.renewTimeout();
+      this.#hasRestarted = true;
+    };
+    this.#context.unitStates.when(this.service.unit, isRestarting, renew, signal);
   }
 
   /**
@@ -173,7 +198,7 @@ export class ServiceCheck {
     const { awake } = this.#options;
     if (this.service.unit !== pacemaker || !this.#context.progress.started.has(pacemaker)) return;
 
-    const until = Math.min(awake.now() + headStartMs, this.giveUpAt);
+    const until = Math.min(awake.now() + headStartMs, this.#giveUpAt);
     const pause = (sleeping: AbortSignal) => clock.sleep(intervalMs, sleeping).then(() => true);
 
     while (this.#isNextStarting && awake.now() + intervalMs <= until) {

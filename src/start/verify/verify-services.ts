@@ -40,8 +40,8 @@ const failsTheRun = (check: ServiceCheck): boolean =>
   check.service.required && check.result !== undefined && !isReady(check);
 
 /**
- * After `stack.settle`, a service gets this long to pass its check again. One check may fail while pacemaker elects a
- * new coordinator (DC), which takes some seconds.
+ * After `stack.settle`, a service gets at least this long to pass its check again. One check may fail while pacemaker
+ * elects a new coordinator (DC), which takes some seconds.
  */
 const electionGraceMs: Milliseconds = 10_000;
 const maxLossesInSettle = 3;
@@ -122,15 +122,11 @@ export class ServiceVerifier {
       isReady(check) && check.wentDown && !isDownWithoutRestart(unitStates.get(check.service.unit));
     const renewed = new Set<ServiceCheck>();
     const verifyAgain = (check: ServiceCheck): Promise<void> => {
-      if (!renewed.has(check)) this.#renewTimeout(check);
+      if (!renewed.has(check)) check.renewTimeout();
       renewed.add(check);
       return this.#verifyService(check);
     };
     while (this.#checks.some(wasRestarted)) await Promise.all(this.#checks.filter(wasRestarted).map(verifyAgain));
-  }
-
-  #renewTimeout(check: ServiceCheck): void {
-    check.giveUpAt = this.#awake.now() + check.service.readyTimeout;
   }
 
   /** A ready service still fails if systemd now shows it as down. The start order puts a cause before its effects. */
@@ -190,6 +186,7 @@ export class ServiceVerifier {
         if (unit === corosync && failure.hopeless) lost.abort(new Error('pacemaker cannot work with this corosync'));
         await check.fail(failure, signal);
       }
+      if (unit === pacemaker) this.#context.progress.earlierRuns.forget('standby-due', unit);
     } catch (error) {
       stop.signal.throwIfAborted();
       if (!signal.aborted) throw error;
@@ -213,7 +210,7 @@ export class ServiceVerifier {
 
     const checkAgain = async (check: ServiceCheck): Promise<void> => {
       const readiness = selectReadinessCheck(this.#context, check.service);
-      const giveUpAt = this.#awake.now() + electionGraceMs;
+      const giveUpAt = this.#awake.now() + Math.max(electionGraceMs, check.service.readyTimeout);
       for (;;) {
         const isFinal = this.#awake.beginCheck(giveUpAt);
         const { status, reason, reasonCode } = await check.checkOnce();
@@ -229,13 +226,17 @@ export class ServiceVerifier {
   /** The time begins anew if a service goes down and becomes ready again. Returns false if the run has failed. */
   async #waitUntilSteady(duration: Milliseconds): Promise<boolean> {
     const { stop } = this.#context;
-    for (let losses = 1; ; losses += 1) {
+    // Count for each service, because one crash may take several down.
+    const losses = new Map<ServiceCheck, number>();
+    for (;;) {
       const lost = await this.#waitForLoss(duration);
       if (!lost) return true;
 
-      this.#renewTimeout(lost);
+      const count = (losses.get(lost) ?? 0) + 1;
+      losses.set(lost, count);
+      lost.renewTimeout();
       await this.#verifyService(lost);
-      if (isReady(lost) && losses === maxLossesInSettle) {
+      if (isReady(lost) && count === maxLossesInSettle) {
         const detail = `it went down again and again, so the services never stayed up for ${formatDuration(duration)} (settle)`;
         await lost.fail({ detail }, stop.signal);
       }
@@ -278,7 +279,7 @@ export class ServiceVerifier {
     if (check.wentDown && isReady(check)) return;
     const works = (await check.checkOnce()).status === 'met';
     if (works === isReady(check)) return;
-    this.#renewTimeout(check);
+    check.renewTimeout();
     await this.#verifyService(check);
   }
 

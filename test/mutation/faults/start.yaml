@@ -381,8 +381,8 @@ src/start/verify/verify-services.ts:
     becomes: 'false'
   proved-once-more-only:
     means: what goes down while another one is proved again counts as ready
-    code: while (checks.some(wasRestarted))
-    becomes: if (checks.some(wasRestarted))
+    code: while (this.#checks.some(wasRestarted))
+    becomes: if (this.#checks.some(wasRestarted))
   optional-ends-waits:
     test: test/start/wait/service-wait/requires.test.ts
     means: a service that is not required and does not work keeps later ones from being started
@@ -409,8 +409,8 @@ src/start/verify/service-check.ts:
   ready-though-down:
     test: test/start/verify/service-check/verify-service.test.ts
     means: a daemon that answered and is gone counts as working
-    code: status === 'met' && isUp(unitStates.get(unit))
-    becomes: status === 'met'
+    code: if (!isUp(unitStates.get(unit))) return false;
+    becomes: if (false) return false;
   looks-on-after-fall:
     test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: a daemon that went down is looked at until its time is up

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { onlyCrmsh } from '../../support/only-crmsh.ts';
-import { dataComes, type Boot } from '../gate/support/boot.ts';
+import { dataComes, type Boot, type BootOptions } from '../gate/support/boot.ts';
 import { allUp, playWithAttributes, type Answer } from '../support/node-attributes.ts';
 import type { Schedule } from '../support/schedule.ts';
 import { bootWith, runUntilEnd, runUntilKilled, webWaitsForData } from '../support/verifying.ts';
@@ -76,8 +77,8 @@ describe('standby: leave', () => {
 });
 
 describe('a later run of the boot', () => {
-  async function bootInStandby(): Promise<Boot> {
-    const node = await bootWith(`${webWaitsForData('')}\nstack: { standby: clear }`);
+  async function bootInStandby(yaml = webWaitsForData(''), options: BootOptions = {}): Promise<Boot> {
+    const node = await bootWith(`${yaml}\nstack: { standby: clear }`, options);
     const { world } = node;
     world.cluster.joins = 20_000;
     world.cluster.standby = true;
@@ -105,6 +106,24 @@ describe('a later run of the boot', () => {
   test('keeps a standby that somebody has set since the first run ended it', async () => {
     const node = await bootInStandby();
     node.at(100_000, () => (node.world.cluster.standby = true));
+    await runUntilEnd(node);
+    expect(node.world.cluster.standby).toBe(true);
+  });
+
+  test('keeps a standby that somebody has set on a node that joined too late for the first run', async () => {
+    const node = await bootInStandby();
+    node.world.cluster.standby = false;
+    node.world.cluster.joins = 200_000;
+    node.at(400_000, () => (node.world.cluster.standby = true));
+    await runUntilEnd(node);
+    await node.pass(500_000);
+    expect(node.world.cluster.standby).toBe(true);
+  });
+
+  test('keeps the standby of a pacemaker that somebody else has started', async () => {
+    const locks = { name: 'locks.service', type: 'notify', after: [corosync], starts: [{ takes: 60_000 }] } as const;
+    const node = await bootInStandby(webWaitsForData('').replace('corosync,', 'corosync, locks,'), { units: [locks] });
+    node.systemctl(20_000, 'start', pacemaker);
     await runUntilEnd(node);
     expect(node.world.cluster.standby).toBe(true);
   });

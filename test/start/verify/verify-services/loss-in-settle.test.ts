@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { succeeded } from '../../../harnesses/simulation/commands.ts';
 import { reportOf } from '../../gate/support/boot.ts';
 import { app, bootWith } from '../../support/verifying.ts';
@@ -47,4 +47,28 @@ test('a stopped service stays down although its stop ends as a failure', async (
   const node = await bootWith(`${settles}\nservices: [corosync, pacemaker, app]`, { enabled });
   node.systemctl(30_000, 'stop', app.name);
   expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([1, 1]);
+});
+
+test('one crash that takes three services down is one loss for each', async () => {
+  const locks = { name: 'locks.service', type: 'simple', after: [corosync], restartAfter: 700 } as const;
+  const daemons = { corosync: { restartAfter: 100 }, pacemaker: { restartAfter: 1000 } };
+  const options = { daemons, enabled: [locks], gated: [locks.name] };
+  const node = await bootWith(`${settles}\nservices: [corosync, locks, pacemaker]`, options);
+  node.at(20_000, () => node.world.systemd.kill(corosync, { signal: 9 }));
+  for (const unit of [locks.name, pacemaker]) node.at(20_050, () => node.world.systemd.kill(unit, { exitStatus: 1 }));
+  expect((await node.run('up')).code).toBe(0);
+});
+
+test('one crm_mon that hangs at the end of settle does not fail the run', async () => {
+  const node = await bootWith(settles);
+  node.at(settleMs + 1000, () => void (node.world.cluster.hangs = true));
+  node.at(settleMs + 4000, () => void (node.world.cluster.hangs = false));
+  expect((await node.run('up')).code).toBe(0);
+});
+
+test('nor does an election of 14 s', async () => {
+  const node = await bootWith(settles);
+  node.at(settleMs + 1000, () => void (node.world.cluster.joins = Infinity));
+  node.at(settleMs + 15_000, () => void (node.world.cluster.joins = 0));
+  expect((await node.run('up')).code).toBe(0);
 });

@@ -75,7 +75,7 @@ describe('settle: ready has to last', () => {
       title: 'a node that is no longer online at its end fails the run',
       stack: { settle: 30_000 },
       happens: { '20s': ({ cluster }) => void (cluster.joins = Infinity) },
-      comes: [...firstStart, '42.3s failed 1'],
+      comes: [...firstStart, '212.3s failed 1'],
       says: /^pacemaker\.service does not work, because it was ready, but no longer 30s later \(settle\)/,
     },
   ]);

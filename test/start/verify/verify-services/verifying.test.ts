@@ -185,10 +185,10 @@ describe('a daemon that goes down', () => {
     },
     {
       title: 'pacemaker, again and again',
-      service: { readyTimeout: 10_000 },
+      service: { readyTimeout: 9000 },
       daemons: { pacemaker: { restartAfter: 1000, starts: [{ dies: { after: 1000, exitStatus: 69 } }] } },
       comes: [...starts, '10.3s failed 1'],
-      says: /^pacemaker\.service does not work, because it was not ready within 10s and is activating \(auto-restart\) now/,
+      says: /^pacemaker\.service does not work, because it was not ready within 9s and is activating \(auto-restart\) now/,
     },
     {
       title: 'pcsd, after it was ready',

@@ -14,7 +14,7 @@ import {
 } from '../../lab/support/beside-enable/life.ts';
 import { bootLate } from '../../lab/support/beside-enable/relayed-life.ts';
 import { isInSlowStart, slowMark, slowStartOf } from '../../lab/support/beside-enable/slow-start.ts';
-import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, killMuster, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const untilLogged = (text: string, times = 1): Step =>
@@ -48,6 +48,49 @@ services: [corosync, { unit: pacemaker, ready: { path: /srv/joined }, readyTimeo
       ],
       wanted: 'up',
       checks: [hasState('muster.service', 'active'), startsOnce('corosync.service')],
+    },
+  ],
+};
+
+const settles = 'version: 1\nstack: { onFailure: stop, settle: 5s }\n';
+
+/** Only the second check fails, and it takes as long as a crm_mon that hangs. */
+const hangsOnce = `#!/bin/sh
+echo >>/run/checks
+[ "$(wc -l </run/checks)" != 2 ] || { sleep 11; exit 1; }
+`;
+
+const slowCheck: Life = {
+  ...onDummies,
+  title: 'a check that hangs at the end of settle',
+  config: `${settles}services: [corosync, { unit: pacemaker, ready: { command: [/bin/sh, /srv/check], tryTimeout: 15s } }]\n`,
+  files: { '/srv/check': hangsOnce },
+  events: [
+    { title: 'gets a repeat', steps: [boot], wanted: 'up', checks: [endsReady, startsOnce('pacemaker.service')] },
+  ],
+};
+
+const restarts = '[Service]\nRestart=on-failure\nRestartSec=1s\n';
+const tripleCrash: Life = {
+  ...onDummies,
+  title: 'a crash of three services during settle',
+  config: `${settles}services: [corosync, locks, pacemaker]\n`,
+  site: {
+    'locks.service': `[Unit]\nAfter=corosync.service\nBefore=pacemaker.service\n${restarts}ExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n`,
+  },
+  files: unitFiles({ 'corosync.service.d/restart.conf': restarts }),
+  events: [
+    {
+      title: 'is one loss for each',
+      steps: [
+        boot,
+        waitFor('pacemaker.service'),
+        untilLogged('(settle)'),
+        'systemctl kill -s KILL corosync locks pacemaker',
+        until('test "$(systemctl show -P NRestarts corosync)" = 1'),
+      ],
+      wanted: 'up',
+      checks: [endsReady],
     },
   ],
 };
@@ -133,4 +176,4 @@ const standby: Life = {
   ],
 };
 
-compareBesideEnable([lateRestart, repaired, stoppedBetweenDaemons, standby]);
+compareBesideEnable([lateRestart, slowCheck, tripleCrash, repaired, stoppedBetweenDaemons, standby]);
