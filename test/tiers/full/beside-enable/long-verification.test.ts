@@ -103,7 +103,7 @@ const repaired: Life = {
     'flaky.service': `[Unit]
 StartLimitIntervalSec=0
 [Service]
-ExecStartPre=/bin/test -e /run/repaired
+ExecStartPre=/usr/bin/test -e /run/repaired
 ExecStart=/bin/sleep infinity
 Restart=on-failure
 RestartSec=2s

@@ -152,7 +152,7 @@ const betweenRuns: Life = {
   config: 'version: 1\nservices: [corosync, { unit: pacemaker, attempts: 1 }, agent]\n',
   site: { 'agent.service': afterCluster('Requires=pacemaker.service') },
   files: unitFiles({
-    'pacemaker.service.d/broken.conf': '[Service]\nRestart=no\nExecStartPre=/bin/test ! -e /srv/broken\n',
+    'pacemaker.service.d/broken.conf': '[Service]\nRestart=no\nExecStartPre=/usr/bin/test ! -e /srv/broken\n',
     'corosync.service.d/stop.conf': `[Service]\nExecStopPost=/bin/sh -c '! test -e /srv/broken || ${untilGo}'\n`,
     ...pausedMuster,
   }),
