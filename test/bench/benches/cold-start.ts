@@ -39,9 +39,12 @@ export const coldStart: Bench = {
         [ready]: took,
       };
     };
-    const turns = await measureAlternately(scale.runs(6), {
+    // The start of pcsd varies by seconds, so a few turns cannot judge a budget of some hundred milliseconds.
+    const turns = await measureAlternately(scale.runs(30), {
       'muster up': () => measure('muster up'),
       'systemctl in sequence': () => measure(`set -e; ${sequence}${untilReady}`),
+    });
+    const ofPcs = await measureAlternately(scale.runs(3), {
       'pcs cluster start --wait': () => measure(`set -e; pcs cluster start --wait; systemctl start pcsd`),
     });
     const own = (figure: string) => turns.of('muster up', figure);
@@ -53,7 +56,7 @@ export const coldStart: Bench = {
       ...(atMost === undefined ? {} : { atMost }),
     });
     return {
-      series: turns.all(active, fromCorosync, ready, gap),
+      series: [active, fromCorosync, ready, gap].flatMap(figure => [...turns.all(figure), ...ofPcs.all(figure)]),
       checks: [
         beside('command -> all active', active, 1.12),
         beside('corosync requested -> all active', fromCorosync),
