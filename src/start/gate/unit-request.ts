@@ -9,8 +9,6 @@ import { readParkedUnits } from './parking/parked-list.ts';
 import { findPrematureUnits } from './parking/premature-units.ts';
 
 interface UnitRequest extends Disposable {
-  /** True if a running unit conflicts with the unit, or with one that it pulls in. */
-  readonly hasConflicts: boolean;
   /** The `omitted` units must not start with the unit. */
   send(omitted: readonly string[]): Promise<JobRequestResult>;
 }
@@ -24,7 +22,7 @@ export async function prepareUnitRequest(
   const { ports, stop } = context;
   const { systemd } = ports;
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
-  const { hasAny, overruled, displaced } = await judgeServiceConflicts(unit.id, context, firstRunAt);
+  const { overruled, leftToSystemd, displaced } = await judgeServiceConflicts(unit.id, context, firstRunAt);
   const due = overruled.filter(({ starting }) => !premature.includes(starting.id));
   // systemd refuses a request that would replace a job.
   const certain = due.filter(({ running, isRequired }) => isRequired && running.job === undefined);
@@ -33,6 +31,12 @@ export async function prepareUnitRequest(
     conflicts.length > 0 ? await systemd.prepareStart(unit.id, { watched: [], conflicts }, stop.signal) : undefined;
 
   const requestWithout = async (without: readonly string[]): Promise<JobRequestResult> => {
+    // These stops come first, so that the start waits for them as it does in a whole request.
+    if (without.length > 0 && !without.includes(unit.id))
+      await stopConflictingUnits(
+        leftToSystemd.filter(({ starting }) => !without.includes(starting.id)),
+        systemd,
+      );
     const job = againstConflicts && without.length === 0 ? await againstConflicts.send() : undefined;
     const result = job ? { job } : await requestUnitStartWithout(without, context, unit, stop.signal);
     // The other stops come last, because a refused start must not leave both units down.
@@ -41,7 +45,6 @@ export async function prepareUnitRequest(
     return result;
   };
   return {
-    hasConflicts: hasAny,
     async send(omitted) {
       const result = await requestWithout([...omitted, ...displaced, ...premature]);
       // The start matters more than the order of the premature units, but less than a stop.

@@ -208,9 +208,8 @@ async function requestHeedingStops(
   using prepared = await prepareUnitRequest(facts, context, firstRunAt);
   const finished = await findFinishedDependencies(context, facts, firstRunAt);
   const stopped = await findStoppedDependencies(context, request.unit, firstRunAt);
-  // Only a request with all dependencies makes systemd stop a conflicting unit first, or report its job.
-  const hasConflicts = prepared.hasConflicts || stopped.stop?.conflicting !== undefined;
-  const omitted = hasConflicts ? [] : [...stopped.omitted, ...finished];
+  // Only a request with all dependencies makes systemd report the job of a conflicting unit.
+  const omitted = stopped.stop?.conflicting ? [] : [...stopped.omitted, ...finished];
   const held = await stopRequests.checkBeforeStart();
   if (held) return { held };
   stop.signal.throwIfAborted();

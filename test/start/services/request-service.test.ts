@@ -4,6 +4,7 @@ import { SystemdError } from '../../../src/system/systemd/systemd.ts';
 import { failsAtFirst, lateBy, needs, waitsForData, type Boot, type BootOptions } from '../gate/support/boot.ts';
 
 const all = [corosync, pacemaker, needs.name];
+const rival = { name: 'rival.service', initially: 'active', stopTakes: 3000 } as const;
 
 /** muster requests the parked cluster at 200 s, and learns of each change 50 ms late. */
 async function bootWithLateSignals(options: BootOptions = {}): Promise<Boot> {
@@ -100,11 +101,11 @@ test.each([
   { state: 'is queued', wants: ['slow.service'] },
 ])('a conflict that follows the last check wins if its unit $state', async ({ wants }) => {
   const slow = { name: 'slow.service', type: 'notify', starts: [{ takes: 20_000 }] } as const;
-  const rival = { name: 'maintenance.service', type: 'simple', conflicts: [pacemaker], wants, after: wants } as const;
-  const node = await bootWithLateSignals({ units: [rival, slow] });
+  const other = { name: 'maintenance.service', type: 'simple', conflicts: [pacemaker], wants, after: wants } as const;
+  const node = await bootWithLateSignals({ units: [other, slow] });
   const { host } = node.world;
   runBeforeRequest(node, async () => {
-    node.systemctl(host.clock.now() + 1, 'start', rival.name);
+    node.systemctl(host.clock.now() + 1, 'start', other.name);
     await host.clock.sleep(5, new AbortController().signal);
   });
   expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
@@ -200,12 +201,24 @@ describe.each([0, 10_000])('after a wait of %i ms, a service that is not enabled
     expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([0, 1]);
   });
 
-  test('still stops the unit that it conflicts with', async () => {
-    const rival = { name: 'rival.service', initially: 'active', stopTakes: 3000 } as const;
+  test('first stops the unit that it conflicts with, and still repeats no oneshot', async () => {
     const units = [{ ...app, conflicts: [rival.name], after: [setup.name, rival.name] }, rival];
     const file = waitsForData('services: [app, corosync, pacemaker]');
-    const node = await lateBy(time, { file, enabled: [{ ...setup, starts: [{}] }], units, gated: [app.name] });
+    const node = await lateBy(time, { file, enabled: [setup], units, gated: [app.name] });
     await node.run('up');
     expect(node.world.systemd.activeUnits([app.name, rival.name])).toEqual([app.name]);
+    expect(node.startsOf(app.name)[0]).toBeGreaterThanOrEqual(time + rival.stopTakes);
   });
+});
+
+test('a conflict of a service that is not enabled does not undo the stop of one that it wants', async () => {
+  const helper = { name: 'helper.service' };
+  const app = { name: 'app.service', wants: [helper.name], conflicts: [rival.name] };
+  const services = '{ unit: helper, required: false }, { unit: app, required: false }, corosync, pacemaker';
+  const file = waitsForData(`services: [${services}]`);
+  const node = await lateBy(10_000, { file, enabled: [helper], units: [app, rival], gated: [helper.name, app.name] });
+  node.systemctl(7000, 'stop', helper.name);
+  await node.run('up');
+  await node.pass(rival.stopTakes);
+  expect(node.world.systemd.activeUnits([helper.name, app.name, rival.name])).toEqual([app.name]);
 });

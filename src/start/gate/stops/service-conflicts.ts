@@ -24,10 +24,10 @@ interface Conflict {
 }
 
 interface JudgedConflicts {
-  /** True also for a conflict that muster leaves to systemd. */
-  readonly hasAny: boolean;
   /** The running unit has to stop. */
   readonly overruled: Conflict[];
+  /** systemd stops the running unit, but only for a request with all dependencies. */
+  readonly leftToSystemd: Conflict[];
   /** The units that the request only wants. It has to leave them out, because the later start wins. */
   readonly displaced: string[];
 }
@@ -39,8 +39,8 @@ export async function judgeServiceConflicts(
   firstRunAt: Milliseconds,
 ): Promise<JudgedConflicts> {
   const conflicts = await findConflicts(id, context);
-  const judged: JudgedConflicts = { hasAny: conflicts.length > 0, overruled: [], displaced: [] };
-  if (!judged.hasAny) return judged;
+  const judged: JudgedConflicts = { overruled: [], leftToSystemd: [], displaced: [] };
+  if (conflicts.length === 0) return judged;
 
   const spared = await findUnitsWhoseStopHarmsRun(context, clusterDaemonUnits);
   const startedByHandAt = await findLastStartByHand(context, firstRunAt);
@@ -49,11 +49,12 @@ export async function judgeServiceConflicts(
     if (running.inactiveExitAt < startedByHandAt) judged.overruled.push(conflict);
     else if (!isRequired) judged.displaced.push(starting.id);
     else if (await isAwaitedByCluster(starting, id, context, firstRunAt)) judged.overruled.push(conflict);
+    else if (starting.conflicts.includes(running.id)) judged.leftToSystemd.push(conflict);
   }
   return judged;
 }
 
-/** Call this once systemd has accepted the request. */
+/** The conflict of a unit that is only wanted counts once that unit has its job. */
 export async function stopConflictingUnits(conflicts: readonly Conflict[], systemd: Systemd): Promise<void> {
   for (const { starting, running, isRequired } of conflicts) {
     const isStarted = isRequired || (await systemd.list([starting.id])).some(isUpOrStarting);

@@ -20,6 +20,7 @@ import { bootWaits } from '../../lab/support/boot-phases.ts';
 const addedLater = withMuster('systemctl disable login');
 const betweenDaemons = ['After=corosync.service', 'Before=pacemaker.service'];
 const wantedByPacemaker = 'WantedBy=pacemaker.service';
+const routeOnce = '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/route\n[Install]\nWantedBy=multi-user.target\n';
 
 function repeatsNoOneshot(services: string): Life {
   return {
@@ -27,8 +28,7 @@ function repeatsNoOneshot(services: string): Life {
     title: `a service that is not enabled in [${services}]`,
     config: `${parksSoon}services: [${services}]\n`,
     site: {
-      'route.service':
-        '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/route\n[Install]\nWantedBy=multi-user.target\n',
+      'route.service': routeOnce,
       'login.service': oneshot({ unit: ['Requires=route.service', 'After=route.service'] }),
     },
     events: [
@@ -37,6 +37,28 @@ function repeatsNoOneshot(services: string): Life {
     ].map(event => ({ ...event, wanted: 'up', checks: [endsReady, startsOnce('route.service')] })),
   };
 }
+
+const conflicting: Life = {
+  ...onDummies,
+  title: 'a conflict of a service that is not enabled',
+  config: `${parksSoon}services: [login, corosync, pacemaker]\n`,
+  site: {
+    'route.service': routeOnce,
+    'login.service': oneshot({
+      unit: ['Requires=route.service', 'Conflicts=rival.service', 'After=route.service rival.service'],
+      start: 'test ! -e /run/rival',
+    }),
+    'rival.service': oneshot({ start: 'touch /run/rival', stop: 'sleep 1; rm /run/rival' }),
+  },
+  events: [
+    { title: 'stops its rival first, and repeats no oneshot', steps: [addedLater, boot] },
+    { title: 'also after parking', steps: [...bootAndPark, sanReturns] },
+  ].map(event => ({
+    ...event,
+    wanted: 'up',
+    checks: [endsReady, startsOnce('route.service'), startsOnce('login.service')],
+  })),
+};
 
 const keepsOrder: Life = {
   ...onDummies,
@@ -75,6 +97,7 @@ const optionalLogin = 'services: [{ unit: login, required: false }, corosync, pa
 compareBesideEnable([
   repeatsNoOneshot('login, corosync, pacemaker'),
   repeatsNoOneshot('corosync, pacemaker, login'),
+  conflicting,
   keepsOrder,
   onceForCorosync,
   {
