@@ -257,6 +257,14 @@ export class ServiceCheck {
   }
 }
 
+export function isReady({ result }: ServiceCheck): boolean {
+  return result?.is === 'ready';
+}
+
+export function failsTheRun(check: ServiceCheck): boolean {
+  return check.service.required && check.result !== undefined && !isReady(check);
+}
+
 /** Describes a service that was not ready within its `readyTimeout`. `last` is the latest check of its readiness. */
 function describeTimeout(
   service: Service,

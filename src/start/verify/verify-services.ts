@@ -14,9 +14,8 @@
  */
 import { clusterDaemonUnits, corosync, listServicesAfterDaemons, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
-import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import type { ClusterObstacle, Finding } from '../../lib/messages/findings/findings.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
@@ -26,8 +25,9 @@ import type { FailedService } from '../run/ending.ts';
 import { AwakeClock } from './awake-clock.ts';
 import { ClusterObserver } from './cluster-observer.ts';
 import { leaveStandbyIfConfigured } from './leave-standby.ts';
-import { ServiceCheck, type Attempts } from './service-check.ts';
+import { failsTheRun, isReady, ServiceCheck, type Attempts } from './service-check.ts';
 import { failsAlone, isDownWithoutRestart, type ServiceFailureReason } from './service-failure.ts';
+import { waitUntilSettled } from './settle.ts';
 import { confirmDown, whenConfirmedDown } from './unit-down.ts';
 
 export interface ServiceVerificationResult {
@@ -35,18 +35,10 @@ export interface ServiceVerificationResult {
   readonly obstacles: readonly ClusterObstacle[];
 }
 
-const isReady = ({ result }: ServiceCheck): boolean => result?.is === 'ready';
-const failsTheRun = (check: ServiceCheck): boolean =>
-  check.service.required && check.result !== undefined && !isReady(check);
-
-/**
- * After `stack.settle`, a service gets at least this long to pass its check again. One check may fail while pacemaker
- * elects a new coordinator (DC), which takes some seconds.
- */
-const electionGraceMs: Milliseconds = 10_000;
-const maxLossesInSettle = 3;
 /** At the end of the run, muster checks a service again if its result is older than this. */
 const maxResultAgeMs: Milliseconds = 10_000;
+/** While one service recovers, the results of the others grow old again. */
+const maxRenewals = 3;
 
 /** Verifies all services at the same time. */
 export class ServiceVerifier {
@@ -103,8 +95,11 @@ export class ServiceVerifier {
     const checks = this.#checks;
     await Promise.all(this.#verifications);
     await Promise.all(checks.filter(check => !isReady(check)).map(check => this.#renewIfOld(check)));
-    if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
-    if (haveAllStarted && !checks.some(failsTheRun)) await this.#renewReadyResults();
+    if (settle > 0 && checks.some(isReady)) {
+      const verify = (check: ServiceCheck): Promise<void> => this.#verifyService(check);
+      await waitUntilSettled(this.#context, { checks, awake: this.#awake, duration: settle, verify });
+    }
+    if (haveAllStarted) await this.#renewReadyResults();
 
     // Looking for problems in the running cluster may take seconds. Do it before the last check of the services, so
     // that their result is fresh.
@@ -203,71 +198,17 @@ export class ServiceVerifier {
     if (await leaveStandbyIfConfigured(this.#context, signal)) this.#cluster.report({ standby: false });
   }
 
-  /** Waits until the required services have stayed up for `duration`, and then checks each ready service again. */
-  async #settle(duration: Milliseconds): Promise<void> {
-    const { unitStates, stop, ports } = this.#context;
-    if (!(await this.#waitUntilSteady(duration))) return;
-
-    const checkAgain = async (check: ServiceCheck): Promise<void> => {
-      const readiness = selectReadinessCheck(this.#context, check.service);
-      const giveUpAt = this.#awake.now() + Math.max(electionGraceMs, check.service.readyTimeout);
-      for (;;) {
-        const isFinal = this.#awake.beginCheck(giveUpAt);
-        const { status, reason, reasonCode } = await check.checkOnce();
-        if (status === 'met' || isDownWithoutRestart(unitStates.get(check.service.unit))) return;
-        const detail = `it was ready, but no longer ${formatDuration(duration)} later (settle): ${reason}`;
-        if (isFinal()) return check.fail({ detail, reasonCode }, stop.signal);
-        await ports.clock.sleep(readiness.every, stop.signal);
-      }
-    };
-    await Promise.all(this.#checks.filter(isReady).map(checkAgain));
-  }
-
-  /** The time begins anew if a service goes down and becomes ready again. Returns false if the run has failed. */
-  async #waitUntilSteady(duration: Milliseconds): Promise<boolean> {
-    const { stop } = this.#context;
-    // Count for each service, because one crash may take several down.
-    const losses = new Map<ServiceCheck, number>();
-    for (;;) {
-      const lost = await this.#waitForLoss(duration);
-      if (!lost) return true;
-
-      const count = (losses.get(lost) ?? 0) + 1;
-      losses.set(lost, count);
-      lost.renewTimeout();
-      await this.#verifyService(lost);
-      if (isReady(lost) && count === maxLossesInSettle) {
-        const detail = `it went down again and again, so the services never stayed up for ${formatDuration(duration)} (settle)`;
-        await lost.fail({ detail }, stop.signal);
-      }
-      if (this.#checks.some(failsTheRun)) return false;
-    }
-  }
-
-  /** Returns the first required service that goes down within `duration`. */
-  async #waitForLoss(duration: Milliseconds): Promise<ServiceCheck | undefined> {
-    const { unitStates, emit, stop, ports } = this.#context;
-    emit({ type: 'stack-settling', duration });
-    using listening = createAbortScope();
-    const { promise, resolve } = Promise.withResolvers<ServiceCheck>();
-    for (const check of this.#checks.filter(({ service }) => service.required))
-      unitStates.when(
-        check.service.unit,
-        state => !isUp(state),
-        () => resolve(check),
-        listening.signal,
-      );
-    const lost = await withTimeout(promise, duration, ports.clock, stop.signal);
-    return lost === timedOut ? undefined : lost;
-  }
-
   /** The failure of a required service before pacemaker could make muster stop a cluster that has long been working. */
   async #renewReadyResults(): Promise<void> {
     const later = listServicesAfterDaemons(this.#context.config.services).map(({ unit }) => unit);
     const renewable = this.#checks.filter(
       ({ service: { unit, required } }) => !required || later.includes(unit) || clusterDaemonUnits.includes(unit),
     );
-    await Promise.all(renewable.filter(isReady).map(check => this.#renewIfOld(check)));
+    for (let round = 0; round < maxRenewals; round += 1) {
+      await this.#verifyRestartedServices();
+      if (this.#checks.some(failsTheRun)) return;
+      await Promise.all(renewable.filter(isReady).map(check => this.#renewIfOld(check)));
+    }
   }
 
   /** Another service may have taken minutes, in which this one has stopped working or has become ready after all. */

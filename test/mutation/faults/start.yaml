@@ -383,11 +383,6 @@ src/start/verify/verify-services.ts:
     means: what goes down while another one is proved again counts as ready
     code: while (this.#checks.some(wasRestarted))
     becomes: if (this.#checks.some(wasRestarted))
-  optional-ends-waits:
-    test: test/start/wait/service-wait/requires.test.ts
-    means: a service that is not required and does not work keeps later ones from being started
-    code: check.service.required && check.result !== undefined
-    becomes: check.result !== undefined
   fall-after-ready-ignored:
     test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: the run ends ready with a daemon that died a second before
@@ -406,6 +401,11 @@ src/start/verify/verify-services.ts:
 
 src/start/verify/service-check.ts:
   test: test/start/verify/verify-services/proved-again.test.ts
+  optional-ends-waits:
+    test: test/start/wait/service-wait/requires.test.ts
+    means: a service that is not required and does not work keeps later ones from being started
+    code: check.service.required && check.result !== undefined
+    becomes: check.result !== undefined
   ready-though-down:
     test: test/start/verify/service-check/verify-service.test.ts
     means: a daemon that answered and is gone counts as working

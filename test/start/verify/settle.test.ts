@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { succeeded } from '../../../harnesses/simulation/commands.ts';
-import { reportOf } from '../../gate/support/boot.ts';
-import { app, bootWith } from '../../support/verifying.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { succeeded } from '../../harnesses/simulation/commands.ts';
+import { reportOf } from '../gate/support/boot.ts';
+import { app, bootWith } from '../support/verifying.ts';
 
 const settleMs = 300_000;
 const settles = 'stack: { settle: 5min }';
@@ -18,7 +18,7 @@ test('the third crash fails the run', async () => {
   const node = await bootWith(settles);
   for (const time of [15_000, 45_000, 75_000]) node.at(time, () => node.world.systemd.kill(pacemaker, { signal: 11 }));
   expect((await node.run('up')).code).toBe(1);
-  expect(await reportOf(node)).toContain('pacemaker.service does not work, because it went down again and again');
+  expect(await reportOf(node)).toContain('pacemaker.service does not work, because it failed again and again');
 });
 
 test('the stop of an optional service does not cut settle short', async () => {
@@ -71,4 +71,20 @@ test('nor does an election of 14 s', async () => {
   node.at(settleMs + 1000, () => void (node.world.cluster.joins = Infinity));
   node.at(settleMs + 15_000, () => void (node.world.cluster.joins = 0));
   expect((await node.run('up')).code).toBe(0);
+});
+
+const withCheck = 'stack: { settle: 30s }\nservices: [corosync, pacemaker, { unit: app, ready: { path: /srv/app } }]';
+
+test.each([
+  { worksUntil: 103_000, code: 1 },
+  { worksUntil: 1_000_000, code: 0 },
+])('settle counts from zero after a long failure of a check: $worksUntil ms', async ({ worksUntil, code }) => {
+  const node = await bootWith(withCheck);
+  const { files, clock } = node.world.host;
+  files.put('/srv/app');
+  node.at(5000, () => files.remove('/srv/app'));
+  node.at(100_000, () => files.put('/srv/app'));
+  node.at(worksUntil, () => files.remove('/srv/app'));
+  expect((await node.run('up')).code).toBe(code);
+  expect(clock.now()).toBeGreaterThan(130_000);
 });

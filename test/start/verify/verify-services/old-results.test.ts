@@ -1,7 +1,7 @@
 /** Something changes after a daemon has passed its check, while muster still waits for another service. */
 import { expect, test } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { dataComes, needs, reportOf } from '../../gate/support/boot.ts';
+import { dataComes, needs, reportOf, type Boot } from '../../gate/support/boot.ts';
 import { app, bootWith, isActive, webWaitsForData, withSlowWeb } from '../../support/verifying.ts';
 
 test('a node that has lost its quorum is not ready with requireQuorum', async () => {
@@ -110,4 +110,18 @@ test('so is a service that Restart= brings up after its attempts, while pacemake
   const node = await bootWith('services: [corosync, pacemaker, app]', { enabled: [flaky] });
   node.world.cluster.joins = 20_000;
   expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([0, 1]);
+});
+
+test.each([
+  { cause: 'a restart', disturb: (node: Boot) => node.world.systemd.kill(pacemaker, { signal: 9 }) },
+  { cause: 'an election', disturb: (node: Boot) => void (node.world.cluster.joins = 350_000) },
+])('a service that breaks while pacemaker recovers from $cause is not ready', async ({ disturb }) => {
+  const node = await bootWith(webWaitsForData('{ unit: app, ready: { path: /srv/app } }'));
+  node.world.host.files.put('/srv/app');
+  node.world.cluster.joins = 40_000;
+  node.at(298_000, () => disturb(node));
+  dataComes(node, 300_000);
+  node.at(308_000, () => node.world.host.files.remove('/srv/app'));
+  expect((await node.run('up')).code).toBe(1);
+  expect(await reportOf(node)).toContain('app.service does not work');
 });

@@ -16,6 +16,7 @@ import { bootLate } from '../../lab/support/beside-enable/relayed-life.ts';
 import { isInSlowStart, slowMark, slowStartOf } from '../../lab/support/beside-enable/slow-start.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, killMuster, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { readReport } from '../../lab/support/site.ts';
 
 const untilLogged = (text: string, times = 1): Step =>
   withMuster(until(`test "$(journalctl -b -u muster | grep -c "${text}")" -ge ${times}`));
@@ -24,6 +25,16 @@ const joinsOnRequest = '{ unit: pacemaker, ready: { path: /run/joined } }';
 
 /** The failure of this service shows that the `readyTimeout` of pacemaker is over. */
 const neverReady = '{ unit: web, required: false, ready: { path: /run/never }, readyTimeout: 16s }';
+
+const restartLate: readonly Step[] = [
+  ...bootLate,
+  waitFor('pacemaker.service'),
+  untilLogged('web.service: failed'),
+  'rm /srv/joined; systemctl kill -s KILL pacemaker',
+  until('test "$(systemctl show -P NRestarts pacemaker)" = 1 && systemctl -q is-active pacemaker'),
+  sanReturns,
+  untilLogged('pacemaker.service: active, not ready yet: /srv/joined'),
+];
 
 const lateRestart: Life = {
   ...onDummies,
@@ -36,18 +47,31 @@ services: [corosync, { unit: pacemaker, ready: { path: /srv/joined }, readyTimeo
   events: [
     {
       title: 'and has time to join again',
-      steps: [
-        ...bootLate,
-        waitFor('pacemaker.service'),
-        untilLogged('web.service: failed'),
-        'rm /srv/joined; systemctl kill -s KILL pacemaker',
-        until('test "$(systemctl show -P NRestarts pacemaker)" = 1 && systemctl -q is-active pacemaker'),
-        sanReturns,
-        untilLogged('pacemaker.service: active, not ready yet: /srv/joined'),
-        'touch /srv/joined',
-      ],
+      steps: [...restartLate, 'touch /srv/joined'],
       wanted: 'up',
       checks: [hasState('muster.service', 'active'), startsOnce('corosync.service')],
+    },
+  ],
+};
+
+const breaksMeanwhile: Life = {
+  ...lateRestart,
+  title: 'a service breaks while pacemaker joins again',
+  config: `${defaultConfig}services:
+  - corosync
+  - { unit: pacemaker, ready: { path: /srv/joined } }
+  - { unit: app, ready: { path: /srv/app }, readyTimeout: 5s }
+  - ${neverReady}
+  - ${agent}
+`,
+  site: { ...lateRestart.site, 'app.service': afterCluster() },
+  files: { '/srv/joined': '', '/srv/app': '' },
+  events: [
+    {
+      title: 'and fails the run',
+      steps: [...restartLate, 'rm /srv/app; touch /srv/joined'],
+      wanted: 'up',
+      checks: [async muster => expect((await readReport(muster)).reason).toContain('app.service does not work')],
     },
   ],
 };
@@ -67,6 +91,15 @@ const slowCheck: Life = {
   files: { '/srv/check': hangsOnce },
   events: [
     { title: 'gets a repeat', steps: [boot], wanted: 'up', checks: [endsReady, startsOnce('pacemaker.service')] },
+  ],
+};
+
+const lastingFailure: Life = {
+  ...slowCheck,
+  title: 'a check that keeps failing at the end of settle',
+  files: { '/srv/check': `${hangsOnce}[ "$(wc -l </run/checks)" != 3 ]\n` },
+  events: [
+    { title: 'makes it count from zero', steps: [boot, untilLogged('(settle)', 2)], wanted: 'up', checks: [endsReady] },
   ],
 };
 
@@ -176,4 +209,13 @@ const standby: Life = {
   ],
 };
 
-compareBesideEnable([lateRestart, slowCheck, tripleCrash, repaired, stoppedBetweenDaemons, standby]);
+compareBesideEnable([
+  lateRestart,
+  breaksMeanwhile,
+  slowCheck,
+  lastingFailure,
+  tripleCrash,
+  repaired,
+  stoppedBetweenDaemons,
+  standby,
+]);
