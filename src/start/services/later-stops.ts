@@ -4,38 +4,43 @@
  */
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
+import { emptyUnitHistory, updateUnitHistory } from '../../prerequisites/shared/unit/unit-history.ts';
 import { isUp, isUpWithoutJob, type UnitState } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
 import { listStopPropagatingDependencies } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
 import { getServiceId, listServicesById } from '../gate/unit-ids.ts';
-import { isBootWithRunningDaemons, isDownWithoutRestart, watchForManualStop } from '../verify/service-failure.ts';
+import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 
 /** The cluster needs its required services, so this watches only the others. */
 export function watchStopsOfServices(context: RunContext): void {
-  const { config, unitStates, progress, finished } = context;
+  const { config, unitStates, progress } = context;
   const later = listServicesAfterDaemons(config.services);
   const dispensable = config.services.filter(service => !service.required || later.includes(service));
   const isClusterSteady = (): boolean =>
     listConfiguredDaemons(config).every(daemon => isUpWithoutJob(unitStates.get(daemon)));
 
   for (const { unit } of dispensable.filter(service => !clusterDaemonUnits.includes(service.unit))) {
-    const wasStopped = watchForManualStop(unit, context, finished);
-    let wasDown = isDownWithoutRestart(unitStates.get(unit));
+    let before = unitStates.get(unit);
+    let history = emptyUnitHistory;
     // The job of the boot may start a service before muster's turn for it. A job that muster parks has never been up.
     let hasBeenUp = false;
     const hasHadTurn = (): boolean => progress.handled.has(unit) || (hasBeenUp && isClusterSteady());
     const isStoppedByMuster = (): boolean =>
       progress.stopped.has(unit) || progress.earlierRuns.isRecorded('rolled-back', unit);
     const record = (state: UnitState): void => {
-      const hasGoneDown = !wasDown && isDownWithoutRestart(state);
-      wasDown = isDownWithoutRestart(state);
+      const hasGoneDown = !isDownWithoutRestart(before) && isDownWithoutRestart(state);
+      history = updateUnitHistory(history, before, state);
+      before = state;
       hasBeenUp ||= isBootRun(context) && isUp(state);
       forgetStopsIfUp(context, unit);
-      if (!wasStopped()) progress.laterStops.delete(unit);
-      else if (hasGoneDown && hasHadTurn() && !isStoppedByMuster())
-        recordLaterStop(context, unit, { wasClusterSteady: isClusterSteady() });
+      if (!history.wasStopped) progress.laterStops.delete(unit);
+      if (!history.wasStopped || !hasGoneDown) return;
+
+      if (hasHadTurn() && !isStoppedByMuster()) recordLaterStop(context, unit, { wasClusterSteady: isClusterSteady() });
+      // muster misses the next start while D-Bus is away. Its own stop, such as parking, must not explain the next end.
+      else if (!progress.laterStops.has(unit)) history = emptyUnitHistory;
     };
     forgetStopsIfUp(context, unit);
     unitStates.onChange(unit, record);

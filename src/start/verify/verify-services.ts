@@ -14,13 +14,14 @@
  */
 import { clusterDaemonUnits, corosync, listServicesAfterDaemons, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
+import { untilAborted } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { ClusterObstacle, Finding } from '../../lib/messages/findings/findings.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { selectReadinessCheck } from '../context/probes.ts';
-import type { RunContext } from '../context/run-context.ts';
+import { listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { FailedService } from '../run/ending.ts';
 import { AwakeClock } from './awake-clock.ts';
 import { ClusterObserver } from './cluster-observer.ts';
@@ -106,8 +107,15 @@ export class ServiceVerifier {
     const obstacles = checks.some(failsTheRun) ? [] : await this.#findObstacles();
     await this.#reportQuorum();
 
+    if (haveAllStarted && !checks.some(failsTheRun)) await this.#refreshUnitStates();
     await this.#verifyRestartedServices();
     return { failed: await this.#collectFailures(), obstacles };
+  }
+
+  /** While D-Bus is away, no signal tells that a service has gone down or has come back. */
+  #refreshUnitStates(): Promise<void> {
+    const { config, unitStates, stop } = this.#context;
+    return untilAborted(unitStates.refresh(listServiceUnits(config)), stop.signal);
   }
 
   /** Each service gets a new `readyTimeout` only once, or one that keeps restarting would keep the run from ending. */

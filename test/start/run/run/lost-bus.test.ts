@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { Milliseconds } from '../../../../src/lib/duration.ts';
 import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
-import { boot, failsAtFirst, type Boot } from '../../gate/support/boot.ts';
+import { boot, failsAtFirst, lateBy, type Boot } from '../../gate/support/boot.ts';
+import { app, bootWith, runUntilEnd } from '../../support/verifying.ts';
 
 function loseBus(node: Boot, from: Milliseconds, until: Milliseconds): void {
   node.at(from, () => node.world.systemd.loseBus());
@@ -146,4 +147,42 @@ test('a prerequisite whose requirement fails meanwhile gets another start in the
   });
   loseBus(node, 5, 10_000);
   expect((await node.run('up')).code).toBe(0);
+});
+
+test.each([26_000, 106_000])(
+  'a service that crashes during the verification is not ready: back at %i ms',
+  async time => {
+    const node = await bootWith('services: [corosync, pacemaker, app]');
+    node.world.cluster.joins = 15_000;
+    loseBus(node, 6000, time);
+    node.at(8000, () => node.world.systemd.kill(app.name, { signal: 9 }));
+    expect((await node.run('up')).code).not.toBe(0);
+  },
+);
+
+test('a service that Restart= brings up meanwhile is no failure', async () => {
+  const fails = { takes: 100, ends: { exitStatus: 1 } };
+  const flaky = { ...app, type: 'notify', restartAfter: 10_000, starts: [fails, fails, fails, {}] } as const;
+  const node = await bootWith('stack: { settle: 30s }\nservices: [corosync, pacemaker, app]', { enabled: [flaky] });
+  loseBus(node, 10_000, 50_000);
+  expect(await runUntilEnd(node)).toBe(0);
+});
+
+test('a parked oneshot that runs meanwhile does not count as stopped in the next run', async () => {
+  const job = { name: 'job.service', type: 'oneshot', after: [pacemaker] } as const;
+  const prerequisites = 'prerequisites: { data: { path: /srv/data }, share: { path: /srv/share } }';
+  const file = `version: 1\n${prerequisites}\nservices: [corosync, pacemaker, job, { unit: app, requires: [share] }]`;
+  const node = await lateBy(200_000, { file, enabled: [job, app], gated: [job.name, app.name] });
+  const { systemd, host } = node.world;
+  const start = systemd.start.bind(systemd);
+  systemd.start = async (unit, ...rest) => {
+    const result = await start(unit, ...rest);
+    if (unit === job.name) {
+      systemd.loseBus();
+      node.at(host.clock.now() + 2000, () => systemd.restoreBus());
+    }
+    return result;
+  };
+  node.at(900_000, () => host.files.put('/srv/share'));
+  expect([await runUntilEnd(node), node.startsOf(app.name).length]).toEqual([0, 1]);
 });

@@ -20,6 +20,7 @@ import {
 } from '../../lab/support/beside-enable/relayed-life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { readReport } from '../../lab/support/site.ts';
 
 const signalRelay = (name: string): string => `systemctl kill --kill-who=main -s ${name} relay`;
 const untilLogged = (text: string): string => until(`journalctl -b -u muster | grep -q "${text}"`);
@@ -170,6 +171,28 @@ compareBesideEnable([
         ],
         wanted: 'down',
         checks: [startsOnce('corosync.service'), endsHeld],
+      },
+    ],
+  },
+  {
+    ...relayedLife,
+    title: 'a service that crashes during the silence',
+    config: 'version: 1\nservices: [corosync, { unit: pacemaker, ready: { path: /run/joined } }, app]\n',
+    site: { 'app.service': '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n' },
+    events: [
+      {
+        title: 'does not count as ready',
+        steps: [
+          interruptAt('NoMethod no-unit', 'true'),
+          boot,
+          withMuster(`${untilLogged('app.service: ready')}; ${fallSilent}`),
+          withMuster(`${kill} app; ${isIn('app', 'failed')}; touch /run/joined`),
+          runTimesOut,
+          withMuster(signalRelay('CONT')),
+          afterEnabledBoot(`${kill} app`),
+        ],
+        wanted: 'up',
+        checks: [async muster => expect((await readReport(muster)).reason).toMatch(/^app.service .* gone down/)],
       },
     ],
   },
