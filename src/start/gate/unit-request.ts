@@ -9,6 +9,8 @@ import { readParkedUnits } from './parking/parked-list.ts';
 import { findPrematureUnits } from './parking/premature-units.ts';
 
 interface UnitRequest extends Disposable {
+  /** True if a conflicting unit would keep running unless the request has all dependencies. */
+  readonly needsWholeRequest: boolean;
   /** The `omitted` units must not start with the unit. */
   send(omitted: readonly string[]): Promise<JobRequestResult>;
 }
@@ -22,7 +24,8 @@ export async function prepareUnitRequest(
   const { ports, stop } = context;
   const { systemd } = ports;
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
-  const { overruled, leftToSystemd, displaced } = await judgeServiceConflicts(unit.id, context, firstRunAt);
+  const judged = await judgeServiceConflicts(unit.id, context, firstRunAt);
+  const { overruled, leftToSystemd, displaced, needsWholeRequest } = judged;
   const due = overruled.filter(({ starting }) => !premature.includes(starting.id));
   // systemd refuses a request that would replace a job.
   const certain = due.filter(({ running, isRequired }) => isRequired && running.job === undefined);
@@ -31,20 +34,21 @@ export async function prepareUnitRequest(
     conflicts.length > 0 ? await systemd.prepareStart(unit.id, { watched: [], conflicts }, stop.signal) : undefined;
 
   const requestWithout = async (without: readonly string[]): Promise<JobRequestResult> => {
+    const isPartial = without.length > 0 && !without.includes(unit.id);
     // These stops come first, so that the start waits for them as it does in a whole request.
-    if (without.length > 0 && !without.includes(unit.id))
-      await stopConflictingUnits(
-        leftToSystemd.filter(({ starting }) => !without.includes(starting.id)),
-        systemd,
-      );
+    const first = [...leftToSystemd, ...certain].filter(({ starting }) => isPartial && !without.includes(starting.id));
+    await stopConflictingUnits(first, systemd);
     const job = againstConflicts && without.length === 0 ? await againstConflicts.send() : undefined;
     const result = job ? { job } : await requestUnitStartWithout(without, context, unit, stop.signal);
     // The other stops come last, because a refused start must not leave both units down.
     const isQueued = 'job' in result && result.job.id !== 0;
-    if (isQueued) await stopConflictingUnits(job ? due.filter(conflict => !certain.includes(conflict)) : due, systemd);
+    const settled = job ? certain : first;
+    const others = due.filter(conflict => !settled.includes(conflict));
+    if (isQueued) await stopConflictingUnits(others, systemd);
     return result;
   };
   return {
+    needsWholeRequest,
     async send(omitted) {
       const result = await requestWithout([...omitted, ...displaced, ...premature]);
       // The start matters more than the order of the premature units, but less than a stop.

@@ -209,7 +209,8 @@ async function requestHeedingStops(
   const finished = await findFinishedDependencies(context, facts, firstRunAt);
   const stopped = await findStoppedDependencies(context, request.unit, firstRunAt);
   // Only a request with all dependencies makes systemd report the job of a conflicting unit.
-  const omitted = stopped.stop?.conflicting ? [] : [...stopped.omitted, ...finished];
+  const isWhole = prepared.needsWholeRequest || stopped.stop?.conflicting !== undefined;
+  const omitted = isWhole ? [] : [...stopped.omitted, ...finished];
   const held = await stopRequests.checkBeforeStart();
   if (held) return { held };
   stop.signal.throwIfAborted();

@@ -30,6 +30,8 @@ interface JudgedConflicts {
   readonly leftToSystemd: Conflict[];
   /** The units that the request only wants. It has to leave them out, because the later start wins. */
   readonly displaced: string[];
+  /** True if muster cannot stop a running unit itself, so that only a request with all dependencies does. */
+  readonly needsWholeRequest: boolean;
 }
 
 /** Judges the conflicts of this unit and of its dependencies. */
@@ -39,8 +41,8 @@ export async function judgeServiceConflicts(
   firstRunAt: Milliseconds,
 ): Promise<JudgedConflicts> {
   const conflicts = await findConflicts(id, context);
-  const judged: JudgedConflicts = { overruled: [], leftToSystemd: [], displaced: [] };
-  if (conflicts.length === 0) return judged;
+  const judged = { overruled: [] as Conflict[], leftToSystemd: [] as Conflict[], displaced: [] as string[] };
+  if (conflicts.length === 0) return { ...judged, needsWholeRequest: false };
 
   const spared = await findUnitsWhoseStopHarmsRun(context, clusterDaemonUnits);
   const startedByHandAt = await findLastStartByHand(context, firstRunAt);
@@ -49,9 +51,14 @@ export async function judgeServiceConflicts(
     if (running.inactiveExitAt < startedByHandAt) judged.overruled.push(conflict);
     else if (!isRequired) judged.displaced.push(starting.id);
     else if (await isAwaitedByCluster(starting, id, context, firstRunAt)) judged.overruled.push(conflict);
-    else if (starting.conflicts.includes(running.id)) judged.leftToSystemd.push(conflict);
+    else if (isAppliedBySystemd(conflict)) judged.leftToSystemd.push(conflict);
   }
-  return judged;
+  const isUnstoppable = ({ running }: Conflict): boolean => spared.has(running.id) || running.refuseManualStop;
+  return { ...judged, needsWholeRequest: conflicts.filter(isAppliedBySystemd).some(isUnstoppable) };
+}
+
+function isAppliedBySystemd({ starting, running, isRequired }: Conflict): boolean {
+  return isRequired && starting.conflicts.includes(running.id);
 }
 
 /** The conflict of a unit that is only wanted counts once that unit has its job. */
@@ -66,6 +73,9 @@ async function findConflicts(id: string, { ports }: RunContext): Promise<Conflic
   const readUnit = createCachedUnitReader(ports.systemd);
   const conflicts: Conflict[] = [];
   const required = await findReachableUnits([id], readUnit, listRequirementsStartedWith);
+  const requirements = await Promise.all([...required].map(readUnit));
+  // systemd refuses such a request, so it must stop no unit.
+  if (requirements.some(({ loadState }) => loadState !== 'loaded')) return [];
   for (const name of await findReachableUnits([id], readUnit, listUnitsStartedWith)) {
     const starting = await readUnit(name);
     if (starting.loadState !== 'loaded' || !isInactiveWithoutJob(starting)) continue;
