@@ -71,6 +71,7 @@ export function formatHeadlineState({ state, isOutOfDate }: StatusHeadline): str
 const attentionStates = { stranded: 'stranded', gap: 'in-between', 'no-corosync': 'no-corosync' } as const;
 const outOfDate = '; that was at the end of the last run, and the current state is unknown';
 const keepsTrying = 'muster.service keeps trying by itself until it works';
+const managers = [pacemaker, pacemakerRemote];
 const asRoot = 'as root: muster status';
 
 /**
@@ -124,7 +125,7 @@ function knownCause(view: StatusView, then: string): Pick<StatusHeadline, 'reaso
   if (laterFailure) return { reason: laterFailure.reason, remedy: `${laterFailure.remedy}; then: ${then}` };
   const report = getReportOfThisBoot(view);
   const cause = report?.diagnosis?.cause;
-  if (!cause) return undefined;
+  if (!cause || hasLostClusterSince(view, report)) return undefined;
   return { reason: `in the last run, ${appendCodeToMessage(cause)}`, remedy: report.advice || then };
 }
 
@@ -215,6 +216,8 @@ function updateAfterBadRun(view: StatusView, report: Report, head: StatusHeadlin
   const bad = listNonWorkingDaemons(view);
   if (view.isRunOutdated) return describeBrokenDaemons(view, bad);
   if (report.outcome === 'interrupted') return head;
+  if (hasLostClusterSince(view, report))
+    return { ...describeBrokenDaemons(view, bad), reason: `in the last run, ${head.reason}` };
   if (rechecks.length === 0) return updateByFailedService(view, report, head);
 
   const then = bootUnit?.isStarting ? keepsTrying : 'muster up';
@@ -229,6 +232,13 @@ function updateAfterBadRun(view: StatusView, report: Report, head: StatusHeadlin
   return facts.length === 0
     ? head
     : { ...head, reason: formatShortList(describeRechecks(unresolved, report), 5, '; '), remedy };
+}
+
+/** True if the run has left pacemaker working, and it is down now. The advice of that run then no longer fits. */
+function hasLostClusterSince({ daemons }: StatusView, { services, outcome }: Report): boolean {
+  if (outcome === 'held') return false;
+  const wasReady = (unit: string): boolean => services.some(other => other.unit === unit && other.state === 'ready');
+  return daemons.some(({ unit, active }) => managers.includes(unit) && active !== 'active' && wasReady(unit));
 }
 
 /**
@@ -305,7 +315,7 @@ function adviceToStart({ bootUnit, daemons, isDisabled, commands }: StatusView):
 /** Makes a headline from the daemons that do not work, such as `corosync and pacemaker are inactive`. */
 function describeBrokenDaemons(view: StatusView, bad: readonly DaemonStatus[]): StatusHeadline {
   const { daemons, laterFailure } = view;
-  const stack = daemons.filter(({ unit }) => [corosync, pacemaker, pacemakerRemote].includes(unit));
+  const stack = daemons.filter(({ unit }) => [corosync, ...managers].includes(unit));
   const isDown = stack.length > 0 && stack.every(({ active }) => active === 'inactive');
 
   const facts = [...Map.groupBy(bad, ({ active }) => active)].flatMap(([active, group]) => {
@@ -317,16 +327,24 @@ function describeBrokenDaemons(view: StatusView, bad: readonly DaemonStatus[]): 
   return {
     ...head,
     reason: laterFailure?.reason ?? '',
-    remedy: `${laterFailure ? `${laterFailure.remedy}; then: ` : ''}${remedyFor(bad)}`,
+    remedy: `${laterFailure ? `${laterFailure.remedy}; then: ` : ''}${remedyFor(view, bad)}`,
   };
 }
 
-function remedyFor(bad: readonly DaemonStatus[]): string {
+function remedyFor(view: StatusView, bad: readonly DaemonStatus[]): string {
   const changing = bad.find(({ active }) => active.endsWith('ing'));
   if (changing) return `see what it waits for: systemctl status ${shellQuote(changing.unit)}`;
+  if (bad.some(daemon => isDownBelowManager(view, daemon))) return 'muster up --recover';
   return bad.some(({ active }) => active === 'active')
     ? 'wait for it, and see why it is not ready: muster up; if it hangs: muster up --recover'
     : 'muster up';
+}
+
+/** A plain `muster up` starts no required service that comes before a running pacemaker. */
+function isDownBelowManager({ daemons, optional }: StatusView, daemon: DaemonStatus): boolean {
+  if (daemon.active === 'active' || optional.includes(daemon.unit)) return false;
+  const later = daemons.slice(daemons.indexOf(daemon) + 1);
+  return later.some(({ unit, active }) => managers.includes(unit) && active === 'active');
 }
 
 function allWork(daemons: readonly DaemonStatus[]): boolean {

@@ -25,6 +25,7 @@ const late = reportOf(lateBoot());
 const cause = { code: 'library-missing', message: 'a library is missing', why: '', seen: '' };
 const diagnosis = { cause, reason: '', culprit: 'pacemaker.service', units: [], outputs: [] };
 const failed: Report = { ...reportOf(loneCorosyncBoot()), diagnosis, reason: 'it did not start', advice: 'reinstall' };
+const laterFailed: Report = { ...failed, services: ready.services, advice: 'corosync and pacemaker work' };
 const unmet = (name: string): RecheckResult => ({ name, isResolved: false, fact: '' });
 const met = (name: string): RecheckResult => ({ name, isResolved: true, fact: `${name} is met now` });
 
@@ -45,6 +46,7 @@ describe('a node on which corosync runs without pacemaker', () => {
       { reason: 'in the last run, a library is missing [library-missing]', remedy: 'reinstall' },
     ],
     ['has the usual advice if the failed run gave none', { report: { ...failed, advice: '' } }, { remedy: usual }],
+    ['is not explained by a run that left pacemaker working', { report: laterFailed }, { reason: '', remedy: usual }],
     [
       'is not explained by a run of an earlier boot',
       { report: { ...failed, bootId: 'an earlier one' } },
@@ -175,6 +177,11 @@ describe('after a run that ended well', () => {
       { daemons: [corosync, notRunning('pacemaker', 'deactivating'), pcsd] },
       { message: 'pacemaker is deactivating', remedy: 'see what it waits for: systemctl status pacemaker.service' },
     ],
+    [
+      'a service below a running pacemaker needs a recovery',
+      { daemons: [notRunning('login'), corosync, pacemaker, pcsd] },
+      { message: 'login is inactive', remedy: 'muster up --recover' },
+    ],
     ['a node without cluster daemons is never down', { daemons: [notRunning('app')] }, { state: 'not-working' }],
   ])('%s', expectHeadline);
 
@@ -207,6 +214,16 @@ describe('after a run that did not end well', () => {
       'a culprit that works now is no longer blamed',
       { report: failed, daemons: [corosync, pacemaker, notRunning('pcsd')] },
       { state: 'not-working', message: 'pcsd is inactive', reason: '', remedy: 'muster up' },
+    ],
+    [
+      'a cluster that has stopped since is down',
+      { report: laterFailed, daemons: allDown },
+      { state: 'down', reason: `${past}; it did not start`, remedy: 'muster up' },
+    ],
+    [
+      'a run that the stop has ended stays held',
+      { report: { ...laterFailed, outcome: 'held' }, daemons: allDown },
+      { state: 'held' },
     ],
     [
       'an interruption keeps its own reason',
