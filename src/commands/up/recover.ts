@@ -6,7 +6,7 @@ import { formatCodeAndMessage, UserError } from '../../lib/messages/catalogue.ts
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
-import { shellQuote } from '../../lib/text/shell-quote.ts';
+import { shellLine, shellQuote } from '../../lib/text/shell-quote.ts';
 import * as recovery from '../../start/stop/recover.ts';
 import type { Ports } from '../../system/ports.ts';
 import { throwIfLockspaceAbandoned } from '../shared/abandoned-lockspace.ts';
@@ -144,6 +144,15 @@ export async function restartDependents(
     if ('refused' in request) context.printProgress(`${unit} stays down: ${request.refused.message}`);
     else context.printProgress(`starting ${unit} again`);
   }
+}
+
+/** No later run knows that these units have stopped with a service. */
+export function reportDependentsLeftDown(
+  context: Pick<RecoverContext, 'printProgress'>,
+  { dependents = [] }: ServiceRecoveryResult,
+): void {
+  if (dependents.length === 0) return;
+  context.printProgress(`other units stay down; once the services work: systemctl start ${shellLine(dependents)}`);
 }
 
 /**

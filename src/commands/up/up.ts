@@ -17,7 +17,13 @@ import type { VerbOptions } from '../verbs.ts';
 import { completeEndedRun, printRunReport, recordFinishedRun } from './after-run.ts';
 import { reportStartupError, stopMusterIfClusterDisabled } from './boot-run.ts';
 import { findRunThatEndedBeforeKill } from './previous-run.ts';
-import { recoverHungServices, restartDependents, type RecoverContext, type ServiceRecoveryResult } from './recover.ts';
+import {
+  recoverHungServices,
+  reportDependentsLeftDown,
+  restartDependents,
+  type RecoverContext,
+  type ServiceRecoveryResult,
+} from './recover.ts';
 import { waitStartAndVerify } from './wait-start-verify.ts';
 
 type UpContext = CommandContext<VerbOptions<'up'>>;
@@ -59,6 +65,7 @@ function bringNodeUp(context: UpContext): Promise<number> {
 
     const finished = await waitStartAndVerify(context, file, ports, recovery.finding);
     if (finished.result.exitCode === exitStatus.success) await restartDependents(context, recovery, ports);
+    else reportDependentsLeftDown(context, recovery);
     const report = await recordFinishedRun(context, finished, file, ports);
     printRunReport(context, report, finished.result);
     return finished.result.exitCode;

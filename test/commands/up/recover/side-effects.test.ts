@@ -47,6 +47,12 @@ test('an enabled unit that has stopped with pacemaker starts again, but a possib
   expect(err).toContain('starting agent.service again');
 });
 
+test('a failed run names the command for the units that have stopped with pacemaker', async () => {
+  const agent = { ...up, name: 'agent.service', requires: ['pacemaker.service'], unitFileState: 'enabled' } as const;
+  const { code, err } = await recover(node({ ...withHungPacemaker, units: [agent] }));
+  expect([code, err]).toEqual([1, expect.stringContaining('once the services work: systemctl start agent.service')]);
+});
+
 test.each([
   ['pacemaker has recovered', { joins: 2000 }, 0],
   ['a resource has become unmanaged', { resources: resource('db', { managed: false }) }, 1],
