@@ -43,7 +43,7 @@ export async function warnIfOptionalGivenUpTooSoon(
   if (delay === undefined || delay.parkedAt !== undefined || delay.delayed.length === 0) return;
   const { config, probes, ports, progress, stop, finished } = context;
   const givenUp = config.prerequisites.filter(
-    ({ name }) => missing.has(name) && !progress.skippedPrerequisites.has(name),
+    ({ name, required }) => !required && missing.has(name) && !progress.skippedPrerequisites.has(name),
   );
   const checks = givenUp.map(async ({ name, spec, polling }) => {
     const observation = await withTimeout(

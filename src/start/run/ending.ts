@@ -148,3 +148,4 @@ export interface FailedService {
  * start.
  */
 export const restartClusterCommand = 'systemctl stop pacemaker corosync && muster up';
+export const recoverCommand = 'muster up --recover';

@@ -7,7 +7,7 @@ import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '..
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/unit-results.ts';
 import { listServicesById } from '../gate/unit-ids.ts';
-import type { RunEnding } from '../run/ending.ts';
+import { recoverCommand, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { ServiceStarter } from './start-service.ts';
 
@@ -92,5 +92,5 @@ function reportWentDown({ config, unitStates, emit, progress }: RunContext, down
 
   const reason = `${down} does not work, because ${detail}`;
   const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;
-  return { outcome: 'failed', reason, advice, culprit: down, rerunCommand: 'muster up --recover' };
+  return { outcome: 'failed', reason, advice, culprit: down, rerunCommand: recoverCommand };
 }

@@ -11,6 +11,7 @@ import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   hasQueuedStartJob,
   isAutoRestartPending,
+  isDeviceUnit,
   isInactive,
   isUp,
   type JobRequestResult,
@@ -52,6 +53,8 @@ export const failedEarlier = {
   detail: 'it has failed all its attempts earlier in this boot',
 } as const;
 
+export const failedAgain = { is: 'stays-down', detail: 'it has run again and failed' } as const;
+
 /** Call this when the turn of a service comes, and again after it has waited for its prerequisites. */
 export async function findReasonNotToStart(
   context: RunContext,
@@ -59,19 +62,28 @@ export async function findReasonNotToStart(
   firstRunAt: Milliseconds,
 ): Promise<ReasonNotToStart | undefined> {
   const { progress, unitStates } = context;
-  if (await wasStoppedAfterTurn(context, unit)) return staysDownOnPurpose('somebody has stopped it');
+  if (await wasStoppedAfterTurn(context, unit)) return await describeStopAfterTurn(context, unit);
   if (clusterDaemonUnits.includes(unit) || !isDownWithoutRestart(unitStates.get(unit))) return undefined;
   // Another attempt of the whole stack runs the oneshots again.
   if (progress.attempts.has(unit)) return findStopOfService(context, unit, firstRunAt);
 
   if (progress.earlierRuns.have('finished', unit)) {
     const hasFailedSince = unitStates.get(unit)?.activeState === 'failed';
-    return hasFailedSince ? { is: 'stays-down', detail: 'it has run again and failed' } : { is: 'finished' };
+    return hasFailedSince ? failedAgain : { is: 'finished' };
   }
   if (await hasFinishedBeforeTurn(context, unit, firstRunAt)) return { is: 'finished' };
   if (progress.earlierRuns.have('failed', unit) && isBootWithRunningDaemons(context)) return failedEarlier;
   if (evenIfHeld) return await findStopOfIndependentService(context, unit, firstRunAt);
   return await findStopOfGatedService(context, unit, firstRunAt);
+}
+
+/** systemd stops a bound unit in the same way as a person does. */
+async function describeStopAfterTurn({ progress, ports }: RunContext, unit: string): Promise<StaysDown> {
+  const bound = progress.unitFacts.get(unit)?.bindsTo ?? [];
+  const states = bound.length > 0 ? await ports.systemd.list(bound) : [];
+  const lost = states.find(state => state.activeState === 'failed' || (isDeviceUnit(state) && !isUp(state)));
+  if (lost === undefined) return staysDownOnPurpose('somebody has stopped it');
+  return { is: 'stays-down', detail: `it is bound to ${lost.name}, which has gone down` };
 }
 
 async function findStopOfGatedService(

@@ -98,6 +98,7 @@ export class ServiceStartSequence implements Disposable {
     let verified = await finish();
     // Restart= or a person may have started a failed service during the verification.
     while (await this.#verifyRepaired()) verified = await finish();
+    await this.#results.reviewOneshots();
     const ending = await this.#overruleByQueuedStop(this.#results.ending(this.#startFailure, verified));
     this[Symbol.dispose]();
     if (!isSuccessfulEnding(ending)) {

@@ -7,14 +7,17 @@ import {
   qdevice,
 } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { inspectUnitRemedy } from '../../system/systemd/down-reasons.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { findFinishedOneshots } from '../gate/parking/unit-results.ts';
 import { rememberCancelledStart } from '../gate/stops/unmarked-stops.ts';
 import {
   createUnitFailureEnding,
   isRetriedAtBoot,
+  recoverCommand,
   restartClusterCommand,
   suggestCheckCommand,
   type FailedService,
@@ -23,7 +26,7 @@ import {
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import type { ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
-import type { ReasonNotToStart } from './service-history.ts';
+import { failedAgain, type ReasonNotToStart } from './service-history.ts';
 import type { ServiceStarter, ServiceStartResult } from './start-service.ts';
 
 const downOnPurpose = { isDownOnPurpose: true, advice: 'to start it: muster up', rerunCommand: undefined } as const;
@@ -38,6 +41,7 @@ export class StartResults {
   #failedOptional: FailedService[] = [];
   /** The failures of the required services that have not kept the others from starting. */
   #deferred: RunEnding[] = [];
+  readonly #failedAt = new Map<string, Milliseconds>();
 
   constructor(context: RunContext, waiter: PrerequisiteWaiter) {
     this.#context = context;
@@ -83,7 +87,7 @@ export class StartResults {
 
     const { detail } = reason;
     this.#context.emit({ type: 'service-failed', unit, detail, log: [] });
-    const failure = createUnitFailureEnding(unit, `${unit} was not started, because ${detail}`);
+    const failure = createUnitFailureEnding(unit, `${unit} stays down, because ${detail}`);
     const ending = reason.isOnPurpose ? { ...failure, ...downOnPurpose } : failure;
     return this.#addFailure(service, { unit, detail, ending }, undefined);
   }
@@ -94,13 +98,39 @@ export class StartResults {
 
   /** Forgets the failures of the services that somebody has started since, and returns those services. */
   takeRepaired(): Service[] {
-    const { config, unitStates } = this.#context;
-    const failed = [...this.#deferred.map(({ culprit }) => culprit), ...this.#failedOptional.map(({ unit }) => unit)];
-    const repaired = config.services.filter(({ unit }) => failed.includes(unit) && isUp(unitStates.get(unit)));
-    const isRepaired = (name: string | undefined): boolean => repaired.some(({ unit }) => unit === name);
-    this.#deferred = this.#deferred.filter(({ culprit }) => !isRepaired(culprit));
-    this.#failedOptional = this.#failedOptional.filter(({ unit }) => !isRepaired(unit));
+    const repaired = this.#listFailed().filter(({ unit }) => isUp(this.#context.unitStates.get(unit)));
+    for (const { unit } of repaired) this.#forgetFailure(unit);
     return repaired;
+  }
+
+  /** Somebody may have run a oneshot again since its turn. Its last run counts, as it would in the next run of muster. */
+  async reviewOneshots(): Promise<void> {
+    const { config, ports, progress, unitStates } = this.#context;
+    for (const service of this.#listFailed()) {
+      const { unit } = service;
+      if (unitStates.get(unit)?.activeState !== 'inactive') continue;
+      const [finished] = await findFinishedOneshots([unit], ports.systemd);
+      if (!finished || finished.inactiveExitAt <= (this.#failedAt.get(unit) ?? Infinity)) continue;
+      this.#forgetFailure(unit);
+      this.#addFinished(service, 'finished');
+    }
+
+    // A failure before the daemons could make muster stop a cluster that works.
+    for (const service of listServicesAfterDaemons(config.services)) {
+      if (!progress.finished.has(service.unit) || unitStates.get(service.unit)?.activeState !== 'failed') continue;
+      const failure = this.addUnstarted(service, failedAgain);
+      if (failure) this.defer(failure);
+    }
+  }
+
+  #listFailed(): Service[] {
+    const failed = [...this.#deferred.map(({ culprit }) => culprit), ...this.#failedOptional.map(({ unit }) => unit)];
+    return this.#context.config.services.filter(({ unit }) => failed.includes(unit));
+  }
+
+  #forgetFailure(name: string): void {
+    this.#deferred = this.#deferred.filter(({ culprit }) => culprit !== name);
+    this.#failedOptional = this.#failedOptional.filter(({ unit }) => unit !== name);
   }
 
   #addFinished(service: Service, detail: string): void {
@@ -128,6 +158,7 @@ export class StartResults {
   }
 
   #addFailure(service: Service, failure: FailedService, notLoaded: RunEnding | undefined): RunEnding | undefined {
+    this.#failedAt.set(service.unit, this.#context.ports.clock.now());
     if (!service.required) {
       this.#failedOptional.push(failure);
       return undefined;
@@ -201,12 +232,17 @@ function describeSuccess(
 
   const skipped = listSkippedPrerequisites(context);
   const unmet = [...missing].filter(name => !progress.skippedPrerequisites.has(name));
+  const isRequired = (name: string) => config.prerequisites.some(entry => entry.name === name && entry.required);
   const failureNotes = failedOptional.map(
     ({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`,
   );
   const shortcomings = joinClauses(
     formatLabelledList('skipped on request:', skipped),
-    formatLabelledList('missing but optional:', unmet),
+    formatLabelledList('missing:', unmet.filter(isRequired)),
+    formatLabelledList(
+      'missing but optional:',
+      unmet.filter(name => !isRequired(name)),
+    ),
     ...failureNotes,
   );
 
@@ -225,20 +261,22 @@ export function listSkippedPrerequisites({ config, progress }: RunContext): stri
   return config.prerequisites.map(({ name }) => name).filter(name => progress.skippedPrerequisites.has(name));
 }
 
-/**
- * Adjusts the advice for a failure while pacemaker runs. If a later service failed, it says that the cluster works. If
- * an earlier one failed, it says to stop pacemaker first.
- */
-function adaptAdviceToRunningCluster({ config, unitStates, progress }: RunContext, ending: RunEnding): RunEnding {
+/** Adjusts the advice for a failure while pacemaker runs. If the failure spares the cluster, it says that this works. */
+function adaptAdviceToRunningCluster(context: RunContext, ending: RunEnding): RunEnding {
+  const { config, unitStates, progress } = context;
+  const { culprit = '' } = ending;
   const manager = getResourceManagerUnit(config);
-  const culpritAt = listServiceUnits(config).indexOf(ending.culprit ?? '');
+  const culpritAt = listServiceUnits(config).indexOf(culprit);
   const managerAt = listServiceUnits(config).indexOf(manager);
   if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
+
   const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
-  const sparesCluster = culpritAt > managerAt || ending.isDeferred === true;
-  if (sparesCluster && progress.ready.has(manager)) return { ...ending, clusterNote };
-  // Do not advise stopping the cluster for a service that is only late, because it may still start.
-  return culpritAt < managerAt && ending.outcome !== 'late'
-    ? { ...ending, rerunCommand: restartClusterCommand }
-    : ending;
+  const sparesCluster = (culpritAt > managerAt || ending.isDeferred === true) && progress.ready.has(manager);
+  const noted = sparesCluster ? { ...ending, clusterNote } : ending;
+  // A service that is only late may still start.
+  if (culpritAt >= managerAt || ending.outcome === 'late') return noted;
+  // A plain `muster up` starts no required service under a running pacemaker, and the cluster need not stop for it.
+  if (!clusterDaemonUnits.includes(culprit) && !isUp(unitStates.get(culprit)))
+    return { ...noted, rerunCommand: recoverCommand };
+  return sparesCluster ? noted : { ...ending, rerunCommand: restartClusterCommand };
 }

@@ -72,6 +72,7 @@ async function waitForRequires(
   const awaited = new Set(requires);
   const names = listAwaitedBy(context, [service]);
   const required = config.prerequisites.filter(entry => entry.required && names.has(entry.name));
+  const isLacking = (name: string): boolean => ['unmet', 'broken'].includes(watchlist.getObservation(name).status);
   const reporter = new WaitReporter(emit);
   let wokenAt = ports.clock.now();
   let deadlineAt = wokenAt + config.deadline;
@@ -81,7 +82,10 @@ async function waitForRequires(
     for (;;) {
       for (const { name, by } of adminRequests.takeSkips()) watchlist.skip(name, by);
       // Somebody else has started the service meanwhile, so stop waiting for its prerequisites.
-      if (isUp(unitStates.get(unit))) return undefined;
+      if (isUp(unitStates.get(unit))) {
+        for (const name of requires.filter(isLacking)) missing.add(name);
+        return undefined;
+      }
 
       deadlineAt = renewal.renewIfDue(deadlineAt);
       const { verdict, statuses } = watchlist.decide(deadlineAt, awaited);

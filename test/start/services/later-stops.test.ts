@@ -1,6 +1,15 @@
 import { expect, test } from 'vitest';
 import { pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
-import { app, bootWith, isActive, stopAndStartCluster, withSlowWeb } from '../support/verifying.ts';
+import { dataComes, reportOf } from '../gate/support/boot.ts';
+import {
+  app,
+  bootWith,
+  isActive,
+  runUntilEnd,
+  stopAndStartCluster,
+  webWaitsForData,
+  withSlowWeb,
+} from '../support/verifying.ts';
 
 const twoAttempts = 'stack: { attempts: 2 }\nservices: [corosync, pacemaker, pcsd, app]';
 
@@ -18,7 +27,7 @@ test.each([12_000, 60_000])('a service that is stopped at %i ms stays down after
   stopAndStartCluster(node, 20_000);
   const { out, err } = await node.run('up');
   expect([isActive(node, pacemaker), isActive(node, app.name)]).toEqual([true, false]);
-  expect(out + err).toContain('app.service was not started, because somebody has stopped it');
+  expect(out + err).toContain('app.service stays down, because somebody has stopped it');
 });
 
 test('a service that has stopped with the cluster starts again, also after an earlier stop and start of its own', async () => {
@@ -45,4 +54,16 @@ test.each([true, false])('an optional service before corosync returns unless it 
   if (isStopped) node.systemctl(30_000, 'stop', app.name);
   await node.run('up');
   expect([node.startsOf(pacemaker).length, isActive(node, app.name)]).toEqual([2, !isStopped]);
+});
+
+test('nobody is blamed for a service that has stopped at the crash of a unit that it is bound to', async () => {
+  const db = { name: 'db.service' };
+  const enabled = [db, { ...app, bindsTo: [db.name], after: [pacemaker, db.name] }, { ...app, name: 'web.service' }];
+  const node = await bootWith(webWaitsForData('app'), { enabled });
+  node.at(10_000, () => node.world.systemd.kill(db.name, { signal: 9 }));
+  dataComes(node, 700_000);
+  await runUntilEnd(node);
+  expect(await reportOf(node)).toContain(
+    'app.service stays down, because it is bound to db.service, which has gone down',
+  );
 });

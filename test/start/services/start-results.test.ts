@@ -3,7 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { Report } from '../../../src/report/json-report.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { lateBy, waitsForData } from '../gate/support/boot.ts';
+import { dataComes, lateBy, reportOf, waitsForData } from '../gate/support/boot.ts';
+import { bootWith, webWaitsForData } from '../support/verifying.ts';
 
 const app: VirtualUnit = { name: 'app.service' };
 const skipped: VirtualUnit = { name: 'login.service', starts: [{ ends: 'condition-unmet' }] };
@@ -91,5 +92,40 @@ describe.each([
     await node.pass(60_000);
     node.trigger = 'manual';
     expect([(await node.run('up')).code, node.startsOf(app.name).length]).toEqual([0, 1]);
+  });
+});
+
+describe('while a later service waits', () => {
+  const web: VirtualUnit = { name: 'web.service', after: [pacemaker] };
+  const fails = { takes: 100, ends: { exitStatus: 1 } };
+
+  test.each([
+    { last: 'succeeded', starts: [fails, fails, fails, { takes: 100 }], code: 0 },
+    { last: 'failed', starts: [{ takes: 100 }, fails], code: 1 },
+  ])('the last run of a oneshot counts if it has $last', async ({ starts, code }) => {
+    const job: VirtualUnit = { ...app, type: 'oneshot', after: [pacemaker], starts };
+    const node = await bootWith(webWaitsForData('app'), { enabled: [job, web] });
+    node.systemctl(30_000, 'start', app.name);
+    dataComes(node, 130_000);
+    expect([(await node.run('up')).code, node.startsOf(web.name).length]).toEqual([code, 1]);
+  });
+
+  test('its start by hand does not hide the missing prerequisite', async () => {
+    const node = await bootWith(webWaitsForData(''));
+    node.systemctl(30_000, 'start', web.name);
+    await node.run('up');
+    const report = JSON.parse(await reportOf(node)) as Report;
+    expect([report.outcome, report.reason]).toEqual(['degraded', expect.stringMatching(/; missing: data$/)]);
+  });
+
+  test('the advice for a crash of a service before corosync starts it, and stops no daemon', async () => {
+    const node = await bootWith(webWaitsForData('', 'app'), { enabled: [app, web] });
+    node.at(20_000, () => node.world.systemd.kill(app.name, { signal: 9 }));
+    dataComes(node, 100_000);
+    await node.run('up');
+    expect((JSON.parse(await reportOf(node)) as Report).advice).toMatch(/; then: muster up --recover$/);
+
+    node.trigger = 'manual';
+    expect([(await node.run('up', '--recover', '--yes')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
   });
 });

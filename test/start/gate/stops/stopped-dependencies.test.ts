@@ -131,7 +131,7 @@ describe.each([1000, 30_000, 150_000])('after its own stop at %d ms', time => {
   test('the run says why the service is down, and `muster up` starts it', async () => {
     const node = await bootWith({ requires: [pacemaker], after: [pacemaker] });
     node.systemctl(time, 'stop', shop);
-    expect((await node.run('up')).err).toContain('shop.service was not started, because somebody has stopped it');
+    expect((await node.run('up')).err).toContain('shop.service stays down, because somebody has stopped it');
     node.trigger = 'manual';
     expect(await readCodeAndActive(node)).toEqual([0, [pacemaker, db, shop]]);
   });

@@ -100,7 +100,7 @@ describe('what only services behind pacemaker require', () => {
       units: [app],
       services: withApp('data'),
       happens: { '5s': ({ systemd }) => systemd.administrator.start('app.service') },
-      comes: [...cluster(0), '5.1s start pcsd', '6.8s ready 0'],
+      comes: [...cluster(0), '5.1s start pcsd', '6.8s degraded 0'],
     },
     {
       title: 'a dry run says what would be waited for then',
