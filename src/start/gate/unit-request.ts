@@ -24,8 +24,11 @@ export async function prepareUnitRequest(
   const { ports, stop } = context;
   const { systemd } = ports;
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
-  const judged = await judgeServiceConflicts(unit.id, context, firstRunAt);
-  const { overruled, leftToSystemd, displaced, needsWholeRequest } = judged;
+  const { overruled, leftToSystemd, unstoppable, displaced } = await judgeServiceConflicts(
+    unit.id,
+    context,
+    firstRunAt,
+  );
   const due = overruled.filter(({ starting }) => !premature.includes(starting.id));
   // systemd refuses a request that would replace a job.
   const certain = due.filter(({ running, isRequired }) => isRequired && running.job === undefined);
@@ -36,19 +39,20 @@ export async function prepareUnitRequest(
   const requestWithout = async (without: readonly string[]): Promise<JobRequestResult> => {
     const isPartial = without.length > 0 && !without.includes(unit.id);
     // These stops come first, so that the start waits for them as it does in a whole request.
-    const first = [...leftToSystemd, ...certain].filter(({ starting }) => isPartial && !without.includes(starting.id));
-    await stopConflictingUnits(first, systemd);
+    const unapplied = isPartial ? [...leftToSystemd, ...certain] : [];
+    const stoppedFirst = unapplied.filter(({ starting }) => !without.includes(starting.id));
+    await stopConflictingUnits(stoppedFirst, systemd);
     const job = againstConflicts && without.length === 0 ? await againstConflicts.send() : undefined;
     const result = job ? { job } : await requestUnitStartWithout(without, context, unit, stop.signal);
     // The other stops come last, because a refused start must not leave both units down.
     const isQueued = 'job' in result && result.job.id !== 0;
-    const settled = job ? certain : first;
-    const others = due.filter(conflict => !settled.includes(conflict));
-    if (isQueued) await stopConflictingUnits(others, systemd);
+    const stopped = job ? certain : stoppedFirst;
+    const remaining = due.filter(conflict => !stopped.includes(conflict));
+    if (isQueued) await stopConflictingUnits(remaining, systemd);
     return result;
   };
   return {
-    needsWholeRequest,
+    needsWholeRequest: unstoppable.some(({ starting }) => starting.id === unit.id),
     async send(omitted) {
       const result = await requestWithout([...omitted, ...displaced, ...premature]);
       // The start matters more than the order of the premature units, but less than a stop.

@@ -206,11 +206,10 @@ async function requestHeedingStops(
   const facts = await ports.systemd.unit(request.unit);
   const firstRunAt = queue.bootWait.firstInvocationAt;
   using prepared = await prepareUnitRequest(facts, context, firstRunAt);
-  const finished = await findFinishedDependencies(context, facts, firstRunAt);
+  const finished = prepared.needsWholeRequest ? [] : await findFinishedDependencies(context, facts, firstRunAt);
   const stopped = await findStoppedDependencies(context, request.unit, firstRunAt);
   // Only a request with all dependencies makes systemd report the job of a conflicting unit.
-  const isWhole = prepared.needsWholeRequest || stopped.stop?.conflicting !== undefined;
-  const omitted = isWhole ? [] : [...stopped.omitted, ...finished];
+  const omitted = stopped.stop?.conflicting ? [] : [...stopped.omitted, ...finished];
   const held = await stopRequests.checkBeforeStart();
   if (held) return { held };
   stop.signal.throwIfAborted();

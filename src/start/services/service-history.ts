@@ -53,7 +53,7 @@ export const failedEarlier = {
   detail: 'it has failed all its attempts earlier in this boot',
 } as const;
 
-export const failedAgain = { is: 'stays-down', detail: 'it has run again and failed' } as const;
+export const failedAgain = { is: 'stays-down', detail: 'its last run has failed' } as const;
 
 /** Call this when the turn of a service comes, and again after it has waited for its prerequisites. */
 export async function findReasonNotToStart(

@@ -115,7 +115,8 @@ export class StartResults {
       this.#addFinished(service, 'finished');
     }
 
-    // A failure before the daemons could make muster stop a cluster that works.
+    // A typed run repeats oneshots itself. A failure of an earlier service could make muster stop a working cluster.
+    if (!isBootRun(this.#context)) return;
     for (const service of listServicesAfterDaemons(config.services)) {
       if (!progress.finished.has(service.unit) || unitStates.get(service.unit)?.activeState !== 'failed') continue;
       const failure = this.addUnstarted(service, failedAgain);
@@ -220,7 +221,7 @@ const qdeviceAdvice =
  */
 function describeSuccess(
   context: RunContext,
-  { missing }: PrerequisiteWaiter,
+  { missing, watchlist }: PrerequisiteWaiter,
   failedOptional: readonly FailedService[],
 ): RunEnding {
   const { progress, config, unitStates } = context;
@@ -231,8 +232,10 @@ function describeSuccess(
   const up = progress.started.size > 0 ? started : `everything was already running and works: ${names}`;
 
   const skipped = listSkippedPrerequisites(context);
-  const unmet = [...missing].filter(name => !progress.skippedPrerequisites.has(name));
   const isRequired = (name: string) => config.prerequisites.some(entry => entry.name === name && entry.required);
+  // A required one is missing only for a service that somebody else has started, and it may have come since.
+  const hasCome = (name: string) => isRequired(name) && watchlist.getObservation(name).status === 'met';
+  const unmet = [...missing].filter(name => !progress.skippedPrerequisites.has(name) && !hasCome(name));
   const failureNotes = failedOptional.map(
     ({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`,
   );
@@ -276,7 +279,7 @@ function adaptAdviceToRunningCluster(context: RunContext, ending: RunEnding): Ru
   // A service that is only late may still start.
   if (culpritAt >= managerAt || ending.outcome === 'late') return noted;
   // A plain `muster up` starts no required service under a running pacemaker, and the cluster need not stop for it.
-  if (!clusterDaemonUnits.includes(culprit) && !isUp(unitStates.get(culprit)))
-    return { ...noted, rerunCommand: recoverCommand };
+  const isOwnService = !clusterDaemonUnits.includes(culprit) && !config.services[culpritAt]?.evenIfHeld;
+  if (isOwnService && !isUp(unitStates.get(culprit))) return { ...noted, rerunCommand: recoverCommand };
   return sparesCluster ? noted : { ...ending, rerunCommand: restartClusterCommand };
 }

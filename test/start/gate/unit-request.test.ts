@@ -57,6 +57,12 @@ describe('a request that leaves a dependency out, for a service that conflicts w
     expect(await listRunningAfterBoot(services, [other, successor])).toEqual([successor.name]);
   });
 
+  test('ends that unit if a masked requirement still runs', async () => {
+    const db = { name: 'db.service', loadState: 'masked', initially: 'active' } as const;
+    const units = [old, db, { ...successor, requires: [setup.name, db.name] }];
+    expect(await listRunningAfterBoot('new', units)).toEqual([successor.name]);
+  });
+
   test('waits for the stop of that unit in a typed run', async () => {
     const helper = { name: 'helper.service' };
     const services = '{ unit: helper, required: false }, { unit: new, required: false }, corosync, pacemaker';
@@ -72,4 +78,17 @@ describe('a request that leaves a dependency out, for a service that conflicts w
     await node.run('up');
     expect(node.startsOf(successor.name)[0]).toBeGreaterThanOrEqual(10_000 + old.stopTakes);
   });
+});
+
+test('a finished oneshot that conflicts with a listed service does not run again for a later one', async () => {
+  const db = { name: 'db.service' };
+  const setup = { name: 'setup.service', type: 'oneshot', conflicts: [db.name], before: [db.name] } as const;
+  const app = { name: 'app.service', requires: [setup.name], after: [setup.name] };
+  const services = waitsForData('services: [setup, db, app, corosync, pacemaker]');
+  const node = await lateBy(10_000, {
+    file: services,
+    units: [setup, db, app],
+    gated: [setup.name, db.name, app.name],
+  });
+  expect([(await node.run('up')).code, node.world.systemd.activeUnits([db.name])]).toEqual([0, [db.name]]);
 });

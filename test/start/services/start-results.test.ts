@@ -118,6 +118,14 @@ describe('while a later service waits', () => {
     expect([report.outcome, report.reason]).toEqual(['degraded', expect.stringMatching(/; missing: data$/)]);
   });
 
+  test('a prerequisite that comes after such a start is not missing', async () => {
+    const node = await bootWith(webWaitsForData('{ unit: app, requires: [data] }'));
+    node.systemctl(30_000, 'start', app.name);
+    dataComes(node, 60_000);
+    await node.run('up');
+    expect(JSON.parse(await reportOf(node))).toMatchObject({ outcome: 'ready' });
+  });
+
   test('the advice for a crash of a service before corosync starts it, and stops no daemon', async () => {
     const node = await bootWith(webWaitsForData('', 'app'), { enabled: [app, web] });
     node.at(20_000, () => node.world.systemd.kill(app.name, { signal: 9 }));
@@ -128,4 +136,13 @@ describe('while a later service waits', () => {
     node.trigger = 'manual';
     expect([(await node.run('up', '--recover', '--yes')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
   });
+});
+
+test('a typed run does not fail for a oneshot that its own request has repeated', async () => {
+  const starts = [{ takes: 10 }, { takes: 10, ends: { exitStatus: 1 } }];
+  const setup: VirtualUnit = { name: 'setup.service', type: 'oneshot', starts };
+  const units = [setup, { ...app, wants: [setup.name], after: [setup.name] }];
+  const node = await lateBy(0, { file: waitsForData('services: [corosync, pacemaker, setup, app]'), units });
+  node.trigger = 'manual';
+  expect((await node.run('up')).code).toBe(0);
 });

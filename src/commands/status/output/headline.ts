@@ -3,7 +3,7 @@
  * the daemons and of muster.service overrides the last report, which may come from an earlier boot.
  */
 import { buildEnableClusterCommand } from '../../../cluster/remedies.ts';
-import { corosync, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
+import { corosync, pacemaker, pacemakerRemote, pcsd } from '../../../cluster/unit-names.ts';
 import { exitStatus } from '../../../lib/messages/exit-status.ts';
 import { formatShortList, joinNames } from '../../../lib/text/phrasing.ts';
 import { shellLine, shellQuote } from '../../../lib/text/shell-quote.ts';
@@ -342,7 +342,7 @@ function remedyFor(view: StatusView, bad: readonly DaemonStatus[]): string {
 
 /** A plain `muster up` starts no required service that comes before a running pacemaker. */
 function isDownBelowManager({ daemons, optional }: StatusView, daemon: DaemonStatus): boolean {
-  if (daemon.active === 'active' || optional.includes(daemon.unit)) return false;
+  if (daemon.active === 'active' || daemon.unit === pcsd || optional.includes(daemon.unit)) return false;
   const later = daemons.slice(daemons.indexOf(daemon) + 1);
   return later.some(({ unit, active }) => managers.includes(unit) && active === 'active');
 }

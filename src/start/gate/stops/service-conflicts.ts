@@ -28,10 +28,10 @@ interface JudgedConflicts {
   readonly overruled: Conflict[];
   /** systemd stops the running unit, but only for a request with all dependencies. */
   readonly leftToSystemd: Conflict[];
+  /** Only such a request stops the running unit, because muster itself may not. */
+  readonly unstoppable: Conflict[];
   /** The units that the request only wants. It has to leave them out, because the later start wins. */
   readonly displaced: string[];
-  /** True if muster cannot stop a running unit itself, so that only a request with all dependencies does. */
-  readonly needsWholeRequest: boolean;
 }
 
 /** Judges the conflicts of this unit and of its dependencies. */
@@ -41,24 +41,23 @@ export async function judgeServiceConflicts(
   firstRunAt: Milliseconds,
 ): Promise<JudgedConflicts> {
   const conflicts = await findConflicts(id, context);
-  const judged = { overruled: [] as Conflict[], leftToSystemd: [] as Conflict[], displaced: [] as string[] };
-  if (conflicts.length === 0) return { ...judged, needsWholeRequest: false };
+  const judged: JudgedConflicts = { overruled: [], leftToSystemd: [], unstoppable: [], displaced: [] };
+  if (conflicts.length === 0) return judged;
 
   const spared = await findUnitsWhoseStopHarmsRun(context, clusterDaemonUnits);
   const startedByHandAt = await findLastStartByHand(context, firstRunAt);
-  for (const conflict of conflicts.filter(({ running }) => !spared.has(running.id))) {
+  for (const conflict of conflicts) {
     const { starting, running, isRequired } = conflict;
+    const isApplied = isRequired && starting.conflicts.includes(running.id);
+    if (isApplied && (spared.has(running.id) || running.refuseManualStop)) judged.unstoppable.push(conflict);
+    if (spared.has(running.id)) continue;
+
     if (running.inactiveExitAt < startedByHandAt) judged.overruled.push(conflict);
     else if (!isRequired) judged.displaced.push(starting.id);
     else if (await isAwaitedByCluster(starting, id, context, firstRunAt)) judged.overruled.push(conflict);
-    else if (isAppliedBySystemd(conflict)) judged.leftToSystemd.push(conflict);
+    else if (isApplied) judged.leftToSystemd.push(conflict);
   }
-  const isUnstoppable = ({ running }: Conflict): boolean => spared.has(running.id) || running.refuseManualStop;
-  return { ...judged, needsWholeRequest: conflicts.filter(isAppliedBySystemd).some(isUnstoppable) };
-}
-
-function isAppliedBySystemd({ starting, running, isRequired }: Conflict): boolean {
-  return isRequired && starting.conflicts.includes(running.id);
+  return judged;
 }
 
 /** The conflict of a unit that is only wanted counts once that unit has its job. */
@@ -75,7 +74,7 @@ async function findConflicts(id: string, { ports }: RunContext): Promise<Conflic
   const required = await findReachableUnits([id], readUnit, listRequirementsStartedWith);
   const requirements = await Promise.all([...required].map(readUnit));
   // systemd refuses such a request, so it must stop no unit.
-  if (requirements.some(({ loadState }) => loadState !== 'loaded')) return [];
+  if (requirements.some(unit => unit.loadState !== 'loaded' && !isUpOrStarting(unit))) return [];
   for (const name of await findReachableUnits([id], readUnit, listUnitsStartedWith)) {
     const starting = await readUnit(name);
     if (starting.loadState !== 'loaded' || !isInactiveWithoutJob(starting)) continue;

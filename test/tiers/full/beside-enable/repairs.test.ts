@@ -53,7 +53,7 @@ const whileWaiting: Life = {
       title: 'makes a finished oneshot fail',
       steps: [...agentWaits, jobEnds, 'touch /srv/broken; ! systemctl start job', sanReturns],
       wanted: 'up',
-      checks: [endsWith('failed', 'it has run again and failed'), hasState('agent.service', 'active')],
+      checks: [endsWith('failed', 'its last run has failed'), hasState('agent.service', 'active')],
     },
   ],
 };
