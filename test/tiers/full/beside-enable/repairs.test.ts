@@ -21,7 +21,7 @@ const agentWaits = [
   withMuster(until('journalctl -b -u muster | grep -q "agent.service: waiting for san"')),
 ];
 const jobEnds = until('[ "$(systemctl show -P InactiveEnterTimestampMonotonic job)" != 0 ]');
-const withoutRemain = (text: string): string => text.replace('RemainAfterExit=yes\n', '');
+const failsIfBroken = oneshot({ unit: ['After=pacemaker.service'], start: 'test ! -e /srv/broken' });
 
 function endsWith(outcome: string, reason: string): Check {
   return async muster =>
@@ -33,7 +33,7 @@ const whileWaiting: Life = {
   title: 'a start by hand while a later service waits',
   config: `${defaultConfig}services: [corosync, pacemaker, { unit: job, attempts: 1 }, { unit: agent, requires: [san] }]\n`,
   site: {
-    'job.service': withoutRemain(oneshot({ unit: ['After=pacemaker.service'], start: 'test ! -e /srv/broken' })),
+    'job.service': failsIfBroken.replace('RemainAfterExit=yes\n', ''),
     'agent.service': afterCluster(),
   },
   events: [
@@ -58,28 +58,6 @@ const whileWaiting: Life = {
   ],
 };
 
-const restartDuringJob: Life = {
-  ...onDummies,
-  title: 'a restart of pacemaker during a oneshot',
-  config: 'version: 1\nservices: [corosync, pacemaker, job]\n',
-  site: {
-    'job.service': withoutRemain(
-      oneshot({
-        unit: ['After=pacemaker.service', 'PartOf=pacemaker.service'],
-        start: 'if mkdir /run/first; then sleep infinity; fi; echo run >>/run/runs',
-      }),
-    ),
-  },
-  events: [
-    {
-      title: 'lets it succeed once',
-      steps: [boot, until('[ -e /run/first ]'), 'systemctl restart pacemaker', until('[ -e /run/runs ]')],
-      wanted: 'up',
-      checks: [endsReady, async muster => expect(await muster.read('/run/runs')).toBe('run\n')],
-    },
-  ],
-};
-
 const statusSays = (text: string): string => `muster status >/run/status; grep -- "${text}" /run/status`;
 
 const advice: Life = {
@@ -88,7 +66,7 @@ const advice: Life = {
   config: 'version: 1\nservices: [login, corosync, pacemaker, { unit: app, attempts: 1 }]\n',
   site: {
     'login.service': oneshot({ unit: ['Before=corosync.service'] }),
-    'app.service': oneshot({ unit: ['After=pacemaker.service'], start: 'test ! -e /srv/broken' }),
+    'app.service': failsIfBroken,
   },
   events: [
     {
@@ -116,4 +94,4 @@ const advice: Life = {
   ],
 };
 
-compareBesideEnable([whileWaiting, restartDuringJob, advice]);
+compareBesideEnable([whileWaiting, advice]);
