@@ -39,7 +39,9 @@ describe('a service that requires a mount which the cluster brings up', () => {
     await run.until('service-waiting', { unit: 'web-monitor.service' });
     await run.until('service-ready', { unit: 'pacemaker.service' });
     expect((await node.unit('web-monitor.service')).activeState).toBe('inactive');
-    expect((await node.muster(['status'])).stdout).toMatch(/web-monitor\.service: waiting for www/);
+    // The state file follows the events with a delay.
+    const readStatus = async (): Promise<string> => (await node.muster(['status'])).stdout;
+    await expect.poll(readStatus, { timeout: 30_000 }).toMatch(/web-monitor\.service: waiting for www/);
     await node.systemctl('start', 'storage.service');
     expect((await run.ended).exitCode).toBe(0);
 
