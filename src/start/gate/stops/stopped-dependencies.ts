@@ -75,6 +75,37 @@ export async function findStoppedDependencies(
   return { ...(await findEffectsOfStops(id, [...stops, ...presumed], systemd)), unstopped };
 }
 
+/** A service that the cluster needs starts in spite of any stop, but leaves out the stopped units that it only wants. */
+export async function findStopsForRequest(
+  context: RunContext,
+  unit: string,
+  firstRunAt: Milliseconds,
+): Promise<StoppedDependencies> {
+  const id = getServiceId(context, unit);
+  if (listDispensableServices(context).includes(id)) return findStoppedDependencies(context, unit, firstRunAt);
+  const records = await readWaitRecords(context, firstRunAt);
+  if (records === undefined) return noStops;
+
+  const { systemd } = context.ports;
+  const wanted = await findMerelyWanted(id, await listStoppableUnits(records, context), systemd);
+  const { stops, unstopped } = await findStopsAmong(wanted, records, context);
+  return { ...(await findEffectsOfStops(id, stops, systemd)), unstopped };
+}
+
+/** A unit that may have stopped with the service, or with one of its requirements, has to come back with them. */
+async function findMerelyWanted(service: string, candidates: readonly string[], systemd: Systemd): Promise<string[]> {
+  const readUnit = createCachedUnitReader(systemd);
+  const related = await findReachableUnits([service], readUnit, listRelatedUnits);
+  const needed = await findReachableUnits([service], readUnit, listStopSourcesIfDown);
+  const down = (await Promise.all([...needed].map(readUnit))).filter(unit => !isUpOrStarting(unit));
+  const wanted: string[] = [];
+  for (const unit of candidates.filter(name => related.has(name) && !needed.has(name))) {
+    const sources = await findReachableUnits([unit], readUnit, listStopSourcesIfDown);
+    if (!down.some(({ name }) => sources.has(name))) wanted.push(unit);
+  }
+  return wanted;
+}
+
 async function presumeStop(unit: string, firstRunAt: Milliseconds, context: RunContext): Promise<Stop> {
   const conflicting = await findStartedConflictingUnit(await context.ports.systemd.unit(unit), firstRunAt, context);
   return conflicting === undefined ? { unit, isPresumed: true } : { unit, conflicting };

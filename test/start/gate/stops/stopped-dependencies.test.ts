@@ -26,6 +26,29 @@ describe.each([30_000, 150_000])('after a stop of db at %d ms', time => {
     expect(await readCodeAndActive(node)).toEqual(end);
   });
 
+  test.each(['shop, corosync, pacemaker', 'corosync, shop, pacemaker'])(
+    'a service of [%s] that only wants it starts alone',
+    async services => {
+      const node = await bootWith({ wants: [db] }, services);
+      node.systemctl(time, 'stop', db);
+      expect(await readCodeAndActive(node)).toEqual([0, [pacemaker, shop]]);
+    },
+  );
+
+  test('a first service that requires it brings back its part', async () => {
+    const part = 'part.service';
+    const enabled = [{ name: shop, ...requiresDb }];
+    const units = [
+      { name: db, wants: [part] },
+      { name: part, partOf: [db] },
+    ];
+    const file = waitsForData('services: [shop, corosync, pacemaker]');
+    const node = await lateBy(200_000, { file, enabled, units, gated: [shop] });
+    node.systemctl(time, 'stop', db);
+    await node.run('up');
+    expect(node.world.systemd.activeUnits([pacemaker, db, part])).toEqual([pacemaker, db, part]);
+  });
+
   test('a start of db brings the service back', async () => {
     const node = await bootWith(requiresDb);
     node.systemctl(time, 'stop', db);

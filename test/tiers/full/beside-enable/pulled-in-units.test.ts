@@ -94,7 +94,26 @@ const wantedService = {
 } as const;
 const optionalLogin = 'services: [{ unit: login, required: false }, corosync, pacemaker]\n';
 
+const stoppedWant: Life = {
+  ...onDummies,
+  title: 'a required service before the daemons, after parking',
+  config: `${parksSoon}services: [login, corosync, pacemaker]\n`,
+  site: {
+    'agent.service': oneshot({}),
+    'login.service': oneshot({ unit: ['Wants=agent.service', 'After=agent.service'] }),
+  },
+  events: [
+    {
+      title: 'starts without a stopped unit that it wants',
+      steps: [...bootAndPark, 'systemctl stop agent', sanReturns],
+      wanted: 'up',
+      checks: [endsReady, hasState('agent.service', 'inactive'), hasState('login.service', 'active')],
+    },
+  ],
+};
+
 compareBesideEnable([
+  stoppedWant,
   repeatsNoOneshot('login, corosync, pacemaker'),
   repeatsNoOneshot('corosync, pacemaker, login'),
   conflicting,
