@@ -1,6 +1,7 @@
 /** Clears the way for one service when its turn has come: waits for its `requires`, and for the units ahead of it. */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
+import type { Observation } from '../../prerequisites/condition.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, type RunContext } from '../context/run-context.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
@@ -13,6 +14,7 @@ import { findHoldForDisabledCluster } from './disabled-cluster.ts';
 import { describeUnmet } from './failed-wait.ts';
 import { WaitReporter } from './wait-reporter.ts';
 import type { PrerequisiteWaiter } from './waiter.ts';
+import { notCheckedYetObservation } from './watcher.ts';
 
 export interface ServiceTurn {
   readonly service: Service;
@@ -72,7 +74,6 @@ async function waitForRequires(
   const awaited = new Set(requires);
   const names = listAwaitedBy(context, [service]);
   const required = config.prerequisites.filter(entry => entry.required && names.has(entry.name));
-  const isLacking = (name: string): boolean => ['unmet', 'broken'].includes(watchlist.getObservation(name).status);
   const reporter = new WaitReporter(emit);
   let wokenAt = ports.clock.now();
   let deadlineAt = wokenAt + config.deadline;
@@ -83,7 +84,7 @@ async function waitForRequires(
       for (const { name, by } of adminRequests.takeSkips()) watchlist.skip(name, by);
       // Somebody else has started the service meanwhile, so stop waiting for its prerequisites.
       if (isUp(unitStates.get(unit))) {
-        for (const name of requires.filter(isLacking)) missing.add(name);
+        for (const name of requires) if (isLacking(watchlist.getObservation(name))) missing.add(name);
         return undefined;
       }
 
@@ -114,6 +115,10 @@ async function waitForRequires(
   } finally {
     adminRequests.acceptOnly([]);
   }
+}
+
+function isLacking(observation: Observation): boolean {
+  return observation.status !== 'met' && observation !== notCheckedYetObservation;
 }
 
 function skipService(context: RunContext, unit: string, unmet: RunEnding): RunEnding {
