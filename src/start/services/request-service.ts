@@ -1,5 +1,7 @@
 /** Gets a start job for a service. A plain request for a daemon would overrule a stop that muster has not heard of yet. */
-import { clusterDaemonUnits, pcsd, qdevice } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons, pcsd, qdevice } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
+import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactiveWithoutJob,
@@ -14,9 +16,11 @@ import {
   isGateShut,
   listConfiguredDaemons,
   listRunningDaemons,
+  usesOtherFile,
   type RunContext,
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import { runWithRecentOneshotsSkipped } from '../gate/parking/finished-oneshots.ts';
 import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
 import { listDispensableServices } from '../gate/unit-ids.ts';
 import { prepareUnitRequest } from '../gate/unit-request.ts';
@@ -28,7 +32,7 @@ import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { settleOverruledUnits } from '../gate/stops/overruled-units.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
-import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
+import { findStopsForRequest } from '../gate/stops/stopped-dependencies.ts';
 import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { findFinishedDependencies, findJobOfOneshot } from './service-history.ts';
@@ -66,7 +70,34 @@ export async function requestServiceStart(
   // The units that skip finished oneshots would themselves wait behind a shut gate.
   if (!isDaemon && !isGateShut(context) && gate && continuesBoot(context, request.unit, gate))
     return requestParkedService(context, request, gate);
+  if (!isDaemon || !gate || !mayHaveRunOneshots(context)) return requestNewJob(context, request, gate);
 
+  const firstRunAt = gate.queue.bootWait.firstInvocationAt;
+  const since = Math.max(firstRunAt, await findLastStartByHand(context, firstRunAt));
+  const requestDaemon = (): Promise<ServiceRequestResult> => requestNewJob(context, request, gate);
+  return runWithRecentOneshotsSkipped(
+    { daemon: request.unit, since },
+    requestDaemon,
+    context.ports,
+    context.stop.signal,
+  );
+}
+
+/** True if the run starts other units before a daemon. It asks systemd nothing, so that an ordinary request goes out at once. */
+function mayHaveRunOneshots(context: RunContext): boolean {
+  const { config } = context;
+  if (usesOtherFile(context) || isGateShut(context)) return false;
+  const later = listServicesAfterDaemons(config.services);
+  const isEarlier = (service: Service): boolean =>
+    !later.includes(service) && !clusterDaemonUnits.includes(service.unit);
+  return config.services.some(isEarlier) || listPrerequisiteUnits(config).some(({ started }) => started);
+}
+
+async function requestNewJob(
+  context: RunContext,
+  request: ServiceRequest,
+  gate: BootGate | undefined,
+): Promise<ServiceRequestResult> {
   if (gate?.stopRequests.watchedDaemons.includes(request.unit)) {
     const result = await requestUnlessStopped(context, request, gate);
     if (result) return result;
@@ -100,6 +131,9 @@ async function requestParkedService(
   const { ports, stop } = context;
   const firstRunAt = queue.bootWait.firstInvocationAt;
   const facts = await ports.systemd.unit(unit);
+  // After a failed start, somebody may have repaired what a oneshot prepares. So only those since then are left out.
+  const isRepeatedByHand =
+    facts.conditionAt > 0 && facts.conditionAt < (await findLastStartByHand(context, firstRunAt));
   const request = async (): Promise<ServiceRequestResult> => {
     const job = await findJobOfOneshot(context, facts, firstRunAt);
     if (job) {
@@ -107,7 +141,9 @@ async function requestParkedService(
       return { job };
     }
     using unitRequest = await prepareUnitRequest(facts, context, firstRunAt);
-    const stopped = await findStoppedDependencies(context, unit, firstRunAt);
+    const omitsOneshots = isRepeatedByHand && !unitRequest.needsWholeRequest;
+    const finished = omitsOneshots ? await findFinishedDependencies(context, facts, firstRunAt) : [];
+    const stopped = await findStopsForRequest(context, unit, firstRunAt);
     if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);
     const daemons = listRunningDaemons(context);
     const held = await stopRequests.checkBeforeStart();
@@ -115,14 +151,11 @@ async function requestParkedService(
     stop.signal.throwIfAborted();
     onRequest();
     return await startAndRepeatCrossedStops(
-      () => unitRequest.send(stopped.omitted),
+      () => unitRequest.send([...stopped.omitted, ...finished]),
       { ...stopped, daemons },
       ports.systemd,
     );
   };
-  // After a failed start, somebody may have repaired what such a oneshot prepares.
-  const isRepeatedByHand =
-    facts.conditionAt > 0 && facts.conditionAt < (await findLastStartByHand(context, firstRunAt));
   if (isRepeatedByHand) return runWithManualStartAllowed([unit], request, ports);
   return requestLikeBoot([unit], request, ports, stop.signal);
 }
@@ -207,7 +240,7 @@ async function requestHeedingStops(
   const firstRunAt = queue.bootWait.firstInvocationAt;
   using prepared = await prepareUnitRequest(facts, context, firstRunAt);
   const finished = prepared.needsWholeRequest ? [] : await findFinishedDependencies(context, facts, firstRunAt);
-  const stopped = await findStoppedDependencies(context, request.unit, firstRunAt);
+  const stopped = await findStopsForRequest(context, request.unit, firstRunAt);
   // Only a request with all dependencies makes systemd report the job of a conflicting unit.
   const omitted = stopped.stop?.conflicting ? [] : [...stopped.omitted, ...finished];
   const held = await stopRequests.checkBeforeStart();

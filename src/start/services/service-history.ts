@@ -29,7 +29,7 @@ import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand, findLastStartOfMuster } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith, readUnitsWithStopMarker, stopMarkerName } from '../gate/stops/stop-markers.ts';
-import { findStoppedDependencies } from '../gate/stops/stopped-dependencies.ts';
+import { findStoppedDependencies, findStopsForRequest } from '../gate/stops/stopped-dependencies.ts';
 import { mayHaveBeenStopped, wasStoppedWithCluster } from '../gate/stops/stopped-units.ts';
 import { findLostServices } from '../gate/stops/unmarked-stops.ts';
 import { getServiceId, listDispensableServices } from '../gate/unit-ids.ts';
@@ -184,23 +184,21 @@ export async function findJobOfOneshot(
 }
 
 /**
- * Returns the oneshots that the first request for a service would repeat. If the service were enabled, the boot would
- * run them only once.
+ * Returns the oneshots that the first request for a service would repeat. One request for all services, as that of an
+ * ordinary boot, would run them only once.
  */
 export async function findFinishedDependencies(
   context: RunContext,
   service: UnitFacts,
   firstRunAt: Milliseconds,
 ): Promise<string[]> {
-  const wasTried = service.conditionAt > 0 || context.progress.attempts.has(service.name);
-  if (!isBootRun(context) || wasTried) return [];
+  const byHandAt = await findLastStartByHand(context, firstRunAt);
+  if (service.conditionAt > byHandAt || context.progress.attempts.has(service.name)) return [];
   const { systemd } = context.ports;
   const started = await findReachableUnits([service.id], createCachedUnitReader(systemd), listUnitsStartedWith);
   const dependencies = [...started].filter(unit => unit !== service.id);
   const finished = await findFinishedOneshots(dependencies, systemd);
-  if (finished.length === 0) return [];
-  const byHandAt = await findLastStartByHand(context, firstRunAt);
-  return finished.filter(({ inactiveExitAt }) => inactiveExitAt > byHandAt).map(({ name }) => name);
+  return finished.filter(({ inactiveExitAt }) => inactiveExitAt >= byHandAt).map(({ name }) => name);
 }
 
 /** Returns undefined unless somebody's stop or conflict keeps the service down. */
@@ -240,7 +238,7 @@ export async function requestAheadOfTurn(
     // The wait for muster-catch-up.service may have lasted until somebody else's job has run the oneshot.
     if (await hasFinishedForThisStart(context, unit, firstRunAt)) return undefined;
     using unitRequest = await prepareUnitRequest(facts, context, firstRunAt);
-    const stops = await findStoppedDependencies(context, unit, firstRunAt);
+    const stops = await findStopsForRequest(context, unit, firstRunAt);
     if (stops.stop !== undefined) return undefined;
     await recordServiceAsQueued(facts.id, ports);
     const start = () => unitRequest.send([...stops.omitted, ...without]);

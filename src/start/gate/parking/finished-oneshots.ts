@@ -11,12 +11,13 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { catchUpUnit, isMusterUnit, musterRunFolder, skipOneshotsUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp, type UnitDetails, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, type UnitCondition, type UnitDetails, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { resolvePerBootPath } from './parked-list.ts';
-import { hasUnitFailed } from './unit-results.ts';
+import { findFinishedOneshots, hasUnitFailed } from './unit-results.ts';
 
 type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
+type TimedPorts = OneshotPorts & Pick<Ports, 'clock'>;
 
 /** The names of the oneshots, one in each line. muster-once.service runs only while this file exists. */
 const listPath = `${musterRunFolder}/once`;
@@ -32,7 +33,7 @@ const finalBootTargets: readonly string[] = ['multi-user.target', 'graphical.tar
  */
 export async function preventOneshotRerun(waiting: readonly string[], ports: OneshotPorts): Promise<boolean> {
   const oneshots = await findOneshotsPulledIn(waiting, ports);
-  return oneshots.length > 0 && addSkipConditions(oneshots, ports);
+  return oneshots.length > 0 && listAndAddConditions(oneshots, ports);
 }
 
 /**
@@ -42,18 +43,57 @@ export async function preventOneshotRerun(waiting: readonly string[], ports: One
 export async function runWithFinishedOneshotsSkipped<Result>(
   units: readonly string[],
   request: () => Promise<Result>,
-  ports: OneshotPorts & Pick<Ports, 'clock'>,
+  ports: TimedPorts,
   signal: AbortSignal,
 ): Promise<Result> {
-  const { systemd, clock } = ports;
   const oneshots = await findOneshotsPulledIn(units, ports);
   if (oneshots.length === 0) return request();
 
+  const setFlags = async (): Promise<void> => {
+    if (await listAndAddConditions(oneshots, ports)) await ports.systemd.reload().catch(logError);
+    await ports.systemd.startAlone(skipOneshotsUnit);
+  };
+  return runWithFlags(setFlags, request, ports, signal);
+}
+
+/**
+ * A start by hand requests its units one by one, so a daemon would repeat a oneshot that has finished `since` that start.
+ * These oneshots do not join the list, because the next start has to run them.
+ */
+export async function runWithRecentOneshotsSkipped<Result>(
+  { daemon, since }: { readonly daemon: string; readonly since: Milliseconds },
+  request: () => Promise<Result>,
+  ports: TimedPorts,
+  signal: AbortSignal,
+): Promise<Result> {
+  const { systemd, files } = ports;
+  const [pulledIn, listed] = await Promise.all([findOneshotsPulledIn([daemon], ports), readList(ports)]);
+  const unlisted = pulledIn.map(({ id }) => id).filter(id => !listed.includes(id));
+  const recent = (await findFinishedOneshots(unlisted, systemd)).filter(
+    ({ inactiveExitAt }) => inactiveExitAt >= since,
+  );
+  if (recent.length === 0) return request();
+  // Nothing would remove the flags if muster's units are missing, or are those of an older version.
+  if (!(await systemd.unit(catchUpUnit)).conditions.some(concernsFlags)) return request();
+
+  const setFlags = async (): Promise<void> => {
+    if (await addSkipConditions(recent, ports)) await systemd.reload().catch(logError);
+    const flagFolder = await resolvePerBootPath('finished', ports);
+    await settleAllLoggingErrors(recent.map(({ id }) => files.write(`${flagFolder}/${id}`, '')));
+  };
+  return runWithFlags(setFlags, request, ports, signal);
+}
+
+async function runWithFlags<Result>(
+  setFlags: () => Promise<void>,
+  request: () => Promise<Result>,
+  { systemd, clock }: TimedPorts,
+  signal: AbortSignal,
+): Promise<Result> {
   // A running job of muster-catch-up.service would remove the new flags.
   const catchUpJob = await systemd.follow(catchUpUnit);
   await withTimeout(catchUpJob.ended, catchUpTimeoutMs, clock, signal);
-  if (await addSkipConditions(oneshots, ports)) await systemd.reload().catch(logError);
-  await systemd.startAlone(skipOneshotsUnit);
+  await setFlags();
   try {
     return await request();
   } finally {
@@ -98,9 +138,21 @@ export async function setOneshotsAside(ports: OneshotPorts): Promise<void> {
 
 /** True if systemd has skipped the last start of the unit for its flag. */
 export function wasSkippedAsFinished({ conditions }: UnitFacts): boolean {
-  return conditions.some(
-    ({ parameter, result }) => result === 'unmet' && parameter.startsWith(`${musterRunFolder}/finished.`),
-  );
+  return conditions.some(condition => condition.result === 'unmet' && concernsFlags(condition));
+}
+
+function concernsFlags({ parameter }: UnitCondition): boolean {
+  return parameter.startsWith(`${musterRunFolder}/finished.`);
+}
+
+async function readList({ files }: OneshotPorts): Promise<string[]> {
+  return (await files.read(listPath).catch(logError))?.match(/.+/g) ?? [];
+}
+
+async function listAndAddConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<boolean> {
+  const names = new Set([...(await readList(ports)), ...oneshots.map(({ id }) => id)]);
+  await ports.files.write(listPath, `${[...names].join('\n')}\n`).catch(logError);
+  return addSkipConditions(oneshots, ports);
 }
 
 async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<boolean> {
@@ -110,14 +162,9 @@ async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotP
   const hasCondition = ({ conditions }: UnitFacts) =>
     conditions.some(({ parameter }) => parameter.startsWith(flagFolder));
   const unprepared = oneshots.filter(oneshot => !hasCondition(oneshot));
-  const savedList = await files.read(listPath).catch(logError);
-  const earlier = savedList?.match(/.+/g) ?? [];
-  const names = new Set([...earlier, ...oneshots.map(({ id }) => id)]);
-
-  await settleAllLoggingErrors([
-    files.write(listPath, `${[...names].join('\n')}\n`),
-    ...unprepared.map(({ id }) => files.write(`/run/systemd/system/${id}.d/60-muster-once.conf`, text, 0o644)),
-  ]);
+  await settleAllLoggingErrors(
+    unprepared.map(({ id }) => files.write(`/run/systemd/system/${id}.d/60-muster-once.conf`, text, 0o644)),
+  );
   return unprepared.length > 0;
 }
 
