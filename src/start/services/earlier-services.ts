@@ -35,7 +35,7 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
       deferred.push({ ...reportWentDown(context, unit), isDeferred: true });
     }
     const wasStopped = context.progress.earlierRuns.have('stopped-after-turn', unit);
-    if (!wasStopped && countsAsFinished(history, isRunning)) markFinished(context, unit);
+    if (!wasStopped && countsAsFinished(history, isRunning)) markFinished(context, unit, history);
   }
   return deferred;
 }
@@ -52,10 +52,14 @@ function countsAsFinished(history: ServiceHistory, isClusterRunning: boolean): b
   return history === 'finished' || (history === 'maybe-finished' && isClusterRunning);
 }
 
-function markFinished({ progress, emit }: RunContext, unit: string): void {
+function markFinished({ progress, emit }: RunContext, unit: string, history: ServiceHistory): void {
+  const isCertain = history === 'finished' || progress.earlierRuns.have('ran', unit);
+  const detail = isCertain
+    ? 'not run again, because the cluster has already started'
+    : 'not run, because the cluster has already started; systemd does not remember whether it has run';
   progress.finished.add(unit);
   progress.handled.add(unit);
-  emit({ type: 'service-ready', unit, detail: 'not run again, because the cluster has already started' });
+  emit({ type: 'service-ready', unit, detail });
 }
 
 function listDownBeforeLastDaemon({ config, unitStates, progress }: RunContext): Service[] {

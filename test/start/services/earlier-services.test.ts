@@ -41,6 +41,11 @@ test.each([
   expect(await readCodeAndStarts(await createNodeAfter([oneshot], ['start', daemon]))).toEqual([0, starts]);
 });
 
+test('the run does not claim that such a oneshot has run', async () => {
+  const machine = await createNodeAfter([oneshot], ['start', pacemaker]);
+  expect((await machine.run('up')).err).toContain('systemd does not remember whether it has run');
+});
+
 test.each([oneshot, lasting])('a $type service that has not started yet starts beside the cluster', async unit => {
   const machine = await createNodeAfter([unit, pullsItIn], ['start', pacemaker]);
   expect(await readCodeAndStarts(machine)).toEqual([0, ['start early', 'start app']]);
