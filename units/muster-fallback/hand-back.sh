@@ -48,7 +48,7 @@ remove_handed_back() {
 }
 
 remove_stop_markers() {
-  rm -f "$folder/waited.$boot"
+  rm -f "$folder/waited.$boot" "$folder/first-start.$boot"
   # A run that is still in progress would take the end of a stop marker for a stop.
   if is_run_in_progress; then return 0; fi
   rm -f "$folder/watched.$boot"

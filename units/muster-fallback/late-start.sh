@@ -30,11 +30,12 @@ unpark() {
   fi
 }
 
-# `pcs cluster start` requests corosync alone at first.
+# `pcs cluster start` requests corosync alone at first. So does a request for a unit that requires only corosync.
 request_ahead_of_corosync() {
   passable=$(without "$daemons" "$(listed_with "$still_parked")")
   after_cluster=$(only "$(reach "$cluster" Before those_passable)" "$passable")
-  ahead=$(find_units_ahead corosync.service "$cluster" "$after_cluster")
+  requested_too=$(without "$daemons $after_cluster" "$(with_waiting_start | grep -vxE "$own_units")")
+  ahead=$(without "$after_cluster" "$(find_units_ahead "corosync.service $requested_too" "$cluster" "$after_cluster")")
   [ -n "$ahead$after_cluster" ] && has_job corosync.service || return 0
   premature=$(only "$(requested_with "corosync.service $ahead")" "$after_cluster")
   if [ -n "$ahead" ]; then
@@ -154,6 +155,7 @@ catch_up() {
     while cluster_is has_job; do sleep 1; done
     if cluster_is is_active; then request beyond; fi
   fi
+  if grep -qsvE "$daemon_line" "$parked"; then record_first_start; fi
   remove_marks
   allow_stop_when_unneeded
   # A later restart of the cluster runs the oneshots, as on any node. But the watcher may still have units to request.

@@ -10,14 +10,21 @@ once() {
     return 0
   fi
   find_parked_list || return 0
+  if is_cluster_starting_again; then
+    set_oneshots_aside
   # A run decides this itself, because it may only be retrying.
-  if ! is_run_in_progress && ! is_active muster-fallback.service && has_daemon_failed_to_start; then
+  elif ! is_run_in_progress && ! is_active muster-fallback.service && has_daemon_failed_to_start; then
     set_oneshots_aside
     # muster-catch-up.service removes the marks of the failed start only after some seconds.
     rm -rf "$folder/finished.$boot"
   else
     mark_finished
   fi
+}
+
+# A stop of a daemon may have undone the work of its oneshots.
+is_cluster_starting_again() {
+  has_cluster_started && { has_job corosync.service || cluster_is has_job; }
 }
 
 # Somebody may have repaired what a oneshot prepares for that daemon. But a daemon that has been active may be down only
@@ -39,27 +46,30 @@ was_stopped_before_main_process() { # UNIT
   [ "$(property "$1" Result)" = signal ] && [ "$(property "$1" ExecMainStatus)" = 0 ]
 }
 
-# A start of the cluster then runs the oneshots, as on any node. A request for the parked units brings the list back.
+# A start of the cluster then runs the oneshots, as on any node. A request for the parked units still uses the list.
 set_oneshots_aside() {
   mv -f "$folder/once" "$folder/once.$boot" 2>/dev/null
   return 0
 }
 
 mark_finished() {
-  oneshots=$(cat "$folder/once" 2>/dev/null) && mkdir -p "$folder/finished.$boot" || return 0
-  show_each "$fact_names" "$oneshots" | while read -r unit facts; do
-    read_facts "$facts"
-    if is_finished_oneshot; then true >"$folder/finished.$boot/$unit"; fi
-  done
+  oneshots=$(cat "$folder/once" 2>/dev/null) || return 0
+  mark_if_finished "$oneshots"
+}
+
+mark_if_finished() { # UNITS
+  mkdir -p "$folder/finished.$boot" || return 0
+  for finished_oneshot in $(those_finished_oneshots "$1"); do true >"$folder/finished.$boot/$finished_oneshot"; done
 }
 
 # A request pulls muster-once.service in only through a daemon that is down, so this makes the marks itself.
 while_oneshots_are_skipped() { # COMMAND...
-  [ -e "$folder/once" ] || mv -f "$folder/once.$boot" "$folder/once" 2>/dev/null
   mark_finished
+  # A oneshot with a job belongs to somebody's start of the cluster, which has to run it.
+  if aside=$(cat "$folder/once.$boot" 2>/dev/null); then mark_if_finished "$(those_down "$aside")"; fi
   "$@"
   status=$?
-  [ ! -e "$folder/once" ] || with_retries systemctl start --no-block --job-mode=fail muster-catch-up.service
+  [ ! -e "$folder/finished.$boot" ] || with_retries systemctl start --no-block --job-mode=fail muster-catch-up.service
   return "$status"
 }
 

@@ -56,6 +56,26 @@ has_tried_with_cluster() { # UNIT WORDS
   [ "$condition_at" != 0 ] || return 1
   for awaited in $(awaited_daemons "$@"); do
     if is_active "$awaited" && [ "$condition_at" -ge "$(property "$awaited" ActiveEnterTimestampMonotonic)" ]; then return 0; fi
+    if ! has_word "$2" queued || has_word "$2" own || has_word "$daemons" "$1"; then continue; fi
+    first_start=$(first_start_of "$awaited")
+    if is_in_this_boot "${first_start:-0}" && [ "$condition_at" -ge "$first_start" ]; then return 0; fi
+  done
+  return 1
+}
+
+# src/start/gate/parking/tried-with-cluster.ts explains the record.
+record_first_start() {
+  has_cluster_started || write_record "$folder/first-start.$boot" "$(show_each ActiveEnterTimestampMonotonic "$daemons" | sed 's/ .*=/ /')"
+}
+
+first_start_of() { # DAEMON
+  sed -n "s/^$1 //p" "$folder/first-start.$boot" 2>/dev/null
+}
+
+has_cluster_started() {
+  for started_daemon in $cluster; do
+    first_start=$(first_start_of "$started_daemon")
+    if is_in_this_boot "${first_start:-0}"; then return 0; fi
   done
   return 1
 }
@@ -126,7 +146,7 @@ start_units() { # UNITS
   for unit in $1; do
     if ! has_word "$alone" "$unit"; then
       request_start fail "$unit" || refused=1
-    elif has_requirements "$unit"; then
+    elif has_requirements "$unit" "$1"; then
       request_start ignore-requirements "$unit" || refused=1
     fi
   done
@@ -171,8 +191,10 @@ send_start() { # JOB_MODE UNITS
   return "$start_status"
 }
 
-has_requirements() { # UNIT
-  for required in $(those_down "$(units_in "$1" Requires,BindsTo,Requisite | grep -v '\.slice$')"); do
+# A requirement that is bound to the unit can start only once that unit has its job.
+has_requirements() { # UNIT THOSE_THAT_GET_A_REQUEST
+  bound_to_unit=$(only "$2" "$(units_in "$1" BoundBy)")
+  for required in $(those_down "$(without "$bound_to_unit" "$(units_in "$1" Requires,BindsTo,Requisite | grep -v '\.slice$')")"); do
     read_facts "$(show_each "$fact_names" "$required")"
     is_finished_oneshot || return 1
   done

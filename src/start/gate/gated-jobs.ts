@@ -132,6 +132,8 @@ export class JobsBehindGate {
     );
     const queued = await this.#readQueued(graph, services);
     const toPark = queued.filter(entry => entry.isLate || (later.includes(entry.unit) && !entry.comesWithDaemon));
+    // A restart of the daemons would start such a unit while its service still waits.
+    if (toPark.some(entry => entry.followsOwnWait && entry.comesWithDaemon)) await this.#waitingUnits.prepareParking();
     await parkQueuedUnits(
       toPark.map(entry => this.#restoreRoleOfService(entry)),
       ports,

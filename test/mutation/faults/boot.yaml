@@ -88,8 +88,8 @@ src/start/gate/parking/waiting-units.ts:
   test: test/start/gate/boot-job-queue.test.ts
   failed-jobs-forgotten:
     means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
-    code: const all = await this.#readAll();
-    becomes: const all = await readParkedUnits(ports);
+    code: const waiting = await this.#readAll();
+    becomes: const waiting = await readParkedUnits(ports);
   earlier-list-forgotten:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
     code: this.#remember(saved);

@@ -54,7 +54,7 @@ async function inspectBeforeStart(listed: readonly ParkedUnit[], ports: WaitingP
   const { stoppedIndirectly } = await classifyBoundUnitStops(listed, ports);
   const [{ stopped }, pendingLines, states, systemState] = await Promise.all([
     findDeliberatelyStoppedUnits(listed, ports, stoppedIndirectly),
-    findUnitsNeedingStart(others, ports.systemd),
+    findUnitsNeedingStart(others, ports),
     ports.systemd.list(others.map(({ unit }) => unit)),
     ports.systemd.systemState(),
   ]);

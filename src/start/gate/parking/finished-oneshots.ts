@@ -121,10 +121,7 @@ function wasStoppedBeforeMainProcess({ service }: UnitDetails): boolean {
   return service?.result === 'signal' && service.mainExitStatus === 0;
 }
 
-/**
- * Lets the next request for the cluster run the oneshots, as on any node. The script brings the list back for its own
- * requests.
- */
+/** Lets the next request for the cluster run the oneshots, as on any node. The script still skips them in its own requests. */
 export async function setOneshotsAside(ports: OneshotPorts): Promise<void> {
   const { files } = ports;
   const list = await files.read(listPath).catch(logError);

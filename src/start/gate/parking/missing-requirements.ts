@@ -3,12 +3,14 @@ import type { Systemd, UnitFacts } from '../../../system/systemd/systemd.ts';
 import { isUpOrStarting } from '../stops/stopped-units.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
+/** One of the `pending` units counts as met if it is bound to the unit, because it cannot start any sooner. */
 export async function areRequirementsMet(
-  { requires, bindsTo, requisite }: UnitFacts,
+  { requires, bindsTo, requisite, boundBy }: UnitFacts,
+  pending: readonly string[],
   systemd: Systemd,
 ): Promise<boolean> {
   const missing = await findMissing([...requires, ...bindsTo, ...requisite], systemd);
-  return missing.length === 0;
+  return missing.every(({ name }) => boundBy.includes(name) && pending.includes(name));
 }
 
 /**

@@ -2,18 +2,11 @@
  * Decides which waiting units still have to start, and requests them. A stop wins, and in doubt a unit stays down.
  * units/muster-fallback/pending-starts.sh has the same rules.
  */
-import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import {
-  hasEffectiveJob,
-  isUp,
-  listUnitsThatStart,
-  type Systemd,
-  type UnitFacts,
-} from '../../../system/systemd/systemd.ts';
+import { hasEffectiveJob, listUnitsThatStart, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { startAndRepeatCrossedStops } from '../stops/crossed-stops.ts';
 import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
@@ -21,10 +14,12 @@ import { retryAsDependency, runWithManualStartAllowed } from './manual-start.ts'
 import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';
 import { readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 import { findPrematureUnits } from './premature-units.ts';
+import { wasTriedSinceClusterStart, wasTriedWithCluster } from './tried-with-cluster.ts';
 import { isTrigger, resetTriggeredUnit } from './triggers.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
-type PendingStartPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
+type ListPorts = Pick<Ports, 'files' | 'systemd'>;
+type PendingStartPorts = ListPorts & Pick<Ports, 'clock'>;
 type StopReader = Awaited<ReturnType<typeof createStopReader>>;
 
 /** This is the TimeoutStartSec= of muster-unpark.service. After three minutes, the fallback would take this wait for a hang. */
@@ -106,16 +101,17 @@ export async function requestPendingStarts(
   const { systemd } = ports;
   const startPlainly = startUnit ?? (async unit => retryAsDependency(unit, await systemd.start(unit), systemd, signal));
   const others = due.filter(({ role }) => role !== 'own');
-  const pending = await findUnitsNeedingStart(others, systemd);
+  const pending = await findUnitsNeedingStart(others, ports);
   const withheld: WithheldStarts = { stopped: [], withoutCluster: [] };
   if (pending.length === 0) return withheld;
+  const units = pending.map(({ unit }) => unit);
 
   const requestOne = async (entry: ParkedUnit, readStops: StopReader): Promise<unknown> => {
     const { unit, role } = entry;
     const facts = await systemd.unit(unit);
     const { stopped, pulling, unstopped } = await readStops(unit);
     if (stopped.has(unit)) return withheld.stopped.push(entry);
-    if (pulling.has(unit) && !(await areRequirementsMet(facts, systemd))) return undefined;
+    if (pulling.has(unit) && !(await areRequirementsMet(facts, units, systemd))) return undefined;
 
     // If the unit still refuses requests, it can start only as a dependency, and so with all that it pulls in.
     const pullsAllIn = facts.refuseManualStart && isAfterServices;
@@ -135,9 +131,8 @@ export async function requestPendingStarts(
   const request = async (): Promise<void> => {
     const readStops = await createStopReader(listed, ports);
     // The request for an earlier unit may have run a later one.
-    for (const entry of pending) if (await needsStart(entry, systemd)) await requestOne(entry, readStops);
+    for (const entry of pending) if (await needsStart(entry, ports)) await requestOne(entry, readStops);
   };
-  const units = pending.map(({ unit }) => unit);
   await requestLikeBoot(units, request, ports, signal);
   return withheld;
 }
@@ -170,35 +165,25 @@ async function isAnyDown(daemons: readonly string[], systemd: Systemd): Promise<
 }
 
 /** Returns the units that are parked, have lost their job, or have failed without the cluster. It ignores stops. */
-export async function findUnitsNeedingStart(listed: readonly ParkedUnit[], systemd: Systemd): Promise<ParkedUnit[]> {
-  const arePending = await Promise.all(listed.map(entry => needsStart(entry, systemd)));
+export async function findUnitsNeedingStart(listed: readonly ParkedUnit[], ports: ListPorts): Promise<ParkedUnit[]> {
+  const arePending = await Promise.all(listed.map(entry => needsStart(entry, ports)));
   return listed.filter((_, index) => arePending[index]);
 }
 
-async function needsStart(entry: ParkedUnit, systemd: Systemd): Promise<boolean> {
+async function needsStart(entry: ParkedUnit, ports: ListPorts): Promise<boolean> {
+  const { systemd } = ports;
   const facts = await systemd.unit(entry.unit);
   if (hasEffectiveJob(facts) || isMaskedOrNewlyDisabled(entry, facts)) return false;
-  if (hasUnitFailed(facts)) return !(await wasTriedSinceClusterStart(facts, systemd));
+  if (hasUnitFailed(facts)) return !(await wasTriedWithCluster(entry, facts, ports));
   if (facts.activeState !== 'inactive') return false;
   if (!entry.wasQueued) return !(await isFinishedOneshot(facts, systemd));
   const hasRun = facts.inactiveExitAt > 0;
   // systemd forgets that a unit has run if no other unit pulls it in, and such a unit must not run twice.
   const mayHaveRun = listUnitsThatStart(facts).length === 0;
   if (hasRun || mayHaveRun) return false;
-  return !(await wasTriedSinceClusterStart(facts, systemd));
+  return !(await wasTriedWithCluster(entry, facts, ports));
 }
 
 export function isMaskedOrNewlyDisabled({ wasEnabled }: ParkedUnit, { loadState, unitFileState }: UnitFacts): boolean {
   return loadState === 'masked' || (wasEnabled === true && unitFileState === 'disabled');
-}
-
-/**
- * True if systemd has tried to start the unit since the cluster came up. It compares with the last running daemon that
- * the unit is ordered after, or else with the last running daemon of all.
- */
-async function wasTriedSinceClusterStart({ after, conditionAt }: UnitFacts, systemd: Systemd): Promise<boolean> {
-  const daemons = (await systemd.list(clusterDaemonUnits)).filter(isUpOrStarting);
-  const awaited = daemons.findLast(({ name }) => after.includes(name)) ?? daemons.at(-1);
-  if (awaited === undefined || !isUp(awaited)) return false;
-  return conditionAt >= (await systemd.unit(awaited.name)).activeEnterAt;
 }

@@ -3,7 +3,7 @@
  * fails the trigger too, and never starts it again.
  */
 import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
+import { createCachedUnitReader, type UnitFactsReader } from '../../../system/systemd/unit-graph.ts';
 import { isSiteUnit } from '../job-graph.ts';
 import { toBeyondEntry } from '../queued-units.ts';
 import { keepThoseStoppedBy } from '../stops/stop-markers.ts';
@@ -11,15 +11,26 @@ import type { ParkedUnit } from './parked-list.ts';
 
 export const isTrigger = (unit: string): boolean => /\.(socket|path|automount)$/.test(unit);
 
-/** Returns the active triggers of the waiting units, and of the units right after those. */
-export async function readActiveTriggers(waiting: readonly ParkedUnit[], systemd: Systemd): Promise<ParkedUnit[]> {
+function readSiteUnits(units: readonly string[], readUnit: UnitFactsReader): Promise<UnitFacts[]> {
+  return Promise.all([...new Set(units)].filter(isSiteUnit).map(readUnit));
+}
+
+/** Returns the waiting units, and the units right after those. */
+export async function readDelayedUnits(waiting: readonly ParkedUnit[], systemd: Systemd): Promise<UnitFacts[]> {
   const readUnit = createCachedUnitReader(systemd);
-  const readSiteUnits = (units: readonly string[]) => Promise.all([...new Set(units)].filter(isSiteUnit).map(readUnit));
-  const parkable = await readSiteUnits(waiting.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit));
-  const delayed = await readSiteUnits(parkable.flatMap(({ name, before }) => [name, ...before]));
+  const names = waiting.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
+  const parkable = await readSiteUnits(names, readUnit);
+  return readSiteUnits(
+    parkable.flatMap(({ name, before }) => [name, ...before]),
+    readUnit,
+  );
+}
+
+export async function readActiveTriggers(delayed: readonly UnitFacts[], systemd: Systemd): Promise<ParkedUnit[]> {
+  const readUnit = createCachedUnitReader(systemd);
   const triggers = delayed.flatMap(({ triggeredBy }) => triggeredBy).filter(isTrigger);
   // For a listed trigger, a stop of the cluster would count as a stop of its own.
-  const independent = await readSiteUnits(await keepThoseStoppedBy('request', triggers, readUnit));
+  const independent = await readSiteUnits(await keepThoseStoppedBy('request', triggers, readUnit), readUnit);
   return independent.filter(isUp).map(toBeyondEntry);
 }
 

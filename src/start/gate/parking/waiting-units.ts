@@ -56,7 +56,8 @@ import {
 } from './pending-starts.ts';
 import { readUnitsOfSharedMounts } from './shared-mounts.ts';
 import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
-import { readActiveTriggers } from './triggers.ts';
+import { findFailedTimerJobs, keepTimerJobs } from './timer-jobs.ts';
+import { readActiveTriggers, readDelayedUnits } from './triggers.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
@@ -251,7 +252,8 @@ export class WaitingUnitTracker {
     if (this.#units.length === 0) return;
     if (this.#units.some(({ role }) => role !== 'own')) await waitForUnparking(ports, signal);
     await this.recordStops();
-    const all = await this.#readAll();
+    const waiting = await this.#readAll();
+    const all = [...waiting, ...(await findFailedTimerJobs(waiting, ports))];
     const afterTargets = all.filter(({ role }) => role === 'beyond');
     const beforeTargets = all.filter(({ role }) => role !== 'beyond');
     const request = (due: readonly ParkedUnit[]) =>
@@ -260,7 +262,7 @@ export class WaitingUnitTracker {
     const stopping = await findUnitsStillStopping(parked, ports.systemd);
     const first = await request(beforeTargets);
     await waitForStopJobs(stopping, ports, signal);
-    const pendingAfterTargets = await findUnitsNeedingStart(afterTargets, ports.systemd);
+    const pendingAfterTargets = await findUnitsNeedingStart(afterTargets, ports);
     if (pendingAfterTargets.length > 0) await this.#waitForStartJobs(beforeTargets, signal);
     const second = await request(mergeParkedLists(stopping, afterTargets));
 
@@ -321,7 +323,10 @@ export class WaitingUnitTracker {
   async #addUnitsThatMayFail(): Promise<void> {
     if (this.#graph.size === 0) return;
     const mounts = await readUnitsOfSharedMounts(this.#ports);
-    const triggers = await readActiveTriggers(this.#units, this.#ports.systemd);
+    const delayed = await readDelayedUnits(this.#units, this.#ports.systemd);
+    // These stay off the list until they have failed, because only their timers may start them.
+    await this.#addMarkers([], await keepTimerJobs(delayed, this.#ports.systemd));
+    const triggers = await readActiveTriggers(delayed, this.#ports.systemd);
     const found = [...mounts, ...triggers].filter(({ unit }) => !this.#graph.has(unit));
     if (found.length === 0) return;
     const watched = await this.#addMarkers(found);

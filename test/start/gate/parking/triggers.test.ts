@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { readActiveTriggers, resetTriggeredUnit } from '../../../../src/start/gate/parking/triggers.ts';
+import {
+  readActiveTriggers,
+  readDelayedUnits,
+  resetTriggeredUnit,
+} from '../../../../src/start/gate/parking/triggers.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { boot, failsAtFirst, needs } from '../support/boot.ts';
 
@@ -16,7 +20,8 @@ test.each<{ what: string; trigger: VirtualUnit; isListed: boolean }>([
   },
 ])('$what of a unit after pacemaker is listed: $isListed', async ({ trigger, isListed }) => {
   const node = await boot({ enabled: [{ ...needs, triggeredBy: [trigger.name] }], units: [trigger] });
-  const found = await readActiveTriggers([{ unit: pacemaker, role: 'own', isLate: false }], node.ports.systemd);
+  const delayed = await readDelayedUnits([{ unit: pacemaker, role: 'own', isLate: false }], node.ports.systemd);
+  const found = await readActiveTriggers(delayed, node.ports.systemd);
   expect(found.map(({ unit }) => unit)).toEqual(isListed ? [trigger.name] : []);
 });
 

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { resolvePerBootPath } from '../../../../src/start/gate/parking/parked-list.ts';
+import { failsAtFirst, follows, lateBy, waitsForData } from '../support/boot.ts';
+
+test('a unit that has failed with the cluster gets no start after a restart of pacemaker', async () => {
+  const node = await lateBy(100_000, {
+    file: waitsForData('services: [corosync, pacemaker, { unit: agent, requires: [data] }]'),
+    enabled: [
+      { ...follows, type: 'notify', ...failsAtFirst },
+      { name: 'agent.service', after: [pacemaker] },
+    ],
+  });
+  const record = await resolvePerBootPath('first-start', node.ports);
+  const timeOf = async (unit: string): Promise<string> =>
+    `${unit} ${(await node.ports.systemd.unit(unit)).activeEnterAt * 1000}\n`;
+  node.at(10_000, async () => node.ports.files.write(record, `${await timeOf(corosync)}${await timeOf(pacemaker)}`));
+  node.at(50_000, () => node.world.systemd.tryRestart(pacemaker));
+  expect((await node.run('up')).code).toBe(0);
+  expect([node.startsOf(pacemaker).length, node.startsOf(follows.name)]).toEqual([2, []]);
+});

@@ -1,0 +1,91 @@
+/** After parking, a timer or a person starts or stops a unit that muster.yaml does not list. */
+import { hasState, neverStarts, startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import {
+  bootAndPark,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  withMuster,
+  type Life,
+} from '../../lab/support/beside-enable/life.ts';
+import { oneshot, unitFiles, usesClusterAfter } from '../../lab/support/beside-enable/unit-texts.ts';
+import { isIn } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const yearly = '[Timer]\nOnActiveSec=1y\nAccuracySec=100ms\n[Install]\nWantedBy=timers.target\n';
+const timerFires = `mkdir /run/systemd/system/job.timer.d
+printf '[Timer]\\nOnActiveSec=1ms\\n' >/run/systemd/system/job.timer.d/now.conf
+systemctl daemon-reload; systemctl restart job.timer`;
+const jobFails = [...bootAndPark, timerFires, withMuster(isIn('job', 'failed'))];
+
+const timers: Life = {
+  ...onDummies,
+  title: 'the job of a timer that fails after parking',
+  config: parksSoon,
+  site: { 'job.timer': yearly, 'yearly.timer': yearly },
+  files: unitFiles({
+    'job.service': usesClusterAfter('pacemaker.service', ''),
+    'yearly.service': usesClusterAfter('pacemaker.service', ''),
+  }),
+  events: [
+    {
+      title: 'runs again with the cluster',
+      steps: [...jobFails, sanReturns, isIn('job', 'active')],
+      wanted: 'up',
+      checks: [neverStarts('yearly.service')],
+    },
+    {
+      title: 'stays down after a stop',
+      steps: [...jobFails, 'systemctl stop job', sanReturns],
+      wanted: 'up',
+      checks: [hasState('job.service', 'failed')],
+    },
+  ],
+};
+
+const throughCorosync: Life = {
+  ...onDummies,
+  title: 'a request for a unit that needs only corosync',
+  config: parksSoon,
+  site: {
+    'dlm.service': oneshot({ unit: ['Requires=corosync.service', 'After=corosync.service'] }),
+    'locks.service': oneshot({ unit: ['After=dlm.service'] }),
+    'app.service': oneshot({ unit: ['Requires=dlm.service', 'After=dlm.service locks.service'] }),
+  },
+  events: [
+    {
+      title: 'keeps the order of the parked units',
+      steps: [...bootAndPark, 'systemctl start app', sanReturns],
+      wanted: 'up',
+      checks: [startInOrder('dlm', 'locks', 'app')],
+    },
+  ],
+};
+
+const stopStatd = [...bootAndPark, 'systemctl stop statd; systemctl daemon-reload'];
+
+/** These are the dependencies of nfs-server.service. */
+const boundRequirement: Life = {
+  ...onDummies,
+  title: 'a unit that wants a stopped one, and requires a bound one',
+  config: parksSoon,
+  site: {
+    'nfs.service': oneshot({
+      unit: ['After=pacemaker.service mountd.service', 'Requires=mountd.service', 'Wants=statd.service'],
+    }),
+  },
+  files: unitFiles({
+    'mountd.service': oneshot({ unit: ['BindsTo=nfs.service'], install: '' }),
+    'statd.service': oneshot({ install: '' }),
+  }),
+  events: [
+    {
+      title: 'starts with that requirement',
+      steps: [...stopStatd, sanReturns],
+      wanted: 'up',
+      checks: [startInOrder('mountd', 'nfs'), hasState('statd.service', 'inactive')],
+    },
+  ],
+};
+
+compareBesideEnable([timers, throughCorosync, boundRequirement]);
