@@ -102,6 +102,8 @@ export class RunProgress {
    * After a crash, `rejoin: pause` delays the start of the cluster until this time. It is 0 if there is no such delay.
    */
   pausedUntil: Milliseconds = 0;
+  /** When muster began its latest further attempt of the stack, or 0. */
+  stackRetryAt: Milliseconds = 0;
   /** Set once systemd has refused to start a unit of the file, because of a job that may wait behind the gate. */
   conflictsWithQueuedJob = false;
   /** True while a check shows that a required prerequisite of the cluster is missing. */

@@ -17,7 +17,7 @@ const earlyFailureMs: Milliseconds = 5000;
 
 type ResultsByUnit = ReadonlyMap<string, JobRequestResult>;
 
-/** Returns the first service of the cluster that even `requestUnitStartWithoutCluster` would start with this unit. */
+/** Returns the first service of the cluster that would start with this unit even without the omittable ones. */
 export async function findClusterServiceNeededBy(context: RunContext, unit: UnitFacts): Promise<string | undefined> {
   const services = listServiceUnits(context.config);
   const seen = new Set([unit.name]);
@@ -34,14 +34,6 @@ export async function findClusterServiceNeededBy(context: RunContext, unit: Unit
     level = await Promise.all(unseen.map(name => context.ports.systemd.unit(name)));
   }
   return undefined;
-}
-
-export function requestUnitStartWithoutCluster(
-  context: RunContext,
-  unit: UnitFacts,
-  signal: AbortSignal,
-): Promise<JobRequestResult> {
-  return requestUnitStartWithout(listOmittableServices(context.config, unit), context, unit, signal);
 }
 
 /** If the unit itself is among the `omitted` ones, its start fails for a dependency. */

@@ -162,8 +162,9 @@ function describeAttempt(attempt: number, attempts: number): string {
 
 /** Reports that muster starts the cluster again, and clears its records of the services that need a new start. */
 function prepareRetry(context: RunContext, attempt: number, reason: string): void {
-  const { config, unitStates, progress, emit } = context;
+  const { config, ports, unitStates, progress, emit } = context;
   emit({ type: 'stack-retry', attempt, of: config.stack.attempts, reason });
+  progress.stackRetryAt = ports.clock.now();
 
   // Clear the records of all services, except those that this run has started and that are still up, such as pcsd.
   for (const unit of listServiceUnits(config)) {

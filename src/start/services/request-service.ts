@@ -1,7 +1,5 @@
 /** Gets a start job for a service. A plain request for a daemon would overrule a stop that muster has not heard of yet. */
-import { clusterDaemonUnits, listServicesAfterDaemons, pcsd, qdevice } from '../../cluster/unit-names.ts';
-import type { Service } from '../../config/config.ts';
-import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { clusterDaemonUnits, pcsd, qdevice } from '../../cluster/unit-names.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isInactiveWithoutJob,
@@ -16,11 +14,9 @@ import {
   isGateShut,
   listConfiguredDaemons,
   listRunningDaemons,
-  usesOtherFile,
   type RunContext,
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
-import { runWithRecentOneshotsSkipped } from '../gate/parking/finished-oneshots.ts';
 import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
 import { listDispensableServices } from '../gate/unit-ids.ts';
 import { prepareUnitRequest } from '../gate/unit-request.ts';
@@ -35,7 +31,8 @@ import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { findStopsForRequest } from '../gate/stops/stopped-dependencies.ts';
 import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import type { RunEnding } from '../run/ending.ts';
-import { findFinishedDependencies, findJobOfOneshot } from './service-history.ts';
+import { findFinishedDependencies, mayDaemonRepeatOneshots, requestWithoutRecentOneshots } from './recent-oneshots.ts';
+import { findJobOfOneshot } from './service-history.ts';
 import { requestUnitStart } from './start-job.ts';
 
 /** `held` means that somebody has just stopped the cluster, and that systemd has queued nothing. */
@@ -70,27 +67,10 @@ export async function requestServiceStart(
   // The units that skip finished oneshots would themselves wait behind a shut gate.
   if (!isDaemon && !isGateShut(context) && gate && continuesBoot(context, request.unit, gate))
     return requestParkedService(context, request, gate);
-  if (!isDaemon || !gate || !mayHaveRunOneshots(context)) return requestNewJob(context, request, gate);
+  if (!isDaemon || !gate || !mayDaemonRepeatOneshots(context)) return requestNewJob(context, request, gate);
 
-  const firstRunAt = gate.queue.bootWait.firstInvocationAt;
-  const since = Math.max(firstRunAt, await findLastStartByHand(context, firstRunAt));
-  const requestDaemon = (): Promise<ServiceRequestResult> => requestNewJob(context, request, gate);
-  return runWithRecentOneshotsSkipped(
-    { daemon: request.unit, since },
-    requestDaemon,
-    context.ports,
-    context.stop.signal,
-  );
-}
-
-/** True if the run starts other units before a daemon. It asks systemd nothing, so that an ordinary request goes out at once. */
-function mayHaveRunOneshots(context: RunContext): boolean {
-  const { config } = context;
-  if (usesOtherFile(context) || isGateShut(context)) return false;
-  const later = listServicesAfterDaemons(config.services);
-  const isEarlier = (service: Service): boolean =>
-    !later.includes(service) && !clusterDaemonUnits.includes(service.unit);
-  return config.services.some(isEarlier) || listPrerequisiteUnits(config).some(({ started }) => started);
+  const target = { daemon: request.unit, firstRunAt: gate.queue.bootWait.firstInvocationAt };
+  return requestWithoutRecentOneshots(context, target, () => requestNewJob(context, request, gate));
 }
 
 async function requestNewJob(

@@ -19,16 +19,15 @@ import {
   type SystemdJob,
   type UnitFacts,
 } from '../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listRunningDaemons, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { prepareUnitRequest } from '../gate/unit-request.ts';
 import { requestLikeBoot } from '../gate/parking/pending-starts.ts';
-import { findFinishedOneshots, hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.ts';
+import { hasUnitFailed, isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import { recordServiceAsQueued } from '../gate/parking/watched-services.ts';
 import { startAndRepeatCrossedStops } from '../gate/stops/crossed-stops.ts';
 import { findLastStartByHand, findLastStartOfMuster } from '../gate/stops/last-start.ts';
-import { listUnitsStartedWith, readUnitsWithStopMarker, stopMarkerName } from '../gate/stops/stop-markers.ts';
+import { readUnitsWithStopMarker, stopMarkerName } from '../gate/stops/stop-markers.ts';
 import { findStoppedDependencies, findStopsForRequest } from '../gate/stops/stopped-dependencies.ts';
 import { mayHaveBeenStopped, wasStoppedWithCluster } from '../gate/stops/stopped-units.ts';
 import { findLostServices } from '../gate/stops/unmarked-stops.ts';
@@ -181,24 +180,6 @@ export async function findJobOfOneshot(
     ? unit.inactiveEnterAt > earlier.inactiveEnterAt && (await isFinishedOneshot(unit, ports.systemd))
     : await hasFinishedBeforeTurn(context, unit.name, firstRunAt);
   return hasFinished ? { id: 0, ended: Promise.resolve({ result: 'done', unit }) } : undefined;
-}
-
-/**
- * Returns the oneshots that the first request for a service would repeat. One request for all services, as that of an
- * ordinary boot, would run them only once.
- */
-export async function findFinishedDependencies(
-  context: RunContext,
-  service: UnitFacts,
-  firstRunAt: Milliseconds,
-): Promise<string[]> {
-  const byHandAt = await findLastStartByHand(context, firstRunAt);
-  if (service.conditionAt > byHandAt || context.progress.attempts.has(service.name)) return [];
-  const { systemd } = context.ports;
-  const started = await findReachableUnits([service.id], createCachedUnitReader(systemd), listUnitsStartedWith);
-  const dependencies = [...started].filter(unit => unit !== service.id);
-  const finished = await findFinishedOneshots(dependencies, systemd);
-  return finished.filter(({ inactiveExitAt }) => inactiveExitAt >= byHandAt).map(({ name }) => name);
 }
 
 /** Returns undefined unless somebody's stop or conflict keeps the service down. */

@@ -26,10 +26,12 @@ import { RunStoppedError } from '../context/stop-controller.ts';
 import { startsInItsTurn } from '../gate/parking/parked-prerequisite.ts';
 import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
-import { findClusterServiceNeededBy, requestUnitStartWithoutCluster } from '../gate/partial-start.ts';
+import { findClusterServiceNeededBy, listOmittableServices, requestUnitStartWithout } from '../gate/partial-start.ts';
+import { listConflictingUnits } from '../gate/stops/conflicting-unit.ts';
 import { listUnitsRequestedWith } from '../gate/stops/stop-markers.ts';
 import { isDownByRequest } from '../gate/stops/stopped-requirement.ts';
-import { mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
+import { isUpOrStarting, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
+import { findFinishedDependencies } from '../services/recent-oneshots.ts';
 import {
   classifyRefusedStart,
   classifyStartJobResult,
@@ -50,6 +52,8 @@ interface PrerequisiteHandle {
   /** Aborts when the prerequisite is no longer watched. */
   readonly signal: AbortSignal;
 }
+
+type StartHandle = Omit<PrerequisiteHandle, 'isAwaited'> & { readonly isRetry?: true };
 
 /** It is undefined if no job was created for any other reason. */
 type StartResult = SystemdJob | 'would-start' | 'left-to-resource' | undefined;
@@ -117,7 +121,7 @@ async function startAfterFailures(
     if (due === 'after-pause') await context.ports.clock.sleep(pause, signal);
     while (!prerequisite.isAwaited() || (await wouldUndoStop(context, toStart.unit, prerequisite, requestedAt)))
       await context.ports.clock.sleep(pause, signal);
-    started = await startUnitOnce(context, toStart, prerequisite);
+    started = await startUnitOnce(context, toStart, { ...prerequisite, isRetry: true });
   }
 }
 
@@ -215,7 +219,7 @@ async function hasIsolatedSince({ ports, progress }: RunContext, since: Millisec
 export async function startUnitOnce(
   context: RunContext,
   { unit, check }: UnitToStart,
-  prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
+  prerequisite: StartHandle,
 ): Promise<StartResult> {
   const { note, signal } = prerequisite;
   let triedBeforeRequestAt: Milliseconds = Infinity;
@@ -254,10 +258,12 @@ function isStartPointless(status: ObservationStatus, { dryRun }: RunContext): bo
 async function startUnit(
   context: RunContext,
   facts: UnitFacts,
-  { note, signal }: Omit<PrerequisiteHandle, 'isAwaited'>,
+  { note, signal, isRetry }: StartHandle,
 ): Promise<SystemdJob | undefined> {
   const { name: unit } = facts;
-  let request = await requestUnitStartWithoutCluster(context, facts, signal);
+  const finished = isRetry ? [] : await findOneshotsToOmit(context, facts);
+  const omitted = [...listOmittableServices(context.config, facts), ...finished];
+  let request = await requestUnitStartWithout(omitted, context, facts, signal);
   while ('refused' in request) {
     const stoppingUnit = await findStoppingUnitBlockingStart(context, request.refused);
     if (stoppingUnit !== undefined) {
@@ -267,7 +273,7 @@ async function startUnit(
       note(`muster could not start ${unit}, because ${classifyRefusedStart(unit, request.refused).detail}`);
       return undefined;
     }
-    request = await requestUnitStartWithoutCluster(context, facts, signal);
+    request = await requestUnitStartWithout(omitted, context, facts, signal);
   }
 
   const noteEnd = (end: FinishedJob) => {
@@ -279,6 +285,14 @@ async function startUnit(
   };
   request.job.ended.then(noteEnd, logError);
   return request.job;
+}
+
+/** systemd settles a conflict only for a request with all dependencies. */
+async function findOneshotsToOmit(context: RunContext, facts: UnitFacts): Promise<string[]> {
+  const finished = await findFinishedDependencies(context, facts, context.beganAt);
+  if (finished.length === 0) return [];
+  const conflicting = await context.ports.systemd.list(listConflictingUnits(facts));
+  return conflicting.some(isUpOrStarting) ? [] : finished;
 }
 
 async function waitIfBootHasRefused(

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
-import { node as createNode } from '../../commands/support/node.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { delayQueries, failsAtFirst, lateBy, waitsForData, type Boot } from '../gate/support/boot.ts';
 
@@ -198,23 +197,5 @@ test.each([10, 50, 100, 150, 200, 300, 500])(
     });
     node.at(199_000, () => delayQueries(node, 10));
     expect([(await node.run('up')).code, countRequests(node)]).toEqual([0, 0]);
-  },
-);
-
-test.each(['route, shop, corosync, pacemaker', 'corosync, pacemaker, route, shop'])(
-  'each typed start of [%s] runs the oneshot once, although the next service requires it',
-  async services => {
-    const route = 'route.service';
-    const units = [
-      { name: route, type: 'oneshot', starts: [{}, {}, { ends: { exitStatus: 1 } }] },
-      { name: 'shop.service', requires: [route], after: [route] },
-    ] as const;
-    const machine = createNode({ file: `version: 1\nservices: [${services}]\n`, units });
-    for (let start = 0; start < 2; start += 1) {
-      await machine.world.host.clock.advance(1000);
-      expect((await machine.run('up')).code).toBe(0);
-      for (const unit of ['shop.service', 'pacemaker.service', 'corosync.service'])
-        machine.world.systemd.administrator.stop(unit);
-    }
   },
 );

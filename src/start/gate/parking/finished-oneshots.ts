@@ -14,7 +14,7 @@ import type { Ports } from '../../../system/ports.ts';
 import { isUp, type UnitCondition, type UnitDetails, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { resolvePerBootPath } from './parked-list.ts';
-import { findFinishedOneshots, hasUnitFailed } from './unit-results.ts';
+import { hasUnitFailed } from './unit-results.ts';
 
 type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
 type TimedPorts = OneshotPorts & Pick<Ports, 'clock'>;
@@ -56,32 +56,36 @@ export async function runWithFinishedOneshotsSkipped<Result>(
   return runWithFlags(setFlags, request, ports, signal);
 }
 
-/**
- * A start by hand requests its units one by one, so a daemon would repeat a oneshot that has finished `since` that start.
- * These oneshots do not join the list, because the next start has to run them.
- */
-export async function runWithRecentOneshotsSkipped<Result>(
-  { daemon, since }: { readonly daemon: string; readonly since: Milliseconds },
+/** Makes systemd skip these oneshots in this one `request`. They do not join the list, because the next start has to run them. */
+export async function runWithOneshotsFlagged<Result>(
+  oneshots: readonly UnitFacts[],
   request: () => Promise<Result>,
   ports: TimedPorts,
   signal: AbortSignal,
 ): Promise<Result> {
   const { systemd, files } = ports;
-  const [pulledIn, listed] = await Promise.all([findOneshotsPulledIn([daemon], ports), readList(ports)]);
-  const unlisted = pulledIn.map(({ id }) => id).filter(id => !listed.includes(id));
-  const recent = (await findFinishedOneshots(unlisted, systemd)).filter(
-    ({ inactiveExitAt }) => inactiveExitAt >= since,
-  );
-  if (recent.length === 0) return request();
-  // Nothing would remove the flags if muster's units are missing, or are those of an older version.
+  const listed = await readList(ports);
+  const unlisted = oneshots.filter(({ id }) => !listed.includes(id));
+  if (unlisted.length === 0) return request();
+  // After a kill, nothing would remove the flags if muster's units are missing, or are those of an older version.
   if (!(await systemd.unit(catchUpUnit)).conditions.some(concernsFlags)) return request();
 
+  const flagFolder = await resolvePerBootPath('finished', ports);
   const setFlags = async (): Promise<void> => {
-    if (await addSkipConditions(recent, ports)) await systemd.reload().catch(logError);
-    const flagFolder = await resolvePerBootPath('finished', ports);
-    await settleAllLoggingErrors(recent.map(({ id }) => files.write(`${flagFolder}/${id}`, '')));
+    if (await addSkipConditions(unlisted, ports)) await systemd.reload().catch(logError);
+    await settleAllLoggingErrors(unlisted.map(({ id }) => files.write(`${flagFolder}/${id}`, '')));
   };
-  return runWithFlags(setFlags, request, ports, signal);
+  // muster-catch-up.service takes seconds after a failed start, and the next start may follow at once.
+  const removeFlagAfterJob = async ({ id }: UnitFacts): Promise<void> => {
+    const job = await systemd.follow(id);
+    await job.ended;
+    await files.remove(`${flagFolder}/${id}`);
+  };
+  try {
+    return await runWithFlags(setFlags, request, ports, signal);
+  } finally {
+    void settleAllLoggingErrors(unlisted.map(removeFlagAfterJob));
+  }
 }
 
 async function runWithFlags<Result>(
@@ -165,7 +169,7 @@ async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotP
   return unprepared.length > 0;
 }
 
-async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPorts): Promise<UnitFacts[]> {
+export async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPorts): Promise<UnitFacts[]> {
   const { systemd } = ports;
   const readUnit = createCachedUnitReader(systemd);
   const reachable = await findReachableUnits(waiting, readUnit, listPulledIn);

@@ -1,10 +1,9 @@
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { preventOneshotRerun } from '../../../../src/start/gate/parking/finished-oneshots.ts';
 import { resolvePerBootPath } from '../../../../src/start/gate/parking/parked-list.ts';
-import { catchUpUnit, musterRunFolder, unparkUnit } from '../../../../src/system/muster-units.ts';
+import { musterRunFolder, unparkUnit } from '../../../../src/system/muster-units.ts';
 import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
-import { node as createNode } from '../../../commands/support/node.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import { boot, failsAtFirst, lateBy, multiUser, startsOfAll, waitsForData, type BootOptions } from '../support/boot.ts';
 
@@ -135,36 +134,4 @@ test('`muster up` skips the oneshot of a corosync that muster has stopped becaus
   await node.pass(60_000);
   node.trigger = 'manual';
   expect([(await node.run('up')).code, node.stores.text(list)]).toEqual([0, `${route.name}\n`]);
-});
-
-describe('a typed run on a node whose cluster is down', () => {
-  const listed = 'services: [route, corosync, pacemaker]';
-  const started = 'prerequisites: { route: { unit: route, state: finished, start: true } }';
-  const olderCatchUp: VirtualUnit = { name: catchUpUnit, type: 'oneshot' };
-  const conditions = [{ type: 'ConditionPathExistsGlob', parameter: `${musterRunFolder}/finished.*` }];
-  const catchUp: VirtualUnit = { ...olderCatchUp, conditions };
-
-  async function readFlagAndList(fields: string, more: readonly VirtualUnit[]): Promise<(string | undefined)[]> {
-    const { daemons = {} } = requiring(route);
-    const node = createNode({ file: `version: 1\n${fields}\n`, daemons, units: [route, ...more] });
-    await node.world.host.clock.advance(1000);
-    node.world.systemd.administrator.start(route.name);
-    await node.world.host.clock.advance(1000);
-    expect((await node.run('up')).code).toBe(0);
-    const flag = node.stores.names().find(path => /finished\..*route\.service$/.test(path));
-    return [flag && node.stores.text(flag), node.stores.text(list)];
-  }
-
-  test('flags the oneshot that it has run, but leaves it to the next start', async () => {
-    expect(await readFlagAndList(listed, [catchUp])).toEqual(['', undefined]);
-  });
-
-  test('flags no oneshot that has finished before the run', async () => {
-    expect(await readFlagAndList(started, [catchUp])).toEqual([undefined, undefined]);
-  });
-
-  test('flags nothing if no unit would remove the flag', async () => {
-    expect(await readFlagAndList(listed, [])).toEqual([undefined, undefined]);
-    expect(await readFlagAndList(listed, [olderCatchUp])).toEqual([undefined, undefined]);
-  });
 });

@@ -1,0 +1,76 @@
+/**
+ * One request for all units, as that of an ordinary boot, runs each oneshot once. muster requests the units one by one,
+ * so it keeps each first request from repeating a oneshot. A retry repeats it, as a second `systemctl start` would.
+ */
+import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
+import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { isUp, type Systemd, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
+import { isGateShut, usesOtherFile, type RunContext } from '../context/run-context.ts';
+import { findOneshotsPulledIn, runWithOneshotsFlagged } from '../gate/parking/finished-oneshots.ts';
+import { findFinishedOneshots } from '../gate/parking/unit-results.ts';
+import { findLastStartByHand } from '../gate/stops/last-start.ts';
+import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
+
+/** Returns the oneshots that the request for a unit other than a daemon has to leave out. */
+export async function findFinishedDependencies(
+  context: RunContext,
+  unit: UnitFacts,
+  firstRunAt: Milliseconds,
+): Promise<string[]> {
+  const since = await findBeginOfStart(context, firstRunAt);
+  if (unit.conditionAt > since || context.progress.handled.has(unit.name)) return [];
+  const { systemd } = context.ports;
+  const started = await findReachableUnits([unit.id], createCachedUnitReader(systemd), listUnitsStartedWith);
+  const dependencies = [...started].filter(name => name !== unit.id);
+  return (await findRecentOneshots(dependencies, since, systemd)).map(({ name }) => name);
+}
+
+/** True if the run may have started other units before a daemon. An ordinary request must not wait for a search. */
+export function mayDaemonRepeatOneshots(context: RunContext): boolean {
+  const { config, progress, unitStates } = context;
+  const isRetry = clusterDaemonUnits.some(unit => progress.handled.has(unit) && !isUp(unitStates.get(unit)));
+  if (isRetry || usesOtherFile(context) || isGateShut(context)) return false;
+  const later = listServicesAfterDaemons(config.services);
+  const isEarlier = (service: Service): boolean =>
+    !later.includes(service) && !clusterDaemonUnits.includes(service.unit);
+  return config.services.some(isEarlier) || listPrerequisiteUnits(config).some(({ started }) => started);
+}
+
+/** The request for a daemon needs all its dependencies, so a condition makes systemd skip the oneshots. */
+export async function requestWithoutRecentOneshots<Result>(
+  context: RunContext,
+  { daemon, firstRunAt }: { readonly daemon: string; readonly firstRunAt: Milliseconds },
+  request: () => Promise<Result>,
+): Promise<Result> {
+  const { ports, stop } = context;
+  const since = Math.max(firstRunAt, await findBeginOfStart(context, firstRunAt));
+  const pulledIn = (await findOneshotsPulledIn([daemon], ports)).map(({ id }) => id);
+  return runWithOneshotsFlagged(await findRecentOneshots(pulledIn, since, ports.systemd), request, ports, stop.signal);
+}
+
+async function findBeginOfStart(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
+  return Math.max(await findLastStartByHand(context, firstRunAt), context.progress.stackRetryAt);
+}
+
+async function findRecentOneshots(
+  units: readonly string[],
+  since: Milliseconds,
+  systemd: Systemd,
+): Promise<UnitFacts[]> {
+  const recent = (await findFinishedOneshots(units, systemd)).filter(({ inactiveExitAt }) => inactiveExitAt >= since);
+  const wereEarly = await Promise.all(recent.map(oneshot => hasRunAheadOfDaemon(oneshot, systemd)));
+  return recent.filter((_, index) => !wereEarly[index]);
+}
+
+/** An earlier service may have pulled in a oneshot that needs the cluster. That one has to run again. */
+async function hasRunAheadOfDaemon({ after, inactiveExitAt }: UnitFacts, systemd: Systemd): Promise<boolean> {
+  const daemons = await Promise.all(
+    after.filter(unit => clusterDaemonUnits.includes(unit)).map(unit => systemd.unit(unit)),
+  );
+  const wasUp = (daemon: UnitFacts): boolean =>
+    daemon.activeExitAt > inactiveExitAt || (isUp(daemon) && daemon.activeEnterAt <= inactiveExitAt);
+  return daemons.length > 0 && !daemons.some(wasUp);
+}
