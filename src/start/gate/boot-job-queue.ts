@@ -53,7 +53,13 @@ export class BootJobQueue {
   constructor(context: RunContext) {
     this.#context = context;
     this.bootWait = new BootWaitTracker(context);
-    this.#waitingUnits = new WaitingUnitTracker(context.ports, () => listDispensableServices(context));
+    this.#waitingUnits = new WaitingUnitTracker(context.ports, {
+      listDispensable: () => listDispensableServices(context),
+      listStarted: () =>
+        listServicesById(context)
+          .filter(isStartedByMusterAtBoot)
+          .map(({ unit }) => unit),
+    });
     this.#gatedJobs = new JobsBehindGate(context, this.bootWait, this.#waitingUnits);
     this.#monitor = new GateMonitor(context, this.bootWait, this.#waitingUnits, this.#gatedJobs);
     this.rollback = new StackRollback(context, this.#waitingUnits, this.#monitor);

@@ -11,6 +11,8 @@ import { findPrematureUnits } from './parking/premature-units.ts';
 interface UnitRequest extends Disposable {
   /** True if a conflicting unit would keep running unless the request has all dependencies. */
   readonly needsWholeRequest: boolean;
+  /** True if a dependency conflicts with a running unit. Even a start that systemd skips would stop that unit. */
+  readonly hasConflictingDependency: boolean;
   /** The `omitted` units must not start with the unit. */
   send(omitted: readonly string[]): Promise<JobRequestResult>;
 }
@@ -53,6 +55,7 @@ export async function prepareUnitRequest(
   };
   return {
     needsWholeRequest: unstoppable.some(({ starting }) => starting.id === unit.id),
+    hasConflictingDependency: [...leftToSystemd, ...unstoppable].some(({ starting }) => starting.id !== unit.id),
     async send(omitted) {
       const result = await requestWithout([...omitted, ...displaced, ...premature]);
       // The start matters more than the order of the premature units, but less than a stop.

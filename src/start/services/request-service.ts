@@ -121,7 +121,7 @@ async function requestParkedService(
       return { job };
     }
     using unitRequest = await prepareUnitRequest(facts, context, firstRunAt);
-    const omitsOneshots = isRepeatedByHand && !unitRequest.needsWholeRequest;
+    const omitsOneshots = (isRepeatedByHand || unitRequest.hasConflictingDependency) && !unitRequest.needsWholeRequest;
     const finished = omitsOneshots ? await findFinishedDependencies(context, facts, firstRunAt) : [];
     const stopped = await findStopsForRequest(context, unit, firstRunAt);
     if (stopped.stop === undefined) await recordServiceAsQueued(facts.id, ports);

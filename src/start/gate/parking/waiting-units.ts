@@ -61,11 +61,19 @@ import { readActiveTriggers, readDelayedUnits } from './triggers.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
+interface ServicesOfFile {
+  /** A stop also counts for these. */
+  listDispensable(): readonly string[];
+  /** The services that muster starts at boot, even if they are not enabled and so have no job. */
+  listStarted(): readonly string[];
+}
+
 /** The units after the boot's targets wait at most this long for the parked ones. */
 const catchUpTimeoutMs: Milliseconds = 30_000;
 
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;
+  readonly #services: ServicesOfFile;
   readonly #isStoppable: (entry: ParkedUnit) => boolean;
   /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
   #units: ParkedUnit[] = [];
@@ -77,10 +85,10 @@ export class WaitingUnitTracker {
   #hasWaited = false;
   #wasReloadRefused = false;
 
-  /** A stop also counts for the dispensable services of the file. */
-  constructor(ports: WaitingPorts, listDispensable: () => readonly string[]) {
+  constructor(ports: WaitingPorts, services: ServicesOfFile) {
     this.#ports = ports;
-    this.#isStoppable = entry => needsStopMarker(entry) || listDispensable().includes(entry.unit);
+    this.#services = services;
+    this.#isStoppable = entry => needsStopMarker(entry) || services.listDispensable().includes(entry.unit);
   }
 
   get all(): readonly ParkedUnit[] {
@@ -342,9 +350,11 @@ export class WaitingUnitTracker {
     const pulledIn = await findUnitsPulledInByDaemons(daemons, this.#ports.systemd);
     const others = pulledIn.filter(unit => !waiting.includes(unit));
     const parts = await findPartsOfCluster(waiting, this.#ports.systemd);
+    const unqueued = this.#services.listStarted().filter(unit => ![...waiting, ...clusterDaemonUnits].includes(unit));
+    const ofUnqueued = await findDependencies(unqueued, this.#ports.systemd);
     // The fallback gives markers to the units that it lists, but not to their dependencies.
     const watched = this.#units.filter(({ isWatched }) => isWatched);
-    await this.#addMarkers(watched, [...others, ...parts]);
+    await this.#addMarkers(watched, [...others, ...parts, ...ofUnqueued.filter(unit => !waiting.includes(unit))]);
   }
 
   async #recordWait(): Promise<void> {

@@ -61,8 +61,7 @@ export async function findStoppedDependencies(
 
   const records = await readWaitRecords(context, firstRunAt);
   const marked = records ? await listStoppableUnits(records, context) : [];
-  // A stop marker is more exact than the other signs of a stop.
-  const unmarked = (await findUnmarkedStops(context, id)).filter(name => !marked.includes(name));
+  const unmarked = await omitJudgedByMarker(await findUnmarkedStops(context, id), marked, context.ports.systemd);
   if (marked.length === 0 && unmarked.length === 0) return noStops;
 
   const { systemd } = context.ports;
@@ -104,6 +103,18 @@ async function findMerelyWanted(service: string, candidates: readonly string[], 
     if (!down.some(({ name }) => sources.has(name))) wanted.push(unit);
   }
   return wanted;
+}
+
+/** A stop marker is more exact than the other signs of a stop, unless its own stop still waits for a slow unit. */
+async function omitJudgedByMarker(
+  units: readonly string[],
+  marked: readonly string[],
+  systemd: Systemd,
+): Promise<string[]> {
+  const withMarker = units.filter(unit => marked.includes(unit));
+  const markers = withMarker.length > 0 ? await systemd.list(withMarker.map(stopMarkerName)) : [];
+  const judged = withMarker.filter((_, index) => markers[index]?.job?.type !== 'stop');
+  return units.filter(unit => !judged.includes(unit));
 }
 
 async function presumeStop(unit: string, firstRunAt: Milliseconds, context: RunContext): Promise<Stop> {

@@ -112,8 +112,27 @@ const stoppedWant: Life = {
   ],
 };
 
+const stoppedRequirement: Life = {
+  ...onDummies,
+  title: 'a later service that is not enabled, after parking',
+  config: `${parksSoon}services: [corosync, pacemaker, login]\n`,
+  site: {
+    'store.service': oneshot({}),
+    'login.service': oneshot({ unit: ['Requires=store.service', 'After=store.service pacemaker.service'] }),
+  },
+  events: [
+    {
+      title: 'stays down with a stopped unit that it requires',
+      steps: [addedLater, ...bootAndPark, 'systemctl stop store', sanReturns],
+      wanted: 'up',
+      checks: [hasState('store.service', 'inactive'), hasState('login.service', 'inactive')],
+    },
+  ],
+};
+
 compareBesideEnable([
   stoppedWant,
+  stoppedRequirement,
   repeatsNoOneshot('login, corosync, pacemaker'),
   repeatsNoOneshot('corosync, pacemaker, login'),
   conflicting,

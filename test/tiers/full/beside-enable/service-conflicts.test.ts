@@ -35,13 +35,14 @@ const conflictOfOneshot: Life = {
     'app.service': oneshot({ unit: afterSetup }),
   },
   events: [
-    {
-      title: 'does not run again for a later service',
-      steps: ['systemctl disable setup db app', boot, afterEnabledBoot('systemctl start app; systemctl start db')],
-      wanted: 'up',
-      checks: [endsReady, setupRunsOnce, startsOnce('db.service')],
-    },
-  ],
+    { title: 'does not run again for a later service', begin: [boot] },
+    { title: 'nor after parking', begin: [...bootAndPark, sanReturns] },
+  ].map(({ title, begin }) => ({
+    title,
+    steps: ['systemctl disable setup db app', ...begin, afterEnabledBoot('systemctl start app; systemctl start db')],
+    wanted: 'up',
+    checks: [endsReady, setupRunsOnce, startsOnce('db.service')],
+  })),
 };
 
 const successor = {
