@@ -159,8 +159,7 @@ catch_up() {
   remove_marks
   allow_stop_when_unneeded
   # A later restart of the cluster runs the oneshots, as on any node. But the watcher may still have units to request.
-  [ ! -e "$folder/unpark" ] || set_oneshots_aside
-  rm -f "$folder/once"
+  if [ -e "$folder/unpark" ]; then set_oneshots_aside; else rm -f "$folder/once" "$folder/once.$boot"; fi
   # A later run would take a list of only the daemons for a boot that still waits.
   grep -qsvE "$daemon_line" "$parked" || is_anybody_requesting || rm -f "$parked"
   if [ -e "$folder/muster-fallback" ]; then remove_handed_back; fi

@@ -12,14 +12,11 @@ once() {
   find_parked_list || return 0
   if is_cluster_starting_again; then
     set_oneshots_aside
-  # A run decides this itself, because it may only be retrying.
-  elif ! is_run_in_progress && ! is_active muster-fallback.service && has_daemon_failed_to_start; then
-    set_oneshots_aside
-    # muster-catch-up.service removes the marks of the failed start only after some seconds.
-    rm -rf "$folder/finished.$boot"
-  else
-    mark_finished
+    return 0
   fi
+  # A run decides this itself, because it may only be retrying.
+  if ! is_run_in_progress && ! is_active muster-fallback.service && has_daemon_had_start; then allow_oneshots_again; fi
+  mark_finished
 }
 
 # A stop of a daemon may have undone the work of its oneshots.
@@ -27,18 +24,36 @@ is_cluster_starting_again() {
   has_cluster_started && { has_job corosync.service || cluster_is has_job; }
 }
 
-# Somebody may have repaired what a oneshot prepares for that daemon. But a daemon that has been active may be down only
-# because muster has stopped it. src/start/gate/parking/finished-oneshots.ts has the same rule.
-has_daemon_failed_to_start() {
-  has_failed_start=
-  for down_daemon in $(those_not_active "$(listed_daemons)"); do
-    read_facts "$(show_each "$fact_names" "$down_daemon")"
-    if is_in_this_boot "$active_enter"; then return 1; fi
-    if has_failed && is_in_this_boot "$inactive_exit" && ! was_stopped_before_main_process "$down_daemon"; then
-      has_failed_start=yes
-    fi
+# src/start/gate/parking/repeated-start.ts explains this rule.
+has_daemon_had_start() {
+  for tried_daemon in $(listed_daemons); do
+    if [ "$tried_daemon" = corosync.service ] && has_muster_stopped_corosync; then continue; fi
+    read_facts "$(show_each "$fact_names" "$tried_daemon")"
+    # A daemon that restarts may still be active.
+    if [ "$active_state" = active ] && [ -z "$job_id" ]; then continue; fi
+    if is_in_this_boot "$active_enter"; then return 0; fi
+    if has_failed && is_in_this_boot "$inactive_exit" && ! was_stopped_before_main_process "$tried_daemon"; then return 0; fi
   done
-  [ -n "$has_failed_start" ]
+  return 1
+}
+
+has_muster_stopped_corosync() {
+  read_note own-stop
+  [ -n "$note" ] && read_facts "$(show_each "$fact_names" corosync.service)" || return 1
+  [ "$active_state" != active ] && [ "$inactive_exit" -le "$active_enter" ] || return 1
+  [ "$active_enter" -le "$note" ] && [ "$note" -le "$active_exit" ]
+}
+
+allow_oneshots_again() {
+  still_skipped=
+  if has_muster_stopped_corosync; then
+    of_corosync=$(without "$(requested_with pacemaker.service)" "$(requested_with corosync.service)")
+    still_skipped=$(only "$of_corosync" "$(cat "$folder/once" 2>/dev/null)" | tr ' ' '\n')
+  fi
+  set_oneshots_aside
+  write_record "$folder/once" "$still_skipped"
+  # muster-catch-up.service removes the marks of the failed start only after some seconds.
+  rm -rf "$folder/finished.$boot"
 }
 
 # A stop kills a running ExecStartPre=, which fails the unit.
@@ -48,8 +63,10 @@ was_stopped_before_main_process() { # UNIT
 
 # A start of the cluster then runs the oneshots, as on any node. A request for the parked units still uses the list.
 set_oneshots_aside() {
-  mv -f "$folder/once" "$folder/once.$boot" 2>/dev/null
-  return 0
+  [ -e "$folder/once" ] || return 0
+  all_oneshots=$(without '' "$(cat "$folder/once.$boot" "$folder/once" 2>/dev/null)" | tr ' ' '\n')
+  write_record "$folder/once.$boot" "$all_oneshots"
+  rm -f "$folder/once"
 }
 
 mark_finished() {

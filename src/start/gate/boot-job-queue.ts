@@ -25,9 +25,9 @@ import { GateMonitor, type OpenedFor } from './gate-monitor.ts';
 import { JobsBehindGate } from './gated-jobs.ts';
 import { isStartedByMusterAtBoot } from './queued-units.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
-import { hasDaemonFailedToStart, setOneshotsAside } from './parking/finished-oneshots.ts';
 import { cancelGateJob } from './parking/park-jobs.ts';
 import { readParkedUnits } from './parking/parked-list.ts';
+import { allowOneshotsAgain } from './parking/repeated-start.ts';
 import { StackRollback } from './parking/stack-rollback.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
 import { startParkedUnitsAheadOf, type NextServices } from './parking/units-ahead.ts';
@@ -286,8 +286,7 @@ export class BootJobQueue {
     if (this.#waitingUnits.all.length === 0) return;
     const { config, ports } = this.#context;
     const byHandAt = await findLastStartByHand(this.#context, this.bootWait.firstInvocationAt);
-    if (byHandAt === 0 || !(await hasDaemonFailedToStart(listConfiguredDaemons(config), byHandAt, ports))) return;
-    await setOneshotsAside(ports);
+    if (byHandAt === 0 || !(await allowOneshotsAgain(listConfiguredDaemons(config), byHandAt, ports))) return;
     // A retry has to skip the oneshots again.
     this.#monitor.expireLateStart();
   }

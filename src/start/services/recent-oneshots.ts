@@ -25,7 +25,7 @@ export async function findFinishedDependencies(
   const { systemd } = context.ports;
   const started = await findReachableUnits([unit.id], createCachedUnitReader(systemd), listUnitsStartedWith);
   const dependencies = [...started].filter(name => name !== unit.id);
-  return (await findRecentOneshots(dependencies, since, systemd)).map(({ name }) => name);
+  return (await findRecentOneshots(dependencies, since, isUp, systemd)).map(({ name }) => name);
 }
 
 /** True if the run may have started other units before a daemon. An ordinary request must not wait for a search. */
@@ -48,29 +48,33 @@ export async function requestWithoutRecentOneshots<Result>(
   const { ports, stop } = context;
   const since = Math.max(firstRunAt, await findBeginOfStart(context, firstRunAt));
   const pulledIn = (await findOneshotsPulledIn([daemon], ports)).map(({ id }) => id);
-  return runWithOneshotsFlagged(await findRecentOneshots(pulledIn, since, ports.systemd), request, ports, stop.signal);
+  const recent = await findRecentOneshots(pulledIn, since, () => true, ports.systemd);
+  return runWithOneshotsFlagged(recent, request, ports, stop.signal);
 }
 
 async function findBeginOfStart(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
   return Math.max(await findLastStartByHand(context, firstRunAt), context.progress.stackRetryAt);
 }
 
+/** An earlier service may have pulled in a oneshot that needs a daemon. That one has to run again once the daemon `isThere`. */
 async function findRecentOneshots(
   units: readonly string[],
   since: Milliseconds,
+  isThere: (daemon: UnitFacts) => boolean,
   systemd: Systemd,
 ): Promise<UnitFacts[]> {
-  const recent = (await findFinishedOneshots(units, systemd)).filter(({ inactiveExitAt }) => inactiveExitAt >= since);
-  const wereEarly = await Promise.all(recent.map(oneshot => hasRunAheadOfDaemon(oneshot, systemd)));
-  return recent.filter((_, index) => !wereEarly[index]);
+  const recent: UnitFacts[] = [];
+  for (const oneshot of await findFinishedOneshots(units, systemd)) {
+    const { after, inactiveExitAt } = oneshot;
+    if (inactiveExitAt < since) continue;
+    const awaited = after.filter(unit => clusterDaemonUnits.includes(unit));
+    const daemons = await Promise.all(awaited.map(unit => systemd.unit(unit)));
+    const mustRunAgain = daemons.some(isThere) && !daemons.some(daemon => wasUpAt(inactiveExitAt, daemon));
+    if (!mustRunAgain) recent.push(oneshot);
+  }
+  return recent;
 }
 
-/** An earlier service may have pulled in a oneshot that needs the cluster. That one has to run again. */
-async function hasRunAheadOfDaemon({ after, inactiveExitAt }: UnitFacts, systemd: Systemd): Promise<boolean> {
-  const daemons = await Promise.all(
-    after.filter(unit => clusterDaemonUnits.includes(unit)).map(unit => systemd.unit(unit)),
-  );
-  const wasUp = (daemon: UnitFacts): boolean =>
-    daemon.activeExitAt > inactiveExitAt || (isUp(daemon) && daemon.activeEnterAt <= inactiveExitAt);
-  return daemons.length > 0 && !daemons.some(wasUp);
+function wasUpAt(time: Milliseconds, daemon: UnitFacts): boolean {
+  return daemon.activeExitAt > time || (isUp(daemon) && daemon.activeEnterAt <= time);
 }

@@ -19,7 +19,7 @@ import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
 import type { RunEnding } from '../run/ending.ts';
 import {
   describeLeftoverProcesses,
-  recordOwnStopForGuard,
+  recordOwnStop,
   recordStopByThisInvocation,
   requestStop,
   stopGraceMs,
@@ -108,7 +108,7 @@ async function stopCorosync(context: RunContext, { job }: UnitState, outcome: Ru
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
   // After a kill, the note would make the next run ignore the stop that holds this node too.
   if (outcome !== 'held') await recordStopByThisInvocation(context);
-  await recordOwnStopForGuard(context);
+  await recordOwnStop(context);
 
   // Cancel corosync's unfinished start job first, because it would conflict with the stop.
   if (job?.type === 'start') await ports.systemd.cancel(job.id);

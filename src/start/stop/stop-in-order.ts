@@ -234,7 +234,7 @@ export async function rollBackStartedStack(
   if (objection !== undefined) return { stuck: objection };
 
   const report: ReportStep = step => emitStopStep(context, step);
-  await recordOwnStopForGuard(context);
+  await recordOwnStop(context);
   let hasBegun = false;
   const requestAndRecord: Systemd['stop'] = async unit => {
     const request = await requestOwnStop(unit);
@@ -272,10 +272,11 @@ function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): 
 }
 
 /**
- * Writes a note in /run that muster itself stops the cluster, so that muster-guard.service keeps its record of an
- * earlier crash. A write error is ignored, because corosync must stop regardless.
+ * Notes in /run that muster itself stops the cluster. muster-guard.service then keeps its record of an earlier crash, and
+ * corosync keeps its oneshots. A write error is ignored, because corosync must stop regardless.
  */
-export async function recordOwnStopForGuard({ guard, config, ports }: RunContext): Promise<void> {
+export async function recordOwnStop({ guard, config, ports }: RunContext): Promise<void> {
+  await writeStopNote('own-stop', Math.floor(ports.clock.now() * 1000), ports.files);
   if (guard && isRejoinGuardConfigured(config.rejoin)) await ports.files.write(ownStopFlagPath, '').catch(logError);
 }
 

@@ -31,6 +31,7 @@ import { listConflictingUnits } from '../gate/stops/conflicting-unit.ts';
 import { listUnitsRequestedWith } from '../gate/stops/stop-markers.ts';
 import { isDownByRequest } from '../gate/stops/stopped-requirement.ts';
 import { isUpOrStarting, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
+import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import { findFinishedDependencies } from '../services/recent-oneshots.ts';
 import {
   classifyRefusedStart,
@@ -287,10 +288,13 @@ async function startUnit(
   return request.job;
 }
 
-/** systemd settles a conflict only for a request with all dependencies. */
+/** Returns the finished oneshots of other prerequisites. Any other may have run too early, as a scan before its SAN. */
 async function findOneshotsToOmit(context: RunContext, facts: UnitFacts): Promise<string[]> {
-  const finished = await findFinishedDependencies(context, facts, context.beganAt);
+  const awaited = await readAwaitedUnitIds(context);
+  if (awaited.size < 2) return [];
+  const finished = (await findFinishedDependencies(context, facts, context.beganAt)).filter(unit => awaited.has(unit));
   if (finished.length === 0) return [];
+  // systemd settles a conflict only for a request with all dependencies.
   const conflicting = await context.ports.systemd.list(listConflictingUnits(facts));
   return conflicting.some(isUpOrStarting) ? [] : finished;
 }

@@ -47,6 +47,24 @@ describe('a unit that requires a oneshot', () => {
     expect([(await machine.run('up')).code, countRuns()]).toEqual([0, 2]);
   });
 
+  test('does not repeat it ahead of pacemaker', async () => {
+    const early = [
+      { name: shop, wants: [route] },
+      { name: 'early.service', wants: [route] },
+      { name: route, after: [pacemaker] },
+    ];
+    const [machine, countRuns] = await nodeWith('services: [early, shop, corosync, pacemaker]', { units: early });
+    expect([(await machine.run('up')).code, countRuns()]).toEqual([0, 1]);
+  });
+
+  test('repeats it for a prerequisite if the file does not wait for the oneshot', async () => {
+    const fields = chain.replace('unit: route, state: finished', 'unit: login');
+    const [machine, countRuns] = await nodeWith(fields, {
+      units: [...units, { name: 'login.service', ...needsRoute }],
+    });
+    expect([(await machine.run('up')).code, countRuns()]).toEqual([0, 2]);
+  });
+
   test('repeats it if an earlier service has run it ahead of pacemaker', async () => {
     const early = [...units, { name: 'early.service', wants: [route] }, { name: route, after: [pacemaker] }];
     const [machine, countRuns] = await nodeWith('services: [early, corosync, pacemaker, shop]', { units: early });

@@ -2,7 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import { hasDaemonFailedToStart } from '../../../src/start/gate/parking/finished-oneshots.ts';
+import { allowOneshotsAgain } from '../../../src/start/gate/parking/repeated-start.ts';
+import { stopNotePath } from '../../../src/start/gate/stops/stop-notes.ts';
 import { fallbackUnit } from '../../../src/system/muster-units.ts';
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
 import { plainUnit } from '../../support/unit-details.ts';
@@ -58,22 +59,48 @@ function nodeWith(daemons: Record<string, Facts>): Machine {
   return node;
 }
 
-test.each<[string, boolean, Record<string, Facts>]>([
-  ['no daemon has been tried', false, {}],
-  ['corosync runs, and pacemaker is requested now', false, { [corosync]: running }],
-  ['corosync has failed to start', true, { [corosync]: failedStart }],
-  ['somebody has reset that failure', true, { [corosync]: { ...cancelled, stateChangeAt: 9000 } }],
-  ['a stop has ended the start of corosync', false, { [corosync]: cancelled }],
-  ['pacemaker has failed to start beside corosync', true, { [corosync]: running, [pacemaker]: failedStart }],
-  ['corosync has been stopped after that', false, { [corosync]: stopped, [pacemaker]: failedStart }],
-])('if %s, muster and the script agree that the oneshots run again: %s', async (_, runsAgain, daemons) => {
-  const node = nodeWith(daemons);
-  node.run('once');
-  const ports = { systemd: systemdOf(daemons) as Systemd, files: filesOf(node) };
+const both = ['route.service', 'prepare.service'];
+const stoppedByMuster: Facts = { ...stopped, activeExitAt: 8000 };
+
+test.each<[string, readonly string[], Record<string, Facts>]>([
+  ['no daemon has been tried', both, {}],
+  ['corosync runs, and pacemaker is requested now', both, { [corosync]: running }],
+  ['corosync has failed to start', [], { [corosync]: failedStart }],
+  ['somebody has reset that failure', [], { [corosync]: { ...cancelled, stateChangeAt: 9000 } }],
+  ['a stop has ended the start of corosync', both, { [corosync]: cancelled }],
+  ['somebody has stopped corosync', [], { [corosync]: { ...stopped, activeExitAt: 6500 } }],
+  ['muster has stopped corosync', both, { [corosync]: stoppedByMuster }],
+  [
+    'corosync has failed to start since',
+    [],
+    { [corosync]: { ...stoppedByMuster, ...failedStart, inactiveExitAt: 9000 } },
+  ],
+  ['pacemaker has failed to start beside corosync', [], { [corosync]: running, [pacemaker]: failedStart }],
+  [
+    'muster has stopped corosync after that',
+    ['route.service'],
+    { [corosync]: stoppedByMuster, [pacemaker]: failedStart },
+  ],
+])('if %s, muster and the script agree that they skip %j', async (_, skipped, states) => {
+  const daemons = {
+    [corosync]: { ...states[corosync], requires: ['route.service'] },
+    [pacemaker]: { ...states[pacemaker], requires: [corosync, 'prepare.service'] },
+  };
+  const [forScript, forMuster] = [nodeWith(daemons), nodeWith(daemons)];
+  for (const node of [forScript, forMuster]) {
+    node.write(oneshots, `${both.join('\n')}\n`);
+    node.write(stopNotePath('own-stop', 7_000_000), '');
+    node.set('prepare.service', ended);
+  }
+  forScript.run('once');
+  const inactive = Object.fromEntries(both.map(unit => [unit, {}]));
+  const ports = { systemd: systemdOf({ ...daemons, ...inactive }) as Systemd, files: filesOf(forMuster) };
+  await allowOneshotsAgain([corosync, pacemaker], Infinity, ports);
+  const listed = (await ports.files.read(oneshots)) ?? '';
   expect({
-    forScript: !node.has(`${marks}/route.service`),
-    forMuster: await hasDaemonFailedToStart([corosync, pacemaker], Infinity, ports),
-  }).toEqual({ forScript: runsAgain, forMuster: runsAgain });
+    forScript: both.filter(unit => forScript.has(`${marks}/${unit}`)),
+    forMuster: both.filter(unit => listed.includes(unit)),
+  }).toEqual({ forScript: skipped, forMuster: skipped });
 });
 
 test.each([
@@ -88,7 +115,7 @@ test.each([
   const ports = { systemd: systemdOf({ [corosync]: killed }) as Systemd, files: filesOf(node) };
   expect({
     forScript: !node.has(`${marks}/route.service`),
-    forMuster: await hasDaemonFailedToStart([corosync], Infinity, ports),
+    forMuster: await allowOneshotsAgain([corosync], Infinity, ports),
   }).toEqual({ forScript: runsAgain, forMuster: runsAgain });
 });
 

@@ -11,10 +11,9 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { catchUpUnit, isMusterUnit, musterRunFolder, skipOneshotsUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp, type UnitCondition, type UnitDetails, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, type UnitCondition, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { resolvePerBootPath } from './parked-list.ts';
-import { hasUnitFailed } from './unit-results.ts';
 
 type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
 type TimedPorts = OneshotPorts & Pick<Ports, 'clock'>;
@@ -106,35 +105,23 @@ async function runWithFlags<Result>(
 }
 
 /**
- * True if a daemon has failed to start before that time, so that somebody may have repaired what a oneshot prepares for
- * it. But a daemon that has been active may be down only because muster has stopped it.
+ * Lets the next request for the cluster run the oneshots, as on any node, except the `kept` ones. The script still skips
+ * them all in its own requests.
  */
-export async function hasDaemonFailedToStart(
-  daemons: readonly string[],
-  before: Milliseconds,
-  { systemd }: OneshotPorts,
-): Promise<boolean> {
-  const down = (await Promise.all(daemons.map(unit => systemd.details(unit)))).filter(daemon => !isUp(daemon));
-  const failed = down.filter(daemon => hasUnitFailed(daemon) && !wasStoppedBeforeMainProcess(daemon));
-  const triedAt = Math.max(0, ...failed.map(({ inactiveExitAt }) => inactiveExitAt));
-  return triedAt > 0 && triedAt < before && down.every(({ activeEnterAt }) => activeEnterAt === 0);
-}
-
-/** A stop kills a running ExecStartPre=, which fails the unit. */
-function wasStoppedBeforeMainProcess({ service }: UnitDetails): boolean {
-  return service?.result === 'signal' && service.mainExitStatus === 0;
-}
-
-/** Lets the next request for the cluster run the oneshots, as on any node. The script still skips them in its own requests. */
-export async function setOneshotsAside(ports: OneshotPorts): Promise<void> {
+export async function setOneshotsAside(kept: readonly string[], ports: OneshotPorts): Promise<void> {
   const { files } = ports;
-  const list = await files.read(listPath).catch(logError);
-  if (list === undefined) return;
-  await files.write(await resolvePerBootPath('once', ports), list).catch(logError);
-  await files.remove(listPath).catch(logError);
+  const listed = await readList(ports);
+  if (listed.length === 0) return;
+  const asidePath = await resolvePerBootPath('once', ports);
+  await writeList(asidePath, [...(await readList(ports, asidePath)), ...listed], ports);
+  await writeList(
+    listPath,
+    listed.filter(unit => kept.includes(unit)),
+    ports,
+  );
   // muster-catch-up.service removes the flags of the failed start only after some seconds.
   const flagFolder = await resolvePerBootPath('finished', ports);
-  await settleAllLoggingErrors((list.match(/.+/g) ?? []).map(unit => files.remove(`${flagFolder}/${unit}`)));
+  await settleAllLoggingErrors(listed.map(unit => files.remove(`${flagFolder}/${unit}`)));
 }
 
 /** True if systemd has skipped the last start of the unit for its flag. */
@@ -146,13 +133,17 @@ function concernsFlags({ parameter }: UnitCondition): boolean {
   return parameter.startsWith(`${musterRunFolder}/finished.`);
 }
 
-async function readList({ files }: OneshotPorts): Promise<string[]> {
-  return (await files.read(listPath).catch(logError))?.match(/.+/g) ?? [];
+async function readList({ files }: OneshotPorts, path = listPath): Promise<string[]> {
+  return (await files.read(path).catch(logError))?.match(/.+/g) ?? [];
+}
+
+async function writeList(path: string, units: readonly string[], { files }: OneshotPorts): Promise<void> {
+  if (units.length === 0) await files.remove(path).catch(logError);
+  else await files.write(path, `${[...new Set(units)].join('\n')}\n`).catch(logError);
 }
 
 async function listAndAddConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<boolean> {
-  const names = new Set([...(await readList(ports)), ...oneshots.map(({ id }) => id)]);
-  await ports.files.write(listPath, `${[...names].join('\n')}\n`).catch(logError);
+  await writeList(listPath, [...(await readList(ports)), ...oneshots.map(({ id }) => id)], ports);
   return addSkipConditions(oneshots, ports);
 }
 

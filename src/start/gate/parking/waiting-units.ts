@@ -333,7 +333,8 @@ export class WaitingUnitTracker {
     const mounts = await readUnitsOfSharedMounts(this.#ports);
     const delayed = await readDelayedUnits(this.#units, this.#ports.systemd);
     // These stay off the list until they have failed, because only their timers may start them.
-    await this.#addMarkers([], await keepTimerJobs(delayed, this.#ports.systemd));
+    const jobs = await keepTimerJobs(delayed, this.#ports.systemd);
+    await this.#addMarkers([], [...jobs, ...(await findDependencies(jobs, this.#ports.systemd))]);
     const triggers = await readActiveTriggers(delayed, this.#ports.systemd);
     const found = [...mounts, ...triggers].filter(({ unit }) => !this.#graph.has(unit));
     if (found.length === 0) return;

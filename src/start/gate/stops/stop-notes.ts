@@ -12,6 +12,8 @@ type StopNoteName =
   | 'dismissed'
   /** This process of muster.service has itself stopped a daemon, and no run has dismissed that stop yet. */
   | 'stopping'
+  /** At this time muster has begun its latest stop of corosync. */
+  | 'own-stop'
   /** This process of muster.service has lost systemd, so it has not judged the last stops of its run. */
   | 'cut-off'
   /** This process has stopped muster.service to get its lock, and has yet to start it again. */

@@ -9,7 +9,6 @@ import { boot, failsAtFirst, lateBy, multiUser, startsOfAll, waitsForData, type 
 
 const list = `${musterRunFolder}/once`;
 const route: VirtualUnit = { name: 'route.service', type: 'oneshot', before: [corosync] };
-const fails = { takes: 100, ends: { exitStatus: 8 } } as const;
 
 function requiring(unit: VirtualUnit, more: Partial<VirtualUnit> = {}): BootOptions {
   return {
@@ -98,40 +97,4 @@ test('a oneshot between the daemons is listed, although a boot without a wait pa
   });
   await node.run('up');
   expect(node.stores.text(list)).toBe(`${prepare}\n`);
-});
-
-test.each([
-  { boot: 'has failed', starts: [fails, fails, fails, {}], isSkipped: false },
-  { boot: 'was held before corosync', starts: [{}], isSkipped: true },
-])('if the boot $boot, `muster up` skips the oneshot: $isSkipped', async ({ starts, isSkipped }) => {
-  const node = await lateBy(200_000, requiring(route, { starts }));
-  if (isSkipped) node.systemctl(100_000, 'stop', pacemaker, corosync);
-  await node.run('up');
-  await node.pass(200_000);
-  const flag = `${await resolvePerBootPath('finished', node.ports)}/${route.name}`;
-  await node.ports.files.write(flag, '');
-  node.trigger = 'manual';
-  expect([(await node.run('up')).code, node.stores.names().includes(flag)]).toEqual([0, isSkipped]);
-  const setAside = node.stores.text(await resolvePerBootPath('once', node.ports));
-  expect([node.stores.text(list), setAside]).toEqual(
-    isSkipped ? [`${route.name}\n`, undefined] : [undefined, `${route.name}\n`],
-  );
-});
-
-test('the retry of such a `muster up` skips the oneshot again', async () => {
-  const node = await lateBy(0, requiring(route, { starts: [fails, fails, fails, fails, {}] }));
-  await node.run('up');
-  await node.pass(60_000);
-  node.trigger = 'manual';
-  expect([(await node.run('up')).code, node.stores.text(list)]).toEqual([0, `${route.name}\n`]);
-});
-
-test('`muster up` skips the oneshot of a corosync that muster has stopped because it was alone', async () => {
-  const { units, daemons } = requiring(route);
-  const pacemakerStarts = { type: 'notify', starts: [fails, fails, fails, {}] } as const;
-  const node = await lateBy(200_000, { units: units ?? [], daemons: { ...daemons, pacemaker: pacemakerStarts } });
-  expect((await node.run('up')).code).toBe(1);
-  await node.pass(60_000);
-  node.trigger = 'manual';
-  expect([(await node.run('up')).code, node.stores.text(list)]).toEqual([0, `${route.name}\n`]);
 });

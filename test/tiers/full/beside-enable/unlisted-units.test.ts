@@ -24,7 +24,8 @@ const timers: Life = {
   config: parksSoon,
   site: { 'job.timer': yearly, 'yearly.timer': yearly },
   files: unitFiles({
-    'job.service': usesClusterAfter('pacemaker.service', ''),
+    'job.service': usesClusterAfter('pacemaker.service\nWants=store.service', ''),
+    'store.service': oneshot({ install: '' }),
     'yearly.service': usesClusterAfter('pacemaker.service', ''),
   }),
   events: [
@@ -33,6 +34,12 @@ const timers: Life = {
       steps: [...jobFails, sanReturns, isIn('job', 'active')],
       wanted: 'up',
       checks: [neverStarts('yearly.service')],
+    },
+    {
+      title: 'does not undo the stop of a unit that it wants',
+      steps: [...jobFails, isIn('store', 'active'), 'systemctl stop store', sanReturns, isIn('job', 'active')],
+      wanted: 'up',
+      checks: [hasState('store.service', 'inactive')],
     },
     {
       title: 'stays down after a stop',
