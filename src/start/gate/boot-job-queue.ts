@@ -162,6 +162,12 @@ export class BootJobQueue {
     );
   }
 
+  /** Call this before a service waits for its `requires`, so that a stop of one of its dependencies counts. */
+  async watchDependenciesOf(service: string): Promise<void> {
+    if (!isBootRun(this.#context) || this.hasWaitedAtBoot(service)) return;
+    await this.#monitor.serialize(() => this.#waitingUnits.watchDependenciesOfUnqueuedServices());
+  }
+
   /**
    * Call this if a service has lost a job that it had while the gate was shut. Returns true if somebody has ended the gate,
    * which has then parked that job. The service is ready for a new request in that case.

@@ -38,6 +38,7 @@ export async function waitBeforeService(
   waiter.noteMetPrerequisites();
   await queue.letThrough(service.unit);
   if (mustWaitBefore(context, service)) {
+    await queue.watchDependenciesOf(service.unit);
     // A unit ahead of the service may provide what it waits for.
     await queue.startUnitsAheadOf({ units: [service.unit], isDue: false, awaited: listAwaitedBy(context, [service]) });
     const unmet = await waitForRequires(context, waiter, turn);

@@ -210,8 +210,9 @@ function updateAfterGoodRun(view: StatusView, report: Report, head: StatusHeadli
 function updateAfterBadRun(view: StatusView, report: Report, head: StatusHeadline): StatusHeadline {
   const { daemons, finished, rechecks, bootUnit } = view;
   const working = createHeadline(view, 'working', 'good', 'every service works now');
-  const isProved = daemons.every(daemon => isKnownToWork(daemon, report) || finished.includes(daemon.unit));
-  if (isProved && daemons.length > finished.length) return working;
+  const unproved = daemons.filter(daemon => !isKnownToWork(daemon, report) && !finished.includes(daemon.unit));
+  if (unproved.length === 0 && daemons.length > finished.length) return working;
+  if (hasJoinedSinceHold(view, report)) return describeEndedHold(view, unproved);
 
   const bad = listNonWorkingDaemons(view);
   if (view.isRunOutdated) return describeBrokenDaemons(view, bad);
@@ -232,6 +233,18 @@ function updateAfterBadRun(view: StatusView, report: Report, head: StatusHeadlin
   return facts.length === 0
     ? head
     : { ...head, reason: formatShortList(describeRechecks(unresolved, report), 5, '; '), remedy };
+}
+
+function hasJoinedSinceHold({ daemons }: StatusView, { outcome }: Report): boolean {
+  return outcome === 'held' && daemons.some(({ unit, ready }) => managers.includes(unit) && ready === true);
+}
+
+function describeEndedHold(view: StatusView, unproved: readonly DaemonStatus[]): StatusHeadline {
+  const bad = listNonWorkingDaemons(view);
+  if (bad.length > 0) return describeBrokenDaemons(view, bad);
+  const names = joinNames(unproved.map(({ unit }) => stripServiceSuffix(unit)));
+  const message = `the cluster has started, but no run of muster has checked ${names}`;
+  return { ...createHeadline(view, 'unknown', 'doubtful', message), remedy: 'muster up' };
 }
 
 /** True if the run has left pacemaker working, and it is down now. The advice of that run then no longer fits. */

@@ -201,6 +201,11 @@ export class WaitingUnitTracker {
     await this.#loadMarkerDropIns(await this.#completeMarkers());
   }
 
+  /** Call this when a service begins its own wait, because a boot without a wait has given its dependencies no markers. */
+  async watchDependenciesOfUnqueuedServices(): Promise<void> {
+    if (this.#units.length > 0) await this.#addMarkers([], await this.#findDependenciesOfUnqueuedServices());
+  }
+
   /** Keeps what the queued jobs ensure: the order, one run of each oneshot, and the needed units. It may reload systemd. */
   async prepareParking(): Promise<void> {
     const ports = this.#ports;
@@ -351,11 +356,20 @@ export class WaitingUnitTracker {
     const pulledIn = await findUnitsPulledInByDaemons(daemons, this.#ports.systemd);
     const others = pulledIn.filter(unit => !waiting.includes(unit));
     const parts = await findPartsOfCluster(waiting, this.#ports.systemd);
-    const unqueued = this.#services.listStarted().filter(unit => ![...waiting, ...clusterDaemonUnits].includes(unit));
-    const ofUnqueued = await findDependencies(unqueued, this.#ports.systemd);
+    const ofUnqueued = await this.#findDependenciesOfUnqueuedServices();
     // The fallback gives markers to the units that it lists, but not to their dependencies.
     const watched = this.#units.filter(({ isWatched }) => isWatched);
-    await this.#addMarkers(watched, [...others, ...parts, ...ofUnqueued.filter(unit => !waiting.includes(unit))]);
+    await this.#addMarkers(watched, [...others, ...parts, ...ofUnqueued]);
+  }
+
+  /** The boot has never requested one that is down, so neither a stop nor a conflict may count against its start. */
+  async #findDependenciesOfUnqueuedServices(): Promise<string[]> {
+    const { systemd } = this.#ports;
+    const waiting = [...this.#names, ...clusterDaemonUnits];
+    const unqueued = this.#services.listStarted().filter(unit => !waiting.includes(unit));
+    const dependencies = (await findDependencies(unqueued, systemd)).filter(unit => !waiting.includes(unit));
+    if (dependencies.length === 0) return [];
+    return (await systemd.list(dependencies)).filter(isUpOrStarting).map(({ name }) => name);
   }
 
   async #recordWait(): Promise<void> {

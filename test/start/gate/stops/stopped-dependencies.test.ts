@@ -49,13 +49,6 @@ describe.each([30_000, 150_000])('after a stop of db at %d ms', time => {
     expect(node.world.systemd.activeUnits([pacemaker, db, part])).toEqual([pacemaker, db, part]);
   });
 
-  test('a last service that is not enabled stays down too', async () => {
-    const file = waitsForData('services: [corosync, pacemaker, shop]');
-    const node = await lateBy(200_000, { file, enabled: [{ name: db }], units: [{ name: shop, ...requiresDb }] });
-    node.systemctl(time, 'stop', db);
-    expect(await readCodeAndActive(node)).toEqual([1, [pacemaker]]);
-  });
-
   test('a start of db brings the service back', async () => {
     const node = await bootWith(requiresDb);
     node.systemctl(time, 'stop', db);

@@ -162,3 +162,38 @@ describe('a later service that is not enabled', () => {
     expect(await runAndListActive(node, app)).toEqual([app.name]);
   });
 });
+
+describe.each([
+  ['before the cluster', 'app'],
+  ['under the running cluster', '{ unit: app, requires: [data] }'],
+])('a service that is not enabled waits %s', (_, service) => {
+  async function startsApp(
+    enabled: readonly VirtualUnit[],
+    installed: readonly VirtualUnit[],
+    stopsDb: boolean,
+  ): Promise<boolean> {
+    const units = [{ ...app, ...onDb }, ...installed];
+    const node = await lateBy(200_000, {
+      file: waitsForData(`services: [corosync, pacemaker, ${service}]`),
+      enabled,
+      units,
+    });
+    if (stopsDb) node.systemctl(30_000, 'stop', db.name);
+    await node.run('up');
+    return node.startsOf(app.name).length > 0;
+  }
+
+  test('the stop of its running dependency counts', async () => {
+    expect([await startsApp([db], [], false), await startsApp([db], [], true)]).toEqual([true, false]);
+  });
+
+  test('that of an idle one does not, because an upgrade stops it too', async () => {
+    expect(await startsApp([], [db], true)).toBe(true);
+  });
+
+  test('nor does its conflict with a unit that the boot has started', async () => {
+    const rival = { name: 'rival.service', after: ['slow.service'] };
+    const enabled = [rival, { name: 'slow.service', ...slowly }];
+    expect(await startsApp(enabled, [{ ...db, conflicts: [rival.name] }], false)).toBe(true);
+  });
+});

@@ -13,11 +13,14 @@ import {
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
 import { bootInto } from '../../lab/support/beside-enable/phase-steps.ts';
+import { bootLate } from '../../lab/support/beside-enable/relayed-life.ts';
 import { oneshot, runsOnlyOnce } from '../../lab/support/beside-enable/unit-texts.ts';
+import { isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { bootWaits } from '../../lab/support/boot-phases.ts';
 
 /** `muster install` enables the services, but not one that somebody adds to the file later. */
 const addedLater = withMuster('systemctl disable login');
+const loginWaits = withMuster(until('journalctl -b -u muster | grep -q "login.service: waiting for san"'));
 const betweenDaemons = ['After=corosync.service', 'Before=pacemaker.service'];
 const wantedByPacemaker = 'WantedBy=pacemaker.service';
 const routeOnce = '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/route\n[Install]\nWantedBy=multi-user.target\n';
@@ -130,9 +133,20 @@ const stoppedRequirement: Life = {
   ],
 };
 
+const stoppedUnderCluster: Life = {
+  ...stoppedRequirement,
+  title: 'such a service that waits under the cluster',
+  config: `${defaultConfig}services: [corosync, pacemaker, { unit: login, requires: [san] }]\n`,
+  events: stoppedRequirement.events.map(event => ({
+    ...event,
+    steps: [addedLater, ...bootLate, isIn('store', 'active'), loginWaits, 'systemctl stop store', sanReturns],
+  })),
+};
+
 compareBesideEnable([
   stoppedWant,
   stoppedRequirement,
+  stoppedUnderCluster,
   repeatsNoOneshot('login, corosync, pacemaker'),
   repeatsNoOneshot('corosync, pacemaker, login'),
   conflicting,

@@ -226,6 +226,19 @@ describe('after a run that did not end well', () => {
       { state: 'held' },
     ],
     [
+      'a hold is over once pacemaker works, even if a service is down',
+      { report: { ...laterFailed, outcome: 'held' }, daemons: [corosync, pacemaker, notRunning('pcsd')] },
+      { state: 'not-working', message: 'pcsd is inactive', remedy: 'muster up' },
+    ],
+    [
+      'or has not been checked',
+      {
+        report: { ...laterFailed, outcome: 'held' },
+        daemons: [corosync, pacemaker, { ...pcsd, ready: undefined, detail: 'not checked' }],
+      },
+      { state: 'unknown', message: 'the cluster has started, but no run of muster has checked pcsd' },
+    ],
+    [
       'an interruption keeps its own reason',
       { report: { ...late, outcome: 'interrupted', reason: 'told to stop (SIGTERM)' }, daemons: allDown },
       { state: 'interrupted', reason: 'told to stop (SIGTERM)' },
