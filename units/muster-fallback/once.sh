@@ -21,13 +21,14 @@ once() {
 
 # A stop of a daemon may have undone the work of its oneshots.
 is_cluster_starting_again() {
-  has_cluster_started && { has_job corosync.service || cluster_is has_job; }
+  has_cluster_started && ! cluster_is has_muster_stopped || return 1
+  has_job corosync.service || cluster_is has_job
 }
 
 # src/start/gate/parking/repeated-start.ts explains this rule.
 has_daemon_had_start() {
   for tried_daemon in $(listed_daemons); do
-    if [ "$tried_daemon" = corosync.service ] && has_muster_stopped_corosync; then continue; fi
+    if has_muster_stopped "$tried_daemon"; then continue; fi
     read_facts "$(show_each "$fact_names" "$tried_daemon")"
     # A daemon that restarts may still be active.
     if [ "$active_state" = active ] && [ -z "$job_id" ]; then continue; fi
@@ -37,17 +38,17 @@ has_daemon_had_start() {
   return 1
 }
 
-has_muster_stopped_corosync() {
+has_muster_stopped() { # DAEMON
   read_note own-stop
-  [ -n "$note" ] && read_facts "$(show_each "$fact_names" corosync.service)" || return 1
+  [ -n "$note" ] && read_facts "$(show_each "$fact_names" "$1")" || return 1
   [ "$active_state" != active ] && [ "$inactive_exit" -le "$active_enter" ] || return 1
   [ "$active_enter" -le "$note" ] && [ "$note" -le "$active_exit" ]
 }
 
 allow_oneshots_again() {
   still_skipped=
-  if has_muster_stopped_corosync; then
-    of_corosync=$(without "$(requested_with pacemaker.service)" "$(requested_with corosync.service)")
+  if has_muster_stopped corosync.service; then
+    of_corosync=$(without "$(units_in pacemaker.service Requires,BindsTo)" "$(requested_with corosync.service)")
     still_skipped=$(only "$of_corosync" "$(cat "$folder/once" 2>/dev/null)" | tr ' ' '\n')
   fi
   set_oneshots_aside

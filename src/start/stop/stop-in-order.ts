@@ -273,10 +273,11 @@ function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): 
 
 /**
  * Notes in /run that muster itself stops the cluster. muster-guard.service then keeps its record of an earlier crash, and
- * corosync keeps its oneshots. A write error is ignored, because corosync must stop regardless.
+ * the daemons keep their oneshots. A write error is ignored, because corosync must stop regardless.
  */
-export async function recordOwnStop({ guard, config, ports }: RunContext): Promise<void> {
-  await writeStopNote('own-stop', Math.floor(ports.clock.now() * 1000), ports.files);
+export async function recordOwnStop({ guard, config, ports, unitStates }: RunContext): Promise<void> {
+  const stopsDaemon = clusterDaemonUnits.some(unit => isUp(unitStates.get(unit)));
+  if (stopsDaemon) await writeStopNote('own-stop', Math.floor(ports.clock.now() * 1000), ports.files);
   if (guard && isRejoinGuardConfigured(config.rejoin)) await ports.files.write(ownStopFlagPath, '').catch(logError);
 }
 

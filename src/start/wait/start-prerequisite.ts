@@ -12,6 +12,7 @@ import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isAutoRestartPending,
   isInactive,
+  listUnitsThatStart,
   SystemdError,
   type FinishedJob,
   type Systemd,
@@ -288,14 +289,22 @@ async function startUnit(
   return request.job;
 }
 
-/** Returns the finished oneshots of other prerequisites. Any other may have run too early, as a scan before its SAN. */
+/**
+ * Returns the finished oneshots that another prerequisite awaits or pulls in. Any other may have run too early, as a scan
+ * before its SAN.
+ */
 async function findOneshotsToOmit(context: RunContext, facts: UnitFacts): Promise<string[]> {
-  const awaited = await readAwaitedUnitIds(context);
-  if (awaited.size < 2) return [];
-  const finished = (await findFinishedDependencies(context, facts, context.beganAt)).filter(unit => awaited.has(unit));
+  const { systemd } = context.ports;
+  const others = [...(await readAwaitedUnitIds(context))].filter(unit => unit !== facts.id);
+  if (others.length === 0) return [];
+  const names = await findFinishedDependencies(context, facts, context.beganAt);
+  const oneshots = await Promise.all(names.map(name => systemd.unit(name)));
+  const isOfOther = (oneshot: UnitFacts): boolean =>
+    [oneshot.id, ...listUnitsThatStart(oneshot)].some(unit => others.includes(unit));
+  const finished = oneshots.filter(isOfOther).map(({ name }) => name);
   if (finished.length === 0) return [];
   // systemd settles a conflict only for a request with all dependencies.
-  const conflicting = await context.ports.systemd.list(listConflictingUnits(facts));
+  const conflicting = await systemd.list(listConflictingUnits(facts));
   return conflicting.some(isUpOrStarting) ? [] : finished;
 }
 

@@ -57,12 +57,17 @@ describe('a unit that requires a oneshot', () => {
     expect([(await machine.run('up')).code, countRuns()]).toEqual([0, 1]);
   });
 
-  test('repeats it for a prerequisite if the file does not wait for the oneshot', async () => {
+  test.each([
+    { puller: 'another prerequisite', login: needsRoute, runs: 1 },
+    { puller: 'an unlisted unit', login: { wants: ['scan.service'], after: ['scan.service'] }, runs: 2 },
+  ])('runs it $runs times as a prerequisite if $puller has pulled it in', async ({ login, runs }) => {
     const fields = chain.replace('unit: route, state: finished', 'unit: login');
-    const [machine, countRuns] = await nodeWith(fields, {
-      units: [...units, { name: 'login.service', ...needsRoute }],
-    });
-    expect([(await machine.run('up')).code, countRuns()]).toEqual([0, 2]);
+    const others = [
+      { name: 'login.service', ...login },
+      { name: 'scan.service', ...needsRoute },
+    ];
+    const [machine, countRuns] = await nodeWith(fields, { units: [...units, ...others] });
+    expect([(await machine.run('up')).code, countRuns()]).toEqual([0, runs]);
   });
 
   test('repeats it if an earlier service has run it ahead of pacemaker', async () => {

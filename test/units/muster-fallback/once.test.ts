@@ -70,6 +70,7 @@ test.each<[string, readonly string[], Record<string, Facts>]>([
   ['a stop has ended the start of corosync', both, { [corosync]: cancelled }],
   ['somebody has stopped corosync', [], { [corosync]: { ...stopped, activeExitAt: 6500 } }],
   ['muster has stopped corosync', both, { [corosync]: stoppedByMuster }],
+  ['muster has stopped both daemons', both, { [corosync]: stoppedByMuster, [pacemaker]: stoppedByMuster }],
   [
     'corosync has failed to start since',
     [],
@@ -84,7 +85,7 @@ test.each<[string, readonly string[], Record<string, Facts>]>([
 ])('if %s, muster and the script agree that they skip %j', async (_, skipped, states) => {
   const daemons = {
     [corosync]: { ...states[corosync], requires: ['route.service'] },
-    [pacemaker]: { ...states[pacemaker], requires: [corosync, 'prepare.service'] },
+    [pacemaker]: { ...states[pacemaker], requires: [corosync, 'prepare.service'], wants: ['route.service'] },
   };
   const [forScript, forMuster] = [nodeWith(daemons), nodeWith(daemons)];
   for (const node of [forScript, forMuster]) {

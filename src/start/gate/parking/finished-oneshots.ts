@@ -6,6 +6,7 @@
  * Each such oneshot gets a condition that fails while a flag file exists. muster-once.service creates the flags when
  * the cluster is requested, and muster-catch-up.service removes them. So anybody can still run the oneshot by itself.
  */
+import { corosync } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors, withTimeout } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
@@ -178,7 +179,8 @@ export async function findOneshotsPulledIn(waiting: readonly string[], ports: On
 }
 
 function listPulledIn(facts: UnitFacts): string[] {
-  // systemd starts nothing for a unit that is active already.
-  if (isUp(facts) || finalBootTargets.includes(facts.name)) return [];
+  // systemd starts nothing for a unit that is active already. But muster's stop of a lone corosync takes its parts down.
+  const staysUp = isUp(facts) && (isMusterUnit(facts.name) || !facts.partOf.includes(corosync));
+  if (staysUp || finalBootTargets.includes(facts.name)) return [];
   return listPulledInUnits(facts).filter(unit => !isMusterUnit(unit));
 }

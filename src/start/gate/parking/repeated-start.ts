@@ -22,12 +22,13 @@ export async function allowOneshotsAgain(
   const { systemd } = ports;
   const down = (await Promise.all(daemons.map(unit => systemd.details(unit)))).filter(daemon => !isUp(daemon));
   const ownStopAt = ((await readStopNote('own-stop', ports.files)) ?? 0) / 1000;
-  const others = down.filter(daemon => daemon.name !== corosync || !hasStoppedAt(ownStopAt, daemon));
+  // An enabled node would still run the daemons that muster has stopped, so a repeated `ip route add` must not keep them down.
+  const others = down.filter(daemon => !hasStoppedAt(ownStopAt, daemon));
   const triedAt = Math.max(0, ...others.filter(hasHadStart).map(({ inactiveExitAt }) => inactiveExitAt));
   if (triedAt === 0 || triedAt >= byHandAt) return false;
 
-  // An enabled node would still run its corosync, so a repeated `ip route add` must not keep it down.
-  await setOneshotsAside(others.length < down.length ? await findUnitsOfCorosyncAlone(systemd) : [], ports);
+  const hasStoppedCorosync = down.some(daemon => daemon.name === corosync && !others.includes(daemon));
+  await setOneshotsAside(hasStoppedCorosync ? await findUnitsOfCorosyncAlone(systemd) : [], ports);
   return true;
 }
 
@@ -44,12 +45,12 @@ function wasStoppedBeforeMainProcess({ service }: UnitDetails): boolean {
   return service?.result === 'signal' && service.mainExitStatus === 0;
 }
 
+/** Leaves out what pacemaker itself requires, because its start repeats that on any node. */
 async function findUnitsOfCorosyncAlone(systemd: Systemd): Promise<string[]> {
   const readUnit = createCachedUnitReader(systemd);
-  const findRequestedWith = (daemon: string): Promise<ReadonlySet<string>> =>
-    findReachableUnits([daemon], readUnit, facts =>
-      isUp(facts) ? [] : listPulledInUnits(facts).filter(unit => unit !== corosync && unit !== pacemaker),
-    );
-  const ofPacemaker = await findRequestedWith(pacemaker);
-  return [...(await findRequestedWith(corosync))].filter(unit => !ofPacemaker.has(unit));
+  const { requires, bindsTo } = await readUnit(pacemaker);
+  const requested = await findReachableUnits([corosync], readUnit, facts =>
+    isUp(facts) ? [] : listPulledInUnits(facts).filter(unit => unit !== pacemaker),
+  );
+  return [...requested].filter(unit => ![...requires, ...bindsTo].includes(unit));
 }

@@ -203,7 +203,10 @@ export class WaitingUnitTracker {
 
   /** Call this when a service begins its own wait, because a boot without a wait has given its dependencies no markers. */
   async watchDependenciesOfUnqueuedServices(): Promise<void> {
-    if (this.#units.length > 0) await this.#addMarkers([], await this.#findDependenciesOfUnqueuedServices());
+    if (this.#units.length === 0) return;
+    const dependencies = await this.#findDependenciesOfUnqueuedServices();
+    const watched = await readUnitsWithStopMarker(this.#units, this.#ports);
+    if (dependencies.some(unit => !watched.includes(unit))) await this.watchForStops();
   }
 
   /** Keeps what the queued jobs ensure: the order, one run of each oneshot, and the needed units. It may reload systemd. */

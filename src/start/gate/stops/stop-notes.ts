@@ -12,7 +12,7 @@ type StopNoteName =
   | 'dismissed'
   /** This process of muster.service has itself stopped a daemon, and no run has dismissed that stop yet. */
   | 'stopping'
-  /** At this time muster has begun its latest stop of corosync. */
+  /** At this time muster has begun its latest stop of the daemons. */
   | 'own-stop'
   /** This process of muster.service has lost systemd, so it has not judged the last stops of its run. */
   | 'cut-off'

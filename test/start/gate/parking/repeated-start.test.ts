@@ -3,7 +3,7 @@ import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { resolvePerBootPath } from '../../../../src/start/gate/parking/parked-list.ts';
 import { musterRunFolder, unparkUnit } from '../../../../src/system/muster-units.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { lateBy, type BootOptions } from '../support/boot.ts';
+import { lateBy, waitsForData, type BootOptions } from '../support/boot.ts';
 
 const list = `${musterRunFolder}/once`;
 const route: VirtualUnit = { name: 'route.service', type: 'oneshot', before: [corosync] };
@@ -43,6 +43,20 @@ test('`muster up` skips the oneshot of a corosync that muster has stopped becaus
   const { units, daemons } = requiringRoute();
   const pacemakerStarts = { type: 'notify', starts: [fails, fails, fails, {}] } as const;
   const node = await lateBy(200_000, { units: units ?? [], daemons: { ...daemons, pacemaker: pacemakerStarts } });
+  expect((await node.run('up')).code).toBe(1);
+  await node.pass(60_000);
+  node.trigger = 'manual';
+  expect([(await node.run('up')).code, node.stores.text(list)]).toEqual([0, `${route.name}\n`]);
+});
+
+test('a second stop of the stack without a running daemon does not hide the first', async () => {
+  const services = '[login, { unit: check, attempts: 1 }, corosync, { unit: pacemaker, attempts: 1 }]';
+  const { units = [], daemons } = requiringRoute();
+  const node = await lateBy(200_000, {
+    file: waitsForData(`stack: { attempts: 2, onFailure: stop }\nservices: ${services}`),
+    units: [...units, { name: 'login.service' }, { name: 'check.service', starts: [{}, fails, {}] }],
+    daemons: { ...daemons, pacemaker: { type: 'notify', starts: [fails, {}] } },
+  });
   expect((await node.run('up')).code).toBe(1);
   await node.pass(60_000);
   node.trigger = 'manual';

@@ -8,9 +8,10 @@ import {
   withMuster,
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
-import { runsOnlyOnce } from '../../lab/support/beside-enable/unit-texts.ts';
-import { isIn, musterHasEnded } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { oneshot, runsOnlyOnce, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { afterCluster, isIn, musterHasEnded } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
+const prepare = runsOnlyOnce.replaceAll('corosync', 'pacemaker').replace('mkdir /run/route', 'cp /srv/input /run');
 const failsAndIsRepaired = [
   'echo wrong >/srv/input',
   ...bootAndPark,
@@ -27,9 +28,7 @@ const repairedInput: Life = {
   config: parksSoon,
   site: {
     'route.service': runsOnlyOnce,
-    'prepare.service': runsOnlyOnce
-      .replaceAll('corosync', 'pacemaker')
-      .replace('mkdir /run/route', 'cp /srv/input /run'),
+    'prepare.service': prepare,
   },
   files: {
     '/etc/systemd/system/pacemaker.service.d/input.conf':
@@ -44,6 +43,46 @@ const repairedInput: Life = {
     {
       title: 'so does `muster up`',
       steps: [...failsAndIsRepaired, withMuster('muster up'), 'systemctl start pacemaker'],
+      wanted: 'up',
+    },
+  ],
+};
+
+/** On the enabled node, the repeat of route.service fails without harm. */
+const sharedOneshots: Life = {
+  ...repairedInput,
+  title: 'pacemaker also reaches the oneshots of corosync',
+  files: { ...repairedInput.files, ...unitFiles({ 'route.service': `${runsOnlyOnce}WantedBy=pacemaker.service\n` }) },
+  arrange: 'systemctl enable route',
+  site: {
+    'prepare.service': prepare,
+    'key.service': runsOnlyOnce.replace('/run/route', '/run/key').replaceAll('corosync', 'helper'),
+    'helper.service': oneshot({
+      unit: ['PartOf=corosync.service', 'Before=corosync.service'],
+      install: 'RequiredBy=corosync.service pacemaker.service',
+    }),
+  },
+};
+
+const stoppedByMuster: Life = {
+  ...onDummies,
+  title: 'muster stops a pacemaker that is not ready',
+  config: `${parksSoon}stack: { onFailure: stop }
+services: [corosync, { unit: pacemaker, ready: { path: /run/ready }, readyTimeout: 4s }]
+`,
+  site: {
+    'route.service': runsOnlyOnce.replaceAll('corosync', 'pacemaker'),
+    'app.service': afterCluster('Requires=pacemaker.service'),
+  },
+  events: [
+    {
+      title: '`muster up` does not repeat its oneshot',
+      steps: [
+        ...bootAndPark,
+        sanReturns,
+        withMuster(isIn('muster', 'failed')),
+        withMuster('touch /run/ready; muster up'),
+      ],
       wanted: 'up',
     },
   ],
@@ -74,4 +113,4 @@ const undoneByStop: Life = {
   ],
 };
 
-compareBesideEnable([repairedInput, undoneByStop]);
+compareBesideEnable([repairedInput, sharedOneshots, stoppedByMuster, undoneByStop]);
