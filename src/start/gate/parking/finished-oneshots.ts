@@ -115,11 +115,8 @@ export async function setOneshotsAside(kept: readonly string[], ports: OneshotPo
   if (listed.length === 0) return;
   const asidePath = await resolvePerBootPath('once', ports);
   await writeList(asidePath, [...(await readList(ports, asidePath)), ...listed], ports);
-  await writeList(
-    listPath,
-    listed.filter(unit => kept.includes(unit)),
-    ports,
-  );
+  const stillListed = listed.filter(unit => kept.includes(unit));
+  await writeList(listPath, stillListed, ports);
   // muster-catch-up.service removes the flags of the failed start only after some seconds.
   const flagFolder = await resolvePerBootPath('finished', ports);
   await settleAllLoggingErrors(listed.map(unit => files.remove(`${flagFolder}/${unit}`)));
