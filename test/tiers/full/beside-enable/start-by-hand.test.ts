@@ -13,8 +13,9 @@ const bootAndStop: readonly Step[] = [
 ];
 const flagsAreGone = until('! ls -d /run/muster/finished.* 2>/dev/null');
 
+/** systemctl would make one request for each unit, and so might repeat the oneshot itself. The target needs only one. */
 function startWith(command: string, firstTry = ''): Step {
-  const plain = `${firstTry}systemctl start login pacemaker`;
+  const plain = `${firstTry}systemctl start multi-user.target`;
   return (node, way) => node.execChecked(['sh', '-ec', way === 'muster' ? command : plain]);
 }
 
