@@ -38,3 +38,12 @@ test.each([
 ])('finds the breach "%s"', (words, lines) => {
   expect(findBreaches(lines.join('\n'))).toEqual([expect.stringContaining(words)]);
 });
+
+test.each([
+  ['a stop of the running corosync', false, ['ran|corosync', action('stop corosync')]],
+  ['a stop before its start', true, [action('stop corosync')]],
+  ['a stop of pacemaker', true, ['ran|corosync', action('stop pacemaker')]],
+])('a second run of route after %s is a breach: %s', (_, isBreach, lines) => {
+  const trace = ['ran|route', action('provide san'), ...lines, action('start cluster'), 'ran|route', restWithout()];
+  expect(findBreaches(trace.join('\n')).join().includes('route has run again')).toBe(isBreach);
+});

@@ -146,5 +146,13 @@ function oneshotsRunOnce(line: Line, before: readonly Line[]): string[] {
 
   // On any node, each request for a cluster that has run pulls in again what corosync requires.
   const isRepeated = line.type === 'ran' && line.text === 'route' && countRuns('route', before) > 0;
-  return isRepeated && countRuns('pacemaker', before) === 0 ? ['the oneshot route has run again'] : [];
+  const hasClusterRun = countRuns('pacemaker', before) > 0 || wasRunningCorosyncStopped(before);
+  return isRepeated && !hasClusterRun ? ['the oneshot route has run again'] : [];
+}
+
+/** A stop of pacemaker does not count, because an enabled node would keep its corosync then. */
+function wasRunningCorosyncStopped(lines: readonly Line[]): boolean {
+  const start = lines.findIndex(({ type, text }) => type === 'ran' && text === 'corosync');
+  const stopsCorosync = ({ type, text }: Line): boolean => type === 'end' && /^stop (cluster|corosync)$/.test(text);
+  return start !== -1 && lines.slice(start).some(stopsCorosync);
 }
