@@ -31,7 +31,7 @@ has_daemon_had_start() {
     if has_muster_stopped "$tried_daemon"; then continue; fi
     read_facts "$(show_each "$fact_names" "$tried_daemon")"
     # A daemon that restarts may still be active.
-    if [ "$active_state" = active ] && [ -z "$job_id" ]; then continue; fi
+    if [ "$active_state" = active ] && ! job_of "$tried_daemon" | grep -q '^restart '; then continue; fi
     if is_in_this_boot "$active_enter"; then return 0; fi
     if has_failed && is_in_this_boot "$inactive_exit" && ! was_stopped_before_main_process "$tried_daemon"; then return 0; fi
   done

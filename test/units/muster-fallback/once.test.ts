@@ -65,6 +65,7 @@ const stoppedByMuster: Facts = { ...stopped, activeExitAt: 8000 };
 test.each<[string, readonly string[], Record<string, Facts>]>([
   ['no daemon has been tried', both, {}],
   ['corosync runs, and pacemaker is requested now', both, { [corosync]: running }],
+  ['corosync runs, and is requested again', both, { [corosync]: { ...running, job: { id: 20, type: 'start' } } }],
   ['corosync has failed to start', [], { [corosync]: failedStart }],
   ['somebody has reset that failure', [], { [corosync]: { ...cancelled, stateChangeAt: 9000 } }],
   ['a stop has ended the start of corosync', both, { [corosync]: cancelled }],
@@ -133,4 +134,9 @@ test.each<[string, (node: Machine) => void]>([
   const node = nodeWith({ [corosync]: failedStart });
   arrange(node);
   expect([node.run('once').status, node.has(`${marks}/route.service`)]).toEqual([0, true]);
+});
+
+test('the restart of a corosync that is still active runs its oneshots again', () => {
+  const node = nodeWith({ [corosync]: { ...running, job: { id: 20, type: 'restart' } } });
+  expect([node.run('once').status, node.has(`${marks}/route.service`)]).toEqual([0, false]);
 });
