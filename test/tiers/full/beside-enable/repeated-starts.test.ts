@@ -95,7 +95,7 @@ const undoneByStop: Life = {
   site: { 'route.service': runsOnlyOnce },
   files: {
     '/etc/systemd/system/corosync.service.d/route.conf':
-      '[Service]\nExecStartPre=/bin/test -d /run/route\nExecStopPost=/bin/rmdir /run/route\n',
+      '[Service]\nExecStartPre=/usr/bin/test -d /run/route\nExecStopPost=/bin/rmdir /run/route\n',
   },
   events: [
     {

@@ -49,7 +49,7 @@ const oneshotOfCorosync: Life = {
   title: 'a oneshot whose work the stop of corosync undoes',
   files: {
     '/etc/systemd/system/corosync.service.d/route.conf':
-      '[Service]\nExecStartPre=/bin/test -d /run/route\nExecStopPost=/bin/rmdir /run/route\n',
+      '[Service]\nExecStartPre=/usr/bin/test -d /run/route\nExecStopPost=/bin/rmdir /run/route\n',
   },
   site: {
     'route.service': runsOnlyOnce,
