@@ -273,7 +273,7 @@ function emitStopStep({ emit, progress }: RunContext, step: StopProgressEvent): 
 
 /**
  * Notes in /run that muster itself stops the cluster. muster-guard.service then keeps its record of an earlier crash, and
- * the daemons keep their oneshots. A write error is ignored, because corosync must stop regardless.
+ * the next start skips the oneshots of the daemons. A write error is ignored, because corosync must stop regardless.
  */
 export async function recordOwnStop({ guard, config, ports, unitStates }: RunContext): Promise<void> {
   const stopsDaemon = clusterDaemonUnits.some(unit => isUp(unitStates.get(unit)));

@@ -365,7 +365,7 @@ export class WaitingUnitTracker {
     await this.#addMarkers(watched, [...others, ...parts, ...ofUnqueued]);
   }
 
-  /** The boot has never requested one that is down, so neither a stop nor a conflict may count against its start. */
+  /** Returns only the running ones. An upgrade or a conflict of the boot must not count as the stop of an idle one. */
   async #findDependenciesOfUnqueuedServices(): Promise<string[]> {
     const { systemd } = this.#ports;
     const waiting = [...this.#names, ...clusterDaemonUnits];
