@@ -228,7 +228,7 @@ export class BootJobQueue {
     const required = config.services.filter(service => service.required).map(({ unit }) => unit);
     const daemons = clusterDaemonUnits.filter(unit => required.includes(unit) || isUp(unitStates.get(unit)));
     await this.#monitor.serialize(async () => {
-      await this.#waitingUnits.start(daemons, stop.signal);
+      await this.#waitingUnits.start(daemons, this.#gatedJobs.held, stop.signal);
       await allowStopWhenUnneeded(this.#context);
     });
   }

@@ -16,6 +16,7 @@ import { jobWaitsForAnyUnit, readJobsBehindGate, type WaitingJobGraph } from './
 import { readUnitsBehindGate, type UnitQueuedBehindGate } from './queued-units.ts';
 import { adaptRolesToFile } from './parking/changed-services.ts';
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
+import { HeldUnits } from './parking/held-units.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import { classifyUnitsParkedByScript } from './parking/script-list.ts';
@@ -23,6 +24,7 @@ import type { WaitingUnitTracker } from './parking/waiting-units.ts';
 import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
 
 export class JobsBehindGate {
+  readonly held: HeldUnits;
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
   readonly #waitingUnits: WaitingUnitTracker;
@@ -36,6 +38,7 @@ export class JobsBehindGate {
   #parkedAt: Milliseconds | undefined;
 
   constructor(context: RunContext, bootWait: BootWaitTracker, waiting: WaitingUnitTracker) {
+    this.held = new HeldUnits(context);
     this.#context = context;
     this.#bootWait = bootWait;
     this.#waitingUnits = waiting;
@@ -118,6 +121,7 @@ export class JobsBehindGate {
     if (await this.#mustParkAll(graph)) {
       await this.#waitingUnits.prepareParking();
       const all = await this.#readQueued(graph);
+      await this.#protectLaterUnits(all, graph);
       // Parking would cancel a request that has come during those steps.
       if (!this.#bootWait.isRequested) {
         await parkQueuedUnits(all, ports);
@@ -134,6 +138,7 @@ export class JobsBehindGate {
     const toPark = queued.filter(entry => entry.isLate || (later.includes(entry.unit) && !entry.comesWithDaemon));
     // A restart of the daemons would start such a unit while its service still waits.
     if (toPark.some(entry => entry.followsOwnWait && entry.comesWithDaemon)) await this.#waitingUnits.prepareParking();
+    await this.#protectLaterUnits(toPark, graph);
     await parkQueuedUnits(
       toPark.map(entry => this.#restoreRoleOfService(entry)),
       ports,
@@ -167,6 +172,11 @@ export class JobsBehindGate {
     await this.#bootWait.recordEnd();
     this.#graph = new Map();
     return parked;
+  }
+
+  async #protectLaterUnits(toPark: readonly UnitQueuedBehindGate[], graph: WaitingJobGraph): Promise<void> {
+    const parked = toPark.map(({ unit }) => unit).filter(unit => !isMusterUnit(unit));
+    await Promise.all([this.#waitingUnits.watchTriggeredUnits(), this.held.holdBehind(parked, graph)]);
   }
 
   async #mustParkAll(graph: WaitingJobGraph): Promise<boolean> {

@@ -45,6 +45,11 @@ src/start/gate/parking/park-jobs.ts:
 
 src/start/gate/parking/pending-starts.ts:
   test: test/start/gate/parking/park-jobs.test.ts
+  catch-up-without-limit:
+    test: test/start/gate/parking/waiting-units.test.ts
+    means: a parked unit that hangs keeps a failed web server down
+    code: startTimeoutMs, clock
+    becomes: '3_600_000, clock'
   wanting-unit-starts-cluster:
     means: a parked unit that wants pacemaker brings the cluster up before its prerequisites
     code: systemd.startAlone(unit)
@@ -94,11 +99,6 @@ src/start/gate/parking/waiting-units.ts:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
     code: this.#remember(saved);
     becomes: ''
-  catch-up-without-limit:
-    test: test/start/gate/parking/waiting-units.test.ts
-    means: a parked unit that hangs keeps a failed web server down
-    code: catchUpTimeoutMs, clock
-    becomes: '3_600_000, clock'
 
 src/start/gate/boot-wait.ts:
   test: test/start/gate/boot-wait.test.ts

@@ -114,6 +114,7 @@ const others = {
   stop: never,
   prepareStart: never,
   releaseJob: never,
+  holdJobs: never,
   startAlone: never,
   startAloneAndFollow: never,
   startAtOnce: never,

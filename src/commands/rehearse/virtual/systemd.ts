@@ -4,6 +4,7 @@
  */
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
+import { servicesHolderUnit } from '../../../system/muster-units.ts';
 import { bootBoundaryTargets, omitTimesOfEarlierBoots } from '../../../system/systemd/earlier-boots.ts';
 import {
   isSameUnitState,
@@ -162,6 +163,20 @@ export function exposeAsVirtualSystemd(
     };
   }
 
+  function holdJobs(
+    units: readonly string[],
+    limit: Milliseconds,
+    signal: AbortSignal,
+  ): Promise<SystemdRefusal | undefined> {
+    const name = servicesHolderUnit;
+    const holder = manager.create({ name, type: 'oneshot', starts: [{ takes: limit }] });
+    manager.units.set(name, holder);
+    for (const unit of units.map(unitNamed))
+      unit.script = { ...unit.script, after: [...(unit.script.after ?? []), name] };
+    signal.addEventListener('abort', () => manager.requestAlone('stop', holder, true), { once: true });
+    return requestAlone('start', name, false);
+  }
+
   function follow(name: string): SystemdJob {
     const id = manager.find(name)?.job?.id ?? 0;
     const ended = Promise.withResolvers<FinishedJob>();
@@ -210,6 +225,7 @@ export function exposeAsVirtualSystemd(
     },
     startAtOnce: name => requestAlone('start', name, true),
     releaseJob: ({ unit }) => requestAlone('start', unit, true),
+    holdJobs,
     async cancel(id) {
       await bus.ready('cancel');
       recordRequest('cancel', String(id));

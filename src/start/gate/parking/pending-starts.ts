@@ -52,6 +52,23 @@ export async function waitForStopJobs(
   if (ends.length > 0) await withTimeout(settleAllLoggingErrors(ends), stopTimeoutMs, clock, signal);
 }
 
+/** The units after the boot's targets wait at most this long for the parked ones. */
+const startTimeoutMs: Milliseconds = 30_000;
+
+/**
+ * systemd no longer orders anything through a target that is reached. Without this wait, a web server after
+ * remote-fs.target would start before its parked mount.
+ */
+export async function waitForStartJobs(
+  units: readonly string[],
+  { systemd, clock }: PendingStartPorts,
+  signal: AbortSignal,
+): Promise<void> {
+  const starting = (await systemd.list(units)).filter(({ job }) => job !== undefined);
+  const ends = starting.map(async ({ name }) => (await systemd.follow(name)).ended);
+  await withTimeout(settleAllLoggingErrors(ends), startTimeoutMs, clock, signal);
+}
+
 interface EarlyStarts extends Pick<PendingStarts, 'daemons' | 'startUnit'> {
   readonly isDue: (parked: ParkedUnit) => boolean;
 }

@@ -1,15 +1,20 @@
 /** Tells whether a waiting unit has had its start with the cluster, so that its failure earns it no further one. */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isInThisBoot } from '../../../system/systemd/earlier-boots.ts';
-import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { hasQueuedStartJob, isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
+import { bootTargetPattern } from '../job-graph.ts';
 import { isUpOrStarting } from '../stops/stopped-units.ts';
-import { resolvePerBootPath, type ParkedUnit } from './parked-list.ts';
+import { readParkedUnits, resolvePerBootPath, type ParkedUnit } from './parked-list.ts';
+import { hasUnitFailed } from './unit-results.ts';
 
 type RecordPorts = Pick<Ports, 'files' | 'systemd'>;
 
 export async function wasTriedWithCluster(entry: ParkedUnit, facts: UnitFacts, ports: RecordPorts): Promise<boolean> {
+  if (entry.role === 'beyond' && (await wasTriedBeforeParkedUnit(facts, ports))) return false;
   if (await wasTriedSinceClusterStart(facts, ports.systemd)) return true;
   if (!entry.wasQueued || entry.role === 'own' || clusterDaemonUnits.includes(entry.unit)) return false;
   return wasTriedSinceFirstStart(facts, ports);
@@ -20,6 +25,28 @@ export async function wasTriedSinceClusterStart(facts: UnitFacts, systemd: Syste
   const awaited = selectAwaitedDaemon(facts, (await systemd.list(clusterDaemonUnits)).filter(isUpOrStarting));
   if (awaited === undefined || !isUp(awaited)) return false;
   return facts.conditionAt >= (await systemd.unit(awaited.name)).activeEnterAt;
+}
+
+/**
+ * True if a listed unit has started after this one, although their jobs would have kept the opposite order. Only a run
+ * lets a unit wait under the running cluster, so the script lacks this rule.
+ */
+async function wasTriedBeforeParkedUnit(facts: UnitFacts, ports: RecordPorts): Promise<boolean> {
+  const listed = (await readParkedUnits(ports)).filter(({ unit }) => !clusterDaemonUnits.includes(unit));
+  const roles = new Map(listed.map(({ unit, role }) => [unit, role]));
+  const passesOrderOn = (unit: string): boolean =>
+    unit === facts.name || bootTargetPattern.test(unit) || roles.get(unit) === 'beyond';
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const earlier = await findReachableUnits([facts.name], readUnit, ({ name, after }) =>
+    passesOrderOn(name) ? after.filter(unit => passesOrderOn(unit) || roles.has(unit)) : [],
+  );
+  const parked = await Promise.all([...earlier].filter(unit => !passesOrderOn(unit)).map(readUnit));
+  return parked.some(unit => hasComeUpSince(facts.conditionAt, unit));
+}
+
+function hasComeUpSince(time: Milliseconds, unit: UnitFacts): boolean {
+  if (hasQueuedStartJob(unit)) return true;
+  return !hasUnitFailed(unit) && Math.max(unit.inactiveExitAt, unit.activeEnterAt) > time;
 }
 
 /**

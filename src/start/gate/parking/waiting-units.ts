@@ -3,9 +3,7 @@
  * of the cluster makes systemd drop these jobs or run them too early.
  */
 import { clusterDaemonUnits, sbdUnits } from '../../../cluster/unit-names.ts';
-import { settleAllLoggingErrors, withTimeout } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
-import type { Milliseconds } from '../../../lib/duration.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, SystemdError } from '../../../system/systemd/systemd.ts';
@@ -34,6 +32,7 @@ import {
 } from '../stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
 import { preventOneshotRerun } from './finished-oneshots.ts';
+import type { HeldUnits } from './held-units.ts';
 import { writeOrderDropIns } from './order-drop-ins.ts';
 import { findRunningBoundUnits } from './park-jobs.ts';
 import {
@@ -51,6 +50,7 @@ import {
   findUnitsNeedingStart,
   findUnitsStillStopping,
   requestPendingStarts,
+  waitForStartJobs,
   waitForStopJobs,
   waitForUnparking,
 } from './pending-starts.ts';
@@ -67,9 +67,6 @@ interface ServicesOfFile {
   /** The services that muster starts at boot, even if they are not enabled and so have no job. */
   listStarted(): readonly string[];
 }
-
-/** The units after the boot's targets wait at most this long for the parked ones. */
-const catchUpTimeoutMs: Milliseconds = 30_000;
 
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;
@@ -187,7 +184,8 @@ export class WaitingUnitTracker {
       return true;
     }
 
-    await this.#addUnitsThatMayFail();
+    if (this.#graph.size > 0) await this.#addBeyondUnits(await readUnitsOfSharedMounts(ports));
+    await this.watchTriggeredUnits();
     const watched = await this.#completeMarkers();
     await this.prepareParking();
     // That step may have reloaded systemd already.
@@ -207,6 +205,17 @@ export class WaitingUnitTracker {
     const dependencies = await this.#findDependenciesOfUnqueuedServices();
     const watched = await readUnitsWithStopMarker(this.#units, this.#ports);
     if (dependencies.some(unit => !watched.includes(unit))) await this.watchForStops();
+  }
+
+  /** Call this before any parking, because a socket, path or timer then starts its unit without the parked ones. */
+  async watchTriggeredUnits(): Promise<void> {
+    if (this.#graph.size === 0) return;
+    const { systemd } = this.#ports;
+    const delayed = await readDelayedUnits(this.#units, systemd);
+    // These stay off the list until they have failed, because only their timers may start them.
+    const jobs = await keepTimerJobs(delayed, systemd);
+    await this.#addMarkers([], [...jobs, ...(await findDependencies(jobs, systemd))]);
+    await this.#addBeyondUnits(await readActiveTriggers(delayed, systemd));
   }
 
   /** Keeps what the queued jobs ensure: the order, one run of each oneshot, and the needed units. It may reload systemd. */
@@ -262,7 +271,7 @@ export class WaitingUnitTracker {
   }
 
   /** Starts what still has to start, now that these `daemons` run, and empties the saved list. */
-  async start(daemons: readonly string[], signal: AbortSignal): Promise<void> {
+  async start(daemons: readonly string[], held: HeldUnits, signal: AbortSignal): Promise<void> {
     const ports = this.#ports;
     await this.load();
     if (this.#units.length === 0) return;
@@ -277,9 +286,10 @@ export class WaitingUnitTracker {
     const parked = all.filter(({ role, wasQueued }) => role !== 'own' && !wasQueued);
     const stopping = await findUnitsStillStopping(parked, ports.systemd);
     const first = await request(beforeTargets);
+    await held.release();
     await waitForStopJobs(stopping, ports, signal);
     const pendingAfterTargets = await findUnitsNeedingStart(afterTargets, ports);
-    if (pendingAfterTargets.length > 0) await this.#waitForStartJobs(beforeTargets, signal);
+    if (pendingAfterTargets.length > 0) await waitForStartJobs(listNames(beforeTargets), ports, signal);
     const second = await request(mergeParkedLists(stopping, afterTargets));
 
     // A unit without a request stays parked, or its own stop could later be taken for that of the cluster.
@@ -294,7 +304,7 @@ export class WaitingUnitTracker {
   }
 
   get #names(): string[] {
-    return this.#units.map(({ unit }) => unit);
+    return listNames(this.#units);
   }
 
   /** systemd refuses a reload beyond its rate limit, or if /run is nearly full. That must not delay the boot or the cluster. */
@@ -336,15 +346,8 @@ export class WaitingUnitTracker {
   }
 
   /** These units have no job behind the gate, but they may fail because the cluster is late. */
-  async #addUnitsThatMayFail(): Promise<void> {
-    if (this.#graph.size === 0) return;
-    const mounts = await readUnitsOfSharedMounts(this.#ports);
-    const delayed = await readDelayedUnits(this.#units, this.#ports.systemd);
-    // These stay off the list until they have failed, because only their timers may start them.
-    const jobs = await keepTimerJobs(delayed, this.#ports.systemd);
-    await this.#addMarkers([], [...jobs, ...(await findDependencies(jobs, this.#ports.systemd))]);
-    const triggers = await readActiveTriggers(delayed, this.#ports.systemd);
-    const found = [...mounts, ...triggers].filter(({ unit }) => !this.#graph.has(unit));
+  async #addBeyondUnits(units: readonly ParkedUnit[]): Promise<void> {
+    const found = units.filter(({ unit }) => !this.#graph.has(unit));
     if (found.length === 0) return;
     const watched = await this.#addMarkers(found);
     const entries = found.map(entry => ({ ...entry, isWatched: watched.includes(entry.unit) }));
@@ -412,17 +415,6 @@ export class WaitingUnitTracker {
     await writeParkedList((await readParkedUnits(this.#ports)).map(markWatched), this.#ports);
   }
 
-  /**
-   * Waits for these units, because systemd no longer orders anything through a target that is reached. A web server
-   * after remote-fs.target would otherwise start before its parked mount.
-   */
-  async #waitForStartJobs(units: readonly ParkedUnit[], signal: AbortSignal): Promise<void> {
-    const { systemd, clock } = this.#ports;
-    const starting = (await systemd.list(units.map(({ unit }) => unit))).filter(({ job }) => job !== undefined);
-    const ends = starting.map(async ({ name }) => (await systemd.follow(name)).ended);
-    await withTimeout(settleAllLoggingErrors(ends), catchUpTimeoutMs, clock, signal);
-  }
-
   #remember(units: readonly ParkedUnit[]): void {
     this.#units = mergeParkedLists(units.map(markQueued), this.#units);
   }
@@ -434,6 +426,10 @@ export class WaitingUnitTracker {
  */
 function needsStopMarker({ unit, role }: ParkedUnit): boolean {
   return role !== 'own' && !clusterDaemonUnits.includes(unit);
+}
+
+function listNames(entries: readonly ParkedUnit[]): string[] {
+  return entries.map(({ unit }) => unit);
 }
 
 function markQueued(entry: ParkedUnit): ParkedUnit {

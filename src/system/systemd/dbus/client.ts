@@ -22,7 +22,7 @@ import {
   managerObjectPath,
   SystemdManagerClient,
 } from './manager.ts';
-import { releaseJob, replaceHolderJobs } from './released-job.ts';
+import { holdJobs, releaseJob, replaceHolderJobs } from './order-holders.ts';
 import { BusNameWatcher, UnitStateWatcher } from './watch.ts';
 
 export type BusType = 'system' | 'user';
@@ -137,6 +137,7 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     startAloneAndFollow: (unit, signal) => jobs.request('StartUnit', unit, signal, 'ignore-requirements'),
     startAtOnce: async unit => jobs.queue('StartUnit', requireUnitName(unit), 'ignore-dependencies'),
     releaseJob: async job => releaseJob(job, await order(job.unit, 'before'), { manager, jobs }),
+    holdJobs: (units, limit, signal) => holdJobs(units, limit, { manager, jobs }, signal),
     cancel: async id =>
       (await manager.ask<unknown>(`cancel job ${id}`, buildManagerCall('CancelJob', 'u', id), jobMayBeGone)) !== null,
     async resetFailed(unit) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { resolvePerBootPath } from '../../../../src/start/gate/parking/parked-list.ts';
-import { failsAtFirst, follows, lateBy, waitsForData } from '../support/boot.ts';
+import { afterBoot, failsAtFirst, follows, lateBy, waitsForData } from '../support/boot.ts';
 
 test('a unit that has failed with the cluster gets no start after a restart of pacemaker', async () => {
   const node = await lateBy(100_000, {
@@ -19,3 +19,22 @@ test('a unit that has failed with the cluster gets no start after a restart of p
   expect((await node.run('up')).code).toBe(0);
   expect([node.startsOf(pacemaker).length, node.startsOf(follows.name)]).toEqual([2, []]);
 });
+
+test.each([
+  { agent: 'comes up later', starts: [{}], isRepeated: true },
+  { agent: 'fails later', starts: [{ takes: 10, ends: { exitStatus: 1 } }], isRepeated: false },
+])(
+  'a failed unit after multi-user.target runs again if a service $agent: $isRepeated',
+  async ({ starts, isRepeated }) => {
+    const node = await lateBy(200_000, {
+      file: waitsForData('services: [corosync, pacemaker, { unit: agent, requires: [data] }]'),
+      enabled: [
+        { ...afterBoot, type: 'notify', ...failsAtFirst },
+        { name: 'agent.service', after: [pacemaker], starts },
+      ],
+    });
+    await node.run('up');
+    await node.pass(5000);
+    expect(node.world.systemd.activeUnits([afterBoot.name])).toEqual(isRepeated ? [afterBoot.name] : []);
+  },
+);

@@ -128,6 +128,24 @@ export function describeGate(open: () => Promise<World>): void {
       expect((await world.wait(later.ended)).result).toBe('done');
     });
 
+    it.each([
+      { end: 'the signal', limit: 3_600_000, aborts: true },
+      { end: 'the limit', limit: 1000, aborts: false },
+    ])('holds a queued job until $end', async ({ limit, aborts }) => {
+      await load();
+      const first = await jobOf(world, gate);
+      const held = await jobOf(world, daemon);
+      const end = new AbortController();
+      expect(await world.wait(world.systemd.holdJobs([daemon], limit, end.signal))).toBeUndefined();
+      await world.wait(world.systemd.cancel(first.id));
+      if (aborts) {
+        await world.daemonReload();
+        expect(await stateOf(daemon)).toBe('inactive start');
+        end.abort();
+      }
+      expect((await world.wait(held.ended)).result).toBe('done');
+    });
+
     it('pulls nothing in at a start at once', async () => {
       await load();
       await world.wait(world.systemd.startAtOnce(app));

@@ -1,7 +1,7 @@
 /** How the client takes a refusal. The contract tests show what a real systemd makes of the calls. */
 import { expect, test, vi } from 'vitest';
 import { SystemdJobTracker } from '../../../../src/system/systemd/dbus/jobs.ts';
-import { releaseJob, replaceHolderJobs } from '../../../../src/system/systemd/dbus/released-job.ts';
+import { releaseJob, replaceHolderJobs } from '../../../../src/system/systemd/dbus/order-holders.ts';
 import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
 import { OfflineManager } from '../support/offline-manager.ts';
 

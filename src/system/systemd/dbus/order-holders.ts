@@ -1,0 +1,110 @@
+/** systemd orders only jobs. Where it would lose an order, a transient unit holds the later jobs back. */
+import { logError } from '../../../lib/debug-log.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { orderHolderPrefix, servicesHolderUnit } from '../../muster-units.ts';
+import { SystemdError, type ListedJob, type SystemdRefusal } from '../systemd.ts';
+import { toVariant } from './connection.ts';
+import type { SystemdJobTracker } from './jobs.ts';
+import { buildManagerCall, type SystemdManagerClient } from './manager.ts';
+
+interface Bus {
+  readonly manager: SystemdManagerClient;
+  readonly jobs: SystemdJobTracker;
+}
+
+interface Holder {
+  readonly unit: string;
+  readonly description: string;
+  readonly laterUnits: readonly string[];
+  /** A script and its arguments. muster stops the unit, so the script matters only if muster cannot. */
+  readonly script: readonly [string, ...string[]];
+}
+
+/** No answer from systemd is no end of the job. */
+const waitForEndOfJob = 'while sleep 1; do systemctl show --property=Job -- "$1" | grep -qvx "Job=$2" && break; done';
+const waitForEndOfProcess =
+  'left=$2; while [ "$left" -gt 0 ] && [ -d "/proc/$1" ]; do sleep 1; left=$((left - 1)); done';
+
+/**
+ * From systemd 247, a job that ignores its ordering holds no other job back either. Those jobs would run at the next
+ * reload, or as soon as another job ahead of them ends.
+ */
+export async function releaseJob(
+  job: ListedJob,
+  laterUnits: readonly string[],
+  { manager, jobs }: Bus,
+): Promise<SystemdRefusal | undefined> {
+  const unit = `${orderHolderPrefix}${job.id}-${job.unit}.service`;
+  const description = `Wait for the start of ${job.unit} (muster)`;
+  const script = [waitForEndOfJob, job.unit, String(job.id)] as const;
+  const refusedHolder = await startHolder({ unit, description, laterUnits, script }, manager);
+  if (refusedHolder) return refusedHolder;
+
+  const refusal = await jobs.queue('StartUnit', job.unit, 'ignore-dependencies');
+  const stopHolderAfterJob = async (): Promise<void> => {
+    if (refusal === undefined) await (await jobs.follow(job.unit)).ended;
+    await jobs.queue('StopUnit', unit, 'ignore-dependencies');
+  };
+  stopHolderAfterJob().catch(logError);
+  return refusal;
+}
+
+export async function holdJobs(
+  laterUnits: readonly string[],
+  limit: Milliseconds,
+  { manager, jobs }: Bus,
+  signal: AbortSignal,
+): Promise<SystemdRefusal | undefined> {
+  const unit = servicesHolderUnit;
+  const description = 'Wait for the services of muster.yaml (muster)';
+  const script = [waitForEndOfProcess, String(process.pid), String(Math.ceil(limit / 1000))] as const;
+  const refusal = await startHolder({ unit, description, laterUnits, script }, manager);
+  if (refusal) return refusal;
+
+  const stopHolder = (): void => void jobs.queue('StopUnit', unit, 'ignore-dependencies').catch(logError);
+  signal.addEventListener('abort', stopHolder, { once: true });
+  return undefined;
+}
+
+const holderJobPattern = new RegExp(`^${orderHolderPrefix}\\d+-(.+)\\.service/start$`);
+
+/** Shows the released job in the place of its holder. An older systemd lists both, and a holder that stops is no obstacle. */
+export function replaceHolderJobs(jobs: readonly string[]): string[] {
+  const shown = jobs.map(job => job.replace(holderJobPattern, '$1/start'));
+  return [...new Set(shown)].filter(job => !job.startsWith(orderHolderPrefix));
+}
+
+async function startHolder(holder: Holder, manager: SystemdManagerClient): Promise<SystemdRefusal | undefined> {
+  const call = buildManagerCall(
+    'StartTransientUnit',
+    'ssa(sv)a(sa(sv))',
+    holder.unit,
+    'ignore-requirements',
+    describeHolder(holder),
+    [],
+  );
+  try {
+    await manager.ask(`start ${holder.unit}`, call, { expectedError: 'UnitExists' });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof SystemdError) || error.isTransient) throw error;
+    return { error: error.code, message: error.message };
+  }
+}
+
+function describeHolder({ description, laterUnits, script: [script, ...args] }: Holder): unknown[] {
+  const command = ['/bin/sh', '-c', script, 'sh', ...args];
+  // The signal of muster's stop would fail a oneshot.
+  const ignoresFailure = true;
+  return [
+    ['Description', toVariant('s', description)],
+    ['DefaultDependencies', toVariant('b', false)],
+    ['Conflicts', toVariant('as', ['shutdown.target'])],
+    ['Before', toVariant('as', laterUnits)],
+    ['Type', toVariant('s', 'oneshot')],
+    ['ExecStart', toVariant('a(sasb)', [['/bin/sh', command, ignoresFailure]])],
+    ['Environment', toVariant('as', ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'])],
+    ['IgnoreOnIsolate', toVariant('b', true)],
+    ['CollectMode', toVariant('s', 'inactive-or-failed')],
+  ];
+}
