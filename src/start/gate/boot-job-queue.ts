@@ -53,16 +53,10 @@ export class BootJobQueue {
   constructor(context: RunContext) {
     this.#context = context;
     this.bootWait = new BootWaitTracker(context);
-    this.#waitingUnits = new WaitingUnitTracker(context.ports, {
-      listDispensable: () => listDispensableServices(context),
-      listStarted: () =>
-        listServicesById(context)
-          .filter(isStartedByMusterAtBoot)
-          .map(({ unit }) => unit),
-    });
+    this.#waitingUnits = new WaitingUnitTracker(context.ports, () => listDispensableServices(context));
     this.#gatedJobs = new JobsBehindGate(context, this.bootWait, this.#waitingUnits);
     this.#monitor = new GateMonitor(context, this.bootWait, this.#waitingUnits, this.#gatedJobs);
-    this.rollback = new StackRollback(context, this.#waitingUnits, this.#monitor);
+    this.rollback = new StackRollback(context, this.#waitingUnits, this.#monitor, this.#gatedJobs.lateStart);
     this.#jobs = new FollowedJobs(context, work => this.#monitor.runInBackground(work));
   }
 
@@ -165,7 +159,7 @@ export class BootJobQueue {
   /** Call this before a service waits for its `requires`, so that a stop of one of its dependencies counts. */
   async watchDependenciesOf(service: string): Promise<void> {
     if (!isBootRun(this.#context) || this.hasWaitedAtBoot(service)) return;
-    await this.#monitor.serialize(() => this.#waitingUnits.watchDependenciesOfUnqueuedServices());
+    await this.#monitor.serialize(() => this.#gatedJobs.lateStart.watchDependenciesOfUnqueuedServices());
   }
 
   /**
@@ -294,6 +288,6 @@ export class BootJobQueue {
     const byHandAt = await findLastStartByHand(this.#context, this.bootWait.firstInvocationAt);
     if (byHandAt === 0 || !(await allowOneshotsAgain(listConfiguredDaemons(config), byHandAt, ports))) return;
     // A retry has to skip the oneshots again.
-    this.#monitor.expireLateStart();
+    this.#gatedJobs.lateStart.expire();
   }
 }

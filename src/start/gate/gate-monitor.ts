@@ -1,6 +1,5 @@
 /** Runs the loop that reads the state of the gate, and carries out what decide-gate.ts decides. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Config } from '../../config/config.ts';
 import { ignoreAbort, untilAborted } from '../../lib/async.ts';
 import { logDebug, logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -27,7 +26,7 @@ import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failur
 import { openGate } from './parking/park-jobs.ts';
 import { keepRestartingUnitsParked } from './parking/restarting-units.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { getServiceId, recordUnitIdsOfFile } from './unit-ids.ts';
+import { getServiceId } from './unit-ids.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
@@ -54,11 +53,7 @@ export class GateMonitor {
   readonly #parkedStarter: ParkedUnitStarter;
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #lastOperation: Promise<unknown> = Promise.resolve();
-  #isLateStartPrepared = false;
-  #watchesForStops = false;
   #failureOutlook: { readonly failure: ExpectedCorosyncFailure; readonly met: ReadonlySet<string> } | undefined;
-  /** The file whose units the fallback knows. A reload replaces the one of the run. */
-  #recordedConfig: Config | undefined;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
   #checkParkedAt: Milliseconds = 0;
   #wasGateEnding = false;
@@ -148,19 +143,8 @@ export class GateMonitor {
     });
   }
 
-  /** Keeps the dependencies of the waiting units as the boot has left them: finished, or running. */
-  async prepareLateStart(): Promise<void> {
-    const { config } = this.#context;
-    if (config !== this.#recordedConfig) await recordUnitIdsOfFile(this.#context);
-    this.#recordedConfig = config;
-    if (this.isStarting) await this.#waitingUnits.repeatRefusedReload();
-    if (this.#isLateStartPrepared) return;
-    this.#isLateStartPrepared = await this.#waitingUnits.prepareLateStart({ isStarting: this.isStarting });
-  }
-
-  /** Makes the next `prepareLateStart` do its work again. */
-  expireLateStart(): void {
-    this.#isLateStartPrepared = false;
+  prepareLateStart(): Promise<void> {
+    return this.#gatedJobs.lateStart.prepare({ isStarting: this.isStarting });
   }
 
   /** A gate that somebody has killed parks the jobs as it ends, so muster must not rely on them before that. */
@@ -286,7 +270,7 @@ export class GateMonitor {
       case 'none':
         return;
       case 'watch-for-stops':
-        return this.#watchForStopsOnce();
+        return this.#gatedJobs.lateStart.watchForStopsOnce();
       case 'keep-queued':
         return this.prepareLateStart();
       case 'listen':
@@ -312,13 +296,6 @@ export class GateMonitor {
     }
   }
 
-  /** The rest of `prepareLateStart` comes later, because it judges mounts and triggers that are still on their way. */
-  async #watchForStopsOnce(): Promise<void> {
-    if (this.#watchesForStops) return;
-    await this.#waitingUnits.watchForStops();
-    this.#watchesForStops = true;
-  }
-
   async #listenOrPark(): Promise<void> {
     await this.prepareLateStart();
     await this.#bootWait.startListening();
@@ -330,7 +307,7 @@ export class GateMonitor {
   }
 
   async #parkAll(): Promise<void> {
-    await this.#waitingUnits.repeatRefusedReload();
+    await this.#gatedJobs.lateStart.repeatRefusedReload();
     await this.prepareLateStart();
     const parked = await this.#gatedJobs.parkAll(this.passingUnit);
     if (parked === undefined) return;

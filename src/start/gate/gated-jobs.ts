@@ -17,6 +17,7 @@ import { readUnitsBehindGate, type UnitQueuedBehindGate } from './queued-units.t
 import { adaptRolesToFile } from './parking/changed-services.ts';
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { HeldUnits } from './parking/held-units.ts';
+import { LateStartPreparer } from './parking/late-start.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import { classifyUnitsParkedByScript } from './parking/script-list.ts';
@@ -25,6 +26,7 @@ import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUni
 
 export class JobsBehindGate {
   readonly held: HeldUnits;
+  readonly lateStart: LateStartPreparer;
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
   readonly #waitingUnits: WaitingUnitTracker;
@@ -39,6 +41,7 @@ export class JobsBehindGate {
 
   constructor(context: RunContext, bootWait: BootWaitTracker, waiting: WaitingUnitTracker) {
     this.held = new HeldUnits(context);
+    this.lateStart = new LateStartPreparer(context, waiting);
     this.#context = context;
     this.#bootWait = bootWait;
     this.#waitingUnits = waiting;
@@ -119,7 +122,7 @@ export class JobsBehindGate {
   async parkOutOfTurn(graph: WaitingJobGraph): Promise<void> {
     const { ports } = this.#context;
     if (await this.#mustParkAll(graph)) {
-      await this.#waitingUnits.prepareParking();
+      await this.lateStart.prepareParking();
       const all = await this.#readQueued(graph);
       await this.#protectLaterUnits(all, graph);
       // Parking would cancel a request that has come during those steps.
@@ -137,7 +140,7 @@ export class JobsBehindGate {
     const queued = await this.#readQueued(graph, services);
     const toPark = queued.filter(entry => entry.isLate || (later.includes(entry.unit) && !entry.comesWithDaemon));
     // A restart of the daemons would start such a unit while its service still waits.
-    if (toPark.some(entry => entry.followsOwnWait && entry.comesWithDaemon)) await this.#waitingUnits.prepareParking();
+    if (toPark.some(entry => entry.followsOwnWait && entry.comesWithDaemon)) await this.lateStart.prepareParking();
     await this.#protectLaterUnits(toPark, graph);
     await parkQueuedUnits(
       toPark.map(entry => this.#restoreRoleOfService(entry)),
@@ -176,7 +179,7 @@ export class JobsBehindGate {
 
   async #protectLaterUnits(toPark: readonly UnitQueuedBehindGate[], graph: WaitingJobGraph): Promise<void> {
     const parked = toPark.map(({ unit }) => unit).filter(unit => !isMusterUnit(unit));
-    await Promise.all([this.#waitingUnits.watchTriggeredUnits(), this.held.holdBehind(parked, graph)]);
+    await Promise.all([this.lateStart.watchTriggeredUnits(), this.held.holdBehind(parked, graph)]);
   }
 
   async #mustParkAll(graph: WaitingJobGraph): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { corosync, pacemaker, resourceAgentsDepsTarget } from '../../../src/cluster/unit-names.ts';
-import { WaitingUnitTracker } from '../../../src/start/gate/parking/waiting-units.ts';
+import { LateStartPreparer } from '../../../src/start/gate/parking/late-start.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { boot, follows, lateBy, needs, startsOfAll, stops, waitsForData } from '../gate/support/boot.ts';
 
@@ -90,7 +90,7 @@ test('a request that comes while muster prepares to park for the order keeps its
   const locks = { name: 'locks.service' };
   const file = waitsForData('services: [corosync, locks, pacemaker]');
   const node = await lateBy(60_000, { file, enabled: [locks], gated: [locks.name] });
-  using preparing = vi.spyOn(WaitingUnitTracker.prototype, 'prepareParking');
+  using preparing = vi.spyOn(LateStartPreparer.prototype, 'prepareParking');
   node.at(59_000, () => {
     preparing.mockImplementationOnce(() => {
       node.world.systemd.administrator.start(pacemaker);

@@ -19,6 +19,7 @@ import { resumeFallback } from '../stops/last-start.ts';
 import { isWatchable } from '../stops/stop-markers.ts';
 import { isUpOrStarting, tieToCluster } from '../stops/stopped-units.ts';
 import { getServiceId, listServicesById } from '../unit-ids.ts';
+import type { LateStartPreparer } from './late-start.ts';
 import { mergeParkedLists, readRollbackList, writeRollbackList, type ParkedUnit } from './parked-list.ts';
 import { findUnitsStillStopping, startParkedUnits, waitForStopJobs } from './pending-starts.ts';
 import type { WaitingUnitTracker } from './waiting-units.ts';
@@ -34,11 +35,18 @@ export class StackRollback {
   readonly #context: RunContext;
   readonly #waitingUnits: WaitingUnitTracker;
   readonly #monitor: GateMonitor;
+  readonly #lateStart: LateStartPreparer;
 
-  constructor(context: RunContext, waitingUnits: WaitingUnitTracker, monitor: GateMonitor) {
+  constructor(
+    context: RunContext,
+    waitingUnits: WaitingUnitTracker,
+    monitor: GateMonitor,
+    lateStart: LateStartPreparer,
+  ) {
     this.#context = context;
     this.#waitingUnits = waitingUnits;
     this.#monitor = monitor;
+    this.#lateStart = lateStart;
   }
 
   async perform({ stopStack, requestStop, willRetry }: StackStop): Promise<RollbackResult> {
@@ -147,7 +155,7 @@ export class StackRollback {
     // After `systemctl stop muster`, no further run does this.
     const park = (): Promise<void> => this.#waitingUnits.parkUnitsStoppedWithStack(recorded, requested);
     await this.#monitor.serialize(park, stop.shutdown);
-    this.#monitor.expireLateStart();
+    this.#lateStart.expire();
     await writeRollbackList([], ports);
     if (await isManagerRequested(this.#context)) await this.#followNewStart(recorded);
   }

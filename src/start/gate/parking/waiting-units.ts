@@ -3,26 +3,20 @@
  * of the cluster makes systemd drop these jobs or run them too early.
  */
 import { clusterDaemonUnits, sbdUnits } from '../../../cluster/unit-names.ts';
-import { logError } from '../../../lib/debug-log.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp, SystemdError } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
+import { isUp } from '../../../system/systemd/systemd.ts';
 import type { WaitingJobGraph } from '../job-graph.ts';
 import { readUnitsAfterBootTargets, toListEntry, type UnitQueuedBehindGate } from '../queued-units.ts';
 import { mayBeBoundUnit, parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import {
   addStopMarkers,
   findDependencies,
-  findPartsOfCluster,
   findRequirementsOfDaemons,
-  findUnitsLackingMarkerDropIn,
-  findUnitsPulledInByDaemons,
   findUnitsWithStoppedMarker,
   readUnitsWithStopMarker,
   removeStopMarkers,
   startStopMarker,
-  writeStopMarkerDropIns,
 } from '../stops/stop-markers.ts';
 import {
   isUpOrStarting,
@@ -31,9 +25,7 @@ import {
   restoreStopMarker,
 } from '../stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
-import { preventOneshotRerun } from './finished-oneshots.ts';
 import type { HeldUnits } from './held-units.ts';
-import { writeOrderDropIns } from './order-drop-ins.ts';
 import { findRunningBoundUnits } from './park-jobs.ts';
 import {
   isIndispensable,
@@ -54,42 +46,38 @@ import {
   waitForStopJobs,
   waitForUnparking,
 } from './pending-starts.ts';
-import { readUnitsOfSharedMounts } from './shared-mounts.ts';
-import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
-import { findFailedTimerJobs, keepTimerJobs } from './timer-jobs.ts';
-import { readActiveTriggers, readDelayedUnits } from './triggers.ts';
+import { findFailedTimerJobs } from './timer-jobs.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
-interface ServicesOfFile {
-  /** A stop also counts for these. */
-  listDispensable(): readonly string[];
-  /** The services that muster starts at boot, even if they are not enabled and so have no job. */
-  listStarted(): readonly string[];
-}
-
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;
-  readonly #services: ServicesOfFile;
   readonly #isStoppable: (entry: ParkedUnit) => boolean;
   /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
   #units: ParkedUnit[] = [];
   /** The listed units that can run only while a waiting unit has its job. */
   #bound: string[] = [];
-  /** The jobs behind the gate when muster last listed them. */
   #graph: WaitingJobGraph = new Map();
   /** True once the wait has lasted beyond its first seconds. */
   #hasWaited = false;
-  #wasReloadRefused = false;
 
-  constructor(ports: WaitingPorts, services: ServicesOfFile) {
+  /** `listDispensable` returns the services of the file for which a stop counts too. */
+  constructor(ports: WaitingPorts, listDispensable: () => readonly string[]) {
     this.#ports = ports;
-    this.#services = services;
-    this.#isStoppable = entry => needsStopMarker(entry) || services.listDispensable().includes(entry.unit);
+    this.#isStoppable = entry => needsStopMarker(entry) || listDispensable().includes(entry.unit);
   }
 
   get all(): readonly ParkedUnit[] {
     return this.#units;
+  }
+
+  get names(): string[] {
+    return listNames(this.#units);
+  }
+
+  /** The jobs behind the gate when muster last listed them. */
+  get graph(): WaitingJobGraph {
+    return this.#graph;
   }
 
   /** Loads the units that parking, an earlier invocation or the fallback has listed, and updates their stop markers. */
@@ -116,7 +104,7 @@ export class WaitingUnitTracker {
       findDependencies(services, ports.systemd),
     ]);
     const found = [...siteUnits.map(toListEntry).map(markQueued), ...afterTargets];
-    const watched = await this.#addMarkers([...found, ...bound].filter(this.#isStoppable), [
+    const watched = await this.addMarkers([...found, ...bound].filter(this.#isStoppable), [
       ...ofDaemons,
       ...ofServices,
     ]);
@@ -134,7 +122,36 @@ export class WaitingUnitTracker {
       saved.some(old => old.unit === unit && old.isWatched === isWatched && old.wasQueued === wasQueued);
     if (list.every(isSaved)) return;
     await writeParkedList(list, ports);
-    if (this.#hasWaited) await this.#recordWait();
+    if (this.#hasWaited) await this.recordWait();
+  }
+
+  /** These units have no job behind the gate, but they may fail because the cluster is late. */
+  async addUnitsThatMayFail(units: readonly ParkedUnit[]): Promise<void> {
+    const found = units.filter(({ unit }) => !this.#graph.has(unit));
+    if (found.length === 0) return;
+    const watched = await this.addMarkers(found);
+    const entries = found.map(entry => ({ ...entry, isWatched: watched.includes(entry.unit) }));
+    this.#units = mergeParkedLists(this.#units, entries);
+    await writeParkedList(await this.#readAll(), this.#ports);
+  }
+
+  async recordWait(): Promise<void> {
+    this.#hasWaited = true;
+    if (this.#units.some(entry => needsStopMarker(entry) || entry.isWatched))
+      await recordUnitsThatWaited(this.#units, this.#ports);
+  }
+
+  /** Gives these units and their dependencies a stop marker. Returns all units that have one. */
+  async addMarkers(entries: readonly ParkedUnit[], requirements: readonly string[] = []): Promise<string[]> {
+    if (entries.length === 0 && requirements.length === 0) return [];
+    const { systemd } = this.#ports;
+    const known = await readUnitsWithStopMarker(this.#units, this.#ports);
+    // Until its drop-in is loaded, a start of a unit does not start its stop marker again.
+    const stopped = await findUnitsWithStoppedMarker(known, systemd);
+    const startedAgain = (await systemd.list(stopped)).filter(isUpOrStarting);
+    await Promise.all(startedAgain.map(({ name }) => startStopMarker(name, systemd)));
+    const waiting = entries.map(({ unit }) => unit);
+    return addStopMarkers({ waiting, requirements }, known, this.#ports);
   }
 
   /**
@@ -171,73 +188,9 @@ export class WaitingUnitTracker {
     await this.#saveEntries(running.map(entry => ({ ...entry, isWatched: false, wasQueued: false })));
   }
 
-  /**
-   * Keeps the dependencies of the waiting units as they are: finished, running or stopped. It may reload systemd. Returns
-   * false if no unit waits yet.
-   */
-  async prepareLateStart({ isStarting }: { readonly isStarting: boolean }): Promise<boolean> {
-    const ports = this.#ports;
-    if (this.#units.every(({ role }) => role === 'beyond')) return false;
-    await this.recordStops();
-    if (isStarting) {
-      if (await preventOneshotRerun(this.#names, ports)) await this.#reload();
-      return true;
-    }
-
-    if (this.#graph.size > 0) await this.#addBeyondUnits(await readUnitsOfSharedMounts(ports));
-    await this.watchTriggeredUnits();
-    const watched = await this.#completeMarkers();
-    await this.prepareParking();
-    // That step may have reloaded systemd already.
-    await this.#loadMarkerDropIns(watched);
-    return true;
-  }
-
-  /** Makes each later stop of a dependency count. It may reload systemd. */
-  async watchForStops(): Promise<void> {
-    await this.recordStops();
-    await this.#loadMarkerDropIns(await this.#completeMarkers());
-  }
-
-  /** Call this when a service begins its own wait, because a boot without a wait has given its dependencies no markers. */
-  async watchDependenciesOfUnqueuedServices(): Promise<void> {
-    if (this.#units.length === 0) return;
-    const dependencies = await this.#findDependenciesOfUnqueuedServices();
-    const watched = await readUnitsWithStopMarker(this.#units, this.#ports);
-    if (dependencies.some(unit => !watched.includes(unit))) await this.watchForStops();
-  }
-
-  /** Call this before any parking, because a socket, path or timer then starts its unit without the parked ones. */
-  async watchTriggeredUnits(): Promise<void> {
-    if (this.#graph.size === 0) return;
-    const { systemd } = this.#ports;
-    const delayed = await readDelayedUnits(this.#units, systemd);
-    // These stay off the list until they have failed, because only their timers may start them.
-    const jobs = await keepTimerJobs(delayed, systemd);
-    await this.#addMarkers([], [...jobs, ...(await findDependencies(jobs, systemd))]);
-    await this.#addBeyondUnits(await readActiveTriggers(delayed, systemd));
-  }
-
-  /** Keeps what the queued jobs ensure: the order, one run of each oneshot, and the needed units. It may reload systemd. */
-  async prepareParking(): Promise<void> {
-    const ports = this.#ports;
-    const parkable = this.#units.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
-    const hasNewOrder = await writeOrderDropIns(this.#units, this.#graph, ports);
-    const hasNewCondition = await preventOneshotRerun(this.#names, ports);
-    const hasNewWant = await preventStopWhenUnneeded(await findStopWhenUnneededUnits(parkable, ports), ports);
-    if (hasNewOrder || hasNewCondition || hasNewWant) await this.#reload();
-  }
-
-  /** Call this when the drop-ins begin to matter: before parking, and before a late start. */
-  async repeatRefusedReload(): Promise<void> {
-    if (!this.#wasReloadRefused) return;
-    await this.#reload();
-    await this.recordStoppedBoundUnits();
-  }
-
   /** Lists the daemons and the services that they need as parked again. Returns false if no boot has listed them. */
   async parkStack(): Promise<boolean> {
-    if (!this.#names.some(unit => clusterDaemonUnits.includes(unit))) return false;
+    if (!this.names.some(unit => clusterDaemonUnits.includes(unit))) return false;
     await this.#saveEntries((await this.#readAll()).filter(isIndispensable).map(markParked));
     return true;
   }
@@ -303,21 +256,6 @@ export class WaitingUnitTracker {
     if (waited.length === 0) await removeStopMarkers(all, ports);
   }
 
-  get #names(): string[] {
-    return listNames(this.#units);
-  }
-
-  /** systemd refuses a reload beyond its rate limit, or if /run is nearly full. That must not delay the boot or the cluster. */
-  async #reload(): Promise<void> {
-    try {
-      await this.#ports.systemd.reload();
-      this.#wasReloadRefused = false;
-    } catch (error) {
-      logError(error);
-      this.#wasReloadRefused ||= error instanceof SystemdError && !error.isTransient;
-    }
-  }
-
   async #readAll(): Promise<ParkedUnit[]> {
     return mergeParkedLists(await readParkedUnits(this.#ports), this.#units);
   }
@@ -328,75 +266,6 @@ export class WaitingUnitTracker {
     await writeParkedList(replaceParkedEntries(await this.#readAll(), entries), this.#ports);
   }
 
-  /** Returns all units that have a stop marker. */
-  async #completeMarkers(): Promise<string[]> {
-    await this.#watchFurtherDependencies();
-    await this.#recordWait();
-    const watched = await readUnitsWithStopMarker(this.#units, this.#ports);
-    const bound = this.#units.filter(mayBeBoundUnit).map(({ unit }) => unit);
-    await writeStopMarkerDropIns(watched, bound, this.#ports);
-    return watched;
-  }
-
-  async #loadMarkerDropIns(watched: readonly string[]): Promise<void> {
-    const awaitingReload = await findUnitsLackingMarkerDropIn(watched, createCachedUnitReader(this.#ports.systemd));
-    if (awaitingReload.length > 0) await this.#reload();
-    // After parking, a reload stops the bound units.
-    await this.recordStoppedBoundUnits();
-  }
-
-  /** These units have no job behind the gate, but they may fail because the cluster is late. */
-  async #addBeyondUnits(units: readonly ParkedUnit[]): Promise<void> {
-    const found = units.filter(({ unit }) => !this.#graph.has(unit));
-    if (found.length === 0) return;
-    const watched = await this.#addMarkers(found);
-    const entries = found.map(entry => ({ ...entry, isWatched: watched.includes(entry.unit) }));
-    this.#units = mergeParkedLists(this.#units, entries);
-    await writeParkedList(await this.#readAll(), this.#ports);
-  }
-
-  /** These units get their stop markers only now, so that a boot without a wait does not search for them. */
-  async #watchFurtherDependencies(): Promise<void> {
-    const waiting = this.#names;
-    const daemons = waiting.filter(unit => clusterDaemonUnits.includes(unit));
-    const pulledIn = await findUnitsPulledInByDaemons(daemons, this.#ports.systemd);
-    const others = pulledIn.filter(unit => !waiting.includes(unit));
-    const parts = await findPartsOfCluster(waiting, this.#ports.systemd);
-    const ofUnqueued = await this.#findDependenciesOfUnqueuedServices();
-    // The fallback gives markers to the units that it lists, but not to their dependencies.
-    const watched = this.#units.filter(({ isWatched }) => isWatched);
-    await this.#addMarkers(watched, [...others, ...parts, ...ofUnqueued]);
-  }
-
-  /** Returns only the running ones. An upgrade or a conflict of the boot must not count as the stop of an idle one. */
-  async #findDependenciesOfUnqueuedServices(): Promise<string[]> {
-    const { systemd } = this.#ports;
-    const waiting = [...this.#names, ...clusterDaemonUnits];
-    const unqueued = this.#services.listStarted().filter(unit => !waiting.includes(unit));
-    const dependencies = (await findDependencies(unqueued, systemd)).filter(unit => !waiting.includes(unit));
-    if (dependencies.length === 0) return [];
-    return (await systemd.list(dependencies)).filter(isUpOrStarting).map(({ name }) => name);
-  }
-
-  async #recordWait(): Promise<void> {
-    this.#hasWaited = true;
-    if (this.#units.some(entry => needsStopMarker(entry) || entry.isWatched))
-      await recordUnitsThatWaited(this.#units, this.#ports);
-  }
-
-  /** Gives these units and their dependencies a stop marker. Returns all units that have one. */
-  async #addMarkers(entries: readonly ParkedUnit[], requirements: readonly string[] = []): Promise<string[]> {
-    if (entries.length === 0 && requirements.length === 0) return [];
-    const { systemd } = this.#ports;
-    const known = await readUnitsWithStopMarker(this.#units, this.#ports);
-    // Until its drop-in is loaded, a start of a unit does not start its stop marker again.
-    const stopped = await findUnitsWithStoppedMarker(known, systemd);
-    const startedAgain = (await systemd.list(stopped)).filter(isUpOrStarting);
-    await Promise.all(startedAgain.map(({ name }) => startStopMarker(name, systemd)));
-    const waiting = entries.map(({ unit }) => unit);
-    return addStopMarkers({ waiting, requirements }, known, this.#ports);
-  }
-
   /** Gives a stop marker to each parked unit that is down and has none, because another process has listed it. */
   async #addMissingMarkers(saved: readonly ParkedUnit[]): Promise<void> {
     const entries = saved.filter(entry => this.#isStoppable(entry) && !entry.wasQueued && !entry.isWatched);
@@ -405,7 +274,7 @@ export class WaitingUnitTracker {
     const running = states.filter(isUpOrStarting).map(({ name }) => name);
     const known = await readUnitsWithStopMarker(saved, this.#ports);
     const down = entries.filter(({ unit }) => !running.includes(unit) && !known.includes(unit));
-    const watched = await this.#addMarkers(down);
+    const watched = await this.addMarkers(down);
     const added = down.map(({ unit }) => unit).filter(unit => watched.includes(unit));
     if (added.length === 0) return;
 

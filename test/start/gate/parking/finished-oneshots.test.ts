@@ -3,9 +3,8 @@ import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { preventOneshotRerun } from '../../../../src/start/gate/parking/finished-oneshots.ts';
 import { resolvePerBootPath } from '../../../../src/start/gate/parking/parked-list.ts';
 import { musterRunFolder, unparkUnit } from '../../../../src/system/muster-units.ts';
-import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { boot, failsAtFirst, lateBy, multiUser, startsOfAll, waitsForData, type BootOptions } from '../support/boot.ts';
+import { boot, failsAtFirst, lateBy, waitsForData, type BootOptions } from '../support/boot.ts';
 
 const list = `${musterRunFolder}/once`;
 const route: VirtualUnit = { name: 'route.service', type: 'oneshot', before: [corosync] };
@@ -44,29 +43,6 @@ test.each([
 ])('$when lists $listed', async ({ time, corosync, listed }) => {
   const node = await lateBy(time, requiring(route, corosync));
   expect([(await node.run('up')).code, node.stores.text(list)]).toEqual([0, listed]);
-});
-
-test('a refused reload keeps neither the boot nor the cluster waiting', async () => {
-  const node = await lateBy(200_000, requiring(route));
-  node.world.systemd.reload = () => Promise.reject(new SystemdError('systemd-late'));
-  await node.run('up');
-  expect(startsOfAll(node, [multiUser, pacemaker])).toEqual([[90_000], [200_300]]);
-});
-
-test.each([
-  { refusals: 0, times: [3000] },
-  { refusals: 1, times: [3000, 90_000] },
-  { refusals: 2, times: [3000, 90_000, 200_000] },
-])('after $refusals refusals, muster reloads at $times', async ({ refusals, times }) => {
-  const node = await lateBy(200_000, requiring(route));
-  const { clock } = node.ports;
-  const beganAt = clock.now();
-  const asked = new Set<number>();
-  const refusal = new SystemdError('systemd-refused', { purpose: 'reload its units', reason: 'rate limit' });
-  node.world.systemd.reload = () =>
-    asked.add(clock.now() - beganAt).size > refusals ? Promise.resolve() : Promise.reject(refusal);
-  await node.run('up');
-  expect([[...asked], node.startsOf(pacemaker)]).toEqual([times, [200_300]]);
 });
 
 test('a oneshot that is still queued is listed too, because it may finish before the cluster starts', async () => {

@@ -25,7 +25,7 @@ test.each([0, 200_000])('a service whose job a stop of the cluster takes after %
   node.systemctl(time + 10_000, 'stop', pacemaker, corosync);
   await node.run('up');
   await node.pass(10_000);
-  const nextRun = new WaitingUnitTracker(node.ports, { listDispensable: () => [], listStarted: () => [] });
+  const nextRun = new WaitingUnitTracker(node.ports, () => []);
   await nextRun.load();
   await nextRun.recordStops();
   expect(await waitsForNextStart(node)).toBe(true);
