@@ -113,8 +113,10 @@ has_untried_service() {
   return 1
 }
 
-has_only_own_jobs() {
-  ! queued_units | grep -qvxE "$own_units"
+# This also removes the marks, because a resource may pull in one of the oneshots during the wait.
+have_parked_units_started() {
+  are_marks_needed || rm -rf "$folder/finished.$boot"
+  [ "$(queued_units | grep -cvxE "$own_units")" = 0 ]
 }
 
 is_anybody_requesting() {
@@ -151,7 +153,7 @@ catch_up() {
   finish_unparking
   if ! is_run_in_progress && grep -qs ' beyond' "$parked"; then
     # No order makes a web server wait for a parked mount any more, because remote-fs.target has been reached.
-    wait_until 30 has_only_own_jobs
+    wait_until 30 have_parked_units_started
     while cluster_is has_job; do sleep 1; done
     if cluster_is is_active; then request beyond; fi
   fi

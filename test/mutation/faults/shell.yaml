@@ -95,7 +95,7 @@ units/muster-fallback/late-start.sh:
   shell-catches-up-early:
     test: test/units/muster-fallback/late-start.test.ts
     means: a web server starts again before its parked mount
-    code: wait_until 30 has_only_own_jobs
+    code: wait_until 30 have_parked_units_started
     becomes: ':'
 
 units/muster-fallback/hand-back.sh:

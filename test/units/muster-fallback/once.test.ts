@@ -10,7 +10,7 @@ import { plainUnit } from '../../support/unit-details.ts';
 import { showUnits, systemdOf, type Facts } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
-import { active, ended, idleNode, musterRuns, parkedNode, sysinitId } from './support/scenes.ts';
+import { active, clusterRuns, ended, idleNode, musterRuns, parkedNode, queued, sysinitId } from './support/scenes.ts';
 
 const oneshots = '/run/muster/once';
 const marks = `/run/muster/finished.${sysinitId}`;
@@ -134,6 +134,14 @@ test.each<[string, (node: Machine) => void]>([
   const node = nodeWith({ [corosync]: failedStart });
   arrange(node);
   expect([node.run('once').status, node.has(`${marks}/route.service`)]).toEqual([0, true]);
+});
+
+test('the marks go while catch-up still waits for a parked unit, because a resource may need the oneshot', () => {
+  const node = parkedNode('web.service beyond enabled queued');
+  clusterRuns(node);
+  node.set('slow.service', queued);
+  node.write(`${marks}/route.service`, '');
+  expect([node.run('catch-up', { seconds: 5 }).status, node.has(marks)]).toEqual(['still runs', false]);
 });
 
 test('the restart of a corosync that is still active runs its oneshots again', () => {
