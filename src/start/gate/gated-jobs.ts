@@ -37,6 +37,8 @@ export class JobsBehindGate {
    * for each job.
    */
   #prefetchedGraph: Promise<WaitingJobGraph> | undefined;
+  /** The run follows these jobs, so a gate that shuts again must not park them. */
+  readonly #jobsLetThrough = new Set<number>();
   #parkedAt: Milliseconds | undefined;
 
   constructor(context: RunContext, bootWait: BootWaitTracker, waiting: WaitingUnitTracker) {
@@ -132,7 +134,8 @@ export class JobsBehindGate {
       }
     }
 
-    const later = await findLaterServicesToPark(this.#context, graph);
+    const later = await findLaterServicesToPark(this.#context, graph, this.#jobsLetThrough);
+    for (const { id, unit } of [...graph.values()].flat()) if (!later.includes(unit)) this.#jobsLetThrough.add(id);
     if (later.length === 0) return;
     const services = listServicesById(this.#context).filter(
       ({ unit }) => clusterDaemonUnits.includes(unit) || later.includes(unit),

@@ -89,9 +89,16 @@ export function listCorosyncUnitConditions({ progress, unitStates }: RunContext)
  * Returns the ids of the services after pacemaker that muster has to park. The first of them has something of its own to wait for,
  * or systemd does not order it after the service before it.
  */
-export async function findLaterServicesToPark(context: RunContext, graph: WaitingJobGraph): Promise<string[]> {
+export async function findLaterServicesToPark(
+  context: RunContext,
+  graph: WaitingJobGraph,
+  jobsLetThrough: ReadonlySet<number>,
+): Promise<string[]> {
   const { config, unitStates, progress } = context;
-  const isDue = (unit: string) => !isUp(unitStates.get(unit)) && !progress.requested.has(unit);
+  const isDue = (unit: string): boolean => {
+    const state = unitStates.get(unit);
+    return !isUp(state) && !progress.requested.has(unit) && !jobsLetThrough.has(state?.job?.id ?? 0);
+  };
   const later = listServicesAfterDaemons(config.services)
     .filter(service => isStartedByMusterAtBoot(service) && isDue(service.unit))
     .map(({ unit, requires }) => ({ id: getServiceId(context, unit), requires }));

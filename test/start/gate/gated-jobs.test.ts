@@ -110,3 +110,17 @@ test('a run that finds corosync running leaves the job of pacemaker behind a gat
   expect(stops(node)).toEqual(['stop muster-gate']);
   expect(node.started().filter(unit => [pacemaker, follows.name].includes(unit))).toEqual([pacemaker, follows.name]);
 });
+
+test('a gate that shuts again leaves the job of a later service that the run follows', async () => {
+  const [slow, agent] = ['slow.service', 'agent.service'];
+  const node = await lateBy(0, {
+    file: waitsForData('services: [corosync, pacemaker, slow, agent]'),
+    gated: [slow, agent],
+    enabled: [
+      { name: slow, after: [pacemaker], starts: [{ takes: 20_000 }] },
+      { name: agent, after: [pacemaker, slow] },
+    ],
+  });
+  node.at(10_000, () => node.isolate());
+  expect([(await node.run('up')).code, node.startsOf(agent).length]).toEqual([0, 1]);
+});
