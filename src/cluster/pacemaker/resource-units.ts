@@ -7,19 +7,28 @@ import { findReachableUnits, listPulledInUnits, type UnitFactsReader } from '../
 import { isUnitName, mountUnitName, simplifyPath } from '../../system/systemd/unit-name.ts';
 import { listResourceSystemdUnits, type CibResource } from './cib.ts';
 
-/**
- * Returns the resource that runs this unit on one node at a time, so that muster must not start it. A unit that the start
- * would pull in counts too, unless it runs or starts anyway.
- */
+type StateReader = (units: readonly string[]) => Promise<Iterable<UnitState>>;
+
+/** Returns a resource that runs this unit, or one that it would pull in, on one node at a time. muster must not start it. */
 export async function findExclusiveResource(
   unit: UnitFacts,
   resources: readonly CibResource[],
   readUnit: UnitFactsReader,
-  readStates: (units: readonly string[]) => Promise<Iterable<UnitState>>,
+  readStates: StateReader,
 ): Promise<CibResource | undefined> {
-  const exclusive = resources.filter(({ isCloned }) => !isCloned);
-  const units = exclusive.flatMap(listOwnUnits);
-  if (units.length === 0) return undefined;
+  const names = (await findExclusiveUnitsStartedWith(unit, resources, readUnit, readStates)).map(({ name }) => name);
+  return listExclusive(resources).find(resource => listOwnUnits(resource).some(name => names.includes(name)));
+}
+
+/** Returns the units of such resources. One that the `unit` pulls in does not count if it runs or starts anyway. */
+export async function findExclusiveUnitsStartedWith(
+  unit: UnitFacts,
+  resources: readonly CibResource[],
+  readUnit: UnitFactsReader,
+  readStates: StateReader,
+): Promise<UnitState[]> {
+  const units = listExclusiveUnits(resources);
+  if (units.length === 0) return [];
 
   const wouldStart = (state: UnitState): boolean =>
     state.id === unit.id || (state.loadState === 'loaded' && isInactiveWithoutJob(state));
@@ -27,9 +36,15 @@ export async function findExclusiveResource(
     wouldStart(facts) ? listPulledInUnits(facts) : [],
   );
   // Either side may name a unit by an alias.
-  const owned = [...(await readStates(units))];
-  const names = owned.filter(state => pulledIn.has(state.id) && wouldStart(state)).map(({ name }) => name);
-  return exclusive.find(resource => listOwnUnits(resource).some(name => names.includes(name)));
+  return [...(await readStates(units))].filter(state => pulledIn.has(state.id) && wouldStart(state));
+}
+
+export function listExclusiveUnits(resources: readonly CibResource[]): string[] {
+  return listExclusive(resources).flatMap(listOwnUnits);
+}
+
+function listExclusive(resources: readonly CibResource[]): CibResource[] {
+  return resources.filter(({ isCloned }) => !isCloned);
 }
 
 function listOwnUnits(resource: CibResource): string[] {

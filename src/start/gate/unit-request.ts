@@ -7,6 +7,7 @@ import { judgeServiceConflicts, stopConflictingUnits } from './stops/service-con
 import { retryAsDependency } from './parking/manual-start.ts';
 import { readParkedUnits } from './parking/parked-list.ts';
 import { findPrematureUnits } from './parking/premature-units.ts';
+import { createProbedUnitFinder } from './parking/probed-resources.ts';
 
 interface UnitRequest extends Disposable {
   /** True if a conflicting unit would keep running unless the request has all dependencies. */
@@ -26,6 +27,7 @@ export async function prepareUnitRequest(
   const { ports, stop } = context;
   const { systemd } = ports;
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
+  const probed = (await createProbedUnitFinder(ports, stop.signal)(unit)).filter(id => id !== unit.id);
   const { overruled, leftToSystemd, unstoppable, displaced } = await judgeServiceConflicts(
     unit.id,
     context,
@@ -57,9 +59,10 @@ export async function prepareUnitRequest(
     needsWholeRequest: unstoppable.some(({ starting }) => starting.id === unit.id),
     hasConflictingDependency: [...leftToSystemd, ...unstoppable].some(({ starting }) => starting.id !== unit.id),
     async send(omitted) {
-      const result = await requestWithout([...omitted, ...displaced, ...premature]);
+      const unwanted = [...omitted, ...probed];
+      const result = await requestWithout([...unwanted, ...displaced, ...premature]);
       // The start matters more than the order of the premature units, but less than a stop.
-      return omitted.length > 0 ? result : retryAsDependency(unit.id, result, systemd, stop.signal);
+      return unwanted.length > 0 ? result : retryAsDependency(unit.id, result, systemd, stop.signal);
     },
     [Symbol.dispose]: () => againstConflicts?.[Symbol.dispose](),
   };

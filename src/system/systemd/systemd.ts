@@ -59,6 +59,13 @@ export interface StartLinks {
   readonly wants?: readonly string[];
 }
 
+export interface JobHold {
+  /** The unit whose order the hold stands in for. */
+  readonly target: string;
+  readonly units: readonly string[];
+  readonly limit: Milliseconds;
+}
+
 /** A start request that is not sent yet. Dispose of it in any case, because systemd keeps a unit for it. */
 export interface ConditionalStart extends Disposable {
   /**
@@ -171,8 +178,8 @@ export interface Systemd {
   startAtOnce(unit: string): Promise<SystemdRefusal | undefined>;
   /** Lets a queued start job run without waiting for other jobs. The jobs that are ordered after it still wait for it. */
   releaseJob(job: ListedJob): Promise<SystemdRefusal | undefined>;
-  /** Keeps the start jobs of these units waiting until the signal aborts, the `limit` is over or this process ends. */
-  holdJobs(units: readonly string[], limit: Milliseconds, signal: AbortSignal): Promise<SystemdRefusal | undefined>;
+  /** Keeps start jobs waiting until the signal aborts, the limit is over or this process ends. */
+  holdJobs(hold: JobHold, signal: AbortSignal): Promise<SystemdRefusal | undefined>;
   /** Cancels a job. Returns false if the job is already gone. */
   cancel(jobId: number): Promise<boolean>;
   /** Resets a failure and the start-limit counter. A unit that is not loaded has neither, and causes no error. */

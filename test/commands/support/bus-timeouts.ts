@@ -50,7 +50,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
     stopReplacingJobs: unit => ask('stopReplacingJobs', systemd.stopReplacingJobs(unit)),
     stopAlone: unit => ask('stopAlone', systemd.stopAlone(unit)),
     releaseJob: job => ask('releaseJob', systemd.releaseJob(job)),
-    holdJobs: (units, limit, signal) => ask('holdJobs', systemd.holdJobs(units, limit, signal)),
+    holdJobs: (hold, signal) => ask('holdJobs', systemd.holdJobs(hold, signal)),
     startAlone: unit => ask('startAlone', systemd.startAlone(unit)),
     startAloneAndFollow: unit => ask('startAloneAndFollow', systemd.startAloneAndFollow(unit)),
     startAtOnce: unit => ask('startAtOnce', systemd.startAtOnce(unit)),

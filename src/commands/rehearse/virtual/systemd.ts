@@ -4,7 +4,7 @@
  */
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { servicesHolderUnit } from '../../../system/muster-units.ts';
+import { targetHolderName } from '../../../system/muster-units.ts';
 import { bootBoundaryTargets, omitTimesOfEarlierBoots } from '../../../system/systemd/earlier-boots.ts';
 import {
   isSameUnitState,
@@ -18,6 +18,7 @@ import {
   type ConditionalStart,
   type StartLinks,
   type FinishedJob,
+  type JobHold,
   type JobRequestResult,
   type Systemd,
   type SystemdJob,
@@ -163,12 +164,8 @@ export function exposeAsVirtualSystemd(
     };
   }
 
-  function holdJobs(
-    units: readonly string[],
-    limit: Milliseconds,
-    signal: AbortSignal,
-  ): Promise<SystemdRefusal | undefined> {
-    const name = servicesHolderUnit;
+  function holdJobs({ target, units, limit }: JobHold, signal: AbortSignal): Promise<SystemdRefusal | undefined> {
+    const name = targetHolderName(target);
     const holder = manager.create({ name, type: 'oneshot', starts: [{ takes: limit }] });
     manager.units.set(name, holder);
     for (const unit of units.map(unitNamed))

@@ -1,4 +1,6 @@
 /** Finds the units that wait for the cluster, or have waited in vain, for `muster status`. */
+import { readCib } from '../../../cluster/pacemaker/cib.ts';
+import { listExclusiveUnits } from '../../../cluster/pacemaker/resource-units.ts';
 import { clusterDaemonUnits, qdevice } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
@@ -69,7 +71,7 @@ async function inspectBeforeStart(listed: readonly ParkedUnit[], ports: WaitingP
 async function inspectAfterStart(waited: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
   // The status has rows of their own for the services of muster.yaml.
   const others = waited.filter(({ unit, role }) => role !== 'own' && unit !== qdevice);
-  const down = await findNeverUp(others, ports.systemd);
+  const down = await omitUnitsOfResources(await findNeverUp(others, ports.systemd), ports);
   if (down.length === 0) return noWaitingUnits;
 
   const [{ stopped }, [catchUp]] = await Promise.all([
@@ -78,6 +80,14 @@ async function inspectAfterStart(waited: readonly ParkedUnit[], ports: WaitingPo
   ]);
   const leftDown = catchUp?.job ? [] : down.filter(unit => !stopped.has(unit));
   return { ...noWaitingUnits, stopped: down.filter(unit => stopped.has(unit)), leftDown };
+}
+
+/** pacemaker decides where these run, so the status must not advise their start. */
+async function omitUnitsOfResources(units: readonly string[], { files, systemd }: WaitingPorts): Promise<string[]> {
+  if (units.length === 0) return [];
+  const cib = await readCib(files).catch(logError);
+  const ofResources = await systemd.list(listExclusiveUnits(cib?.resources ?? []));
+  return units.filter(unit => !ofResources.some(({ id }) => id === unit));
 }
 
 async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Promise<string[]> {

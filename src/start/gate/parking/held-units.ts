@@ -1,84 +1,114 @@
 /**
- * When the gate opens, muster may park a service to keep the order of muster.yaml. A boot target, such as
- * multi-user.target, then no longer waits for that service. So muster holds the units after the target back itself.
+ * When the gate opens, muster may park units to keep the order of muster.yaml. A boot target, such as
+ * multi-user.target, then no longer waits for them. So muster holds the units after that target back until they have started.
  */
-import { readCib } from '../../../cluster/pacemaker/cib.ts';
 import { findUnitsOfResources } from '../../../cluster/pacemaker/resource-units.ts';
+import { createAbortScope } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
+import { readResourcesInTime } from '../../../prerequisites/shared/left-to-resource.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
+import type { Ports } from '../../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
-import {
-  isNeverParked,
-  isSiteUnit,
-  jobWaitsForAnyUnit,
-  listWaitingJobsInOrder,
-  type WaitingJobGraph,
-} from '../job-graph.ts';
-import { readUnitIdsOfFile } from '../unit-ids.ts';
+import { isNeverParked, isSiteUnit, listWaitingJobsInOrder, type WaitingJobGraph } from '../job-graph.ts';
+import { listServicesWithOwnWait, readUnitIdsOfFile } from '../unit-ids.ts';
 import { waitForStartJobs } from './pending-starts.ts';
+
+/** The order that passes through one boot target. */
+interface Order {
+  readonly target: string;
+  /** The parked units that the target would wait for. */
+  readonly earlier: readonly string[];
+  readonly later: readonly string[];
+}
 
 export class HeldUnits {
   readonly #context: RunContext;
-  #hold: { readonly awaited: readonly string[]; readonly end: AbortController } | undefined;
+  readonly #holds: { readonly earlier: readonly string[]; readonly end: AbortController }[] = [];
 
   constructor(context: RunContext) {
     this.#context = context;
   }
 
-  /** Call this before the jobs of the `parked` units leave the `graph`. The hold lasts at most `bootWait`. */
+  /** Call this before the jobs of the `parked` units leave the `graph`. A hold lasts at most `bootWait`. */
   async holdBehind(parked: readonly string[], graph: WaitingJobGraph): Promise<void> {
-    const { config, ports, finished } = this.#context;
-    const following = listUnitsBehindBootTargets(parked, graph);
-    if (following.length === 0 || this.#hold) return;
-    const needed = await findUnitsThatCannotWait(graph, this.#context);
-    const held = following.filter(unit => !needed.has(unit));
-    if (held.length === 0) return;
-
-    const end = new AbortController();
-    const refusal = await ports.systemd.holdJobs(held, config.bootWait, AbortSignal.any([end.signal, finished]));
-    if (refusal === undefined)
-      this.#hold = { awaited: parked.filter(unit => !jobWaitsForAnyUnit(graph, unit, held)), end };
+    for (const order of listOrders(parked, graph)) {
+      const needed = await findUnitsThatCannotWait(order, graph, this.#context);
+      const later = order.later.filter(unit => !needed.has(unit));
+      if (later.length > 0) await this.#hold({ ...order, later });
+    }
   }
 
-  /** Call this once the parked units have their jobs again. */
+  /** Call this after the last request for a parked unit. One that has no job by then will not start. */
   async release(): Promise<void> {
     const { ports, stop } = this.#context;
-    if (!this.#hold) return;
-    await waitForStartJobs(this.#hold.awaited, ports, stop.signal);
-    this.#hold.end.abort();
-    this.#hold = undefined;
+    const remaining = this.#holds.splice(0).filter(({ end }) => !end.signal.aborted);
+    const releases = remaining.map(async ({ earlier, end }) => {
+      await waitForStartJobs(earlier, ports, stop.signal);
+      end.abort();
+    });
+    await Promise.all(releases);
+  }
+
+  async #hold({ target, earlier, later }: Order): Promise<void> {
+    const { config, ports, finished } = this.#context;
+    const end = new AbortController();
+    const signal = AbortSignal.any([end.signal, finished]);
+    const refusal = await ports.systemd.holdJobs({ target, units: later, limit: config.bootWait }, signal);
+    if (refusal) return;
+    this.#holds.push({ earlier, end });
+    void whenAllTried(earlier, ports, signal).then(() => end.abort());
   }
 }
 
-function listUnitsBehindBootTargets(parked: readonly string[], graph: WaitingJobGraph): string[] {
-  const listLater = (units: readonly string[]): string[] =>
-    listWaitingJobsInOrder(graph, units, () => false)
-      .filter(({ type }) => type === 'start')
-      .map(({ unit }) => unit);
-  const targets = listLater(parked).filter(isNeverParked);
-  return listLater(targets).filter(unit => isSiteUnit(unit) && !parked.includes(unit));
+function listOrders(parked: readonly string[], graph: WaitingJobGraph): Order[] {
+  const earlierByTarget = new Map<string, string[]>();
+  for (const unit of parked) {
+    const targets = listWaitingJobsInOrder(graph, [unit], () => false).map(job => job.unit);
+    for (const target of targets.filter(isNeverParked))
+      earlierByTarget.set(target, [...(earlierByTarget.get(target) ?? []), unit]);
+  }
+  const orders = [...earlierByTarget].map(([target, earlier]) => {
+    const starts = listWaitingJobsInOrder(graph, [target]).filter(({ type }) => type === 'start');
+    return { target, earlier, later: starts.map(({ unit }) => unit).filter(isSiteUnit) };
+  });
+  return orders.filter(({ later }) => later.length > 0);
 }
 
-/** Returns the units that a service, a prerequisite or a resource may wait for. */
-async function findUnitsThatCannotWait(graph: WaitingJobGraph, context: RunContext): Promise<ReadonlySet<string>> {
-  const { config, ports } = context;
+/** Returns the units that a service, a prerequisite or a resource is known to wait for. */
+async function findUnitsThatCannotWait(
+  { earlier }: Order,
+  graph: WaitingJobGraph,
+  context: RunContext,
+): Promise<ReadonlySet<string>> {
+  const { ports, stop } = context;
   const readUnit = createCachedUnitReader(ports.systemd);
-  const cib = await readCib(ports.files).catch(logError);
-  const ofResources = await findUnitsOfResources(cib?.resources ?? [], readUnit);
-  // A service may wait long for its `requires`, and any agent may start a unit after this target meanwhile.
-  const mayWaitLong = config.services.some(({ requires }) => requires.length > 0);
-  const targets = mayWaitLong ? ['multi-user.target'] : [];
+  const ofResources = await findUnitsOfResources(await readResourcesInTime(ports, stop.signal), readUnit);
+  const waiting = [...(await readUnitIdsOfFile(context)), ...ofResources.keys()];
+  // The wait for `requires` must not delay this target, because an agent that starts a unit after it would time out.
+  if (listServicesWithOwnWait(context).some(unit => earlier.includes(unit))) waiting.push('multi-user.target');
 
-  const listAwaited = (facts: UnitFacts): string[] => {
-    if (isUp(facts) || isMusterUnit(facts.name)) return [];
-    const earlier = facts.after.filter(unit => graph.has(unit));
-    return isNeverParked(facts.name) ? earlier : [...earlier, ...listPulledInUnits(facts)];
-  };
-  return findReachableUnits(
-    [...(await readUnitIdsOfFile(context)), ...ofResources.keys(), ...targets],
-    readUnit,
-    listAwaited,
-  );
+  return findReachableUnits(waiting, readUnit, facts => listAwaited(facts, graph));
+}
+
+function listAwaited(facts: UnitFacts, graph: WaitingJobGraph): string[] {
+  if (isUp(facts) || isMusterUnit(facts.name)) return [];
+  const ahead = facts.after.filter(unit => graph.has(unit));
+  return isNeverParked(facts.name) ? ahead : [...ahead, ...listPulledInUnits(facts)];
+}
+
+/** Resolves once a new start of each unit has ended, with whatever result. It watches one at a time, because there may be hundreds. */
+async function whenAllTried(units: readonly string[], { clock, systemd }: Ports, signal: AbortSignal): Promise<void> {
+  const since = clock.now();
+  for (const unit of units) {
+    using watching = createAbortScope(signal);
+    const tried = Promise.withResolvers<void>();
+    const check = async (): Promise<void> => {
+      const { job, conditionAt } = await systemd.unit(unit);
+      if (job === undefined && conditionAt > 0 && conditionAt >= since) tried.resolve();
+    };
+    systemd.watch(unit, () => void check().catch(logError), watching.signal);
+    await tried.promise;
+  }
 }

@@ -76,7 +76,7 @@ export class LateStartPreparer {
     if (dependencies.some(unit => !watched.includes(unit))) await this.#watchForStops();
   }
 
-  /** Call this before any parking, because a socket, path or timer then starts its unit without the parked ones. */
+  /** After parking, a socket, path or timer starts its unit without the parked ones. `prepare` includes this step. */
   async watchTriggeredUnits(): Promise<void> {
     const { systemd } = this.#context.ports;
     if (this.#waiting.graph.size === 0) return;

@@ -14,12 +14,13 @@ import { retryAsDependency, runWithManualStartAllowed } from './manual-start.ts'
 import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';
 import { readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 import { findPrematureUnits } from './premature-units.ts';
+import { createProbedUnitFinder } from './probed-resources.ts';
 import { wasTriedSinceClusterStart, wasTriedWithCluster } from './tried-with-cluster.ts';
 import { isTrigger, resetTriggeredUnit } from './triggers.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
 type ListPorts = Pick<Ports, 'files' | 'systemd'>;
-type PendingStartPorts = ListPorts & Pick<Ports, 'clock'>;
+type PendingStartPorts = ListPorts & Pick<Ports, 'clock' | 'commands'>;
 type StopReader = Awaited<ReturnType<typeof createStopReader>>;
 
 /** This is the TimeoutStartSec= of muster-unpark.service. After three minutes, the fallback would take this wait for a hang. */
@@ -123,12 +124,16 @@ export async function requestPendingStarts(
   if (pending.length === 0) return withheld;
   const units = pending.map(({ unit }) => unit);
 
+  const findProbedUnits = createProbedUnitFinder(ports, signal);
   const requestOne = async (entry: ParkedUnit, readStops: StopReader): Promise<unknown> => {
     const { unit, role } = entry;
     const facts = await systemd.unit(unit);
+    const probed = await findProbedUnits(facts);
+    if (probed.includes(facts.id)) return undefined;
     const { stopped, pulling, unstopped } = await readStops(unit);
     if (stopped.has(unit)) return withheld.stopped.push(entry);
-    if (pulling.has(unit) && !(await areRequirementsMet(facts, units, systemd))) return undefined;
+    const omitsDependency = pulling.has(unit) || probed.length > 0;
+    if (omitsDependency && !(await areRequirementsMet(facts, units, systemd))) return undefined;
 
     // If the unit still refuses requests, it can start only as a dependency, and so with all that it pulls in.
     const pullsAllIn = facts.refuseManualStart && isAfterServices;
@@ -141,7 +146,7 @@ export async function requestPendingStarts(
     if (facts.activeState === 'failed') await systemd.resetFailed(unit);
     if (isTrigger(unit)) await resetTriggeredUnit(facts, systemd);
     const premature = pullsAllIn ? [] : await findPrematureUnits(facts, pending, systemd);
-    const startsAlone = omitsCluster || pulling.has(unit) || premature.length > 0;
+    const startsAlone = omitsCluster || omitsDependency || premature.length > 0;
     const start = startsAlone ? await prepareStartAlone(facts, systemd) : () => startPlainly(unit);
     return startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
   };

@@ -41,10 +41,12 @@ async function wasTriedBeforeParkedUnit(facts: UnitFacts, ports: RecordPorts): P
     passesOrderOn(name) ? after.filter(unit => passesOrderOn(unit) || roles.has(unit)) : [],
   );
   const parked = await Promise.all([...earlier].filter(unit => !passesOrderOn(unit)).map(readUnit));
-  return parked.some(unit => hasComeUpSince(facts.conditionAt, unit));
+  return parked.some(unit => hasFirstStartAfter(facts.conditionAt, unit));
 }
 
-function hasComeUpSince(time: Milliseconds, unit: UnitFacts): boolean {
+function hasFirstStartAfter(time: Milliseconds, unit: UnitFacts): boolean {
+  // A restart has overwritten the times of the first start.
+  if (unit.activeExitAt > 0) return false;
   if (hasQueuedStartJob(unit)) return true;
   return !hasUnitFailed(unit) && Math.max(unit.inactiveExitAt, unit.activeEnterAt) > time;
 }

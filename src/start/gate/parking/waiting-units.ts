@@ -48,7 +48,7 @@ import {
 } from './pending-starts.ts';
 import { findFailedTimerJobs } from './timer-jobs.ts';
 
-type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
+type WaitingPorts = Pick<Ports, 'clock' | 'commands' | 'files' | 'systemd'>;
 
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;

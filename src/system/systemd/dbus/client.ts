@@ -137,7 +137,7 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     startAloneAndFollow: (unit, signal) => jobs.request('StartUnit', unit, signal, 'ignore-requirements'),
     startAtOnce: async unit => jobs.queue('StartUnit', requireUnitName(unit), 'ignore-dependencies'),
     releaseJob: async job => releaseJob(job, await order(job.unit, 'before'), { manager, jobs }),
-    holdJobs: (units, limit, signal) => holdJobs(units, limit, { manager, jobs }, signal),
+    holdJobs: (hold, signal) => holdJobs(hold, { manager, jobs }, signal),
     cancel: async id =>
       (await manager.ask<unknown>(`cancel job ${id}`, buildManagerCall('CancelJob', 'u', id), jobMayBeGone)) !== null,
     async resetFailed(unit) {

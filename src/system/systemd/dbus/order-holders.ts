@@ -1,8 +1,7 @@
 /** systemd orders only jobs. Where it would lose an order, a transient unit holds the later jobs back. */
 import { logError } from '../../../lib/debug-log.ts';
-import type { Milliseconds } from '../../../lib/duration.ts';
-import { orderHolderPrefix, servicesHolderUnit } from '../../muster-units.ts';
-import { SystemdError, type ListedJob, type SystemdRefusal } from '../systemd.ts';
+import { orderHolderPrefix, targetHolderName } from '../../muster-units.ts';
+import { SystemdError, type JobHold, type ListedJob, type SystemdRefusal } from '../systemd.ts';
 import { toVariant } from './connection.ts';
 import type { SystemdJobTracker } from './jobs.ts';
 import { buildManagerCall, type SystemdManagerClient } from './manager.ts';
@@ -50,13 +49,12 @@ export async function releaseJob(
 }
 
 export async function holdJobs(
-  laterUnits: readonly string[],
-  limit: Milliseconds,
+  { target, units: laterUnits, limit }: JobHold,
   { manager, jobs }: Bus,
   signal: AbortSignal,
 ): Promise<SystemdRefusal | undefined> {
-  const unit = servicesHolderUnit;
-  const description = 'Wait for the services of muster.yaml (muster)';
+  const unit = targetHolderName(target);
+  const description = `Wait for the units ahead of ${target} (muster)`;
   const script = [waitForEndOfProcess, String(process.pid), String(Math.ceil(limit / 1000))] as const;
   const refusal = await startHolder({ unit, description, laterUnits, script }, manager);
   if (refusal) return refusal;

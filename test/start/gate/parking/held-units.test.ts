@@ -4,7 +4,15 @@ import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { Milliseconds } from '../../../../src/lib/duration.ts';
 import { cib, primitive } from '../../../advice/support/cib.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { afterBoot, boot, lateBy, multiUser, waitsForData, type Boot, type BootOptions } from '../support/boot.ts';
+import {
+  afterBoot,
+  lateBy,
+  multiUser,
+  startsOfAll,
+  waitsForData,
+  type Boot,
+  type BootOptions,
+} from '../support/boot.ts';
 
 const agent: VirtualUnit = { name: 'agent.service', after: [pacemaker], starts: [{ takes: 2000 }] };
 const file = waitsForData('services: [corosync, pacemaker, { unit: agent, requires: [data] }]');
@@ -36,11 +44,20 @@ test('that unit also follows a unit that waits with the service', async () => {
   expect(await runAndListStarts(await agentWaitsUntil(20_000, { enabled: [behind] }), order)).toEqual(order);
 });
 
-test('a waiting unit after the held one does not prolong the hold', async () => {
-  const last: VirtualUnit = { name: 'last.service', after: [multiUser, agent.name, afterBoot.name] };
-  const node = await agentWaitsUntil(20_000, { enabled: [last] });
+test('a parked unit after multi-user.target follows the other parked units', async () => {
+  const slow: VirtualUnit = { name: 'slow.service', after: [agent.name], starts: [{ takes: 5000 }] };
+  const last: VirtualUnit = { name: 'last.service', after: [multiUser, agent.name] };
+  const node = await agentWaitsUntil(20_000, { enabled: [slow, last] });
   await runAndListStarts(node, []);
-  expect(node.startsOf(last.name)).toEqual([expect.closeTo(23_000, -4)]);
+  expect(startsOfAll(node, [slow.name, last.name])).toEqual([[27_000], [27_000]]);
+});
+
+test('a parked unit that somebody has stopped does not prolong the hold', async () => {
+  const behind: VirtualUnit = { name: 'behind.service', after: [agent.name] };
+  const node = await agentWaitsUntil(20_000, { enabled: [behind] });
+  node.systemctl(10_000, 'stop', behind.name);
+  await runAndListStarts(node, []);
+  expect(startsOfAll(node, [behind.name, afterBoot.name])).toEqual([[], [22_000]]);
 });
 
 test('a unit that the service waits for is not held', async () => {
@@ -79,13 +96,16 @@ test('a unit that delays multi-user.target is not held while a service may wait 
   expect(await runAndListStarts(node, order)).toEqual(order);
 });
 
-test('such a unit follows a service between the daemons that systemd does not order there', async () => {
-  const dlm: VirtualUnit = { name: 'dlm.service', after: [corosync], starts: [{ takes: 5000 }] };
-  const node = await boot({
-    file: 'version: 1\nservices: [corosync, dlm, pacemaker]',
-    gated: [dlm.name],
-    enabled: [dlm, ...webAfter(dlm.name)],
-  });
-  const order = [dlm.name, 'web.service', multiUser];
-  expect(await runAndListStarts(node, order)).toEqual(order);
-});
+test.each(['agent', '{ unit: agent, requires: [data] }'])(
+  'such a unit follows only the service between the daemons, and not %s',
+  async service => {
+    const dlm: VirtualUnit = { name: 'dlm.service', after: [corosync], starts: [{ takes: 5000 }] };
+    const node = await lateBy(0, {
+      file: waitsForData(`services: [corosync, dlm, pacemaker, ${service}]`),
+      gated: [dlm.name, agent.name],
+      enabled: [dlm, agent, ...webAfter(dlm.name)],
+    });
+    const order = [dlm.name, 'web.service', agent.name];
+    expect(await runAndListStarts(node, order)).toEqual(order);
+  },
+);

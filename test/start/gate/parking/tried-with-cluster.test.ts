@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { resolvePerBootPath } from '../../../../src/start/gate/parking/parked-list.ts';
-import { afterBoot, failsAtFirst, follows, lateBy, waitsForData } from '../support/boot.ts';
+import { afterBoot, failsAtFirst, follows, lateBy, multiUser, waitsForData } from '../support/boot.ts';
 
 test('a unit that has failed with the cluster gets no start after a restart of pacemaker', async () => {
   const node = await lateBy(100_000, {
@@ -38,3 +38,18 @@ test.each([
     expect(node.world.systemd.activeUnits([afterBoot.name])).toEqual(isRepeated ? [afterBoot.name] : []);
   },
 );
+
+test('the restart of an earlier unit does not repeat it', async () => {
+  const node = await lateBy(0, {
+    file: waitsForData('services: [corosync, pacemaker, slow]'),
+    enabled: [
+      follows,
+      { ...afterBoot, type: 'notify', ...failsAtFirst },
+      { name: 'slow.service', after: [pacemaker, multiUser], starts: [{ takes: 20_000 }] },
+    ],
+  });
+  node.at(10_000, () => node.world.systemd.tryRestart(follows.name));
+  await node.run('up');
+  await node.pass(5000);
+  expect([node.startsOf(follows.name).length, node.startsOf(afterBoot.name)]).toEqual([2, []]);
+});

@@ -136,7 +136,9 @@ export function describeGate(open: () => Promise<World>): void {
       const first = await jobOf(world, gate);
       const held = await jobOf(world, daemon);
       const end = new AbortController();
-      expect(await world.wait(world.systemd.holdJobs([daemon], limit, end.signal))).toBeUndefined();
+      expect(
+        await world.wait(world.systemd.holdJobs({ target: part.name, units: [daemon], limit }, end.signal)),
+      ).toBeUndefined();
       await world.wait(world.systemd.cancel(first.id));
       if (aborts) {
         await world.daemonReload();

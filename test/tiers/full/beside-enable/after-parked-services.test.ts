@@ -23,15 +23,16 @@ const importFollowsAgent = [startInOrder('agent', 'import'), startsOnce('import.
 const betweenDaemons: Life = {
   ...onDummies,
   title: 'a service between the daemons that systemd does not order there',
-  config: `${defaultConfig}services: [corosync, dlm, pacemaker]\n`,
+  config: `${defaultConfig}bootWait: 1h\nservices: [corosync, dlm, pacemaker, { unit: agent, requires: [san] }]\n`,
   site: {
     'dlm.service': slowAfter('After=corosync.service'),
     'volume.service': slowAfter('After=dlm.service', 'Before=remote-fs.target'),
+    'agent.service': oneshot({ unit: ['After=pacemaker.service'], start: until('systemctl -q is-active web') }),
     'web.service': oneshot({ unit: ['Wants=remote-fs.target', 'After=remote-fs.target'] }),
   },
   events: [
     {
-      title: 'keeps the order through remote-fs.target',
+      title: 'keeps the order through remote-fs.target, and adds none',
       steps: [boot],
       wanted: 'up',
       checks: [startInOrder('dlm', 'volume', 'web')],
