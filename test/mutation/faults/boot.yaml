@@ -57,7 +57,7 @@ src/start/gate/parking/pending-starts.ts:
   start-limit-not-reset:
     test: test/start/gate/parking/pending-starts.test.ts
     means: a unit at its start limit stays down when the cluster comes
-    code: if (facts.activeState === 'failed') await systemd.resetFailed(unit);
+    code: if (facts.activeState === 'failed') await systemd.resetFailed(facts.name);
     becomes: ''
 
 src/start/gate/stops/stopped-units.ts:

@@ -103,10 +103,10 @@ async function whenAllTried(units: readonly string[], { clock, systemd }: Ports,
   const since = clock.now();
   for (const unit of units) {
     using watching = createAbortScope(signal);
-    const tried = Promise.withResolvers<void>();
+    const tried = Promise.withResolvers<undefined>();
     const check = async (): Promise<void> => {
       const { job, conditionAt } = await systemd.unit(unit);
-      if (job === undefined && conditionAt > 0 && conditionAt >= since) tried.resolve();
+      if (job === undefined && conditionAt > 0 && conditionAt >= since) tried.resolve(undefined);
     };
     systemd.watch(unit, () => void check().catch(logError), watching.signal);
     await tried.promise;

@@ -142,9 +142,7 @@ export async function requestPendingStarts(
     const daemonsAtRisk = role === 'follows' || omitsCluster ? [] : daemons;
     if (await isAnyDown(daemonsAtRisk, systemd)) return withheld.withoutCluster.push(entry);
 
-    // A unit that has failed again and again would be refused for its start limit.
-    if (facts.activeState === 'failed') await systemd.resetFailed(unit);
-    if (isTrigger(unit)) await resetTriggeredUnit(facts, systemd);
+    await resetStartLimit(facts, systemd);
     const premature = pullsAllIn ? [] : await findPrematureUnits(facts, pending, systemd);
     const startsAlone = omitsCluster || omitsDependency || premature.length > 0;
     const start = startsAlone ? await prepareStartAlone(facts, systemd) : () => startPlainly(unit);
@@ -157,6 +155,12 @@ export async function requestPendingStarts(
   };
   await requestLikeBoot(units, request, ports, signal);
   return withheld;
+}
+
+/** A unit that has failed again and again would be refused for its start limit. */
+async function resetStartLimit(facts: UnitFacts, systemd: Systemd): Promise<void> {
+  if (facts.activeState === 'failed') await systemd.resetFailed(facts.name);
+  if (isTrigger(facts.name)) await resetTriggeredUnit(facts, systemd);
 }
 
 async function prepareStartAlone(facts: UnitFacts, systemd: Systemd): Promise<() => Promise<unknown>> {
