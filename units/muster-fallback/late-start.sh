@@ -113,10 +113,13 @@ has_untried_service() {
   return 1
 }
 
-# This also removes the marks, because a resource may pull in one of the oneshots during the wait.
-have_parked_units_started() {
-  are_marks_needed || rm -rf "$folder/finished.$boot"
-  [ "$(queued_units | grep -cvxE "$own_units")" = 0 ]
+wait_for_parked_units() {
+  seconds_left=30
+  while [ "$(queued_units | grep -cvxE "$own_units")" != 0 ] && [ $((seconds_left -= 1)) -ge 0 ]; do
+    # A resource may pull in one of the oneshots meanwhile.
+    are_marks_needed || rm -rf "$folder/finished.$boot"
+    sleep 1
+  done
 }
 
 is_anybody_requesting() {
@@ -153,7 +156,7 @@ catch_up() {
   finish_unparking
   if ! is_run_in_progress && grep -qs ' beyond' "$parked"; then
     # No order makes a web server wait for a parked mount any more, because remote-fs.target has been reached.
-    wait_until 30 have_parked_units_started
+    wait_for_parked_units
     while cluster_is has_job; do sleep 1; done
     if cluster_is is_active; then request beyond; fi
   fi

@@ -7,6 +7,11 @@ import { findReachableUnits, listPulledInUnits, type UnitFactsReader } from '../
 import { isUnitName, mountUnitName, simplifyPath } from '../../system/systemd/unit-name.ts';
 import { listResourceSystemdUnits, type CibResource } from './cib.ts';
 
+export interface ResourceUnit {
+  readonly id: string;
+  readonly resource: CibResource;
+}
+
 type StateReader = (units: readonly string[]) => Promise<Iterable<UnitState>>;
 
 /** Returns a resource that runs this unit, or one that it would pull in, on one node at a time. muster must not start it. */
@@ -16,8 +21,8 @@ export async function findExclusiveResource(
   readUnit: UnitFactsReader,
   readStates: StateReader,
 ): Promise<CibResource | undefined> {
-  const names = (await findExclusiveUnitsStartedWith(unit, resources, readUnit, readStates)).map(({ name }) => name);
-  return listExclusive(resources).find(resource => listOwnUnits(resource).some(name => names.includes(name)));
+  const [first] = await findExclusiveUnitsStartedWith(unit, resources, readUnit, readStates);
+  return first?.resource;
 }
 
 /** Returns the units of such resources. One that the `unit` pulls in does not count if it runs or starts anyway. */
@@ -26,7 +31,7 @@ export async function findExclusiveUnitsStartedWith(
   resources: readonly CibResource[],
   readUnit: UnitFactsReader,
   readStates: StateReader,
-): Promise<UnitState[]> {
+): Promise<ResourceUnit[]> {
   const units = listExclusiveUnits(resources);
   if (units.length === 0) return [];
 
@@ -36,7 +41,10 @@ export async function findExclusiveUnitsStartedWith(
     wouldStart(facts) ? listPulledInUnits(facts) : [],
   );
   // Either side may name a unit by an alias.
-  return [...(await readStates(units))].filter(state => pulledIn.has(state.id) && wouldStart(state));
+  const started = [...(await readStates(units))].filter(state => pulledIn.has(state.id) && wouldStart(state));
+  return listExclusive(resources).flatMap(resource =>
+    started.filter(({ name }) => listOwnUnits(resource).includes(name)).map(({ id }) => ({ id, resource })),
+  );
 }
 
 export function listExclusiveUnits(resources: readonly CibResource[]): string[] {

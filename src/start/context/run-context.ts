@@ -102,6 +102,10 @@ export class RunProgress {
    * After a crash, `rejoin: pause` delays the start of the cluster until this time. It is 0 if there is no such delay.
    */
   pausedUntil: Milliseconds = 0;
+  /** Until this time, a request waits for pacemaker to place a resource whose unit it would pull in. */
+  placementAwaitedUntil: Milliseconds | undefined;
+  /** The units whose request has left out the unit of a resource. Their further attempts do not warn again. */
+  readonly withoutResourceUnit = new Set<string>();
   /** When muster began its latest further attempt of the stack, or 0. */
   stackRetryAt: Milliseconds = 0;
   /** Set once systemd has refused to start a unit of the file, because of a job that may wait behind the gate. */

@@ -6,7 +6,7 @@
 import { clusterDaemonUnits, listServicesAfterDaemons, type ServiceUnitList } from '../../cluster/unit-names.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { gateUnit } from '../../system/muster-units.ts';
-import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
+import { isUp, type FinishedJob, type SystemdJob, type UnitFacts } from '../../system/systemd/systemd.ts';
 import {
   configOmitsGatedDaemons,
   getClusterStackState,
@@ -27,6 +27,7 @@ import { isStartedByMusterAtBoot } from './queued-units.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
 import { cancelGateJob } from './parking/park-jobs.ts';
 import { readParkedUnits } from './parking/parked-list.ts';
+import { findUnitsLeftToPacemaker } from './parking/probed-resources.ts';
 import { allowOneshotsAgain } from './parking/repeated-start.ts';
 import { StackRollback } from './parking/stack-rollback.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
@@ -221,8 +222,9 @@ export class BootJobQueue {
     if (!this.#isInUse || !hasCluster || (await this.#leavesServiceToBoot())) return;
     const required = config.services.filter(service => service.required).map(({ unit }) => unit);
     const daemons = clusterDaemonUnits.filter(unit => required.includes(unit) || isUp(unitStates.get(unit)));
+    const findLeftOut = (unit: UnitFacts): Promise<string[]> => findUnitsLeftToPacemaker(unit, this.#context);
     await this.#monitor.serialize(async () => {
-      await this.#waitingUnits.start(daemons, this.#gatedJobs.held, stop.signal);
+      await this.#waitingUnits.start({ daemons, findLeftOut }, this.#gatedJobs.held, stop.signal);
       await allowStopWhenUnneeded(this.#context);
     });
   }

@@ -7,13 +7,15 @@ import { judgeServiceConflicts, stopConflictingUnits } from './stops/service-con
 import { retryAsDependency } from './parking/manual-start.ts';
 import { readParkedUnits } from './parking/parked-list.ts';
 import { findPrematureUnits } from './parking/premature-units.ts';
-import { createProbedUnitFinder } from './parking/probed-resources.ts';
+import { findUnitsLeftToPacemaker } from './parking/probed-resources.ts';
 
 interface UnitRequest extends Disposable {
   /** True if a conflicting unit would keep running unless the request has all dependencies. */
   readonly needsWholeRequest: boolean;
   /** True if a dependency conflicts with a running unit. Even a start that systemd skips would stop that unit. */
   readonly hasConflictingDependency: boolean;
+  /** The units of resources that the request leaves out. */
+  readonly leftToPacemaker: string[];
   /** The `omitted` units must not start with the unit. */
   send(omitted: readonly string[]): Promise<JobRequestResult>;
 }
@@ -26,8 +28,9 @@ export async function prepareUnitRequest(
 ): Promise<UnitRequest> {
   const { ports, stop } = context;
   const { systemd } = ports;
+  // This may wait, so it comes first.
+  const leftToPacemaker = await findUnitsLeftToPacemaker(unit, context);
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
-  const probed = (await createProbedUnitFinder(ports, stop.signal)(unit)).filter(id => id !== unit.id);
   const { overruled, leftToSystemd, unstoppable, displaced } = await judgeServiceConflicts(
     unit.id,
     context,
@@ -56,10 +59,11 @@ export async function prepareUnitRequest(
     return result;
   };
   return {
+    leftToPacemaker,
     needsWholeRequest: unstoppable.some(({ starting }) => starting.id === unit.id),
     hasConflictingDependency: [...leftToSystemd, ...unstoppable].some(({ starting }) => starting.id !== unit.id),
     async send(omitted) {
-      const unwanted = [...omitted, ...probed];
+      const unwanted = [...omitted, ...leftToPacemaker];
       const result = await requestWithout([...unwanted, ...displaced, ...premature]);
       // The start matters more than the order of the premature units, but less than a stop.
       return unwanted.length > 0 ? result : retryAsDependency(unit.id, result, systemd, stop.signal);

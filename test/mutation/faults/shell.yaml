@@ -95,8 +95,8 @@ units/muster-fallback/late-start.sh:
   shell-catches-up-early:
     test: test/units/muster-fallback/late-start.test.ts
     means: a web server starts again before its parked mount
-    code: wait_until 30 have_parked_units_started
-    becomes: ':'
+    code: seconds_left=30
+    becomes: seconds_left=0
 
 units/muster-fallback/hand-back.sh:
   test: test/units/muster-fallback/contract.test.ts

@@ -35,6 +35,10 @@ export const runFindings = {
     'Units after multi-user.target or remote-fs.target wait with the boot for up to `bootWait`. A prerequisite was met soon after they ran. If one of them provides it, each boot loses that time, or starts the cluster without an optional prerequisite.',
     'Name that unit as a prerequisite, so that the boot does not wait. Or lower `bootWait`.',
   ),
+  'left-to-resource': defineWarningFinding(
+    'A request of muster would have started the unit of an uncloned resource after pacemaker had probed it. pacemaker would not notice that, so the resource could run on two nodes. muster left the unit out. A unit that requires it stays down.',
+    'Disable the unit, and remove the dependencies on it. If another unit has to run with the resource, make that unit a resource too.',
+  ),
   parked: defineNoteFinding(
     'The boot could not wait any longer for the cluster. So muster took the start jobs of the units that come after it off the queue. The boot then ended without them. systemd starts them with the cluster, no matter who starts that.',
     'Nothing. To start such a unit without the cluster: `systemctl start --job-mode=ignore-requirements UNIT`.',

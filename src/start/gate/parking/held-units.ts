@@ -9,7 +9,12 @@ import { readResourcesInTime } from '../../../prerequisites/shared/left-to-resou
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
+import {
+  createCachedUnitReader,
+  findReachableUnits,
+  listPulledInUnits,
+  type UnitFactsReader,
+} from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { isNeverParked, isSiteUnit, listWaitingJobsInOrder, type WaitingJobGraph } from '../job-graph.ts';
 import { listServicesWithOwnWait, readUnitIdsOfFile } from '../unit-ids.ts';
@@ -33,8 +38,16 @@ export class HeldUnits {
 
   /** Call this before the jobs of the `parked` units leave the `graph`. A hold lasts at most `bootWait`. */
   async holdBehind(parked: readonly string[], graph: WaitingJobGraph): Promise<void> {
-    for (const order of listOrders(parked, graph)) {
-      const needed = await findUnitsThatCannotWait(order, graph, this.#context);
+    const orders = listOrders(parked, graph);
+    if (orders.length === 0) return;
+    const readUnit = createCachedUnitReader(this.#context.ports.systemd);
+    const urgent = await readUnitsThatCannotWait(this.#context, readUnit);
+    const waitingServices = listServicesWithOwnWait(this.#context);
+    for (const order of orders) {
+      // The wait for `requires` must not delay multi-user.target, because an agent that starts a unit after it would time out.
+      const mayLastLong = order.earlier.some(unit => waitingServices.includes(unit));
+      const roots = mayLastLong ? [...urgent, 'multi-user.target'] : urgent;
+      const needed = await findReachableUnits(roots, readUnit, facts => listAwaited(facts, graph));
       const later = order.later.filter(unit => !needed.has(unit));
       if (later.length > 0) await this.#hold({ ...order, later });
     }
@@ -76,20 +89,11 @@ function listOrders(parked: readonly string[], graph: WaitingJobGraph): Order[] 
   return orders.filter(({ later }) => later.length > 0);
 }
 
-/** Returns the units that a service, a prerequisite or a resource is known to wait for. */
-async function findUnitsThatCannotWait(
-  { earlier }: Order,
-  graph: WaitingJobGraph,
-  context: RunContext,
-): Promise<ReadonlySet<string>> {
-  const { ports, stop } = context;
-  const readUnit = createCachedUnitReader(ports.systemd);
-  const ofResources = await findUnitsOfResources(await readResourcesInTime(ports, stop.signal), readUnit);
-  const waiting = [...(await readUnitIdsOfFile(context)), ...ofResources.keys()];
-  // The wait for `requires` must not delay this target, because an agent that starts a unit after it would time out.
-  if (listServicesWithOwnWait(context).some(unit => earlier.includes(unit))) waiting.push('multi-user.target');
-
-  return findReachableUnits(waiting, readUnit, facts => listAwaited(facts, graph));
+/** Returns the units of the services, the prerequisites and the resources. */
+async function readUnitsThatCannotWait(context: RunContext, readUnit: UnitFactsReader): Promise<string[]> {
+  const resources = await readResourcesInTime(context.ports, context.stop.signal);
+  const ofResources = await findUnitsOfResources(resources, readUnit);
+  return [...(await readUnitIdsOfFile(context)), ...ofResources.keys()];
 }
 
 function listAwaited(facts: UnitFacts, graph: WaitingJobGraph): string[] {

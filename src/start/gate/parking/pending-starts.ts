@@ -14,13 +14,12 @@ import { retryAsDependency, runWithManualStartAllowed } from './manual-start.ts'
 import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';
 import { readParkedUnits, writeParkedListAndUnparkFlag, type ParkedUnit } from './parked-list.ts';
 import { findPrematureUnits } from './premature-units.ts';
-import { createProbedUnitFinder } from './probed-resources.ts';
 import { wasTriedSinceClusterStart, wasTriedWithCluster } from './tried-with-cluster.ts';
 import { isTrigger, resetTriggeredUnit } from './triggers.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
 type ListPorts = Pick<Ports, 'files' | 'systemd'>;
-type PendingStartPorts = ListPorts & Pick<Ports, 'clock' | 'commands'>;
+type PendingStartPorts = ListPorts & Pick<Ports, 'clock'>;
 type StopReader = Awaited<ReturnType<typeof createStopReader>>;
 
 /** This is the TimeoutStartSec= of muster-unpark.service. After three minutes, the fallback would take this wait for a hang. */
@@ -70,7 +69,7 @@ export async function waitForStartJobs(
   await withTimeout(settleAllLoggingErrors(ends), startTimeoutMs, clock, signal);
 }
 
-interface EarlyStarts extends Pick<PendingStarts, 'daemons' | 'startUnit'> {
+interface EarlyStarts extends Pick<PendingStarts, 'daemons' | 'findLeftOut' | 'startUnit'> {
   readonly isDue: (parked: ParkedUnit) => boolean;
 }
 
@@ -93,13 +92,15 @@ export async function startParkedUnits(
   await writeParkedListAndUnparkFlag((await readParkedUnits(ports)).map(markQueued), ports);
 }
 
-interface PendingStarts {
+export interface PendingStarts {
   readonly due: readonly ParkedUnit[];
   readonly listed: readonly ParkedUnit[];
   /** If one of these daemons stops, the units that could start it again get no request. */
   readonly daemons?: readonly string[];
   /** True if all services of muster.yaml have had their turn, so that a unit may pull them in. */
   readonly isAfterServices?: boolean;
+  /** Returns the units that must not start with a unit. That may be the unit itself. */
+  readonly findLeftOut?: (unit: UnitFacts) => Promise<string[]>;
   /** Replaces the plain request for a unit. */
   readonly startUnit?: (unit: string) => Promise<unknown>;
 }
@@ -112,7 +113,7 @@ interface WithheldStarts {
 
 /** Requests those of the `due` units that still have to start, except the services of muster.yaml. */
 export async function requestPendingStarts(
-  { due, listed, daemons = [], isAfterServices = false, startUnit }: PendingStarts,
+  { due, listed, daemons = [], isAfterServices = false, startUnit, findLeftOut }: PendingStarts,
   ports: PendingStartPorts,
   signal: AbortSignal,
 ): Promise<WithheldStarts> {
@@ -124,16 +125,14 @@ export async function requestPendingStarts(
   if (pending.length === 0) return withheld;
   const units = pending.map(({ unit }) => unit);
 
-  const findProbedUnits = createProbedUnitFinder(ports, signal);
   const requestOne = async (entry: ParkedUnit, readStops: StopReader): Promise<unknown> => {
     const { unit, role } = entry;
     const facts = await systemd.unit(unit);
-    const probed = await findProbedUnits(facts);
-    if (probed.includes(facts.id)) return undefined;
+    const leftOut = (await findLeftOut?.(facts)) ?? [];
+    if (leftOut.includes(facts.id)) return undefined;
     const { stopped, pulling, unstopped } = await readStops(unit);
     if (stopped.has(unit)) return withheld.stopped.push(entry);
-    const omitsDependency = pulling.has(unit) || probed.length > 0;
-    if (omitsDependency && !(await areRequirementsMet(facts, units, systemd))) return undefined;
+    if (pulling.has(unit) && !(await areRequirementsMet(facts, units, systemd))) return undefined;
 
     // If the unit still refuses requests, it can start only as a dependency, and so with all that it pulls in.
     const pullsAllIn = facts.refuseManualStart && isAfterServices;
@@ -144,8 +143,8 @@ export async function requestPendingStarts(
 
     await resetStartLimit(facts, systemd);
     const premature = pullsAllIn ? [] : await findPrematureUnits(facts, pending, systemd);
-    const startsAlone = omitsCluster || omitsDependency || premature.length > 0;
-    const start = startsAlone ? await prepareStartAlone(facts, systemd) : () => startPlainly(unit);
+    const startsAlone = omitsCluster || pulling.has(unit) || [...premature, ...leftOut].length > 0;
+    const start = startsAlone ? await prepareStartAlone(facts, leftOut, systemd) : () => startPlainly(unit);
     return startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
   };
   const request = async (): Promise<void> => {
@@ -163,8 +162,13 @@ async function resetStartLimit(facts: UnitFacts, systemd: Systemd): Promise<void
   if (isTrigger(facts.name)) await resetTriggeredUnit(facts, systemd);
 }
 
-async function prepareStartAlone(facts: UnitFacts, systemd: Systemd): Promise<() => Promise<unknown>> {
+async function prepareStartAlone(
+  facts: UnitFacts,
+  leftOut: readonly string[],
+  systemd: Systemd,
+): Promise<() => Promise<unknown>> {
   const units = await listWithMissingRequirements(facts, systemd);
+  if (units.some(unit => leftOut.includes(unit))) return () => Promise.resolve();
   // A requirement has had its start if it has failed with the cluster. It might fail again before the unit has a job.
   for (const requirement of await Promise.all(units.slice(0, -1).map(unit => systemd.unit(unit)))) {
     if (hasUnitFailed(requirement) && (await wasTriedSinceClusterStart(requirement, systemd)))

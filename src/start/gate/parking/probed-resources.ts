@@ -3,28 +3,78 @@
  * a later start, and the resource could then run on two nodes. So muster's late requests leave such units out.
  */
 import type { CibResource } from '../../../cluster/pacemaker/cib.ts';
-import { findExclusiveUnitsStartedWith } from '../../../cluster/pacemaker/resource-units.ts';
+import { findExclusiveUnitsStartedWith, type ResourceUnit } from '../../../cluster/pacemaker/resource-units.ts';
 import { pacemaker } from '../../../cluster/unit-names.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import { readResourcesInTime } from '../../../prerequisites/shared/left-to-resource.ts';
-import type { Ports } from '../../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
+import { emitWarning, type RunContext } from '../../context/run-context.ts';
 import { createPacemakerReadinessCheck } from '../../daemons/pacemaker.ts';
+import { listServicesById } from '../unit-ids.ts';
 
-type ProbePorts = Pick<Ports, 'clock' | 'commands' | 'files' | 'systemd'>;
-export type ProbedUnitFinder = (unit: UnitFacts) => Promise<string[]>;
+/** pacemaker gets this long to place the resources that other units pull in. All requests of a run share that time. */
+const placementTimeoutMs: Milliseconds = 30_000;
+const pollIntervalMs: Milliseconds = 1000;
 
-/** The finder returns the ids of such units that a request for its unit would start. That may be the unit itself. */
-export function createProbedUnitFinder(ports: ProbePorts, signal: AbortSignal): ProbedUnitFinder {
-  const { systemd } = ports;
-  let resources: readonly CibResource[] | undefined;
-  return async unit => {
-    if (!(await systemd.list([pacemaker])).every(isUp)) return [];
-    resources ??= await readResourcesInTime(ports, signal);
-    const readUnit = createCachedUnitReader(systemd);
-    const found = await findExclusiveUnitsStartedWith(unit, resources, readUnit, units => systemd.list(units));
-    if (found.length === 0) return [];
-    const { status } = await createPacemakerReadinessCheck(ports).check(signal);
-    return status === 'met' ? found.map(({ id }) => id) : [];
-  };
+interface ProbedUnit extends ResourceUnit {
+  readonly mayStartHere: boolean;
+}
+
+/** Returns the ids of such units that a request for this `unit` would start. That may be the unit itself. */
+export async function findUnitsLeftToPacemaker(unit: UnitFacts, context: RunContext): Promise<string[]> {
+  const { ports, progress, stop } = context;
+  if (!(await ports.systemd.list([pacemaker])).every(isUp)) return [];
+  const resources = await readResourcesInTime(ports, stop.signal);
+  let probed = await findProbedUnits(unit, resources, context);
+  while (mayGetDependency(unit, probed)) {
+    progress.placementAwaitedUntil ??= ports.clock.now() + placementTimeoutMs;
+    if (ports.clock.now() >= progress.placementAwaitedUntil) break;
+    await ports.clock.sleep(pollIntervalMs, stop.signal);
+    probed = await findProbedUnits(unit, resources, context);
+  }
+  if (probed.length === 0) return [];
+
+  if (!progress.withoutResourceUnit.has(unit.id)) for (const omitted of probed) reportOmission(omitted, unit, context);
+  progress.withoutResourceUnit.add(unit.id);
+  return probed.map(({ id }) => id);
+}
+
+async function findProbedUnits(
+  unit: UnitFacts,
+  resources: readonly CibResource[],
+  context: RunContext,
+): Promise<ProbedUnit[]> {
+  const { ports, progress, stop } = context;
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const started = await findExclusiveUnitsStartedWith(unit, resources, readUnit, units => ports.systemd.list(units));
+  const services = listServicesById(context).map(service => service.unit);
+  const unlisted = started.filter(({ id }) => !services.includes(id));
+  if (unlisted.length === 0) return [];
+
+  const { status, view, node } = await createPacemakerReadinessCheck(ports).check(stop.signal);
+  const hasJoined = status === 'met' || progress.ready.has(pacemaker);
+  if (!hasJoined) return [];
+  return unlisted.flatMap(candidate => {
+    const state = view?.resources.find(({ id }) => id === candidate.resource.id);
+    const runsElsewhere = state?.nodes.some(name => name !== node) === true;
+    // Nobody else would start an unmanaged resource, as in maintenance mode.
+    if (state?.managed === false && !runsElsewhere) return [];
+    return [{ ...candidate, mayStartHere: !runsElsewhere && state?.disabled !== true }];
+  });
+}
+
+function mayGetDependency(unit: UnitFacts, probed: readonly ProbedUnit[]): boolean {
+  return probed.every(({ id }) => id !== unit.id) && probed.some(({ mayStartHere }) => mayStartHere);
+}
+
+function reportOmission({ id, resource }: ResourceUnit, unit: UnitFacts, context: RunContext): void {
+  const isOwn = id === unit.id;
+  const cause = isOwn ? 'the boot has requested it' : `${unit.id} pulls it in`;
+  const message = `muster leaves ${id} to the cluster resource ${resource.id}, which may run on another node, although ${cause}`;
+  const remedy = isOwn
+    ? `systemctl disable ${shellQuote(id)}`
+    : `remove that dependency, or make ${unit.id} a resource too`;
+  emitWarning(context, 'left-to-resource', message, remedy);
 }

@@ -12,6 +12,7 @@ import { requestAheadOfTurn } from '../../services/service-history.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { getServiceId, listServicesWithOwnWait, readAwaitedUnitIds } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
+import { findUnitsLeftToPacemaker } from './probed-resources.ts';
 import { prepareUnitRequest } from '../unit-request.ts';
 import { requestPendingStarts, startParkedUnits, waitForUnparking } from './pending-starts.ts';
 
@@ -38,7 +39,8 @@ export async function startParkedUnitsAheadOf(
 
   const listed = await readParkedUnits(context.ports);
   const due = await findProvidersAfterBootTargets(next.awaited, listed, context);
-  await requestPendingStarts({ due, listed, daemons }, context.ports, context.stop.signal);
+  const findLeftOut = (unit: UnitFacts): Promise<string[]> => findUnitsLeftToPacemaker(unit, context);
+  await requestPendingStarts({ due, listed, daemons, findLeftOut }, context.ports, context.stop.signal);
 }
 
 /**
@@ -90,7 +92,8 @@ async function requestUnitAhead(
 
   using unitRequest = await prepareUnitRequest(await ports.systemd.unit(unit), context, firstRunAt);
   const startUnit = (): Promise<unknown> => unitRequest.send([]);
-  await startParkedUnits({ isDue: entry => entry.unit === unit, daemons, startUnit }, ports, stop.signal);
+  const findLeftOut = (): Promise<string[]> => Promise.resolve(unitRequest.leftToPacemaker);
+  await startParkedUnits({ isDue: entry => entry.unit === unit, daemons, findLeftOut, startUnit }, ports, stop.signal);
 }
 
 /** Returns them in start order, without those that come after a unit that cannot start yet. */

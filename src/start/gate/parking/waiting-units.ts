@@ -45,10 +45,11 @@ import {
   waitForStartJobs,
   waitForStopJobs,
   waitForUnparking,
+  type PendingStarts,
 } from './pending-starts.ts';
 import { findFailedTimerJobs } from './timer-jobs.ts';
 
-type WaitingPorts = Pick<Ports, 'clock' | 'commands' | 'files' | 'systemd'>;
+type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
 export class WaitingUnitTracker {
   readonly #ports: WaitingPorts;
@@ -223,8 +224,12 @@ export class WaitingUnitTracker {
     await writeParkedListAndUnparkFlag(await this.#readAll(), this.#ports);
   }
 
-  /** Starts what still has to start, now that these `daemons` run, and empties the saved list. */
-  async start(daemons: readonly string[], held: HeldUnits, signal: AbortSignal): Promise<void> {
+  /** Starts what still has to start, now that the daemons run, and empties the saved list. */
+  async start(
+    options: Pick<PendingStarts, 'daemons' | 'findLeftOut'>,
+    held: HeldUnits,
+    signal: AbortSignal,
+  ): Promise<void> {
     const ports = this.#ports;
     await this.load();
     if (this.#units.length === 0) return;
@@ -235,7 +240,7 @@ export class WaitingUnitTracker {
     const afterTargets = all.filter(({ role }) => role === 'beyond');
     const beforeTargets = all.filter(({ role }) => role !== 'beyond');
     const request = (due: readonly ParkedUnit[]) =>
-      requestPendingStarts({ due, listed: all, daemons, isAfterServices: true }, ports, signal);
+      requestPendingStarts({ ...options, due, listed: all, isAfterServices: true }, ports, signal);
     const parked = all.filter(({ role, wasQueued }) => role !== 'own' && !wasQueued);
     const stopping = await findUnitsStillStopping(parked, ports.systemd);
     const first = await request(beforeTargets);

@@ -2,27 +2,40 @@ import { describe, expect, test } from 'vitest';
 import { cibPath } from '../../../../src/cluster/pacemaker/cib.ts';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { Milliseconds } from '../../../../src/lib/duration.ts';
+import type { Report } from '../../../../src/report/json-report.ts';
 import { cib, primitive } from '../../../advice/support/cib.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { afterBoot, failsAtFirst, lateBy, waitsForData, type Boot } from '../support/boot.ts';
+import { afterBoot, failsAtFirst, lateBy, reportOf, waitsForData, type Boot } from '../support/boot.ts';
 
 const db: VirtualUnit = { name: 'db.service' };
 const agent: VirtualUnit = { name: 'agent.service', after: [pacemaker] };
 const afterAgent = { after: [agent.name, db.name] };
 const ofDb = primitive('db', 'systemd:db');
+const onPeer = ['active="true"', '<node name="n2"/>'] as const;
 
-async function runUntil(time: Milliseconds, enabled: readonly VirtualUnit[], resource = ofDb): Promise<Boot> {
-  const node = await lateBy(time, {
+interface Course {
+  readonly dataAt?: Milliseconds;
+  readonly resource?: string;
+  /** The attributes and the nodes of db in the answer of crm_mon. */
+  readonly state?: readonly [string, string?];
+  readonly placedHereAt?: Milliseconds;
+}
+
+async function run(enabled: readonly VirtualUnit[], course: Course = {}): Promise<Boot> {
+  const { dataAt = 60_000, resource = ofDb, state = onPeer, placedHereAt } = course;
+  const isDependency = !enabled.some(({ name }) => name === db.name);
+  const node = await lateBy(dataAt, {
     file: waitsForData('services: [corosync, pacemaker, { unit: agent, requires: [data] }]'),
     gated: [agent.name],
     enabled,
-    units: enabled.some(({ name }) => name === db.name) ? [] : [db],
-    cluster: { joins: 20_000 },
+    units: isDependency ? [db] : [],
+    cluster: { joins: 20_000, resources: `<resource id="db" ${state[0]}>${state[1] ?? ''}</resource>` },
   });
   node.world.host.files.put(cibPath, { text: cib(resource) });
-  // The boot has started such a dependency, and pacemaker or a missing volume has taken it down.
   await node.pass(1000);
-  if (!enabled.some(({ name }) => name === db.name)) node.world.systemd.fail(db.name);
+  // The boot has started the dependency, and a missing volume has taken it down.
+  if (isDependency) node.world.systemd.fail(db.name);
+  if (placedHereAt) node.systemctl(placedHereAt, 'start', db.name);
   await node.run('up');
   await node.pass(5000);
   return node;
@@ -53,15 +66,30 @@ const cases: readonly { what: string; enabled: VirtualUnit[]; late: string[] }[]
 
 describe.each(cases)('the unit of a resource that $what', ({ enabled, late }) => {
   test('starts before the node has joined, as on an enabled node', async () => {
-    expect(listActive(await runUntil(10_000, enabled))).toContain(db.name);
+    expect(listActive(await run(enabled, { dataAt: 10_000 }))).toContain(db.name);
   });
 
   test('is left to pacemaker after that', async () => {
-    expect(listActive(await runUntil(60_000, enabled))).toEqual(late);
+    const node = await run(enabled);
+    expect(listActive(node)).toEqual(late);
+    const { findings } = JSON.parse(await reportOf(node)) as Report;
+    expect(findings.filter(({ code }) => code === 'left-to-resource')).toHaveLength(1);
+  });
+
+  test('starts if it is unmanaged, unless it runs on a peer', async () => {
+    expect(listActive(await run(enabled, { state: ['managed="false"'] }))).toContain(db.name);
+    expect(listActive(await run(enabled, { state: [`managed="false" ${onPeer[0]}`, onPeer[1]] }))).toEqual(late);
+  });
+
+  test('keeps no unit down if pacemaker starts it here soon', async () => {
+    const node = await run(enabled, { state: ['active="false"'], placedHereAt: 80_000 });
+    await node.pass(20_000);
+    expect(listActive(node)).toEqual(expect.arrayContaining(enabled.map(({ name }) => name)));
+    expect(node.startsOf(db.name).at(-1)).toBe(80_000);
   });
 
   test('starts if the resource is a clone', async () => {
-    expect(listActive(await runUntil(60_000, enabled, `<clone id="all">${ofDb}</clone>`))).toContain(db.name);
+    expect(listActive(await run(enabled, { resource: `<clone id="all">${ofDb}</clone>` }))).toContain(db.name);
   });
 });
 
@@ -75,4 +103,9 @@ test('such a unit gets no second start after multi-user.target, and the status d
   await node.run('up');
   await node.pass(5000);
   expect([listActive(node), (await node.run('status')).out]).toEqual([[], expect.not.stringContaining('start db')]);
+});
+
+test('a resource that starts nowhere delays a service by 30 s', async () => {
+  const node = await run([{ ...agent, wants: [db.name] }], { state: ['active="false"'] });
+  expect(node.startsOf(agent.name)).toEqual([90_000]);
 });

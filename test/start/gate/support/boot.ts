@@ -45,7 +45,7 @@ export interface BootOptions extends NodeOptions {
 }
 
 export interface Boot extends CliNode {
-  readonly ports: Pick<Ports, 'clock' | 'commands' | 'files' | 'systemd'>;
+  readonly ports: Pick<Ports, 'clock' | 'files' | 'systemd'>;
   /** The heartbeats for the fallback, as `3s alive`. */
   readonly signs: readonly string[];
   /** Who runs the next command. Default: muster.service. */
@@ -148,7 +148,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
     return reload();
   };
 
-  const ports = { clock, commands: host.commands, files: machine.stores.files, systemd };
+  const ports = { clock, files: machine.stores.files, systemd };
   const booted: Boot = {
     ...machine,
     requests: () => machine.requests().filter(request => !request.includes('parked-by-muster')),

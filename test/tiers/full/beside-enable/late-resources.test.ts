@@ -11,10 +11,12 @@ import {
   parksSoon,
   sanReturns,
   withMuster,
+  type Check,
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, musterHasEnded, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { readReport } from '../../lab/support/site.ts';
 
 const resources = ['db', 'app', 'report'];
 /** The ban stands in for a peer that runs the resource. */
@@ -30,6 +32,11 @@ async function listActive(node: LabNode): Promise<string[]> {
 }
 const cibIsSaved = until('grep -q ban-report /var/lib/pacemaker/cib/cib.xml');
 const needsSpool = 'test -e /srv/spool';
+
+const warnsOfEach: Check = async muster => {
+  const { findings } = await readReport(muster);
+  expect(findings.filter(({ code }) => code === 'left-to-resource')).toHaveLength(resources.length);
+};
 
 const afterProbe: Life = {
   suites: debian11To13,
@@ -62,7 +69,7 @@ services: [corosync, pacemaker, { unit: exporter, requires: [spool] }]
         withMuster(isIn('muster', 'active')),
       ],
       wanted: 'up',
-      checks: [onBoth(async (node, which) => expect(await listActive(node), which).toEqual([]))],
+      checks: [onBoth(async (node, which) => expect(await listActive(node), which).toEqual([])), warnsOfEach],
     },
   ],
 };
