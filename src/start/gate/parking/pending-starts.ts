@@ -105,6 +105,8 @@ export interface PendingStarts {
   readonly startUnit?: (unit: string) => Promise<unknown>;
 }
 
+const leaveNothingOut = (): Promise<string[]> => Promise.resolve([]);
+
 /** The units that got no request. */
 interface WithheldStarts {
   readonly stopped: ParkedUnit[];
@@ -113,7 +115,7 @@ interface WithheldStarts {
 
 /** Requests those of the `due` units that still have to start, except the services of muster.yaml. */
 export async function requestPendingStarts(
-  { due, listed, daemons = [], isAfterServices = false, startUnit, findLeftOut }: PendingStarts,
+  { due, listed, daemons = [], isAfterServices = false, startUnit, findLeftOut = leaveNothingOut }: PendingStarts,
   ports: PendingStartPorts,
   signal: AbortSignal,
 ): Promise<WithheldStarts> {
@@ -128,7 +130,7 @@ export async function requestPendingStarts(
   const requestOne = async (entry: ParkedUnit, readStops: StopReader): Promise<unknown> => {
     const { unit, role } = entry;
     const facts = await systemd.unit(unit);
-    const leftOut = (await findLeftOut?.(facts)) ?? [];
+    const leftOut = await findLeftOut(facts);
     if (leftOut.includes(facts.id)) return undefined;
     const { stopped, pulling, unstopped } = await readStops(unit);
     if (stopped.has(unit)) return withheld.stopped.push(entry);

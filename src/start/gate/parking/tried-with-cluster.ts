@@ -14,7 +14,7 @@ import { hasUnitFailed } from './unit-results.ts';
 type RecordPorts = Pick<Ports, 'files' | 'systemd'>;
 
 export async function wasTriedWithCluster(entry: ParkedUnit, facts: UnitFacts, ports: RecordPorts): Promise<boolean> {
-  if (entry.role === 'beyond' && (await wasTriedBeforeParkedUnit(facts, ports))) return false;
+  if (entry.role !== 'own' && (await wasTriedBeforeParkedUnit(facts, ports))) return false;
   if (await wasTriedSinceClusterStart(facts, ports.systemd)) return true;
   if (!entry.wasQueued || entry.role === 'own' || clusterDaemonUnits.includes(entry.unit)) return false;
   return wasTriedSinceFirstStart(facts, ports);
@@ -28,7 +28,7 @@ export async function wasTriedSinceClusterStart(facts: UnitFacts, systemd: Syste
 }
 
 /**
- * True if a listed unit has started after this one, although their jobs would have kept the opposite order. Only a run
+ * True if another waiting unit has started after this one, although their jobs would have kept the opposite order. Only a run
  * lets a unit wait under the running cluster, so the script lacks this rule.
  */
 async function wasTriedBeforeParkedUnit(facts: UnitFacts, ports: RecordPorts): Promise<boolean> {
