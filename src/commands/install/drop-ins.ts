@@ -5,6 +5,7 @@
  */
 import { createNodeFacts, type NodeFacts } from '../../advice/checks/node-facts.ts';
 import { findUnitsOrderedAfter } from '../../advice/checks/unit-order.ts';
+import { findServicesRequesting } from '../../advice/file/nested-requests.ts';
 import {
   findResourceOrderedAfter,
   findTeardownToStopAfterPacemaker,
@@ -180,14 +181,14 @@ async function readOrderOfMaskedServices(node: NodeFacts): Promise<GeneratedUnit
   });
 }
 
-/** Returns the units that come after this service once it is enabled, the stop order is written, or a resource runs. */
+/** Returns the units that come after this service once it is enabled, the stop order is written, or a resource runs, and those that request it. */
 async function findFutureSuccessors(unit: string, node: NodeFacts): Promise<string[]> {
   const isAfterBoot = (await findUnitsOrderedAfter(['multi-user.target'], [unit], node)).has(unit);
   const successors = isAfterBoot ? [] : ['multi-user.target'];
   const teardown = await findTeardownToStopAfterPacemaker(node);
   const precedesStopOrder = (await findUnitsOrderedAfter([unit], teardown, node)).size > 0;
   if (precedesStopOrder || (await mayPrecedeResource(unit, node))) successors.push(getResourceManagerUnit(node.config));
-  return successors;
+  return [...successors, ...(await findServicesRequesting(unit, node))];
 }
 
 /** If muster cannot read the CIB, a service keeps its order after pacemaker, but gets no new one. */

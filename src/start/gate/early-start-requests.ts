@@ -4,9 +4,9 @@
  */
 import { clusterDaemonUnits, pcsd } from '../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../lib/async.ts';
-import { logError } from '../../lib/debug-log.ts';
 import type { FileSystemPort, Ports } from '../../system/ports.ts';
 import { parseProcessStat } from '../../system/process-stat.ts';
+import { findRunningCommands, type RunningCommand } from '../../system/systemd/blocking-requests.ts';
 import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
@@ -50,25 +50,12 @@ export async function isClusterRequestedByPrerequisite(
   return requesters.some(unit => needed.has(unit));
 }
 
-/** Returns the ids of the processes that start the cluster. systemd does not say who waits for a job. */
+/** Only systemctl and pcs matter. `crm` and `service` run systemctl, but pcs may leave the start to pcsd. */
 async function findRequestingProcesses(files: FileSystemPort): Promise<string[]> {
-  const names = (await files.list('/proc').catch(logError)) ?? [];
-  const pids = names.filter(name => /^\d+$/.test(name));
-  // A process may end while muster reads its files.
-  const results = await settleAllLoggingErrors(
-    pids.map(async pid => ((await isStartingCluster(pid, files)) ? pid : undefined)),
-  );
-  return results.filter(pid => pid !== undefined);
+  return (await findRunningCommands(['systemctl', 'pcs'], files)).filter(isStartingCluster).map(({ pid }) => pid);
 }
 
-/** Only systemctl and pcs matter. `crm` and `service` run systemctl, but pcs may leave the start to pcsd. */
-async function isStartingCluster(pid: string, files: FileSystemPort): Promise<boolean> {
-  // The name comes first, because reading the arguments of a process can block while it hangs on a disk.
-  const program = (await files.read(`/proc/${pid}/comm`))?.trim();
-  if (program !== 'systemctl' && program !== 'pcs') return false;
-
-  const commandLine = (await files.read(`/proc/${pid}/cmdline`)) ?? '';
-  const argv = commandLine.split('\0');
+function isStartingCluster({ program, argv }: RunningCommand): boolean {
   if (program === 'pcs') return argv.includes('cluster') && argv.includes('start');
   const hasStartVerb = argv.some(argument => /^(start|restart|reload-or-restart|--now)$/.test(argument));
   return hasStartVerb && argv.some(argument => clusterDaemonUnits.includes(addDefaultUnitSuffix(argument)));

@@ -148,7 +148,7 @@ test('a gate that has ended is open, although its last signal so far shows the j
   const { signal } = new AbortController();
   const context = {
     unitStates: { get: () => gate, refresh: () => (gate = { activeState: 'failed' }) },
-    ports: { clock: { sleep: () => (gate = { activeState: 'failed', job }) } },
+    ports: { clock: { now: () => 0, sleep: () => (gate = { activeState: 'failed', job }) } },
     stop: { signal },
     finished: signal,
   } as unknown as RunContext;

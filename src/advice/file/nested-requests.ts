@@ -1,0 +1,24 @@
+/** A unit may start a service itself, as in `ExecStartPost=systemctl restart exporter`. It then waits for that service. */
+import { listUnitsAwaitedBy } from '../../system/systemd/blocking-requests.ts';
+import { listSettingValues, readUnitFileSections } from '../../system/systemd/unit-file.ts';
+import type { NodeFacts } from '../checks/node-facts.ts';
+
+/** Returns the other services of the file whose start commands request this one. It does not look into scripts. */
+export async function findServicesRequesting(unit: string, node: NodeFacts): Promise<string[]> {
+  const names = [unit, (await node.unit(unit)).id];
+  const others = node.services.filter(other => other !== unit);
+  const requests = await Promise.all(others.map(other => readRequestedUnits(other, node)));
+  return others.filter((_, index) => requests[index]?.some(name => names.includes(name)));
+}
+
+function readRequestedUnits(unit: string, node: NodeFacts): Promise<string[]> {
+  return node.cached(`requests of ${unit}`, async () => {
+    const { fragmentPath, dropInPaths } = await node.unit(unit);
+    const sections = await readUnitFileSections([fragmentPath, ...dropInPaths].filter(Boolean), node.saved);
+    const lines = ['ExecStartPre', 'ExecStart', 'ExecStartPost'].flatMap(key =>
+      listSettingValues(sections, 'Service', key),
+    );
+    const commands = lines.flatMap(line => line.replace(/^[-@:+!]+/, '').split(/;|&&|\|\|/));
+    return commands.flatMap(command => listUnitsAwaitedBy(command.split(/[\s"']+/)));
+  });
+}

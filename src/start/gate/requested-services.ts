@@ -1,0 +1,56 @@
+/**
+ * A unit that the cluster waits for may run `systemctl restart` for a service of muster.yaml, as a network hook does.
+ * The job of that service waits behind the gate, so both would wait for each other. muster lets the service pass.
+ */
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { logError } from '../../lib/debug-log.ts';
+import { gateUnit } from '../../system/muster-units.ts';
+import { findRunningCommands, listUnitsAwaitedBy } from '../../system/systemd/blocking-requests.ts';
+import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
+import type { ListedJob, Systemd } from '../../system/systemd/systemd.ts';
+import { listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { readJobsBehind, type WaitingJobGraph } from './job-graph.ts';
+import { getServiceId, listServicesWithOwnWait } from './unit-ids.ts';
+
+/** Call this only while the prerequisites are met. `passing` is the service before the daemons that has its turn. */
+export async function releaseRequestedServices(
+  graph: WaitingJobGraph,
+  passing: string | undefined,
+  context: RunContext,
+): Promise<void> {
+  const { config, ports, progress } = context;
+  const excluded = [...clusterDaemonUnits, ...listServicesWithOwnWait(context), passing];
+  const queued = listServiceUnits(config).filter(unit => {
+    const id = getServiceId(context, unit);
+    return graph.has(id) && !excluded.includes(id);
+  });
+  if (queued.length === 0) return;
+
+  const awaited = passing === undefined ? clusterDaemonUnits : [passing];
+  for (const { pid, argv } of await findRunningCommands(['systemctl'], ports.files)) {
+    const named = listUnitsAwaitedBy(argv);
+    const requested = queued.filter(unit => named.includes(unit) || named.includes(getServiceId(context, unit)));
+    if (requested.length === 0) continue;
+    const requester = await findUnitOfProcess(pid, ports.files).catch(logError);
+    if (requester === undefined || !(await delaysAny(requester, awaited, ports.systemd))) continue;
+
+    for (const unit of requested) {
+      const job = [...graph.values()].flat().find(other => other.unit === getServiceId(context, unit));
+      if (job === undefined || !(await waitsOnlyForGate(job, graph, ports.systemd))) continue;
+      progress.startedAhead.add(unit);
+      await ports.systemd.releaseJob(job);
+    }
+  }
+}
+
+async function delaysAny(requester: string, units: readonly string[], systemd: Systemd): Promise<boolean> {
+  if (units.includes(requester)) return true;
+  const behind = await readJobsBehind(requester, systemd);
+  return units.some(unit => behind.has(unit));
+}
+
+/** A released job ignores all its orders, so it must not still wait for a mount or the network. */
+async function waitsOnlyForGate({ id }: ListedJob, graph: WaitingJobGraph, systemd: Systemd): Promise<boolean> {
+  const ahead = (await systemd.jobsBefore(id)).map(job => job.slice(0, job.lastIndexOf('/')));
+  return ahead.includes(gateUnit) && ahead.every(unit => graph.has(unit));
+}

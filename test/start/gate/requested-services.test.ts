@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { lateBy } from './support/boot.ts';
+
+const slow = { starts: [{ takes: 60_000 }] } as const;
+const hook: VirtualUnit = { name: 'hook.service', before: [corosync], ...slow };
+const script: VirtualUnit = { name: 'script.service', ...slow };
+const exporter: VirtualUnit = { name: 'exporter.service', after: [pacemaker] };
+const usual = { requester: hook.name, command: 'reload exporter', service: 'exporter', after: [pacemaker], dataAt: 0 };
+
+test.each([
+  { ...usual, what: 'a unit ahead of the cluster waits for it', passes: true },
+  { ...usual, what: 'another unit waits for it', requester: script.name, passes: false },
+  { ...usual, what: 'nobody waits for the request', command: '--no-block restart exporter', passes: false },
+  { ...usual, what: 'a prerequisite is missing', dataAt: 70_000, passes: false },
+  { ...usual, what: 'its own prerequisite is missing', service: '{ unit: exporter, requires: [late] }', passes: false },
+  { ...usual, what: 'it waits for another job too', after: [pacemaker, script.name], passes: false },
+])('a service passes the gate if $what: $passes', async ({ requester, command, service, after, dataAt, passes }) => {
+  const late = service.includes('late') ? '  late: { path: /srv/late }' : '';
+  const node = await lateBy(dataAt, {
+    file: `version: 1
+prerequisites:
+  data: { path: /srv/data }
+${late}
+services: [corosync, pacemaker, ${service}]`,
+    gated: [exporter.name],
+    enabled: [hook, script, { ...exporter, after }],
+  });
+  const { files } = node.world.host;
+  files.put('/proc/77/comm', { text: 'systemctl\n' });
+  files.put('/proc/77/cmdline', { text: `systemctl ${command} `.replaceAll(' ', '\0') });
+  files.put('/proc/77/cgroup', { text: `0::/system.slice/${requester}\n` });
+  node.at(80_000, () => files.put('/srv/late'));
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(exporter.name).map(time => time < 10_000)).toEqual([passes]);
+});
