@@ -1,4 +1,5 @@
 /** A unit may start a service itself, as in `ExecStartPost=systemctl restart exporter`. It then waits for that service. */
+import { logError } from '../../lib/debug-log.ts';
 import { listUnitsAwaitedBy } from '../../system/systemd/blocking-requests.ts';
 import { listSettingValues, readUnitFileSections } from '../../system/systemd/unit-file.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
@@ -14,11 +15,18 @@ export async function findServicesRequesting(unit: string, node: NodeFacts): Pro
 function readRequestedUnits(unit: string, node: NodeFacts): Promise<string[]> {
   return node.cached(`requests of ${unit}`, async () => {
     const { fragmentPath, dropInPaths } = await node.unit(unit);
-    const sections = await readUnitFileSections([fragmentPath, ...dropInPaths].filter(Boolean), node.saved);
-    const lines = ['ExecStartPre', 'ExecStart', 'ExecStartPost'].flatMap(key =>
-      listSettingValues(sections, 'Service', key),
+    const sections = await readUnitFileSections([fragmentPath, ...dropInPaths].filter(Boolean), node.saved).catch(
+      logError,
     );
-    const commands = lines.flatMap(line => line.replace(/^[-@:+!]+/, '').split(/;|&&|\|\|/));
-    return commands.flatMap(command => listUnitsAwaitedBy(command.split(/[\s"']+/)));
+    const lines = ['ExecStartPre', 'ExecStart', 'ExecStartPost'].flatMap(key =>
+      listSettingValues(sections ?? [], 'Service', key),
+    );
+    return lines.flatMap(listForegroundCommands).flatMap(command => listUnitsAwaitedBy(command.split(/\s+/)));
   });
+}
+
+function listForegroundCommands(line: string): string[] {
+  const script = line.replace(/^[-@:+!]*(\S*sh\s+-\w*c\s+)?/, '').replaceAll(/["']/g, '');
+  const commands = script.split(/;|&&|\|\|?/).map(command => command.trim());
+  return commands.filter(command => !command.endsWith('&')).map(command => command.replace(/^\S*timeout\s+\S+\s+/, ''));
 }

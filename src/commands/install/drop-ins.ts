@@ -153,9 +153,9 @@ async function orderLaterServices(gated: readonly string[], node: NodeFacts): Pr
   const dropIns: GeneratedUnitDropIn[] = [];
   for (const unit of later) {
     // If the unit files already order two services the other way round than `services:` does, keep their order. Adding
-    // the opposite After= would make a cycle.
+    // the opposite After= would make a cycle. A service that requests this one waits for it too.
     const behind = await includeServicesOrderedAfter(
-      [unit, ...(await findFutureSuccessors(unit, node))],
+      [unit, ...(await findFutureSuccessors(unit, node)), ...(await findServicesRequesting(unit, node))],
       planned,
       node,
     );
@@ -181,14 +181,14 @@ async function readOrderOfMaskedServices(node: NodeFacts): Promise<GeneratedUnit
   });
 }
 
-/** Returns the units that come after this service once it is enabled, the stop order is written, or a resource runs, and those that request it. */
+/** Returns the units that come after this service once it is enabled, the stop order is written, or a resource runs. */
 async function findFutureSuccessors(unit: string, node: NodeFacts): Promise<string[]> {
   const isAfterBoot = (await findUnitsOrderedAfter(['multi-user.target'], [unit], node)).has(unit);
   const successors = isAfterBoot ? [] : ['multi-user.target'];
   const teardown = await findTeardownToStopAfterPacemaker(node);
   const precedesStopOrder = (await findUnitsOrderedAfter([unit], teardown, node)).size > 0;
   if (precedesStopOrder || (await mayPrecedeResource(unit, node))) successors.push(getResourceManagerUnit(node.config));
-  return [...successors, ...(await findServicesRequesting(unit, node))];
+  return successors;
 }
 
 /** If muster cannot read the CIB, a service keeps its order after pacemaker, but gets no new one. */

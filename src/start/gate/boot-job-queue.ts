@@ -27,7 +27,7 @@ import { isStartedByMusterAtBoot } from './queued-units.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
 import { cancelGateJob } from './parking/park-jobs.ts';
 import { readParkedUnits } from './parking/parked-list.ts';
-import { findUnitsLeftToPacemaker } from './parking/probed-resources.ts';
+import { findUnitsLeftToPacemaker, waitForPlacement } from './parking/probed-resources.ts';
 import { allowOneshotsAgain } from './parking/repeated-start.ts';
 import { StackRollback } from './parking/stack-rollback.ts';
 import { allowStopWhenUnneeded } from './parking/stop-when-unneeded.ts';
@@ -213,7 +213,7 @@ export class BootJobQueue {
 
   /** Starts all units that still wait for the cluster. Call this after the last service of muster.yaml has started. */
   async startWaitingUnits(): Promise<void> {
-    const { config, unitStates, stop } = this.#context;
+    const { config, ports, unitStates, stop } = this.#context;
     // A file of `--config` may lack corosync and pacemaker. The parked units must then continue to wait for the cluster.
     const hasCluster =
       isBootRun(this.#context) ||
@@ -222,6 +222,11 @@ export class BootJobQueue {
     if (!this.#isInUse || !hasCluster || (await this.#leavesServiceToBoot())) return;
     const required = config.services.filter(service => service.required).map(({ unit }) => unit);
     const daemons = clusterDaemonUnits.filter(unit => required.includes(unit) || isUp(unitStates.get(unit)));
+    const parked = (await readParkedUnits(ports)).filter(({ role, wasQueued }) => role !== 'own' && !wasQueued);
+    await waitForPlacement(
+      parked.map(({ unit }) => unit),
+      this.#context,
+    );
     const findLeftOut = (unit: UnitFacts): Promise<string[]> => findUnitsLeftToPacemaker(unit, this.#context);
     await this.#monitor.serialize(async () => {
       await this.#waitingUnits.start({ daemons, findLeftOut }, this.#gatedJobs.held, stop.signal);

@@ -4,10 +4,12 @@
  */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { gateUnit } from '../../system/muster-units.ts';
+import { gateUnit, generatedDropInPath, isDropInOfMuster } from '../../system/muster-units.ts';
+import type { Ports } from '../../system/ports.ts';
 import { findRunningCommands, listUnitsAwaitedBy } from '../../system/systemd/blocking-requests.ts';
 import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
 import type { ListedJob, Systemd } from '../../system/systemd/systemd.ts';
+import { listSettingValues, readUnitFileSections } from '../../system/systemd/unit-file.ts';
 import { listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { readJobsBehind, type WaitingJobGraph } from './job-graph.ts';
 import { getServiceId, listServicesWithOwnWait } from './unit-ids.ts';
@@ -36,7 +38,7 @@ export async function releaseRequestedServices(
 
     for (const unit of requested) {
       const job = [...graph.values()].flat().find(other => other.unit === getServiceId(context, unit));
-      if (job === undefined || !(await waitsOnlyForGate(job, graph, ports.systemd))) continue;
+      if (job === undefined || !(await waitsOnlyForMuster(job, ports))) continue;
       progress.startedAhead.add(unit);
       await ports.systemd.releaseJob(job);
     }
@@ -49,8 +51,16 @@ async function delaysAny(requester: string, units: readonly string[], systemd: S
   return units.some(unit => behind.has(unit));
 }
 
-/** A released job ignores all its orders, so it must not still wait for a mount or the network. */
-async function waitsOnlyForGate({ id }: ListedJob, graph: WaitingJobGraph, systemd: Systemd): Promise<boolean> {
+/** A released job ignores all its orders, so only the gate and muster's drop-in may hold it back. */
+async function waitsOnlyForMuster({ id, unit }: ListedJob, { files, systemd }: Ports): Promise<boolean> {
   const ahead = (await systemd.jobsBefore(id)).map(job => job.slice(0, job.lastIndexOf('/')));
-  return ahead.includes(gateUnit) && ahead.every(unit => graph.has(unit));
+  const { fragmentPath, dropInPaths } = await systemd.unit(unit);
+  const readOrder = async (paths: readonly string[]): Promise<string[]> => {
+    const sections = (await readUnitFileSections(paths.filter(Boolean), files).catch(logError)) ?? [];
+    return listSettingValues(sections, 'Unit', 'After').flatMap(value => value.split(/\s+/));
+  };
+  const generated = await readOrder([generatedDropInPath(unit)]);
+  const own = await readOrder([fragmentPath, ...dropInPaths.filter(path => !isDropInOfMuster(path))]);
+  const ofMuster = [gateUnit, ...generated.filter(earlier => !own.includes(earlier))];
+  return ahead.includes(gateUnit) && ahead.every(earlier => ofMuster.includes(earlier));
 }

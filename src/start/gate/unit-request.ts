@@ -28,7 +28,6 @@ export async function prepareUnitRequest(
 ): Promise<UnitRequest> {
   const { ports, stop } = context;
   const { systemd } = ports;
-  // This may wait, so it comes first.
   const leftToPacemaker = await findUnitsLeftToPacemaker(unit, context);
   const premature = await findPrematureUnits(unit, await readParkedUnits(ports), systemd);
   const { overruled, leftToSystemd, unstoppable, displaced } = await judgeServiceConflicts(

@@ -1,9 +1,11 @@
 /** Clears the way for one service when its turn has come: waits for its `requires`, and for the units ahead of it. */
-import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import type { Observation } from '../../prerequisites/condition.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, type RunContext } from '../context/run-context.ts';
+import { waitForPlacement } from '../gate/parking/probed-resources.ts';
+import { isStartedByMusterAtBoot } from '../gate/queued-units.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { findStopOfWaitingService, type StaysDown } from '../services/service-history.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
@@ -46,11 +48,26 @@ export async function waitBeforeService(
     waiter.noteMetPrerequisites();
   }
   if (queue.hasJobFor(service.unit)) return undefined;
+  const lost = await waitForResourcesPulledIn(context, waiter, turn);
+  if (lost) return lost;
 
   const down = [service.unit, ...alongside].filter(unit => !isUp(context.unitStates.get(unit)));
   await queue.startUnitsAheadOf({ units: down, isDue: true });
   // muster may have waited for a prerequisite or for parking, and a new request would overrule a stop of that time.
   return stopRequests.checkBeforeStart();
+}
+
+/** Returns a result if the service's `requires` got lost meanwhile, and have not come back. */
+async function waitForResourcesPulledIn(
+  context: RunContext,
+  waiter: PrerequisiteWaiter,
+  turn: ServiceTurn,
+): Promise<RunEnding | StaysDown | undefined> {
+  const { service } = turn;
+  const isLater = listServicesAfterDaemons(context.config.services).includes(service);
+  if (!isLater || !isStartedByMusterAtBoot(service) || isUp(context.unitStates.get(service.unit))) return undefined;
+  const hasWaited = await waitForPlacement([service.unit], context);
+  return hasWaited && mustWaitBefore(context, service) ? waitForRequires(context, waiter, turn) : undefined;
 }
 
 /** A service before the daemons may take so long that somebody disables the cluster meanwhile. */

@@ -11,15 +11,17 @@ export interface RunningCommand {
   readonly argv: readonly string[];
 }
 
-/** Each of these joins the start job that a unit has, and waits for its end. */
-const verbPattern = /^(start|(try-|cond)?restart|(force-)?reload|(try-)?reload-or-restart|--now)$/;
+const verbPattern = /^(start|(try-|cond)?restart|(force-)?reload|(try-)?reload-or-restart)$/;
+/** With one of these, systemctl waits for no job on this node that an order could block. */
+const unblockedPattern = /^(--no-block|(--job-mode=)?ignore-dependencies|-[HM].*|--(host|machine|user)\b.*)$/;
 
-/** Returns the words of a systemctl command that may name a unit whose start it waits for. */
-export function listUnitsAwaitedBy(argv: readonly string[]): string[] {
-  const at = argv.findIndex(word => basename(word) === 'systemctl');
-  const args = argv.slice(at + 1);
-  if (at === -1 || args.includes('--no-block') || !args.some(word => verbPattern.test(word))) return [];
-  return args.filter(word => /^[^-]/.test(word) && !verbPattern.test(word)).map(word => addDefaultUnitSuffix(word));
+/** Returns the words of a systemctl command that may name a unit whose job it waits for. */
+export function listUnitsAwaitedBy([program = '', ...args]: readonly string[]): string[] {
+  if (basename(program) !== 'systemctl' || args.some(word => unblockedPattern.test(word))) return [];
+  const words = args.filter(word => /^[^-]/.test(word));
+  const isVerb = (word: string): boolean => verbPattern.test(word) || (word === 'enable' && args.includes('--now'));
+  const verbAt = words.findIndex(isVerb);
+  return verbAt === -1 ? [] : words.slice(verbAt + 1).map(word => addDefaultUnitSuffix(word));
 }
 
 export async function findRunningCommands(

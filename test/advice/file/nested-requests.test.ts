@@ -13,6 +13,10 @@ test.each([
   [`ExecStartPost=/bin/sh -c 'systemctl start other && touch web'`, false],
   ['ExecStartPost=systemctl --no-block restart web', false],
   ['ExecStartPost=systemctl restart web\nExecStartPost=', false],
+  ['ExecStartPost=/usr/bin/timeout 5 systemctl reload web', true],
+  ['ExecStartPost=systemd-run --on-active=300 systemctl restart web', false],
+  [`ExecStartPost=sh -c 'systemctl restart web &'`, false],
+  [`ExecStartPost=sh -c 'systemctl start other | logger -t web'`, false],
   ['ExecStopPost=systemctl restart web', false],
 ])('a service with %j requests web: %s', async (lines, doesRequest) => {
   const systemd = fakeSystemd(node({ 'db.service': { dropInPaths: [dropIn] }, 'web.service': {} }));

@@ -4,7 +4,11 @@ import { listUnitsAwaitedBy } from '../../../src/system/systemd/blocking-request
 test.each([
   ['systemctl start web', ['web.service']],
   ['/usr/bin/systemctl -q try-restart web.service data.mount', ['web.service', 'data.mount']],
-  ['timeout 5 systemctl reload web', ['web.service']],
+  ['systemctl enable --now web', ['web.service']],
+  ['systemctl disable --now web', []],
+  ['systemctl --job-mode=ignore-dependencies restart web', []],
+  ['systemctl -H peer restart web', []],
+  ['ssh peer systemctl restart web', []],
   ['systemctl --no-block restart web', []],
   ['systemctl stop web', []],
   ['systemctl is-active web', []],

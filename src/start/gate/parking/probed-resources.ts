@@ -12,6 +12,7 @@ import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
 import { emitWarning, type RunContext } from '../../context/run-context.ts';
 import { createPacemakerReadinessCheck } from '../../daemons/pacemaker.ts';
+import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { listServicesById } from '../unit-ids.ts';
 
 /** pacemaker gets this long to place the resources that other units pull in. All requests of a run share that time. */
@@ -22,23 +23,42 @@ interface ProbedUnit extends ResourceUnit {
   readonly mayStartHere: boolean;
 }
 
+/**
+ * Waits while pacemaker may yet start a dependency of these units here. Returns true if it has waited. Call this before
+ * the request makes systemd skip the finished oneshots, because the resource may need one.
+ */
+export async function waitForPlacement(units: readonly string[], context: RunContext): Promise<boolean> {
+  const { ports, progress, stop } = context;
+  const facts = await Promise.all(units.map(unit => ports.systemd.unit(unit)));
+  const dependents = facts.filter(unit => listUnitsStartedWith(unit).length > 0);
+  if (dependents.length === 0) return false;
+  const resources = await readResourcesIfRunning(context);
+  let hasWaited = false;
+  for (const unit of dependents) {
+    while (mayGetDependency(unit, await findProbedUnits(unit, resources, context))) {
+      progress.placementAwaitedUntil ??= ports.clock.now() + placementTimeoutMs;
+      if (ports.clock.now() >= progress.placementAwaitedUntil) return hasWaited;
+      await ports.clock.sleep(pollIntervalMs, stop.signal);
+      hasWaited = true;
+    }
+  }
+  return hasWaited;
+}
+
 /** Returns the ids of such units that a request for this `unit` would start. That may be the unit itself. */
 export async function findUnitsLeftToPacemaker(unit: UnitFacts, context: RunContext): Promise<string[]> {
-  const { ports, progress, stop } = context;
-  if (!(await ports.systemd.list([pacemaker])).every(isUp)) return [];
-  const resources = await readResourcesInTime(ports, stop.signal);
-  let probed = await findProbedUnits(unit, resources, context);
-  while (mayGetDependency(unit, probed)) {
-    progress.placementAwaitedUntil ??= ports.clock.now() + placementTimeoutMs;
-    if (ports.clock.now() >= progress.placementAwaitedUntil) break;
-    await ports.clock.sleep(pollIntervalMs, stop.signal);
-    probed = await findProbedUnits(unit, resources, context);
-  }
+  const { withoutResourceUnit } = context.progress;
+  const probed = await findProbedUnits(unit, await readResourcesIfRunning(context), context);
   if (probed.length === 0) return [];
 
-  if (!progress.withoutResourceUnit.has(unit.id)) for (const omitted of probed) reportOmission(omitted, unit, context);
-  progress.withoutResourceUnit.add(unit.id);
+  if (!withoutResourceUnit.has(unit.id)) for (const omitted of probed) reportOmission(omitted, unit, context);
+  withoutResourceUnit.add(unit.id);
   return probed.map(({ id }) => id);
+}
+
+async function readResourcesIfRunning({ ports, stop }: RunContext): Promise<readonly CibResource[]> {
+  if (!(await ports.systemd.list([pacemaker])).every(isUp)) return [];
+  return readResourcesInTime(ports, stop.signal);
 }
 
 async function findProbedUnits(

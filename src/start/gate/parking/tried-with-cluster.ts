@@ -14,7 +14,9 @@ import { hasUnitFailed } from './unit-results.ts';
 type RecordPorts = Pick<Ports, 'files' | 'systemd'>;
 
 export async function wasTriedWithCluster(entry: ParkedUnit, facts: UnitFacts, ports: RecordPorts): Promise<boolean> {
-  if (entry.role !== 'own' && (await wasTriedBeforeParkedUnit(facts, ports))) return false;
+  // The job of any other unit has waited for the earlier ones.
+  const mayHaveOvertaken = entry.role === 'beyond' || (entry.role !== 'own' && !entry.wasQueued);
+  if (mayHaveOvertaken && (await hasOvertakenWaitingUnit(facts, ports))) return false;
   if (await wasTriedSinceClusterStart(facts, ports.systemd)) return true;
   if (!entry.wasQueued || entry.role === 'own' || clusterDaemonUnits.includes(entry.unit)) return false;
   return wasTriedSinceFirstStart(facts, ports);
@@ -31,7 +33,7 @@ export async function wasTriedSinceClusterStart(facts: UnitFacts, systemd: Syste
  * True if another waiting unit has started after this one, although their jobs would have kept the opposite order. Only a run
  * lets a unit wait under the running cluster, so the script lacks this rule.
  */
-async function wasTriedBeforeParkedUnit(facts: UnitFacts, ports: RecordPorts): Promise<boolean> {
+async function hasOvertakenWaitingUnit(facts: UnitFacts, ports: RecordPorts): Promise<boolean> {
   const listed = (await readParkedUnits(ports)).filter(({ unit }) => !clusterDaemonUnits.includes(unit));
   const roles = new Map(listed.map(({ unit, role }) => [unit, role]));
   const passesOrderOn = (unit: string): boolean =>
@@ -45,8 +47,9 @@ async function wasTriedBeforeParkedUnit(facts: UnitFacts, ports: RecordPorts): P
 }
 
 function hasFirstStartAfter(time: Milliseconds, unit: UnitFacts): boolean {
+  const hasEndedBefore = unit.inactiveEnterAt > 0 && unit.inactiveEnterAt <= time;
   // A restart has overwritten the times of the first start.
-  if (unit.activeExitAt > 0) return false;
+  if (hasEndedBefore || unit.activeExitAt > 0) return false;
   if (hasQueuedStartJob(unit)) return true;
   return !hasUnitFailed(unit) && Math.max(unit.inactiveExitAt, unit.activeEnterAt) > time;
 }

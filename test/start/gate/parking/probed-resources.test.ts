@@ -3,9 +3,10 @@ import { cibPath } from '../../../../src/cluster/pacemaker/cib.ts';
 import { pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { Milliseconds } from '../../../../src/lib/duration.ts';
 import type { Report } from '../../../../src/report/json-report.ts';
+import { skipOneshotsUnit } from '../../../../src/system/muster-units.ts';
 import { cib, primitive } from '../../../advice/support/cib.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { afterBoot, failsAtFirst, lateBy, reportOf, waitsForData, type Boot } from '../support/boot.ts';
+import { afterBoot, dataComes, failsAtFirst, lateBy, reportOf, waitsForData, type Boot } from '../support/boot.ts';
 
 const db: VirtualUnit = { name: 'db.service' };
 const agent: VirtualUnit = { name: 'agent.service', after: [pacemaker] };
@@ -19,6 +20,7 @@ interface Course {
   /** The attributes and the nodes of db in the answer of crm_mon. */
   readonly state?: readonly [string, string?];
   readonly placedHereAt?: Milliseconds;
+  readonly arrange?: (node: Boot) => void;
 }
 
 async function run(enabled: readonly VirtualUnit[], course: Course = {}): Promise<Boot> {
@@ -36,6 +38,7 @@ async function run(enabled: readonly VirtualUnit[], course: Course = {}): Promis
   // The boot has started the dependency, and a missing volume has taken it down.
   if (isDependency) node.world.systemd.fail(db.name);
   if (placedHereAt) node.systemctl(placedHereAt, 'start', db.name);
+  course.arrange?.(node);
   await node.run('up');
   await node.pass(5000);
   return node;
@@ -108,4 +111,20 @@ test('such a unit gets no second start after multi-user.target, and the status d
 test('a resource that starts nowhere delays a service by 30 s', async () => {
   const node = await run([{ ...agent, wants: [db.name] }], { state: ['active="false"'] });
   expect(node.startsOf(agent.name)).toEqual([90_000]);
+});
+
+test('systemd skips no oneshot during that wait', async () => {
+  const prepare: VirtualUnit = { name: 'prepare.service', type: 'oneshot' };
+  const node = await run([{ ...agent, wants: [db.name, prepare.name] }, prepare], { state: ['active="false"'] });
+  const skips = node.world.systemd.requests.filter(({ subject }) => subject === skipOneshotsUnit);
+  expect(skips.map(({ at }) => at - node.startsOf(agent.name)[0]!)).toEqual([0]);
+});
+
+test('the service waits again for a prerequisite that is lost during that wait', async () => {
+  const arrange = (node: Boot): void => {
+    node.at(65_000, () => node.world.host.files.remove('/srv/data'));
+    dataComes(node, 120_000);
+  };
+  const node = await run([{ ...agent, wants: [db.name] }], { state: ['active="false"'], arrange });
+  expect(node.startsOf(agent.name)).toEqual([120_000]);
 });

@@ -53,3 +53,17 @@ test('the restart of an earlier unit does not repeat it', async () => {
   await node.pass(5000);
   expect([node.startsOf(follows.name).length, node.startsOf(afterBoot.name)]).toEqual([2, []]);
 });
+
+test.each([pacemaker, multiUser])('a retry of an earlier service does not repeat a job after %s', async earlier => {
+  const prepare = 'prepare.service';
+  const node = await lateBy(0, {
+    file: waitsForData('services: [corosync, pacemaker, prepare]'),
+    enabled: [
+      { name: prepare, after: [pacemaker], ...failsAtFirst },
+      { name: 'import.service', after: [earlier, prepare], ...failsAtFirst },
+    ],
+  });
+  await node.run('up');
+  await node.pass(5000);
+  expect(node.world.systemd.activeUnits([prepare, 'import.service'])).toEqual([prepare]);
+});
