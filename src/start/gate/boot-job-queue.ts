@@ -229,7 +229,7 @@ export class BootJobQueue {
     );
     const findLeftOut = (unit: UnitFacts): Promise<string[]> => findUnitsLeftToPacemaker(unit, this.#context);
     await this.#monitor.serialize(async () => {
-      await this.#waitingUnits.start({ daemons, findLeftOut }, this.#gatedJobs.held, stop.signal);
+      await this.#waitingUnits.start({ daemons, findLeftOut }, this.#gatedJobs.targetOrders, stop.signal);
       await allowStopWhenUnneeded(this.#context);
     });
   }

@@ -16,7 +16,7 @@ import { jobWaitsForAnyUnit, readJobsBehindGate, type WaitingJobGraph } from './
 import { readUnitsBehindGate, type UnitQueuedBehindGate } from './queued-units.ts';
 import { adaptRolesToFile } from './parking/changed-services.ts';
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
-import { HeldUnits } from './parking/held-units.ts';
+import { TargetOrders } from './parking/target-orders.ts';
 import { LateStartPreparer } from './parking/late-start.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
@@ -25,7 +25,7 @@ import type { WaitingUnitTracker } from './parking/waiting-units.ts';
 import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
 
 export class JobsBehindGate {
-  readonly held: HeldUnits;
+  readonly targetOrders: TargetOrders;
   readonly lateStart: LateStartPreparer;
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
@@ -42,7 +42,7 @@ export class JobsBehindGate {
   #parkedAt: Milliseconds | undefined;
 
   constructor(context: RunContext, bootWait: BootWaitTracker, waiting: WaitingUnitTracker) {
-    this.held = new HeldUnits(context);
+    this.targetOrders = new TargetOrders(context);
     this.lateStart = new LateStartPreparer(context, waiting);
     this.#context = context;
     this.#bootWait = bootWait;
@@ -182,7 +182,7 @@ export class JobsBehindGate {
 
   async #protectLaterUnits(toPark: readonly UnitQueuedBehindGate[], graph: WaitingJobGraph): Promise<void> {
     const parked = toPark.map(({ unit }) => unit).filter(unit => !isMusterUnit(unit));
-    await Promise.all([this.lateStart.watchTriggeredUnits(), this.held.holdBehind(parked, graph)]);
+    await Promise.all([this.lateStart.watchTriggeredUnits(), this.targetOrders.keepAfter(parked, graph)]);
   }
 
   async #mustParkAll(graph: WaitingJobGraph): Promise<boolean> {

@@ -28,16 +28,16 @@ interface Order {
   readonly later: readonly string[];
 }
 
-export class HeldUnits {
+export class TargetOrders {
   readonly #context: RunContext;
-  readonly #holds: { readonly earlier: readonly string[]; readonly end: AbortController }[] = [];
+  readonly #holders: { readonly earlier: readonly string[]; readonly end: AbortController }[] = [];
 
   constructor(context: RunContext) {
     this.#context = context;
   }
 
-  /** Call this before the jobs of the `parked` units leave the `graph`. A hold lasts at most `bootWait`. */
-  async holdBehind(parked: readonly string[], graph: WaitingJobGraph): Promise<void> {
+  /** Call this before the jobs of the `parked` units leave the `graph`. The later units wait for at most `bootWait`. */
+  async keepAfter(parked: readonly string[], graph: WaitingJobGraph): Promise<void> {
     const orders = listOrders(parked, graph);
     if (orders.length === 0) return;
     const readUnit = createCachedUnitReader(this.#context.ports.systemd);
@@ -49,14 +49,14 @@ export class HeldUnits {
       const roots = mayLastLong ? [...urgent, 'multi-user.target'] : urgent;
       const needed = await findReachableUnits(roots, readUnit, facts => listAwaited(facts, graph));
       const later = order.later.filter(unit => !needed.has(unit));
-      if (later.length > 0) await this.#hold({ ...order, later });
+      if (later.length > 0) await this.#startHolder({ ...order, later });
     }
   }
 
   /** Call this after the last request for a parked unit. One that has no job by then will not start. */
   async release(): Promise<void> {
     const { ports, stop } = this.#context;
-    const remaining = this.#holds.splice(0).filter(({ end }) => !end.signal.aborted);
+    const remaining = this.#holders.splice(0).filter(({ end }) => !end.signal.aborted);
     const releases = remaining.map(async ({ earlier, end }) => {
       await waitForStartJobs(earlier, ports, stop.signal);
       end.abort();
@@ -64,13 +64,13 @@ export class HeldUnits {
     await Promise.all(releases);
   }
 
-  async #hold({ target, earlier, later }: Order): Promise<void> {
+  async #startHolder({ target, earlier, later }: Order): Promise<void> {
     const { config, ports, finished } = this.#context;
     const end = new AbortController();
     const signal = AbortSignal.any([end.signal, finished]);
     const refusal = await ports.systemd.holdJobs({ target, units: later, limit: config.bootWait }, signal);
     if (refusal) return;
-    this.#holds.push({ earlier, end });
+    this.#holders.push({ earlier, end });
     void whenAllTried(earlier, ports, signal).then(() => end.abort());
   }
 }

@@ -52,7 +52,7 @@ test('a parked unit after multi-user.target follows the other parked units', asy
   expect(startsOfAll(node, [slow.name, last.name])).toEqual([[27_000], [27_000]]);
 });
 
-test('a parked unit that somebody has stopped does not prolong the hold', async () => {
+test('a parked unit that somebody has stopped does not prolong that wait', async () => {
   const behind: VirtualUnit = { name: 'behind.service', after: [agent.name] };
   const node = await agentWaitsUntil(20_000, { enabled: [behind] });
   node.systemctl(10_000, 'stop', behind.name);
@@ -60,7 +60,7 @@ test('a parked unit that somebody has stopped does not prolong the hold', async 
   expect(startsOfAll(node, [behind.name, afterBoot.name])).toEqual([[], [22_000]]);
 });
 
-test('a unit that the service waits for is not held', async () => {
+test('a unit that the service waits for does not wait', async () => {
   const node = await agentWaitsUntil(0, {
     file: `version: 1
 prerequisites: { late: { unit: after-boot } }
@@ -70,14 +70,14 @@ services: [corosync, pacemaker, { unit: agent, requires: [late] }]`,
   expect(node.startsOf(agent.name)[0]).toBeLessThan(20_000);
 });
 
-test('a unit that a resource is ordered after is not held', async () => {
+test('a unit that a resource is ordered after does not wait', async () => {
   const node = await agentWaitsUntil(60_000, { units: [{ name: 'web.service', after: [afterBoot.name] }] });
   node.world.host.files.put(cibPath, { text: cib(primitive('web', 'systemd:web')) });
   const order = [afterBoot.name, agent.name];
   expect(await runAndListStarts(node, order)).toEqual(order);
 });
 
-test('the cluster starts if systemd refuses the hold', async () => {
+test('the cluster starts if systemd refuses the unit that keeps the order', async () => {
   const node = await agentWaitsUntil(20_000);
   vi.spyOn(node.world.systemd, 'holdJobs').mockResolvedValue({ error: 'AccessDenied', message: 'no' });
   const order = [pacemaker, afterBoot.name, agent.name];
@@ -90,7 +90,7 @@ const webAfter = (earlier: string): VirtualUnit[] => [
   { name: 'web.service', after: [remoteFs] },
 ];
 
-test('a unit that delays multi-user.target is not held while a service may wait long', async () => {
+test('a unit that delays multi-user.target does not wait while a service may wait long', async () => {
   const order = ['web.service', multiUser, agent.name, afterBoot.name];
   const node = await agentWaitsUntil(60_000, { enabled: webAfter(agent.name) });
   expect(await runAndListStarts(node, order)).toEqual(order);
