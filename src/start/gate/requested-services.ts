@@ -1,6 +1,7 @@
 /**
- * A unit that the cluster waits for may run `systemctl restart` for a service of muster.yaml, as a network hook does.
- * The job of that service waits behind the gate, so both would wait for each other. muster lets the service pass.
+ * A unit that the cluster waits for may run `systemctl restart` for a service of muster.yaml, as a network hook does,
+ * or connect to its socket. The job of that service waits behind the gate, so both would wait for each other.
+ * muster lets the service pass.
  */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { logError } from '../../lib/debug-log.ts';
@@ -28,21 +29,36 @@ export async function releaseRequestedServices(
   });
   if (queued.length === 0) return;
 
-  const awaited = passing === undefined ? clusterDaemonUnits : [passing];
-  for (const { pid, argv } of await findRunningCommands(['systemctl'], ports.files)) {
-    const named = listUnitsAwaitedBy(argv);
-    const requested = queued.filter(unit => named.includes(unit) || named.includes(getServiceId(context, unit)));
-    if (requested.length === 0) continue;
-    const requester = await findUnitOfProcess(pid, ports.files).catch(logError);
-    if (requester === undefined || !(await delaysAny(requester, awaited, ports.systemd))) continue;
-
-    for (const unit of requested) {
-      const job = [...graph.values()].flat().find(other => other.unit === getServiceId(context, unit));
-      if (job === undefined || !(await waitsOnlyForMuster(job, ports))) continue;
-      progress.startedAhead.add(unit);
-      await ports.systemd.releaseJob(job);
-    }
+  const named = await findUnitsOfCommands(passing === undefined ? clusterDaemonUnits : [passing], ports);
+  for (const unit of queued) {
+    const job = [...graph.values()].flat().find(other => other.unit === getServiceId(context, unit));
+    if (job === undefined) continue;
+    const isNamed = named.includes(unit) || named.includes(job.unit);
+    const isRequested = isNamed || (passing !== undefined && (await mayWaitAtSocket(passing, job.unit, ports.systemd)));
+    if (!isRequested || !(await waitsOnlyForMuster(job, ports))) continue;
+    progress.startedAhead.add(unit);
+    await ports.systemd.releaseJob(job);
   }
+}
+
+/** Returns the units that a systemctl waits for, if that delays one of the `awaited` units. */
+async function findUnitsOfCommands(awaited: readonly string[], { files, systemd }: Ports): Promise<string[]> {
+  const named: string[] = [];
+  for (const { pid, argv } of await findRunningCommands(['systemctl'], files)) {
+    const units = listUnitsAwaitedBy(argv);
+    if (units.length === 0) continue;
+    const requester = await findUnitOfProcess(pid, files).catch(logError);
+    if (requester !== undefined && (await delaysAny(requester, awaited, systemd))) named.push(...units);
+  }
+  return named;
+}
+
+/** A socket is `running` once a client has connected. Only an order after that socket shows who the client may be. */
+async function mayWaitAtSocket(client: string, service: string, systemd: Systemd): Promise<boolean> {
+  const [{ after, activeState }, { triggeredBy }] = await Promise.all([systemd.unit(client), systemd.unit(service)]);
+  const sockets = triggeredBy.filter(unit => unit.endsWith('.socket') && after.includes(unit));
+  if (activeState !== 'activating' || sockets.length === 0) return false;
+  return (await systemd.list(sockets)).some(({ subState }) => subState === 'running');
 }
 
 async function delaysAny(requester: string, units: readonly string[], systemd: Systemd): Promise<boolean> {

@@ -3,7 +3,7 @@ import { hasState, startInOrder } from '../../lab/support/beside-enable/checks.t
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { boot, defaultConfig, onDummies, withMuster, type Life } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
-import { afterCluster, isIn } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const succeeds = hasState('muster.service', 'active');
 const restartsExporter = '[Service]\nExecStartPost=/bin/systemctl restart exporter\n';
@@ -43,6 +43,21 @@ const requestedByService: Life = {
   ],
 };
 
+const requestedBySocket: Life = {
+  ...onDummies,
+  title: 'a service uses the socket of the next one',
+  config: listing('store, helper, corosync, pacemaker'),
+  site: {
+    'store.service': oneshot({
+      unit: ['Requires=helper.socket', 'After=helper.socket'],
+      start: `echo >/run/helper.fifo; ${until('[ -e /run/answer ]')}`,
+    }),
+    'helper.service': oneshot({ start: 'touch /run/answer' }),
+  },
+  files: unitFiles({ 'helper.socket': '[Socket]\nListenFIFO=/run/helper.fifo\n' }),
+  events: [{ title: 'and the cluster starts', steps: [boot], wanted: 'up', checks: [succeeds] }],
+};
+
 const requestedByHook: Life = {
   ...onDummies,
   title: 'a network hook reloads a later service',
@@ -78,6 +93,7 @@ const requestedTooEarly: Life = {
 compareBesideEnable([
   ...['corosync', 'pacemaker'].map(requestedByDaemon),
   requestedByService,
+  requestedBySocket,
   requestedByHook,
   requestedTooEarly,
 ]);
