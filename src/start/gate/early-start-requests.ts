@@ -52,7 +52,7 @@ export async function isClusterRequestedByPrerequisite(
 
 /** Only systemctl and pcs matter. `crm` and `service` run systemctl, but pcs may leave the start to pcsd. */
 async function findRequestingProcesses(files: FileSystemPort): Promise<string[]> {
-  return (await findRunningCommands(['systemctl', 'pcs'], files)).filter(isStartingCluster).map(({ pid }) => pid);
+  return (await findRunningCommands(['pcs', 'systemctl'], files)).filter(isStartingCluster).map(({ pid }) => pid);
 }
 
 function isStartingCluster({ program, argv }: RunningCommand): boolean {

@@ -1,5 +1,5 @@
 /**
- * A unit that the cluster waits for may run `systemctl restart` for a service of muster.yaml, as a network hook does,
+ * A unit that the cluster waits for may restart a service of muster.yaml, as a network hook does,
  * or connect to its socket. The job of that service waits behind the gate, so both would wait for each other.
  * muster lets the service pass.
  */

@@ -64,6 +64,8 @@ export interface JobHold {
   readonly target: string;
   readonly units: readonly string[];
   readonly limit: Milliseconds;
+  /** The jobs wait only while this process lives. */
+  readonly pid: number;
 }
 
 /** A start request that is not sent yet. Dispose of it in any case, because systemd keeps a unit for it. */
@@ -178,7 +180,7 @@ export interface Systemd {
   startAtOnce(unit: string): Promise<SystemdRefusal | undefined>;
   /** Lets a queued start job run without waiting for other jobs. The jobs that are ordered after it still wait for it. */
   releaseJob(job: ListedJob): Promise<SystemdRefusal | undefined>;
-  /** Keeps start jobs waiting until the signal aborts, the limit is over or this process ends. */
+  /** Keeps start jobs waiting until the signal aborts, the limit is over or the process ends. */
   holdJobs(hold: JobHold, signal: AbortSignal): Promise<SystemdRefusal | undefined>;
   /** Cancels a job. Returns false if the job is already gone. */
   cancel(jobId: number): Promise<boolean>;

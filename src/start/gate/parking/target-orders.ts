@@ -65,10 +65,11 @@ export class TargetOrders {
   }
 
   async #startHolder({ target, earlier, later }: Order): Promise<void> {
-    const { config, ports, finished } = this.#context;
+    const { config, identity, ports, finished } = this.#context;
     const end = new AbortController();
     const signal = AbortSignal.any([end.signal, finished]);
-    const refusal = await ports.systemd.holdJobs({ target, units: later, limit: config.bootWait }, signal);
+    const hold = { target, units: later, limit: config.bootWait, pid: identity.pid };
+    const refusal = await ports.systemd.holdJobs(hold, signal);
     if (refusal) return;
     this.#holders.push({ earlier, end });
     void whenAllTried(earlier, ports, signal).then(() => end.abort());

@@ -49,13 +49,13 @@ export async function releaseJob(
 }
 
 export async function holdJobs(
-  { target, units: laterUnits, limit }: JobHold,
+  { target, units: laterUnits, limit, pid }: JobHold,
   { manager, jobs }: Bus,
   signal: AbortSignal,
 ): Promise<SystemdRefusal | undefined> {
   const unit = targetHolderName(target);
   const description = `Wait for the units ahead of ${target} (muster)`;
-  const script = [waitForEndOfProcess, String(process.pid), String(Math.ceil(limit / 1000))] as const;
+  const script = [waitForEndOfProcess, String(pid), String(Math.ceil(limit / 1000))] as const;
   const refusal = await startHolder({ unit, description, laterUnits, script }, manager);
   if (refusal) return refusal;
 

@@ -137,7 +137,7 @@ export function describeGate(open: () => Promise<World>): void {
       const held = await jobOf(world, daemon);
       const end = new AbortController();
       expect(
-        await world.wait(world.systemd.holdJobs({ target: part.name, units: [daemon], limit }, end.signal)),
+        await world.wait(world.systemd.holdJobs({ target: part.name, units: [daemon], limit, pid: 1 }, end.signal)),
       ).toBeUndefined();
       await world.wait(world.systemd.cancel(first.id));
       if (aborts) {
