@@ -14,7 +14,7 @@ import { hasUnitFailed } from './unit-results.ts';
 type RecordPorts = Pick<Ports, 'files' | 'systemd'>;
 
 export async function wasTriedWithCluster(entry: ParkedUnit, facts: UnitFacts, ports: RecordPorts): Promise<boolean> {
-  // The job of any other unit has waited for the earlier ones.
+  // A unit that has kept its job has waited for the earlier ones, unless a boot target lies between them.
   const mayHaveOvertaken = entry.role === 'beyond' || (entry.role !== 'own' && !entry.wasQueued);
   if (mayHaveOvertaken && (await hasOvertakenWaitingUnit(facts, ports))) return false;
   if (await wasTriedSinceClusterStart(facts, ports.systemd)) return true;
