@@ -1,5 +1,7 @@
-/** Parses /proc/PID/stat, as proc_pid_stat(5) describes it. */
+/** Reads the facts about a process in /proc/PID/stat and /proc/PID/status, as proc(5) describes them. */
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import type { FileSystemPort } from './ports.ts';
 
 export interface ProcessStat {
   readonly name: string;
@@ -24,4 +26,10 @@ export function parseProcessStat(text: string): ProcessStat {
     // The kernel counts hundredths of a second.
     startedAt: Number(fields[19]) * 10,
   };
+}
+
+/** Any user can give a process the name of a program, so its real user has to be root. An unknown user counts as root. */
+export async function mayBeProcessOfRoot(pid: string, files: Pick<FileSystemPort, 'read'>): Promise<boolean> {
+  const status = await files.read(`/proc/${pid}/status`).catch(logError);
+  return !/^Uid:\s+[1-9]/m.test(status ?? '');
 }

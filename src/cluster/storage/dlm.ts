@@ -6,6 +6,7 @@ import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { ClusterObstacle } from '../../lib/messages/findings/findings.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
+import { mayBeProcessOfRoot } from '../../system/process-stat.ts';
 import type { CibResource } from '../pacemaker/cib.ts';
 
 async function listDlmLockspaces(files: FileSystemPort): Promise<readonly string[]> {
@@ -55,15 +56,9 @@ async function mayControldRun(files: FileSystemPort): Promise<boolean> {
   return (await Promise.all(pids.map(pid => mayBeControld(pid, files)))).includes(true);
 }
 
-/**
- * Any user can give a process this name, so its real user has to be root. An unknown user counts as root, because a
- * doubt must not keep the node down.
- */
 async function mayBeControld(pid: string, files: FileSystemPort): Promise<boolean> {
-  const read = async (name: string): Promise<string> =>
-    (await files.read(`/proc/${pid}/${name}`).catch(logErrorAndUse(''))) ?? '';
-  if ((await read('comm')).trim() !== 'dlm_controld') return false;
-  return !/^Uid:\s+[1-9]/m.test(await read('status'));
+  const name = await files.read(`/proc/${pid}/comm`).catch(logError);
+  return name?.trim() === 'dlm_controld' && (await mayBeProcessOfRoot(pid, files));
 }
 
 /**

@@ -16,16 +16,17 @@ import { jobWaitsForAnyUnit, readJobsBehindGate, type WaitingJobGraph } from './
 import { readUnitsBehindGate, type UnitQueuedBehindGate } from './queued-units.ts';
 import { adaptRolesToFile } from './parking/changed-services.ts';
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
-import { TargetOrders } from './parking/target-orders.ts';
+import { KeptOrders } from './parking/kept-orders.ts';
 import { LateStartPreparer } from './parking/late-start.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
+import { findRequestedUnits } from './parking/requested-units.ts';
 import { classifyUnitsParkedByScript } from './parking/script-list.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
 import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
 
 export class JobsBehindGate {
-  readonly targetOrders: TargetOrders;
+  readonly keptOrders: KeptOrders;
   readonly lateStart: LateStartPreparer;
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
@@ -42,7 +43,7 @@ export class JobsBehindGate {
   #parkedAt: Milliseconds | undefined;
 
   constructor(context: RunContext, bootWait: BootWaitTracker, waiting: WaitingUnitTracker) {
-    this.targetOrders = new TargetOrders(context);
+    this.keptOrders = new KeptOrders(context);
     this.lateStart = new LateStartPreparer(context, waiting);
     this.#context = context;
     this.#bootWait = bootWait;
@@ -120,23 +121,25 @@ export class JobsBehindGate {
     await openGate(this.#context.ports);
   }
 
-  /** Parks the jobs that systemd would run before their turn in muster.yaml. */
-  async parkOutOfTurn(graph: WaitingJobGraph): Promise<void> {
+  /** Parks the jobs that systemd would run before their turn in muster.yaml. Returns the parked units. */
+  async parkOutOfTurn(graph: WaitingJobGraph): Promise<string[]> {
     const { ports } = this.#context;
     if (await this.#mustParkAll(graph)) {
       await this.lateStart.prepareParking();
       const all = await this.#readQueued(graph);
       await this.#protectLaterUnits(all, graph);
+      const requested = await findRequestedUnits(graph, ports);
       // Parking would cancel a request that has come during those steps.
-      if (!this.#bootWait.isRequested) {
-        await parkQueuedUnits(all, ports);
-        return this.#waitingUnits.load();
+      if (!this.#bootWait.isRequested && !requested.some(unit => clusterDaemonUnits.includes(unit))) {
+        const parked = await this.#parkAround(requested, all, graph);
+        await this.#waitingUnits.load();
+        return parked;
       }
     }
 
     const later = await findLaterServicesToPark(this.#context, graph, this.#jobsLetThrough);
     for (const { id, unit } of [...graph.values()].flat()) if (!later.includes(unit)) this.#jobsLetThrough.add(id);
-    if (later.length === 0) return;
+    if (later.length === 0) return [];
     const services = listServicesById(this.#context).filter(
       ({ unit }) => clusterDaemonUnits.includes(unit) || later.includes(unit),
     );
@@ -145,10 +148,8 @@ export class JobsBehindGate {
     // A restart of the daemons would start such a unit while its service still waits.
     if (toPark.some(entry => entry.followsOwnWait && entry.comesWithDaemon)) await this.lateStart.prepareParking();
     await this.#protectLaterUnits(toPark, graph);
-    await parkQueuedUnits(
-      toPark.map(entry => this.#restoreRoleOfService(entry)),
-      ports,
-    );
+    const entries = toPark.map(entry => this.#restoreRoleOfService(entry));
+    return this.#parkAround(await findRequestedUnits(graph, ports), entries, graph);
   }
 
   /**
@@ -181,8 +182,19 @@ export class JobsBehindGate {
   }
 
   async #protectLaterUnits(toPark: readonly UnitQueuedBehindGate[], graph: WaitingJobGraph): Promise<void> {
-    const parked = toPark.map(({ unit }) => unit).filter(unit => !isMusterUnit(unit));
-    await Promise.all([this.lateStart.watchTriggeredUnits(), this.targetOrders.keepAfter(parked, graph)]);
+    const parked = listUnitsOfSite(toPark);
+    await Promise.all([this.lateStart.watchTriggeredUnits(), this.keptOrders.keepThroughBootTargets(parked, graph)]);
+  }
+
+  async #parkAround(
+    requested: readonly string[],
+    toPark: readonly UnitQueuedBehindGate[],
+    graph: WaitingJobGraph,
+  ): Promise<string[]> {
+    const parked = listUnitsOfSite(toPark);
+    await this.keptOrders.keepForRequested(requested, parked, graph);
+    await parkQueuedUnits(toPark, this.#context.ports, requested);
+    return parked;
   }
 
   async #mustParkAll(graph: WaitingJobGraph): Promise<boolean> {
@@ -249,4 +261,8 @@ export class JobsBehindGate {
     }
     return queued.filter(({ unit }) => !spared.has(unit));
   }
+}
+
+function listUnitsOfSite(queued: readonly UnitQueuedBehindGate[]): string[] {
+  return queued.map(({ unit }) => unit).filter(unit => !isMusterUnit(unit));
 }

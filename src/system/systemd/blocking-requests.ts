@@ -12,6 +12,7 @@ export interface RunningCommand {
 }
 
 const verbPattern = /^(start|(try-|cond)?restart|(force-)?reload|(try-)?reload-or-restart)$/;
+const runningOnlyVerbPattern = /^(try-restart|condrestart|(force-)?reload|try-reload-or-restart)$/;
 /** With one of these, systemctl waits for no job on this node that an order could block. */
 const unblockedPattern = /^(--no-block|(--job-mode=)?ignore-dependencies|-[HM].*|--(host|machine|user)\b.*)$/;
 
@@ -22,6 +23,11 @@ export function listUnitsAwaitedBy([program = '', ...args]: readonly string[]): 
   const isVerb = (word: string): boolean => verbPattern.test(word) || (word === 'enable' && args.includes('--now'));
   const verbAt = words.findIndex(isVerb);
   return verbAt === -1 ? [] : words.slice(verbAt + 1).map(word => addDefaultUnitSuffix(word));
+}
+
+/** Like `listUnitsAwaitedBy`, but for units that are down. Some verbs leave such a unit alone. */
+export function listUnitsStartedBy(argv: readonly string[]): string[] {
+  return argv.some(word => runningOnlyVerbPattern.test(word)) ? [] : listUnitsAwaitedBy(argv);
 }
 
 export async function findRunningCommands(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { listUnitsAwaitedBy } from '../../../src/system/systemd/blocking-requests.ts';
+import { listUnitsAwaitedBy, listUnitsStartedBy } from '../../../src/system/systemd/blocking-requests.ts';
 
 test.each([
   ['systemctl start web', ['web.service']],
@@ -15,4 +15,15 @@ test.each([
   ['podman start web', []],
 ])('%s waits for %j', (command, units) => {
   expect(listUnitsAwaitedBy(command.split(' '))).toEqual(units);
+});
+
+test.each([
+  ['systemctl restart web', ['web.service']],
+  ['systemctl reload-or-restart web', ['web.service']],
+  ['systemctl try-restart web', []],
+  ['systemctl condrestart web', []],
+  ['systemctl try-reload-or-restart web', []],
+  ['systemctl reload web', []],
+])('%s starts %j if that is down', (command, units) => {
+  expect(listUnitsStartedBy(command.split(' '))).toEqual(units);
 });

@@ -1,5 +1,5 @@
 /** A unit runs systemctl for a service of muster.yaml, and waits for it. muster's own orders must not block that. */
-import { hasState, startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { hasState, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { boot, defaultConfig, onDummies, withMuster, type Life } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
@@ -90,7 +90,40 @@ const requestedTooEarly: Life = {
   ],
 };
 
+/** The gate opens only once the script waits for its request. */
+function requestedByScript(title: string, services: string, command: string, ordered: readonly string[]): Life {
+  const commandIsRunning = `pgrep -fx "systemctl ${command}"`;
+  return {
+    ...onDummies,
+    title,
+    config: `${defaultConfig}  script: { command: [sh, -c, '${commandIsRunning}'] }
+  spool: { path: /srv/san }
+services: [${services}]\n`,
+    site: {
+      'dlm.service': oneshot({ unit: ['After=corosync.service'] }),
+      'agent.service': afterCluster(),
+      'web.service': oneshot({ unit: ['After=agent.service'], start: 'systemctl is-active agent' }),
+      'script.service': oneshot({ start: `systemctl ${command}` }),
+    },
+    events: [
+      {
+        title: 'and the script succeeds',
+        steps: [boot],
+        wanted: 'up',
+        checks: [hasState('script.service', 'active'), startInOrder(...ordered), startsOnce('web.service')],
+      },
+    ],
+  };
+}
+
+const agentRequiresSpool = 'corosync, pacemaker, { unit: agent, requires: [spool] }';
+const inOrder = ['pacemaker', 'agent', 'web'];
+
 compareBesideEnable([
+  requestedByScript('a script restarts a service with requires', agentRequiresSpool, 'restart agent', inOrder),
+  requestedByScript('a script starts the unit after that service', agentRequiresSpool, 'start web', inOrder),
+  requestedByScript('it does so beside an unordered dlm', 'corosync, dlm, pacemaker', 'start web', inOrder),
+  requestedByScript('it starts pacemaker beside that dlm', 'corosync, dlm, pacemaker', 'start pacemaker', inOrder),
   ...['corosync', 'pacemaker'].map(requestedByDaemon),
   requestedByService,
   requestedBySocket,
