@@ -46,8 +46,14 @@ export async function readCib(files: Pick<FileSystemPort, 'read'>): Promise<Cib 
   const text = await files.read(cibPath, maxCibBytes);
   if (text === undefined) return undefined;
   if (text.length >= maxCibBytes) throw new Error(`${cibPath} is larger than 64 MiB`);
+  const cib = parseCib(text);
+  if (cib === undefined) throw new Error(`${cibPath} holds no CIB`);
+  return cib;
+}
+
+export function parseCib(text: string): Cib | undefined {
   const elements = parseCibElements(text);
-  if (elements === undefined) throw new Error(`${cibPath} holds no CIB`);
+  if (elements === undefined) return undefined;
 
   const templates = new Map(filterElementsByName(elements, 'template').map(element => [element.get('id'), element]));
   const inClones = filterElementsByName(elements, 'clone', 'master', 'bundle').flatMap(flattenElementTree);

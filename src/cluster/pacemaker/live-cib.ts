@@ -57,6 +57,8 @@ export interface LiveCib extends ResourceConstraints {
   readonly failedStarts: readonly { readonly resource: string; readonly node: string; readonly at: Milliseconds }[];
   /** The nodes that have a history of operations. A fencing erases it until the node joins, but a shutdown does not. */
   readonly withHistory: ReadonlySet<string>;
+  /** Maps each node to the resources that have a history there. A probe begins that history. */
+  readonly probedOn: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 const timeout: Milliseconds = 4000;
@@ -106,6 +108,9 @@ export function parseLiveCib(text: string): LiveCib | undefined {
     lockedTo: new Map(nodes.flatMap(listShutdownLocks)),
     startedAt: new Map(times.toSorted(([, first], [, second]) => first - second)),
     withHistory: collectAttribute('uname', nodes.filter(hasHistory)),
+    probedOn: new Map(
+      nodes.map(state => [state.get('uname'), new Set(listOperations(state).map(({ resource }) => resource))]),
+    ),
   };
 }
 

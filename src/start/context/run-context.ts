@@ -5,6 +5,7 @@ import type {
   RunningNodeInfo,
   StartFailureDiagnosis,
 } from '../../cluster/failure-evidence.ts';
+import type { CibResource } from '../../cluster/pacemaker/cib.ts';
 import { clusterDaemonUnits, corosync, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -104,6 +105,8 @@ export class RunProgress {
   pausedUntil: Milliseconds = 0;
   /** Until this time, a request waits for pacemaker to place a resource whose unit it would pull in. */
   placementAwaitedUntil: Milliseconds | undefined;
+  /** A remote node has no CIB on its disk, so a run asks the cluster once. */
+  resourcesOfRemoteNode: Promise<readonly CibResource[]> | undefined;
   /** The units whose request has left out the unit of a resource. Their further attempts do not warn again. */
   readonly withoutResourceUnit = new Set<string>();
   /** When muster began its latest further attempt of the stack, or 0. */

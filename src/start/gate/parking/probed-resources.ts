@@ -2,9 +2,10 @@
  * pacemaker probes each resource when the node joins, and so finds a unit that the boot has started. It would not notice
  * a later start, and the resource could then run on two nodes. So muster's late requests leave such units out.
  */
-import type { CibResource } from '../../../cluster/pacemaker/cib.ts';
+import { parseCib, type CibResource } from '../../../cluster/pacemaker/cib.ts';
+import { isDcIdle, queryCibXml, queryLiveCib } from '../../../cluster/pacemaker/live-cib.ts';
 import { findExclusiveUnitsStartedWith, type ResourceUnit } from '../../../cluster/pacemaker/resource-units.ts';
-import { pacemaker } from '../../../cluster/unit-names.ts';
+import { getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import { readResourcesInTime } from '../../../prerequisites/shared/left-to-resource.ts';
@@ -12,6 +13,8 @@ import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
 import { emitWarning, type RunContext } from '../../context/run-context.ts';
 import { createPacemakerReadinessCheck } from '../../daemons/pacemaker.ts';
+import { isPacemakerRemoteConnected } from '../../daemons/pacemaker-remote.ts';
+import type { ReadinessResult } from '../../daemons/readiness.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { listServicesById } from '../unit-ids.ts';
 
@@ -56,9 +59,16 @@ export async function findUnitsLeftToPacemaker(unit: UnitFacts, context: RunCont
   return probed.map(({ id }) => id);
 }
 
-async function readResourcesIfRunning({ ports, stop }: RunContext): Promise<readonly CibResource[]> {
-  if (!(await ports.systemd.list([pacemaker])).every(isUp)) return [];
-  return readResourcesInTime(ports, stop.signal);
+async function readResourcesIfRunning({ config, ports, progress, stop }: RunContext): Promise<readonly CibResource[]> {
+  const manager = getResourceManagerUnit(config);
+  if (!(await ports.systemd.list([manager])).every(isUp)) return [];
+  if (manager === pacemaker) return readResourcesInTime(ports, stop.signal);
+
+  if (!(await isPacemakerRemoteConnected(ports.files))) return [];
+  progress.resourcesOfRemoteNode ??= queryCibXml(ports, stop.signal).then(
+    text => parseCib(text ?? '')?.resources ?? [],
+  );
+  return progress.resourcesOfRemoteNode;
 }
 
 async function findProbedUnits(
@@ -66,23 +76,37 @@ async function findProbedUnits(
   resources: readonly CibResource[],
   context: RunContext,
 ): Promise<ProbedUnit[]> {
-  const { ports, progress, stop } = context;
+  const { config, ports, progress, stop } = context;
   const readUnit = createCachedUnitReader(ports.systemd);
   const started = await findExclusiveUnitsStartedWith(unit, resources, readUnit, units => ports.systemd.list(units));
   const services = listServicesById(context).map(service => service.unit);
   const unlisted = started.filter(({ id }) => !services.includes(id));
   if (unlisted.length === 0) return [];
 
-  const { status, view, node } = await createPacemakerReadinessCheck(ports).check(stop.signal);
-  const hasJoined = status === 'met' || progress.ready.has(pacemaker);
+  const readiness = await createPacemakerReadinessCheck(ports).check(stop.signal);
+  const { status, view, node } = readiness;
+  // A remote node gets the resources only through its connection to the cluster.
+  const isRemote = getResourceManagerUnit(config) === pacemakerRemote;
+  const hasJoined = status === 'met' || progress.ready.has(pacemaker) || isRemote;
   if (!hasJoined) return [];
-  return unlisted.flatMap(candidate => {
+  return (await omitNeverProbed(unlisted, readiness, context)).flatMap(candidate => {
     const state = view?.resources.find(({ id }) => id === candidate.resource.id);
     const runsElsewhere = state?.nodes.some(name => name !== node) === true;
     // Nobody else would start an unmanaged resource, as in maintenance mode.
     if (state?.managed === false && !runsElsewhere) return [];
     return [{ ...candidate, mayStartHere: !runsElsewhere && state?.disabled !== true }];
   });
+}
+
+/** With `resource-discovery=never`, the unit on this node is not the resource. An idle DC has made all its probes. */
+async function omitNeverProbed(
+  units: readonly ResourceUnit[],
+  { view, node }: ReadinessResult,
+  { ports, stop }: RunContext,
+): Promise<readonly ResourceUnit[]> {
+  if (view?.dc === undefined || node === undefined || !(await isDcIdle(view.dc, ports, stop.signal))) return units;
+  const probed = (await queryLiveCib(ports, stop.signal))?.probedOn.get(node);
+  return probed ? units.filter(({ resource }) => probed.has(resource.id)) : units;
 }
 
 function mayGetDependency(unit: UnitFacts, probed: readonly ProbedUnit[]): boolean {

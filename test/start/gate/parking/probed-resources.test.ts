@@ -128,3 +128,19 @@ test('the service waits again for a prerequisite that is lost during that wait',
   const node = await run([{ ...agent, wants: [db.name] }], { state: ['active="false"'], arrange });
   expect(node.startsOf(agent.name)).toEqual([120_000]);
 });
+
+const historyOfDb = '<lrm><lrm_resource id="db"><lrm_rsc_op id="db_last_0"/></lrm_resource></lrm>';
+
+test.each([
+  { history: '<lrm/>', dc: 'S_IDLE', starts: true },
+  { history: '<lrm/>', dc: 'S_TRANSITION_ENGINE', starts: false },
+  { history: historyOfDb, dc: 'S_IDLE', starts: false },
+])('the unit starts if pacemaker does not probe it here: $history, $dc', async ({ history, dc, starts }) => {
+  const arrange = ({ world }: Boot): void => {
+    const status = `<node_state uname="n1">${history}</node_state><node_state uname="n2">${historyOfDb}</node_state>`;
+    world.host.commands.answer(['cibadmin', '--query'], { stdout: `<cib><status>${status}</status></cib>` });
+    world.host.commands.answer(['crmadmin', '--status', 'n1'], { stdout: `Controller on n1 in state ${dc}: ok` });
+  };
+  const node = await run([agent, { ...db, after: [agent.name] }], { arrange });
+  expect(listActive(node).includes(db.name)).toBe(starts);
+});

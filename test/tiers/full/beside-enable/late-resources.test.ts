@@ -20,9 +20,9 @@ import { readReport } from '../../lab/support/site.ts';
 
 const resources = ['db', 'app', 'report'];
 /** The ban stands in for a peer that runs the resource. */
-const createBanned = (id: string): string[] => [
+const createBanned = (id: string, discovery: string): string[] => [
   until(`cibadmin --create --scope resources --xml-text '<primitive id="${id}" class="systemd" type="${id}"/>'`),
-  `cibadmin --create --scope constraints --xml-text '<rsc_location id="ban-${id}" rsc="${id}" node="n1" score="-INFINITY"/>'`,
+  `cibadmin --create --scope constraints --xml-text '<rsc_location id="ban-${id}" rsc="${id}" node="n1" score="-INFINITY" resource-discovery="${discovery}"/>'`,
 ];
 const isProbed = (id: string): string => until(`cibadmin --query --scope status | grep -q ${id}_last_0`);
 const areDown = until(`! systemctl -q is-active ${resources.join(' ')}`);
@@ -58,7 +58,7 @@ services: [corosync, pacemaker, { unit: exporter, requires: [spool] }]
       title: 'do not run unnoticed after the probe',
       steps: [
         boot,
-        ...resources.flatMap(createBanned),
+        ...resources.flatMap(id => createBanned(id, 'always')),
         cibIsSaved,
         'rm /srv/spool',
         boot,
@@ -70,6 +70,29 @@ services: [corosync, pacemaker, { unit: exporter, requires: [spool] }]
       ],
       wanted: 'up',
       checks: [onBoth(async (node, which) => expect(await listActive(node), which).toEqual([])), warnsOfEach],
+    },
+  ],
+};
+
+const neverProbed: Life = {
+  ...afterProbe,
+  title: 'units that pacemaker never probes here',
+  events: [
+    {
+      title: 'start late',
+      steps: [
+        boot,
+        ...resources.flatMap(id => createBanned(id, 'never')),
+        cibIsSaved,
+        withMuster('rm /srv/spool'),
+        boot,
+        until('crmadmin --status n1 | grep -q S_IDLE'),
+        withMuster(isIn('report', 'failed')),
+        'touch /srv/spool',
+        withMuster(isIn('muster', 'active')),
+      ],
+      wanted: 'up',
+      checks: [onBoth(async (node, which) => expect(await listActive(node), which).toEqual(resources))],
     },
   ],
 };
@@ -130,4 +153,4 @@ const sharedOneshot: Life = {
   ],
 };
 
-compareBesideEnable([afterProbe, bootTargetAgain, sharedOneshot]);
+compareBesideEnable([afterProbe, neverProbed, bootTargetAgain, sharedOneshot]);

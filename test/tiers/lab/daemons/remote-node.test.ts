@@ -6,6 +6,7 @@ import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { Lab } from '../../../harnesses/lab/lab.ts';
 import { poll } from '../../../harnesses/lab/poll.ts';
 import { pickSuitesForTurn } from '../../../harnesses/lab/turns.ts';
+import { oneshot } from '../support/beside-enable/unit-texts.ts';
 import { breaks } from '../support/findings/breaks.ts';
 import { story } from '../support/journal.ts';
 import { ManualRun } from '../support/processes/manual-run.ts';
@@ -19,6 +20,10 @@ const remote = `<primitive id="n2" class="ocf" provider="pacemaker" type="remote
   <operations><op id="n2-monitor" name="monitor" interval="5s" timeout="15s"/></operations>
 </primitive>`;
 const dummy = `<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>`;
+const disabledDb = `<primitive id="db" class="systemd" type="db">
+  <meta_attributes id="db-meta"><nvpair id="db-role" name="target-role" value="Stopped"/></meta_attributes>
+</primitive>`;
+const probeOfDb = ['cibadmin', '--query', '--xpath', '//node_state[@uname="n2"]//lrm_resource[@id="db"]'];
 const location = `<rsc_location id="web-on-n2" rsc="web" node="n2" score="100"/>`;
 
 describe.each(pickSuitesForTurn(suites))('a remote node of a one-node cluster, %s', suite => {
@@ -137,6 +142,21 @@ describe.each(pickSuitesForTurn(suites))('a remote node of a one-node cluster, %
     });
     expect((await node.muster(['up'])).exitCode).toBe(0);
     expect((await readReport(node)).services[0]?.detail).toBe('listens on port 3121; the cluster is connected');
+  });
+
+  it.runIf(isFull)('starts no unit of a resource that the cluster has probed there', async () => {
+    await node.write('/etc/systemd/system/db.service', oneshot({ install: '' }));
+    await node.write('/etc/systemd/system/exporter.service', oneshot({ unit: ['Wants=db.service'] }));
+    await node.systemctl('daemon-reload');
+    await create('resources', disabledDb);
+    await poll('the cluster has probed db', 60_000, async () => (await member.exec(probeOfDb)).exitCode === 0);
+    await node.write(file, config.replace('pcsd', 'pcsd, exporter'));
+    const { exitCode, stderr } = await node.muster(['up']);
+    await node.write(file, config);
+    expect(exitCode, stderr).toBe(0);
+    const [db, exporter] = await node.units('db.service', 'exporter.service');
+    expect([db?.activeState, exporter?.activeState]).toEqual(['inactive', 'active']);
+    expect((await readReport(node)).findings.map(({ code }) => code)).toContain('left-to-resource');
   });
 
   it.runIf(isFull)('down lets the cluster take its resources first', async () => {
