@@ -85,7 +85,7 @@ export const isMusterUnit = (unit: string): boolean => ownUnits.has(unit) || uni
  * one drop-in exempts both from the settings for all services.
  */
 export const orderHolderPrefix = 'muster-look-at-';
-/** The transient unit that keeps the order of a boot target or a requested unit, if muster parks units at the start of the cluster. */
+/** The transient unit that keeps the order through a boot target, if muster parks units at the start of the cluster. */
 export const targetHolderName = (target: string): string => `${orderHolderPrefix}${target}.service`;
 
 /** Returns the path of the drop-in that muster writes for a unit from the prerequisites file. */

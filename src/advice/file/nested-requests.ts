@@ -21,12 +21,19 @@ function readRequestedUnits(unit: string, node: NodeFacts): Promise<string[]> {
     const lines = ['ExecStartPre', 'ExecStart', 'ExecStartPost'].flatMap(key =>
       listSettingValues(sections ?? [], 'Service', key),
     );
-    return lines.flatMap(listForegroundCommands).flatMap(command => listUnitsAwaitedBy(command.split(/\s+/)));
+    return lines.flatMap(listForegroundCommands).flatMap(command => listUnitsAwaitedBy(skipToSystemctl(command)));
   });
 }
 
 function listForegroundCommands(line: string): string[] {
-  const script = line.replace(/^[-@:+!]*(\S*sh\s+-\w*c\s+)?/, '').replaceAll(/["']/g, '');
+  const script = line.replace(/^[-@:+!]*/, '').replaceAll(/["'(){}]/g, ' ');
   const commands = script.split(/;|&&|\|\|?/).map(command => command.trim());
-  return commands.filter(command => !command.endsWith('&')).map(command => command.replace(/^\S*timeout\s+\S+\s+/, ''));
+  return commands.filter(command => !command.endsWith('&'));
+}
+
+/** Any words may come first, such as `then` or `flock`. A request that is missed keeps the cluster down, whereas a false one costs only an order. */
+function skipToSystemctl(command: string): string[] {
+  const words = command.split(/\s+/);
+  const first = words.findIndex(word => /(^|\/)(systemctl|systemd-run|ssh)$/.test(word));
+  return first === -1 ? [] : words.slice(first);
 }

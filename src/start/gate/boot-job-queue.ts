@@ -229,7 +229,7 @@ export class BootJobQueue {
     );
     const findLeftOut = (unit: UnitFacts): Promise<string[]> => findUnitsLeftToPacemaker(unit, this.#context);
     await this.#monitor.serialize(async () => {
-      await this.#waitingUnits.start({ daemons, findLeftOut }, this.#gatedJobs.keptOrders, stop.signal);
+      await this.#waitingUnits.start({ daemons, findLeftOut }, this.#gatedJobs.targetOrders, stop.signal);
       await allowStopWhenUnneeded(this.#context);
     });
   }
@@ -263,9 +263,8 @@ export class BootJobQueue {
     let states = ownServices.flatMap(unit => unitStates.get(unit) ?? []);
     const areAllQueued = this.#gatedJobs.areQueued && states.every(({ job }) => job?.type === 'start');
     const isOrderSafe = areAllQueued && startsOnlyClusterDaemons(this.#context);
-    let parked: readonly string[] = [];
     if (isGateShut(this.#context) && !isOrderSafe) {
-      parked = await this.#gatedJobs.parkOutOfTurn(await this.#gatedJobs.update());
+      await this.#gatedJobs.parkOutOfTurn(await this.#gatedJobs.update());
       states = await ports.systemd.list(ownServices);
     }
 
@@ -285,8 +284,7 @@ export class BootJobQueue {
       this.#monitor.runInBackground(cancelGateJob(gate.job.id, ports));
       this.#monitor.runInBackground(this.#monitor.serialize(() => this.#waitingUnits.recordStops({ isOpening: true })));
     }
-    // A parked service may have the job of a request, and still needs the parked units ahead of it.
-    if (areDaemonsQueued) this.#jobs.follow(states.filter(({ id }) => !parked.includes(id)));
+    if (areDaemonsQueued) this.#jobs.follow(states);
   }
 
   /** A start by hand after a failed one runs the oneshots again, as on any node. */

@@ -16,7 +16,7 @@ import { jobWaitsForAnyUnit, readJobsBehindGate, type WaitingJobGraph } from './
 import { readUnitsBehindGate, type UnitQueuedBehindGate } from './queued-units.ts';
 import { adaptRolesToFile } from './parking/changed-services.ts';
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
-import { KeptOrders } from './parking/kept-orders.ts';
+import { TargetOrders } from './parking/target-orders.ts';
 import { LateStartPreparer } from './parking/late-start.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
@@ -26,7 +26,7 @@ import type { WaitingUnitTracker } from './parking/waiting-units.ts';
 import { getServiceId, listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from './unit-ids.ts';
 
 export class JobsBehindGate {
-  readonly keptOrders: KeptOrders;
+  readonly targetOrders: TargetOrders;
   readonly lateStart: LateStartPreparer;
   readonly #context: RunContext;
   readonly #bootWait: BootWaitTracker;
@@ -43,7 +43,7 @@ export class JobsBehindGate {
   #parkedAt: Milliseconds | undefined;
 
   constructor(context: RunContext, bootWait: BootWaitTracker, waiting: WaitingUnitTracker) {
-    this.keptOrders = new KeptOrders(context);
+    this.targetOrders = new TargetOrders(context);
     this.lateStart = new LateStartPreparer(context, waiting);
     this.#context = context;
     this.#bootWait = bootWait;
@@ -121,8 +121,8 @@ export class JobsBehindGate {
     await openGate(this.#context.ports);
   }
 
-  /** Parks the jobs that systemd would run before their turn in muster.yaml. Returns the parked units. */
-  async parkOutOfTurn(graph: WaitingJobGraph): Promise<string[]> {
+  /** Parks the jobs that systemd would run before their turn in muster.yaml. */
+  async parkOutOfTurn(graph: WaitingJobGraph): Promise<void> {
     const { ports } = this.#context;
     if (await this.#mustParkAll(graph)) {
       await this.lateStart.prepareParking();
@@ -130,16 +130,18 @@ export class JobsBehindGate {
       await this.#protectLaterUnits(all, graph);
       const requested = await findRequestedUnits(graph, ports);
       // Parking would cancel a request that has come during those steps.
-      if (!this.#bootWait.isRequested && !requested.some(unit => clusterDaemonUnits.includes(unit))) {
-        const parked = await this.#parkAround(requested, all, graph);
-        await this.#waitingUnits.load();
-        return parked;
+      if (!this.#bootWait.isRequested && !clusterDaemonUnits.some(unit => requested.has(unit))) {
+        await parkQueuedUnits(
+          all.filter(({ unit }) => !requested.has(unit)),
+          ports,
+        );
+        return this.#waitingUnits.load();
       }
     }
 
     const later = await findLaterServicesToPark(this.#context, graph, this.#jobsLetThrough);
     for (const { id, unit } of [...graph.values()].flat()) if (!later.includes(unit)) this.#jobsLetThrough.add(id);
-    if (later.length === 0) return [];
+    if (later.length === 0) return;
     const services = listServicesById(this.#context).filter(
       ({ unit }) => clusterDaemonUnits.includes(unit) || later.includes(unit),
     );
@@ -148,8 +150,11 @@ export class JobsBehindGate {
     // A restart of the daemons would start such a unit while its service still waits.
     if (toPark.some(entry => entry.followsOwnWait && entry.comesWithDaemon)) await this.lateStart.prepareParking();
     await this.#protectLaterUnits(toPark, graph);
-    const entries = toPark.map(entry => this.#restoreRoleOfService(entry));
-    return this.#parkAround(await findRequestedUnits(graph, ports), entries, graph);
+    const requested = await findRequestedUnits(graph, ports);
+    await parkQueuedUnits(
+      toPark.filter(({ unit }) => !requested.has(unit)).map(entry => this.#restoreRoleOfService(entry)),
+      ports,
+    );
   }
 
   /**
@@ -182,19 +187,8 @@ export class JobsBehindGate {
   }
 
   async #protectLaterUnits(toPark: readonly UnitQueuedBehindGate[], graph: WaitingJobGraph): Promise<void> {
-    const parked = listUnitsOfSite(toPark);
-    await Promise.all([this.lateStart.watchTriggeredUnits(), this.keptOrders.keepThroughBootTargets(parked, graph)]);
-  }
-
-  async #parkAround(
-    requested: readonly string[],
-    toPark: readonly UnitQueuedBehindGate[],
-    graph: WaitingJobGraph,
-  ): Promise<string[]> {
-    const parked = listUnitsOfSite(toPark);
-    await this.keptOrders.keepForRequested(requested, parked, graph);
-    await parkQueuedUnits(toPark, this.#context.ports, requested);
-    return parked;
+    const parked = toPark.map(({ unit }) => unit).filter(unit => !isMusterUnit(unit));
+    await Promise.all([this.lateStart.watchTriggeredUnits(), this.targetOrders.keepAfter(parked, graph)]);
   }
 
   async #mustParkAll(graph: WaitingJobGraph): Promise<boolean> {
@@ -261,8 +255,4 @@ export class JobsBehindGate {
     }
     return queued.filter(({ unit }) => !spared.has(unit));
   }
-}
-
-function listUnitsOfSite(queued: readonly UnitQueuedBehindGate[]): string[] {
-  return queued.map(({ unit }) => unit).filter(unit => !isMusterUnit(unit));
 }

@@ -11,9 +11,10 @@ import { findRunningCommands, listUnitsAwaitedBy } from '../../system/systemd/bl
 import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
 import type { ListedJob, Systemd } from '../../system/systemd/systemd.ts';
 import { listSettingValues, readUnitFileSections } from '../../system/systemd/unit-file.ts';
+import { isUnitName } from '../../system/systemd/unit-name.ts';
 import { listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { readJobsBehind, type WaitingJobGraph } from './job-graph.ts';
-import { getServiceId, listServicesWithOwnWait } from './unit-ids.ts';
+import { getServiceId } from './unit-ids.ts';
 
 /** Call this only while the prerequisites are met. `passing` is the service before the daemons that has its turn. */
 export async function releaseRequestedServices(
@@ -21,31 +22,42 @@ export async function releaseRequestedServices(
   passing: string | undefined,
   context: RunContext,
 ): Promise<void> {
-  const { config, ports, progress } = context;
-  const excluded = [...clusterDaemonUnits, ...listServicesWithOwnWait(context), passing];
-  const queued = listServiceUnits(config).filter(unit => {
-    const id = getServiceId(context, unit);
-    return graph.has(id) && !excluded.includes(id);
-  });
-  if (queued.length === 0) return;
+  const { ports, progress } = context;
+  const jobs = [...graph.values()].flat().filter(({ unit }) => unit !== passing && !clusterDaemonUnits.includes(unit));
+  const services = listServiceUnits(context.config).filter(unit =>
+    jobs.some(job => job.unit === getServiceId(context, unit)),
+  );
+  if (services.length === 0) return;
 
-  const named = await findUnitsOfCommands(passing === undefined ? clusterDaemonUnits : [passing], ports);
-  for (const unit of queued) {
-    const job = [...graph.values()].flat().find(other => other.unit === getServiceId(context, unit));
+  const ids = services.map(unit => getServiceId(context, unit));
+  // The set grows by the units that the requested ones wait for.
+  const requested = new Set(await findRequests(ids, passing, ports));
+  for (const id of requested) {
+    const job = jobs.find(({ unit }) => unit === id);
     if (job === undefined) continue;
-    const isNamed = named.includes(unit) || named.includes(job.unit);
-    const isRequested = isNamed || (passing !== undefined && (await mayWaitAtSocket(passing, job.unit, ports.systemd)));
-    if (!isRequested || !(await waitsOnlyForMuster(job, ports))) continue;
-    progress.startedAhead.add(unit);
+    const { isAtGate, othersAhead } = await readJobsAhead(job, ports);
+    for (const unit of othersAhead) requested.add(unit);
+    const service = services[ids.indexOf(id)];
+    // A released job ignores all its orders.
+    if (service === undefined || !isAtGate || othersAhead.length > 0) continue;
+    progress.startedAhead.add(service);
     await ports.systemd.releaseJob(job);
   }
+}
+
+async function findRequests(services: readonly string[], passing: string | undefined, ports: Ports): Promise<string[]> {
+  const named = await findUnitsOfCommands(passing === undefined ? clusterDaemonUnits : [passing], ports);
+  const requested = named.length === 0 ? [] : (await ports.systemd.list(named)).map(({ id }) => id);
+  if (passing === undefined) return requested;
+  for (const service of services) if (await mayWaitAtSocket(passing, service, ports.systemd)) requested.push(service);
+  return requested;
 }
 
 /** Returns the units that a systemctl waits for, if that delays one of the `awaited` units. */
 async function findUnitsOfCommands(awaited: readonly string[], { files, systemd }: Ports): Promise<string[]> {
   const named: string[] = [];
   for (const { pid, argv } of await findRunningCommands(['systemctl'], files)) {
-    const units = listUnitsAwaitedBy(argv);
+    const units = listUnitsAwaitedBy(argv).filter(isUnitName);
     if (units.length === 0) continue;
     const requester = await findUnitOfProcess(pid, files).catch(logError);
     if (requester !== undefined && (await delaysAny(requester, awaited, systemd))) named.push(...units);
@@ -67,8 +79,13 @@ async function delaysAny(requester: string, units: readonly string[], systemd: S
   return units.some(unit => behind.has(unit));
 }
 
-/** A released job ignores all its orders, so only the gate and muster's drop-in may hold it back. */
-async function waitsOnlyForMuster({ id, unit }: ListedJob, { files, systemd }: Ports): Promise<boolean> {
+interface JobsAhead {
+  readonly isAtGate: boolean;
+  /** The units that the job would wait for without the gate and muster's drop-in. */
+  readonly othersAhead: readonly string[];
+}
+
+async function readJobsAhead({ id, unit }: ListedJob, { files, systemd }: Ports): Promise<JobsAhead> {
   const ahead = (await systemd.jobsBefore(id)).map(job => job.slice(0, job.lastIndexOf('/')));
   const { fragmentPath, dropInPaths } = await systemd.unit(unit);
   const readOrder = async (paths: readonly string[]): Promise<string[]> => {
@@ -78,5 +95,5 @@ async function waitsOnlyForMuster({ id, unit }: ListedJob, { files, systemd }: P
   const generated = await readOrder([generatedDropInPath(unit)]);
   const own = await readOrder([fragmentPath, ...dropInPaths.filter(path => !isDropInOfMuster(path))]);
   const ofMuster = [gateUnit, ...generated.filter(earlier => !own.includes(earlier))];
-  return ahead.includes(gateUnit) && ahead.every(earlier => ofMuster.includes(earlier));
+  return { isAtGate: ahead.includes(gateUnit), othersAhead: ahead.filter(earlier => !ofMuster.includes(earlier)) };
 }

@@ -36,7 +36,7 @@ src/start/gate/parking/park-jobs.ts:
     becomes: ''
   stops-not-awaited:
     means: systemd refuses the start of a unit that was parked a moment ago, and that unit is lost
-    code: await waitForStopJobs(losingJob, ports);
+    code: await waitForStopJobs(units, ports);
     becomes: ''
   parking-forgets-earlier:
     means: a second parking forgets the units of the first

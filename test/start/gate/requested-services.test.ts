@@ -22,7 +22,7 @@ test.each([
   { ...usual, what: 'another unit waits for it', requester: script.name, passes: false },
   { ...usual, what: 'nobody waits for the request', command: '--no-block restart exporter', passes: false },
   { ...usual, what: 'a prerequisite is missing', dataAt: 70_000, passes: false },
-  { ...usual, what: 'its own prerequisite is missing', service: '{ unit: exporter, requires: [late] }', passes: false },
+  { ...usual, what: 'its own prerequisite is missing', service: '{ unit: exporter, requires: [late] }', passes: true },
   { ...usual, what: 'its own file orders it after pacemaker', own: `After=${pacemaker}`, passes: false },
   { ...usual, what: 'it waits for another job too', after: [pacemaker, script.name], passes: false },
 ])(

@@ -34,13 +34,11 @@ type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
 
 /**
  * Removes the start jobs of these units, given in start order, from systemd's queue. muster-gate.service keeps blocking
- * the cluster. Returns the units that it has recorded to be requested later. The `requested` ones keep their jobs, as if
- * somebody had requested them right after parking.
+ * the cluster. Returns the units that it has recorded to be requested later.
  */
 export async function parkQueuedUnits(
   units: readonly UnitQueuedBehindGate[],
   ports: ParkingPorts,
-  requested: readonly string[] = [],
 ): Promise<ParkedUnit[]> {
   if (units.length === 0) return [];
   const { systemd } = ports;
@@ -76,9 +74,8 @@ export async function parkQueuedUnits(
   const stoppedBound = await parkStoppedBoundUnits(known, ports);
   await writeParkedListAndUnparkFlag(replaceParkedEntries(mergeParkedLists(listed, earlier), stoppedBound), ports);
 
-  const losingJob = units.filter(({ unit }) => !requested.includes(unit));
-  const unstopped = await removeStartJobs(losingJob, ports);
-  await waitForStopJobs(losingJob, ports);
+  const unstopped = await removeStartJobs(units, ports);
+  await waitForStopJobs(units, ports);
   await settleStopsDuringParking(beingParked, ports, unstopped);
   return listed;
 }

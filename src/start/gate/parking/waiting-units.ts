@@ -25,7 +25,7 @@ import {
   restoreStopMarker,
 } from '../stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
-import type { KeptOrders } from './kept-orders.ts';
+import type { TargetOrders } from './target-orders.ts';
 import { findRunningBoundUnits } from './park-jobs.ts';
 import {
   isIndispensable,
@@ -227,7 +227,7 @@ export class WaitingUnitTracker {
   /** Starts what still has to start, now that the daemons run, and empties the saved list. */
   async start(
     options: Pick<PendingStarts, 'daemons' | 'findLeftOut'>,
-    keptOrders: KeptOrders,
+    targetOrders: TargetOrders,
     signal: AbortSignal,
   ): Promise<void> {
     const ports = this.#ports;
@@ -244,7 +244,7 @@ export class WaitingUnitTracker {
     const parked = all.filter(({ role, wasQueued }) => role !== 'own' && !wasQueued);
     const stopping = await findUnitsStillStopping(parked, ports.systemd);
     const first = await request(beforeTargets);
-    await keptOrders.release();
+    await targetOrders.release();
     await waitForStopJobs(stopping, ports, signal);
     const pendingAfterTargets = await findUnitsNeedingStart(afterTargets, ports);
     if (pendingAfterTargets.length > 0) await waitForStartJobs(listNames(beforeTargets), ports, signal);

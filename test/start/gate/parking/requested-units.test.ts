@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { failsAtFirst, lateBy, startsOfAll, waitsForData, type Boot, type BootOptions } from '../support/boot.ts';
+import { lateBy, startsOfAll, waitsForData, type Boot, type BootOptions } from '../support/boot.ts';
 
 const agent: VirtualUnit = { name: 'agent.service', after: [pacemaker], starts: [{ takes: 2000 }] };
 const web: VirtualUnit = { name: 'web.service', after: [agent.name] };
@@ -38,7 +38,7 @@ test.each([
   { command: 'restart agent', user: 1000, result: 'canceled' },
   { command: 'restart --no-block agent', user: 0, result: 'canceled' },
   { command: 'try-restart agent', user: 0, result: 'canceled' },
-  { command: 'start web', user: 0, result: 'canceled' },
+  { command: 'start web', user: 0, result: 'done' },
   { command: 'start multi-user.target agent*', user: 0, result: 'canceled' },
 ])('the job of a service is $result beside "systemctl $command" of user $user', async ({ command, user, result }) => {
   const node = await lateBy(20_000, agentWaits);
@@ -47,29 +47,7 @@ test.each([
   expect(node.startsOf(agent.name).map(time => time < 20_000)).toEqual([result === 'done']);
 });
 
-test('a requested unit keeps its job, and follows the service that waits', async () => {
-  const node = await lateBy(20_000, agentWaits);
-  runSystemctl(node, 'start web');
-  expect(await runAndReadJobResult(node, web.name)).toBe('done');
-  expect(startsOfAll(node, [agent.name, web.name])).toEqual([[22_000], [22_000]]);
-});
-
-test('a request brings the service that its unit requires', async () => {
-  const node = await lateBy(20_000, { ...agentWaits, enabled: [agent, { ...web, requires: [agent.name] }] });
-  runSystemctl(node, 'start web');
-  expect(await runAndReadJobResult(node, web.name)).toBe('done');
-  expect(node.startsOf(web.name)).toEqual(node.startsOf(agent.name));
-  expect(node.startsOf(web.name)[0]).toBeLessThan(20_000);
-});
-
-test('a requested unit that fails after bootWait starts again after the service', async () => {
-  const node = await lateBy(200_000, { ...agentWaits, enabled: [agent, { ...web, type: 'oneshot', ...failsAtFirst }] });
-  runSystemctl(node, 'start web');
-  expect(await runAndReadJobResult(node, web.name)).toBe('failed');
-  expect((await node.ports.systemd.unit(web.name)).activeState).not.toBe('failed');
-});
-
-test('a requested service follows a parked unit between it and the service before it', async () => {
+test('a requested unit starts once, after the services and units that it is ordered after', async () => {
   const last: VirtualUnit = { name: 'last.service', after: [web.name] };
   const node = await lateBy(20_000, {
     file: waitsForData('services: [corosync, pacemaker, { unit: agent, requires: [data] }, last]'),
@@ -78,31 +56,31 @@ test('a requested service follows a parked unit between it and the service befor
   });
   runSystemctl(node, 'start last');
   expect(await runAndReadJobResult(node, last.name)).toBe('done');
-  expect(startsOfAll(node, [web.name, last.name])).toEqual([[22_000], [22_000]]);
-});
-
-test('a requested unit does not wait for a service that waits for it', async () => {
-  const node = await lateBy(0, {
-    ...agentWaits,
-    file: `version: 1
-prerequisites: { web: { unit: web } }
-services: [corosync, pacemaker, { unit: agent, requires: [web] }]`,
-  });
-  runSystemctl(node, 'start web');
-  expect(await runAndReadJobResult(node, web.name)).toBe('done');
-  expect(node.startsOf(agent.name)[0]).toBeLessThan(20_000);
-});
-
-test('a requested unit follows the daemons if muster parks those too', async () => {
-  const node = await lateBy(0, dlmIsUnordered({ ...web, after: [pacemaker] }));
-  runSystemctl(node, 'start web');
-  expect(await runAndReadJobResult(node, web.name)).toBe('done');
-  const order = [corosync, dlm.name, pacemaker, web.name];
+  const order = [pacemaker, agent.name, web.name, last.name];
   expect(node.started().filter(unit => order.includes(unit))).toEqual(order);
 });
 
-test('the daemons keep their jobs if a requested unit pulls them in', async () => {
-  const node = await lateBy(0, dlmIsUnordered({ ...web, requires: [pacemaker], after: [pacemaker] }));
+test('a service keeps waiting if a requested unit only wants it', async () => {
+  const node = await lateBy(20_000, {
+    ...agentWaits,
+    enabled: [agent, { ...web, after: [pacemaker], wants: [agent.name] }],
+  });
   runSystemctl(node, 'start web');
   expect(await runAndReadJobResult(node, web.name)).toBe('done');
+  expect(startsOfAll(node, [agent.name])).toEqual([[22_000]]);
+});
+
+test('a unit after a requested service is parked, and still starts', async () => {
+  const node = await lateBy(20_000, agentWaits);
+  runSystemctl(node, 'start agent');
+  expect(await runAndReadJobResult(node, web.name)).toBe('canceled');
+  expect(node.started().filter(unit => unit === agent.name || unit === web.name)).toEqual([agent.name, web.name]);
+});
+
+test('a requested unit follows the daemons, although muster would park those', async () => {
+  const node = await lateBy(0, dlmIsUnordered({ ...web, after: [pacemaker] }));
+  runSystemctl(node, 'start web');
+  expect(await runAndReadJobResult(node, web.name)).toBe('done');
+  const order = [corosync, pacemaker, web.name];
+  expect(node.started().filter(unit => order.includes(unit))).toEqual(order);
 });

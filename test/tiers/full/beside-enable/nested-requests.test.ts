@@ -119,7 +119,42 @@ services: [${services}]\n`,
 const agentRequiresSpool = 'corosync, pacemaker, { unit: agent, requires: [spool] }';
 const inOrder = ['pacemaker', 'agent', 'web'];
 
+const requestedInCondition: Life = {
+  ...onDummies,
+  title: 'a condition of pacemaker requests a service',
+  config: `${defaultConfig}services: [corosync, pacemaker, exporter]\n`,
+  site: { 'exporter.service': oneshot({}) },
+  files: unitFiles({
+    'pacemaker.service.d/site.conf':
+      "[Service]\nExecStartPost=/bin/sh -c 'if systemctl -q is-enabled exporter; then systemctl restart exporter; fi'\n",
+  }),
+  events: [{ title: 'and the cluster starts', steps: [boot], wanted: 'up' }],
+};
+
+const requestedWithOwnOrder: Life = {
+  ...onDummies,
+  title: 'a hook requests a service that waits for more',
+  config: `${defaultConfig}  spool: { path: /srv/san }
+services: [corosync, pacemaker, db, { unit: exporter, requires: [spool] }]\n`,
+  site: {
+    'db.service': oneshot({}),
+    'cache.service': oneshot({ unit: ['After=db.service'] }),
+    'exporter.service': oneshot({ unit: ['After=cache.service'] }),
+    'hook.service': oneshot({ unit: ['Before=corosync.service'], start: 'systemctl start exporter' }),
+  },
+  events: [
+    {
+      title: 'and all start in their own order',
+      steps: [boot],
+      wanted: 'up',
+      checks: [startInOrder('db', 'cache', 'exporter', 'corosync'), hasState('hook.service', 'active')],
+    },
+  ],
+};
+
 compareBesideEnable([
+  requestedInCondition,
+  requestedWithOwnOrder,
   requestedByScript('a script restarts a service with requires', agentRequiresSpool, 'restart agent', inOrder),
   requestedByScript('a script starts the unit after that service', agentRequiresSpool, 'start web', inOrder),
   requestedByScript('it does so beside an unordered dlm', 'corosync, dlm, pacemaker', 'start web', inOrder),

@@ -1,6 +1,6 @@
 /**
- * When the gate opens, muster may park units to keep the order of muster.yaml. The jobs that stay queued then no longer
- * wait for them. So muster holds those jobs back until the parked units have started, but for at most `bootWait`.
+ * When the gate opens, muster may park units to keep the order of muster.yaml. A boot target, such as
+ * multi-user.target, then no longer waits for them. So muster holds the units after that target back until they have started.
  */
 import { findUnitsOfResources } from '../../../cluster/pacemaker/resource-units.ts';
 import { createAbortScope } from '../../../lib/async.ts';
@@ -16,17 +16,11 @@ import {
   type UnitFactsReader,
 } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
-import {
-  isNeverParked,
-  isSiteUnit,
-  jobWaitsForAnyUnit,
-  listWaitingJobsInOrder,
-  type WaitingJobGraph,
-} from '../job-graph.ts';
-import { listServicesById, listServicesWithOwnWait, readAwaitedUnitIds } from '../unit-ids.ts';
+import { isNeverParked, isSiteUnit, listWaitingJobsInOrder, type WaitingJobGraph } from '../job-graph.ts';
+import { listServicesWithOwnWait, readUnitIdsOfFile } from '../unit-ids.ts';
 import { waitForStartJobs } from './pending-starts.ts';
 
-/** The order that passes through one boot target, or that ends at one requested unit. */
+/** The order that passes through one boot target. */
 interface Order {
   readonly target: string;
   /** The parked units that the target would wait for. */
@@ -34,7 +28,7 @@ interface Order {
   readonly later: readonly string[];
 }
 
-export class KeptOrders {
+export class TargetOrders {
   readonly #context: RunContext;
   readonly #holders: { readonly earlier: readonly string[]; readonly end: AbortController }[] = [];
 
@@ -42,13 +36,12 @@ export class KeptOrders {
     this.#context = context;
   }
 
-  /** Call this before the jobs of the `parked` units leave the `graph`. A boot target itself never waits. */
-  async keepThroughBootTargets(parked: readonly string[], graph: WaitingJobGraph): Promise<void> {
+  /** Call this before the jobs of the `parked` units leave the `graph`. The later units wait for at most `bootWait`. */
+  async keepAfter(parked: readonly string[], graph: WaitingJobGraph): Promise<void> {
     const orders = listOrders(parked, graph);
     if (orders.length === 0) return;
     const readUnit = createCachedUnitReader(this.#context.ports.systemd);
-    const services = listServicesById(this.#context).map(({ unit }) => unit);
-    const urgent = [...services, ...(await readUnitsThatCannotWait(this.#context, readUnit))];
+    const urgent = await readUnitsThatCannotWait(this.#context, readUnit);
     const waitingServices = listServicesWithOwnWait(this.#context);
     for (const order of orders) {
       // The wait for `requires` must not delay multi-user.target, because an agent that starts a unit after it would time out.
@@ -58,26 +51,6 @@ export class KeptOrders {
       const later = order.later.filter(unit => !needed.has(unit));
       if (later.length > 0) await this.#startHolder({ ...order, later });
     }
-  }
-
-  /** Call this before the jobs of the other `parked` units leave the `graph`. */
-  async keepForRequested(
-    requested: readonly string[],
-    parked: readonly string[],
-    graph: WaitingJobGraph,
-  ): Promise<void> {
-    const losingJob = parked.filter(unit => !requested.includes(unit));
-    const orders = parked
-      .filter(unit => requested.includes(unit))
-      .map(target => ({ target, earlier: losingJob.filter(unit => jobWaitsForAnyUnit(graph, target, [unit])) }))
-      .filter(({ earlier }) => earlier.length > 0);
-    if (orders.length === 0) return;
-
-    const readUnit = createCachedUnitReader(this.#context.ports.systemd);
-    const urgent = await readUnitsThatCannotWait(this.#context, readUnit);
-    const needed = await findReachableUnits(urgent, readUnit, facts => listAwaited(facts, graph));
-    for (const { target, earlier } of orders)
-      if (!needed.has(target)) await this.#startHolder({ target, earlier, later: [target] });
   }
 
   /** Call this after the last request for a parked unit. One that has no job by then will not start. */
@@ -117,11 +90,11 @@ function listOrders(parked: readonly string[], graph: WaitingJobGraph): Order[] 
   return orders.filter(({ later }) => later.length > 0);
 }
 
-/** Returns the units of the prerequisites and the resources. */
+/** Returns the units of the services, the prerequisites and the resources. */
 async function readUnitsThatCannotWait(context: RunContext, readUnit: UnitFactsReader): Promise<string[]> {
   const resources = await readResourcesInTime(context.ports, context.stop.signal);
   const ofResources = await findUnitsOfResources(resources, readUnit);
-  return [...(await readAwaitedUnitIds(context)), ...ofResources.keys()];
+  return [...(await readUnitIdsOfFile(context)), ...ofResources.keys()];
 }
 
 function listAwaited(facts: UnitFacts, graph: WaitingJobGraph): string[] {
