@@ -164,6 +164,8 @@ export class JobsBehindGate {
   async parkAll(passing: string | undefined): Promise<ParkedUnit[] | undefined> {
     const { ports } = this.#context;
     const queued = await this.#omitPassing(await this.#readQueued(this.#graph), passing);
+    // Only the job of a daemon shows that a stop has not come from that daemon.
+    await this.#waitingUnits.recordStops();
     const [requested, waiting] = await ports.systemd.list([startRequestedTarget, musterWaitingTarget]);
     const acceptsRequests = this.#bootWait.isListening || !isUp(waiting);
     if (isUp(requested) && acceptsRequests) {

@@ -124,3 +124,26 @@ test('a gate that shuts again leaves the job of a later service that the run fol
   node.at(10_000, () => node.isolate());
   expect([(await node.run('up')).code, node.startsOf(agent).length]).toEqual([0, 1]);
 });
+
+test.each([1, 2, 3, 4, 5])('a stop at query %d after that of a requirement of pacemaker counts', async query => {
+  const app = { name: 'app.service', requires: [corosync], after: [corosync] };
+  const store = 'store.service';
+  const daemons = { pacemaker: { requires: [store], after: [store, corosync] } };
+  const node = await lateBy(20_000, { enabled: [app], units: [{ name: store }], daemons });
+  const { systemd } = node.world;
+  const jobsAfter = systemd.jobsAfter.bind(systemd);
+  let count = 0;
+  node.at(10_000, () => {
+    systemd.administrator.stop(store);
+    systemd.jobsAfter = async id => {
+      const jobs = await jobsAfter(id);
+      count += 1;
+      if (count === query) systemd.administrator.stop(app.name);
+      return jobs;
+    };
+  });
+  node.systemctl(12_000, 'start', store);
+  const { code } = await node.run('up');
+  await node.pass(10_000);
+  expect([code, node.startsOf(app.name)]).toEqual([0, []]);
+});
