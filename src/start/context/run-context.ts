@@ -121,8 +121,8 @@ export class RunProgress {
   hasTakenOverBoot = false;
   /** Set if the check of corosync.conf has passed without proof, so that the start of corosync is only a trial. */
   isCorosyncOnTrial = false;
-  /** Set if a job has delayed optional services until the deadline, so that the cluster waits no longer for their jobs. */
-  hasGivenUpOptionalJobs = false;
+  /** The units whose jobs have delayed optional services for so long that the cluster waits no longer for those. */
+  readonly givenUpJobs = new Set<string>();
   /** The `requires` of the services after the daemons that were met or skipped when the run last asked. */
   metPrerequisites: ReadonlySet<string> = new Set();
   /** The services that this run has started before their turn, because another unit or a check needs them. */

@@ -5,14 +5,14 @@
  */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { gateUnit, generatedDropInPath, isDropInOfMuster } from '../../system/muster-units.ts';
+import { gateUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { findRunningCommands, listUnitsAwaitedBy } from '../../system/systemd/blocking-requests.ts';
 import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
-import type { ListedJob, Systemd } from '../../system/systemd/systemd.ts';
-import { listSettingValues, readUnitFileSections } from '../../system/systemd/unit-file.ts';
+import type { Systemd } from '../../system/systemd/systemd.ts';
 import { isUnitName } from '../../system/systemd/unit-name.ts';
 import { listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { readJobsAhead } from './added-orders.ts';
 import { readJobsBehind, type WaitingJobGraph } from './job-graph.ts';
 import { getServiceId } from './unit-ids.ts';
 
@@ -35,21 +35,22 @@ export async function releaseRequestedServices(
   for (const id of requested) {
     const job = jobs.find(({ unit }) => unit === id);
     if (job === undefined) continue;
-    const { isAtGate, othersAhead } = await readJobsAhead(job, ports);
-    for (const unit of othersAhead) requested.add(unit);
+    const { byMuster, byOwnOrder } = await readJobsAhead(job, ports);
+    for (const unit of byOwnOrder) requested.add(unit);
     const service = services[ids.indexOf(id)];
     // A released job ignores all its orders.
-    if (service === undefined || !isAtGate || othersAhead.length > 0) continue;
+    if (service === undefined || !byMuster.includes(gateUnit) || byOwnOrder.length > 0) continue;
     progress.startedAhead.add(service);
     await ports.systemd.releaseJob(job);
   }
 }
 
 async function findRequests(services: readonly string[], passing: string | undefined, ports: Ports): Promise<string[]> {
-  const named = await findUnitsOfCommands(passing === undefined ? clusterDaemonUnits : [passing], ports);
+  const awaited = passing === undefined ? clusterDaemonUnits : [passing];
+  const named = await findUnitsOfCommands(awaited, ports);
   const requested = named.length === 0 ? [] : (await ports.systemd.list(named)).map(({ id }) => id);
-  if (passing === undefined) return requested;
-  for (const service of services) if (await mayWaitAtSocket(passing, service, ports.systemd)) requested.push(service);
+  for (const service of services)
+    if (await mayBeAwaitedAtSocket(service, awaited, ports.systemd)) requested.push(service);
   return requested;
 }
 
@@ -66,34 +67,18 @@ async function findUnitsOfCommands(awaited: readonly string[], { files, systemd 
 }
 
 /** A socket is `running` once a client has connected. Only an order after that socket shows who the client may be. */
-async function mayWaitAtSocket(client: string, service: string, systemd: Systemd): Promise<boolean> {
-  const [{ after, activeState }, { triggeredBy }] = await Promise.all([systemd.unit(client), systemd.unit(service)]);
-  const sockets = triggeredBy.filter(unit => unit.endsWith('.socket') && after.includes(unit));
-  if (activeState !== 'activating' || sockets.length === 0) return false;
-  return (await systemd.list(sockets)).some(({ subState }) => subState === 'running');
+async function mayBeAwaitedAtSocket(service: string, awaited: readonly string[], systemd: Systemd): Promise<boolean> {
+  const names = (await systemd.unit(service)).triggeredBy.filter(unit => unit.endsWith('.socket'));
+  const sockets = await Promise.all(names.map(name => systemd.unit(name)));
+  const later = sockets.filter(({ subState }) => subState === 'running').flatMap(({ before }) => before);
+  if (later.length === 0) return false;
+  for (const { id, activeState } of await systemd.list(later))
+    if (activeState === 'activating' && (await delaysAny(id, awaited, systemd))) return true;
+  return false;
 }
 
 async function delaysAny(requester: string, units: readonly string[], systemd: Systemd): Promise<boolean> {
   if (units.includes(requester)) return true;
   const behind = await readJobsBehind(requester, systemd);
   return units.some(unit => behind.has(unit));
-}
-
-interface JobsAhead {
-  readonly isAtGate: boolean;
-  /** The units that the job would wait for without the gate and muster's drop-in. */
-  readonly othersAhead: readonly string[];
-}
-
-async function readJobsAhead({ id, unit }: ListedJob, { files, systemd }: Ports): Promise<JobsAhead> {
-  const ahead = (await systemd.jobsBefore(id)).map(job => job.slice(0, job.lastIndexOf('/')));
-  const { fragmentPath, dropInPaths } = await systemd.unit(unit);
-  const readOrder = async (paths: readonly string[]): Promise<string[]> => {
-    const sections = (await readUnitFileSections(paths.filter(Boolean), files).catch(logError)) ?? [];
-    return listSettingValues(sections, 'Unit', 'After').flatMap(value => value.split(/\s+/));
-  };
-  const generated = await readOrder([generatedDropInPath(unit)]);
-  const own = await readOrder([fragmentPath, ...dropInPaths.filter(path => !isDropInOfMuster(path))]);
-  const ofMuster = [gateUnit, ...generated.filter(earlier => !own.includes(earlier))];
-  return { isAtGate: ahead.includes(gateUnit), othersAhead: ahead.filter(earlier => !ofMuster.includes(earlier)) };
 }

@@ -1,11 +1,13 @@
 /**
  * One request for all units, as that of an ordinary boot, runs each oneshot once. muster requests the units one by one,
- * so it keeps each first request from repeating a oneshot. A retry repeats it, as a second `systemctl start` would.
+ * so it keeps each first request from repeating a oneshot. A retry repeats it, as a second `systemctl start` would,
+ * unless another unit needs it too.
  */
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
+import { isMusterUnit } from '../../system/muster-units.ts';
 import { isUp, type Systemd, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isGateShut, usesOtherFile, type RunContext } from '../context/run-context.ts';
@@ -21,11 +23,15 @@ export async function findFinishedDependencies(
   firstRunAt: Milliseconds,
 ): Promise<string[]> {
   const since = await findBeginOfStart(context, firstRunAt);
-  if (unit.conditionAt > since || context.progress.handled.has(unit.name)) return [];
   const { systemd } = context.ports;
   const started = await findReachableUnits([unit.id], createCachedUnitReader(systemd), listUnitsStartedWith);
   const dependencies = [...started].filter(name => name !== unit.id);
-  return (await findRecentOneshots(dependencies, since, isUp, systemd)).map(({ name }) => name);
+  const recent = await findRecentOneshots(dependencies, since, isUp, systemd);
+  const isRetry = unit.conditionAt > since || context.progress.handled.has(unit.name);
+  // A second run may fail, and would then take the job of the other unit.
+  const isShared = ({ wantedBy, requiredBy, boundBy }: UnitFacts): boolean =>
+    [...wantedBy, ...requiredBy, ...boundBy].some(other => !started.has(other) && !isMusterUnit(other));
+  return recent.filter(oneshot => !isRetry || isShared(oneshot)).map(({ name }) => name);
 }
 
 /** True if the run may have started other units before a daemon. An ordinary request must not wait for a search. */

@@ -218,6 +218,11 @@ async function requestHeedingStops(
   const daemons = listRunningDaemons(context);
   const facts = await ports.systemd.unit(request.unit);
   const firstRunAt = queue.bootWait.firstInvocationAt;
+  const job = await findJobOfOneshot(context, facts, firstRunAt);
+  if (job) {
+    request.onRequest();
+    return { job };
+  }
   using prepared = await prepareUnitRequest(facts, context, firstRunAt);
   const finished = prepared.needsWholeRequest ? [] : await findFinishedDependencies(context, facts, firstRunAt);
   const stopped = await findStopsForRequest(context, request.unit, firstRunAt);

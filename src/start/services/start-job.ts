@@ -27,6 +27,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
 import { isBootRun, type RunContext } from '../context/run-context.ts';
+import { releaseFromGivenUpServices } from '../gate/added-orders.ts';
 import { wasSkippedAsFinished } from '../gate/parking/finished-oneshots.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { isStartJobDone } from '../gate/parking/unit-results.ts';
@@ -234,8 +235,9 @@ async function waitWhileQueued(
 
     const reason = `its start job is queued${await describeQueue(context, job)}`;
     emit({ type: 'service-observed', unit, status: 'unmet', reason });
-    if (isBootRun(context))
-      cancelMusterStartJobIfAheadOf([getServiceId(context, unit)], ports).catch(ignoreSystemdError);
+    const id = getServiceId(context, unit);
+    if (isBootRun(context)) cancelMusterStartJobIfAheadOf([id], ports).catch(ignoreSystemdError);
+    releaseFromGivenUpServices({ id: job.id, unit: id, type: 'start' }, context, listening.signal).catch(logError);
     const inTime = await withTimeout(leftQueue, Math.max(0, limit - queueNoticeMs), ports.clock, stop.signal);
     const inFront = sbdUnitByDaemon.get(unit);
     if (inTime !== timedOut || inFront === undefined) return inTime;

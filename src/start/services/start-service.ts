@@ -1,6 +1,6 @@
 /** Starts one service, and tries again after a failed attempt. */
 import pRetry, { AbortError, type Options as RetryOptions, type RetryContext } from 'p-retry';
-import { clusterDaemonUnits, corosync, pacemaker, qdevice } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { BackoffSettings, Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinClauses } from '../../lib/text/phrasing.ts';
@@ -18,6 +18,7 @@ import { isRequestedAfterUpgrade } from '../gate/stops/package-upgrade.ts';
 import type { FailedService, RunEnding } from '../run/ending.ts';
 import { throwIfShuttingDown } from '../run/shutdown.ts';
 import { isDownWithoutRestart } from '../verify/service-failure.ts';
+import { getQueueTime } from '../wait/optional-jobs.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { describeEndlessRestarts, waitForAutoRestarts, type AutoRestartResult } from './auto-restart.ts';
 import { describeFailedStart, explainFailedAttempt } from './failed-start.ts';
@@ -39,12 +40,6 @@ import {
   waitForStartAfterStop,
   type StoppedServiceResult,
 } from './stopped-service.ts';
-
-/**
- * muster lets a start job stay in systemd's queue at least this long, however short the deadline is. The job may wait
- * for a dependency, as pcsd does for pcsd-ruby.
- */
-const minQueueTimeMs: Milliseconds = 30_000;
 
 /** A successful start of a service. It is `finished` for a oneshot unit that has done its work and is inactive. */
 type Started = { readonly is: 'active' | 'finished' };
@@ -91,9 +86,7 @@ export class ServiceStarter {
     this.service = service;
     this.retry = new RetryCheck(context, service, waiter);
     this.attempt = context.progress.attempts.get(service.unit) ?? 0;
-    // The services after an optional corosync-qdevice must not wait long for a tunnel to its server.
-    const isDispensable = !service.required && (service.unit === qdevice || context.progress.hasGivenUpOptionalJobs);
-    this.queueTime = isDispensable ? minQueueTimeMs : Math.max(context.config.deadline, minQueueTimeMs);
+    this.queueTime = getQueueTime(context, service);
     this.#context = context;
     this.#waiter = waiter;
     this.#joint = joint;

@@ -1,6 +1,5 @@
 /** Watches the jobs that systemd has queued ahead of the cluster, which delay it even if all prerequisites are met. */
 import {
-  clusterDaemonUnits,
   corosync,
   getResourceManagerUnit,
   qdevice,
@@ -37,6 +36,7 @@ import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from '../services/start-job.ts';
+import { getOptionalJobsLimit, giveUpOptionalJobs, listJobsOfOptionalServices } from './optional-jobs.ts';
 
 /**
  * corosync and pacemaker pull these targets in. muster starts them while it waits for prerequisites, so that they do
@@ -61,6 +61,8 @@ export interface JobsAheadWatcher {
    * longer waits for them.
    */
   giveUp(isDeadline: boolean): Promise<boolean>;
+  /** Returns when `giveUp` stops waiting for the jobs of optional services, if that does not need the deadline. */
+  getGiveUpTime(): Milliseconds;
 }
 
 /**
@@ -111,8 +113,17 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
     return job ? [`${unit}/${job.type ?? 'job'}`] : [];
   };
 
+  const stack = [...facts, ...sbdFacts];
   let blockedAt: Milliseconds | undefined;
+  const listBusy = (): string[] =>
+    [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
+  const getGiveUpTime = (): Milliseconds => {
+    const busy = listBusy();
+    const areAllOptional = busy.length > 0 && listJobsOfOptionalServices(context, busy, stack).length === busy.length;
+    return areAllOptional ? (blockedAt ?? Infinity) + getOptionalJobsLimit(context, busy) : Infinity;
+  };
   return {
+    getGiveUpTime,
     listBlockingJobs: () => [
       ...[...ahead].flatMap(describeJob),
       ...[...mayBeStopping].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
@@ -125,10 +136,11 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
       // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in
       // After=. systemd would delay that service anyway.
       for (const unit of after) dispensable.delete(unit);
-      const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
+      const busy = listBusy();
       const hasStarted = dispensable.size > 0 && (await startDepsTargetWithout(busy, dispensable, context));
       blockedAt ??= ports.clock.now();
-      if (!hasStarted && !(isDeadline && leaveJobs(context, busy, [...facts, ...sbdFacts], blockedAt))) return false;
+      const isDue = isDeadline || ports.clock.now() >= getGiveUpTime();
+      if (!hasStarted && !(isDue && leaveJobs(context, busy, stack, blockedAt))) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
@@ -147,27 +159,8 @@ function leaveJobs(
   if (ofOptional.length === 0) return leaveJobsToPacemaker(context, others, blockedAt);
   if (others.length > 0 && !leaveJobsToPacemaker(context, others, blockedAt)) return false;
 
-  context.progress.hasGivenUpOptionalJobs = true;
-  const message = `an optional service still waits for ${formatShortList(ofOptional)}, so the cluster may start without it`;
-  emitWarning(context, 'job-given-up', message, 'see what it waits for: systemctl list-jobs --before');
+  giveUpOptionalJobs(context, ofOptional);
   return true;
-}
-
-/** The cluster starts without an optional service, so a job that delays only such services must not keep it down. */
-function listJobsOfOptionalServices(
-  context: RunContext,
-  busy: readonly string[],
-  stack: readonly UnitFacts[],
-): string[] {
-  const optional = context.config.services.filter(({ required }) => !required).map(({ unit }) => unit);
-  const needed = new Set(stack.filter(({ name }) => !optional.includes(name) || clusterDaemonUnits.includes(name)));
-  for (const { after } of needed)
-    for (const earlier of stack.filter(({ id }) => after.includes(id))) needed.add(earlier);
-  const delaysOnlyOptional = (unit: string): boolean => {
-    const delayed = stack.filter(({ after }) => after.includes(unit));
-    return delayed.length > 0 && !delayed.some(service => needed.has(service));
-  };
-  return busy.filter(delaysOnlyOptional);
 }
 
 /**

@@ -175,7 +175,7 @@ export class PrerequisiteWaiter {
         const isDeadline = ports.clock.now() >= deadlineAt;
         if (await jobsAhead.giveUp(isDeadline)) continue;
         if (isDeadline) return { is: 'ended', ending: await createBlockedByJobsEnding(context, jobs) };
-        wokenAt = await jobsAhead.recheckDuring(this.#sleep(deadlineAt));
+        wokenAt = await jobsAhead.recheckDuring(this.#sleep(Math.min(deadlineAt, jobsAhead.getGiveUpTime())));
         continue;
       }
 

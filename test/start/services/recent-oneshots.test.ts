@@ -24,6 +24,15 @@ async function nodeWith(fields: string, { units = [], ...options }: NodeOptions)
   return [machine, () => states.filter((state, index) => state === 'activating' && states[index - 1] !== state).length];
 }
 
+test.each([
+  { others: [], runs: 2 },
+  { others: [{ name: 'app.service', ...needsRoute }], runs: 1 },
+])('a retry repeats a oneshot unless another unit needs it: $runs runs', async ({ others, runs }) => {
+  const units = [{ name: shop, ...needsRoute, ...failsAtFirst }, ...others];
+  const [machine, countRuns] = await nodeWith('services: [shop, corosync, pacemaker]', { units });
+  expect([(await machine.run('up')).code, countRuns()]).toEqual([0, runs]);
+});
+
 describe('a unit that requires a oneshot', () => {
   const units = [{ name: shop, ...needsRoute }];
   const chain = `prerequisites:

@@ -28,3 +28,25 @@ test.each([`${optional}, corosync, pacemaker`, `corosync, ${optional}, pacemaker
 test('corosync does not start alone if systemd orders pacemaker after that service', async () => {
   expect(await bootWithEndlessJob(`${optional}, corosync, pacemaker`, [pacemaker])).toEqual([]);
 });
+
+const limited = '{ unit: setup, required: false, startTimeout: 40s }';
+
+test.each([`${limited}, corosync, pacemaker`, `corosync, ${limited}, pacemaker`])(
+  'with %s, it costs only the startTimeout',
+  async services => {
+    const seconds = (await bootWithEndlessJob(services)).map(time => Math.floor(time / 1000));
+    expect(seconds).toEqual([40, 40]);
+  },
+);
+
+test('the attempts of such a service share that time if its dependency fails again and again', async () => {
+  const nas = { name: 'nas.service', type: 'oneshot', starts: [{ takes: 35_000, ends: { exitStatus: 1 } }] } as const;
+  const node = await boot({
+    file: `version: 1\nservices: [${limited}, corosync, pacemaker]\n`,
+    enabled: [{ name: 'setup.service', requires: [nas.name], after: [nas.name] }],
+    units: [nas],
+    gated: ['setup.service'],
+  });
+  await node.run('up');
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(85_000);
+});

@@ -58,6 +58,18 @@ const requestedBySocket: Life = {
   events: [{ title: 'and the cluster starts', steps: [boot], wanted: 'up', checks: [succeeds] }],
 };
 
+const requestedByStorage: Life = {
+  ...requestedBySocket,
+  title: 'the storage uses the socket of a service',
+  config: listing('corosync, pacemaker, helper'),
+  files: {
+    ...requestedBySocket.files,
+    ...unitFiles({
+      'resource-agents-deps.target.d/site.conf': '[Unit]\nRequires=store.service\nAfter=store.service\n',
+    }),
+  },
+};
+
 const requestedByHook: Life = {
   ...onDummies,
   title: 'a network hook reloads a later service',
@@ -162,6 +174,7 @@ compareBesideEnable([
   ...['corosync', 'pacemaker'].map(requestedByDaemon),
   requestedByService,
   requestedBySocket,
+  requestedByStorage,
   requestedByHook,
   requestedTooEarly,
 ]);
