@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../../src/cluster/unit-names.ts';
-import { boot } from '../../gate/support/boot.ts';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { boot } from '../gate/support/boot.ts';
 
 const optional = '{ unit: setup, required: false }';
 
