@@ -21,18 +21,19 @@ export async function findExclusiveResource(
   readUnit: UnitFactsReader,
   readStates: StateReader,
 ): Promise<CibResource | undefined> {
-  const [first] = await findExclusiveUnitsStartedWith(unit, resources, readUnit, readStates);
+  const exclusive = resources.filter(({ isCloned }) => !isCloned);
+  const [first] = await findResourceUnitsStartedWith(unit, exclusive, readUnit, readStates);
   return first?.resource;
 }
 
-/** Returns the units of such resources. One that the `unit` pulls in does not count if it runs or starts anyway. */
-export async function findExclusiveUnitsStartedWith(
+/** Returns the units of the `resources`. One that the `unit` pulls in does not count if it runs or starts anyway. */
+export async function findResourceUnitsStartedWith(
   unit: UnitFacts,
   resources: readonly CibResource[],
   readUnit: UnitFactsReader,
   readStates: StateReader,
 ): Promise<ResourceUnit[]> {
-  const units = listExclusiveUnits(resources);
+  const units = resources.flatMap(listOwnUnits);
   if (units.length === 0) return [];
 
   const wouldStart = (state: UnitState): boolean =>
@@ -42,20 +43,13 @@ export async function findExclusiveUnitsStartedWith(
   );
   // Either side may name a unit by an alias.
   const started = [...(await readStates(units))].filter(state => pulledIn.has(state.id) && wouldStart(state));
-  return listExclusive(resources).flatMap(resource =>
+  return resources.flatMap(resource =>
     started.filter(({ name }) => listOwnUnits(resource).includes(name)).map(({ id }) => ({ id, resource })),
   );
 }
 
-export function listExclusiveUnits(resources: readonly CibResource[]): string[] {
-  return listExclusive(resources).flatMap(listOwnUnits);
-}
-
-function listExclusive(resources: readonly CibResource[]): CibResource[] {
-  return resources.filter(({ isCloned }) => !isCloned);
-}
-
-function listOwnUnits(resource: CibResource): string[] {
+export function listOwnUnits(resource: CibResource): string[] {
+  if (resource.isInBundle) return [];
   if (!resource.agent.endsWith(':Filesystem')) return listResourceSystemdUnits(resource).filter(isUnitName);
   const directory = simplifyPath(resource.parameters.get('directory') ?? '');
   const unit = directory && mountUnitName(directory);

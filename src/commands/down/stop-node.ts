@@ -13,6 +13,7 @@ import type { ConfiguredServiceUnits } from '../../start/gate/queued-units.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { removeStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { keepClusterDown } from '../../start/gate/parking/park-jobs.ts';
+import { findServicesNeededByResources, placeBeforeManager } from '../../start/stop/needed-services.ts';
 import { describeLeftoverProcesses, type ServiceStopResult } from '../../start/stop/stop-in-order.ts';
 import { findObjectionsToStop, type StopObjection } from '../../start/stop/stop-objections.ts';
 import { musterServiceUnit } from '../../system/muster-units.ts';
@@ -53,7 +54,7 @@ export interface NodeStopResult extends NodeStopAssessment {
 interface Survey {
   readonly units: readonly string[];
   readonly states: readonly UnitState[];
-  /** The units that are not down, in start order. */
+  /** The units that are not down. They stop in the reverse order. */
   readonly running: readonly string[];
   /** The first service that systemd shows as down although some of its processes may still run. */
   readonly stuck: ServiceStopResult | undefined;
@@ -162,7 +163,8 @@ function printLosses(
 }
 
 async function surveyServices(services: ConfiguredServiceUnits, ports: Ports): Promise<Survey> {
-  const units = services.map(({ unit }) => unit);
+  const listed = services.map(({ unit }) => unit);
+  const units = placeBeforeManager(listed, await findServicesNeededByResources(services, ports.systemd));
   const states = await ports.systemd.list(units);
   const stuck = (await Promise.all(states.map(state => checkLeftoverProcesses(state, ports)))).find(
     service => service !== undefined,

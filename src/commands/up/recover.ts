@@ -112,7 +112,7 @@ async function resumeAndStop(
   const done = stalled.map(unit => `resumed ${unit} (SIGCONT)`);
   if (diagnosis.corosyncIsMissing) done.unshift('had corosync.service started under pacemaker.service');
 
-  const units = recovery.listUnitsToRestart(config, remaining.troubles);
+  const units = recovery.listUnitsToRestart(config, remaining);
   if (units.length + done.length === 0) return reportNoRepair(context);
   if (units.length === 0) return { finding: recovery.createRecoveryFinding(done) };
   const hasTimePassed = stalled.length > 0 || !repair.yes;
@@ -137,12 +137,11 @@ async function resumeAndStop(
 export async function restartDependents(
   context: Pick<RecoverContext, 'printProgress'>,
   { dependents = [] }: ServiceRecoveryResult,
-  { systemd }: Ports,
+  ports: Ports,
 ): Promise<void> {
   for (const unit of dependents) {
-    const request = await systemd.start(unit);
-    if ('refused' in request) context.printProgress(`${unit} stays down: ${request.refused.message}`);
-    else context.printProgress(`starting ${unit} again`);
+    const obstacle = await recovery.restartDependent(unit, ports);
+    context.printProgress(obstacle === undefined ? `starting ${unit} again` : `${unit} stays down: ${obstacle}`);
   }
 }
 
@@ -159,15 +158,15 @@ export function reportDependentsLeftDown(
  * Prints how restarting the broken services would harm the cluster, and returns true if it would. Throws if corosync,
  * once stopped, would have to wait for unmet prerequisites.
  */
-async function refuseIfHarmful(repair: Repair, { troubles }: recovery.ServiceHealthSummary): Promise<boolean> {
+async function refuseIfHarmful(repair: Repair, diagnosis: recovery.ServiceHealthSummary): Promise<boolean> {
   const { context, config, without, ports, signal } = repair;
-  const units = recovery.listUnitsToRestart(config, troubles);
+  const units = recovery.listUnitsToRestart(config, diagnosis);
   const unmet = units.includes(corosync)
     ? await recovery.findPrerequisitesBlockingRestart(config, without, ports, signal)
     : [];
   if (unmet.length > 0) throw new UserError('recover-would-wait', { unmet: unmet.join('; ') });
 
-  const objections = await recovery.findObjectionsToRestart(units, troubles, ports, signal);
+  const objections = await recovery.findObjectionsToRestart(units, diagnosis.troubles, ports, signal);
   if (objections.length > 0)
     printStopObjections(context, formatCodeAndMessage('would-harm', { done: 'restarted' }), objections);
   return objections.length > 0;
@@ -206,13 +205,10 @@ async function resume(
  * Describes what `muster up --recover` found and will do, one line for each problem and action. The list is empty if
  * nothing needs repair.
  */
-function describeRepair(
-  config: Config,
-  { troubles, corosyncIsMissing }: recovery.ServiceHealthSummary,
-  stalled: string[],
-): string[] {
+function describeRepair(config: Config, diagnosis: recovery.ServiceHealthSummary, stalled: string[]): string[] {
+  const { troubles, corosyncIsMissing, neededByResources } = diagnosis;
   const lines = troubles.map(recovery.describeUnhealthyService);
-  const units = recovery.listUnitsToRestart(config, troubles);
+  const units = recovery.listUnitsToRestart(config, diagnosis);
   const restartSteps = `stop ${units.toReversed().join(', then ')}, and then start all that is down, in order`;
 
   if (corosyncIsMissing)
@@ -222,5 +218,7 @@ function describeRepair(
   if (stalled.length > 0)
     lines.push(`muster will resume ${stalled.join(', ')} (SIGCONT); if that does not help, it will ${restartSteps}`);
   else if (units.length > 0) lines.push(`muster will ${restartSteps}`);
+  const needed = units.filter(unit => neededByResources.includes(unit));
+  if (needed.length > 0) lines.push(`a resource on this node needs ${needed.join(', ')}, and may stop or fail`);
   return lines;
 }

@@ -3,6 +3,7 @@
  * or stops them, so that the run can start them again. muster never does that at boot.
  */
 import { parsePacemakerDuration, readCib } from '../../cluster/pacemaker/cib.ts';
+import { findResourceUnitsStartedWith } from '../../cluster/pacemaker/resource-units.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import type { Config, Service } from '../../config/config.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
@@ -12,9 +13,11 @@ import type { Finding } from '../../lib/messages/findings/findings.ts';
 import type { Observation } from '../../prerequisites/condition.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
-import { findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
+import { createCachedUnitReader, findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
 import { createRunProbes, findUnmetRequiredPrerequisites, selectReadinessCheck } from '../context/probes.ts';
 import { hasSuspendedProcess } from '../daemons/unit-processes.ts';
+import { listWithMissingRequirements } from '../gate/parking/missing-requirements.ts';
+import { findServicesNeededByResources, placeBeforeManager } from './needed-services.ts';
 import { findObjectionsToStop, type StopObjection } from './stop-objections.ts';
 
 /**
@@ -43,6 +46,8 @@ export interface ServiceHealthSummary {
    * runs.
    */
   readonly corosyncIsMissing: boolean;
+  /** The services after the daemons that a resource on this node needs. */
+  readonly neededByResources: readonly string[];
 }
 
 /**
@@ -80,7 +85,9 @@ export async function findUnhealthyServices(
     }
   };
 
-  return { troubles: (await Promise.all(config.services.map(checkService))).flat(), corosyncIsMissing };
+  const troubles = (await Promise.all(config.services.map(checkService))).flat();
+  const neededByResources = await findServicesNeededByResources(config.services, ports.systemd);
+  return { troubles, corosyncIsMissing, neededByResources };
 }
 
 /**
@@ -96,16 +103,24 @@ async function waitsForPeers({ reasonCode }: Observation, { systemd, files, cloc
 
 /**
  * Returns the units that `--recover` must stop, in start order: each broken service, and all services after a broken
- * required one. pcsd is stopped only if it is broken itself.
+ * required one. pcsd is stopped only if it is broken itself, and so is a service that a resource needs.
  */
-export function listUnitsToRestart({ services }: Config, troubles: readonly UnhealthyService[]): string[] {
+export function listUnitsToRestart(
+  { services }: Config,
+  { troubles, neededByResources }: Pick<ServiceHealthSummary, 'troubles' | 'neededByResources'>,
+): string[] {
   const isBroken = ({ unit }: Service) => troubles.some(unhealthy => unhealthy.unit === unit);
   // Only a broken required service makes muster stop the later services too, because none depends on an optional one.
   const first = services.findIndex(service => service.required && !service.evenIfHeld && isBroken(service));
   const followsBroken = (service: Service, index: number) => !service.evenIfHeld && first !== -1 && index >= first;
-  return services
-    .filter((service, index) => isBroken(service) || followsBroken(service, index))
-    .map(({ unit }) => unit);
+  const isSpared = ({ unit }: Service) => neededByResources.includes(unit);
+  const due = services.filter(
+    (service, index) => isBroken(service) || (followsBroken(service, index) && !isSpared(service)),
+  );
+  return placeBeforeManager(
+    due.map(({ unit }) => unit),
+    neededByResources,
+  );
 }
 
 /**
@@ -153,6 +168,26 @@ export async function findDependentsToRestart(
   const facts = await Promise.all(others.map(unit => systemd.unit(unit)));
   const isRestartable = (unit: UnitFacts) => isUp(unit) && unit.unitFileState === 'enabled' && !unit.refuseManualStart;
   return facts.filter(isRestartable).map(({ name }) => name);
+}
+
+/** Returns the reason if the unit stays down. pacemaker would not notice the start of a resource that the unit pulls in. */
+export async function restartDependent(unit: string, { files, systemd }: Ports): Promise<string | undefined> {
+  const [facts, cib] = await Promise.all([systemd.unit(unit), readCib(files).catch(logError)]);
+  const readUnit = createCachedUnitReader(systemd);
+  const ofResources = await findResourceUnitsStartedWith(facts, cib?.resources ?? [], readUnit, units =>
+    systemd.list(units),
+  );
+  if (ofResources.length === 0) {
+    const request = await systemd.start(unit);
+    return 'refused' in request ? request.refused.message : undefined;
+  }
+
+  const needed = await listWithMissingRequirements(facts, systemd);
+  const missing = ofResources.find(({ id }) => needed.includes(id));
+  if (missing) return `muster leaves ${missing.id} to the cluster resource ${missing.resource.id}`;
+  if (needed.length === 0) return 'muster cannot start a unit that it requires';
+  const refusals = await Promise.all(needed.map(name => systemd.startAlone(name)));
+  return refusals.find(refusal => refusal !== undefined)?.message;
 }
 
 /**

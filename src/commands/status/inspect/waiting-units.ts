@@ -1,6 +1,6 @@
 /** Finds the units that wait for the cluster, or have waited in vain, for `muster status`. */
 import { readCib } from '../../../cluster/pacemaker/cib.ts';
-import { listExclusiveUnits } from '../../../cluster/pacemaker/resource-units.ts';
+import { listOwnUnits } from '../../../cluster/pacemaker/resource-units.ts';
 import { clusterDaemonUnits, qdevice } from '../../../cluster/unit-names.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
@@ -86,7 +86,7 @@ async function inspectAfterStart(waited: readonly ParkedUnit[], ports: WaitingPo
 async function omitUnitsOfResources(units: readonly string[], { files, systemd }: WaitingPorts): Promise<string[]> {
   if (units.length === 0) return [];
   const cib = await readCib(files).catch(logError);
-  const ofResources = await systemd.list(listExclusiveUnits(cib?.resources ?? []));
+  const ofResources = await systemd.list(cib?.resources.flatMap(listOwnUnits) ?? []);
   return units.filter(unit => !ofResources.some(({ id }) => id === unit));
 }
 

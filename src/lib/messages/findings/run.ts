@@ -36,7 +36,7 @@ export const runFindings = {
     'Name that unit as a prerequisite, so that the boot does not wait. Or lower `bootWait`.',
   ),
   'left-to-resource': defineWarningFinding(
-    'A request of muster would have started the unit of an uncloned resource after pacemaker had probed it. pacemaker would not notice that, so the resource could run on two nodes. muster left the unit out. A unit that requires it stays down.',
+    'A request of muster would have started the unit of a resource after pacemaker had probed it. pacemaker would not notice that, so the resource could run on two nodes, or on one in standby. muster left the unit out. A unit that requires it stays down.',
     'Disable the unit, and remove the dependencies on it. If another unit has to run with the resource, make that unit a resource too.',
   ),
   parked: defineNoteFinding(

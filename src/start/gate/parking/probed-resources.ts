@@ -1,10 +1,10 @@
 /**
  * pacemaker probes each resource when the node joins, and so finds a unit that the boot has started. It would not notice
- * a later start, and the resource could then run on two nodes. So muster's late requests leave such units out.
+ * a later start, and the resource could then run on two nodes, or on one in standby. So muster's late requests leave such units out.
  */
 import { parseCib, type CibResource } from '../../../cluster/pacemaker/cib.ts';
 import { isDcIdle, queryCibXml, queryLiveCib } from '../../../cluster/pacemaker/live-cib.ts';
-import { findExclusiveUnitsStartedWith, type ResourceUnit } from '../../../cluster/pacemaker/resource-units.ts';
+import { findResourceUnitsStartedWith, type ResourceUnit } from '../../../cluster/pacemaker/resource-units.ts';
 import { getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
@@ -78,23 +78,24 @@ async function findProbedUnits(
 ): Promise<ProbedUnit[]> {
   const { config, ports, progress, stop } = context;
   const readUnit = createCachedUnitReader(ports.systemd);
-  const started = await findExclusiveUnitsStartedWith(unit, resources, readUnit, units => ports.systemd.list(units));
+  const started = await findResourceUnitsStartedWith(unit, resources, readUnit, units => ports.systemd.list(units));
   const services = listServicesById(context).map(service => service.unit);
   const unlisted = started.filter(({ id }) => !services.includes(id));
   if (unlisted.length === 0) return [];
 
   const readiness = await createPacemakerReadinessCheck(ports).check(stop.signal);
-  const { status, view, node } = readiness;
+  const { status, view, node, cluster } = readiness;
   // A remote node gets the resources only through its connection to the cluster.
   const isRemote = getResourceManagerUnit(config) === pacemakerRemote;
   const hasJoined = status === 'met' || progress.ready.has(pacemaker) || isRemote;
   if (!hasJoined) return [];
+  const staysInStandby = cluster?.standby === true && config.stack.standby === 'keep';
   return (await omitNeverProbed(unlisted, readiness, context)).flatMap(candidate => {
     const state = view?.resources.find(({ id }) => id === candidate.resource.id);
-    const runsElsewhere = state?.nodes.some(name => name !== node) === true;
+    const runsElsewhere = !candidate.resource.isCloned && state?.nodes.some(name => name !== node) === true;
     // Nobody else would start an unmanaged resource, as in maintenance mode.
     if (state?.managed === false && !runsElsewhere) return [];
-    return [{ ...candidate, mayStartHere: !runsElsewhere && state?.disabled !== true }];
+    return [{ ...candidate, mayStartHere: !runsElsewhere && state?.disabled !== true && !staysInStandby }];
   });
 }
 
@@ -116,7 +117,8 @@ function mayGetDependency(unit: UnitFacts, probed: readonly ProbedUnit[]): boole
 function reportOmission({ id, resource }: ResourceUnit, unit: UnitFacts, context: RunContext): void {
   const isOwn = id === unit.id;
   const cause = isOwn ? 'the boot has requested it' : `${unit.id} pulls it in`;
-  const message = `muster leaves ${id} to the cluster resource ${resource.id}, which may run on another node, although ${cause}`;
+  const risk = resource.isCloned ? 'which pacemaker has not started here' : 'which may run on another node';
+  const message = `muster leaves ${id} to the cluster resource ${resource.id}, ${risk}, although ${cause}`;
   const remedy = isOwn
     ? `systemctl disable ${shellQuote(id)}`
     : `remove that dependency, or make ${unit.id} a resource too`;

@@ -1,5 +1,7 @@
 /** `muster up --recover` must leave the node no worse off than a restart of the broken service by systemd. */
 import { expect, test } from 'vitest';
+import { cibPath } from '../../../../src/cluster/pacemaker/cib.ts';
+import { cib, primitive } from '../../../advice/support/cib.ts';
 import { resource } from '../../../start/support/crm-elements.ts';
 import { node, type CliNode, type NodeOptions } from '../../support/node.ts';
 
@@ -45,6 +47,28 @@ test('an enabled unit that has stopped with pacemaker starts again, but a possib
   const { code, err } = await recover(testNode);
   expect([code, testNode.requests()]).toEqual([0, ['stop pacemaker', 'start pacemaker', 'start agent']]);
   expect(err).toContain('starting agent.service again');
+});
+
+test.each([
+  { link: 'wants', said: 'starting agent.service again', active: ['agent.service'] },
+  {
+    link: 'requires',
+    said: 'agent.service stays down: muster leaves db.service to the cluster resource db',
+    active: [],
+  },
+])('such a unit starts no resource that it $link', async ({ link, said, active }) => {
+  const links = { requires: [], wants: [], [link]: ['db.service'] };
+  const agent = { name: 'agent.service', ...up, ...links, after: ['db.service'], partOf: ['pacemaker.service'] };
+  const testNode = node({
+    ...withHungPacemaker,
+    units: [{ ...agent, unitFileState: 'enabled' }, { name: 'db.service' }],
+  });
+  const { host, systemd } = testNode.world;
+  host.files.put(cibPath, { text: cib(primitive('db', 'systemd:db')) });
+  host.clock.schedule(31_000, () => (testNode.world.cluster.joins = 2000));
+  expect((await recover(testNode)).err).toContain(said);
+  await host.clock.advance(5000);
+  expect(systemd.activeUnits([agent.name, 'db.service'])).toEqual(active);
 });
 
 test('a failed run names the command for the units that have stopped with pacemaker', async () => {

@@ -91,8 +91,12 @@ describe.each(cases)('the unit of a resource that $what', ({ enabled, late }) =>
     expect(node.startsOf(db.name).at(-1)).toBe(80_000);
   });
 
-  test('starts if the resource is a clone', async () => {
-    expect(listActive(await run(enabled, { resource: `<clone id="all">${ofDb}</clone>` }))).toContain(db.name);
+  test('is left to pacemaker if it is a clone, which pacemaker may yet start here', async () => {
+    const resource = `<clone id="all">${ofDb}</clone>`;
+    expect(listActive(await run(enabled, { resource }))).toEqual(late);
+    const node = await run(enabled, { resource, placedHereAt: 80_000 });
+    await node.pass(20_000);
+    expect(listActive(node)).toEqual(expect.arrayContaining(enabled.map(({ name }) => name)));
   });
 });
 

@@ -15,13 +15,20 @@ import {
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
-import { afterCluster, isIn, musterHasEnded, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import {
+  afterCluster,
+  isIn,
+  musterHasEnded,
+  until,
+  withEnable,
+} from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { readReport } from '../../lab/support/site.ts';
 
 const resources = ['db', 'app', 'report'];
+const createResource = (xml: string): string => until(`cibadmin --create --scope resources --xml-text '${xml}'`);
 /** The ban stands in for a peer that runs the resource. */
 const createBanned = (id: string, discovery: string): string[] => [
-  until(`cibadmin --create --scope resources --xml-text '<primitive id="${id}" class="systemd" type="${id}"/>'`),
+  createResource(`<primitive id="${id}" class="systemd" type="${id}"/>`),
   `cibadmin --create --scope constraints --xml-text '<rsc_location id="ban-${id}" rsc="${id}" node="n1" score="-INFINITY" resource-discovery="${discovery}"/>'`,
 ];
 const isProbed = (id: string): string => until(`cibadmin --query --scope status | grep -q ${id}_last_0`);
@@ -97,6 +104,70 @@ const neverProbed: Life = {
   ],
 };
 
+const cloneInStandby: Life = {
+  ...afterProbe,
+  title: 'the unit of a clone',
+  arrange: 'systemctl enable app; touch /srv/spool',
+  events: [
+    {
+      title: 'does not start on a node in standby',
+      steps: [
+        boot,
+        createResource('<clone id="apps"><primitive id="app" class="systemd" type="app"/></clone>'),
+        until('crm_attribute --node n1 --name standby --update on'),
+        until('grep -q standby /var/lib/pacemaker/cib/cib.xml'),
+        'rm /srv/spool',
+        boot,
+        isProbed('app'),
+        areDown,
+        'touch /srv/spool',
+        withMuster(isIn('muster', 'active')),
+      ],
+      wanted: 'up',
+      checks: [onBoth(async (node, which) => expect(await listActive(node), which).not.toContain('app'))],
+    },
+  ],
+};
+
+/** Like a container, this resource stops only while its runtime runs. */
+const guestAgent = `#!/bin/sh
+[ "$1" != stop ] || systemctl is-active runtime >>/root/stops
+exec /usr/lib/ocf/resource.d/pacemaker/Dummy "$@"
+`;
+const guestPath = '/usr/lib/ocf/resource.d/pacemaker/Guest';
+const guests =
+  '<primitive id="db" class="systemd" type="db"/><primitive id="guest" class="ocf" provider="pacemaker" type="Guest"/>';
+
+const neededForStop: Life = {
+  suites: debian11To13,
+  lab: { daemons: 'dummy-pcsd' },
+  title: 'a later service that a resource needs',
+  config: `${defaultConfig}services: [corosync, pacemaker, runtime]\n`,
+  files: {
+    ...unitFiles({
+      'runtime.service': oneshot({}),
+      'db.service': oneshot({ unit: ['Wants=runtime.service', 'After=runtime.service'], install: '' }),
+    }),
+    [guestPath]: guestAgent,
+  },
+  arrange: `chmod +x ${guestPath}; systemctl enable runtime`,
+  events: [
+    {
+      title: 'outlasts pacemaker in muster down',
+      steps: [
+        boot,
+        createResource(`<group id="guests">${guests}</group>`),
+        until('crm_resource --locate --resource guest | grep -q "running on"'),
+        musterHasEnded,
+        withMuster('muster down --force'),
+        withEnable('stop', 'pacemaker', 'corosync'),
+      ],
+      wanted: 'down',
+      checks: [onBoth(async node => expect(await node.execChecked(['cat', '/root/stops'])).toBe('active'))],
+    },
+  ],
+};
+
 const waitsForGo = (...unit: string[]): string =>
   oneshot({ unit: ['After=pacemaker.service', ...unit], start: until('[ -e /run/go ]') });
 
@@ -153,4 +224,4 @@ const sharedOneshot: Life = {
   ],
 };
 
-compareBesideEnable([afterProbe, neverProbed, bootTargetAgain, sharedOneshot]);
+compareBesideEnable([afterProbe, neverProbed, cloneInStandby, neededForStop, bootTargetAgain, sharedOneshot]);
