@@ -17,7 +17,7 @@ import { readUnitsBehindGate, type UnitQueuedBehindGate } from './queued-units.t
 import { adaptRolesToFile } from './parking/changed-services.ts';
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { TargetOrders } from './parking/target-orders.ts';
-import { LateStartPreparer } from './parking/late-start.ts';
+import { LateStartPreparer } from './parking/late-start-preparer.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import { findRequestedUnits } from './parking/requested-units.ts';

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { corosync, pacemaker, resourceAgentsDepsTarget } from '../../../src/cluster/unit-names.ts';
-import { LateStartPreparer } from '../../../src/start/gate/parking/late-start.ts';
+import { LateStartPreparer } from '../../../src/start/gate/parking/late-start-preparer.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { boot, follows, lateBy, needs, startsOfAll, stops, waitsForData } from '../gate/support/boot.ts';
 

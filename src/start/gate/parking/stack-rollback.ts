@@ -19,7 +19,7 @@ import { resumeFallback } from '../stops/last-start.ts';
 import { isWatchable } from '../stops/stop-markers.ts';
 import { isUpOrStarting, tieToCluster } from '../stops/stopped-units.ts';
 import { getServiceId, listServicesById } from '../unit-ids.ts';
-import type { LateStartPreparer } from './late-start.ts';
+import type { LateStartPreparer } from './late-start-preparer.ts';
 import { mergeParkedLists, readRollbackList, writeRollbackList, type ParkedUnit } from './parked-list.ts';
 import { findUnitsStillStopping, startParkedUnits, waitForStopJobs } from './pending-starts.ts';
 import type { WaitingUnitTracker } from './waiting-units.ts';
