@@ -118,9 +118,22 @@ export function parseLiveCib(text: string): LiveCib | undefined {
  * True if the cluster's coordinating node (DC) has no actions pending. A resource that is stopped then is not about to
  * start.
  */
-export async function isDcIdle(dc: string, { commands }: CommandRunnerPorts, signal: AbortSignal): Promise<boolean> {
-  const { stdout } = await commands.run(['crmadmin', '--status', dc], { timeout: timeout / 2, signal });
-  return /\bS_IDLE\b/.test(stdout);
+export async function isDcIdle(dc: string, tools: CommandRunnerPorts, signal: AbortSignal): Promise<boolean> {
+  return (await queryControllerState(dc, tools, signal)) === 'S_IDLE';
+}
+
+/** True if the DC says that it plans or runs actions. No answer counts as neither busy nor idle. */
+export async function isDcBusy(dc: string, tools: CommandRunnerPorts, signal: AbortSignal): Promise<boolean> {
+  return ['S_POLICY_ENGINE', 'S_TRANSITION_ENGINE'].includes(await queryControllerState(dc, tools, signal));
+}
+
+async function queryControllerState(
+  node: string,
+  { commands }: CommandRunnerPorts,
+  signal: AbortSignal,
+): Promise<string> {
+  const { stdout } = await commands.run(['crmadmin', '--status', node], { timeout: timeout / 2, signal });
+  return /\bS_[A-Z_]+\b/.exec(stdout)?.[0] ?? '';
 }
 
 function collectAttribute(attribute: string, elements: readonly CibElement[]): Set<string> {

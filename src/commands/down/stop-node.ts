@@ -13,7 +13,7 @@ import type { ConfiguredServiceUnits } from '../../start/gate/queued-units.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { removeStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { keepClusterDown } from '../../start/gate/parking/park-jobs.ts';
-import { findServicesNeededByResources, placeBeforeManager } from '../../start/stop/needed-services.ts';
+import { findServicesNeededByResources, placeNeededServices } from '../../start/stop/needed-services.ts';
 import { describeLeftoverProcesses, type ServiceStopResult } from '../../start/stop/stop-in-order.ts';
 import { findObjectionsToStop, type StopObjection } from '../../start/stop/stop-objections.ts';
 import { musterServiceUnit } from '../../system/muster-units.ts';
@@ -164,7 +164,7 @@ function printLosses(
 
 async function surveyServices(services: ConfiguredServiceUnits, ports: Ports): Promise<Survey> {
   const listed = services.map(({ unit }) => unit);
-  const units = placeBeforeManager(listed, await findServicesNeededByResources(services, ports.systemd));
+  const units = placeNeededServices(listed, await findServicesNeededByResources(services, ports));
   const states = await ports.systemd.list(units);
   const stuck = (await Promise.all(states.map(state => checkLeftoverProcesses(state, ports)))).find(
     service => service !== undefined,

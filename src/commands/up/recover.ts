@@ -218,7 +218,7 @@ function describeRepair(config: Config, diagnosis: recovery.ServiceHealthSummary
   if (stalled.length > 0)
     lines.push(`muster will resume ${stalled.join(', ')} (SIGCONT); if that does not help, it will ${restartSteps}`);
   else if (units.length > 0) lines.push(`muster will ${restartSteps}`);
-  const needed = units.filter(unit => neededByResources.includes(unit));
+  const needed = units.filter(unit => neededByResources.units.includes(unit));
   if (needed.length > 0) lines.push(`a resource on this node needs ${needed.join(', ')}, and may stop or fail`);
   return lines;
 }

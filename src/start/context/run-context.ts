@@ -103,8 +103,8 @@ export class RunProgress {
    * After a crash, `rejoin: pause` delays the start of the cluster until this time. It is 0 if there is no such delay.
    */
   pausedUntil: Milliseconds = 0;
-  /** Until this time, a request waits for pacemaker to place a resource whose unit it would pull in. */
-  placementAwaitedUntil: Milliseconds | undefined;
+  /** When a request first waited for pacemaker to place a resource whose unit it would pull in. */
+  placementAwaitedSince: Milliseconds | undefined;
   /** A remote node has no CIB on its disk, so a run asks the cluster once. */
   resourcesOfRemoteNode: Promise<readonly CibResource[]> | undefined;
   /** The units whose request has left out the unit of a resource. Their further attempts do not warn again. */

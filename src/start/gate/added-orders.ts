@@ -2,12 +2,17 @@
 import { listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { gateUnit, generatedDropInPath, isDropInOfMuster } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import type { ListedJob } from '../../system/systemd/systemd.ts';
 import { listSettingValues, readUnitFileSections } from '../../system/systemd/unit-file.ts';
+import { isUnitName } from '../../system/systemd/unit-name.ts';
 import type { RunContext } from '../context/run-context.ts';
 import { getServiceId } from './unit-ids.ts';
+
+type OrderPorts = Pick<Ports, 'files' | 'systemd'>;
+type OrderKey = 'After' | 'Before';
 
 const pollIntervalMs: Milliseconds = 1000;
 
@@ -18,20 +23,36 @@ interface JobsAhead {
   readonly byOwnOrder: readonly string[];
 }
 
-export async function readJobsAhead({ id, unit }: ListedJob, { files, systemd }: Ports): Promise<JobsAhead> {
-  const ahead = (await systemd.jobsBefore(id)).map(job => job.slice(0, job.lastIndexOf('/')));
-  const { fragmentPath, dropInPaths } = await systemd.unit(unit);
-  const readOrder = async (paths: readonly string[]): Promise<string[]> => {
-    const sections = (await readUnitFileSections(paths.filter(Boolean), files).catch(logError)) ?? [];
-    return listSettingValues(sections, 'Unit', 'After').flatMap(value => value.split(/\s+/));
-  };
-  const generated = await readOrder([generatedDropInPath(unit)]);
-  const own = await readOrder([fragmentPath, ...dropInPaths.filter(path => !isDropInOfMuster(path))]);
-  const ofMuster = [gateUnit, ...generated.filter(earlier => !own.includes(earlier))];
+export async function readJobsAhead({ id, unit }: ListedJob, ports: OrderPorts): Promise<JobsAhead> {
+  const ahead = (await ports.systemd.jobsBefore(id)).map(job => job.slice(0, job.lastIndexOf('/')));
+  const ofMuster = [gateUnit, ...(await findUnitsAheadOnlyByMuster(unit, ports))];
   return {
     byMuster: ahead.filter(earlier => ofMuster.includes(earlier)),
     byOwnOrder: ahead.filter(earlier => !ofMuster.includes(earlier)),
   };
+}
+
+/** systemd does not say where an order comes from, so this reads the files of both units. */
+export async function findUnitsAheadOnlyByMuster(unit: string, ports: OrderPorts): Promise<string[]> {
+  const generated = await readOrder(unit, 'After', [generatedDropInPath(unit)], ports);
+  if (generated.length === 0) return [];
+  const readOwnOrder = async (name: string, key: OrderKey): Promise<string[]> => {
+    const { id, fragmentPath, dropInPaths } = await ports.systemd.unit(name);
+    return readOrder(id, key, [fragmentPath, ...dropInPaths.filter(path => !isDropInOfMuster(path))], ports);
+  };
+  const [{ id }, own] = await Promise.all([ports.systemd.unit(unit), readOwnOrder(unit, 'After')]);
+  return flatMapAsync(generated, async earlier =>
+    own.includes(earlier) || (await readOwnOrder(earlier, 'Before')).includes(id) ? [] : [earlier],
+  );
+}
+
+/** Returns ids, because a file may name a unit by an alias. */
+async function readOrder(unit: string, key: OrderKey, paths: readonly string[], ports: OrderPorts): Promise<string[]> {
+  const sections = (await readUnitFileSections(paths.filter(Boolean), ports.files).catch(logError)) ?? [];
+  const instance = /@(.*)\.[^.]+$/.exec(unit)?.[1] ?? '';
+  const values = listSettingValues(sections, 'Unit', key).flatMap(value => value.split(/\s+/));
+  const names = values.map(value => value.replaceAll('%i', instance)).filter(isUnitName);
+  return names.length === 0 ? [] : (await ports.systemd.list(names)).map(({ id }) => id);
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * One request for all units, as that of an ordinary boot, runs each oneshot once. muster requests the units one by one,
  * so it keeps each first request from repeating a oneshot. A retry repeats it, as a second `systemctl start` would,
- * unless another unit needs it too.
+ * unless another unit requires it too.
  */
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
@@ -29,8 +29,8 @@ export async function findFinishedDependencies(
   const recent = await findRecentOneshots(dependencies, since, isUp, systemd);
   const isRetry = unit.conditionAt > since || context.progress.handled.has(unit.name);
   // A second run may fail, and would then take the job of the other unit.
-  const isShared = ({ wantedBy, requiredBy, boundBy }: UnitFacts): boolean =>
-    [...wantedBy, ...requiredBy, ...boundBy].some(other => !started.has(other) && !isMusterUnit(other));
+  const isShared = ({ requiredBy, boundBy }: UnitFacts): boolean =>
+    [...requiredBy, ...boundBy].some(other => !started.has(other) && !isMusterUnit(other));
   return recent.filter(oneshot => !isRetry || isShared(oneshot)).map(({ name }) => name);
 }
 

@@ -1,36 +1,62 @@
 /** A resource may need a service that muster.yaml lists after pacemaker. Its stop fails without that service, and the node is fenced. */
 import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import { isMusterUnit } from '../../system/muster-units.ts';
-import type { Systemd, UnitFacts } from '../../system/systemd/systemd.ts';
+import type { Ports } from '../../system/ports.ts';
+import type { UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
+import { findUnitsAheadOnlyByMuster } from '../gate/added-orders.ts';
 import { isNeverParked } from '../gate/job-graph.ts';
 
 type Services = readonly { readonly unit: string }[];
 
-/**
- * Returns the services after the daemons that systemd orders before pacemaker, or whose stop reaches a unit with that
- * order. pacemaker gives that order to each `systemd:` resource that runs here.
- */
-export async function findServicesNeededByResources(services: Services, systemd: Systemd): Promise<string[]> {
-  const manager = getResourceManagerUnit({ services });
-  const later = listServicesAfterDaemons(services).map(({ unit }) => unit);
-  const ids = (await systemd.list(later)).map(({ id }) => id);
-  // Nearly every service comes before a boot target, and muster itself has ordered the services among each other.
-  const passesOrder = (unit: string): boolean => !isNeverParked(unit) && !isMusterUnit(unit) && !ids.includes(unit);
-  const listNext = (facts: UnitFacts): string[] =>
-    clusterDaemonUnits.includes(facts.name)
-      ? []
-      : [...facts.before.filter(passesOrder), ...listUnitsStoppedWith(facts)];
-  const readUnit = createCachedUnitReader(systemd);
-  const reached = await Promise.all(later.map(unit => findReachableUnits([unit], readUnit, listNext)));
-  return later.filter((_, index) => reached[index]?.has(manager));
+export interface NeededServices {
+  /** The services after the daemons that a resource on this node needs. */
+  readonly units: readonly string[];
+  /** True if one of them is ordered after corosync, or after a service between the daemons. */
+  readonly needCorosync: boolean;
 }
 
-/** Moves the `needed` units in front of pacemaker, so that a stop in reverse order takes them after it. */
-export function placeBeforeManager(units: readonly string[], needed: readonly string[]): string[] {
-  const place = units.indexOf(getResourceManagerUnit({ services: units.map(unit => ({ unit })) }));
-  if (place === -1) return [...units];
+/**
+ * Finds the services that systemd orders before pacemaker, or whose stop reaches a unit with that order. pacemaker gives
+ * that order to each `systemd:` resource that runs here.
+ */
+export async function findServicesNeededByResources(
+  services: Services,
+  ports: Pick<Ports, 'files' | 'systemd'>,
+): Promise<NeededServices> {
+  const manager = getResourceManagerUnit({ services });
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const later = await Promise.all(listServicesAfterDaemons(services).map(({ unit }) => readUnit(unit)));
+  const addedOrders = new Map<string, string[]>();
+  for (const { name, id } of later) addedOrders.set(id, await findUnitsAheadOnlyByMuster(name, ports));
+
+  // Nearly every service comes before a boot target, so such an order shows no need.
+  const listLaterUnits = ({ id, before }: UnitFacts): string[] =>
+    before.filter(unit => !isNeverParked(unit) && !isMusterUnit(unit) && !addedOrders.get(unit)?.includes(id));
+  const listNext = (facts: UnitFacts): string[] =>
+    clusterDaemonUnits.includes(facts.name) ? [] : [...listLaterUnits(facts), ...listUnitsStoppedWith(facts)];
+  const reached = await Promise.all(later.map(({ name }) => findReachableUnits([name], readUnit, listNext)));
+  const needed = later.filter((_, index) => reached[index]?.has(manager));
+
+  const listed = services.map(({ unit }) => unit);
+  const belowManager = listed.slice(findFirstDaemon(listed), listed.indexOf(manager));
+  const needCorosync = needed.some(({ after }) => belowManager.some(unit => after.includes(unit)));
+  return { units: needed.map(({ name }) => name), needCorosync };
+}
+
+/**
+ * Moves the `needed` services so that a stop in reverse order takes them after pacemaker. They follow corosync too if they
+ * can, because a stop that hangs would leave corosync alone.
+ */
+export function placeNeededServices(units: readonly string[], needed: NeededServices): string[] {
+  const managerAt = units.findLastIndex(unit => clusterDaemonUnits.includes(unit));
+  if (managerAt === -1) return [...units];
+  const place = needed.needCorosync ? managerAt : findFirstDaemon(units);
   const rest = units.slice(place);
-  const isNeeded = (unit: string): boolean => needed.includes(unit);
+  const isNeeded = (unit: string): boolean => needed.units.includes(unit);
   return [...units.slice(0, place), ...rest.filter(isNeeded), ...rest.filter(unit => !isNeeded(unit))];
+}
+
+function findFirstDaemon(units: readonly string[]): number {
+  return units.findIndex(unit => clusterDaemonUnits.includes(unit));
 }

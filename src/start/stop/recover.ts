@@ -17,7 +17,7 @@ import { createCachedUnitReader, findReachableUnits, listUnitsStoppedWith } from
 import { createRunProbes, findUnmetRequiredPrerequisites, selectReadinessCheck } from '../context/probes.ts';
 import { hasSuspendedProcess } from '../daemons/unit-processes.ts';
 import { listWithMissingRequirements } from '../gate/parking/missing-requirements.ts';
-import { findServicesNeededByResources, placeBeforeManager } from './needed-services.ts';
+import { findServicesNeededByResources, placeNeededServices, type NeededServices } from './needed-services.ts';
 import { findObjectionsToStop, type StopObjection } from './stop-objections.ts';
 
 /**
@@ -46,8 +46,7 @@ export interface ServiceHealthSummary {
    * runs.
    */
   readonly corosyncIsMissing: boolean;
-  /** The services after the daemons that a resource on this node needs. */
-  readonly neededByResources: readonly string[];
+  readonly neededByResources: NeededServices;
 }
 
 /**
@@ -86,7 +85,7 @@ export async function findUnhealthyServices(
   };
 
   const troubles = (await Promise.all(config.services.map(checkService))).flat();
-  const neededByResources = await findServicesNeededByResources(config.services, ports.systemd);
+  const neededByResources = await findServicesNeededByResources(config.services, ports);
   return { troubles, corosyncIsMissing, neededByResources };
 }
 
@@ -113,11 +112,11 @@ export function listUnitsToRestart(
   // Only a broken required service makes muster stop the later services too, because none depends on an optional one.
   const first = services.findIndex(service => service.required && !service.evenIfHeld && isBroken(service));
   const followsBroken = (service: Service, index: number) => !service.evenIfHeld && first !== -1 && index >= first;
-  const isSpared = ({ unit }: Service) => neededByResources.includes(unit);
+  const isSpared = ({ unit }: Service) => neededByResources.units.includes(unit);
   const due = services.filter(
     (service, index) => isBroken(service) || (followsBroken(service, index) && !isSpared(service)),
   );
-  return placeBeforeManager(
+  return placeNeededServices(
     due.map(({ unit }) => unit),
     neededByResources,
   );
@@ -173,10 +172,9 @@ export async function findDependentsToRestart(
 /** Returns the reason if the unit stays down. pacemaker would not notice the start of a resource that the unit pulls in. */
 export async function restartDependent(unit: string, { files, systemd }: Ports): Promise<string | undefined> {
   const [facts, cib] = await Promise.all([systemd.unit(unit), readCib(files).catch(logError)]);
+  const exclusive = cib?.resources.filter(({ isCloned }) => !isCloned) ?? [];
   const readUnit = createCachedUnitReader(systemd);
-  const ofResources = await findResourceUnitsStartedWith(facts, cib?.resources ?? [], readUnit, units =>
-    systemd.list(units),
-  );
+  const ofResources = await findResourceUnitsStartedWith(facts, exclusive, readUnit, units => systemd.list(units));
   if (ofResources.length === 0) {
     const request = await systemd.start(unit);
     return 'refused' in request ? request.refused.message : undefined;

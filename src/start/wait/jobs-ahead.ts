@@ -115,12 +115,14 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
 
   const stack = [...facts, ...sbdFacts];
   let blockedAt: Milliseconds | undefined;
+  let onlyOptionalSince: Milliseconds | undefined;
   const listBusy = (): string[] =>
     [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
   const getGiveUpTime = (): Milliseconds => {
     const busy = listBusy();
     const areAllOptional = busy.length > 0 && listJobsOfOptionalServices(context, busy, stack).length === busy.length;
-    return areAllOptional ? (blockedAt ?? Infinity) + getOptionalJobsLimit(context, busy) : Infinity;
+    onlyOptionalSince = areAllOptional ? (onlyOptionalSince ?? ports.clock.now()) : undefined;
+    return onlyOptionalSince === undefined ? Infinity : onlyOptionalSince + getOptionalJobsLimit(context, busy);
   };
   return {
     getGiveUpTime,

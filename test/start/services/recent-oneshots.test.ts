@@ -25,9 +25,9 @@ async function nodeWith(fields: string, { units = [], ...options }: NodeOptions)
 }
 
 test.each([
-  { others: [], runs: 2 },
+  { others: [{ name: 'site.target', wants: [route] }], runs: 2 },
   { others: [{ name: 'app.service', ...needsRoute }], runs: 1 },
-])('a retry repeats a oneshot unless another unit needs it: $runs runs', async ({ others, runs }) => {
+])('a retry repeats a oneshot unless another unit requires it: $runs runs', async ({ others, runs }) => {
   const units = [{ name: shop, ...needsRoute, ...failsAtFirst }, ...others];
   const [machine, countRuns] = await nodeWith('services: [shop, corosync, pacemaker]', { units });
   expect([(await machine.run('up')).code, countRuns()]).toEqual([0, runs]);

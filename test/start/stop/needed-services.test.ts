@@ -1,26 +1,33 @@
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { generatedDropInPath } from '../../../src/system/muster-units.ts';
 import { node } from '../../commands/support/node.ts';
 
 const up = { initially: 'active' } as const;
 const [agent, helper] = ['agent.service', 'helper.service'];
+const afterHelper = { after: [helper] };
 
 test.each([
-  { links: { after: [helper] }, stops: ['agent', 'pacemaker', 'helper', 'corosync'] },
-  { links: { requires: [helper] }, stops: ['agent', 'pacemaker', 'helper', 'corosync'] },
-  { links: { after: ['multi-user.target'] }, stops: ['helper', 'agent', 'pacemaker', 'corosync'] },
-  { links: {}, stops: ['helper', 'agent', 'pacemaker', 'corosync'] },
-])('beside a resource with $links, muster down stops $stops', async ({ links, stops }) => {
+  { db: afterHelper, own: [], stops: 'agent pacemaker corosync helper' },
+  { db: { requires: [helper] }, own: [], stops: 'agent pacemaker corosync helper' },
+  { db: afterHelper, own: [agent], stops: 'pacemaker corosync helper agent' },
+  { db: afterHelper, own: [corosync], stops: 'agent pacemaker helper corosync' },
+  { db: { after: ['multi-user.target'] }, own: [], stops: 'helper agent pacemaker corosync' },
+  { db: {}, own: [], stops: 'helper agent pacemaker corosync' },
+])('beside a resource with $db and a helper after $own, muster down stops $stops', async ({ db, own, stops }) => {
   const testNode = node({
     file: 'version: 1\nservices: [corosync, pacemaker, agent, helper]\n',
     daemons: { corosync: up, pacemaker: up },
     units: [
       { name: agent, ...up },
-      { name: helper, ...up, after: [agent] },
+      { name: helper, ...up, after: [agent, ...own] },
       { name: 'multi-user.target', ...up, after: [agent, helper] },
-      { name: 'db.service', ...up, before: [pacemaker], ...links },
+      { name: 'db.service', ...up, before: [pacemaker], ...db },
     ],
   });
+  const { host, systemd } = testNode.world;
+  host.files.put(generatedDropInPath(helper), { text: `[Unit]\nAfter=${agent}\n` });
+  host.files.put((await systemd.unit(helper)).fragmentPath, { text: `[Unit]\nAfter=${own.join(' ')}\n` });
   expect((await testNode.run('down')).code).toBe(0);
-  expect(testNode.requests()).toEqual(stops.map(unit => `stop ${unit}`));
+  expect(testNode.requests()).toEqual(stops.split(' ').map(unit => `stop ${unit}`));
 });

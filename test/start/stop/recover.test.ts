@@ -3,9 +3,9 @@ import { qdevice } from '../../../src/cluster/unit-names.ts';
 import { listUnitsToRestart } from '../../../src/start/stop/recover.ts';
 import { config } from '../../advice/support/node.ts';
 
-const broken = (unit: string, ...neededByResources: string[]) => ({
+const broken = (unit: string, ...units: string[]) => ({
   troubles: [{ unit, reason: '', stalled: false }],
-  neededByResources,
+  neededByResources: { units, needCorosync: false },
 });
 
 test('an optional service is restarted alone, or together with a broken service before it', () => {

@@ -50,3 +50,18 @@ test('the attempts of such a service share that time if its dependency fails aga
   await node.run('up');
   expect(node.startsOf(pacemaker)[0]).toBeLessThan(85_000);
 });
+
+test('that time begins when no other job delays the cluster', async () => {
+  const takes = (time: number) => ({ type: 'oneshot', starts: [{ takes: time }] }) as const;
+  const node = await boot({
+    file: `version: 1\nservices: [${limited}, corosync, pacemaker]\n`,
+    enabled: [
+      { name: 'link.service', before: ['corosync.service'], ...takes(45_000) },
+      { name: 'nas.service', after: ['link.service'], ...takes(3000) },
+      { name: 'setup.service', after: ['nas.service'] },
+    ],
+    gated: ['setup.service'],
+  });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf('setup.service')[0]).toBeLessThanOrEqual(node.startsOf('corosync.service')[0] ?? 0);
+});

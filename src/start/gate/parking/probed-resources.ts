@@ -3,7 +3,8 @@
  * a later start, and the resource could then run on two nodes, or on one in standby. So muster's late requests leave such units out.
  */
 import { parseCib, type CibResource } from '../../../cluster/pacemaker/cib.ts';
-import { isDcIdle, queryCibXml, queryLiveCib } from '../../../cluster/pacemaker/live-cib.ts';
+import { queryCrmMon } from '../../../cluster/pacemaker/crm-mon.ts';
+import { isDcBusy, isDcIdle, queryCibXml, queryLiveCib } from '../../../cluster/pacemaker/live-cib.ts';
 import { findResourceUnitsStartedWith, type ResourceUnit } from '../../../cluster/pacemaker/resource-units.ts';
 import { getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
@@ -18,7 +19,10 @@ import type { ReadinessResult } from '../../daemons/readiness.ts';
 import { listUnitsStartedWith } from '../stops/stop-markers.ts';
 import { listServicesById } from '../unit-ids.ts';
 
-/** pacemaker gets this long to place the resources that other units pull in. All requests of a run share that time. */
+/**
+ * pacemaker gets this long to place the resources that other units pull in. All requests of a run share that time.
+ * They wait longer while pacemaker is busy, but for at most one `deadline`.
+ */
 const placementTimeoutMs: Milliseconds = 30_000;
 const pollIntervalMs: Milliseconds = 1000;
 
@@ -31,7 +35,7 @@ interface ProbedUnit extends ResourceUnit {
  * the request makes systemd skip the finished oneshots, because the resource may need one.
  */
 export async function waitForPlacement(units: readonly string[], context: RunContext): Promise<boolean> {
-  const { ports, progress, stop } = context;
+  const { ports, stop } = context;
   const facts = await Promise.all(units.map(unit => ports.systemd.unit(unit)));
   const dependents = facts.filter(unit => listUnitsStartedWith(unit).length > 0);
   if (dependents.length === 0) return false;
@@ -39,13 +43,21 @@ export async function waitForPlacement(units: readonly string[], context: RunCon
   let hasWaited = false;
   for (const unit of dependents) {
     while (mayGetDependency(unit, await findProbedUnits(unit, resources, context))) {
-      progress.placementAwaitedUntil ??= ports.clock.now() + placementTimeoutMs;
-      if (ports.clock.now() >= progress.placementAwaitedUntil) return hasWaited;
+      if (await isPlacementOverdue(context)) return hasWaited;
       await ports.clock.sleep(pollIntervalMs, stop.signal);
       hasWaited = true;
     }
   }
   return hasWaited;
+}
+
+async function isPlacementOverdue({ config, ports, progress, stop }: RunContext): Promise<boolean> {
+  progress.placementAwaitedSince ??= ports.clock.now();
+  const waited = ports.clock.now() - progress.placementAwaitedSince;
+  if (waited < placementTimeoutMs) return false;
+  if (waited >= config.deadline) return true;
+  const view = await queryCrmMon(ports, stop.signal);
+  return 'reason' in view || view.dc === undefined || !(await isDcBusy(view.dc, ports, stop.signal));
 }
 
 /** Returns the ids of such units that a request for this `unit` would start. That may be the unit itself. */

@@ -117,6 +117,16 @@ test('a resource that starts nowhere delays a service by 30 s', async () => {
   expect(node.startsOf(agent.name)).toEqual([90_000]);
 });
 
+test.each([
+  { placedHereAt: 200_000, startsAt: 200_000 },
+  { placedHereAt: 900_000, startsAt: 660_000 },
+])('a busy pacemaker gets one deadline: %j', async ({ placedHereAt, startsAt }) => {
+  const arrange = ({ world }: Boot): void =>
+    world.host.commands.answer(['crmadmin', '--status', 'n1'], { stdout: 'in state S_TRANSITION_ENGINE: ok' });
+  const node = await run([{ ...agent, wants: [db.name] }], { state: ['active="false"'], placedHereAt, arrange });
+  expect(node.startsOf(agent.name)).toEqual([startsAt]);
+});
+
 test('systemd skips no oneshot during that wait', async () => {
   const prepare: VirtualUnit = { name: 'prepare.service', type: 'oneshot' };
   const node = await run([{ ...agent, wants: [db.name, prepare.name] }, prepare], { state: ['active="false"'] });
