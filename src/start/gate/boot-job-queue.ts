@@ -107,7 +107,11 @@ export class BootJobQueue {
     this.#monitor.phase = { is: 'starting' };
     this.#jobs.clear();
     this.#monitor.wake();
-    await this.#monitor.serialize(() => this.#monitor.prepareLateStart());
+    await this.#monitor.serialize(async () => {
+      await this.#monitor.prepareLateStart();
+      // The failed attempt has taken the jobs of the units that require corosync, and pacemaker may have to wait for one.
+      await this.#waitingUnits.leaveToNextStart();
+    });
   }
 
   /** Set this while corosync would fail even without muster. */

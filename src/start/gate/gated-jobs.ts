@@ -1,7 +1,13 @@
 /** Reads the jobs behind the gate, and parks them. gate-monitor.ts says when, and lets no two changes overlap. */
 import { clusterDaemonUnits, sbdUnits } from '../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { gateUnit, isMusterUnit, musterWaitingTarget, startRequestedTarget } from '../../system/muster-units.ts';
+import {
+  gateUnit,
+  isMusterUnit,
+  musterWaitingTarget,
+  startRequestedTarget,
+  unparkUnit,
+} from '../../system/muster-units.ts';
 import { retryUntilAnswered } from '../../system/systemd/retry.ts';
 import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
@@ -18,6 +24,7 @@ import { adaptRolesToFile } from './parking/changed-services.ts';
 import { parkWithoutLosingRequest } from './parking/cancelled-request.ts';
 import { TargetOrders } from './parking/target-orders.ts';
 import { LateStartPreparer } from './parking/late-start-preparer.ts';
+import { findUnitsDroppedWithDaemons, listDroppedDaemons } from './parking/lost-jobs.ts';
 import { openGate, parkQueuedUnits } from './parking/park-jobs.ts';
 import type { ParkedUnit } from './parking/parked-list.ts';
 import { findRequestedUnits } from './parking/requested-units.ts';
@@ -94,6 +101,7 @@ export class JobsBehindGate {
       await this.#waitingUnits.recordStops();
       const queued = await this.#readQueued(graph, listServicesById(this.#context), isMusterUnit);
       await this.#waitingUnits.add(queued, graph);
+      await this.#waitingUnits.addParked(await findUnitsDroppedWithDaemons(graph, this.#context));
       wakeup.notify();
     }
     this.#graph = graph;
@@ -198,6 +206,8 @@ export class JobsBehindGate {
     // The fallback may open the gate at any moment once the node votes, and parking would then cancel running jobs.
     if (getClusterStackState(this.#context) !== 'down') return false;
     if (this.#bootWait.isRequested || clusterDaemonUnits.some(unit => progress.handled.has(unit))) return false;
+    // The job of muster-unpark.service would run before muster has requested the daemon again, and so bring no unit back.
+    if (graph.has(unparkUnit) && listDroppedDaemons(graph, this.#context).length > 0) return true;
     return !doesSystemdKeepStackOrder(this.#context, graph) || (await maySystemdSkipCorosync(this.#context));
   }
 

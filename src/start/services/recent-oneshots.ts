@@ -1,14 +1,15 @@
 /**
  * One request for all units, as that of an ordinary boot, runs each oneshot once. muster requests the units one by one,
  * so it keeps each first request from repeating a oneshot. A retry repeats it, as a second `systemctl start` would,
- * unless another unit requires it too.
+ * unless a unit that has yet to start requires it too.
  */
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { isMusterUnit } from '../../system/muster-units.ts';
-import { isUp, type Systemd, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { hasQueuedStartJob, isUp, type Systemd, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isGateShut, usesOtherFile, type RunContext } from '../context/run-context.ts';
 import { findOneshotsPulledIn, runWithOneshotsFlagged } from '../gate/parking/finished-oneshots.ts';
@@ -16,11 +17,15 @@ import { findFinishedOneshots } from '../gate/parking/unit-results.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 
-/** Returns the oneshots that the request for a unit other than a daemon has to leave out. */
+/**
+ * Returns the oneshots that the request for a unit other than a daemon has to leave out. One that `mayRepeat` is left out
+ * only if a unit that has yet to start requires it.
+ */
 export async function findFinishedDependencies(
   context: RunContext,
   unit: UnitFacts,
   firstRunAt: Milliseconds,
+  mayRepeat: (oneshot: UnitFacts) => boolean = () => false,
 ): Promise<string[]> {
   const since = await findBeginOfStart(context, firstRunAt);
   const { systemd } = context.ports;
@@ -28,10 +33,17 @@ export async function findFinishedDependencies(
   const dependencies = [...started].filter(name => name !== unit.id);
   const recent = await findRecentOneshots(dependencies, since, isUp, systemd);
   const isRetry = unit.conditionAt > since || context.progress.handled.has(unit.name);
-  // A second run may fail, and would then take the job of the other unit.
-  const isShared = ({ requiredBy, boundBy }: UnitFacts): boolean =>
-    [...requiredBy, ...boundBy].some(other => !started.has(other) && !isMusterUnit(other));
-  return recent.filter(oneshot => !isRetry || isShared(oneshot)).map(({ name }) => name);
+  return flatMapAsync(recent, async oneshot => {
+    const runsAgain = (isRetry || mayRepeat(oneshot)) && !(await isAwaitedByOther(oneshot, started, systemd));
+    return runsAgain ? [] : [oneshot.name];
+  });
+}
+
+/** A second run may fail, and a unit that has yet to start would then stay down. */
+async function isAwaitedByOther(oneshot: UnitFacts, own: ReadonlySet<string>, systemd: Systemd): Promise<boolean> {
+  const names = [...oneshot.requiredBy, ...oneshot.boundBy].filter(unit => !own.has(unit) && !isMusterUnit(unit));
+  const others = await Promise.all(names.map(unit => systemd.unit(unit)));
+  return others.some(other => hasQueuedStartJob(other) || (!isUp(other) && other.conditionAt === 0));
 }
 
 /** True if the run may have started other units before a daemon. An ordinary request must not wait for a search. */

@@ -5,7 +5,6 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
 import type { UnitFacts } from '../../system/systemd/systemd.ts';
 import { emitWarning, type RunContext } from '../context/run-context.ts';
-import { comesBeforeDaemons, comesBetweenDaemons } from '../services/queued-job-order.ts';
 
 /**
  * muster lets a start job stay in systemd's queue at least this long, however short the deadline is. The job may wait
@@ -54,6 +53,5 @@ export function getQueueTime({ config, progress, unitStates }: RunContext, servi
   if (progress.unitFacts.get(unit)?.after.some(earlier => givenUp.includes(earlier))) return 0;
   // The services after an optional corosync-qdevice must not wait long for a tunnel to its server.
   if (unit === qdevice || progress.givenUpJobs.size > 0) return minQueueTimeMs;
-  const delaysCluster = comesBeforeDaemons(unit, config) || comesBetweenDaemons(unit, config);
-  return delaysCluster && startTimeout !== undefined ? Math.max(startTimeout, minQueueTimeMs) : longest;
+  return startTimeout === undefined ? longest : Math.max(startTimeout, minQueueTimeMs);
 }

@@ -10,11 +10,13 @@ import { findResourceOfUnit } from '../../prerequisites/shared/left-to-resource.
 import { skipOneshotsUnit } from '../../system/muster-units.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
+  hasQueuedStartJob,
   isAutoRestartPending,
   isInactive,
   listUnitsThatStart,
   SystemdError,
   type FinishedJob,
+  type JobRequestResult,
   type Systemd,
   type SystemdJob,
   type SystemdRefusal,
@@ -263,9 +265,12 @@ async function startUnit(
   { note, signal, isRetry }: StartHandle,
 ): Promise<SystemdJob | undefined> {
   const { name: unit } = facts;
-  const finished = isRetry ? [] : await findOneshotsToOmit(context, facts);
+  const finished = await findOneshotsToOmit(context, facts, isRetry === true);
   const omitted = [...listOmittableServices(context.config, facts), ...finished];
-  let request = await requestUnitStartWithout(omitted, context, facts, signal);
+  // A request beside the job of the boot would run the finished oneshots of that start again.
+  let request: JobRequestResult = hasQueuedStartJob(facts)
+    ? { job: await context.ports.systemd.follow(unit) }
+    : await requestUnitStartWithout(omitted, context, facts, signal);
   while ('refused' in request) {
     const stoppingUnit = await findStoppingUnitBlockingStart(context, request.refused);
     if (stoppingUnit !== undefined) {
@@ -290,18 +295,16 @@ async function startUnit(
 }
 
 /**
- * Returns the finished oneshots that another prerequisite awaits or pulls in. Any other may have run too early, as a scan
- * before its SAN.
+ * Returns the finished oneshots that another unit requires, and at the first request those that another prerequisite awaits
+ * or pulls in. Any other may have run too early, as a scan before its SAN.
  */
-async function findOneshotsToOmit(context: RunContext, facts: UnitFacts): Promise<string[]> {
+async function findOneshotsToOmit(context: RunContext, facts: UnitFacts, isRetry: boolean): Promise<string[]> {
   const { systemd } = context.ports;
   const others = [...(await readAwaitedUnitIds(context))].filter(unit => unit !== facts.id);
-  if (others.length === 0) return [];
-  const names = await findFinishedDependencies(context, facts, context.beganAt);
-  const oneshots = await Promise.all(names.map(name => systemd.unit(name)));
   const isOfOther = (oneshot: UnitFacts): boolean =>
     [oneshot.id, ...listUnitsThatStart(oneshot)].some(unit => others.includes(unit));
-  const finished = oneshots.filter(isOfOther).map(({ name }) => name);
+  const mayRepeat = (oneshot: UnitFacts): boolean => isRetry || !isOfOther(oneshot);
+  const finished = await findFinishedDependencies(context, facts, context.beganAt, mayRepeat);
   if (finished.length === 0) return [];
   // systemd settles a conflict only for a request with all dependencies.
   const conflicting = await systemd.list(listConflictingUnits(facts));

@@ -126,6 +126,14 @@ export class WaitingUnitTracker {
     if (this.#hasWaited) await this.recordWait();
   }
 
+  /** Lists units that have lost their job without a stop, or replaces their entries. */
+  async addParked(entries: readonly ParkedUnit[]): Promise<void> {
+    if (entries.length === 0) return;
+    const list = mergeParkedLists(replaceParkedEntries(await this.#readAll(), entries), entries);
+    await writeParkedListAndUnparkFlag(list, this.#ports);
+    await this.load();
+  }
+
   /** These units have no job behind the gate, but they may fail because the cluster is late. */
   async addUnitsThatMayFail(units: readonly ParkedUnit[]): Promise<void> {
     const found = units.filter(({ unit }) => !this.#graph.has(unit));
