@@ -7,6 +7,7 @@ import { corosync, pacemaker, pacemakerRemote, pcsd, pcsdRuby, qdevice } from '.
 import { formatConfigDiagnostics } from '../../config/errors/format-diagnostics.ts';
 import { formatCodeAndMessage } from '../../lib/messages/catalogue.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
+import { shellLine } from '../../lib/text/shell-quote.ts';
 import { isNextBootAlarming, type NextBootVerdict } from '../../report/next-boot-verdict.ts';
 import { renderNextBoot } from '../../report/text/next-boot.ts';
 import type { ConfiguredServiceUnits } from '../../start/gate/queued-units.ts';
@@ -14,12 +15,13 @@ import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { removeStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { keepClusterDown } from '../../start/gate/parking/park-jobs.ts';
 import { findServicesNeededByResources, placeNeededServices } from '../../start/stop/needed-services.ts';
+import { findDependentsToRestart } from '../../start/stop/recover.ts';
 import { describeLeftoverProcesses, type ServiceStopResult } from '../../start/stop/stop-in-order.ts';
 import { findObjectionsToStop, type StopObjection } from '../../start/stop/stop-objections.ts';
 import { musterServiceUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
-import type { UnitState } from '../../system/systemd/properties.ts';
-import { isInactiveWithoutJob } from '../../system/systemd/systemd.ts';
+import type { UnitFacts, UnitState } from '../../system/systemd/properties.ts';
+import { isInactiveWithoutJob, isUpWithoutJob, listUnitsThatStart } from '../../system/systemd/systemd.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import { loadCallerConfig } from '../shared/config-and-guard.ts';
 import { stopMusterServiceIfStarting } from '../shared/lock.ts';
@@ -229,10 +231,28 @@ async function performStop(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Done> {
+  const dependents = await findDependentsToRestart({ services: units.map(unit => ({ unit })) }, units, ports);
   const services = await stopServices(context, units, ports, signal);
   const done = reportResults(context, services);
+  await reportStoppedDependents(context, dependents, units, ports);
   if (done.exitCode === exitStatus.success && units.includes(pcsd)) await awaitPcsdRuby(context, ports, signal);
   return done;
+}
+
+/** No later start knows of these units, unless one of the `services` pulls them in. */
+async function reportStoppedDependents(
+  context: Pick<CommandContext, 'printProgress'>,
+  dependents: readonly string[],
+  services: readonly string[],
+  { systemd }: Ports,
+): Promise<void> {
+  const facts = await Promise.all(dependents.map(unit => systemd.unit(unit)));
+  const comesBack = (unit: UnitFacts): boolean => listUnitsThatStart(unit).some(other => services.includes(other));
+  const lost = facts.filter(unit => !isUpWithoutJob(unit) && !comesBack(unit)).map(({ name }) => name);
+  if (lost.length > 0)
+    context.printProgress(
+      `other units have stopped too, and muster up does not start them: systemctl start ${shellLine(lost)}`,
+    );
 }
 
 /**

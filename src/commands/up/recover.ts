@@ -2,6 +2,7 @@
 import { corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { formatCodeAndMessage, UserError } from '../../lib/messages/catalogue.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
@@ -130,7 +131,14 @@ async function resumeAndStop(
   const reasons = remaining.troubles.map(recovery.describeUnhealthyService).join('; ');
   done.push(`stopped ${units.toReversed().join(', ')}, because ${reasons}`);
   if (dependents.length > 0) done.push(`that also stopped ${dependents.join(', ')}`);
-  return { finding: recovery.createRecoveryFinding(done), dependents };
+  const early = await flatMapAsync(dependents, async unit =>
+    (await recovery.isDueBeforePacemaker(unit, ports)) ? [unit] : [],
+  );
+  await restartDependents(context, { dependents: early }, ports);
+  return {
+    finding: recovery.createRecoveryFinding(done),
+    dependents: dependents.filter(unit => !early.includes(unit)),
+  };
 }
 
 /** Requests the units that have stopped with a service, as a restart of that service by systemd would. */

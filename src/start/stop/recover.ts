@@ -4,7 +4,7 @@
  */
 import { parsePacemakerDuration, readCib } from '../../cluster/pacemaker/cib.ts';
 import { findResourceUnitsStartedWith } from '../../cluster/pacemaker/resource-units.ts';
-import { corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import type { Config, Service } from '../../config/config.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { logError } from '../../lib/debug-log.ts';
@@ -12,8 +12,13 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import type { Observation } from '../../prerequisites/condition.ts';
 import type { Ports } from '../../system/ports.ts';
-import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
+import { isInactiveWithoutJob, isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
+import {
+  createCachedUnitReader,
+  findReachableUnits,
+  listPulledInUnits,
+  listUnitsStoppedWith,
+} from '../../system/systemd/unit-graph.ts';
 import { createRunProbes, findUnmetRequiredPrerequisites, selectReadinessCheck } from '../context/probes.ts';
 import { hasSuspendedProcess } from '../daemons/unit-processes.ts';
 import { listWithMissingRequirements } from '../gate/parking/missing-requirements.ts';
@@ -158,7 +163,7 @@ export function findPrerequisitesBlockingRestart(
  * other may be a resource that pacemaker has to start.
  */
 export async function findDependentsToRestart(
-  { services }: Config,
+  { services }: { readonly services: readonly { readonly unit: string }[] },
   units: readonly string[],
   { systemd }: Ports,
 ): Promise<string[]> {
@@ -167,6 +172,16 @@ export async function findDependentsToRestart(
   const facts = await Promise.all(others.map(unit => systemd.unit(unit)));
   const isRestartable = (unit: UnitFacts) => isUp(unit) && unit.unitFileState === 'enabled' && !unit.refuseManualStart;
   return facts.filter(isRestartable).map(({ name }) => name);
+}
+
+/** True if a resource may need the unit from the start, and its request would start no daemon out of turn. */
+export async function isDueBeforePacemaker(unit: string, { systemd }: Ports): Promise<boolean> {
+  const readUnit = createCachedUnitReader(systemd);
+  const own = await readUnit(unit);
+  // systemd refuses the start of a unit that is still stopping.
+  if (!own.before.includes(pacemaker) || !isInactiveWithoutJob(own)) return false;
+  const started = await findReachableUnits([unit], readUnit, facts => (isUp(facts) ? [] : listPulledInUnits(facts)));
+  return (await systemd.list(clusterDaemonUnits.filter(daemon => started.has(daemon)))).every(isUp);
 }
 
 /** Returns the reason if the unit stays down. pacemaker would not notice the start of a resource that the unit pulls in. */

@@ -71,6 +71,29 @@ test.each([
   expect(systemd.activeUnits([agent.name, 'db.service'])).toEqual(active);
 });
 
+test.each([
+  { wants: [], starts: ['start app', 'start pacemaker'] },
+  { wants: ['pacemaker.service'], starts: ['start pacemaker', 'start app'] },
+])('a unit before pacemaker starts first, unless it pulls in a daemon: $wants', async ({ wants, starts }) => {
+  const links = { wants, requires: ['store.service'], after: ['store.service'], before: ['pacemaker.service'] };
+  const testNode = node({
+    ...running,
+    file: 'version: 1\nservices: [corosync, { unit: store, ready: { path: /run/ok } }, pacemaker]\n',
+    units: [
+      { name: 'store.service', ...up },
+      { name: 'app.service', ...up, ...links, unitFileState: 'enabled' },
+    ],
+  });
+  const { clock, files } = testNode.world.host;
+  clock.schedule(30_500, () => files.put('/run/ok'));
+  await recover(testNode);
+  expect(testNode.requests().filter(request => request !== 'start store')).toEqual([
+    'stop pacemaker',
+    'stop store',
+    ...starts,
+  ]);
+});
+
 test('a failed run names the command for the units that have stopped with pacemaker', async () => {
   const agent = { ...up, name: 'agent.service', requires: ['pacemaker.service'], unitFileState: 'enabled' } as const;
   const { code, err } = await recover(node({ ...withHungPacemaker, units: [agent] }));
