@@ -16,8 +16,9 @@ import { checkServiceUnitsLoad, checkStartOrderDeadlocks } from '../../advice/fi
 import { mixesClusterAndRemoteDaemons } from '../../advice/file/unlisted-daemons.ts';
 import { findUnitsTriggeringDaemons } from '../../advice/node/autostart.ts';
 import { checkMinimumVersions } from '../../advice/node/programs.ts';
-import { clusterDaemonUnits, findLastClusterDaemon, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, findLastClusterDaemon } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
+import { listEssentialServices } from '../../config/essential-services.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { joinNames } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
@@ -311,8 +312,8 @@ async function planUnitLoadTest({ systemd, files }: InstallContext): Promise<Ins
  * throw while no cluster daemon is enabled, so that a system image can get muster first.
  */
 async function refuseUnusable(config: Config, context: InstallContext): Promise<void> {
-  const later = listServicesAfterDaemons(config.services);
-  const needed = { ...config, services: config.services.filter(service => !later.includes(service)) };
+  const essential = listEssentialServices(config);
+  const needed = { ...config, services: config.services.filter(({ unit }) => essential.includes(unit)) };
   const node = createNodeFacts(needed, context);
   const missing = (await checkServiceUnitsLoad(node)).find(({ severity }) => severity === 'error');
   const daemons = await Promise.all(clusterDaemonUnits.map(node.unit));

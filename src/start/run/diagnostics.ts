@@ -1,5 +1,6 @@
 /** Runs the checks that explain a run. One that throws or hangs cannot fail the run, and leaves a note in the report. */
 import { pacemaker } from '../../cluster/unit-names.ts';
+import { blocksNextServices } from '../../config/essential-services.ts';
 import { createAbortScope, ignoreAbort, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
@@ -126,7 +127,7 @@ async function diagnose(context: RunContext, ending: RunEnding): Promise<Partial
   // Some causes, such as a lack of quorum, need no `muster up` after the fix. Still advise that command if a required
   // service is down, because nothing else starts it.
   const isLeftDown = config.services.some(
-    service => service.required && !service.evenIfHeld && !isUp(unitStates.get(service.unit)),
+    service => blocksNextServices(service) && !isUp(unitStates.get(service.unit)),
   );
   if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
   const needsStop = rerun === 'restart' && isUp(unitStates.get(pacemaker));

@@ -4,14 +4,8 @@
  * again, and `stack.onFailure: stop` also stops it after the last attempt.
  */
 import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
-import {
-  corosync,
-  getResourceManagerUnit,
-  listServicesAfterDaemons,
-  pacemaker,
-  pacemakerRemote,
-  qdevice,
-} from '../../cluster/unit-names.ts';
+import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote, qdevice } from '../../cluster/unit-names.ts';
+import { isIndependent, listEssentialServices } from '../../config/essential-services.ts';
 import { untilAborted } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { joinClauses } from '../../lib/text/phrasing.ts';
@@ -91,7 +85,7 @@ async function retryWhileStackFails(
 ): Promise<RunEnding> {
   const { config, stop } = context;
   const { attempts, onFailure } = config.stack;
-  const units = listServiceUnits(config);
+  const units = config.services.filter(service => !isIndependent(service)).map(({ unit }) => unit);
   const stack = units.slice(0, units.findLastIndex(unit => stackDaemons.includes(unit)) + 1);
   for (let attempt = 1; ; attempt += 1) {
     using stopRequests = new StopRequestWatcher(context, queue.bootWait);
@@ -192,10 +186,7 @@ async function preflight(context: RunContext): Promise<RunEnding | undefined> {
     findUnloadableServiceEnding(context, progress.unitFacts) ?? (await findFatalExitBetweenRuns(context));
   if (unusable) return unusable;
 
-  const later = listServicesAfterDaemons(config.services);
-  const needed = config.services
-    .filter(service => service.required && !later.includes(service))
-    .map(({ unit }) => unit);
+  const needed = listEssentialServices(config);
   for (const { name, conditions } of allFacts.filter(({ name }) => needed.includes(name))) {
     // Ignore an unreadable kernel command line, because systemd still checks ConditionKernelCommandLine= when it starts
     // the unit.

@@ -5,6 +5,7 @@
  */
 import { corosync, findLastClusterDaemon, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
+import { blocksNextServices } from '../../config/essential-services.ts';
 import { createAbortScope, untilAborted } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isAutoRestartPending, isUp, type UnitDetails, type UnitFacts } from '../../system/systemd/systemd.ts';
@@ -50,9 +51,10 @@ export async function waitForAutoRestarts(
   }
 }
 
-function isFollowed(context: RunContext, { unit, required, evenIfHeld }: Service): boolean {
-  if (!isBootRun(context) || !required || evenIfHeld) return false;
+function isFollowed(context: RunContext, service: Service): boolean {
+  if (!isBootRun(context) || !blocksNextServices(service)) return false;
   const { config } = context;
+  const { unit } = service;
   return (
     unit === getResourceManagerUnit(config) || comesBeforeDaemons(unit, config) || comesBetweenDaemons(unit, config)
   );

@@ -1,6 +1,7 @@
 /** Decides about the services before pacemaker that are down, if the cluster has started without this run. */
 import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
+import { blocksNextServices } from '../../config/essential-services.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
@@ -27,10 +28,10 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
 
   const startsNothing = isRunning && !context.recover;
   const deferred: RunEnding[] = [];
-  for (const { unit, required, evenIfHeld } of listDownBeforeLastDaemon(context)) {
+  for (const service of listDownBeforeLastDaemon(context)) {
+    const { unit } = service;
     const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
-    const isNeeded = required && !evenIfHeld;
-    if (history === 'went-down' && startsNothing && isNeeded) {
+    if (history === 'went-down' && startsNothing && blocksNextServices(service)) {
       if (!(await continuesBoot(context))) return [await failBelowPacemaker(context, unit)];
       deferred.push({ ...reportWentDown(context, unit), isDeferred: true });
     }

@@ -1,6 +1,7 @@
 /** Decides whether muster may request a service again, because a prerequisite or a daemon may have gone meanwhile. */
 import { clusterDaemonUnits, corosync, getResourceManagerUnit, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
+import { blocksNextServices } from '../../config/essential-services.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, listServiceUnits, type RunContext } from '../context/run-context.ts';
@@ -10,8 +11,8 @@ import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { findStopOfService } from './service-history.ts';
 
 /**
- * After this time, an optional service gets no further attempt while corosync runs without pacemaker. It is pacemaker's
- * default dc-deadtime.
+ * After this time, a service that pacemaker can do without gets no further attempt while corosync runs alone. It is
+ * pacemaker's default dc-deadtime.
  */
 const maxOptionalDelayMs: Milliseconds = 20_000;
 
@@ -49,7 +50,7 @@ export class RetryCheck {
 
   get delaysPacemaker(): boolean {
     const isSlow = this.#context.ports.clock.now() - this.#createdAt >= maxOptionalDelayMs;
-    if (!isSlow || this.#service.required) return false;
+    if (!isSlow || blocksNextServices(this.#service)) return false;
     const units = listServiceUnits(this.#context.config);
     const isAhead = units.indexOf(this.#service.unit) < units.indexOf(pacemaker);
     return isAhead && getClusterStackState(this.#context) === 'corosync-alone';

@@ -206,10 +206,9 @@ function sparesNextServices(
 ): boolean {
   if (clusterDaemonUnits.includes(service.unit)) return false;
   const isAfterDaemons = listServicesAfterDaemons(context.config.services).includes(service);
-  if (satisfiesSystemd === true || (isAfterDaemons && (isNotLoaded || service.evenIfHeld))) return true;
+  if (satisfiesSystemd === true || service.evenIfHeld || (isAfterDaemons && isNotLoaded)) return true;
   // The next run continues a start that is only late.
-  if (ending.outcome !== 'failed') return false;
-  return service.evenIfHeld || isBootWithRunningDaemons(context);
+  return ending.outcome === 'failed' && isBootWithRunningDaemons(context);
 }
 
 const qdeviceAdvice =

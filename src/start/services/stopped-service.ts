@@ -3,6 +3,7 @@
  * person's start. Between the daemons it waits for only one deadline, because corosync runs alone meanwhile.
  */
 import type { Service } from '../../config/config.ts';
+import { blocksNextServices } from '../../config/essential-services.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, type Systemd, type UnitDetails, type UnitFacts } from '../../system/systemd/systemd.ts';
@@ -26,11 +27,12 @@ const stopNote = 'somebody has stopped it or a unit that it needs, and the clust
 /** Call this once neither muster nor systemd makes another attempt. */
 export async function isAwaitedAfterStop(
   context: RunContext,
-  { unit, required, evenIfHeld }: Service,
+  service: Service,
   failure: StartFailure,
 ): Promise<boolean> {
+  const { unit } = service;
   const delaysCluster = comesBeforeDaemons(unit, context.config) || comesBetweenDaemons(unit, context.config);
-  if (!isBootRun(context) || !required || evenIfHeld || !delaysCluster) return false;
+  if (!isBootRun(context) || !blocksNextServices(service) || !delaysCluster) return false;
   if (failure.reasonCode === 'start-cancelled') return true;
   return failure.is === 'failed' && hasStopEndedRestarts(await context.ports.systemd.details(unit));
 }

@@ -1,23 +1,19 @@
 /** Finds services that cannot start because their units are masked, missing or invalid. */
-import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { listEssentialServices } from '../../config/essential-services.ts';
 import { explainUnitNotLoaded } from '../../system/systemd/down-reasons.ts';
 import type { UnitState } from '../../system/systemd/systemd.ts';
 import { configOmitsGatedDaemons, isBootRun, type RunContext } from '../context/run-context.ts';
 import type { UnitStateCache } from '../context/unit-state-cache.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 
-/**
- * Returns the ending (exit status 4) for a required service that systemd would refuse to start, now or later. A service
- * after pacemaker does not count, because the cluster can do without it.
- */
+/** Returns the ending (exit status 4) for an essential service that systemd would refuse to start, now or later. */
 export function findUnloadableServiceEnding(
   context: RunContext,
   states: Pick<UnitStateCache, 'get'>,
   { isWaitOver = false } = {},
 ): RunEnding | undefined {
-  const { services } = context.config;
-  const later = listServicesAfterDaemons(services);
-  for (const { unit } of services.filter(service => service.required && !later.includes(service))) {
+  for (const unit of listEssentialServices(context.config)) {
     if (!isWaitOver && mayAppearDuringWait(context, states.get(unit))) continue;
     const ending = createEndingIfUnitNotLoaded(unit, states.get(unit));
     if (ending) return ending;

@@ -7,6 +7,7 @@ import { findResourceUnitsStartedWith } from '../../cluster/pacemaker/resource-u
 import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import type { Config, Service } from '../../config/config.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
+import { blocksNextServices } from '../../config/essential-services.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
@@ -115,7 +116,7 @@ export function listUnitsToRestart(
 ): string[] {
   const isBroken = ({ unit }: Service) => troubles.some(unhealthy => unhealthy.unit === unit);
   // Only a broken required service makes muster stop the later services too, because none depends on an optional one.
-  const first = services.findIndex(service => service.required && !service.evenIfHeld && isBroken(service));
+  const first = services.findIndex(service => blocksNextServices(service) && isBroken(service));
   const followsBroken = (service: Service, index: number) => !service.evenIfHeld && first !== -1 && index >= first;
   const isSpared = ({ unit }: Service) => neededByResources.units.includes(unit);
   const due = services.filter(

@@ -14,6 +14,7 @@
  */
 import { clusterDaemonUnits, corosync, listServicesAfterDaemons, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
+import { blocksNextServices } from '../../config/essential-services.ts';
 import { untilAborted } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -82,8 +83,10 @@ export class ServiceVerifier {
   /** True if a required service that the next ones rely on does not work, or is down again. */
   async hasFailed(): Promise<boolean> {
     // A service without a result may get another attempt. Its check wakes the run if it fails.
-    const reliedOn = this.#checks.filter(({ service }) => !failsAlone(this.#context, service.unit));
-    const decided = reliedOn.filter(({ service, result }) => service.required && result !== undefined);
+    const reliedOn = this.#checks.filter(
+      ({ service }) => blocksNextServices(service) && !failsAlone(this.#context, service.unit),
+    );
+    const decided = reliedOn.filter(({ result }) => result !== undefined);
     const exits = await Promise.all(decided.map(check => confirmDown(this.#context, check.service.unit)));
     return reliedOn.some(failsTheRun) || exits.some(Boolean);
   }

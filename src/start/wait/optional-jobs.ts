@@ -1,6 +1,10 @@
-/** The cluster starts without an optional service, so a job that delays only such services must not keep it down. */
+/**
+ * The cluster starts without an optional service, so a job that delays only such services must not keep it down. A service
+ * with `evenIfHeld` counts as optional here.
+ */
 import { clusterDaemonUnits, qdevice } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
+import { blocksNextServices } from '../../config/essential-services.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { formatShortList } from '../../lib/text/phrasing.ts';
 import type { UnitFacts } from '../../system/systemd/systemd.ts';
@@ -18,7 +22,7 @@ export function listJobsOfOptionalServices(
   busy: readonly string[],
   stack: readonly UnitFacts[],
 ): string[] {
-  const optional = context.config.services.filter(({ required }) => !required).map(({ unit }) => unit);
+  const optional = context.config.services.filter(service => !blocksNextServices(service)).map(({ unit }) => unit);
   const needed = new Set(stack.filter(({ name }) => !optional.includes(name) || clusterDaemonUnits.includes(name)));
   for (const { after } of needed)
     for (const earlier of stack.filter(({ id }) => after.includes(id))) needed.add(earlier);
@@ -33,21 +37,21 @@ export function listJobsOfOptionalServices(
 export function getOptionalJobsLimit(context: RunContext, busy: readonly string[]): Milliseconds {
   const isDelayed = ({ unit }: Service): boolean =>
     context.progress.unitFacts.get(unit)?.after.some(earlier => busy.includes(earlier)) === true;
-  const delayed = context.config.services.filter(service => !service.required && isDelayed(service));
+  const delayed = context.config.services.filter(service => !blocksNextServices(service) && isDelayed(service));
   return Math.max(minQueueTimeMs, ...delayed.map(({ startTimeout = Infinity }) => startTimeout));
 }
 
 export function giveUpOptionalJobs(context: RunContext, units: readonly string[]): void {
   for (const unit of units) context.progress.givenUpJobs.add(unit);
-  const message = `an optional service still waits for ${formatShortList(units)}, so the cluster may start without it`;
+  const message = `a service that the cluster can do without still waits for ${formatShortList(units)}, so the cluster may start first`;
   emitWarning(context, 'job-given-up', message, 'see what it waits for: systemctl list-jobs --before');
 }
 
 /** Returns how long the start jobs of a service may wait in systemd's queue, in all its attempts together. */
 export function getQueueTime({ config, progress, unitStates }: RunContext, service: Service): Milliseconds {
-  const { unit, required, startTimeout } = service;
+  const { unit, startTimeout } = service;
   const longest = Math.max(config.deadline, minQueueTimeMs);
-  if (required) return longest;
+  if (blocksNextServices(service)) return longest;
 
   const givenUp = [...progress.givenUpJobs].filter(earlier => unitStates.get(earlier)?.job !== undefined);
   if (progress.unitFacts.get(unit)?.after.some(earlier => givenUp.includes(earlier))) return 0;

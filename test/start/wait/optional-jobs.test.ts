@@ -17,8 +17,13 @@ async function bootWithEndlessJob(services: string, before: readonly string[] = 
   return ['corosync.service', pacemaker].flatMap(unit => node.startsOf(unit));
 }
 
-test.each([`${optional}, corosync, pacemaker`, `corosync, ${optional}, pacemaker`])(
-  'with %s, a job ahead of the optional service costs one deadline',
+const placeBeforePacemaker = (service: string): string[] => [
+  `${service}, corosync, pacemaker`,
+  `corosync, ${service}, pacemaker`,
+];
+
+test.each([optional, '{ unit: setup, evenIfHeld: true }'].flatMap(placeBeforePacemaker))(
+  'with %s, a job ahead of that service costs one deadline',
   async services => {
     const minutes = (await bootWithEndlessJob(services)).map(time => Math.floor(time / 60_000));
     expect(minutes).toEqual([10, 10]);
@@ -31,13 +36,10 @@ test('corosync does not start alone if systemd orders pacemaker after that servi
 
 const limited = '{ unit: setup, required: false, startTimeout: 40s }';
 
-test.each([`${limited}, corosync, pacemaker`, `corosync, ${limited}, pacemaker`])(
-  'with %s, it costs only the startTimeout',
-  async services => {
-    const seconds = (await bootWithEndlessJob(services)).map(time => Math.floor(time / 1000));
-    expect(seconds).toEqual([40, 40]);
-  },
-);
+test.each(placeBeforePacemaker(limited))('with %s, it costs only the startTimeout', async services => {
+  const seconds = (await bootWithEndlessJob(services)).map(time => Math.floor(time / 1000));
+  expect(seconds).toEqual([40, 40]);
+});
 
 test('the attempts of such a service share that time if its dependency fails again and again', async () => {
   const nas = { name: 'nas.service', type: 'oneshot', starts: [{ takes: 35_000, ends: { exitStatus: 1 } }] } as const;

@@ -1,7 +1,7 @@
 /** Checks whether anything would start the services at the next boot, and whether it would be allowed to. */
 import { buildEnableClusterCommand } from '../../../cluster/remedies.ts';
-import { findLastClusterDaemon, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
-import type { Config } from '../../../config/config.ts';
+import { findLastClusterDaemon } from '../../../cluster/unit-names.ts';
+import { listEssentialServices } from '../../../config/essential-services.ts';
 import { isoTimeToEpochMs } from '../../../lib/iso-time.ts';
 import { areListedDaemonsDisabled, findDaemonOfOtherRole } from '../../../start/gate/cluster-enabled.ts';
 import { rejoinGuardUnit } from '../../../start/rejoin/crash-records.ts';
@@ -84,12 +84,6 @@ async function failUnlessScriptStarts(message: string, command: string, node: Ne
 function failAsDisabled(message: string, command: string, nextBoot: NextBootEffect = { is: 'disabled' }): CheckOutcome {
   const remedy = `to start it at boot: ${command}`;
   return failedWithAlarms({ code: 'not-at-boot', severity: 'note', message, remedy, nextBoot });
-}
-
-/** Returns the services without which the cluster stays down. */
-export function listEssentialServices({ services }: Config): string[] {
-  const later = listServicesAfterDaemons(services);
-  return services.filter(service => service.required && !later.includes(service)).map(({ unit }) => unit);
 }
 
 /** A file that lists no daemon does not keep the cluster down for one of its services. */

@@ -1,6 +1,7 @@
 /**
  * Reads from the disk the units that the next boot needs: the services, what they require, prerequisites and resources.
  */
+import { listEssentialServices } from '../../../config/essential-services.ts';
 import { listPrerequisiteUnits } from '../../../config/prerequisite-units.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import {
@@ -20,7 +21,7 @@ import {
 } from '../../checks/result.ts';
 import { listProvidedByResources } from '../../cluster/provided-by-resources.ts';
 import { listClusterBlockingPrerequisites } from '../prerequisites/check-prerequisites.ts';
-import { getEffectOfFailedService, listEssentialServices } from './autostart.ts';
+import { getEffectOfFailedService } from './autostart.ts';
 
 export interface UnitNeededAtBoot extends Need {
   readonly name: string;

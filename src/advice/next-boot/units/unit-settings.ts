@@ -1,4 +1,5 @@
 /** Checks that the programs, files, users and other units are there that the needed units name. */
+import { listEssentialServices } from '../../../config/essential-services.ts';
 import { flatMapAsync } from '../../../lib/flat-map-async.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import { isUp } from '../../../system/systemd/systemd.ts';
@@ -20,7 +21,6 @@ import { downgradeAlarmUnlessNodeIsNeeded, isUnitNeededOnThisNode } from '../res
 import { runForecastTool } from '../run-tool.ts';
 import { resolveSymlinks } from '../storage/resolve-path.ts';
 import { findResourceProvidingPath } from '../storage/shared-storage.ts';
-import { listEssentialServices } from './autostart.ts';
 import {
   isExecutableFile,
   isLiteralAbsolutePath,

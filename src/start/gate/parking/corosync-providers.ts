@@ -4,6 +4,7 @@
  */
 import { clusterDaemonUnits, corosync, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
 import type { Service } from '../../../config/config.ts';
+import { blocksNextServices } from '../../../config/essential-services.ts';
 import { ignoreAbort, timedOut, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { ignoreSystemdError } from '../../../system/systemd/retry.ts';
@@ -120,7 +121,7 @@ export class CorosyncProviders {
       if (!isNeeded()) break;
       const hasSucceeded = await startUnlessDone(context, service, firstRunAt);
       this.#passed.add(service.unit);
-      if (service.required && !hasSucceeded) {
+      if (blocksNextServices(service) && !hasSucceeded) {
         this.#blocker = service.unit;
         context.unitStates.onChange(service.unit, this.#host.onChange);
         return 'blocked';

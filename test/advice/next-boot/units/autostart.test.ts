@@ -3,13 +3,11 @@ import {
   checkLastStartSucceeded,
   checkRejoinGuardHold,
   checkServicesLoad,
-  listEssentialServices,
 } from '../../../../src/advice/next-boot/units/autostart.ts';
 import type { RejoinGuard } from '../../../../src/start/rejoin/crash-records.ts';
 import { goodBoot } from '../../../report/support/runs.ts';
 import { reportOf } from '../../../report/support/stream.ts';
 import { ChangingNode } from '../../support/changing-node.ts';
-import { config } from '../../support/node.ts';
 import { forecastSetup, type Setup } from '../support/running-node.ts';
 
 let node: ChangingNode;
@@ -36,11 +34,6 @@ it.each<[string, string, Setup]>([
   ],
 ])('without an enabled muster: %s, %s (%#)', async (outcome, words, setup) => {
   expect(await forecastSetup(setup)).toMatchObject({ outcome, summary: expect.stringContaining(words) });
-});
-
-it('only required services up to pacemaker can keep the cluster down', () => {
-  const file = 'services: [a, { unit: b, required: false }, corosync, pacemaker, c]';
-  expect(listEssentialServices(config(file))).toEqual(['a.service', 'corosync.service', 'pacemaker.service']);
 });
 
 it.each([

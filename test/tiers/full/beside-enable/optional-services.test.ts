@@ -1,11 +1,19 @@
-/** An optional service that fails or hangs must cost neither the cluster nor another service its start. */
+/** An optional service that fails or hangs must cost no other service its start. Nor must one with `evenIfHeld`. */
 import { hasState, laterByAtMost, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, defaultConfig, onDummies, type Life } from '../../lab/support/beside-enable/life.ts';
+import {
+  boot,
+  bootWithoutSan,
+  defaultConfig,
+  onDummies,
+  sanReturns,
+  type Life,
+} from '../../lab/support/beside-enable/life.ts';
 import { oneshot, runsOnlyOnce, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const optional = '{ unit: extra, required: false, startTimeout: 3s }';
+const independent = '{ unit: extra, evenIfHeld: true, startTimeout: 3s }';
 const hangsUntilGo = oneshot({ start: until('[ -e /run/go ]') });
 
 const sharedOneshot: Life = {
@@ -51,9 +59,21 @@ const hangsAfterDaemons: Life = {
   ],
 };
 
+const pcsdFirst: Life = {
+  ...onDummies,
+  title: 'pcsd is listed first',
+  config: `${defaultConfig}services: [pcsd, corosync, pacemaker]\n`,
+  events: [
+    { title: 'and is masked', steps: ['systemctl mask pcsd', boot], wanted: 'up' },
+    { title: 'while the SAN is late', steps: [...bootWithoutSan, sanReturns], wanted: 'up' },
+  ],
+};
+
 compareBesideEnable([
   sharedOneshot,
   hangingDependency('its dependency hangs before corosync', `${optional}, corosync, pacemaker`),
   hangingDependency('it does so between the daemons', `corosync, ${optional}, pacemaker`),
+  hangingDependency('it does so for one with evenIfHeld', `${independent}, corosync, pacemaker`),
   hangsAfterDaemons,
+  pcsdFirst,
 ]);
