@@ -1,0 +1,69 @@
+/** A stop of a service takes other units down with it. `muster down` and `--recover` must lose neither those units nor their order. */
+import { hasState, neverStarts, startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { boot, debian11To13, onDummies, withMuster, type Life } from '../../lab/support/beside-enable/life.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const store = '{ unit: store, ready: { path: /run/store-works } }';
+const storeUnit = (order: string): string => oneshot({ unit: [order], start: 'touch /run/store-works' });
+const needsStore = (...lines: string[]): string =>
+  oneshot({ unit: ['Requires=store.service', 'After=store.service', ...lines] });
+const bootToTheEnd = [boot, isIn('app', 'active'), withMuster(isIn('muster', 'active'))];
+const recover = withMuster('rm /run/store-works; muster up --recover --yes');
+
+const beforePacemaker: Life = {
+  ...onDummies,
+  title: 'a unit between a service and pacemaker',
+  config: `version: 1\nservices: [corosync, ${store}, pacemaker]\n`,
+  site: {
+    'store.service': storeUnit('After=corosync.service'),
+    'app.service': needsStore('Before=pacemaker.service'),
+  },
+  events: [
+    {
+      title: 'keeps its order in a recovery',
+      steps: [...bootToTheEnd, recover, withEnable('restart', 'store', 'pacemaker')],
+      wanted: 'up',
+      checks: [startInOrder('store.service', 'app.service', 'pacemaker.service')],
+    },
+    {
+      title: 'returns by the command that down prints',
+      steps: [
+        withMuster('muster down --force >/run/said 2>&1; muster up; eval "$(grep -o "systemctl start.*" /run/said)"'),
+        withEnable('restart', 'corosync', 'store'),
+      ],
+      wanted: 'up',
+      checks: [hasState('app.service', 'active')],
+    },
+  ],
+};
+
+/** The stopped resource stands in for one that runs on a peer. */
+const stopped = '<meta_attributes id="meta"><nvpair id="role" name="target-role" value="Stopped"/></meta_attributes>';
+const createResource = [
+  until(
+    `cibadmin --create --scope resources --xml-text '<primitive id="db" class="systemd" type="db">${stopped}</primitive>'`,
+  ),
+  until('grep -q target-role /var/lib/pacemaker/cib/cib.xml'),
+];
+const wantResource = 'systemctl add-wants app.service db.service';
+
+const wantsResource: Life = {
+  suites: debian11To13,
+  lab: { daemons: 'dummy-pcsd' },
+  title: 'a unit that wants the unit of a resource',
+  config: `version: 1\nservices: [corosync, pacemaker, ${store}]\n`,
+  site: { 'store.service': storeUnit('After=pacemaker.service'), 'app.service': needsStore() },
+  files: unitFiles({ 'db.service': oneshot({ install: '' }) }),
+  events: [
+    {
+      title: 'returns without it in a recovery',
+      steps: [...bootToTheEnd, ...createResource, wantResource, recover],
+      wanted: 'up',
+      checks: [hasState('app.service', 'active'), neverStarts('db.service')],
+    },
+  ],
+};
+
+compareBesideEnable([beforePacemaker, wantsResource]);
