@@ -34,6 +34,6 @@ function listForegroundCommands(line: string): string[] {
 /** Any words may come first, such as `then` or `flock`. A request that is missed keeps the cluster down, whereas a false one costs only an order. */
 function skipToSystemctl(command: string): string[] {
   const words = command.split(/\s+/);
-  const first = words.findIndex(word => /(^|\/)(systemctl|systemd-run|ssh|podman|docker)$/.test(word));
+  const first = words.findIndex(word => /(^|bin\/)(systemctl|systemd-run|ssh|podman|docker)$/.test(word));
   return first === -1 ? [] : words.slice(first);
 }

@@ -231,7 +231,7 @@ async function performStop(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Done> {
-  const dependents = await findDependentsToRestart({ services: units.map(unit => ({ unit })) }, units, ports);
+  const dependents = await findDependentsToRestart(units, units, ports);
   const services = await stopServices(context, units, ports, signal);
   const done = reportResults(context, services);
   await reportStoppedDependents(context, dependents, units, ports);
@@ -251,7 +251,7 @@ async function reportStoppedDependents(
   const lost = facts.filter(unit => !isUpWithoutJob(unit) && !comesBack(unit)).map(({ name }) => name);
   if (lost.length > 0)
     context.printProgress(
-      `other units have stopped too, and muster up does not start them: systemctl start ${shellLine(lost)}`,
+      `other units have stopped too; to start them after muster up: systemctl start ${shellLine(lost)}`,
     );
 }
 

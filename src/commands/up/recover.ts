@@ -2,14 +2,15 @@
 import { corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { formatCodeAndMessage, UserError } from '../../lib/messages/catalogue.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { shellLine, shellQuote } from '../../lib/text/shell-quote.ts';
+import { listServiceUnits } from '../../start/context/run-context.ts';
 import * as recovery from '../../start/stop/recover.ts';
 import type { Ports } from '../../system/ports.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
 import { throwIfLockspaceAbandoned } from '../shared/abandoned-lockspace.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import {
@@ -119,7 +120,7 @@ async function resumeAndStop(
   const hasTimePassed = stalled.length > 0 || !repair.yes;
   if (hasTimePassed && (await refuseIfHarmful(repair, remaining))) return { exitCode: exitStatus.failure };
 
-  const dependents = await recovery.findDependentsToRestart(config, units, ports);
+  const dependents = await recovery.findDependentsToRestart(listServiceUnits(config), units, ports);
   try {
     const stuck = (await stopServices(context, units, ports, signal)).find(({ result }) => result === 'failed');
     if (stuck) throw new UserError('stop-failed', stuck);
@@ -131,14 +132,8 @@ async function resumeAndStop(
   const reasons = remaining.troubles.map(recovery.describeUnhealthyService).join('; ');
   done.push(`stopped ${units.toReversed().join(', ')}, because ${reasons}`);
   if (dependents.length > 0) done.push(`that also stopped ${dependents.join(', ')}`);
-  const early = await flatMapAsync(dependents, async unit =>
-    (await recovery.isDueBeforePacemaker(unit, ports)) ? [unit] : [],
-  );
-  await restartDependents(context, { dependents: early }, ports);
-  return {
-    finding: recovery.createRecoveryFinding(done),
-    dependents: dependents.filter(unit => !early.includes(unit)),
-  };
+  await recovery.parkUnitsBeforePacemaker(dependents, config, ports);
+  return { finding: recovery.createRecoveryFinding(done), dependents };
 }
 
 /** Requests the units that have stopped with a service, as a restart of that service by systemd would. */
@@ -147,7 +142,8 @@ export async function restartDependents(
   { dependents = [] }: ServiceRecoveryResult,
   ports: Ports,
 ): Promise<void> {
-  for (const unit of dependents) {
+  const down = (await ports.systemd.list(dependents)).filter(state => !isUp(state));
+  for (const { name: unit } of down) {
     const obstacle = await recovery.restartDependent(unit, ports);
     context.printProgress(obstacle === undefined ? `starting ${unit} again` : `${unit} stays down: ${obstacle}`);
   }

@@ -7,7 +7,6 @@ import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit
 import type { Service } from '../../config/config.ts';
 import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { isMusterUnit } from '../../system/muster-units.ts';
 import { hasQueuedStartJob, isUp, type Systemd, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
@@ -17,33 +16,42 @@ import { findFinishedOneshots } from '../gate/parking/unit-results.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
 import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 
-/**
- * Returns the oneshots that the request for a unit other than a daemon has to leave out. One that `mayRepeat` is left out
- * only if a unit that has yet to start requires it.
- */
+export interface RecentDependency {
+  readonly oneshot: UnitFacts;
+  /** True if a unit that has yet to start requires the oneshot too. That unit stays down if a second run fails. */
+  readonly isShared: boolean;
+}
+
+/** Returns the oneshots that the request for a unit other than a daemon has to leave out. */
 export async function findFinishedDependencies(
   context: RunContext,
   unit: UnitFacts,
   firstRunAt: Milliseconds,
-  mayRepeat: (oneshot: UnitFacts) => boolean = () => false,
 ): Promise<string[]> {
   const since = await findBeginOfStart(context, firstRunAt);
-  const { systemd } = context.ports;
-  const started = await findReachableUnits([unit.id], createCachedUnitReader(systemd), listUnitsStartedWith);
-  const dependencies = [...started].filter(name => name !== unit.id);
-  const recent = await findRecentOneshots(dependencies, since, isUp, systemd);
+  const recent = await findRecentDependencies(unit, since, context.ports.systemd);
   const isRetry = unit.conditionAt > since || context.progress.handled.has(unit.name);
-  return flatMapAsync(recent, async oneshot => {
-    const runsAgain = (isRetry || mayRepeat(oneshot)) && !(await isAwaitedByOther(oneshot, started, systemd));
-    return runsAgain ? [] : [oneshot.name];
-  });
+  return recent.filter(({ isShared }) => !isRetry || isShared).map(({ oneshot }) => oneshot.name);
 }
 
-/** A second run may fail, and a unit that has yet to start would then stay down. */
-async function isAwaitedByOther(oneshot: UnitFacts, own: ReadonlySet<string>, systemd: Systemd): Promise<boolean> {
-  const names = [...oneshot.requiredBy, ...oneshot.boundBy].filter(unit => !own.has(unit) && !isMusterUnit(unit));
-  const others = await Promise.all(names.map(unit => systemd.unit(unit)));
-  return others.some(other => hasQueuedStartJob(other) || (!isUp(other) && other.conditionAt === 0));
+export async function findRecentDependencies(
+  unit: UnitFacts,
+  since: Milliseconds,
+  systemd: Systemd,
+): Promise<RecentDependency[]> {
+  const readUnit = createCachedUnitReader(systemd);
+  const started = await findReachableUnits([unit.id], readUnit, listUnitsStartedWith);
+  const dependencies = [...started].filter(name => name !== unit.id);
+  const hasYetToStart = (other: UnitFacts): boolean =>
+    hasQueuedStartJob(other) || (!isUp(other) && other.conditionAt <= since);
+  const recent: RecentDependency[] = [];
+  for (const oneshot of await findRecentOneshots(dependencies, since, isUp, systemd)) {
+    const others = [...oneshot.requiredBy, ...oneshot.boundBy].filter(
+      name => !started.has(name) && !isMusterUnit(name),
+    );
+    recent.push({ oneshot, isShared: (await Promise.all(others.map(readUnit))).some(hasYetToStart) });
+  }
+  return recent;
 }
 
 /** True if the run may have started other units before a daemon. An ordinary request must not wait for a search. */
@@ -70,7 +78,7 @@ export async function requestWithoutRecentOneshots<Result>(
   return runWithOneshotsFlagged(recent, request, ports, stop.signal);
 }
 
-async function findBeginOfStart(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
+export async function findBeginOfStart(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
   return Math.max(await findLastStartByHand(context, firstRunAt), context.progress.stackRetryAt);
 }
 

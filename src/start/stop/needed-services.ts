@@ -12,7 +12,7 @@ type Services = readonly { readonly unit: string }[];
 export interface NeededServices {
   /** The services after the daemons that a resource on this node needs. */
   readonly units: readonly string[];
-  /** True if one of them is ordered after corosync, or after a service between the daemons. */
+  /** True if one of them depends on corosync or on a service between the daemons, also through other units. */
   readonly needCorosync: boolean;
 }
 
@@ -33,14 +33,16 @@ export async function findServicesNeededByResources(
   // Nearly every service comes before a boot target, so such an order shows no need.
   const listLaterUnits = ({ id, before }: UnitFacts): string[] =>
     before.filter(unit => !isNeverParked(unit) && !isMusterUnit(unit) && !addedOrders.get(unit)?.includes(id));
-  const listNext = (facts: UnitFacts): string[] =>
-    clusterDaemonUnits.includes(facts.name) ? [] : [...listLaterUnits(facts), ...listUnitsStoppedWith(facts)];
-  const reached = await Promise.all(later.map(({ name }) => findReachableUnits([name], readUnit, listNext)));
+  const listDependents = (facts: UnitFacts): string[] => [...listLaterUnits(facts), ...listUnitsStoppedWith(facts)];
+  const findDependents = (units: readonly string[], ends: readonly string[]): Promise<ReadonlySet<string>> =>
+    findReachableUnits(units, readUnit, facts => (ends.includes(facts.name) ? [] : listDependents(facts)));
+  const reached = await Promise.all(later.map(({ name }) => findDependents([name], clusterDaemonUnits)));
   const needed = later.filter((_, index) => reached[index]?.has(manager));
+  if (needed.length === 0) return { units: [], needCorosync: false };
 
   const listed = services.map(({ unit }) => unit);
-  const belowManager = listed.slice(findFirstDaemon(listed), listed.indexOf(manager));
-  const needCorosync = needed.some(({ after }) => belowManager.some(unit => after.includes(unit)));
+  const onCorosync = await findDependents(listed.slice(findFirstDaemon(listed), listed.indexOf(manager)), [manager]);
+  const needCorosync = needed.some(({ id }) => onCorosync.has(id));
   return { units: needed.map(({ name }) => name), needCorosync };
 }
 

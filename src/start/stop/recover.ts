@@ -4,7 +4,7 @@
  */
 import { parsePacemakerDuration, readCib } from '../../cluster/pacemaker/cib.ts';
 import { findResourceUnitsStartedWith } from '../../cluster/pacemaker/resource-units.ts';
-import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import type { Config, Service } from '../../config/config.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';
@@ -12,17 +12,15 @@ import { logError } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import type { Observation } from '../../prerequisites/condition.ts';
+import { gateUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
-import { isInactiveWithoutJob, isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
-import {
-  createCachedUnitReader,
-  findReachableUnits,
-  listPulledInUnits,
-  listUnitsStoppedWith,
-} from '../../system/systemd/unit-graph.ts';
+import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
 import { createRunProbes, findUnmetRequiredPrerequisites, selectReadinessCheck } from '../context/probes.ts';
 import { hasSuspendedProcess } from '../daemons/unit-processes.ts';
+import { createDependentEntry } from '../gate/parking/lost-jobs.ts';
 import { listWithMissingRequirements } from '../gate/parking/missing-requirements.ts';
+import { mergeParkedLists, readParkedUnits, writeParkedListAndUnparkFlag } from '../gate/parking/parked-list.ts';
 import { findServicesNeededByResources, placeNeededServices, type NeededServices } from './needed-services.ts';
 import { findObjectionsToStop, type StopObjection } from './stop-objections.ts';
 
@@ -164,33 +162,34 @@ export function findPrerequisitesBlockingRestart(
  * other may be a resource that pacemaker has to start.
  */
 export async function findDependentsToRestart(
-  { services }: { readonly services: readonly { readonly unit: string }[] },
+  services: readonly string[],
   units: readonly string[],
   { systemd }: Ports,
 ): Promise<string[]> {
   const reached = await findReachableUnits(units, unit => systemd.unit(unit), listUnitsStoppedWith);
-  const others = [...reached].filter(unit => !services.some(service => service.unit === unit));
+  const others = [...reached].filter(unit => !services.includes(unit));
   const facts = await Promise.all(others.map(unit => systemd.unit(unit)));
   const isRestartable = (unit: UnitFacts) => isUp(unit) && unit.unitFileState === 'enabled' && !unit.refuseManualStart;
   return facts.filter(isRestartable).map(({ name }) => name);
 }
 
-/** True if a resource may need the unit from the start, and its request would start no daemon out of turn. */
-export async function isDueBeforePacemaker(unit: string, { systemd }: Ports): Promise<boolean> {
-  const readUnit = createCachedUnitReader(systemd);
-  const own = await readUnit(unit);
-  // systemd refuses the start of a unit that is still stopping.
-  if (!own.before.includes(pacemaker) || !isInactiveWithoutJob(own)) return false;
-  const started = await findReachableUnits([unit], readUnit, facts => (isUp(facts) ? [] : listPulledInUnits(facts)));
-  return (await systemd.list(clusterDaemonUnits.filter(daemon => started.has(daemon)))).every(isUp);
+/** A resource may need a unit with `Before=pacemaker.service` from the start. As a parked unit, it keeps that order. */
+export async function parkUnitsBeforePacemaker(units: readonly string[], config: Config, ports: Ports): Promise<void> {
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const [gate, manager] = await Promise.all([readUnit(gateUnit), readUnit(getResourceManagerUnit(config))]);
+  const early = units.filter(unit => manager.after.includes(unit));
+  if (early.length === 0 || gate.loadState !== 'loaded' || isUp(manager)) return;
+  const entries = await Promise.all(early.map(unit => createDependentEntry(unit, config.services, readUnit)));
+  await writeParkedListAndUnparkFlag(mergeParkedLists(await readParkedUnits(ports), entries), ports);
 }
 
 /** Returns the reason if the unit stays down. pacemaker would not notice the start of a resource that the unit pulls in. */
 export async function restartDependent(unit: string, { files, systemd }: Ports): Promise<string | undefined> {
   const [facts, cib] = await Promise.all([systemd.unit(unit), readCib(files).catch(logError)]);
-  const exclusive = cib?.resources.filter(({ isCloned }) => !isCloned) ?? [];
   const readUnit = createCachedUnitReader(systemd);
-  const ofResources = await findResourceUnitsStartedWith(facts, exclusive, readUnit, units => systemd.list(units));
+  const ofResources = await findResourceUnitsStartedWith(facts, cib?.resources ?? [], readUnit, units =>
+    systemd.list(units),
+  );
   if (ofResources.length === 0) {
     const request = await systemd.start(unit);
     return 'refused' in request ? request.refused.message : undefined;

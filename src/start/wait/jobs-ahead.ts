@@ -121,8 +121,9 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
   const getGiveUpTime = (): Milliseconds => {
     const busy = listBusy();
     const areAllOptional = busy.length > 0 && listJobsOfOptionalServices(context, busy, stack).length === busy.length;
-    onlyOptionalSince = areAllOptional ? (onlyOptionalSince ?? ports.clock.now()) : undefined;
-    return onlyOptionalSince === undefined ? Infinity : onlyOptionalSince + getOptionalJobsLimit(context, busy);
+    if (!areAllOptional) return Infinity;
+    onlyOptionalSince ??= ports.clock.now();
+    return onlyOptionalSince + getOptionalJobsLimit(context, busy);
   };
   return {
     getGiveUpTime,

@@ -35,7 +35,7 @@ import { listUnitsRequestedWith } from '../gate/stops/stop-markers.ts';
 import { isDownByRequest } from '../gate/stops/stopped-requirement.ts';
 import { isUpOrStarting, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
-import { findFinishedDependencies } from '../services/recent-oneshots.ts';
+import { findBeginOfStart, findRecentDependencies, type RecentDependency } from '../services/recent-oneshots.ts';
 import {
   classifyRefusedStart,
   classifyStartJobResult,
@@ -53,11 +53,14 @@ interface PrerequisiteHandle {
    * could only delay the cluster.
    */
   readonly isAwaited: () => boolean;
+  readonly isRequired: boolean;
+  /** True if the prerequisite has had to wait for one in its `after`. */
+  readonly hasWaited: boolean;
   /** Aborts when the prerequisite is no longer watched. */
   readonly signal: AbortSignal;
 }
 
-type StartHandle = Omit<PrerequisiteHandle, 'isAwaited'> & { readonly isRetry?: true };
+export type StartHandle = Omit<PrerequisiteHandle, 'isAwaited'> & { readonly isRetry?: true };
 
 /** It is undefined if no job was created for any other reason. */
 type StartResult = SystemdJob | 'would-start' | 'left-to-resource' | undefined;
@@ -262,15 +265,22 @@ function isStartPointless(status: ObservationStatus, { dryRun }: RunContext): bo
 async function startUnit(
   context: RunContext,
   facts: UnitFacts,
-  { note, signal, isRetry }: StartHandle,
+  prerequisite: StartHandle,
 ): Promise<SystemdJob | undefined> {
+  const { note, signal } = prerequisite;
   const { name: unit } = facts;
-  const finished = await findOneshotsToOmit(context, facts, isRetry === true);
-  const omitted = [...listOmittableServices(context.config, facts), ...finished];
+  const sendRequest = async (): Promise<JobRequestResult> => {
+    const finished = await findOneshotsToOmit(context, facts, prerequisite);
+    return requestUnitStartWithout(
+      [...listOmittableServices(context.config, facts), ...finished],
+      context,
+      facts,
+      signal,
+    );
+  };
   // A request beside the job of the boot would run the finished oneshots of that start again.
-  let request: JobRequestResult = hasQueuedStartJob(facts)
-    ? { job: await context.ports.systemd.follow(unit) }
-    : await requestUnitStartWithout(omitted, context, facts, signal);
+  const followsJob = hasQueuedStartJob(facts) && !mustRepeatDependencies(context, prerequisite);
+  let request = followsJob ? { job: await context.ports.systemd.follow(unit) } : await sendRequest();
   while ('refused' in request) {
     const stoppingUnit = await findStoppingUnitBlockingStart(context, request.refused);
     if (stoppingUnit !== undefined) {
@@ -280,7 +290,7 @@ async function startUnit(
       note(`muster could not start ${unit}, because ${classifyRefusedStart(unit, request.refused).detail}`);
       return undefined;
     }
-    request = await requestUnitStartWithout(omitted, context, facts, signal);
+    request = await sendRequest();
   }
 
   const noteEnd = (end: FinishedJob) => {
@@ -295,16 +305,25 @@ async function startUnit(
 }
 
 /**
- * Returns the finished oneshots that another unit requires, and at the first request those that another prerequisite awaits
- * or pulls in. Any other may have run too early, as a scan before its SAN.
+ * A dependency may have run too early, as a scan before its SAN. A second run may fail and cost another unit its start, but
+ * the whole cluster stays down without a required prerequisite.
  */
-async function findOneshotsToOmit(context: RunContext, facts: UnitFacts, isRetry: boolean): Promise<string[]> {
+function mustRepeatDependencies(context: RunContext, { isRequired, hasWaited, isRetry }: StartHandle): boolean {
+  return isRequired && (hasWaited || isRetry === true || wasRestartedBySystemd(context));
+}
+
+/** The first request also leaves out the finished oneshots that another prerequisite awaits or pulls in. */
+async function findOneshotsToOmit(context: RunContext, facts: UnitFacts, prerequisite: StartHandle): Promise<string[]> {
   const { systemd } = context.ports;
-  const others = [...(await readAwaitedUnitIds(context))].filter(unit => unit !== facts.id);
-  const isOfOther = (oneshot: UnitFacts): boolean =>
-    [oneshot.id, ...listUnitsThatStart(oneshot)].some(unit => others.includes(unit));
-  const mayRepeat = (oneshot: UnitFacts): boolean => isRetry || !isOfOther(oneshot);
-  const finished = await findFinishedDependencies(context, facts, context.beganAt, mayRepeat);
+  const awaited = prerequisite.isRetry ? [] : [...(await readAwaitedUnitIds(context))];
+  const others = awaited.filter(unit => unit !== facts.id);
+  const sparesShared = !mustRepeatDependencies(context, prerequisite);
+  if (others.length === 0 && !sparesShared) return [];
+
+  const isOmitted = ({ oneshot, isShared }: RecentDependency): boolean =>
+    (isShared && sparesShared) || [oneshot.id, ...listUnitsThatStart(oneshot)].some(unit => others.includes(unit));
+  const recent = await findRecentDependencies(facts, await findBeginOfStart(context, context.beganAt), systemd);
+  const finished = recent.filter(isOmitted).map(({ oneshot }) => oneshot.name);
   if (finished.length === 0) return [];
   // systemd settles a conflict only for a request with all dependencies.
   const conflicting = await systemd.list(listConflictingUnits(facts));

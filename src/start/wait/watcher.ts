@@ -14,7 +14,12 @@ import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { checkGraceMs, type PrerequisiteSnapshot, type PrerequisiteWaitStatus } from './decide-wait.ts';
-import { repeatPrerequisiteAction, startPrerequisiteUnit, startUnitOnce } from './start-prerequisite.ts';
+import {
+  repeatPrerequisiteAction,
+  startPrerequisiteUnit,
+  startUnitOnce,
+  type StartHandle,
+} from './start-prerequisite.ts';
 
 export const notCheckedYetObservation: Observation = { status: 'unknown', reason: 'not checked yet' };
 /**
@@ -61,6 +66,8 @@ export class PrerequisiteWatcher {
    */
   #failure: Observation | undefined;
   #isChecking = false;
+  /** True if a prerequisite ahead of this one was not met at once. */
+  #hasWaited = false;
   /** The latest result from before the wait. */
   #earlyResult: { readonly seen: Observation; readonly at: Milliseconds } | undefined;
 
@@ -135,11 +142,13 @@ export class PrerequisiteWatcher {
   }
 
   /**
-   * Starts the prerequisite's units, if it has any, and begins its checks. In a dry run, `skippedDependency` names a skipped
-   * prerequisite in this one's `after`, so this one may be skipped too.
+   * Starts the prerequisite's units, if it has any, and begins its checks. `earlier` are those of its `after`.
+   * If a dry run has skipped one of them, it may skip this one too.
    */
-  begin(skippedDependency: string | undefined, isAwaited: () => boolean): void {
+  begin(earlier: readonly PrerequisiteWatcher[], isAwaited: () => boolean): void {
     const { signal } = this.#end;
+    const skippedDependency = earlier.find(({ needsStart }) => needsStart)?.name;
+    this.#hasWaited = earlier.some(watch => watch.#hasWaited || watch.#unmetReason !== '');
     const startChecks = () => this.startChecks();
     this.watchedAt = this.#context.ports.clock.now();
     this.#context.emit({ type: 'prerequisite-watched', name: this.name });
@@ -172,7 +181,7 @@ export class PrerequisiteWatcher {
     isAwaited: () => boolean,
     signal: AbortSignal,
   ): Promise<void> {
-    const handle = { note: this.#note, isAwaited, signal };
+    const handle = { ...this.#startHandle, isAwaited };
     const { dryRun } = this.#context;
     const { starts = [], actions = [] } = this.#condition;
 
@@ -190,11 +199,13 @@ export class PrerequisiteWatcher {
   }
 
   async #startOnDemand(unit: UnitToStart): Promise<void> {
-    const started = await startUnitOnce(this.#context, unit, {
-      note: this.#note,
-      signal: this.#end.signal,
-    });
+    const started = await startUnitOnce(this.#context, unit, this.#startHandle);
     if (started === 'would-start') await this.#skipInDryRun(startedByMuster);
+  }
+
+  get #startHandle(): StartHandle {
+    const { required } = this.prerequisite;
+    return { note: this.#note, isRequired: required, hasWaited: this.#hasWaited, signal: this.#end.signal };
   }
 
   readonly #note = (text: string): void => {

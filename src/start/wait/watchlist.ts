@@ -151,8 +151,8 @@ export class PrerequisiteWatchlist {
       watch => watch.watchedAt === undefined && !watch.isOver && canBeChecked(watch.prerequisite),
     );
     for (const watch of due) {
-      const skippedDependency = watch.prerequisite.after.find(name => this.#watches.get(name)?.needsStart);
-      watch.begin(skippedDependency, () => this.#isWaiting);
+      const earlier = watch.prerequisite.after.flatMap(name => this.#watches.get(name) ?? []);
+      watch.begin(earlier, () => this.#isWaiting);
       this.#dirty.add(watch);
     }
     return due;

@@ -16,6 +16,8 @@ test.each([
   ['ExecStartPost=/usr/bin/timeout 5 systemctl reload web', true],
   [`ExecStartPost=sh -e -c 'if systemctl -q is-enabled web; then systemctl restart web; fi'`, true],
   [`ExecStartPost=flock /run/x env A=b timeout -k 1 5 sh -c '(systemctl restart web)'`, true],
+  ['ExecStartPost=flock /run/lock/docker systemctl restart web', true],
+  ['ExecStartPost=/usr/bin/docker exec db systemctl restart web', false],
   ['ExecStartPost=ssh peer systemctl restart web', false],
   ['ExecStartPost=systemd-run --on-active=300 systemctl restart web', false],
   [`ExecStartPost=sh -c 'systemctl restart web &'`, false],

@@ -49,7 +49,7 @@ describe('muster down', () => {
   test('names the enabled units that have stopped too', async () => {
     const agent = { name: 'agent.service', ...up, requires: ['pacemaker.service'], unitFileState: 'enabled' } as const;
     const { err } = await node({ ...running, units: [agent] }).run('down');
-    expect(err).toContain('muster up does not start them: systemctl start agent.service\n');
+    expect(err).toContain('to start them after muster up: systemctl start agent.service\n');
   });
 
   test('-q says nothing', async () => {

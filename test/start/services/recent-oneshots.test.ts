@@ -33,6 +33,22 @@ test.each([
   expect([(await machine.run('up')).code, countRuns()]).toEqual([0, runs]);
 });
 
+test('a retry spares the oneshot of a corosync that has been stopped', async () => {
+  const starts = [{}, ...failsAtFirst.starts];
+  const options = { units: [{ name: shop, ...needsRoute, starts }], daemons: { corosync: needsRoute } };
+  const [machine, countRuns] = await nodeWith('services: [shop, corosync, pacemaker]', options);
+  await machine.run('up');
+  await machine.run('down', '--force');
+  await machine.world.host.clock.advance(5000);
+  const earlier = countRuns();
+  const runsAtRequests: number[] = [];
+  const noteRuns = ({ activeState }: { activeState: string }): unknown =>
+    activeState === 'active' && runsAtRequests.push(countRuns() - earlier);
+  machine.world.systemd.watch(shop, noteRuns, new AbortController().signal);
+  await machine.run('up');
+  expect(runsAtRequests[0]).toBe(1);
+});
+
 describe('a unit that requires a oneshot', () => {
   const units = [{ name: shop, ...needsRoute }];
   const chain = `prerequisites:

@@ -12,6 +12,7 @@ test.each([
   { db: { requires: [helper] }, own: [], stops: 'agent pacemaker corosync helper' },
   { db: afterHelper, own: [agent], stops: 'pacemaker corosync helper agent' },
   { db: afterHelper, own: [corosync], stops: 'agent pacemaker helper corosync' },
+  { db: afterHelper, own: ['lock.service'], stops: 'agent pacemaker helper corosync' },
   { db: { after: ['multi-user.target'] }, own: [], stops: 'helper agent pacemaker corosync' },
   { db: {}, own: [], stops: 'helper agent pacemaker corosync' },
 ])('beside a resource with $db and a helper after $own, muster down stops $stops', async ({ db, own, stops }) => {
@@ -20,6 +21,7 @@ test.each([
     daemons: { corosync: up, pacemaker: up },
     units: [
       { name: agent, ...up },
+      { name: 'lock.service', ...up, after: [corosync] },
       { name: helper, ...up, after: [agent, ...own] },
       { name: 'multi-user.target', ...up, after: [agent, helper] },
       { name: 'db.service', ...up, before: [pacemaker], ...db },

@@ -67,3 +67,18 @@ test('that time begins when no other job delays the cluster', async () => {
   expect((await node.run('up')).code).toBe(0);
   expect(node.startsOf('setup.service')[0]).toBeLessThanOrEqual(node.startsOf('corosync.service')[0] ?? 0);
 });
+
+test('a unit that keeps restarting does not renew that time', async () => {
+  const failing = { restartAfter: 10_000, starts: [{ takes: 2000, ends: { exitStatus: 1 } }] };
+  const node = await boot({
+    file: `version: 1\nservices: [${limited}, corosync, pacemaker]\n`,
+    enabled: [
+      { name: 'peer.service', type: 'oneshot', starts: [{ takes: 7_200_000 }] },
+      { name: 'setup.service', after: ['peer.service'] },
+      { name: 'link.service', type: 'notify', before: ['corosync.service'], ...failing },
+    ],
+    gated: ['setup.service'],
+  });
+  await node.run('up');
+  expect(node.startsOf('corosync.service')[0]).toBeLessThan(60_000);
+});

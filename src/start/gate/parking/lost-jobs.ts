@@ -3,11 +3,24 @@
  * happen before muster has read the jobs. muster starts the cluster later all the same, so it parks these units.
  */
 import { clusterDaemonUnits, listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
-import { isInactive, isInactiveWithoutJob, isUpWithoutJob, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
+import {
+  isInactive,
+  isInactiveWithoutJob,
+  isUp,
+  isUpWithoutJob,
+  listUnitsThatStart,
+  type UnitFacts,
+} from '../../../system/systemd/systemd.ts';
+import {
+  createCachedUnitReader,
+  findReachableUnits,
+  listPulledInUnits,
+  type UnitFactsReader,
+} from '../../../system/systemd/unit-graph.ts';
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import { isSiteUnit, type WaitingJobGraph } from '../job-graph.ts';
 import { stopMarkerName } from '../stops/stop-markers.ts';
+import { isUpOrStarting } from '../stops/stopped-units.ts';
 import { listServicesById } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 
@@ -28,13 +41,14 @@ export async function findUnitsDroppedWithDaemons(graph: WaitingJobGraph, contex
   const isOfSite = (unit: string): boolean =>
     isSiteUnit(unit) && !clusterDaemonUnits.includes(unit) && !services.some(service => service.unit === unit);
   const dependents = await Promise.all([...reached].filter(isOfSite).map(readUnit));
-  const later = listServicesAfterDaemons(services).map(({ unit }) => unit);
   const listed = await readParkedUnits(ports);
+  const neverStarted = dependents.filter(unit => isInactiveWithoutJob(unit) && unit.conditionAt === 0);
 
   const entries: ParkedUnit[] = [];
-  for (const facts of dependents.filter(unit => isInactiveWithoutJob(unit) && unit.conditionAt === 0)) {
+  for (const facts of neverStarted) {
     const entry = listed.find(({ unit }) => unit === facts.name);
-    if (entry === undefined && facts.unitFileState === 'enabled') entries.push(createEntry(facts, later));
+    if (entry === undefined && (await wasRequested(facts, readUnit)))
+      entries.push(await createDependentEntry(facts.name, services, readUnit));
     if (entry?.role !== 'needs' || !entry.wasQueued) continue;
     // A unit that has lost its job to a stop has lost its stop marker too.
     const [marker] = await ports.systemd.list([stopMarkerName(entry.unit)]);
@@ -43,7 +57,25 @@ export async function findUnitsDroppedWithDaemons(graph: WaitingJobGraph, contex
   return entries;
 }
 
-function createEntry(facts: UnitFacts, laterServices: readonly string[]): ParkedUnit {
-  const isLate = [...facts.after, ...listPulledInUnits(facts)].some(unit => laterServices.includes(unit));
-  return { unit: facts.name, role: 'needs', isLate, wasEnabled: true };
+/** A unit may be enabled for a target that the boot does not reach, such as shutdown.target. */
+async function wasRequested({ name, unitFileState }: UnitFacts, readUnit: UnitFactsReader): Promise<boolean> {
+  if (unitFileState !== 'enabled') return false;
+  const starters = await findReachableUnits([name], readUnit, facts =>
+    isUpOrStarting(facts) ? [] : listUnitsThatStart(facts),
+  );
+  return (await Promise.all([...starters].map(readUnit))).some(isUpOrStarting);
+}
+
+/** Returns the entry of an enabled unit that has to start with the cluster, although muster has not seen its job. */
+export async function createDependentEntry(
+  unit: string,
+  services: readonly { readonly unit: string }[],
+  readUnit: UnitFactsReader,
+): Promise<ParkedUnit> {
+  const isFollowed = (other: string): boolean => isSiteUnit(other) && !clusterDaemonUnits.includes(other);
+  const earlier = await findReachableUnits([unit], readUnit, facts =>
+    isUp(facts) ? [] : [...facts.after, ...listPulledInUnits(facts)].filter(isFollowed),
+  );
+  const isLate = listServicesAfterDaemons(services).some(service => earlier.has(service.unit));
+  return { unit, role: 'needs', isLate, wasEnabled: true };
 }

@@ -11,7 +11,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { shellQuote } from '../../../lib/text/shell-quote.ts';
 import { readResourcesInTime } from '../../../prerequisites/shared/left-to-resource.ts';
 import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
-import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { emitWarning, type RunContext } from '../../context/run-context.ts';
 import { createPacemakerReadinessCheck } from '../../daemons/pacemaker.ts';
 import { isPacemakerRemoteConnected } from '../../daemons/pacemaker-remote.ts';
@@ -21,7 +21,7 @@ import { listServicesById } from '../unit-ids.ts';
 
 /**
  * pacemaker gets this long to place the resources that other units pull in. All requests of a run share that time.
- * They wait longer while pacemaker is busy, but for at most one `deadline`.
+ * A unit that requires such a resource waits longer while pacemaker is busy, but for at most one `deadline`.
  */
 const placementTimeoutMs: Milliseconds = 30_000;
 const pollIntervalMs: Milliseconds = 1000;
@@ -42,8 +42,7 @@ export async function waitForPlacement(units: readonly string[], context: RunCon
   const resources = await readResourcesIfRunning(context);
   let hasWaited = false;
   for (const unit of dependents) {
-    while (mayGetDependency(unit, await findProbedUnits(unit, resources, context))) {
-      if (await isPlacementOverdue(context)) return hasWaited;
+    while (await mustWaitForDependency(unit, await findProbedUnits(unit, resources, context), context)) {
       await ports.clock.sleep(pollIntervalMs, stop.signal);
       hasWaited = true;
     }
@@ -51,13 +50,26 @@ export async function waitForPlacement(units: readonly string[], context: RunCon
   return hasWaited;
 }
 
-async function isPlacementOverdue({ config, ports, progress, stop }: RunContext): Promise<boolean> {
+async function mustWaitForDependency(
+  unit: UnitFacts,
+  probed: readonly ProbedUnit[],
+  { config, ports, progress, stop }: RunContext,
+): Promise<boolean> {
+  const mayCome = probed.filter(({ mayStartHere }) => mayStartHere);
+  if (mayCome.length === 0 || probed.some(({ id }) => id === unit.id)) return false;
   progress.placementAwaitedSince ??= ports.clock.now();
   const waited = ports.clock.now() - progress.placementAwaitedSince;
-  if (waited < placementTimeoutMs) return false;
-  if (waited >= config.deadline) return true;
+  if (waited < placementTimeoutMs) return true;
+  if (waited >= config.deadline) return false;
+
+  const required = await findReachableUnits([unit.id], createCachedUnitReader(ports.systemd), listRequiredUnits);
+  if (!mayCome.some(({ id }) => required.has(id))) return false;
   const view = await queryCrmMon(ports, stop.signal);
-  return 'reason' in view || view.dc === undefined || !(await isDcBusy(view.dc, ports, stop.signal));
+  return !('reason' in view) && view.dc !== undefined && (await isDcBusy(view.dc, ports, stop.signal));
+}
+
+function listRequiredUnits({ requires, bindsTo }: UnitFacts): string[] {
+  return [...requires, ...bindsTo];
 }
 
 /** Returns the ids of such units that a request for this `unit` would start. That may be the unit itself. */
@@ -120,10 +132,6 @@ async function omitNeverProbed(
   if (view?.dc === undefined || node === undefined || !(await isDcIdle(view.dc, ports, stop.signal))) return units;
   const probed = (await queryLiveCib(ports, stop.signal))?.probedOn.get(node);
   return probed ? units.filter(({ resource }) => probed.has(resource.id)) : units;
-}
-
-function mayGetDependency(unit: UnitFacts, probed: readonly ProbedUnit[]): boolean {
-  return probed.every(({ id }) => id !== unit.id) && probed.some(({ mayStartHere }) => mayStartHere);
 }
 
 function reportOmission({ id, resource }: ResourceUnit, unit: UnitFacts, context: RunContext): void {

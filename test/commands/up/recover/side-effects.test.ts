@@ -1,6 +1,7 @@
 /** `muster up --recover` must leave the node no worse off than a restart of the broken service by systemd. */
 import { expect, test } from 'vitest';
 import { cibPath } from '../../../../src/cluster/pacemaker/cib.ts';
+import { gateUnit } from '../../../../src/system/muster-units.ts';
 import { cib, primitive } from '../../../advice/support/cib.ts';
 import { resource } from '../../../start/support/crm-elements.ts';
 import { node, type CliNode, type NodeOptions } from '../../support/node.ts';
@@ -72,14 +73,15 @@ test.each([
 });
 
 test.each([
-  { wants: [], starts: ['start app', 'start pacemaker'] },
-  { wants: ['pacemaker.service'], starts: ['start pacemaker', 'start app'] },
-])('a unit before pacemaker starts first, unless it pulls in a daemon: $wants', async ({ wants, starts }) => {
-  const links = { wants, requires: ['store.service'], after: ['store.service'], before: ['pacemaker.service'] };
+  { units: [{ name: gateUnit }], starts: ['start store', 'start app', 'start pacemaker'] },
+  { units: [], starts: ['start store', 'start pacemaker', 'start app'] },
+])('a unit before pacemaker keeps its place if muster is installed: $starts', async ({ units, starts }) => {
+  const links = { requires: ['store.service'], after: ['store.service'], before: ['pacemaker.service'] };
   const testNode = node({
     ...running,
     file: 'version: 1\nservices: [corosync, { unit: store, ready: { path: /run/ok } }, pacemaker]\n',
     units: [
+      ...units,
       { name: 'store.service', ...up },
       { name: 'app.service', ...up, ...links, unitFileState: 'enabled' },
     ],
@@ -87,7 +89,7 @@ test.each([
   const { clock, files } = testNode.world.host;
   clock.schedule(30_500, () => files.put('/run/ok'));
   await recover(testNode);
-  expect(testNode.requests().filter(request => request !== 'start store')).toEqual([
+  expect(testNode.requests().filter(request => !request.includes('muster'))).toEqual([
     'stop pacemaker',
     'stop store',
     ...starts,

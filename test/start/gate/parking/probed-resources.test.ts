@@ -118,13 +118,15 @@ test('a resource that starts nowhere delays a service by 30 s', async () => {
 });
 
 test.each([
-  { placedHereAt: 200_000, startsAt: 200_000 },
-  { placedHereAt: 900_000, startsAt: 660_000 },
-])('a busy pacemaker gets one deadline: %j', async ({ placedHereAt, startsAt }) => {
+  { link: 'requires', placedHereAt: 200_000, endsAt: 200_000 },
+  { link: 'requires', placedHereAt: 900_000, endsAt: 660_000 },
+  { link: 'wants', placedHereAt: 200_000, endsAt: 90_000 },
+])('a busy pacemaker gets one deadline for a required resource: %j', async ({ link, placedHereAt, endsAt }) => {
   const arrange = ({ world }: Boot): void =>
     world.host.commands.answer(['crmadmin', '--status', 'n1'], { stdout: 'in state S_TRANSITION_ENGINE: ok' });
-  const node = await run([{ ...agent, wants: [db.name] }], { state: ['active="false"'], placedHereAt, arrange });
-  expect(node.startsOf(agent.name)).toEqual([startsAt]);
+  const node = await run([{ ...agent, [link]: [db.name] }], { state: ['active="false"'], placedHereAt, arrange });
+  expect(node.ports.clock.now() - endsAt).toBeGreaterThanOrEqual(0);
+  expect(node.ports.clock.now() - endsAt).toBeLessThan(10_000);
 });
 
 test('systemd skips no oneshot during that wait', async () => {

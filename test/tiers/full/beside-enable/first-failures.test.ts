@@ -1,16 +1,17 @@
 /** muster's own requests and retries must not repeat the oneshots of other units, or lose their order. */
-import { startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { neverStarts, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
   defaultConfig,
   onDummies,
+  sanReturns,
   withMuster,
   type Check,
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, runsOnlyOnce, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
-import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const startsStore = (fields = ''): string => `${defaultConfig}  store: { unit: store.service, start: true${fields} }\n`;
 const needs = (unit: string): string[] => [`Requires=${unit}`, `After=${unit}`];
@@ -78,7 +79,68 @@ const storeFails = (wait: string): Record<string, string> => ({
   'corosync.service.d/site.conf': `[Unit]\n${needs('store.service').join('\n')}\n`,
 });
 
+function runsTooEarly(title: string, units: Record<string, string>): Life {
+  const musterWaitsForSan = withMuster(until('systemctl show -P StatusText muster | grep -q san'));
+  const steps = ['rm /srv/san', boot, until('[ -e /run/scanned ]'), musterWaitsForSan, sanReturns];
+  return {
+    ...onDummies,
+    title,
+    config: startsStore(', after: [san]'),
+    files: unitFiles(units),
+    arrange: 'systemctl enable store',
+    // The enabled node would wait for the LUN without end.
+    events: [
+      { title: 'runs again', steps: [...steps, withMuster(isIn('store', 'active')), 'touch /run/lun'], wanted: 'up' },
+    ],
+  };
+}
+
+const scan = (status: number): string =>
+  `[Service]\nType=oneshot\nExecStart=/bin/sh -c 'test -e /srv/san && exec touch /run/lun; touch /run/scanned; exit ${status}'\n`;
+const sharedScan = runsTooEarly('a scan before the SAN that another unit requires too', {
+  'scan.service': scan(0),
+  'store.service': oneshot({ unit: needs('scan.service'), start: 'test -e /run/lun' }),
+  'app.service': oneshot({ unit: needs('scan.service'), install: '' }),
+  'pacemaker.service.d/app.conf': '[Unit]\nWants=app.service\nBefore=app.service\n',
+});
+const failedScan = runsTooEarly('a failed scan whose unit still starts', {
+  'scan.service': scan(1),
+  'store.service': oneshot({ unit: ['Wants=scan.service', 'After=scan.service'], start: until('[ -e /run/lun ]') }),
+});
+
+const droppedUnits: Life = {
+  ...onDummies,
+  title: 'the units that require a daemon without a job',
+  config: `${startsStore()}  data: { path: /run/data }\nservices: [corosync, pacemaker, { unit: web, requires: [data] }]\n`,
+  files: unitFiles({
+    ...storeFails('true'),
+    'web.service': oneshot({ unit: needs('pacemaker.service'), start: 'test -e /run/data' }),
+    'proxy.service': oneshot({ unit: needs('web.service') }),
+    'monitor.service': oneshot({ unit: needs('proxy.service') }),
+    'drain.service': oneshot({ unit: needs('pacemaker.service'), install: 'WantedBy=maintenance.target' }),
+    'maintenance.target': '[Unit]\n',
+    'backup.service': oneshot({ unit: ['Conflicts=maintenance.target'] }),
+  }),
+  arrange: 'systemctl enable web proxy monitor drain backup',
+  events: [
+    {
+      title: 'start in their turn, if the boot wants them',
+      steps: [boot, withMuster(isIn('pacemaker', 'active')), 'touch /run/data'],
+      wanted: 'up',
+      plain: 'down',
+      checks: [
+        muster => startInOrder('pacemaker', 'web', 'proxy', 'monitor')(muster, muster),
+        muster => startsOnce('web.service')(muster, muster),
+        neverStarts('drain.service'),
+      ],
+    },
+  ],
+};
+
 compareBesideEnable([
+  sharedScan,
+  failedScan,
+  droppedUnits,
   startsAlready,
   sharesOneshot('the start of a prerequisite', '', 'true'),
   sharesOneshot('the retry of an optional one', ', required: false, timeout: 6s', 'false'),

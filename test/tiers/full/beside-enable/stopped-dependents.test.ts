@@ -66,4 +66,50 @@ const wantsResource: Life = {
   ],
 };
 
-compareBesideEnable([beforePacemaker, wantsResource]);
+const partOfCorosync: Life = {
+  ...onDummies,
+  title: 'a part of corosync',
+  config: 'version: 1\nservices: [{ unit: corosync, ready: { path: /run/store-works } }, pacemaker]\n',
+  site: {
+    'app.service': oneshot({
+      unit: ['PartOf=corosync.service', 'After=corosync.service', 'Before=pacemaker.service'],
+      start: 'systemctl is-active corosync',
+    }),
+  },
+  files: unitFiles({ 'corosync.service.d/site.conf': '[Service]\nExecStartPost=/bin/touch /run/store-works\n' }),
+  events: [
+    {
+      title: 'starts between the daemons in a recovery',
+      steps: [...bootToTheEnd, recover, withEnable('restart', 'corosync')],
+      wanted: 'up',
+      checks: [startInOrder('corosync.service', 'app.service', 'pacemaker.service')],
+    },
+  ],
+};
+
+const usesLockManager: Life = {
+  ...onDummies,
+  title: 'a later service that needs corosync through another unit',
+  config: 'version: 1\nservices: [corosync, pacemaker, app]\n',
+  site: {
+    'lock.service': oneshot({ unit: ['Requires=corosync.service', 'After=corosync.service'] }),
+    'app.service': oneshot({
+      unit: ['After=lock.service', 'Before=pacemaker.service'],
+      stop: 'systemctl is-active lock; touch /run/stopped-well',
+    }),
+  },
+  events: [
+    {
+      title: 'stops before that unit',
+      steps: [
+        ...bootToTheEnd,
+        withMuster('muster down --force'),
+        withEnable('stop', 'pacemaker', 'app', 'corosync'),
+        'test -e /run/stopped-well',
+      ],
+      wanted: 'down',
+    },
+  ],
+};
+
+compareBesideEnable([beforePacemaker, partOfCorosync, wantsResource, usesLockManager]);
