@@ -1,39 +1,67 @@
 /** A unit may start a service itself, as in `ExecStartPost=systemctl restart exporter`. It then waits for that service. */
 import { logError } from '../../lib/debug-log.ts';
+import type { Ports } from '../../system/ports.ts';
 import { listUnitsAwaitedBy } from '../../system/systemd/blocking-requests.ts';
-import { listSettingValues, readUnitFileSections } from '../../system/systemd/unit-file.ts';
+import type { LocatedUnitSetting } from '../../system/systemd/unit-file.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
+import { listEffectiveSettings, readSettingsOfFiles, type UnitFileSettings } from '../start-scripts/boot-units.ts';
+import { createBoundedFileReader, type BoundedFileReader } from '../start-scripts/file-reader.ts';
+import { ScriptTracer } from '../start-scripts/trace.ts';
 
-/** Returns the other services of the file whose start commands request this one. It does not look into scripts. */
-export async function findServicesRequesting(unit: string, node: NodeFacts): Promise<string[]> {
+/** Maps each service of the file to the units that its start waits for. */
+export type NestedRequests = ReadonlyMap<string, readonly string[]>;
+
+const typesThatStartAtOnce = ['simple', 'exec', 'idle'];
+
+/** Follows the start commands of the services into their scripts. */
+export async function readNestedRequests(node: NodeFacts, clock: Ports['clock']): Promise<NestedRequests> {
+  const reader = createBoundedFileReader(
+    { ...node.files, read: (...args) => node.saved.read(...args) },
+    { clock, signal: new AbortController().signal },
+  );
+  const requests = new Map<string, string[]>();
+  for (const service of node.services) requests.set(service, await readRequestedUnits(service, node, reader));
+  return requests;
+}
+
+/** Returns the other services of the file whose start requests this one. */
+export async function findServicesRequesting(
+  unit: string,
+  requests: NestedRequests,
+  node: NodeFacts,
+): Promise<string[]> {
   const names = [unit, (await node.unit(unit)).id];
-  const others = node.services.filter(other => other !== unit);
-  const requests = await Promise.all(others.map(other => readRequestedUnits(other, node)));
-  return others.filter((_, index) => requests[index]?.some(name => names.includes(name)));
+  return node.services.filter(other => other !== unit && requests.get(other)?.some(name => names.includes(name)));
 }
 
-function readRequestedUnits(unit: string, node: NodeFacts): Promise<string[]> {
-  return node.cached(`requests of ${unit}`, async () => {
-    const { fragmentPath, dropInPaths } = await node.unit(unit);
-    const sections = await readUnitFileSections([fragmentPath, ...dropInPaths].filter(Boolean), node.saved).catch(
-      logError,
-    );
-    const lines = ['ExecStartPre', 'ExecStart', 'ExecStartPost'].flatMap(key =>
-      listSettingValues(sections ?? [], 'Service', key),
-    );
-    return lines.flatMap(listForegroundCommands).flatMap(command => listUnitsAwaitedBy(skipToSystemctl(command)));
-  });
+async function readRequestedUnits(service: string, node: NodeFacts, reader: BoundedFileReader): Promise<string[]> {
+  const { id, fragmentPath, dropInPaths } = await node.unit(service);
+  // The bounded reader gives up after a script that hangs, so it does not read the unit files.
+  const read = (path: string): Promise<string | undefined> => node.saved.read(path).catch(logError);
+  const unit = await readSettingsOfFiles(id, [fragmentPath, ...dropInPaths].filter(Boolean), { read });
+  const environment = unit.settings.filter(({ key }) => !key.startsWith('Exec'));
+
+  const requested: string[] = [];
+  for (const line of await listLinesThatDelayStart(unit, node)) {
+    // Each line has its own tracer, so that a long script does not use up the limits of the next line.
+    const tracer = new ScriptTracer({ reader, unitPaths: new Map(), isOwnName: () => false });
+    await tracer.traceUnit({ ...unit, settings: [...environment, line] });
+    requested.push(...tracer.awaitedCommands.flatMap(argv => listUnitsAwaitedBy(skipToSystemctl(argv))));
+  }
+  return requested;
 }
 
-function listForegroundCommands(line: string): string[] {
-  const script = line.replace(/^[-@:+!]*/, '').replaceAll(/["'(){}]/g, ' ');
-  const commands = script.split(/;|&&|\|\|?/).map(command => command.trim());
-  return commands.filter(command => !command.endsWith('&'));
+async function listLinesThatDelayStart(unit: UnitFileSettings, node: NodeFacts): Promise<LocatedUnitSetting[]> {
+  const type = (await node.settings(unit.name))?.type ?? '';
+  const waitsForProgram =
+    !typesThatStartAtOnce.includes(type) || listEffectiveSettings(unit, 'ExecStartPost').length > 0;
+  return listEffectiveSettings(unit, 'ExecStartPre', ...(waitsForProgram ? ['ExecStart', 'ExecStartPost'] : []));
 }
 
-/** Any words may come first, such as `then` or `flock`. A request that is missed keeps the cluster down, whereas a false one costs only an order. */
-function skipToSystemctl(command: string): string[] {
-  const words = command.split(/\s+/);
-  const first = words.findIndex(word => /(^|bin\/)(systemctl|systemd-run|ssh|podman|docker)$/.test(word));
-  return first === -1 ? [] : words.slice(first);
+/** An unknown program may run the rest of its line. A request that is missed may block a start, whereas a false one costs only an order. */
+function skipToSystemctl(argv: readonly string[]): readonly string[] {
+  const first = argv.findIndex(word => /(^|bin\/)(systemctl|ssh|podman|docker)$/.test(word));
+  if (first !== -1) return argv.slice(first);
+  const [program = '', unit = '', verb = ''] = argv.filter(word => !word.startsWith('-'));
+  return /(^|\/)(service|invoke-rc\.d)$/.test(program) ? ['systemctl', verb, unit] : [];
 }

@@ -65,10 +65,18 @@ export async function readUnitFileSettings(
   const path = paths.get(name) ?? paths.get(template);
   if (path !== undefined && !(await reader.read(path))) return undefined;
 
-  const instance = /@(.*)\./.exec(name)?.[1] ?? '';
   const dropIns = await listDropInPaths(foldersNamed([`${name}.d`, `${template}.d`], paths), reader);
+  return readSettingsOfFiles(name, [path ?? [], dropIns].flat(), reader);
+}
+
+export async function readSettingsOfFiles(
+  name: string,
+  files: readonly string[],
+  reader: Pick<BoundedFileReader, 'read'>,
+): Promise<UnitFileSettings> {
+  const instance = /@(.*)\./.exec(name)?.[1] ?? '';
   const settings: LocatedUnitSetting[][] = [];
-  for (const file of [path ?? [], dropIns].flat())
+  for (const file of files)
     settings.push(parseLocatedUnitSettings(file, ((await reader.read(file)) ?? '').replaceAll(/%i/gi, instance)));
   return { name, settings: settings.flat() };
 }

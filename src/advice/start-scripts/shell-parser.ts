@@ -18,7 +18,7 @@ interface Branch {
 
 export type ShellStatement =
   | ParsedShellCommand
-  | { readonly type: 'block'; readonly body: readonly ShellStatement[] }
+  | { readonly type: 'block' | 'background'; readonly body: readonly ShellStatement[] }
   | { readonly type: 'function'; readonly name: string; readonly body: readonly ShellStatement[] }
   | {
       readonly type: 'for';
@@ -141,7 +141,8 @@ class Parser {
     if (++this.#depth > maxNesting) this.#index = this.#tokens.length;
     const statement = this.#parseStatement();
     this.#depth--;
-    return statement ? [statement] : [];
+    if (!statement) return [];
+    return this.#peek() === '&' ? [{ type: 'background', body: [statement] }] : [statement];
   }
 
   #parseStatement(): ShellStatement | undefined {

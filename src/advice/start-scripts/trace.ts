@@ -58,6 +58,8 @@ export interface ScriptTracerInputs {
 interface Frame extends ShellScope, Pick<ScriptLocation, 'file' | 'syntax'> {
   readonly stack: readonly ScriptLocation[];
   readonly functions: Map<string, { readonly file: string; readonly body: readonly ShellStatement[] }>;
+  /** True if nothing waits for the commands of this frame. */
+  readonly isDetached?: boolean;
 }
 
 /** A start script may start these beside the daemons. muster starts them too, or the daemons pull them in. */
@@ -81,6 +83,8 @@ function resolveInScope({ variables }: ShellScope, ...parts: string[]): string {
 /** Collects the actions of one thing that the boot runs. */
 export class ScriptTracer {
   readonly actions: TracedScriptAction[] = [];
+  /** The words of the commands that run in the foreground, except those that only wait, test or log. */
+  readonly awaitedCommands: (readonly string[])[] = [];
   readonly #sources: ScriptTracerInputs;
   readonly #places = new Map<ParsedShellCommand, ScriptLocation>();
   #steps = 0;
@@ -151,6 +155,8 @@ export class ScriptTracer {
         return this.#traceCommand(statement, frame);
       case 'block':
         return this.#traceAll(statement.body, frame);
+      case 'background':
+        return this.#traceAll(statement.body, { ...frame, isDetached: true });
       case 'function':
         frame.functions.set(statement.name, { file: frame.file, body: statement.body });
         return;
@@ -184,7 +190,9 @@ export class ScriptTracer {
       await this.#traceText(text, around);
     for (const word of words.filter(isShellAssignment)) applyShellAssignment(word, frame);
     if (expandShellWords(command.outputs, frame).some(path => !passiveOutputs.test(path))) this.#record(caller);
-    await this.#traceCall(stripWrapperCommands(expandShellWords(rest, frame).slice(0, limits.words)), frame);
+    const argv = expandShellWords(rest, frame).slice(0, limits.words);
+    const isHandedOver = argv.some(word => basename(word) === 'systemd-run');
+    await this.#traceCall(stripWrapperCommands(argv), isHandedOver ? { ...frame, isDetached: true } : frame);
   }
 
   async #traceCall(argv: readonly string[], frame: Frame): Promise<void> {
@@ -214,6 +222,7 @@ export class ScriptTracer {
 
   async #traceProgram(argv: readonly string[], frame: Frame): Promise<void> {
     if (isWaitTestOrLogCommand(argv)) return;
+    if (!frame.isDetached) this.awaitedCommands.push(argv);
     const units = listUnitsStartedByCommand(argv, this.#sources.isOwnName);
     if (units.length > 0) return this.#traceStarts(units, frame);
     if (isClusterStopCommand(argv, this.#sources.isOwnName)) {
@@ -276,7 +285,7 @@ export class ScriptTracer {
     const language =
       interpreter ??
       basename(stripWrapperCommands(tokenizeShellWords(/^#!(.{1,255})/.exec(text)?.[1] ?? 'sh'))[0] ?? '');
-    const frame = { ...newFrame(file, caller.stack, caller.variables), args: [file, ...args] };
+    const frame = { ...caller, ...newFrame(file, caller.stack, caller.variables), args: [file, ...args] };
     if (pythons.test(language)) await this.#traceFile(translatePythonToShell(text), { ...frame, syntax: 'python' });
     else if (shells.test(language)) await this.#traceFile(text, frame);
     else this.#record(caller);

@@ -5,7 +5,7 @@
  */
 import { createNodeFacts, type NodeFacts } from '../../advice/checks/node-facts.ts';
 import { findUnitsOrderedAfter } from '../../advice/checks/unit-order.ts';
-import { findServicesRequesting } from '../../advice/file/nested-requests.ts';
+import { findServicesRequesting, readNestedRequests } from '../../advice/file/nested-requests.ts';
 import {
   findResourceOrderedAfter,
   findTeardownToStopAfterPacemaker,
@@ -37,7 +37,7 @@ import {
   stopOrderUnit,
   unparkUnit,
 } from '../../system/muster-units.ts';
-import type { FileSystemPort } from '../../system/ports.ts';
+import type { FileSystemPort, Ports } from '../../system/ports.ts';
 import { hasQueuedStartJob, isUp } from '../../system/systemd/systemd.ts';
 import { planRemovalOfOverrides, redirectToOverrides } from './drop-in-overrides.ts';
 import { requeueDroppedStops } from './dropped-stops.ts';
@@ -59,7 +59,7 @@ export interface GeneratedUnitDropIn {
 
 const head = '# muster writes this file from /etc/muster/muster.yaml. Put lines of your own in another file.';
 
-export async function generateDropIns(node: NodeFacts): Promise<GeneratedUnitDropIn[]> {
+export async function generateDropIns(node: NodeFacts, clock: Ports['clock']): Promise<GeneratedUnitDropIn[]> {
   const [gated, stopLater] = await Promise.all([findServicesToGate(node), findUnitsToStopAfterPacemaker(node)]);
   const teardown = await findTeardownToStopAfterPacemaker(node);
   const masked = await readOrderOfMaskedServices(node);
@@ -67,7 +67,7 @@ export async function generateDropIns(node: NodeFacts): Promise<GeneratedUnitDro
   return [
     { unit: gateUnit, what: 'the other services wait for muster too', lines: gate },
     ...generateDropInsOffline(node.config, [...new Set([...stopLater, ...teardown])]),
-    ...(await orderLaterServices(gated, node)),
+    ...(await orderLaterServices(gated, node, clock)),
     ...masked,
   ];
 }
@@ -143,19 +143,25 @@ async function findServicesToGate(node: NodeFacts): Promise<string[]> {
  * Returns After= drop-ins for the entries of `services:` that follow pacemaker. They make systemd stop those services
  * in reverse order, and before the cluster.
  */
-async function orderLaterServices(gated: readonly string[], node: NodeFacts): Promise<GeneratedUnitDropIn[]> {
+async function orderLaterServices(
+  gated: readonly string[],
+  node: NodeFacts,
+  clock: Ports['clock'],
+): Promise<GeneratedUnitDropIn[]> {
   const last = findLastClusterDaemon(node.services);
   const later = listServicesAfterDaemons(node.config.services).flatMap(({ unit }) =>
     gated.includes(unit) ? [unit] : [],
   );
+  if (later.length === 0) return [];
 
+  const requests = await readNestedRequests(node, clock);
   const planned = new Map<string, readonly string[]>(last === undefined ? [] : [[last, []]]);
   const dropIns: GeneratedUnitDropIn[] = [];
   for (const unit of later) {
     // If the unit files already order two services the other way round than `services:` does, keep their order. Adding
     // the opposite After= would make a cycle. A service that requests this one waits for it too.
     const behind = await includeServicesOrderedAfter(
-      [unit, ...(await findFutureSuccessors(unit, node)), ...(await findServicesRequesting(unit, node))],
+      [unit, ...(await findFutureSuccessors(unit, node)), ...(await findServicesRequesting(unit, requests, node))],
       planned,
       node,
     );
@@ -307,7 +313,7 @@ async function rewriteDropIns(config: Config, context: InstallContext): Promise<
   // After `muster plan --fix` alone, the node has no guard.
   const hasGuard =
     (await files.entry(`${manualInstallPaths.unitFolder}/${corosync}.wants/${rejoinGuardUnit}`)) !== undefined;
-  const dropIns = (await generateDropIns(createNodeFacts(config, context))).filter(
+  const dropIns = (await generateDropIns(createNodeFacts(config, context), context.clock)).filter(
     ({ unit }) => hasGuard || unit !== rejoinGuardUnit,
   );
   const steps = await planDropInSteps(dropIns, files);

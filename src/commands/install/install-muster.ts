@@ -110,7 +110,7 @@ export async function installMuster(
   const options = {
     record,
     oldBoot,
-    dropIns: await generateDropIns(node),
+    dropIns: await generateDropIns(node, context.clock),
     unitFiles,
     writesUnits: layout !== packageInstallPaths,
   };

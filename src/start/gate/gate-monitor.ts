@@ -20,20 +20,17 @@ import type { BootWaitTracker } from './boot-wait.ts';
 import { decideGateAction, type GateAction, type GateState } from './decide-gate.ts';
 import { reportParkedUnits } from './delayed-unit-findings.ts';
 import type { JobsBehindGate } from './gated-jobs.ts';
-import type { WaitingJobGraph } from './job-graph.ts';
 import { ParkedUnitStarter } from './parking/after-parking.ts';
 import { repeatRequestOfKilledParking } from './parking/cancelled-request.ts';
 import type { ExpectedCorosyncFailure } from './parking/expected-corosync-failure.ts';
 import { openGate } from './parking/park-jobs.ts';
 import { keepRestartingUnitsParked } from './parking/restarting-units.ts';
 import type { WaitingUnitTracker } from './parking/waiting-units.ts';
-import { releaseRequestedServices } from './requested-services.ts';
+import { releaseRequestedServices, requestSearchIntervalMs } from './requested-services.ts';
 import { getServiceId } from './unit-ids.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
-/** Each search for blocked requests reads all processes. */
-const requestSearchIntervalMs: Milliseconds = 2000;
 const endingGatePollMs: Milliseconds = 20;
 /** A few steps may fail because a job has just ended or systemd is busy. So many in a row show a lasting fault. */
 const maxFailedSteps = 10;
@@ -252,7 +249,7 @@ export class GateMonitor {
     if (graph.size === 0) return { is: 'ending' };
     const next = this.#servicesThatMayPass.find(unit => graph.has(unit));
     const isBlocked = next !== undefined && !(await letServicePassGate(next, graph, this.#context.ports.systemd));
-    await this.#releaseRequestedServicesIfDue(graph);
+    await this.#releaseRequestedServicesIfDue();
     await this.#bootWait.update(graph);
     const state: GateState = isBlocked ? { is: 'blocked' } : await this.#bootWait.readState(graph);
 
@@ -261,12 +258,12 @@ export class GateMonitor {
     return this.#bootWait.isRequested ? { is: 'requested' } : state;
   }
 
-  async #releaseRequestedServicesIfDue(graph: WaitingJobGraph): Promise<void> {
+  async #releaseRequestedServicesIfDue(): Promise<void> {
     const now = this.#context.ports.clock.now();
     const arePrerequisitesMet = this.phase.is === 'passing' || this.#parkedStarter.blockedByJobsSince !== undefined;
     if (!arePrerequisitesMet || now < this.#searchRequestsAt) return;
     this.#searchRequestsAt = now + requestSearchIntervalMs;
-    await releaseRequestedServices(graph, this.passingUnit, this.#context);
+    await releaseRequestedServices(this.passingUnit, this.#context);
   }
 
   /** Each restart of an earlier service is a new job behind the gate, and the passing service may need that one. */

@@ -1,56 +1,69 @@
 /**
- * A unit that the cluster waits for may restart a service of muster.yaml, as a network hook does,
- * or connect to its socket. The job of that service waits behind the gate, so both would wait for each other.
- * muster lets the service pass.
+ * A starting unit, such as a network hook or a daemon, may restart a service of muster.yaml or connect to its socket.
+ * If only the gate or another order of muster holds that service, both would wait for each other. So muster lets it pass.
  */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { logError } from '../../lib/debug-log.ts';
-import { gateUnit } from '../../system/muster-units.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
 import type { Ports } from '../../system/ports.ts';
 import { findRunningCommands, listUnitsAwaitedBy } from '../../system/systemd/blocking-requests.ts';
 import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
-import type { Systemd } from '../../system/systemd/systemd.ts';
+import type { ListedJob, Systemd } from '../../system/systemd/systemd.ts';
 import { isUnitName } from '../../system/systemd/unit-name.ts';
-import { listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { isGateShut, type RunContext } from '../context/run-context.ts';
 import { readJobsAhead } from './added-orders.ts';
-import { readJobsBehind, type WaitingJobGraph } from './job-graph.ts';
+import { readJobsBehind } from './job-graph.ts';
 import { getServiceId } from './unit-ids.ts';
 
-/** Call this only while the prerequisites are met. `passing` is the service before the daemons that has its turn. */
-export async function releaseRequestedServices(
-  graph: WaitingJobGraph,
-  passing: string | undefined,
-  context: RunContext,
-): Promise<void> {
-  const { ports, progress } = context;
-  const jobs = [...graph.values()].flat().filter(({ unit }) => unit !== passing && !clusterDaemonUnits.includes(unit));
-  const services = listServiceUnits(context.config).filter(unit =>
-    jobs.some(job => job.unit === getServiceId(context, unit)),
-  );
-  if (services.length === 0) return;
+/** Each search for blocked requests reads all processes. */
+export const requestSearchIntervalMs: Milliseconds = 2000;
 
+/** Releases the services that the start of this one requests, until the `signal` aborts. */
+export async function watchRequestsOf(service: string, context: RunContext, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    await context.ports.clock.sleep(requestSearchIntervalMs, signal);
+    // Only the monitor of the gate knows whether a service may pass it.
+    if (!isGateShut(context)) await releaseRequestedServices(getServiceId(context, service), context).catch(logError);
+  }
+}
+
+/** Call this only while the prerequisites are met. `starting` is the service that has its turn, if the cluster does not wait as a whole. */
+export async function releaseRequestedServices(starting: string | undefined, context: RunContext): Promise<void> {
+  const { config, ports, progress } = context;
+  const mayPass = (id: string): boolean => id !== starting && !clusterDaemonUnits.includes(id);
+  const services = config.services.filter(({ evenIfHeld }) => !evenIfHeld).map(({ unit }) => unit);
   const ids = services.map(unit => getServiceId(context, unit));
+  const queued = await listQueuedJobs(ids.filter(mayPass), ports.systemd);
+  if (queued.length === 0) return;
+
   // The set grows by the units that the requested ones wait for.
-  const requested = new Set(await findRequests(ids, passing, ports));
+  const requested = new Set(await findRequests(queued, starting, ports));
   for (const id of requested) {
-    const job = jobs.find(({ unit }) => unit === id);
+    const [job] = await listQueuedJobs([id].filter(mayPass), ports.systemd);
     if (job === undefined) continue;
     const { byMuster, byOwnOrder } = await readJobsAhead(job, ports);
     for (const unit of byOwnOrder) requested.add(unit);
     const service = services[ids.indexOf(id)];
     // A released job ignores all its orders.
-    if (service === undefined || !byMuster.includes(gateUnit) || byOwnOrder.length > 0) continue;
+    if (service === undefined || byMuster.length === 0 || byOwnOrder.length > 0) continue;
     progress.startedAhead.add(service);
     await ports.systemd.releaseJob(job);
   }
 }
 
-async function findRequests(services: readonly string[], passing: string | undefined, ports: Ports): Promise<string[]> {
-  const awaited = passing === undefined ? clusterDaemonUnits : [passing];
+/** A stop job does not count, because its release would replace it with a start. */
+async function listQueuedJobs(units: readonly string[], systemd: Systemd): Promise<ListedJob[]> {
+  const states = units.length === 0 ? [] : await systemd.list(units);
+  return states.flatMap(({ id, job }) =>
+    job?.type !== undefined && job.type !== 'stop' ? [{ id: job.id, unit: id, type: job.type }] : [],
+  );
+}
+
+async function findRequests(jobs: readonly ListedJob[], starting: string | undefined, ports: Ports): Promise<string[]> {
+  const awaited = starting === undefined ? clusterDaemonUnits : [starting];
   const named = await findUnitsOfCommands(awaited, ports);
   const requested = named.length === 0 ? [] : (await ports.systemd.list(named)).map(({ id }) => id);
-  for (const service of services)
-    if (await mayBeAwaitedAtSocket(service, awaited, ports.systemd)) requested.push(service);
+  for (const { unit } of jobs) if (await mayBeAwaitedAtSocket(unit, awaited, ports.systemd)) requested.push(unit);
   return requested;
 }
 

@@ -2,7 +2,7 @@
 import { corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
-import { createAbortScope, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
+import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { ReasonCode } from '../../lib/reason-code.ts';
@@ -31,6 +31,7 @@ import { releaseFromGivenUpServices } from '../gate/added-orders.ts';
 import { wasSkippedAsFinished } from '../gate/parking/finished-oneshots.ts';
 import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { isStartJobDone } from '../gate/parking/unit-results.ts';
+import { watchRequestsOf } from '../gate/requested-services.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
 import { mayExceedStartLimit, readStartLimit, startGraceMs } from './start-limit.ts';
@@ -176,6 +177,8 @@ export async function waitForStartJob(
 ): Promise<JobOutcome> {
   const { clock, systemd } = context.ports;
   const { unit } = start.service;
+  using waiting = createAbortScope();
+  watchRequestsOf(unit, context, waiting.signal).catch(ignoreAbort(waiting.signal));
   const began = clock.now();
   const queued = await waitWhileQueued(context, unit, job, Math.max(0, start.queueTime));
   const waited = clock.now() - began;

@@ -1,10 +1,24 @@
 import { expect, test } from 'vitest';
 import { createNodeFacts } from '../../../src/advice/checks/node-facts.ts';
-import { findServicesRequesting } from '../../../src/advice/file/nested-requests.ts';
+import { findServicesRequesting, readNestedRequests } from '../../../src/advice/file/nested-requests.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
+import { plainService } from '../../support/unit-details.ts';
 import { fakeSystemd } from '../support/fake-systemd.ts';
 import { config, files, node } from '../support/node.ts';
 
 const dropIn = '/etc/systemd/system/db.service.d/web.conf';
+const script = '/opt/db/hook';
+
+async function findRequestsForWeb(lines: string, scriptText = '', type = 'forking'): Promise<string[]> {
+  const systemd = fakeSystemd(
+    node({ 'db.service': { dropInPaths: [dropIn], service: plainService({ type }) }, 'web.service': {} }),
+  );
+  const facts = createNodeFacts(config('services: [corosync, pacemaker, db, web]'), {
+    systemd,
+    files: files({ [dropIn]: `[Service]\n${lines}\n`, [script]: scriptText }),
+  });
+  return findServicesRequesting('web.service', await readNestedRequests(facts, createVirtualClock()), facts);
+}
 
 test.each([
   ['ExecStartPost=/bin/systemctl restart web', true],
@@ -24,10 +38,40 @@ test.each([
   [`ExecStartPost=sh -c 'systemctl start other | logger -t web'`, false],
   ['ExecStopPost=systemctl restart web', false],
 ])('a service with %j requests web: %s', async (lines, doesRequest) => {
-  const systemd = fakeSystemd(node({ 'db.service': { dropInPaths: [dropIn] }, 'web.service': {} }));
-  const facts = createNodeFacts(config('services: [corosync, pacemaker, db, web]'), {
-    systemd,
-    files: files({ [dropIn]: `[Service]\n${lines}\n` }),
-  });
-  expect(await findServicesRequesting('web.service', facts)).toEqual(doesRequest ? ['db.service'] : []);
+  expect(await findRequestsForWeb(lines)).toEqual(doesRequest ? ['db.service'] : []);
+});
+
+test.each([
+  ['systemctl restart web', true],
+  ['for unit in cache web; do\n  systemctl reload "$unit"\ndone', true],
+  ['systemctl restart "$FRONT"', true],
+  ['service web restart', true],
+  ['invoke-rc.d --quiet web reload', true],
+  ['case $1 in\n  up) systemctl start web ;;\nesac', true],
+  ['case $1 in\n  up) ;;\n  down) systemctl restart web ;;\nesac', false],
+  ['unused() { systemctl restart web; }', false],
+  ['# systemctl restart web\necho systemctl restart web', false],
+  ['(sleep 5; systemctl restart web; logger done) &', false],
+  ['later() { systemctl restart web; }\nlater >/dev/null 2>&1 &', false],
+])('a script with %j requests web: %s', async (text, doesRequest) => {
+  const requests = await findRequestsForWeb(`Environment=FRONT=web\nExecStartPost=/bin/sh ${script} up`, text);
+  expect(requests).toEqual(doesRequest ? ['db.service'] : []);
+});
+
+test('nothing waits for a script in the background', async () => {
+  expect(await findRequestsForWeb(`ExecStart=/bin/sh -c 'sh ${script} &'`, 'systemctl restart web')).toEqual([]);
+});
+
+test.each([
+  ['simple', '', false],
+  ['simple', 'ExecStartPost=/bin/wait-for-port', true],
+  ['oneshot', '', true],
+])('the main program of a %s service with %j delays its start: %s', async (type, more, doesDelay) => {
+  const requests = await findRequestsForWeb(`ExecStart=/bin/sh ${script}\n${more}`, 'systemctl restart web', type);
+  expect(requests).toEqual(doesDelay ? ['db.service'] : []);
+});
+
+test('a long script does not hide the request of the next line', async () => {
+  const lines = `ExecStart=/bin/sh ${script}\nExecStartPost=systemctl restart web`;
+  expect(await findRequestsForWeb(lines, 'true\n'.repeat(6000))).toEqual(['db.service']);
 });

@@ -8,6 +8,7 @@ import { generatedDropInPath } from '../../../src/system/muster-units.ts';
 import { cib, primitive } from '../../advice/support/cib.ts';
 import { fakeSystemd, type FakeUnit } from '../../advice/support/fake-systemd.ts';
 import { config, files, node } from '../../advice/support/node.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { changeRecord, earlierStopOrder, nodeOf020, tracesOfMuster } from './support/earlier.ts';
 import { distribution, killedEverywhere, machine, unitFolder } from './support/machine.ts';
 
@@ -23,6 +24,7 @@ async function written(
 ): Promise<Record<string, string>> {
   const dropIns = await generateDropIns(
     createNodeFacts(config(file), { systemd: fakeSystemd(node(units)), files: files(content) }),
+    createVirtualClock(),
   );
   const filled = dropIns.filter(({ unit, lines }) => lines.length > 0 && unit !== rejoinGuardUnit);
   return Object.fromEntries(

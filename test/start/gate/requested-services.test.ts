@@ -49,3 +49,23 @@ services: [corosync, pacemaker, ${service}]`,
     expect(node.startsOf(exporter.name).map(time => time < 10_000)).toEqual([passes]);
   },
 );
+
+test.each([
+  { requester: hook.name, passes: true },
+  { requester: script.name, passes: false },
+])('after the gate has opened, a request of $requester releases a service: $passes', async ({ requester, passes }) => {
+  const node = await lateBy(0, {
+    file: 'version: 1\nservices: [corosync, pacemaker, exporter]',
+    gated: [exporter.name],
+    enabled: [{ ...hook, after: [corosync], before: [pacemaker] }, script, exporter],
+  });
+  const { files } = node.world.host;
+  files.put(generatedDropInPath(exporter.name), { text: `[Unit]\nAfter=${pacemaker}\n` });
+  node.at(5000, () => {
+    files.put('/proc/77/comm', { text: 'systemctl\n' });
+    files.put('/proc/77/cmdline', { text: 'systemctl\0restart\0exporter\0' });
+    files.put('/proc/77/cgroup', { text: `0::/system.slice/${requester}\n` });
+  });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(exporter.name).map(time => time < 10_000)).toEqual([passes]);
+});

@@ -9,7 +9,7 @@ import { logError } from '../../../lib/debug-log.ts';
 import { UserError } from '../../../lib/messages/catalogue.ts';
 import { getErrorMessage } from '../../../lib/text/phrasing.ts';
 import { installRecordPath } from '../../../system/muster-units.ts';
-import type { CommandRunner, FileSystemPort, RunningProgramFiles } from '../../../system/ports.ts';
+import type { CommandRunner, FileSystemPort, Ports, RunningProgramFiles } from '../../../system/ports.ts';
 import type { Systemd } from '../../../system/systemd/systemd.ts';
 import { manPageFolder, replacedFilesBackupFolder } from '../layout.ts';
 import { describePlannedChange, type InstallChange } from './changes.ts';
@@ -19,6 +19,7 @@ export interface InstallContext {
     Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload' | 'start' | 'stop'>;
   readonly files: FileSystemPort;
   readonly commands: CommandRunner;
+  readonly clock: Ports['clock'];
   readonly program: RunningProgramFiles;
   /** Returns the texts of muster(8) and muster.yaml(5), in roff. */
   readonly manPages: () => Promise<{ readonly command: string; readonly file: string }>;

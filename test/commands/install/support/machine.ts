@@ -11,6 +11,7 @@ import { getErrorMessage } from '../../../../src/lib/text/phrasing.ts';
 import type { CommandResult, RunningProgramFiles } from '../../../../src/system/ports.ts';
 import { fakeSystemd, type FakeSystemd, type FakeUnit } from '../../../advice/support/fake-systemd.ts';
 import { node } from '../../../advice/support/node.ts';
+import { createVirtualClock } from '../../../harnesses/simulation/clock.ts';
 import { memoryTree, type MemoryTree } from './memory-tree.ts';
 
 export const distribution = ['corosync.service', 'pacemaker.service', 'pcsd.service'];
@@ -65,6 +66,7 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
   const failures = new Map<string, CommandResult>();
 
   const context = (dryRun: boolean): InstallContext => ({
+    clock: createVirtualClock(),
     manPages: () => Promise.resolve({ command: '.TH MUSTER 8\n', file: '.TH MUSTER.YAML 5\n' }),
     systemd: {
       ...systemd,

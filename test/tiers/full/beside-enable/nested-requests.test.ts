@@ -1,7 +1,14 @@
 /** A unit runs systemctl for a service of muster.yaml, and waits for it. muster's own orders must not block that. */
 import { hasState, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, defaultConfig, onDummies, withMuster, type Life } from '../../lab/support/beside-enable/life.ts';
+import {
+  boot,
+  defaultConfig,
+  onDummies,
+  withMuster,
+  type Life,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
@@ -164,7 +171,48 @@ services: [corosync, pacemaker, db, { unit: exporter, requires: [spool] }]\n`,
   ],
 };
 
+function requestedByScriptOfPacemaker(title: string, command: string, afterBoot: readonly Step[]): Life {
+  return {
+    ...onDummies,
+    title,
+    config: listing('corosync, pacemaker, exporter'),
+    site: { 'exporter.service': oneshot({}) },
+    files: {
+      '/etc/systemd/system/pacemaker.service.d/site.conf': '[Service]\nExecStartPost=/opt/joined\n',
+      '/opt/joined': `#!/bin/sh\n${command}\n`,
+    },
+    arrange: 'chmod +x /opt/joined',
+    events: [
+      { title: 'at boot', steps: [boot], wanted: 'up', checks: [succeeds] },
+      { title: 'and at the next start', steps: [...afterBoot, isIn('pacemaker', 'active')], wanted: 'up' },
+    ],
+  };
+}
+
+const requestedBetweenDaemons: Life = {
+  ...onDummies,
+  title: 'an unlisted hook between the daemons requests a service',
+  config: listing('corosync, pacemaker, exporter'),
+  site: {
+    'exporter.service': oneshot({}),
+    'hook.service': oneshot({
+      unit: ['After=corosync.service', 'Before=pacemaker.service'],
+      start: 'systemctl restart exporter',
+    }),
+  },
+  events: [{ title: 'and pacemaker starts', steps: [boot], wanted: 'up', checks: [succeeds] }],
+};
+
 compareBesideEnable([
+  requestedByScriptOfPacemaker('a script of pacemaker names a service', 'systemctl restart exporter', [
+    'systemctl restart corosync',
+  ]),
+  requestedByScriptOfPacemaker('that script computes the name', 'systemctl restart "$(basename /opt/exporter)"', [
+    'systemctl stop corosync',
+    withMuster('muster up'),
+    'systemctl start pacemaker',
+  ]),
+  requestedBetweenDaemons,
   requestedInCondition,
   requestedWithOwnOrder,
   requestedByScript('a script restarts a service with requires', agentRequiresSpool, 'restart agent', inOrder),

@@ -20,6 +20,7 @@ import {
   runInstallSteps,
 } from '../../../../src/commands/install/steps/steps.ts';
 import { createOfflineUnitEnabler } from '../../../../src/commands/install/steps/unit-files.ts';
+import { systemClock } from '../../../../src/system/host/clock.ts';
 import { planBootTakeover } from '../../../../src/commands/install/takeover.ts';
 import type { Config } from '../../../../src/config/config.ts';
 import { detectOptionalServices } from '../../../../src/config/load/load-config.ts';
@@ -47,6 +48,7 @@ export async function installAtBoot(node: LabNode): Promise<void> {
   const config = await configOf(node, context.files);
   const dropIns = await generateDropIns(
     createNodeFacts(config, { files: context.files, systemd: ordinaryUnitsOf(node) }),
+    systemClock,
   );
   const options = { record: emptyInstallRecord, dropIns, unitFiles: createOfflineUnitEnabler(context) };
   const { steps, changes } = await planBootTakeover(config, options, context);
