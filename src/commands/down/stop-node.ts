@@ -15,7 +15,7 @@ import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { removeStopNote } from '../../start/gate/stops/stop-notes.ts';
 import { keepClusterDown } from '../../start/gate/parking/park-jobs.ts';
 import { findServicesNeededByResources, placeNeededServices } from '../../start/stop/needed-services.ts';
-import { findDependentsToRestart } from '../../start/stop/recover.ts';
+import { findDependentsToRestart } from '../../start/stop/stopped-dependents.ts';
 import { describeLeftoverProcesses, type ServiceStopResult } from '../../start/stop/stop-in-order.ts';
 import { findObjectionsToStop, type StopObjection } from '../../start/stop/stop-objections.ts';
 import { musterServiceUnit } from '../../system/muster-units.ts';

@@ -1,6 +1,7 @@
 /** The first step of `muster up --recover`: resumes or stops hanging services, so that the normal start can follow. */
 import { corosync, pacemaker } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
+import { ignoreAbort } from '../../lib/async.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { formatCodeAndMessage, UserError } from '../../lib/messages/catalogue.ts';
 import { exitStatus } from '../../lib/messages/exit-status.ts';
@@ -9,6 +10,12 @@ import { formatLabelledList, joinClauses } from '../../lib/text/phrasing.ts';
 import { shellLine, shellQuote } from '../../lib/text/shell-quote.ts';
 import { listServiceUnits } from '../../start/context/run-context.ts';
 import * as recovery from '../../start/stop/recover.ts';
+import {
+  findDependentsToRestart,
+  parkUnitsBeforePacemaker,
+  restartDependent,
+  waitForClonesOf,
+} from '../../start/stop/stopped-dependents.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { throwIfLockspaceAbandoned } from '../shared/abandoned-lockspace.ts';
@@ -120,7 +127,7 @@ async function resumeAndStop(
   const hasTimePassed = stalled.length > 0 || !repair.yes;
   if (hasTimePassed && (await refuseIfHarmful(repair, remaining))) return { exitCode: exitStatus.failure };
 
-  const dependents = await recovery.findDependentsToRestart(listServiceUnits(config), units, ports);
+  const dependents = await findDependentsToRestart(listServiceUnits(config), units, ports);
   try {
     const stuck = (await stopServices(context, units, ports, signal)).find(({ result }) => result === 'failed');
     if (stuck) throw new UserError('stop-failed', stuck);
@@ -132,19 +139,25 @@ async function resumeAndStop(
   const reasons = remaining.troubles.map(recovery.describeUnhealthyService).join('; ');
   done.push(`stopped ${units.toReversed().join(', ')}, because ${reasons}`);
   if (dependents.length > 0) done.push(`that also stopped ${dependents.join(', ')}`);
-  await recovery.parkUnitsBeforePacemaker(dependents, config, ports);
-  return { finding: recovery.createRecoveryFinding(done), dependents };
+  const parked = await parkUnitsBeforePacemaker(dependents, config, ports);
+  return {
+    finding: recovery.createRecoveryFinding(done),
+    dependents: dependents.filter(unit => !parked.includes(unit)),
+  };
 }
 
 /** Requests the units that have stopped with a service, as a restart of that service by systemd would. */
 export async function restartDependents(
-  context: Pick<RecoverContext, 'printProgress'>,
+  context: Pick<RecoverContext, 'system' | 'printProgress'>,
   { dependents = [] }: ServiceRecoveryResult,
   ports: Ports,
 ): Promise<void> {
+  if (dependents.length === 0) return;
+  const signal = createInterruptSignal(context.system);
+  await waitForClonesOf(dependents, ports, signal).catch(ignoreAbort(signal));
   const down = (await ports.systemd.list(dependents)).filter(state => !isUp(state));
   for (const { name: unit } of down) {
-    const obstacle = await recovery.restartDependent(unit, ports);
+    const obstacle = await restartDependent(unit, ports);
     context.printProgress(obstacle === undefined ? `starting ${unit} again` : `${unit} stays down: ${obstacle}`);
   }
 }

@@ -238,7 +238,7 @@ export const nodeChangeMessages = {
   ),
   'install-unusable': defineFailureMessage(
     'nothing was changed, because muster could not start the cluster on this node: {missing}; {remedy}',
-    'A required service up to pacemaker is missing, masked or broken, or the file is meant for the other role, member or remote node. muster would start nothing, and keep back what starts today.',
+    'A service that the cluster needs is missing, masked or broken, or the file is meant for the other role, member or remote node. muster would start nothing, and keep back what starts today.',
     'Do what the message says, then run `muster install`.',
   ),
   'unit-refused': defineFailureMessage(

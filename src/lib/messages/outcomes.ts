@@ -37,13 +37,13 @@ export const runOutcomeCatalogue = {
   broken: {
     exit: exitStatus.broken,
     cause:
-      'A required unit is masked or missing, or a program is not installed. corosync and pacemaker were not started, unless only a later service needs it. At boot the status is 124 for a prerequisite, and muster.service tries again.',
+      'A required unit is masked or missing, or a program is not installed. corosync and pacemaker were not started, unless only a later service or one with `evenIfHeld` is affected. At boot the status is 124 for a prerequisite, and muster.service tries again.',
     remedy: 'Follow `to do:` in the report. If the cluster does not start by itself then, run `muster up`.',
   },
   late: {
     exit: exitStatus.late,
     cause:
-      'A required prerequisite was not met within its `timeout` or within `deadline`, or systemd did not start the units in time. corosync and pacemaker were not started, unless only a later service needs it.',
+      'A required prerequisite was not met within its `timeout` or within `deadline`, or systemd did not start the units in time. corosync and pacemaker were not started, unless only a later service or one with `evenIfHeld` is affected.',
     remedy:
       '`muster report` shows what was missing. A boot keeps waiting with no limit, and `muster skip NAME` ends that wait. A run by hand ends here; use `muster up --without NAME`.',
   },

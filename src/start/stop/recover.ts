@@ -3,8 +3,7 @@
  * or stops them, so that the run can start them again. muster never does that at boot.
  */
 import { parsePacemakerDuration, readCib } from '../../cluster/pacemaker/cib.ts';
-import { findResourceUnitsStartedWith } from '../../cluster/pacemaker/resource-units.ts';
-import { corosync, getResourceManagerUnit, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import type { Config, Service } from '../../config/config.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';
@@ -12,15 +11,10 @@ import { logError } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import type { Observation } from '../../prerequisites/condition.ts';
-import { gateUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
-import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
+import { isUp } from '../../system/systemd/systemd.ts';
 import { createRunProbes, findUnmetRequiredPrerequisites, selectReadinessCheck } from '../context/probes.ts';
 import { hasSuspendedProcess } from '../daemons/unit-processes.ts';
-import { createDependentEntry } from '../gate/parking/lost-jobs.ts';
-import { listWithMissingRequirements } from '../gate/parking/missing-requirements.ts';
-import { mergeParkedLists, readParkedUnits, writeParkedListAndUnparkFlag } from '../gate/parking/parked-list.ts';
 import { findServicesNeededByResources, placeNeededServices, type NeededServices } from './needed-services.ts';
 import { findObjectionsToStop, type StopObjection } from './stop-objections.ts';
 
@@ -155,52 +149,6 @@ export function findPrerequisitesBlockingRestart(
   // An optional prerequisite without a timeout would keep the node out until the deadline.
   const blocking = awaited.map(entry => ({ ...entry, required: entry.required || entry.timeout === undefined }));
   return findUnmetRequiredPrerequisites(blocking, config, createRunProbes(ports), signal);
-}
-
-/**
- * Returns the running units outside muster.yaml that systemd stops with these. Only enabled ones count, because any
- * other may be a resource that pacemaker has to start.
- */
-export async function findDependentsToRestart(
-  services: readonly string[],
-  units: readonly string[],
-  { systemd }: Ports,
-): Promise<string[]> {
-  const reached = await findReachableUnits(units, unit => systemd.unit(unit), listUnitsStoppedWith);
-  const others = [...reached].filter(unit => !services.includes(unit));
-  const facts = await Promise.all(others.map(unit => systemd.unit(unit)));
-  const isRestartable = (unit: UnitFacts) => isUp(unit) && unit.unitFileState === 'enabled' && !unit.refuseManualStart;
-  return facts.filter(isRestartable).map(({ name }) => name);
-}
-
-/** A resource may need a unit with `Before=pacemaker.service` from the start. As a parked unit, it keeps that order. */
-export async function parkUnitsBeforePacemaker(units: readonly string[], config: Config, ports: Ports): Promise<void> {
-  const readUnit = createCachedUnitReader(ports.systemd);
-  const [gate, manager] = await Promise.all([readUnit(gateUnit), readUnit(getResourceManagerUnit(config))]);
-  const early = units.filter(unit => manager.after.includes(unit));
-  if (early.length === 0 || gate.loadState !== 'loaded' || isUp(manager)) return;
-  const entries = await Promise.all(early.map(unit => createDependentEntry(unit, config.services, readUnit)));
-  await writeParkedListAndUnparkFlag(mergeParkedLists(await readParkedUnits(ports), entries), ports);
-}
-
-/** Returns the reason if the unit stays down. pacemaker would not notice the start of a resource that the unit pulls in. */
-export async function restartDependent(unit: string, { files, systemd }: Ports): Promise<string | undefined> {
-  const [facts, cib] = await Promise.all([systemd.unit(unit), readCib(files).catch(logError)]);
-  const readUnit = createCachedUnitReader(systemd);
-  const ofResources = await findResourceUnitsStartedWith(facts, cib?.resources ?? [], readUnit, units =>
-    systemd.list(units),
-  );
-  if (ofResources.length === 0) {
-    const request = await systemd.start(unit);
-    return 'refused' in request ? request.refused.message : undefined;
-  }
-
-  const needed = await listWithMissingRequirements(facts, systemd);
-  const missing = ofResources.find(({ id }) => needed.includes(id));
-  if (missing) return `muster leaves ${missing.id} to the cluster resource ${missing.resource.id}`;
-  if (needed.length === 0) return 'muster cannot start a unit that it requires';
-  const refusals = await Promise.all(needed.map(name => systemd.startAlone(name)));
-  return refusals.find(refusal => refusal !== undefined)?.message;
 }
 
 /**

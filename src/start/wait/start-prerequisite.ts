@@ -24,7 +24,7 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
-import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { startsInItsTurn } from '../gate/parking/parked-prerequisite.ts';
 import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
@@ -54,6 +54,8 @@ interface PrerequisiteHandle {
    */
   readonly isAwaited: () => boolean;
   readonly isRequired: boolean;
+  /** True if only services after pacemaker require the prerequisite. */
+  readonly isDeferred: boolean;
   /** True if the prerequisite has had to wait for one in its `after`. */
   readonly hasWaited: boolean;
   /** Aborts when the prerequisite is no longer watched. */
@@ -279,7 +281,7 @@ async function startUnit(
     );
   };
   // A request beside the job of the boot would run the finished oneshots of that start again.
-  const followsJob = hasQueuedStartJob(facts) && !mustRepeatDependencies(context, prerequisite);
+  const followsJob = hasQueuedStartJob(facts) && !mayHaveStartedTooEarly(context, prerequisite);
   let request = followsJob ? { job: await context.ports.systemd.follow(unit) } : await sendRequest();
   while ('refused' in request) {
     const stoppingUnit = await findStoppingUnitBlockingStart(context, request.refused);
@@ -304,12 +306,15 @@ async function startUnit(
   return request.job;
 }
 
-/**
- * A dependency may have run too early, as a scan before its SAN. A second run may fail and cost another unit its start, but
- * the whole cluster stays down without a required prerequisite.
- */
-function mustRepeatDependencies(context: RunContext, { isRequired, hasWaited, isRetry }: StartHandle): boolean {
+/** A dependency of the job may have run too early, as a scan before its SAN. Only a new request repeats it. */
+function mayHaveStartedTooEarly(context: RunContext, { isRequired, hasWaited, isRetry }: StartHandle): boolean {
   return isRequired && (hasWaited || isRetry === true || wasRestartedBySystemd(context));
+}
+
+/** A second run may fail and cost another unit its start. That is worth the risk only if the cluster stays down otherwise, or is up. */
+function mayRepeatSharedOneshots(context: RunContext, { isRequired, isDeferred, isRetry }: StartHandle): boolean {
+  if (!isRequired || isRetry !== true) return false;
+  return !isDeferred || getClusterStackState(context) === 'running';
 }
 
 /** The first request also leaves out the finished oneshots that another prerequisite awaits or pulls in. */
@@ -317,8 +322,7 @@ async function findOneshotsToOmit(context: RunContext, facts: UnitFacts, prerequ
   const { systemd } = context.ports;
   const awaited = prerequisite.isRetry ? [] : [...(await readAwaitedUnitIds(context))];
   const others = awaited.filter(unit => unit !== facts.id);
-  const sparesShared = !mustRepeatDependencies(context, prerequisite);
-  if (others.length === 0 && !sparesShared) return [];
+  const sparesShared = !mayRepeatSharedOneshots(context, prerequisite);
 
   const isOmitted = ({ oneshot, isShared }: RecentDependency): boolean =>
     (isShared && sparesShared) || [oneshot.id, ...listUnitsThatStart(oneshot)].some(unit => others.includes(unit));

@@ -1,6 +1,6 @@
 /** Watches one prerequisite, keeps its latest observation for decide-wait.ts, and reports changes as events. */
 import type { Prerequisite } from '../../config/config.ts';
-import { getConditionOptions } from '../../config/deferred-prerequisites.ts';
+import { findDeferredPrerequisites, getConditionOptions } from '../../config/deferred-prerequisites.ts';
 import { ignoreAbort, untilAborted } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import {
@@ -204,8 +204,9 @@ export class PrerequisiteWatcher {
   }
 
   get #startHandle(): StartHandle {
-    const { required } = this.prerequisite;
-    return { note: this.#note, isRequired: required, hasWaited: this.#hasWaited, signal: this.#end.signal };
+    const { name, required } = this.prerequisite;
+    const isDeferred = findDeferredPrerequisites(this.#context.config).has(name);
+    return { note: this.#note, isRequired: required, isDeferred, hasWaited: this.#hasWaited, signal: this.#end.signal };
   }
 
   readonly #note = (text: string): void => {

@@ -23,7 +23,7 @@ import { listServicesById } from '../unit-ids.ts';
  * pacemaker gets this long to place the resources that other units pull in. All requests of a run share that time.
  * A unit that requires such a resource waits longer while pacemaker is busy, but for at most one `deadline`.
  */
-const placementTimeoutMs: Milliseconds = 30_000;
+export const placementTimeoutMs: Milliseconds = 30_000;
 const pollIntervalMs: Milliseconds = 1000;
 
 interface ProbedUnit extends ResourceUnit {

@@ -1,8 +1,5 @@
 /** `muster up --recover` must leave the node no worse off than a restart of the broken service by systemd. */
 import { expect, test } from 'vitest';
-import { cibPath } from '../../../../src/cluster/pacemaker/cib.ts';
-import { gateUnit } from '../../../../src/system/muster-units.ts';
-import { cib, primitive } from '../../../advice/support/cib.ts';
 import { resource } from '../../../start/support/crm-elements.ts';
 import { node, type CliNode, type NodeOptions } from '../../support/node.ts';
 
@@ -33,73 +30,6 @@ test('a oneshot before a restarted pacemaker runs again', async () => {
   testNode.world.host.clock.schedule(31_000, () => (testNode.world.cluster.joins = 2000));
   await recover(testNode);
   expect(testNode.requests()).toEqual(['stop pacemaker', 'start prepare', 'start pacemaker']);
-});
-
-test('an enabled unit that has stopped with pacemaker starts again, but a possible resource does not', async () => {
-  const needsPacemaker = { ...up, requires: ['pacemaker.service'], after: ['pacemaker.service'] };
-  const testNode = node({
-    ...withHungPacemaker,
-    units: [
-      { name: 'agent.service', ...needsPacemaker, unitFileState: 'enabled' },
-      { name: 'database.service', ...needsPacemaker, unitFileState: 'disabled' },
-    ],
-  });
-  testNode.world.host.clock.schedule(31_000, () => (testNode.world.cluster.joins = 2000));
-  const { code, err } = await recover(testNode);
-  expect([code, testNode.requests()]).toEqual([0, ['stop pacemaker', 'start pacemaker', 'start agent']]);
-  expect(err).toContain('starting agent.service again');
-});
-
-test.each([
-  { link: 'wants', said: 'starting agent.service again', active: ['agent.service'] },
-  {
-    link: 'requires',
-    said: 'agent.service stays down: muster leaves db.service to the cluster resource db',
-    active: [],
-  },
-])('such a unit starts no resource that it $link', async ({ link, said, active }) => {
-  const links = { requires: [], wants: [], [link]: ['db.service'] };
-  const agent = { name: 'agent.service', ...up, ...links, after: ['db.service'], partOf: ['pacemaker.service'] };
-  const testNode = node({
-    ...withHungPacemaker,
-    units: [{ ...agent, unitFileState: 'enabled' }, { name: 'db.service' }],
-  });
-  const { host, systemd } = testNode.world;
-  host.files.put(cibPath, { text: cib(primitive('db', 'systemd:db')) });
-  host.clock.schedule(31_000, () => (testNode.world.cluster.joins = 2000));
-  expect((await recover(testNode)).err).toContain(said);
-  await host.clock.advance(5000);
-  expect(systemd.activeUnits([agent.name, 'db.service'])).toEqual(active);
-});
-
-test.each([
-  { units: [{ name: gateUnit }], starts: ['start store', 'start app', 'start pacemaker'] },
-  { units: [], starts: ['start store', 'start pacemaker', 'start app'] },
-])('a unit before pacemaker keeps its place if muster is installed: $starts', async ({ units, starts }) => {
-  const links = { requires: ['store.service'], after: ['store.service'], before: ['pacemaker.service'] };
-  const testNode = node({
-    ...running,
-    file: 'version: 1\nservices: [corosync, { unit: store, ready: { path: /run/ok } }, pacemaker]\n',
-    units: [
-      ...units,
-      { name: 'store.service', ...up },
-      { name: 'app.service', ...up, ...links, unitFileState: 'enabled' },
-    ],
-  });
-  const { clock, files } = testNode.world.host;
-  clock.schedule(30_500, () => files.put('/run/ok'));
-  await recover(testNode);
-  expect(testNode.requests().filter(request => !request.includes('muster'))).toEqual([
-    'stop pacemaker',
-    'stop store',
-    ...starts,
-  ]);
-});
-
-test('a failed run names the command for the units that have stopped with pacemaker', async () => {
-  const agent = { ...up, name: 'agent.service', requires: ['pacemaker.service'], unitFileState: 'enabled' } as const;
-  const { code, err } = await recover(node({ ...withHungPacemaker, units: [agent] }));
-  expect([code, err]).toEqual([1, expect.stringContaining('once the services work: systemctl start agent.service')]);
 });
 
 test.each([

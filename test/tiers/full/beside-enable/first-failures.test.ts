@@ -3,6 +3,7 @@ import { neverStarts, startInOrder, startsOnce } from '../../lab/support/beside-
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
+  bootWithoutSan,
   defaultConfig,
   onDummies,
   sanReturns,
@@ -137,7 +138,43 @@ const droppedUnits: Life = {
   ],
 };
 
+const waitsForSan: Life = {
+  ...onDummies,
+  title: 'a prerequisite that has waited for its SAN',
+  config: startsStore(', after: [san]'),
+  site: { 'route.service': runsOnlyOnce },
+  files: unitFiles({ 'store.service': oneshot({ unit: needs('route.service'), install: '' }) }),
+  events: [
+    {
+      title: 'repeats no oneshot of corosync',
+      steps: [...bootWithoutSan, until('[ -e /run/route ]'), sanReturns],
+      wanted: 'up',
+      checks: [startsOnce('route.service')],
+    },
+  ],
+};
+
+const retriedForLaterService: Life = {
+  ...waitsForSan,
+  title: 'a failing prerequisite of a later service',
+  config: `${startsStore()}services: [corosync, pacemaker, { unit: web, requires: [store] }]\n`,
+  files: unitFiles({
+    'store.service': oneshot({ unit: wantsRoute, start: failsOnceAfter('true'), install: '' }),
+    'web.service': oneshot({}),
+  }),
+  events: [
+    {
+      title: 'repeats no oneshot while corosync waits',
+      steps: [...bootWithoutSan, withMuster(isIn('store', 'active')), sanReturns],
+      wanted: 'up',
+      checks: [startsOnce('route.service')],
+    },
+  ],
+};
+
 compareBesideEnable([
+  waitsForSan,
+  retriedForLaterService,
   sharedScan,
   failedScan,
   droppedUnits,

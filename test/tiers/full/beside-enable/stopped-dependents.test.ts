@@ -66,6 +66,35 @@ const wantsResource: Life = {
   ],
 };
 
+const wantsResourceBeforePacemaker: Life = {
+  ...wantsResource,
+  title: 'such a unit before pacemaker',
+  config: `version: 1\nservices: [corosync, ${store}, pacemaker]\n`,
+  site: { 'store.service': storeUnit('After=corosync.service'), 'app.service': needsStore('Before=pacemaker.service') },
+};
+
+const needsOneshot: Life = {
+  ...beforePacemaker,
+  title: 'a unit whose stop undoes its oneshot',
+  site: {
+    'store.service': storeUnit('After=corosync.service'),
+    'app.service': oneshot({
+      unit: ['Requires=store.service prep.service', 'After=store.service prep.service', 'Before=pacemaker.service'],
+      start: 'test -e /run/prepared',
+      stop: 'rm /run/prepared',
+    }),
+  },
+  files: unitFiles({ 'prep.service': '[Service]\nType=oneshot\nExecStart=/bin/touch /run/prepared\n' }),
+  events: [
+    {
+      title: 'gets a new run of it in a recovery',
+      steps: [...bootToTheEnd, recover, withEnable('restart', 'store', 'pacemaker')],
+      wanted: 'up',
+      checks: [hasState('app.service', 'active')],
+    },
+  ],
+};
+
 const partOfCorosync: Life = {
   ...onDummies,
   title: 'a part of corosync',
@@ -112,4 +141,11 @@ const usesLockManager: Life = {
   ],
 };
 
-compareBesideEnable([beforePacemaker, partOfCorosync, wantsResource, usesLockManager]);
+compareBesideEnable([
+  beforePacemaker,
+  needsOneshot,
+  partOfCorosync,
+  wantsResource,
+  wantsResourceBeforePacemaker,
+  usesLockManager,
+]);
