@@ -1,8 +1,12 @@
 /** A unit may start a service itself, as in `ExecStartPost=systemctl restart exporter`. It then waits for that service. */
 import { logError } from '../../lib/debug-log.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import { isMusterUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { listUnitsAwaitedBy } from '../../system/systemd/blocking-requests.ts';
+import type { UnitFacts } from '../../system/systemd/systemd.ts';
 import type { LocatedUnitSetting } from '../../system/systemd/unit-file.ts';
+import { listPulledInUnits } from '../../system/systemd/unit-graph.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
 import { listEffectiveSettings, readSettingsOfFiles, type UnitFileSettings } from '../start-scripts/boot-units.ts';
 import { createBoundedFileReader, type BoundedFileReader } from '../start-scripts/file-reader.ts';
@@ -20,8 +24,17 @@ export async function readNestedRequests(node: NodeFacts, clock: Ports['clock'])
     { clock, signal: new AbortController().signal },
   );
   const requests = new Map<string, string[]>();
-  for (const service of node.services) requests.set(service, await readRequestedUnits(service, node, reader));
+  for (const service of node.services) {
+    const units = [service, ...listHooks(await node.unit(service), node)];
+    requests.set(service, await flatMapAsync(units, unit => readRequestedUnits(unit, node, reader)));
+  }
   return requests;
+}
+
+/** Returns the unlisted services that each start of this one pulls in and waits for. */
+function listHooks(service: UnitFacts, { services }: NodeFacts): string[] {
+  const awaited = listPulledInUnits(service).filter(unit => service.after.includes(unit));
+  return awaited.filter(unit => unit.endsWith('.service') && !isMusterUnit(unit) && !services.includes(unit));
 }
 
 /** Returns the other services of the file whose start requests this one. */

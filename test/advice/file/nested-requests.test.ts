@@ -75,3 +75,16 @@ test('a long script does not hide the request of the next line', async () => {
   const lines = `ExecStart=/bin/sh ${script}\nExecStartPost=systemctl restart web`;
   expect(await findRequestsForWeb(lines, 'true\n'.repeat(6000))).toEqual(['db.service']);
 });
+
+test.each([
+  [{ wants: ['hook.service'], after: ['hook.service'] }, ['db.service']],
+  [{ wants: ['hook.service'] }, []],
+])('the request of a hook counts for a service with %j: %j', async (links, requesters) => {
+  const units = { 'db.service': links, 'hook.service': { dropInPaths: [dropIn] }, 'web.service': {} };
+  const facts = createNodeFacts(config('services: [corosync, pacemaker, db, web]'), {
+    systemd: fakeSystemd(node(units)),
+    files: files({ [dropIn]: '[Service]\nExecStartPre=systemctl restart web\n' }),
+  });
+  const requests = await readNestedRequests(facts, createVirtualClock());
+  expect(await findServicesRequesting('web.service', requests, facts)).toEqual(requesters);
+});

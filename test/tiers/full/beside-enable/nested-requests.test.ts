@@ -203,7 +203,28 @@ const requestedBetweenDaemons: Life = {
   events: [{ title: 'and pacemaker starts', steps: [boot], wanted: 'up', checks: [succeeds] }],
 };
 
+const requestedByHookOfDaemon: Life = {
+  ...requestedBetweenDaemons,
+  title: 'a hook that corosync pulls in does so',
+  site: {
+    'exporter.service': oneshot({}),
+    'hook.service': oneshot({
+      unit: ['PartOf=corosync.service', 'Before=corosync.service'],
+      start: 'systemctl restart exporter',
+      install: 'WantedBy=corosync.service',
+    }),
+  },
+  events: [
+    {
+      title: 'in a start without muster',
+      steps: [boot, isIn('pacemaker', 'active'), 'systemctl stop corosync', 'timeout 60 systemctl start pacemaker'],
+      wanted: 'up',
+    },
+  ],
+};
+
 compareBesideEnable([
+  requestedByHookOfDaemon,
   requestedByScriptOfPacemaker('a script of pacemaker names a service', 'systemctl restart exporter', [
     'systemctl restart corosync',
   ]),
