@@ -19,6 +19,6 @@ jobs:
       # This Node.js only runs npm, which installs the version that the project pins.
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
       # The nodes of the tests are containers, which need root.
       - run: sudo env "PATH=$PATH" .ci/run

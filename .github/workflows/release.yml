@@ -18,7 +18,7 @@ jobs:
       # This Node.js only runs npm, which installs the version that the project pins.
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
       - name: Require the tag of this version
         run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
       # Root installs the tools for the .rpm and for arm64.

@@ -15,9 +15,10 @@ licence: MIT and others, see copyright
 
 deb:
   section: admin
-  # The first three are what Node.js asks for. dpkg-shlibdeps would name the versions of the machine that builds the package, and
+  # The first four are what Node.js asks for. dpkg-shlibdeps would name the versions of the machine that builds the package, and
   # Debian 11 would refuse it. flock (util-linux) is essential.
   depends:
+    - libatomic1
     - libc6 (>= 2.28)
     - libgcc-s1
     - libstdc++6 (>= 7)

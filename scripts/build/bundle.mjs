@@ -7,7 +7,7 @@ import { billOfMaterials } from './sbom.mjs';
 
 const program = resolve(process.argv[2] ?? `${root}dist/muster.mjs`);
 const { engines } = JSON.parse(await readFile(`${root}package.json`, 'utf8'));
-const [oldestMajor, oldestMinor] = engines.node.match(/\d+/g);
+const [oldestMajor] = engines.node.match(/\d+/);
 
 /**
  * Any Node since 12 has to get this far, to say which one is needed. Hence the syntax of 2019, which starts no slower,
@@ -16,12 +16,9 @@ const [oldestMajor, oldestMinor] = engines.node.match(/\d+/g);
 const head = `#!/usr/bin/env node
 import { createRequire as createRequireForBundle } from 'module';
 const require = createRequireForBundle(import.meta.url);
-{
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major < ${oldestMajor} || (major === ${oldestMajor} && minor < ${oldestMinor})) {
-    console.error('muster: Node.js ${oldestMajor}.${oldestMinor} or newer is needed, this is ' + process.version);
-    process.exit(1);
-  }
+if (parseInt(process.versions.node, 10) < ${oldestMajor}) {
+  console.error('muster: Node.js ${oldestMajor} or newer is needed, this is ' + process.version);
+  process.exit(1);
 }`;
 
 await putInPlace(program, async output => {

@@ -38,14 +38,14 @@ try {
   const script = join(work, 'muster.cjs');
   await bundle('src/cli/executable.ts', script, {
     format: 'cjs',
-    target: 'node24',
+    target: 'node26',
     legalComments: 'none',
     // It is kept whole in the snapshot; in lines, so that a trace says where something is. With the names that it has in the bundle
     // each start would take a twentieth longer.
     minify: true,
     lineLimit: 120,
-    // A snapshot has no loader of ES modules.
-    supported: { 'dynamic-import': false },
+    // A snapshot has no loader of ES modules, and V8 crashes at a `using` while it builds one.
+    supported: { 'dynamic-import': false, using: false },
     // Used only where muster runs from its source.
     logOverride: { 'empty-import-meta': 'silent' },
   });
@@ -54,14 +54,15 @@ try {
   const key = await keyOf(script, canStrip);
   if (!(await isMadeFrom(key))) {
     await putInPlace(output, async unfinished => {
-      // Without its symbols (18 of 127 MB), which nothing reads.
-      if (canStrip) await run(strip, ['--strip-all', '-o', unfinished, node]);
-      else await copyFile(node, unfinished);
-      await addSnapshot(unfinished, await snapshotOf(basename(script)));
+      const runtime = join(work, 'node');
+      // Nothing reads the symbols, which are a seventh of the file.
+      if (canStrip) await run(strip, ['--strip-all', '-o', runtime, node]);
+      else await copyFile(node, runtime);
+      await addSnapshot(runtime, basename(script), unfinished);
     });
     await writeFile(keyFile, key);
   }
-  const larger = canStrip ? '' : ', 18 MB more than with the program strip (Debian package binutils)';
+  const larger = canStrip ? '' : ', a sixth more than with the program strip (Debian package binutils)';
   if (process.env.npm_lifecycle_event === 'build:exe')
     console.error(`build: ${relative('.', output)}: ${Math.round((await stat(output)).size / 1e6)} MB${larger}`);
 } finally {
@@ -81,7 +82,6 @@ function refuseWide(text) {
 async function keyOf(script, canStrip) {
   const hash = createHash('sha256');
   hash.update(await readFile(script)).update(await readFile(import.meta.filename));
-  hash.update(await readFile(`${root}node_modules/postject/package.json`));
   hash.update(`${process.version} ${architecture} ${(await stat(node)).size} ${canStrip}`);
   return hash.digest('hex');
 }
@@ -103,13 +103,14 @@ async function isInstalled(program) {
   }
 }
 
-/** Runs the script, in an environment without anything of this machine, and writes down what is in memory then. */
-async function snapshotOf(script) {
+/** Runs the script, in an environment without anything of this machine, and adds its memory to a copy of `runtime`. */
+async function addSnapshot(runtime, script, executable) {
   // The folder has a name that means nothing to whoever reads a trace.
   const here = '/proc/self/cwd';
   const options = {
     main: `${here}/${script}`,
-    output: 'muster.blob',
+    executable: runtime,
+    output: executable,
     useSnapshot: true,
     disableExperimentalSEAWarning: true,
     execArgv: v8Flags,
@@ -119,19 +120,8 @@ async function snapshotOf(script) {
   await writeFile(join(work, 'sea.json'), JSON.stringify(options));
   // With other options V8 would not take the compiled modules of Node that are in there, too.
   const [program, ...words] = [...emulator, node];
-  await run(program, [...words, ...v8Flags, '--no-warnings', '--experimental-sea-config', `${here}/sea.json`], {
+  await run(program, [...words, ...v8Flags, '--no-warnings', '--build-sea', `${here}/sea.json`], {
     cwd: work,
     env: {},
   });
-  return join(work, options.output);
-}
-
-/**
- * As Node's documentation of single executable applications has it; Node 24 has no `--build-sea`. What postject says is
- * of use only when it fails.
- */
-async function addSnapshot(executable, blob) {
-  const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
-  const postject = `${root}node_modules/postject/dist/cli.js`;
-  await run(process.execPath, [postject, executable, 'NODE_SEA_BLOB', blob, '--sentinel-fuse', fuse]);
 }

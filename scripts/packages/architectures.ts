@@ -22,7 +22,7 @@ export function getExecutablePath(architecture: Architecture): string {
   return architecture === process.arch ? `${root}dist/muster` : `${root}dist/${architecture}/muster`;
 }
 
-/** Debian's libraries for arm64, from libstdc++6-arm64-cross. */
+/** Debian's libraries for arm64, from libstdc++6-arm64-cross and libatomic1-arm64-cross. */
 export const armLibraries = '/usr/aarch64-linux-gnu';
 export const armEmulator = '/usr/bin/qemu-aarch64-static';
 
@@ -36,7 +36,9 @@ export interface Toolchain {
 
 /** Returns the architecture of this machine, and arm64 too if the tools for that are installed. */
 export function buildableArchitectures(): Architecture[] {
-  const hasArmTools = existsSync(armEmulator) && existsSync(`${armLibraries}/lib/libstdc++.so.6`);
+  const hasArmTools = [armEmulator, `${armLibraries}/lib/libstdc++.so.6`, `${armLibraries}/lib/libatomic.so.1`].every(
+    existsSync,
+  );
   return [...new Set<Architecture>([ownArchitecture(), hasArmTools ? 'arm64' : ownArchitecture()])];
 }
 

@@ -10,21 +10,24 @@ import { warmUpWithSimulatedRun } from './warm-up.ts';
 async function load(): Promise<void> {
   // oxlint-disable-next-line no-restricted-imports -- This only loads execa into the snapshot.
   await Promise.all([preloadVerbModules(), import('../system/systemd/dbus/client.ts'), import('execa')]);
-  await withSignalsKept(warmUpWithSimulatedRun);
+  const { exitCode } = await withSignalsKept(warmUpWithSimulatedRun);
+  // The newest built-ins are missing while V8 builds a snapshot, and the run would only report the call of one as a bug.
+  if (exitCode !== 0) throw new Error(`the warm-up ended with exit status ${exitCode}`);
 }
 
 const keptSignals: AbortSignal[] = [];
 
 /** V8 cannot take a snapshot while a finalizer is due, and Node has one for each signal in `AbortSignal.any`. */
-async function withSignalsKept(work: () => Promise<unknown>): Promise<void> {
+async function withSignalsKept<Result>(work: () => Promise<Result>): Promise<Result> {
   const any = AbortSignal.any.bind(AbortSignal);
   AbortSignal.any = signals => {
     const joined = any(signals);
     keptSignals.push(joined, ...signals);
     return joined;
   };
-  await work();
+  const result = await work();
   AbortSignal.any = any;
+  return result;
 }
 
 void load();

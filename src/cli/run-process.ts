@@ -95,10 +95,7 @@ function startDebugLog({ environment, err, errIsJournal }: ProcessConsole): void
  */
 function exit(code: number): void {
   const hasBusyThread = process.getActiveResourcesInfo().some(name => /^(FSReq|GetAddrInfo)/.test(name));
-  // Node has `process.execve` from 22.15 on. An older Node falls back to `process.exit`, which hangs until the stuck
-  // file access or name lookup returns.
-  const { execve } = process as { execve?: (file: string, args: readonly string[], environment: object) => never };
-  if (hasBusyThread) execve?.('/bin/sh', ['sh', '-c', 'exit "$1"', 'sh', String(code)], {});
+  if (hasBusyThread) process.execve?.('/bin/sh', ['sh', '-c', 'exit "$1"', 'sh', String(code)], {});
   process.exit(code);
 }
 

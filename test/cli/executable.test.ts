@@ -41,11 +41,12 @@ test.each(['--inspect', '--eval=1', '--snapshot-blob=x', '--v8-options'])("%s is
   expect(err).toMatch(/^muster: unknown-name: no such option /);
 });
 
-test('needs the libraries that each Debian has, and no others', () => {
+test('needs the libraries that the .deb depends on, and no others', () => {
   const { out } = muster.shell('LD_TRACE_LOADED_OBJECTS=1 muster');
   const needed = out.split('\n').flatMap(line => /^\s*(\S+) => \//.exec(line)?.[1] ?? []);
-  // libc6, libstdc++6 and libgcc-s1.
+  // libatomic1, libc6, libstdc++6 and libgcc-s1.
   expect(needed.toSorted()).toEqual([
+    'libatomic.so.1',
     'libc.so.6',
     'libdl.so.2',
     'libgcc_s.so.1',

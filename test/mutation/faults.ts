@@ -45,7 +45,7 @@ export function locateFault({ name, file, code }: Fault, source: string): Place 
   const words = code
     .trim()
     .split(/\s+/)
-    .map(word => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+    .map(word => RegExp.escape(word));
   const found = [...source.matchAll(new RegExp(words.join('\\s+'), 'g'))];
   const [match] = found;
   if (match === undefined || found.length > 1)

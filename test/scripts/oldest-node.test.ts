@@ -8,7 +8,7 @@ import { buildBundle, oldestNode, type Shipped } from '../cli/support/shipped.ts
 const project = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string) => readFileSync(`${project}${path}`, 'utf8');
 const manifest = (path: string) => JSON.parse(read(path)) as { version: string; engines: { node: string } };
-const oldest = /^\d+\.\d+/.exec(manifest('scripts/oldest-node/package.json').version)?.[0] ?? '';
+const oldest = manifest('scripts/oldest-node/package.json').version.replace(/\.0\.0$/, '');
 
 let muster: Shipped;
 beforeAll(() => {
@@ -25,7 +25,7 @@ test('all of the program compiles there, not only what a start needs', () => {
   expect(execFileSync(oldestNode, ['--no-lazy', muster.program, '--version'], { encoding: 'utf8' })).toMatch(/^\d/);
 });
 
-test.each(['22.11.0', '20.19.2', '12.22.12'])('Node.js %s prints one line that names the required version', version => {
+test.each(['25.9.0', '22.12.0', '12.22.12'])('Node.js %s prints one line that names the required version', version => {
   const other = `for (const [of, name, value] of [[process.versions, 'node', '${version}'], [process, 'version', 'v${version}']])
     Object.defineProperty(of, name, { value });`;
   const { code, out, err } = muster.shell(

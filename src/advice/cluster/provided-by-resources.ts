@@ -65,7 +65,7 @@ function listProvidedPaths(
     case 'gcp-pd-move':
       return withPartitions(`/dev/disk/by-id/google-${value('device_name') || value('disk_name')}`);
     case 'iscsi':
-      return [new RegExp(`^/dev/disk/by-path/ip-.*-iscsi-${escapeExpression(value('target'))}-lun-`)];
+      return [new RegExp(`^/dev/disk/by-path/ip-.*-iscsi-${RegExp.escape(value('target'))}-lun-`)];
     case 'ZFS':
       // By default, ZFS mounts the pool `tank` at /tank, so the resource provides that path too.
       return value('pool') ? [`/dev/zvol/${value('pool')}`, `/${value('pool')}`] : [];
@@ -85,7 +85,7 @@ function raidPaths(device: string): ProvidedByResource['paths'] {
 }
 
 function withPartitions(path: string): ProvidedByResource['paths'] {
-  return [path, new RegExp(`^${escapeExpression(path)}(p|-part)\\d+$`)];
+  return [path, new RegExp(`^${RegExp.escape(path)}(p|-part)\\d+$`)];
 }
 
 function mappedPaths(name: string): ProvidedByResource['paths'] {
@@ -100,7 +100,7 @@ function volumePaths(group: string, volume: string): ProvidedByResource['paths']
   if (group === '') return [];
   const mapped = (name: string) => name.replaceAll('-', '--');
   if (volume !== '') return [`/dev/${group}/${volume}`, ...mappedPaths(`${mapped(group)}-${mapped(volume)}`)];
-  return [`/dev/${group}`, new RegExp(`^/dev/(mapper/|disk/by-id/dm-name-)${escapeExpression(mapped(group))}-(?!-)`)];
+  return [`/dev/${group}`, new RegExp(`^/dev/(mapper/|disk/by-id/dm-name-)${RegExp.escape(mapped(group))}-(?!-)`)];
 }
 
 /**
@@ -162,7 +162,7 @@ export async function readDrbdConfigs(files: Ports['files']): Promise<readonly s
 
 /** Returns the DRBD settings of a resource or of one host, or an empty string if there are none. */
 export function findDrbdSection(texts: readonly string[], keyword: 'resource' | 'on', name: string): string {
-  return texts.map(text => extractSection(text, `${keyword}\\s+"?${escapeExpression(name)}"?`)).find(Boolean) ?? '';
+  return texts.map(text => extractSection(text, `${keyword}\\s+"?${RegExp.escape(name)}"?`)).find(Boolean) ?? '';
 }
 
 /** Returns the text in the braces after `head`, including nested braces, or an empty string if `head` is missing. */
@@ -179,8 +179,4 @@ function extractSection(text: string, head: string): string {
     if (depth === 0) return plain.slice(from, at);
   }
   return plain.slice(from);
-}
-
-function escapeExpression(text: string): string {
-  return text.replaceAll(/[^\w]/g, '\\$&');
 }

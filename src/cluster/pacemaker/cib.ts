@@ -151,7 +151,7 @@ function extractStartOrder(elements: readonly CibElement[]): Cib['startsBefore']
     // If an order constraint names groups, it links the last member of the earlier group to the first member of the
     // later one. Each group orders its own members.
     const [from, to] = [byId.get(first)?.at(-1), byId.get(then)?.[0]];
-    if (from !== undefined && to !== undefined) order.set(from, [...(order.get(from) ?? []), to]);
+    if (from !== undefined && to !== undefined) order.getOrInsert(from, []).push(to);
   };
   const addSequence = (ids: readonly string[]) => ids.slice(1).forEach((id, place) => add(ids[place] ?? '', id));
 

@@ -192,7 +192,7 @@ export async function waitForStartJob(
   }
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
   const end = await waitWhileRunning(context, start, job);
-  return end.result === 'lost' ? inferJobEnd(context, end, requestedAt) : end;
+  return end.result === 'lost' ? await inferJobEnd(context, end, requestedAt) : end;
 }
 
 async function waitWhileRunning(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {

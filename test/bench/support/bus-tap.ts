@@ -36,7 +36,7 @@ export class BusTap {
       const end = () => void [client, bus].map(socket => socket.destroy());
       client.on('error', end).on('close', end);
       bus.on('error', end).on('close', end);
-      client.on('data', data => {
+      client.on('data', (data: Buffer) => {
         const at = monotonic();
         bus.write(data);
         const calls = fromClient.read(data).filter(isCallOfSystemd);
@@ -44,7 +44,7 @@ export class BusTap {
         for (const call of calls) unanswered.add(serialOf(call));
         tap.#calls += calls.length;
       });
-      bus.on('data', data => {
+      bus.on('data', (data: Buffer) => {
         const at = monotonic();
         client.write(data);
         if (fromBus.read(data).some(message => unanswered.has(repliedSerialOf(message)))) tap.#firstReply.resolve(at);

@@ -1,4 +1,4 @@
-import Ajv from 'ajv';
+import { Ajv } from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { isPathProvidedBy, listProvidedByResources } from '../../../src/advice/cluster/provided-by-resources.ts';

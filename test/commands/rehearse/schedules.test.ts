@@ -14,7 +14,7 @@ describe.each([
   ['the real kinds', createFakePorts],
 ])('every run with %s keeps the laws', (_, createFakes) => {
   test.each([11, 12, 13, 14])('schedules of seed %i', async seed => {
-    for (const generated of fc.sample(schedule, { numRuns: 40, seed })) {
+    for (const generated of await fc.sample(schedule, { numRuns: 40, seed })) {
       const config = configOf(generated);
       const evidence = {
         ...(await simulateRun(config, generated.scenario, { ...options, createFakes })),

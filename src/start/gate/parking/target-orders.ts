@@ -80,8 +80,7 @@ function listOrders(parked: readonly string[], graph: WaitingJobGraph): Order[] 
   const earlierByTarget = new Map<string, string[]>();
   for (const unit of parked) {
     const targets = listWaitingJobsInOrder(graph, [unit], () => false).map(job => job.unit);
-    for (const target of targets.filter(isNeverParked))
-      earlierByTarget.set(target, [...(earlierByTarget.get(target) ?? []), unit]);
+    for (const target of targets.filter(isNeverParked)) earlierByTarget.getOrInsert(target, []).push(unit);
   }
   const orders = [...earlierByTarget].map(([target, earlier]) => {
     const starts = listWaitingJobsInOrder(graph, [target]).filter(({ type }) => type === 'start');

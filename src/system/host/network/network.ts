@@ -3,12 +3,10 @@
  * readable reason, such as "connection refused".
  */
 import { Resolver } from 'node:dns/promises';
-import { readFileSync } from 'node:fs';
 import type { ClientRequest } from 'node:http';
 import { connect, isIP, type LookupFunction, type NetConnectOpts, type Socket } from 'node:net';
 import type * as Tls from 'node:tls';
 import { createAbortScope, ignoreAbort, untilAborted } from '../../../lib/async.ts';
-import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { isLocalNetworkFailure } from '../../../lib/reason-code.ts';
 import { getErrorMessage } from '../../../lib/text/phrasing.ts';
@@ -317,30 +315,7 @@ function getSecureContext(tls: typeof Tls, ca: string | undefined): Tls.SecureCo
   // An intermediate CA certificate in the configured CA file is trusted like a root certificate, as in curl and
   // openssl.
   if (ca !== undefined) return tls.createSecureContext({ ca, allowPartialTrustChain: true });
-  return (systemContext ??= tls.createSecureContext({ ca: readSystemCaCertificates(tls) }));
-}
-
-/** The files that hold all of the system's CA certificates on Debian and Ubuntu, on RHEL, and on SUSE. */
-const bundles = [
-  '/etc/ssl/certs/ca-certificates.crt',
-  '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
-  '/etc/ssl/ca-bundle.pem',
-];
-
-/** Returns the CA certificates that the system's own programs trust, not those that are built into Node. */
-export function readSystemCaCertificates(tls: typeof Tls): string[] {
-  // Node has `getCACertificates` from 22.15 on.
-  const { getCACertificates } = tls as { getCACertificates?: (type: 'system') => string[] };
-  if (getCACertificates) return getCACertificates('system');
-  for (const path of [process.env['SSL_CERT_FILE'], ...bundles]) {
-    try {
-      if (path !== undefined) return [readFileSync(path, 'utf8')];
-    } catch (error) {
-      // This distribution keeps its CA certificates elsewhere, so the loop tries the next path.
-      logError(error);
-    }
-  }
-  return [];
+  return (systemContext ??= tls.createSecureContext({ ca: tls.getCACertificates('system') }));
 }
 
 const noAnswer: NetworkFailure = { reason: 'no answer', reasonCode: 'silent' };

@@ -45,7 +45,7 @@ export async function serveParentProcess(
   process.on('uncaughtException', logError);
   // `process.exit` would wait for a thread that hangs on a dead file server.
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));
-  const [request] = (await once(process, 'message')) as [never];
+  const request = await new Promise<never>(resolve => process.once('message', resolve));
   await work(request, reply => process.send?.(reply)).catch(logError);
   process.send?.(null);
 }

@@ -16,24 +16,26 @@ const options = { host: 'n1', version: '1', startedAt: new Date('2026-01-01T00:0
 const outcomes = new Map<string, number>();
 const beganAt = performance.now();
 
-const details = await fc.check(
-  fc.asyncProperty(schedule, async generated => {
+await fc.assert(
+  fc.property(schedule, async generated => {
     const wrong = await whatIsWrong(generated);
     if (wrong !== undefined) throw new Error(wrong);
   }),
-  { numRuns: count, seed, endOnFailure: false },
+  { numRuns: count, seed, plugins: [() => ({ onAllRunsComplete: reportAndExit })] },
 );
 
-const seconds = Math.round((performance.now() - beganAt) / 1000);
-const share = [...outcomes].toSorted((a, b) => b[1] - a[1]).map(([outcome, times]) => `${outcome} ${times}`);
-stdout.write(`schedules: ${details.numRuns} from seed ${seed} in ${seconds} s: ${share.join(', ')}\n`);
-if (details.failed) {
+async function reportAndExit(details: fc.RunDetails<[Schedule]>): Promise<never> {
+  const seconds = Math.round((performance.now() - beganAt) / 1000);
+  const share = [...outcomes].toSorted((a, b) => b[1] - a[1]).map(([outcome, times]) => `${outcome} ${times}`);
+  stdout.write(`schedules: ${details.numRuns} from seed ${seed} in ${seconds} s: ${share.join(', ')}\n`);
+  if (!details.failed) return exit(0);
+
   const [smallest] = details.counterexample ?? [];
   if (smallest)
     stdout.write(`${(await whatIsWrong(smallest)) ?? 'nothing is wrong the second time'}\n${inFull(smallest)}`);
   else stdout.write(`${String(details.errorInstance)}\n`);
+  return exit(1);
 }
-exit(details.failed ? 1 : 0);
 
 async function whatIsWrong(generated: Schedule): Promise<string | undefined> {
   const config = configOf(generated);

@@ -87,6 +87,7 @@ describe('the .deb', () => {
   /** What apt says on a system that has these versions. */
   function simulate(libc: string, gcc: string, systemd: string) {
     const packages = {
+      libatomic1: gcc,
       libc6: libc,
       'libgcc-s1': gcc,
       'libstdc++6': gcc,

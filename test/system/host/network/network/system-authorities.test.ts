@@ -3,22 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import type * as Tls from 'node:tls';
 import { promisify } from 'node:util';
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { readSystemCaCertificates } from '../../../../../src/system/host/network/network.ts';
+import { expect, it, onTestFinished } from 'vitest';
 import { authority } from '../../support/certificates.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
-
-it('reads them from the file of the system where Node is too old to do so', () => {
-  const file = join(temporaryFolder(), 'authorities.pem');
-  writeFileSync(file, authority.ca);
-  vi.stubEnv('SSL_CERT_FILE', file);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  expect(readSystemCaCertificates({} as typeof Tls)).toEqual([authority.ca]);
-  vi.stubEnv('SSL_CERT_FILE', undefined);
-  expect(readSystemCaCertificates({} as typeof Tls).join()).toMatch(/^$|BEGIN (TRUSTED )?CERTIFICATE/);
-});
 
 const get = `
 const { hostNetwork } = await import(${JSON.stringify(new URL('../../../../../src/system/host/network/network.ts', import.meta.url).href)});

@@ -37,6 +37,8 @@ export function buildSystemPackage(folder: string, { systemd, dbus, symbols }: R
       'sed',
       '/bin/sh',
       'rtld(GNU_HASH)',
+      'libatomic.so.1()(64bit)',
+      'libatomic.so.1(LIBATOMIC_1.0)(64bit)',
     ],
     ...[...libraries, ...linkers].flatMap(library => versions.map(version => `${library}(${version})(64bit)`)),
   ];
