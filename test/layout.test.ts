@@ -1,7 +1,8 @@
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { expect, test } from 'vitest';
+import { parseFiles, type ParsedFile } from './support/syntax-trees.ts';
 
 const root = join(import.meta.dirname, '..');
 
@@ -14,9 +15,8 @@ function hasMirroredTest(source: string): boolean {
   return !mirrorsSourceFolder && globSync(`${mirror}/*.test.ts`, { cwd: root }).length > 0;
 }
 
-function hasRuntimeCode(source: string): boolean {
-  const { statements } = ts.createSourceFile(source, readFileSync(join(root, source), 'utf8'), ts.ScriptTarget.Latest);
-  return !statements.every(
+function hasRuntimeCode({ tree }: ParsedFile): boolean {
+  return !tree.statements.every(
     statement =>
       ts.isImportDeclaration(statement) ||
       ts.isExportDeclaration(statement) ||
@@ -27,7 +27,8 @@ function hasRuntimeCode(source: string): boolean {
 
 test('each source file with runtime code has a test at its mirrored path', () => {
   const sources = globSync('src/**/*.ts', { cwd: root });
+  const untested = parseFiles(sources.filter(source => !hasMirroredTest(source)));
 
   expect(sources).not.toEqual([]);
-  expect(sources.filter(source => !hasMirroredTest(source) && hasRuntimeCode(source))).toEqual([]);
+  expect(untested.filter(hasRuntimeCode).map(({ path }) => path)).toEqual([]);
 });

@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import { isInShell, readFaults, seedFault, type Fault } from '../../test/mutation/faults.ts';
 import { OneProcess, type Result } from '../../test/mutation/one-process.ts';
 import { insertFaultSwitches } from '../../test/mutation/switched.ts';
+import { parseFiles } from '../../test/support/syntax-trees.ts';
 
 const root = join(import.meta.dirname, '../..');
 /** What tests need of a checkout. */
@@ -78,12 +79,14 @@ function makeCopy(): string {
 
 /** Returns those that can have none. */
 function putSwitches(copy: string, faults: readonly Fault[]): readonly Fault[] {
-  return [...Map.groupBy(faults, ({ file }) => file)].flatMap(([file, ofFile]) => {
-    if (ofFile.some(isInShell)) return ofFile;
-    const { text, apart } = insertFaultSwitches(readFileSync(join(root, file), 'utf8'), ofFile);
-    writeFileSync(join(copy, file), text);
+  const files = new Set(faults.filter(fault => !isInShell(fault)).map(({ file }) => file));
+  const outsideOfFunctions = parseFiles([...files]).flatMap(({ path, tree }) => {
+    const ofFile = faults.filter(({ file }) => file === path);
+    const { text, apart } = insertFaultSwitches(tree, ofFile);
+    writeFileSync(join(copy, path), text);
     return apart;
   });
+  return [...faults.filter(isInShell), ...outsideOfFunctions];
 }
 
 /** The tests of a fault with its switch on, beside those without. */

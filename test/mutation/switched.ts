@@ -1,5 +1,5 @@
 /** All faults of a file in it at once, each behind a switch, so that the source is loaded once for all of them. */
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { locateFault, type Fault, type Place } from './faults.ts';
 import { switchName } from './switch-on.ts';
 
@@ -15,8 +15,9 @@ export interface Switched {
 }
 
 /** Each function that has a fault gets a second body, with the fault, beside its own. */
-export function insertFaultSwitches(source: string, faults: readonly Fault[]): Switched {
-  const bodies = functionBodies(source);
+export function insertFaultSwitches(tree: ts.SourceFile, faults: readonly Fault[]): Switched {
+  const source = tree.text;
+  const bodies = functionBodies(tree);
   const apart = faults.filter(fault => {
     const place = locateFault(fault, source);
     // The last one is the innermost: they come in the order in which they begin.
@@ -28,7 +29,7 @@ export function insertFaultSwitches(source: string, faults: readonly Fault[]): S
   return { text: render(source, { start: 0, end: source.length }, seeded), apart };
 }
 
-function functionBodies(source: string): Body[] {
+function functionBodies(tree: ts.SourceFile): Body[] {
   const bodies: Body[] = [];
   const visit = (node: ts.Node): void => {
     const body = ts.isFunctionLike(node) && 'body' in node ? (node.body as ts.Node | undefined) : undefined;
@@ -41,9 +42,9 @@ function functionBodies(source: string): Body[] {
           : { start, end: body.end, isBlock, faults: [] },
       );
     }
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   };
-  visit(ts.createSourceFile('source.ts', source, ts.ScriptTarget.Latest, true));
+  visit(tree);
   return bodies.sort((a, b) => a.start - b.start);
 }
 

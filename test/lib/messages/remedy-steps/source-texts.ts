@@ -1,7 +1,8 @@
 /** Finds the texts in the source, and tells which of them are advice. */
-import { globSync, readFileSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { parseFiles } from '../../../support/syntax-trees.ts';
 
 export interface SourceText {
   readonly place: string;
@@ -16,24 +17,23 @@ const adviceName = /remed|hint|advice|todo/i;
 const observations = new Set(['unmet', 'broken', 'unknown']);
 
 export function sourceTexts(): SourceText[] {
-  return globSync('src/**/*.ts', { cwd: root }).flatMap(path => {
-    const file = ts.createSourceFile(path, readFileSync(join(root, path), 'utf8'), ts.ScriptTarget.Latest, true);
+  return parseFiles(globSync('src/**/*.ts', { cwd: root })).flatMap(({ path, tree }) => {
     const found: SourceText[] = [];
     const visit = (node: ts.Node): void => {
       const text = textOf(node);
       if (text !== undefined) {
-        const { line } = file.getLineAndCharacterOfPosition(node.getStart());
+        const { line } = tree.getLineAndCharacterOfPosition(node.getStart());
         found.push({ place: `${path}:${line + 1}`, text, isAdvice: isAdvice(node) });
       }
       node.forEachChild(visit);
     };
-    visit(file);
+    visit(tree);
     return found;
   });
 }
 
 function textOf(node: ts.Node): string | undefined {
-  if (ts.isStringLiteralLike(node)) return node.text;
+  if (ts.isStringLiteralLikeNode(node)) return node.text;
   if (!ts.isTemplateExpression(node)) return undefined;
   const filled = [node.head.text, ...node.templateSpans.map(({ literal }) => literal.text)].join('\0');
   // What is filled in right after a word is a further clause, or nothing.

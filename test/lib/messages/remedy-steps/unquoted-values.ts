@@ -1,13 +1,14 @@
 /** Finds the values that a template fills into an advised command without shellQuote. */
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { TypeFlags, type Checker } from 'typescript/sync';
 import { parseRemedySteps } from '../../../../src/lib/messages/remedy-steps.ts';
 
-const fixedTypes = ts.TypeFlags.StringLiteral | ts.TypeFlags.NumberLike | ts.TypeFlags.Undefined;
+const fixedTypes = TypeFlags.StringLiteral | TypeFlags.NumberLike | TypeFlags.Undefined;
 /** These sentences begin with the name of a program. */
 const looksLikeCommand = /^(muster (init writes|skip was|status \()|(mount|ping) VALUE\dX$)/;
 const markOf = (index: number): string => `VALUE${index}X`;
 
-export function findUnquotedValues(file: ts.SourceFile, checker: ts.TypeChecker): ts.Expression[] {
+export function findUnquotedValues(file: ts.SourceFile, checker: Checker): ts.Expression[] {
   const found: ts.Expression[] = [];
   const visit = (node: ts.Node): void => {
     if (ts.isTemplateExpression(node) && !ts.isTaggedTemplateExpression(node.parent))
@@ -29,7 +30,7 @@ function listValuesInCommands({ head, templateSpans }: ts.TemplateExpression): t
     .map(({ expression }) => expression);
 }
 
-function isQuoted(value: ts.Expression, checker: ts.TypeChecker): boolean {
+function isQuoted(value: ts.Expression, checker: Checker): boolean {
   const areQuoted = (...parts: ts.Expression[]): boolean => parts.every(part => isQuoted(part, checker));
   if (ts.isCallExpression(value) && /\bshell(Quote|Line)\b/.test(value.getText())) return true;
   if (hasFixedType(value, checker)) return true;
@@ -40,14 +41,14 @@ function isQuoted(value: ts.Expression, checker: ts.TypeChecker): boolean {
   return constant !== undefined && areQuoted(constant);
 }
 
-function hasFixedType(value: ts.Expression, checker: ts.TypeChecker): boolean {
+function hasFixedType(value: ts.Expression, checker: Checker): boolean {
   const type = checker.getTypeAtLocation(value);
-  return (type.isUnion() ? type.types : [type]).every(({ flags }) => flags & fixedTypes);
+  return (type.isUnionType() ? type.getTypes() : [type]).every(({ flags }) => flags & fixedTypes);
 }
 
-function findValueOfConstant(value: ts.Expression, checker: ts.TypeChecker): ts.Expression | undefined {
+function findValueOfConstant(value: ts.Expression, checker: Checker): ts.Expression | undefined {
   if (!ts.isIdentifier(value)) return undefined;
-  const declaration = checker.getSymbolAtLocation(value)?.valueDeclaration;
+  const declaration = checker.getSymbolAtLocation(value)?.valueDeclaration?.resolve();
   if (declaration === undefined || !ts.isVariableDeclaration(declaration)) return undefined;
   const isConstant = (declaration.parent.flags & ts.NodeFlags.Const) !== 0;
   return isConstant ? declaration.initializer : undefined;
