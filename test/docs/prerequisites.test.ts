@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { Ajv } from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { buildConfigJsonSchema } from '../../src/commands/schema/json-schema.ts';
 import { parseConfig } from '../../src/config/parse/parse-config.ts';
 import { prerequisiteKinds } from '../../src/prerequisites/spec.ts';
 import type { Explanation } from '../prerequisites/support/explain.ts';
+import { compileSchema } from '../support/json-schema.ts';
 import { blocks, section } from './support/pages.ts';
 
 const page = readFileSync(`${import.meta.dirname}/../../docs/prerequisites.md`, 'utf8');
-const validate = new Ajv({ allErrors: true }).compile(buildConfigJsonSchema());
+const validate = compileSchema(buildConfigJsonSchema());
 const setUps = section(page, 'Common set-ups')
   .split(/^### /m)
   .slice(1)

@@ -14,6 +14,8 @@ export function environmentVariables(): string[] {
     ...namesIn(text, /\{([^{}]*)\} = (?:\w+\.)*env(?:ironment)?;/g),
     ...namesIn(text, /'(DBUS_[A-Z_]+)'/g),
     ...namesIn(text, /\$\{(MUSTER_[A-Z_]+)/g),
+    // Node reads this one for muster, as system-authorities.test.ts proves.
+    ...(text.includes("getCACertificates('system')") ? ['SSL_CERT_FILE'] : []),
   ]);
 }
 

@@ -1,5 +1,4 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { parseScenario } from '../../src/commands/rehearse/scenario-file.ts';
@@ -9,6 +8,7 @@ import { parseConfig } from '../../src/config/parse/parse-config.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from '../../src/report/json-report.ts';
 import { createFakePorts } from '../harnesses/simulation/fake-ports.ts';
 import { defectsOf } from '../start/support/defects.ts';
+import { compileSchema } from '../support/json-schema.ts';
 
 /** What a real case comes to: see README.md beside this file. */
 interface Case {
@@ -37,7 +37,7 @@ interface Expected {
 const folder = import.meta.dirname;
 const names = readdirSync(folder).filter(name => name.endsWith('.yaml'));
 
-const isScenario = new Ajv({ allErrors: true }).compile(buildScenarioJsonSchema());
+const isScenario = compileSchema(buildScenarioJsonSchema());
 
 describe('real incidents', () => {
   test.each(names)('%s', async name => {

@@ -28,13 +28,11 @@ const course = annotateSchema(
 const flag = (description: string, usual: boolean) =>
   annotateSchema(z.optional(z.boolean({ error: 'must be `true` or `false`' })), { description, default: usual });
 
+const badFailures = 'must be a number of starts, or `always`';
+
 const service = z.strictObject({
   fails: annotateSchema(
-    z.optional(
-      z.union([z.literal(always), z.int().check(z.gte(0), z.lte(1000))], {
-        error: 'must be a number of starts, or `always`',
-      }),
-    ),
+    z.optional(z.union([z.literal(always), z.int(badFailures).check(z.gte(0), z.lte(1000))], badFailures)),
     { description: 'how many starts fail before one succeeds', default: 0, examples: [2, always] },
   ),
   takes: annotateSchema(z.optional(timeOrNever), { description: 'how long each start takes' }),

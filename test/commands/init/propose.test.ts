@@ -1,4 +1,3 @@
-import { Ajv } from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { isPathProvidedBy, listProvidedByResources } from '../../../src/advice/cluster/provided-by-resources.ts';
@@ -9,10 +8,11 @@ import { parseConfig } from '../../../src/config/parse/parse-config.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands, type ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import { multicast, twoRings, unicast, withDevice } from '../../support/corosync-2.ts';
+import { compileSchema } from '../../support/json-schema.ts';
 import { look } from './support/look.ts';
 import { sites } from './support/sites.ts';
 
-const schema = new Ajv().compile(buildConfigJsonSchema());
+const schema = compileSchema(buildConfigJsonSchema());
 
 describe.each(Object.entries(sites))('on a node of the site %s', (name, site) => {
   it('writes this file, from these things', async () => {

@@ -1,4 +1,3 @@
-import { Ajv } from 'ajv';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { generateRandomScenario } from '../../../src/commands/rehearse/explore.ts';
@@ -8,6 +7,7 @@ import { createSeededRandom } from '../../../src/commands/rehearse/virtual-node.
 import { buildScenarioJsonSchema } from '../../../src/commands/schema/json-schema.ts';
 import { formatConfigDiagnostics } from '../../../src/config/errors/format-diagnostics.ts';
 import { parseConfig } from '../../../src/config/parse/parse-config.ts';
+import { compileSchema } from '../../support/json-schema.ts';
 
 const text = 'version: 1\nprerequisites:\n  data: { mount: /srv/data }\n  ring0: { address: 10.77.0.11 }\n';
 const { config } = parseConfig([{ file: 'muster.yaml', text }]);
@@ -19,7 +19,7 @@ function problemsOf(scenario: string): string {
   return formatConfigDiagnostics(diagnostics, [source]);
 }
 
-const isScenario = new Ajv().compile(buildScenarioJsonSchema());
+const isScenario = compileSchema(buildScenarioJsonSchema());
 
 test('an empty scenario has no faults', () => {
   expect(parseScenario({ file: 's.yaml', text: 'scenario: 1\n' }, config).scenario).toEqual(faultFreeScenario);

@@ -7,10 +7,11 @@ import { buildConfigJsonSchema, type JsonSchema } from '../../../src/commands/sc
 import { parseConfig } from '../../../src/config/parse/parse-config.ts';
 import { parseDuration } from '../../../src/lib/duration.ts';
 import { prerequisiteKinds } from '../../../src/prerequisites/spec.ts';
+import { compileSchema } from '../../support/json-schema.ts';
 
 const project = `${import.meta.dirname}/../../..`;
 const schema = buildConfigJsonSchema();
-const validate = new Ajv({ allErrors: true }).compile(schema);
+const validate = compileSchema(schema);
 const read = (path: string) => readFileSync(`${project}/${path}`, 'utf8');
 const yamlFiles = (folder: string) => readdirSync(`${project}/${folder}`).filter(name => name.endsWith('.yaml'));
 
@@ -182,7 +183,7 @@ describe('the schema as such', () => {
       schema: z.strictObject({ both: z.array(z.custom(() => true)) }),
       parts: { path: ['both'], form: 'list' as const },
     };
-    const made = new Ajv().compile(
+    const made = compileSchema(
       buildConfigJsonSchema({ moon: { key: 'moon', ...kind }, both: { key: 'both', ...both } }),
     );
     const takes = (a: unknown) => made({ version: 1, prerequisites: { a } });

@@ -1,10 +1,10 @@
-import { Ajv } from 'ajv';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { buildConfigJsonSchema } from '../../../src/commands/schema/json-schema.ts';
 import { parseConfig, type ParseConfigResult } from '../../../src/config/parse/parse-config.ts';
+import { compileSchema } from '../../support/json-schema.ts';
 
-const editorAccepts = new Ajv().compile(buildConfigJsonSchema());
+const editorAccepts = compileSchema(buildConfigJsonSchema());
 const whole = (list: string): string => `version: 1\nimplicit: false\nprerequisites: ${list}\n`;
 const read = (...lists: string[]): ParseConfigResult =>
   parseConfig(lists.map(list => ({ file: 'f', text: whole(list) })));

@@ -31,7 +31,7 @@ const mostNamed = 8;
 
 const badCount = 'must be `all` or a number of other nodes, such as `1`';
 const badPort = 'must be a TCP port from 1 to 65535';
-const peerCount = z.int().check(z.gte(1, badCount), z.lte(1000, badCount));
+const peerCount = z.int(badCount).check(z.gte(1, badCount), z.lte(1000, badCount));
 
 export const peersKind = definePolledKind({
   key: 'peers',

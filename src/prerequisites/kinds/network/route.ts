@@ -72,7 +72,7 @@ const gateway = defineTextField({
 });
 
 const badTable = 'must be the name or the number of a routing table, as `ip route show table all` shows it';
-const tableNumber = z.int().check(z.gte(1, badTable), z.lte(4_294_967_295, badTable));
+const tableNumber = z.int(badTable).check(z.gte(1, badTable), z.lte(4_294_967_295, badTable));
 const table = transformSchema(
   z.union([tableNumber, z.string().check(z.regex(/^[\w.-]{1,60}$/, badTable))], badTable),
   String,
