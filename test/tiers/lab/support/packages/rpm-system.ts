@@ -12,9 +12,10 @@ export interface RpmSystem {
 
 const libraries = ['libc.so.6', 'libm.so.6', 'libdl.so.2', 'libpthread.so.0', 'libgcc_s.so.1', 'libstdc++.so.6'];
 const linkers = ['ld-linux-x86-64.so.2', 'ld-linux-aarch64.so.1'];
-const firstSymbols = 'GCC_3.0 GCC_3.4 GLIBC_2.2.5 GLIBC_2.3.2 GLIBC_2.3.3 GLIBC_2.3.4 GLIBCXX_3.4 CXXABI_1.3'.split(
-  ' ',
-);
+const firstSymbols =
+  'GCC_3.0 GCC_3.3 GCC_3.4 GCC_4.2.0 GCC_4.3.0 GLIBC_2.2.5 GLIBC_2.3.2 GLIBC_2.3.3 GLIBC_2.3.4 GLIBCXX_3.4 CXXABI_1.3'.split(
+    ' ',
+  );
 
 /** Builds it in `folder`, and returns its path. */
 export function buildSystemPackage(folder: string, { systemd, dbus, symbols }: RpmSystem): string {
