@@ -98,12 +98,26 @@ function runsTooEarly(title: string, units: Record<string, string>): Life {
 
 const scan = (status: number): string =>
   `[Service]\nType=oneshot\nExecStart=/bin/sh -c 'test -e /srv/san && exec touch /run/lun; touch /run/scanned; exit ${status}'\n`;
-const sharedScan = runsTooEarly('a scan before the SAN that another unit requires too', {
+const shareScanWith = (store: string): Record<string, string> => ({
   'scan.service': scan(0),
-  'store.service': oneshot({ unit: needs('scan.service'), start: 'test -e /run/lun' }),
+  'store.service': store,
   'app.service': oneshot({ unit: needs('scan.service'), install: '' }),
   'pacemaker.service.d/app.conf': '[Unit]\nWants=app.service\nBefore=app.service\n',
 });
+const sharedScans = [
+  runsTooEarly(
+    'a scan before the SAN that another unit requires too',
+    shareScanWith(oneshot({ unit: needs('scan.service'), start: 'test -e /run/lun' })),
+  ),
+  runsTooEarly(
+    'such a scan whose unit waits for the LUN',
+    shareScanWith(oneshot({ unit: needs('scan.service'), start: until('[ -e /run/lun ]') })),
+  ),
+  runsTooEarly(
+    'such a scan whose unit has a condition on the LUN',
+    shareScanWith(oneshot({ unit: [...needs('scan.service'), 'ConditionPathExists=/run/lun'] })),
+  ),
+];
 const failedScan = runsTooEarly('a failed scan whose unit still starts', {
   'scan.service': scan(1),
   'store.service': oneshot({ unit: ['Wants=scan.service', 'After=scan.service'], start: until('[ -e /run/lun ]') }),
@@ -175,7 +189,7 @@ const retriedForLaterService: Life = {
 compareBesideEnable([
   waitsForSan,
   retriedForLaterService,
-  sharedScan,
+  ...sharedScans,
   failedScan,
   droppedUnits,
   startsAlready,
