@@ -18,6 +18,7 @@ import {
 } from '../../start/stop/stopped-dependents.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
+import { sortByStartOrder } from '../../system/systemd/unit-graph.ts';
 import { throwIfLockspaceAbandoned } from '../shared/abandoned-lockspace.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import {
@@ -155,8 +156,9 @@ export async function restartDependents(
   if (dependents.length === 0) return;
   const signal = createInterruptSignal(context.system);
   await waitForClonesOf(dependents, ports, signal).catch(ignoreAbort(signal));
-  const down = (await ports.systemd.list(dependents)).filter(state => !isUp(state));
-  for (const { name: unit } of down) {
+  const units = await Promise.all(dependents.map(unit => ports.systemd.unit(unit)));
+  // systemd keeps an order only if the earlier unit has its job by then.
+  for (const { name: unit } of sortByStartOrder(units).filter(facts => !isUp(facts))) {
     const obstacle = await restartDependent(unit, ports);
     context.printProgress(obstacle === undefined ? `starting ${unit} again` : `${unit} stays down: ${obstacle}`);
   }

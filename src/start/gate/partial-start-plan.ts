@@ -6,7 +6,12 @@ import {
   type Systemd,
   type UnitFacts,
 } from '../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
+import {
+  createCachedUnitReader,
+  findReachableUnits,
+  listPulledInUnits,
+  sortByStartOrder,
+} from '../../system/systemd/unit-graph.ts';
 import { listUnitsStartedWith } from './stops/stop-markers.ts';
 
 export interface PlannedRequest {
@@ -58,16 +63,4 @@ export async function planPartialStart(
   const leftOut = sequence.filter(({ mode }) => mode === 'alone').flatMap(({ unit }) => listPulledInUnits(unit));
   const independent = sortByStartOrder(await readDown(leftOut.filter(isIndependent))).map(planRequest);
   return { root, omitted, independent, sequence };
-}
-
-/** BindsTo= counts as an order, because systemd stops a unit that is bound to one without a job. */
-function sortByStartOrder(units: readonly UnitFacts[]): UnitFacts[] {
-  const seen = new Set<UnitFacts>();
-  const listWithEarlier = (unit: UnitFacts): UnitFacts[] => {
-    if (seen.has(unit)) return [];
-    seen.add(unit);
-    const earlier = units.filter(({ id }) => unit.after.includes(id) || unit.bindsTo.includes(id));
-    return [...earlier.flatMap(listWithEarlier), unit];
-  };
-  return units.flatMap(listWithEarlier);
 }

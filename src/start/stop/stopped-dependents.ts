@@ -43,18 +43,31 @@ export async function parkUnitsBeforePacemaker(
   const readUnit = createCachedUnitReader(ports.systemd);
   const [gate, manager] = await Promise.all([readUnit(gateUnit), readUnit(getResourceManagerUnit(config))]);
   if (gate.loadState !== 'loaded' || isUp(manager)) return [];
-  const early = await flatMapAsync(units, async unit =>
-    manager.after.includes(unit) && (await mayBeParked(await readUnit(unit), ports)) ? [unit] : [],
+  const ofServices = await findOneshotsOfStoppedServices(config, ports);
+  const late = await flatMapAsync(units, async unit =>
+    manager.after.includes(unit) && (await mayBeParked(await readUnit(unit), ofServices, ports)) ? [] : [unit],
   );
+  // A parked unit would overtake one that starts only after the services.
+  const lateOrBehind = await findReachableUnits(late, readUnit, ({ before }) =>
+    before.filter(unit => units.includes(unit)),
+  );
+  const early = units.filter(unit => !lateOrBehind.has(unit));
   if (early.length === 0) return [];
   const entries = await Promise.all(early.map(unit => createDependentEntry(unit, config.services, readUnit)));
   await writeParkedListAndUnparkFlag(mergeParkedLists(await readParkedUnits(ports), entries), ports);
   return early;
 }
 
-/** A parked unit starts as in a boot. It would miss a new run of its oneshots, and pull in a resource that has just moved to a peer. */
-async function mayBeParked(unit: UnitFacts, ports: Ports): Promise<boolean> {
-  if ((await findOneshotsPulledIn([unit.name], ports)).length > 0) return false;
+async function findOneshotsOfStoppedServices({ services }: Config, ports: Ports): Promise<string[]> {
+  const states = await ports.systemd.list(services.map(({ unit }) => unit));
+  const stopped = states.filter(state => !isUp(state)).map(({ name }) => name);
+  return (await findOneshotsPulledIn(stopped, ports)).map(({ id }) => id);
+}
+
+/** A parked unit starts as in a boot. It would miss a new run of its own oneshots, and pull in a resource that has just moved to a peer. */
+async function mayBeParked(unit: UnitFacts, oneshotsOfServices: readonly string[], ports: Ports): Promise<boolean> {
+  const oneshots = await findOneshotsPulledIn([unit.name], ports);
+  if (oneshots.some(({ id }) => !oneshotsOfServices.includes(id))) return false;
   return (await findResourceUnits(unit, ports)).length === 0;
 }
 
@@ -68,7 +81,8 @@ export async function waitForClonesOf(units: readonly string[], ports: Ports, si
   const giveUpAt = ports.clock.now() + placementTimeoutMs;
   for (const unit of units) {
     while (ports.clock.now() < giveUpAt) {
-      const missing = await findResourceUnits(await ports.systemd.unit(unit), ports);
+      const facts = await ports.systemd.unit(unit);
+      const missing = isUp(facts) ? [] : await findResourceUnits(facts, ports);
       if (!missing.some(({ resource }) => resource.isCloned)) break;
       await ports.clock.sleep(pollIntervalMs, signal);
     }

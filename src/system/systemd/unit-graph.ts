@@ -45,3 +45,15 @@ export async function findReachableUnits(
   );
   return new Set(paths.keys());
 }
+
+/** BindsTo= counts as an order, because systemd stops a unit that is bound to one without a job. */
+export function sortByStartOrder(units: readonly UnitFacts[]): UnitFacts[] {
+  const seen = new Set<UnitFacts>();
+  const listWithEarlier = (unit: UnitFacts): UnitFacts[] => {
+    if (seen.has(unit)) return [];
+    seen.add(unit);
+    const earlier = units.filter(({ id }) => unit.after.includes(id) || unit.bindsTo.includes(id));
+    return [...earlier.flatMap(listWithEarlier), unit];
+  };
+  return units.flatMap(listWithEarlier);
+}

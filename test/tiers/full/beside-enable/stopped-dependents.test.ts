@@ -6,7 +6,7 @@ import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.t
 import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const store = '{ unit: store, ready: { path: /run/store-works } }';
-const storeUnit = (order: string): string => oneshot({ unit: [order], start: 'touch /run/store-works' });
+const storeUnit = (...lines: string[]): string => oneshot({ unit: lines, start: 'touch /run/store-works' });
 const needsStore = (...lines: string[]): string =>
   oneshot({ unit: ['Requires=store.service', 'After=store.service', ...lines] });
 const bootToTheEnd = [boot, isIn('app', 'active'), withMuster(isIn('muster', 'active'))];
@@ -95,6 +95,37 @@ const needsOneshot: Life = {
   ],
 };
 
+const prepares = ['Wants=prep.service', 'After=prep.service'];
+
+const oneshotOfService: Life = {
+  ...beforePacemaker,
+  title: 'a unit whose service has a oneshot',
+  site: {
+    'store.service': storeUnit('After=corosync.service', ...prepares),
+    'app.service': needsStore('Before=pacemaker.service'),
+  },
+  files: unitFiles({ 'prep.service': '[Service]\nType=oneshot\nExecStart=/bin/true\n' }),
+  events: beforePacemaker.events.slice(0, 1),
+};
+
+const followsLateUnit: Life = {
+  ...oneshotOfService,
+  title: 'a unit after one that needs its oneshot',
+  site: {
+    'store.service': storeUnit('After=corosync.service'),
+    'first.service': needsStore('Before=pacemaker.service', ...prepares),
+    'app.service': needsStore('Before=pacemaker.service', 'After=first.service'),
+  },
+  events: [
+    {
+      title: 'follows it in a recovery',
+      steps: [...bootToTheEnd, recover, withEnable('restart', 'store', 'pacemaker')],
+      wanted: 'up',
+      checks: [startInOrder('first.service', 'app.service')],
+    },
+  ],
+};
+
 const partOfCorosync: Life = {
   ...onDummies,
   title: 'a part of corosync',
@@ -144,6 +175,8 @@ const usesLockManager: Life = {
 compareBesideEnable([
   beforePacemaker,
   needsOneshot,
+  oneshotOfService,
+  followsLateUnit,
   partOfCorosync,
   wantsResource,
   wantsResourceBeforePacemaker,
