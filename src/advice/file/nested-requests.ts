@@ -1,4 +1,5 @@
 /** A unit may start a service itself, as in `ExecStartPost=systemctl restart exporter`. It then waits for that service. */
+import { basename } from 'node:path';
 import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { isMusterUnit } from '../../system/muster-units.ts';
@@ -12,8 +13,12 @@ import { listEffectiveSettings, readSettingsOfFiles, type UnitFileSettings } fro
 import { createBoundedFileReader, type BoundedFileReader } from '../start-scripts/file-reader.ts';
 import { ScriptTracer } from '../start-scripts/trace.ts';
 
-/** Maps each service of the file to the units that its start waits for. */
-export type NestedRequests = ReadonlyMap<string, readonly string[]>;
+export interface NestedRequests {
+  /** Maps each service of the file to the units that its start waits for. */
+  readonly byService: ReadonlyMap<string, readonly string[]>;
+  /** False if muster could not read a script, so that it may have missed a request. */
+  readonly isComplete: boolean;
+}
 
 const typesThatStartAtOnce = ['simple', 'exec', 'idle'];
 
@@ -23,12 +28,12 @@ export async function readNestedRequests(node: NodeFacts, clock: Ports['clock'])
     { ...node.files, read: (...args) => node.saved.read(...args) },
     { clock, signal: new AbortController().signal },
   );
-  const requests = new Map<string, string[]>();
+  const byService = new Map<string, string[]>();
   for (const service of node.services) {
     const units = [service, ...listHooks(await node.unit(service), node)];
-    requests.set(service, await flatMapAsync(units, unit => readRequestedUnits(unit, node, reader)));
+    byService.set(service, await flatMapAsync(units, unit => readRequestedUnits(unit, node, reader)));
   }
-  return requests;
+  return { byService, isComplete: reader.failures.size === 0 };
 }
 
 /** Returns the unlisted services that each start of this one pulls in and waits for. */
@@ -40,11 +45,11 @@ function listHooks(service: UnitFacts, { services }: NodeFacts): string[] {
 /** Returns the other services of the file whose start requests this one. */
 export async function findServicesRequesting(
   unit: string,
-  requests: NestedRequests,
+  { byService }: NestedRequests,
   node: NodeFacts,
 ): Promise<string[]> {
   const names = [unit, (await node.unit(unit)).id];
-  return node.services.filter(other => other !== unit && requests.get(other)?.some(name => names.includes(name)));
+  return node.services.filter(other => other !== unit && byService.get(other)?.some(name => names.includes(name)));
 }
 
 async function readRequestedUnits(service: string, node: NodeFacts, reader: BoundedFileReader): Promise<string[]> {
@@ -75,6 +80,12 @@ async function listLinesThatDelayStart(unit: UnitFileSettings, node: NodeFacts):
 function skipToSystemctl(argv: readonly string[]): readonly string[] {
   const first = argv.findIndex(word => /(^|bin\/)(systemctl|ssh|podman|docker)$/.test(word));
   if (first !== -1) return argv.slice(first);
-  const [program = '', unit = '', verb = ''] = argv.filter(word => !word.startsWith('-'));
+  const words = argv.filter(word => !word.startsWith('-'));
+  const [program = '', unit = '', verb = ''] = words.flatMap(expandInitScript);
   return /(^|\/)(service|invoke-rc\.d)$/.test(program) ? ['systemctl', verb, unit] : [];
+}
+
+/** An init script hands its verb to systemd, as `service` does. */
+function expandInitScript(word: string): string[] {
+  return word.startsWith('/etc/init.d/') ? ['service', basename(word)] : [word];
 }

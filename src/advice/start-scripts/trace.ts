@@ -83,8 +83,9 @@ function resolveInScope({ variables }: ShellScope, ...parts: string[]): string {
 /** Collects the actions of one thing that the boot runs. */
 export class ScriptTracer {
   readonly actions: TracedScriptAction[] = [];
-  /** The words of the commands that run in the foreground, except those that only wait, test or log. */
+  /** The words of the commands that run in the foreground or before a `wait`, except those that only wait, test or log. */
   readonly awaitedCommands: (readonly string[])[] = [];
+  readonly #detachedCommands: (readonly string[])[] = [];
   readonly #sources: ScriptTracerInputs;
   readonly #places = new Map<ParsedShellCommand, ScriptLocation>();
   #steps = 0;
@@ -208,6 +209,9 @@ export class ScriptTracer {
       case 'cd':
         frame.variables.set('PWD', resolveInScope(frame, args.at(-1) ?? '~'));
         return;
+      case 'wait':
+        if (!frame.isDetached) this.awaitedCommands.push(...this.#detachedCommands.splice(0));
+        return;
       case 'eval':
         return this.#traceText(args.join(' '), frame);
       case '.':
@@ -222,7 +226,8 @@ export class ScriptTracer {
 
   async #traceProgram(argv: readonly string[], frame: Frame): Promise<void> {
     if (isWaitTestOrLogCommand(argv)) return;
-    if (!frame.isDetached) this.awaitedCommands.push(argv);
+    if (frame.isDetached) this.#detachedCommands.push(argv);
+    else this.awaitedCommands.push(argv);
     const units = listUnitsStartedByCommand(argv, this.#sources.isOwnName);
     if (units.length > 0) return this.#traceStarts(units, frame);
     if (isClusterStopCommand(argv, this.#sources.isOwnName)) {

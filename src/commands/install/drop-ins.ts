@@ -165,7 +165,9 @@ async function orderLaterServices(
       planned,
       node,
     );
-    const after = [...planned.keys()].filter(other => !behind.includes(other));
+    // An unread script may request this service, so the service keeps its orders but gets no new one.
+    const allowed = requests.isComplete ? [...planned.keys()] : await readGeneratedOrder(unit, node.files);
+    const after = [...planned.keys()].filter(other => allowed.includes(other) && !behind.includes(other));
     dropIns.push(createOrderDropIn(unit, after));
     planned.set(unit, after);
   }

@@ -35,6 +35,8 @@ test.each([
   ['ExecStartPost=ssh peer systemctl restart web', false],
   ['ExecStartPost=systemd-run --on-active=300 systemctl restart web', false],
   [`ExecStartPost=sh -c 'systemctl restart web &'`, false],
+  [`ExecStartPost=sh -c 'systemctl restart web & wait'`, true],
+  [`ExecStartPost=sh -c 'wait; systemctl restart web &'`, false],
   [`ExecStartPost=sh -c 'systemctl start other | logger -t web'`, false],
   ['ExecStopPost=systemctl restart web', false],
 ])('a service with %j requests web: %s', async (lines, doesRequest) => {
@@ -46,6 +48,8 @@ test.each([
   ['for unit in cache web; do\n  systemctl reload "$unit"\ndone', true],
   ['systemctl restart "$FRONT"', true],
   ['service web restart', true],
+  ['/etc/init.d/web restart', true],
+  ['/etc/init.d/web status', false],
   ['invoke-rc.d --quiet web reload', true],
   ['case $1 in\n  up) systemctl start web ;;\nesac', true],
   ['case $1 in\n  up) ;;\n  down) systemctl restart web ;;\nesac', false],

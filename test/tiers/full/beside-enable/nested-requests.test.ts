@@ -11,6 +11,7 @@ import {
 } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { serverFiles, serverReturns } from '../support/dead-server.ts';
 
 const succeeds = hasState('muster.service', 'active');
 const restartsExporter = '[Service]\nExecStartPost=/bin/systemctl restart exporter\n';
@@ -223,7 +224,40 @@ const requestedByHookOfDaemon: Life = {
   ],
 };
 
+const scriptOnDeadMount: Life = {
+  ...onDummies,
+  title: 'the script of another service lies on a dead mount',
+  config: listing('store, corosync, pacemaker, exporter'),
+  site: {
+    'exporter.service': oneshot({}),
+    'store.service': `${oneshot({})}[Service]\nExecStartPre=-/mnt/nas/prepare\n`,
+  },
+  files: {
+    ...serverFiles,
+    ...unitFiles({
+      'nas.service': '[Service]\nType=forking\nExecStart=/bin/sh -e /opt/mount-nas\n',
+      'pacemaker.service.d/site.conf': '[Service]\nExecStartPost=/bin/sh /opt/joined\n',
+    }),
+    '/opt/joined': 'systemctl restart exporter\n',
+  },
+  events: [
+    {
+      title: 'and pacemaker starts again after a stop',
+      steps: [
+        boot,
+        isIn('pacemaker', 'active'),
+        withMuster(isIn('muster', 'active')),
+        'systemctl start nas && systemctl stop pacemaker',
+        serverReturns,
+        'timeout 60 systemctl start pacemaker',
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 compareBesideEnable([
+  scriptOnDeadMount,
   requestedByHookOfDaemon,
   requestedByScriptOfPacemaker('a script of pacemaker names a service', 'systemctl restart exporter', [
     'systemctl restart corosync',
